@@ -80,7 +80,9 @@ def load_year_secret(home: Path, year: int) -> bytes:
         OperationError: privacy.disk, privacy.secret.
     """
     path = find_year_secret(home, year)
-    with disk_errors("privacy.disk", Bilingual("read the secret of the year", "读取年度编号密钥")):
+    with disk_errors(
+        "privacy.disk", Bilingual("read the secret for the annual pseudonyms", "读取年度编号密钥")
+    ):
         if not path.exists():
             path.parent.mkdir(mode=0o700, exist_ok=True)
             with suppress(FileExistsError):
@@ -89,10 +91,14 @@ def load_year_secret(home: Path, year: int) -> bytes:
     if len(secret) != YEAR_SECRET_BYTES:
         raise OperationError(
             "privacy.secret",
-            Bilingual("Members have no numbers for {year}.", "无法生成 {year} 年的社员编号。", year=year),
+            Bilingual(
+                "The annual pseudonyms for {year} are not available.",
+                "无法生成 {year} 年的社员编号。",
+                year=year,
+            ),
             Bilingual("{path} was destroyed or damaged.", "{path} 已销毁或损坏。", path=path),
             Bilingual(
-                "copy it from another node, or delete it: then all get new numbers",
+                "copy it from another node, or delete it, which gives all members new pseudonyms",
                 "请从其他节点复制；或删除它，所有人将得到新编号",
             ),
         )

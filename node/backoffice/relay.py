@@ -114,7 +114,7 @@ class _OtherGateway(RpcClient):
     """The gateway of the other co-op, which nobody here can start."""
 
     when_silent = Bilingual(
-        "check the address or tell the other co-op; the relay tries again, and nothing is lost",
+        "check the address or contact the other co-op; the relay will retry, and nothing is lost",
         "请核对地址，或告知对方合作社；中继会继续尝试，汇款不会丢失",
     )
 
@@ -188,7 +188,8 @@ class Side:
         except Failure as failure:
             if slug_of(failure) == "tx.no_quota":
                 failure.do = Bilingual(
-                    "wait until it refills, or pay money into {account}, with which the relay buys gas there",
+                    "wait for the free quota to refill, or pay money into {account}, which the relay uses to "
+                    "buy gas on that chain",
                     "请等免费额度恢复，或给中继在那里的账号存钱，用来购买 gas：{account}",
                     account=self.account,
                 )
@@ -289,7 +290,7 @@ class Relay:
             except Failure as failure:
                 if slug_of(failure) == "bridge.short":  # The receipt has minor units and no currency.
                     failure.what = Bilingual(
-                        "The purse there has less than {amount}.",
+                        "The bridge module's account at the other co-op holds less than {amount}.",
                         "对方的备付金不足 {amount}。",
                         amount=format_amount(packet.amount, packet.decimals, packet.symbol),
                     )
@@ -300,9 +301,9 @@ class Relay:
         call = bridge.prove.instruction(number, paid_at, outcome.header.height, outcome_proof)
         here.run(outcome, _update(own, outcome), call)
         if paid is None:
-            self._say(number, "back", Bilingual("payment {n}: given back", "汇款 {n}：已退回", n=number))
+            self._say(number, "back", Bilingual("payment {n}: refunded", "汇款 {n}：已退回", n=number))
         else:
-            self._say(number, "done", Bilingual("payment {n}: done", "汇款 {n}：已到账", n=number))
+            self._say(number, "done", Bilingual("payment {n}: completed", "汇款 {n}：已到账", n=number))
 
     def _say(self, number: int, step: str, text: Bilingual) -> None:
         self._terminal.show({"packet": number, "step": step}, self._terminal.translate(text))
@@ -343,9 +344,9 @@ def _convert(client: RpcClient, answer: object, form: type[T]) -> T:
 
 def _unusable(client: RpcClient, what: str) -> Failure:
     return Failure(
-        Bilingual("The node's answer cannot be used.", "节点的应答不可用。"),
+        Bilingual("The node's response cannot be used.", "节点的应答不可用。"),
         Bilingual("{url}: {what}.", "{url}：{what}。", url=client.url, what=what),
-        Bilingual("check the address: is a coopd gateway there?", "请核对地址：那里是 coopd 网关吗？"),
+        Bilingual("check that the address is that of a coopd gateway", "请核对地址：那里是 coopd 网关吗？"),
         "rpc.unusable",
     )
 
@@ -353,17 +354,18 @@ def _unusable(client: RpcClient, what: str) -> Failure:
 def _not_trusted(side: Side, other: Side, link: _Link) -> Failure:
     return Failure(
         Bilingual(
-            "{name} does not trust {other} now.",
+            "{name} does not currently trust {other}.",
             "{name} 现在不信任 {other}。",
             name=side.genesis.name,
             other=other.genesis.name,
         ),
         Bilingual(
-            "it was silent for 30 days, contradicted itself or was restarted, or a vote named a wrong epoch.",
+            "it has not been heard from for 30 days, has contradicted itself or was restarted, or a vote "
+            "specified the wrong epoch.",
             "对方 30 天没有消息、账目前后矛盾或由人工重新启动，也可能是表决写错了本届运营方的校验码。",
         ),
         Bilingual(
-            "have its officers confirm this hash, then propose: coop bridge trust {peer} {epoch} MOST",
+            "ask its officers to confirm this hash, then propose: coop bridge trust {peer} {epoch} MOST",
             "请对方负责人确认这个校验码，再提交表决：coop bridge trust {peer} {epoch} MOST",
             peer=str(link.peer),
             epoch=to_hex(other.records[-1].compute_hash()),
@@ -381,8 +383,8 @@ def _not_connected(side: Side, other: Side) -> Failure:
             other=other.genesis.name,
         ),
         Bilingual(
-            "a vote must name its chain and epoch. Its officers need the hashes of this side, {chain} and "
-            "{epoch}, and must open the account of this relay, {account}.",
+            "a vote must specify its chain and epoch. Its officers need this co-op's hashes, {chain} and "
+            "{epoch}, and must open an account for this relay, {account}.",
             "须由表决指定对方的账本和本届运营方。请把本方的校验码 {chain} 和 {epoch} 告知对方负责人，"
             "并请对方为本中继开户：{account}。",
             chain=to_hex(side.chain),
@@ -390,7 +392,8 @@ def _not_connected(side: Side, other: Side) -> Failure:
             account=other.account,
         ),
         Bilingual(
-            "compare with the hashes that they give, then: coop bridge connect TITLE {chain} {epoch} MOST",
+            "compare these with the hashes that they give you, then run: coop bridge connect TITLE {chain} "
+            "{epoch} MOST",
             "请与对方告知的校验码核对，再提交表决：coop bridge connect TITLE {chain} {epoch} MOST",
             chain=to_hex(other.chain),
             epoch=to_hex(other.records[-1].compute_hash()),

@@ -93,7 +93,7 @@ _VALUED = ("--home", "--rpc", "--lang", "--as", "--account", "--sponsor")
 _terminal = Terminal()
 """Prints a failure; it is there ahead of the session, which the help does not load."""
 
-app = App(name="coop", help="Your account in a financial co-operative.", version=VERSION)
+app = App(name="coop", help="Manage your account in a financial co-operative.", version=VERSION)
 for command_name, place in COMMANDS.items():
     app.command(f"node.cli.member.{place}", name=command_name)
 
@@ -111,18 +111,18 @@ def launch(
     account: str | None = None,
     sponsor: str | None = None,
 ) -> Any:
-    """Your account in a financial co-operative.
+    """Manage your account in a financial co-operative.
 
     Args:
         json: Print each result as one line of JSON; a list is one array.
-        home: Folder of keys, contacts and receipts; COOP_HOME without it.
-        rpc: Use this node for once, such as http://127.0.0.1:9501.
+        home: Directory of keys, contacts and receipts. Default: COOP_HOME.
+        rpc: Node to use for this command only, such as http://127.0.0.1:9501.
         lang: en or zh.
         quiet: Print results only.
-        yes: Sign without asking.
-        acts_as: Name of the key to act with.
-        account: Act for this account, for once: contact or address. See also coop key use.
-        sponsor: Who pays for the gas: contact or address of somebody who has granted it to you.
+        yes: Sign without asking for confirmation.
+        acts_as: Name of the key to sign with.
+        account: Account to act for in this command only: contact or address. See also coop key use.
+        sponsor: Sponsor who pays for the gas: contact or address of an account that has granted you gas.
     """
     from node.cli.member.member_session import session
     from node.client.profile import MemberHome

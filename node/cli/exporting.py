@@ -21,7 +21,7 @@ def read_form(text: str, forms: Collection[str]) -> str:
         raise BadInput(
             "cli.usage",
             Bilingual("Nothing was exported.", "没有导出。"),
-            Bilingual("there is no form {text!r}.", "没有 {text!r} 这种格式。", text=text[:20]),
+            Bilingual("there is no format {text!r}.", "没有 {text!r} 这种格式。", text=text[:20]),
             Bilingual("use {names}", "请用 {names}", names=", ".join(forms)),
         )
     return form
@@ -39,14 +39,14 @@ def read_days(from_day: str, to_day: str, today: str) -> Days:
     if first and last and first > last:
         raise BadInput(
             "cli.bad_date",
-            Bilingual("The period has no days.", "起止日期颠倒了。"),
+            Bilingual("The period ends before it begins.", "起止日期颠倒了。"),
             Bilingual(
                 "it begins on {first}, after its end on {last}.",
                 "开始日期 {first} 晚于结束日期 {last}。",
                 first=first,
                 last=last,
             ),
-            Bilingual("exchange --from-day and --to-day", "请对调 --from-day 和 --to-day"),
+            Bilingual("swap --from-day and --to-day", "请对调 --from-day 和 --to-day"),
         )
     return Days.between(first, last)
 

@@ -64,7 +64,7 @@ def accept(
 
     def read(text: str) -> str:
         if not text:
-            raise Unclear(Bilingual("a number of 40 digits", "40 位数字"))
+            raise Unclear(Bilingual("a 40-digit number", "40 位数字"))
         return text
 
     typed = ask(terminal, "--number", say(terminal.language, "ask_number"), read, number)
@@ -98,21 +98,23 @@ def failure_of_founding(refused: FoundingRefused) -> Failure:
     """Return the three lines for all faults of a founding, each on a line of its own."""
     lines = [ABOUT(subject=one.place, text=one.why) if one.place else one.why for one in refused.faults]
     what = Bilingual(
-        "This founding cannot be used: one thing must be corrected.", "这份创立文件不能用：有一处需要更正。"
+        "This genesis file cannot be used: one problem must be corrected.",
+        "这份创立文件不能用：有一处需要更正。",
     )
     if len(lines) > 1:
         what = Bilingual(
-            "This founding cannot be used: {count} things must be corrected.",
+            "This genesis file cannot be used: {count} problems must be corrected.",
             "这份创立文件不能用：有 {count} 处需要更正。",
             count=len(lines),
         )
     slug = refused.faults[0].slug
-    do = Bilingual("correct it, then type the same again", "请更正后再运行一次")
+    do = Bilingual("correct it, then run the command again", "请更正后再运行一次")
     if slug in NOT_TO_START:
         what, do = (
             Bilingual(
-                "Do not start: this is not what the others have.", "请不要启动：这与别人手里的不一致。"
+                "Do not start: this does not match what the others have.",
+                "请不要启动：这与别人手里的不一致。",
             ),
-            Bilingual("call them, and compare the folders", "请打电话与其他人核对文件夹"),
+            Bilingual("call them and compare the directories", "请打电话与其他人核对文件夹"),
         )
     return Failure(what, join_messages(lines, "\n", "\n"), do, label_of(slug))

@@ -43,10 +43,10 @@ from node.common.failure import Exit
 from node.common.i18n.message import Bilingual
 from node.daemon.gateway_supervisor import GatewayChild, end_with_node, fork_gateway, start_gateway
 
-app = App(name="coopd", help="A node of a financial co-operative's ledger.", version=VERSION)
-keys_app = App(name="keys", help="Keys of this node.")
-db_app = App(name="db", help="The node's database.")
-config_app = App(name="config", help="Settings of this node.")
+app = App(name="coopd", help="Run and manage a node of a financial co-operative's ledger.", version=VERSION)
+keys_app = App(name="keys", help="Manage this node's keys.")
+db_app = App(name="db", help="Check the node's database.")
+config_app = App(name="config", help="Show this node's settings.")
 consensus_app.command(restart_app)
 validator_app.command(validator_rotate, name="rotate")
 validator_app.command(validator_ls, name="ls")
@@ -95,13 +95,13 @@ def run(
     gateway_port: int | None = None,
     log_level: str | None = None,
 ) -> None:
-    """Run the node in the foreground, with its gateway beside it.
+    """Run the node and its gateway in the foreground.
 
     Args:
         gateway: Whether to start the gateway too.
-        listen_host: Address on which other nodes reach this one.
+        listen_host: Address at which other nodes reach this one.
         listen_port: Port on which other nodes reach this one.
-        gateway_port: Port of JSON-RPC.
+        gateway_port: JSON-RPC port.
         log_level: debug, info, warning or error.
     """
     flags = {
@@ -136,7 +136,7 @@ def run(
 
 @app.command
 def gateway(*, lifeline: Annotated[int | None, Parameter(show=False)] = None) -> None:
-    """Run the gateway alone: JSON-RPC, WebSocket, /metrics, beside a running node.
+    """Run only the gateway (JSON-RPC, WebSocket, /metrics), alongside a running node.
 
     Args:
         lifeline: Pipe of the node that started it, and with which it ends.
@@ -155,17 +155,17 @@ def _serve(config: Config) -> None:
 
 @keys_app.command(name="token")
 def keys_token() -> None:
-    """Make a new token for the gateway; the one before is void after the gateway has restarted."""
+    """Generate a new gateway token; the old one stops working when the gateway restarts."""
     path = make_token(load(session.home))
     session.terminal.show({"file": str(path)}, say("The token is in {path}", "令牌在 {path}", path=path))
 
 
 @keys_app.command(name="adopt")
 def keys_adopt(*, after: int) -> None:
-    """Begin a signing record for this consensus key; no other copy of it may run anywhere.
+    """Initialise the signing state for this consensus key; no other copy of the key may be in use.
 
     Args:
-        after: Last height of the network; nothing at or below it will be signed.
+        after: Latest block height of the network; nothing at or below it will be signed.
     """
     from node.daemon.consensus.signer import Signer
     from node.wallet.keyring import Keyring
@@ -173,14 +173,18 @@ def keys_adopt(*, after: int) -> None:
     config = load(session.home)
     session.terminal.confirm(
         Bilingual(
-            "Does no other copy of this key run anywhere?",
+            "Are you sure that no other copy of this key is running anywhere?",
             "请确认：这把密钥没有在别的机器上使用。确认并继续吗？",
         )
     )
     Signer.create(config.guard_path, Keyring(config.keys_path).entry(CONSENSUS_KEY).public_key, after)
     session.terminal.show(
         {"after": after},
-        say("This node signs above height {after:,} only", "本节点只在高度 {after:,} 之上签名", after=after),
+        say(
+            "This node will only sign above height {after:,}",
+            "本节点只在高度 {after:,} 之上签名",
+            after=after,
+        ),
     )
 
 
@@ -189,7 +193,8 @@ def db_check(*, books: bool = False) -> None:
     """Check the database of a stopped or running node: hashes, links, certificates, state root, totals.
 
     Args:
-        books: Add up the whole journal again, too: each account's rows, and the trial balance from them.
+        books: Also recompute the whole journal: each account's entries, and the trial balance derived from
+            them.
     """
     from node.backoffice.accounting.invariants import find_money_faults
     from node.store.integrity import check_store
@@ -213,7 +218,7 @@ def db_check(*, books: bool = False) -> None:
         lambda: "\n".join(
             [
                 say(
-                    "height {height:,}   {transactions:,} transactions   {keys:,} keys of the state   epochs "
+                    "height {height:,}   {transactions:,} transactions   {keys:,} state keys   epochs "
                     "{epochs}",
                     "高度 {height:,}   {transactions:,} 笔交易   状态中有 {keys:,} 个键   共 {epochs} 届",
                     height=report.height,
@@ -234,10 +239,10 @@ def db_check(*, books: bool = False) -> None:
                 ),
                 *(f"height {f['height']:,}: {f['what']}" for f in findings),
                 say(
-                    "Everything is as it was committed, and no money was made or lost.",
+                    "Everything is as it was committed, and no money was created or lost.",
                     "一切与写入时相同，钱没有多出，也没有少。",
                 )
-                + (say(" The journal adds up to the books.", "明细相加与账簿相符。") if books else "")
+                + (say(" The journal agrees with the books.", "明细相加与账簿相符。") if books else "")
                 if report.is_sound
                 else say(
                     "Something is wrong. Check the disk, then: coopd rejoin, or coopd backup restore",
@@ -252,13 +257,13 @@ def db_check(*, books: bool = False) -> None:
 
 @config_app.command(name="show")
 def config_show() -> None:
-    """Show the settings in force, and which of them the environment decides."""
+    """Show the effective settings, and which of them come from environment variables."""
     sys.stdout.write(render(load(session.home), os.environ))
 
 
 @config_app.command(name="default")
 def config_default() -> None:
-    """Show all settings with their defaults and what they mean."""
+    """Show all settings with their defaults and descriptions."""
     sys.stdout.write(render(Config(Path())))
 
 
@@ -274,14 +279,14 @@ def launch(
     quiet: bool = False,
     yes: Annotated[bool, Parameter(name=["--yes", "-y"])] = False,
 ) -> Any:
-    """A node of a financial co-operative's ledger.
+    """Run and manage a node of a financial co-operative's ledger.
 
     Args:
-        home: Data folder; without it COOPD_HOME, of a local cluster COOPD_LOCALNET.
+        home: Data directory. Default: COOPD_HOME, or COOPD_LOCALNET for a local cluster.
         json: Print each result as one line of JSON; a list is one array.
         lang: en or zh.
         quiet: Print results only.
-        yes: Do not ask.
+        yes: Do not ask for confirmation.
     """
     session.terminal = Terminal(json=json, quiet=quiet, yes=yes, language=lang or default_language())
     session.home = home

@@ -40,7 +40,7 @@ def ask(
             return read(usual if given is None else given)
         except Unclear as wanted:
             why = Bilingual(
-                "{option} is {given!r}; right is {wanted}.",
+                "{option} is {given!r}; expected {wanted}.",
                 "{option} 写的是 {given!r}；应为 {wanted}。",
                 option=option,
                 given=given,
@@ -57,12 +57,12 @@ def ask(
         raise Failure(
             Bilingual("An answer is missing.", "还缺一项回答。"),
             Bilingual(
-                "nobody is there to ask, and {option} says nothing.",
+                "there is no terminal to ask at, and {option} was not given.",
                 "无人可以询问，也没有给出 {option}。",
                 option=option,
             ),
             Bilingual(
-                "add {option}, or type the command at a terminal",
+                "add {option}, or run the command in a terminal",
                 "请加上 {option}，或在终端中输入命令",
                 option=option,
             ),

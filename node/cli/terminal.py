@@ -83,10 +83,10 @@ class Terminal:
             raise Failure(
                 NOTHING_SIGNED,
                 Bilingual(
-                    "nobody is there to answer: standard input is not a terminal.",
+                    "confirmation is not possible: standard input is not a terminal.",
                     "无人可以确认：标准输入不是终端。",
                 ),
-                Bilingual("add --yes when a script may sign", "若允许脚本签名，请加 --yes"),
+                Bilingual("add --yes to let a script sign", "若允许脚本签名，请加 --yes"),
                 "cli.not_confirmed",
             )
         how = "输入“是”确认，直接回车取消：" if self.language == "zh" else " [y/N] "
@@ -111,7 +111,7 @@ class Terminal:
             raise Failure(
                 Bilingual("Nothing was done: a secret is missing.", "没有执行：缺少要输入的内容。"),
                 Bilingual(
-                    "{prompt}: nobody is there to type it.",
+                    "{prompt}: there is no terminal to enter it at.",
                     "{prompt}：没有人可以输入。",
                     prompt=self.translate(prompt).rstrip(":： "),
                 ),
@@ -241,7 +241,7 @@ def _failure_of_path(error: OSError) -> Failure:
     return Failure(
         Bilingual("{path} cannot be used.", "无法使用 {path}。", path=error.filename),
         SENTENCE(text=as_message(error.strerror)),
-        Bilingual("check the name, and who may use it", "请核对名称和访问权限"),
+        Bilingual("check the name and its permissions", "请核对名称和访问权限"),
         "cli.bad_file",
         Exit.USAGE,
     )
@@ -264,10 +264,10 @@ def check_utf8(words: Iterable[str]) -> None:
 def failure_of_bug(bug: Exception) -> Failure:
     """Return the failure for an exception that nothing expects."""
     return Failure(
-        Bilingual("The program met a fault of its own.", "程序自身出错。"),
+        Bilingual("An internal error occurred.", "程序自身出错。"),
         SENTENCE_ABOUT(subject=type(bug).__name__, text=str(bug)[:300]),
         Bilingual(
-            "run the same again with {debug}=1 in the environment and report what it prints",
+            "run the command again with {debug}=1 in the environment and report what it prints",
             "请设环境变量 {debug}=1 再运行一次，并报告其输出",
             debug=DEBUG,
         ),

@@ -128,14 +128,14 @@ class Words:
             typed = [f for index, f in enumerate(fields) if owner is None or index != at]
             raise _refused(
                 Bilingual(
-                    "{name} takes {count} arguments, {texts} were typed",
+                    "{name} takes {count} arguments, but {texts} were given",
                     "{name} 需要 {count} 个参数，输入了 {texts} 个",
                     name=name,
                     count=len(typed),
                     texts=len(texts),
                 ),
                 Bilingual(
-                    "as in: coop call {name} {method} {names}",
+                    "for example: coop call {name} {method} {names}",
                     "例如：coop call {name} {method} {names}",
                     name=contract.name,
                     method=method.name,
@@ -278,7 +278,7 @@ class Words:
         found = self.client.call("members_byAccount", account=self.home.write_address(address))["value"]
         if found is None:
             name = self.home.name_of(address)
-            why = Bilingual("{name} is no member yet.", "{name} 还不是社员。", name=name)
+            why = Bilingual("{name} is not a member yet.", "{name} 还不是社员。", name=name)
             raise NoMember(
                 Bilingual("There is no such member.", "没有找到这位社员。"),
                 why,
@@ -367,7 +367,7 @@ def read_memo(text: str) -> bytes:
     memo = text.encode()
     if len(memo) > MEMO_BYTES_MAX:
         why = Bilingual(
-            "a memo has at most {most} bytes, yours has {has:,}.",
+            "a memo can have at most {most} bytes; yours has {has:,}.",
             "附言最多 {most} 字节，这条有 {has:,} 字节；一个汉字占 3 字节。",
             most=MEMO_BYTES_MAX,
             has=len(memo),
@@ -405,7 +405,7 @@ def split_call(text: str) -> list[str]:
             return words
     raise _refused(
         Bilingual("a call is empty, or a quote in it is not closed", "有一项是空的，或引号没有配对"),
-        Bilingual("as in: 'shares.buy 1 5'", "例如：'shares.buy 1 5'"),
+        Bilingual("for example: 'shares.buy 1 5'", "例如：'shares.buy 1 5'"),
     )
 
 
@@ -425,7 +425,7 @@ def find_contract(name: str) -> "Contract":
         close = join_messages(get_close_matches(name, sorted(session.contracts().by_name)))
         raise _refused(
             Bilingual("there is no contract {name}", "没有合约 {name}", name=name[:40]),
-            Bilingual("the closest: {close}", "相近的有：{close}", close=close)
+            Bilingual("closest matches: {close}", "相近的有：{close}", close=close)
             if close
             else Bilingual("see: coop call --help", "请看：coop call --help"),
         )
@@ -451,7 +451,7 @@ def find_method(name: str) -> FoundMethod:
             name=contract.name,
             wanted=wanted[:40],
         ),
-        Bilingual("it has: {names}", "可用：{names}", names=names),
+        Bilingual("available: {names}", "可用：{names}", names=names),
     )
 
 
@@ -463,9 +463,9 @@ def explain_kind(kind: Kind) -> str:
         case Data(name="address"):
             return say("a contact or an address", "联系人或账号")
         case Data(name="hash"):
-            return say("0x-hex, or @FILE for the digest of a file", "0x 开头的校验码，或 @文件")
+            return say("0x-hex, or @FILE for the hash of a file", "0x 开头的校验码，或 @文件")
         case Data(name=name) if name.startswith("program"):
-            return say("calls as in ", "要办的事，例如 ") + "'treasury.approve 3; assets.set_status CNY 1'"
+            return say("calls such as ", "要办的事，例如 ") + "'treasury.approve 3; assets.set_status CNY 1'"
         case Integer(name=name) if name in AMOUNT_NAMES:
             return say("an amount such as 25.50", "金额，例如 25.50")
         case Integer(name="seconds"):

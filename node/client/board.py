@@ -87,17 +87,18 @@ def load_council(home: Path) -> Council:
     if not council.names:
         raise Failure(
             Bilingual(
-                "Nothing was signed: no key of the council is here.", "没有签名：这里没有理事会的密钥。"
+                "Nothing was signed: none of the board's keys is here.", "没有签名：这里没有理事会的密钥。"
             ),
             Bilingual(
-                "rule: {threshold} of {size} keys decide; none of them is in {path}.",
+                "rule: {threshold} of {size} keys must sign; none of them is in {path}.",
                 "规则：{size} 把密钥中须 {threshold} 把；{path} 中一把也没有。",
                 threshold=council.threshold,
                 size=council.size,
                 path=home / "keys",
             ),
             Bilingual(
-                "bring a key there, or decide where one is", "请把一个密钥放到那里，或到有密钥的地方作决定"
+                "put a key there, or run the command on a machine that has one",
+                "请把一个密钥放到那里，或到有密钥的地方作决定",
             ),
             "E1112 tx.needs_signatures",
             Exit.MORE_SIGNATURES,
@@ -105,7 +106,7 @@ def load_council(home: Path) -> Council:
     council = replace(council, names=council.names[: council.threshold])
     session.terminal.note(
         say(
-            "With the keys {names} of the council, in {folder}:",
+            "Using the board's keys {names}, in {folder}:",
             "将使用理事会的密钥 {names}，位于 {folder}：",
             names=", ".join(council.names),
             folder=home / "keys",
@@ -127,12 +128,13 @@ def read_council(home: Path) -> Council:
     except ValueError:
         raise Failure(
             Bilingual(
-                "Nothing was signed: the keys of the council are not here.",
+                "Nothing was signed: the board's keys are not here.",
                 "没有签名：理事会的密钥不在这里。",
             ),
             Bilingual("{path} is missing or cannot be read.", "{path} 不存在或无法读取。", path=path),
             Bilingual(
-                "name the folder of the council's keys: --board DIR", "请指定理事会密钥的文件夹：--board DIR"
+                "specify the directory with the board's keys: --board DIR",
+                "请指定理事会密钥的文件夹：--board DIR",
             ),
             "council.missing",
             Exit.USAGE,
@@ -201,9 +203,8 @@ def _propose_to_others(
     session.terminal.show(
         {"id": receipt["id"], "height": receipt["height"], "pending": pending, "approvalsMissing": others},
         say(
-            "Proposed as program {pending} with the key {name}: {others} more of the {size} keys "
-            "decide, within {days} days.\n"
-            "Each of them types: coop multisig approve {pending}",
+            "Proposed as program {pending} with the key {name}: {others} more of the {size} keys must "
+            "approve within {days} days.\nEach key holder runs: coop multisig approve {pending}",
             "已用密钥 {name} 提出 {pending} 号待签事项：{size} 把密钥中还须 {others} 把在 {days} 天内"
             "同意。\n"
             "请他们各自输入：coop multisig approve {pending}",
@@ -225,15 +226,15 @@ def _find_proposer(client: RpcClient, genesis: Genesis, council: Council) -> str
     raise Failure(
         Bilingual("Nothing was signed: more keys are needed.", "没有签名：还需要更多密钥。"),
         Bilingual(
-            "rule: {threshold} of {size} keys decide; none of the {count} that are here has an account to "
-            "propose it from.",
+            "rule: {threshold} of {size} keys must sign; none of the {count} on this machine has an account "
+            "to propose from.",
             "规则：{size} 把密钥中须 {threshold} 把；这里有 {count} 把，但都没有可用来提议的账户。",
             threshold=council.threshold,
             size=council.size,
             count=len(council.names),
         ),
         Bilingual(
-            "let the registrar open that account, or bring the other keys here",
+            "ask the registrar to open that account, or bring the other keys here",
             "请让登记员开户，或把其他密钥带来",
         ),
         "E1112 tx.needs_signatures",

@@ -24,13 +24,17 @@ def open_own_envelope(file: Path) -> bytes:
     Raises:
         Failure: envelope.not_for_you.
     """
-    with disk_errors("export.disk", Bilingual("read the sealed file", "读取加密文件")):
+    with disk_errors("export.disk", Bilingual("read the encrypted file", "读取加密文件")):
         content = try_envelope(file.read_bytes())
     if content is None:
         raise Failure(
-            Bilingual("{file} cannot be opened.", "打不开 {file}。", file=file),
-            Bilingual("it was changed, or is sealed for somebody else.", "它被改动过，或是给别人的。"),
-            Bilingual("name the key with --as, or ask for it again", "请用 --as 指定密钥，或重新索取"),
+            Bilingual("{file} cannot be decrypted.", "打不开 {file}。", file=file),
+            Bilingual(
+                "it was modified, or is encrypted for another recipient.", "它被改动过，或是给别人的。"
+            ),
+            Bilingual(
+                "specify the key with --as, or ask for the file again", "请用 --as 指定密钥，或重新索取"
+            ),
             "envelope.not_for_you",
         )
     return content

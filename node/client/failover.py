@@ -115,10 +115,11 @@ def check_chain(url: str, served: str, pinned: str) -> None:
     if served != pinned:
         raise Failure(
             Bilingual(
-                "Not connected: this node serves another chain than yours.", "未连接：这个节点属于另一本账。"
+                "Not connected: this node serves a different chain from yours.",
+                "未连接：这个节点属于另一本账。",
             ),
             Bilingual(
-                "{url} has another genesis; a wrong node would look like this.",
+                "{url} has a different genesis; it may be the wrong node.",
                 "{url} 的创世与这里的不同；连错节点就会是这样。",
                 url=url,
             ),

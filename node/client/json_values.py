@@ -130,7 +130,7 @@ def _read(kind: Kind, given: Any, hrp: str, name: str) -> Value:
                 raise Rejected(
                     Code.TYPE,
                     Bilingual(
-                        "{name}: an amount is a decimal string of minor units",
+                        "{name}: an amount must be a decimal string of minor units",
                         "{name} 须写成十进制文字，以最小单位计",
                         name=name,
                     ),
@@ -203,7 +203,7 @@ def read_address(text: str, hrp: str) -> Address:
     if found != hrp:
         raise Rejected(
             Code.BAD_ADDRESS,
-            Bilingual("an address of this network begins with {hrp}1", "本社的账号以 {hrp}1 开头", hrp=hrp),
+            Bilingual("an address on this network begins with {hrp}1", "本社的账号以 {hrp}1 开头", hrp=hrp),
         )
     return address
 

@@ -76,9 +76,9 @@ def check_list_length(method: str, rows: list[Any]) -> None:
     """
     if len(rows) > LIST_ROWS_MAX:
         raise Failure(
-            Bilingual("The list is too long to be shown whole.", "列表过长，无法全部显示。"),
+            Bilingual("The list is too long to be shown in full.", "列表过长，无法全部显示。"),
             Bilingual(
-                "{method}: more than {most:,} rows, the limit.",
+                "{method}: more than the limit of {most:,} entries.",
                 "{method}：超过上限 {most:,} 行。",
                 method=method,
                 most=LIST_ROWS_MAX,

@@ -122,7 +122,7 @@ class ArgumentReader:
         asset = self.speaker.find_asset(field.kind, scope)
         if asset is None and self.words.has_currencies():
             why = Bilingual(
-                "the currency of {name} cannot be told: what it belongs to is not shown to you",
+                "the currency of {name} cannot be determined: you cannot see the record that it belongs to",
                 "看不到相关的记录，无法确定{name}的币种",
                 name=self.speaker.name(field.name),
             )
@@ -149,7 +149,7 @@ class ArgumentReader:
         name = self.speaker.name(field.name)
         why = Bilingual("{name} cannot be {text!r}", "{name}不能是 {text!r}", name=name, text=text[:60])
         how = explain_argument(self.speaker, field.kind)
-        return refuse(why, Bilingual("type {how}", "请填写：{how}", how=how))
+        return refuse(why, Bilingual("enter {how}", "请填写：{how}", how=how))
 
 
 def _has_amounts(kind: Kind) -> bool:
@@ -178,7 +178,7 @@ def _choose(called: str, text: str, titles: dict[int, str]) -> int:
         )
     )
     offered = ", ".join(f'{n} "{show_line(titles[n])}"' for n in [*(fitting or titles)][:OFFERED_MAX])
-    how = Bilingual("type the number of one: {offered}", "请改填编号：{offered}", offered=offered)
+    how = Bilingual("enter the number of one of these: {offered}", "请改填编号：{offered}", offered=offered)
     raise refuse(why, how if offered else Bilingual("wait until there is one", "现在一个也没有"))
 
 
@@ -187,7 +187,9 @@ def explain_argument(wording: Wording, kind: Kind) -> str:
     match kind := bare(kind):
         case Many(kind=inner, high=high):
             each = explain_argument(wording, inner)
-            return say("up to {n}, with commas: {each}", "最多 {n} 项，用逗号隔开：{each}", n=high, each=each)
+            return say(
+                "up to {n}, separated by commas: {each}", "最多 {n} 项，用逗号隔开：{each}", n=high, each=each
+            )
         case Fields(fields=fields):
             return ":".join(wording.name(field.name).upper() for field in fields)
         case Number() | Integer(name="fund"):
@@ -195,7 +197,7 @@ def explain_argument(wording: Wording, kind: Kind) -> str:
         case Named():
             return say(", ", "、").join(map(wording.state, kind.words.values()))
         case Integer(name=name) if name in PERCENT_DIGITS:
-            return say("per cent, such as 2.5%", "百分比，例如 2.5%")
+            return say("a percentage, such as 2.5%", "百分比，例如 2.5%")
         case Integer(name="day"):
             return say("a date, or +3d from now", "日期，或 +3d（从现在起）")
         case Integer(name="asset"):
@@ -205,7 +207,7 @@ def explain_argument(wording: Wording, kind: Kind) -> str:
         case Text(high=high):
             return say("text of at most {n} bytes", "文字，最多 {n} 字节", n=high)
         case Data(name="seal"):
-            return say("secret words, to be typed again later", "暗语，以后要再输入一次")
+            return say("a secret phrase, to be entered again later", "暗语，以后要再输入一次")
         case Flag():
             return say("yes or no", "是或否")
     return explain_kind(kind)

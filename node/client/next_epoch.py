@@ -49,7 +49,7 @@ def list_chosen(
         if now.pop(name, None) is None:
             raise _no_such(
                 name,
-                Bilingual("certifies now", "本届在任"),
+                Bilingual("is a current validator", "本届在任"),
                 sorted(one["operator"] for one in answer["epoch"]["validators"]),
             )
     chosen = list(now.values()) + [_find_ready(answer, name) for name in add]
@@ -73,14 +73,14 @@ def list_obstacles(answer: dict[str, Any], engine: str, chosen: list[dict[str, A
                     engine=engine.upper(),
                 ),
                 Bilingual(
-                    "rule: at least {low}; this change has {count}: {names}.",
+                    "rule: at least {low} are required; this change has {count}: {names}.",
                     "规则：至少 {low}；这项变更有 {count}：{names}。",
                     low=low,
                     count=len(chosen),
                     names=names,
                 ),
                 Bilingual(
-                    "add operators that are ready: --add NAME. Who is: coopd consensus migrate status",
+                    "add operators that are ready: --add NAME. To list them: coopd consensus migrate status",
                     "请加入已就绪者：--add NAME。查看：coopd consensus migrate status",
                 ),
                 "registry.too_few",
@@ -90,10 +90,10 @@ def list_obstacles(answer: dict[str, Any], engine: str, chosen: list[dict[str, A
     for one in chosen:
         said = ready.get(one["consensusKey"])
         if said is None or said["blocksLeft"] <= 0:
-            when = Bilingual("never said so", "从未声明")
+            when = Bilingual("has never done so", "从未声明")
             if said is not None:
                 when = Bilingual(
-                    "said so at block {height:,}", "在区块 {height:,} 声明过", height=said["height"]
+                    "last did so at block {height:,}", "在区块 {height:,} 声明过", height=said["height"]
                 )
             found.append(_not_ready(one, when, answer))
         elif engine not in said["engines"]:
@@ -117,15 +117,16 @@ def list_suspended(evidence: dict[str, Any], chosen: list[dict[str, Any]]) -> li
                         operator=one["operator"],
                     ),
                     Bilingual(
-                        "rule: nobody against whom evidence stands; {operator} is convicted of a {kind} at "
-                        "block {height:,}.",
+                        "rule: an operator with evidence of misbehaviour against it cannot be a validator; "
+                        "{operator} was convicted of a {kind} at block {height:,}.",
                         "规则：有违规记录的不能参加；{operator} 在区块 {height:,} 被认定 {kind}。",
                         operator=deed["operator"],
                         kind=deed["kind"].replace("_", " "),
                         height=deed["height"],
                     ),
                     Bilingual(
-                        "see: coopd validator evidence; lift it: coopd validator lift {operator}",
+                        "see: coopd validator evidence; to reinstate the operator: coopd validator lift "
+                        "{operator}",
                         "请看：coopd validator evidence；解除：coopd validator lift {operator}",
                         operator=deed["operator"],
                     ),
@@ -148,9 +149,11 @@ def list_taken_over(taken: list[int], *, is_return: bool) -> list[Failure]:
         return []
     return [
         Failure(
-            Bilingual("Nothing was decided: this is for members to decide.", "未作决定：这件事由社员决定。"),
             Bilingual(
-                "rule: what members have taken over, the council decides no more.",
+                "Nothing was decided: this is for the members to decide.", "未作决定：这件事由社员决定。"
+            ),
+            Bilingual(
+                "rule: the board can no longer make decisions that the members have taken over.",
                 "规则：社员已收回的事项，理事会不再决定。",
             ),
             Bilingual(
@@ -183,15 +186,15 @@ def _find_ready(answer: dict[str, Any], name: str) -> dict[str, Any]:
     if len(found) > 1:
         keys = ", ".join(one["consensusKey"][2:18] for one in found)
         raise Failure(
-            Bilingual("Which {name} is meant?", "指的是哪个 {name}？", name=name),
+            Bilingual("Which operator named {name} do you mean?", "指的是哪个 {name}？", name=name),
             Bilingual(
-                "{count} are ready under that name, with the keys {keys}...",
+                "{count} operators with that name are ready, with the keys {keys}...",
                 "有 {count} 个以这个名字就绪，密钥为 {keys}...",
                 count=len(found),
                 keys=keys,
             ),
             Bilingual(
-                "name the key: --add {consensus_key}",
+                "specify the key: --add {consensus_key}",
                 "请指定密钥：--add {consensus_key}",
                 consensus_key=found[0]["consensusKey"][2:18],
             ),
@@ -211,16 +214,16 @@ def _check_once(chosen: list[dict[str, Any]]) -> None:
     if twice is not None:
         raise Failure(
             Bilingual(
-                "Nothing was decided: an operator would certify twice.",
+                "Nothing was decided: an operator would have two validators.",
                 "未作决定：一家运营方将签名确认两次。",
             ),
             Bilingual(
-                "rule: one operator, one vote; {twice} certifies already.",
+                "rule: each operator has one vote; {twice} is already a validator.",
                 "规则：一家运营方一票；{twice} 已经在任。",
                 twice=twice,
             ),
             Bilingual(
-                "leave out --add {twice}, or take its old key out: --remove {twice}",
+                "omit --add {twice}, or remove its old key: --remove {twice}",
                 "请去掉 --add {twice}，或移除其旧密钥：--remove {twice}",
                 twice=twice,
             ),
@@ -231,14 +234,19 @@ def _check_once(chosen: list[dict[str, Any]]) -> None:
 def _no_such(name: str, what: Bilingual, names: list[str]) -> Failure:
     return Failure(
         Bilingual(
-            "Nothing was decided: no operator {name} {what}.",
+            "Nothing was decided: no operator named {name} {what}.",
             "未作决定：没有{what}的运营方 {name}。",
             name=name[:70],
             what=what,
         ),
-        Bilingual("who {what}: {names}.", "{what}者：{names}。", what=what, names=", ".join(names) or NOBODY),
         Bilingual(
-            "name one of them, or on its node first: coopd validator ready",
+            "the operator must be one that {what} (at present: {names}).",
+            "{what}者：{names}。",
+            what=what,
+            names=", ".join(names) or NOBODY,
+        ),
+        Bilingual(
+            "choose one of them, or first run this on the operator's node: coopd validator ready",
             "请从中指定一个，或先在其节点执行：coopd validator ready",
         ),
         "registry.no_operator",
@@ -247,9 +255,10 @@ def _no_such(name: str, what: Bilingual, names: list[str]) -> Failure:
 
 def _change_pending(pending: dict[str, Any]) -> Failure:
     return Failure(
-        Bilingual("Nothing was decided: another change is decided already.", "未作决定：已有另一变更。"),
+        Bilingual("Nothing was decided: another change is already scheduled.", "未作决定：已有另一变更。"),
         Bilingual(
-            "rule: one change at a time; that to {protocol} seals at block {seal_height:,}, {pending}.",
+            "rule: only one change can be scheduled at a time; the change to {protocol} has its seal at "
+            "block {seal_height:,}, {pending}.",
             "规则：一次一个变更；改为 {protocol} 者在区块 {seal_height:,} 交接，{pending}。",
             protocol=pending["protocol"].upper(),
             seal_height=pending["sealHeight"],
@@ -271,8 +280,8 @@ def _not_ready(one: dict[str, Any], when: str, answer: dict[str, Any]) -> Failur
             operator=one["operator"],
         ),
         Bilingual(
-            "rule: every validator says so at most {ready_blocks:,} blocks before; {operator} "
-            "{when}, the chain is at {height:,}.",
+            "rule: every validator must have declared itself ready within the last {ready_blocks:,} blocks; "
+            "{operator} {when}, and the chain is at block {height:,}.",
             "规则：每个验证者须在 {ready_blocks:,} 个区块内声明；{operator} {when}，账本在 {height:,}。",
             ready_blocks=answer["readyBlocks"],
             operator=one["operator"],
@@ -280,7 +289,7 @@ def _not_ready(one: dict[str, Any], when: str, answer: dict[str, Any]) -> Failur
             height=answer["height"],
         ),
         Bilingual(
-            "on the node of {operator}: coopd validator ready",
+            "on the node of {operator}, run: coopd validator ready",
             "请在 {operator} 的节点执行：coopd validator ready",
             operator=one["operator"],
         ),
@@ -291,19 +300,19 @@ def _not_ready(one: dict[str, Any], when: str, answer: dict[str, Any]) -> Failur
 def _lacks_engine(one: dict[str, Any], said: dict[str, Any], engine: str) -> Failure:
     return Failure(
         Bilingual(
-            "Nothing was decided: the software of {operator} lacks the engine.",
+            "Nothing was decided: the software of {operator} does not support this engine.",
             "未作决定：{operator} 的软件没有这个引擎。",
             operator=one["operator"],
         ),
         Bilingual(
-            "rule: every validator knows {engine}; {software} knows {names}.",
+            "rule: every validator must support {engine}; {software} supports {names}.",
             "规则：每个验证者须支持 {engine}；{software} 支持 {names}。",
             engine=engine.upper(),
             software=said["software"],
             names=", ".join(said["engines"]),
         ),
         Bilingual(
-            "upgrade the node of {operator}, then there: coopd validator ready",
+            "upgrade the node of {operator}, then run this on it: coopd validator ready",
             "请升级 {operator} 的节点，然后在其上：coopd validator ready",
             operator=one["operator"],
         ),

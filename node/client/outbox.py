@@ -130,7 +130,7 @@ class Outbox:
         Raises:
             OperationError: member.disk.
         """
-        with disk_errors("member.disk", Bilingual("save what was signed", "保存已签名的业务")):
+        with disk_errors("member.disk", Bilingual("save the signed transaction", "保存已签名的业务")):
             for folder in (self._folder.parent, self._folder):
                 if not folder.is_dir():
                     folder.mkdir(mode=0o700, exist_ok=True)
@@ -156,7 +156,7 @@ class Outbox:
             if not file.exists():
                 return None  # Another command has got its answer just now.
             do = Bilingual(
-                "see in coop statement whether it was done; then remove the file",
+                "check with coop statement whether it went through; then remove the file",
                 "请先用 coop statement 查看是否已入账，再删除这个文件",
             )
             raise BadInput(

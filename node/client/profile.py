@@ -99,11 +99,11 @@ class MemberHome:
         if file.exists() and file.read_bytes() != document and not replace:
             raise Failure(
                 Bilingual(
-                    "Not connected: this node serves another chain than yours.",
+                    "Not connected: this node serves a different chain from yours.",
                     "未连接：这个节点属于另一本账。",
                 ),
                 Bilingual(
-                    "{file} pins another genesis; a wrong node would look like this.",
+                    "{file} pins a different genesis; this may be the wrong node.",
                     "{file} 固定的是另一创世；连错节点就会是这样。",
                     file=file,
                 ),
@@ -172,12 +172,11 @@ class MemberHome:
             return EpochChain.restore(genesis, _load_json(file, Seen))
         except (BadInput, Rejected) as broken:
             raise Failure(
-                Bilingual(
-                    "What was proved of this chain before cannot be read.", "之前对这本账的证明无法读取。"
-                ),
+                Bilingual("The saved proofs for this chain cannot be read.", "之前对这本账的证明无法读取。"),
                 SENTENCE_ABOUT(subject=file, text=as_message(broken)),
                 Bilingual(
-                    "restore it from a backup, or remove it; without it a node could hide a fork from you",
+                    "restore it from a backup, or remove it; if you remove it, a node could hide a fork from "
+                    "you",
                     "请从备份恢复，或将其删除；没有它，就看不出服务器给您的是不是另一本账",
                 ),
                 "member.epochs_damaged",
@@ -268,11 +267,11 @@ class MemberHome:
                 close = [names[near] for near in get_close_matches(fold_name(who), sorted(names))]
                 raise Failure(
                     Bilingual("There is nobody called {who} here.", "这里没有叫 {who} 的人。", who=who[:40]),
-                    Bilingual("the closest: {names}.", "相近的有：{names}。", names=join_messages(close))
+                    Bilingual("closest matches: {names}.", "相近的有：{names}。", names=join_messages(close))
                     if close
                     else Bilingual("no contact or key has that name.", "没有这个名字的联系人或密钥。"),
                     Bilingual(
-                        "type the address, or add it: coop contacts add {who} ADDRESS",
+                        "enter the address, or add it: coop contacts add {who} ADDRESS",
                         "请输入账号，或添加联系人：coop contacts add {who} ADDRESS",
                         who=who[:40],
                     ),
@@ -287,14 +286,14 @@ class MemberHome:
             ) from None
         if hrp != chain.hrp:
             raise Failure(
-                Bilingual("The address is of another network.", "这不是本社的账号。"),
+                Bilingual("The address belongs to another network.", "这不是本社的账号。"),
                 Bilingual(
-                    "it begins with {hrp}1, addresses here begin with {chain}1.",
+                    "it begins with {hrp}1, but addresses here begin with {chain}1.",
                     "它以 {hrp}1 开头，这里的账号以 {chain}1 开头。",
                     hrp=hrp,
                     chain=chain.hrp,
                 ),
-                Bilingual("ask for an address of this co-operative", "请索取本社的账号"),
+                Bilingual("ask for an address at this co-operative", "请索取本社的账号"),
                 "E1130 auth.bad_address",
             )
         return address
@@ -331,12 +330,12 @@ class MemberHome:
         raise Failure(
             NOTHING_SIGNED,
             Bilingual(
-                "{text!r} is no public key, and no key here has that name.",
+                "{text!r} is not a public key, and no key here has that name.",
                 "{text!r} 不是公钥，本机也没有这个名称的密钥。",
                 text=text[:70],
             ),
             Bilingual(
-                "copy 0x and 66 signs from what its owner sees with: coop key show",
+                "copy the 0x and 66 characters that its owner sees with: coop key show",
                 "请抄全 0x 和后面的 66 个字符；本人可以这样查看：coop key show",
             ),
             "cli.bad_key",
@@ -380,17 +379,17 @@ class MemberHome:
                 Bilingual("There is no key here.", "这里没有密钥。"),
                 Bilingual("{path} is empty.", "{path} 是空的。", path=self.path / "keys"),
                 Bilingual(
-                    "make one: coop key new NAME, or coop key recover NAME",
+                    "create one: coop key new NAME, or coop key recover NAME",
                     "请新建：coop key new NAME，或 coop key recover NAME",
                 ),
                 "member.no_key",
                 Exit.USAGE,
             )
         raise Failure(
-            Bilingual("Which key should act?", "用哪个密钥？"),
+            Bilingual("Which key should be used?", "用哪个密钥？"),
             Bilingual("there are several: {names}.", "有多个：{names}。", names=join_messages(names)),
             Bilingual(
-                "name one, as in: coop --as {names} me",
+                "choose one, for example: coop --as {names} me",
                 "请指定一个，例如：coop --as {names} me",
                 names=names[0],
             ),
@@ -455,7 +454,7 @@ def _damaged(file: Path, do: Bilingual) -> BadInput:
 def _not_connected(path: Path) -> Failure:
     return Failure(
         Bilingual("Not connected to a co-operative yet.", "尚未连接合作社。"),
-        Bilingual("{path} holds no chain.", "{path} 中没有账本。", path=path),
+        Bilingual("{path} contains no chain.", "{path} 中没有账本。", path=path),
         Bilingual(
             "connect to a node: coop connect http://127.0.0.1:9500",
             "请连接节点：coop connect http://127.0.0.1:9500",

@@ -63,7 +63,7 @@ class RpcClient:
     """
 
     when_silent = Bilingual(
-        "check that it runs (coopd status), or connect to another one: coop connect URL",
+        "check that it is running (coopd status), or connect to another one: coop connect URL",
         "请确认它在运行（coopd status），或连接另一个：coop connect URL",
     )
 
@@ -184,7 +184,7 @@ class RpcClient:
             self._connection.close()  # what is left of the answer would stand before the next one
             raise self._unusable(
                 Bilingual(
-                    "its answer has more than {most:,} bytes, the limit",
+                    "its answer exceeds the limit of {most:,} bytes",
                     "应答超过上限 {most:,} 字节",
                     most=ANSWER_BYTES_MAX,
                 ),
@@ -204,9 +204,11 @@ class RpcClient:
     def _unusable(self, why: Bilingual, sends: bool) -> Failure:
         """A proxy that answers with a page of its own may have passed the transaction on."""
         return Failure(
-            Bilingual("The node's answer cannot be used.", "节点的应答不可用。"),
+            Bilingual("The node's response cannot be used.", "节点的应答不可用。"),
             SENTENCE_ABOUT(subject=self.url, text=why),
-            Bilingual("check the address: is a coopd gateway there?", "请核对地址：那里是 coopd 网关吗？"),
+            Bilingual(
+                "check that the address is that of a coopd gateway", "请核对地址：那里是 coopd 网关吗？"
+            ),
             "rpc.unusable",
             Exit.UNKNOWN if sends else Exit.UNREACHABLE,
             is_applied_unknown=sends,
@@ -246,7 +248,7 @@ def _read_address(url: str) -> _Address:
         Bilingual("The address of the node is not usable.", "节点地址不可用。"),
         Bilingual("{url!r} is not http://host:port.", "{url!r} 不是 http://主机:端口。", url=url[:80]),
         Bilingual(
-            "give it as in: coop connect http://127.0.0.1:9500", "请写成：coop connect http://127.0.0.1:9500"
+            "for example: coop connect http://127.0.0.1:9500", "请写成：coop connect http://127.0.0.1:9500"
         ),
         "cli.bad_url",
         Exit.USAGE,

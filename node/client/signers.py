@@ -107,12 +107,12 @@ def not_signer(name: str, address: Address) -> Failure:
             "The key {name} does not sign for this account.", "密钥 {name} 不能为这个账户签名。", name=name
         ),
         Bilingual(
-            "{account} has other keys: this one was replaced, or does not count yet.",
+            "{account} has other keys: this one was replaced, or is not in effect yet.",
             "{account} 用的是别的密钥：这一把已被换掉，或还没有生效。",
             account=account,
         ),
         Bilingual(
-            "wait until a recovery has ended, or name another key with --as: coop key show",
+            "wait until the recovery is complete, or choose another key with --as: coop key show",
             "请等找回账户的等待期结束，或用 --as 换一把密钥：coop key show",
         ),
         "member.other_key",

@@ -126,8 +126,8 @@ def warn_of_equal(actor: Actor, actors: tuple[Address, ...], calls: tuple[Value,
             outbox.remove(one.signed.id)
             continue
         is_open, cure = standing is Standing.OPEN, f"coop tx resend {one.ref}"
-        why = say("an equal transaction was sent before, and ", "此前已提交过一笔相同的业务，")
-        why += say("is still open.", "还没有结果。") if is_open else say("was done.", "已经入账。")
+        why = say("an identical transaction was sent before, and ", "此前已提交过一笔相同的业务，")
+        why += say("is still pending.", "还没有结果。") if is_open else say("was completed.", "已经入账。")
         warning = say(
             "Warning: {why} This is a second one. For the first: ",
             "注意：{why}现在签的是第二笔。查看第一笔：",
@@ -192,7 +192,8 @@ def settle(words: Words, one: Unanswered, receipt: dict[str, Any]) -> "tuple[Pro
         proven = prove(words.client, one.signed.id, one.record.transaction, session.home.epochs())
     except (Failure, OperationError) as error:
         said = say(
-            "committed {ref}, says the node, at height {height:,}; but its receipt:",
+            "the node reports {ref} as committed at height {height:,}, but there is a problem with its "
+            "receipt:",
             "服务器说 {ref} 已入账（账页 {height:,}），但回执有问题：",
             **receipt,
         )
@@ -219,7 +220,8 @@ def _refuse(receipt: dict[str, Any], words: Words) -> Failure:
 def leave_open(failure: Failure, one: Unanswered) -> Failure:
     """Return a failure as one after which a transaction may still be done, with the one safe way on."""
     do = Bilingual(
-        "do not sign it anew; this sends the very same one: ", "请不要再付一次。原样重发，只会办理一次："
+        "do not sign it again; to resend the same transaction, run: ",
+        "请不要再付一次。原样重发，只会办理一次：",
     )
     do += f"coop tx resend {one.ref}"
     return Failure(failure.what, failure.why, do, failure.label, Exit.UNKNOWN, is_applied_unknown=True)
@@ -259,13 +261,13 @@ def _find_granted_gas(actor: Actor, sponsor: Address) -> int:
     raise Failure(
         NOTHING_SIGNED,
         Bilingual(
-            "{who} pays for no gas of {name}.",
+            "{who} does not sponsor gas for {name}.",
             "{who} 没有为 {name} 代付手续费。",
             who=session.home.name_of(sponsor),
             name=actor.name,
         ),
         Bilingual(
-            "ask for it: coop sponsor give NAME; or leave --sponsor out",
+            "ask them to run: coop sponsor give NAME; or leave out --sponsor",
             "请向其索取：coop sponsor give NAME；或去掉 --sponsor",
         ),
         "gas.no_sponsor",
@@ -277,7 +279,7 @@ def say_fee(terms: GasTerms, gas_limit: int, words: Words) -> None:
     fee = terms.compute_fee(gas_limit)
     if fee:
         said = say(
-            "fee       {fee}, for {gas:,} gas above what is free",
+            "fee       {fee}, for {gas:,} gas above the free quota",
             "手续费 {fee}（超出免费额度的部分）",
             fee=words.show_amount(fee, terms.asset),
             gas=gas_limit - terms.free,
@@ -305,7 +307,7 @@ def ask(client: RpcClient, method: str, **params: Any) -> Any:
     if value is None:
         shown = ", ".join(f"{name} {given}" for name, given in params.items())
         raise Failure(
-            Bilingual("There is nothing of that number or name.", "没有这个编号或名称。"),
+            Bilingual("There is no item with that number or name.", "没有这个编号或名称。"),
             Bilingual(
                 "{method}: {shown}.",
                 "没有找到 {values}（{method}）。",

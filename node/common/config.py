@@ -289,7 +289,7 @@ def _read_file(path: Path) -> dict[str, Any]:
     except (ValueError, RecursionError) as failure:
         raise OperationError(
             "config.unreadable",
-            Bilingual("{path} is not TOML.", "{path} 不是 TOML。", path=path),
+            Bilingual("{path} is not valid TOML.", "{path} 不是 TOML。", path=path),
             SENTENCE(text=as_message(failure)),
             CORRECT_THE_LINE,
         ) from failure
@@ -322,8 +322,8 @@ def _merge(config: Config, values: Mapping[str, Any], origin: str) -> Config:
             close = [key for key in known if key[:4] == name[:4]]
             raise OperationError(
                 "config.unknown_key",
-                Bilingual("The setting {name!r} is not known.", "未知的设置 {name!r}。", name=name),
-                Bilingual("{origin} has it.", "出现在 {origin}。", origin=origin),
+                Bilingual("The setting {name!r} is unknown.", "未知的设置 {name!r}。", name=name),
+                Bilingual("it appears in {origin}.", "出现在 {origin}。", origin=origin),
                 Bilingual(
                     "did you mean {names}?", "您是指 {names} 吗？", names=join_messages(close, " or ", " 或 ")
                 )
@@ -343,7 +343,7 @@ def _merge(config: Config, values: Mapping[str, Any], origin: str) -> Config:
 def _check(default: Any, name: str, value: Any, origin: str) -> Any:
     if isinstance(default, tuple):
         if not isinstance(value, list | tuple) or not all(isinstance(item, str) for item in value):
-            _refuse(name, value, origin, Bilingual("a list of texts", "文字的列表"))
+            _refuse(name, value, origin, Bilingual("a list of strings", "文字的列表"))
         if name == "accepted_restarts" and not all(_RESTART_HASH.fullmatch(item) for item in value):
             _refuse(
                 name,
@@ -373,7 +373,7 @@ def _check(default: Any, name: str, value: Any, origin: str) -> Any:
             value,
             origin,
             Bilingual(
-                "a number of {bounds} to {name}",
+                "a number from {bounds} to {name}",
                 "{bounds} 至 {name} 的数",
                 bounds=_BOUNDS[name][0],
                 name=_BOUNDS[name][1],
@@ -408,7 +408,7 @@ def _check_peers(value: Any, origin: str) -> tuple[Peer, ...]:
             type(value).__name__,
             origin,
             Bilingual(
-                "at most {peers_max} blocks [[peers]]", "最多 {peers_max} 个 [[peers]]", peers_max=PEERS_MAX
+                "at most {peers_max} [[peers]] tables", "最多 {peers_max} 个 [[peers]]", peers_max=PEERS_MAX
             ),
         )
     return tuple(
@@ -424,7 +424,7 @@ def _check_peer(entry: Any, name: str, origin: str) -> Peer:
             Bilingual("its keys", "其中的项目"),
             origin,
             Bilingual(
-                "a block with operator, node_key, host and port", "含 operator、node_key、host 和 port 的一段"
+                "a table with operator, node_key, host and port", "含 operator、node_key、host 和 port 的一段"
             ),
         )
     for key, kind in wanted.items():
@@ -458,15 +458,15 @@ def _check_peer(entry: Any, name: str, origin: str) -> Peer:
 def _refuse(name: str, value: Any, origin: str, wanted: str) -> NoReturn:
     raise OperationError(
         "config.bad_value",
-        Bilingual("The setting {name} is not accepted.", "设置 {name} 不被接受。", name=name),
+        Bilingual("The setting {name} is invalid.", "设置 {name} 不被接受。", name=name),
         Bilingual(
-            "{origin} says {value!r}; it must be {wanted}.",
+            "{origin} sets it to {value!r}; it must be {wanted}.",
             "{origin} 写的是 {value!r}；应为 {wanted}。",
             origin=origin,
             value=str(value)[:80],
             wanted=wanted,
         ),
-        Bilingual("correct it, or remove it to take the default", "请更正，或删除以用默认值"),
+        Bilingual("correct it, or remove it to use the default", "请更正，或删除以用默认值"),
     )
 
 

@@ -50,7 +50,7 @@ def disk_errors(slug: str, action: Bilingual) -> Iterator[None]:
                 subject=failure.filename or Bilingual("the disk", "磁盘"),
                 text=as_message(failure.strerror or type(failure).__name__),
             ),
-            Bilingual("check the path, its owner and the space left", "请检查路径、所有者和剩余空间"),
+            Bilingual("check the path, its owner and the free disk space", "请检查路径、所有者和剩余空间"),
         ) from failure
 
 

@@ -98,7 +98,7 @@ def read_date(text: str, today: datetime.date | None = None) -> datetime.date:
         if re.fullmatch(r"([0-9]{1,2}[-/.年月]){1,2}[0-9]{1,2}[日号.]?", plain):
             raise _bad_date(
                 Bilingual(
-                    "{text} lacks a year of four digits.", "{text} 缺少四位数的年份。", text=_quote(text)
+                    "{text} does not have a four-digit year.", "{text} 缺少四位数的年份。", text=_quote(text)
                 )
             )
         raise _bad_date(Bilingual("{text} is not a date.", "{text} 不是日期。", text=_quote(text)))
@@ -119,7 +119,7 @@ def read_date(text: str, today: datetime.date | None = None) -> datetime.date:
     if not 0 < month <= len(_MONTHS):
         raise _bad_date(
             Bilingual(
-                "{text}: a year has no month {month}.",
+                "{text}: there is no month {month}.",
                 "{text}：没有 {month} 这个月份。",
                 text=_quote(text),
                 month=found["month"],
@@ -181,7 +181,9 @@ def _bad_date(why: Bilingual) -> BadInput:
         "cli.bad_date",
         Bilingual("The date cannot be read.", "无法识别这个日期。"),
         why,
-        Bilingual("type year, month and day, as in 2040-04-01", "请按年月日输入，例如：2040-04-01"),
+        Bilingual(
+            "enter the year, month and day, for example 2040-04-01", "请按年月日输入，例如：2040-04-01"
+        ),
     )
 
 
@@ -214,7 +216,7 @@ def read_amount(text: str, decimals: int, currency: str = "", *, may_be_zero: bo
         if meant := respell_amount(text):
             raise _bad_amount(
                 Bilingual(
-                    "{text} can be read in two ways; is {meant} meant?",
+                    "{text} is ambiguous; did you mean {meant}?",
                     "{text} 有两种读法，您是指 {meant} 吗？",
                     text=_quote(text),
                     meant=_quote(meant),
@@ -230,7 +232,7 @@ def read_amount(text: str, decimals: int, currency: str = "", *, may_be_zero: bo
     if not fits_currency(text, currency):
         raise _bad_amount(
             Bilingual(
-                "{text} names another currency than {currency}.",
+                "{text} is in a currency other than {currency}.",
                 "{text} 的币种不是 {currency}。",
                 text=_quote(text),
                 currency=currency or "-",
@@ -242,7 +244,7 @@ def read_amount(text: str, decimals: int, currency: str = "", *, may_be_zero: bo
     if len(part) > decimals:
         raise _bad_amount(
             Bilingual(
-                "{text} has {count} decimals, the currency has {decimals}.",
+                "{text} has {count} decimals, but the currency has {decimals}.",
                 "{text} 有 {count} 位小数，这个币种只有 {decimals} 位。",
                 text=_quote(text),
                 count=len(part),
@@ -310,7 +312,7 @@ def read_number(text: str | int, least: int = 0, most: int = 2**64 - 1, name: st
                 least=least,
                 most=most,
             ),
-            Bilingual("type a number in that range", "请输入这个范围内的数字"),
+            Bilingual("enter a number in that range", "请输入这个范围内的数字"),
         )
     return number
 
@@ -326,7 +328,7 @@ def _bad_amount(why: Bilingual) -> BadInput:
         "cli.bad_amount",
         Bilingual("The amount cannot be read.", "无法识别金额。"),
         why,
-        Bilingual("type it as in 25 or 25.50 or 25CNY", "请写成 25、25.50 或 25CNY"),
+        Bilingual("enter an amount such as 25, 25.50 or 25CNY", "请写成 25、25.50 或 25CNY"),
     )
 
 
@@ -345,7 +347,9 @@ def read_name(text: str) -> str:
     if any(unicodedata.category(sign) in ("Cc", "Cs") for sign in name):
         raise _bad_name(
             Bilingual(
-                "{text} has a sign that cannot be shown.", "{text} 含有无法显示的字符。", text=_quote(text)
+                "{text} contains a character that cannot be displayed.",
+                "{text} 含有无法显示的字符。",
+                text=_quote(text),
             )
         )
     return name
@@ -384,7 +388,7 @@ def _bad_name(why: Bilingual) -> BadInput:
         "cli.bad_name",
         Bilingual("The name cannot be used.", "这个名字不能用。"),
         why,
-        Bilingual("check the name and type it again", "请核对名字后重新输入"),
+        Bilingual("check the name and enter it again", "请核对名字后重新输入"),
     )
 
 
@@ -415,7 +419,9 @@ def decode_text(data: bytes, name: str) -> str:
         raise _bad_file(
             name,
             Bilingual(
-                "line {line} has a sign that is not UTF-8.", "第 {line} 行有不是 UTF-8 的字符。", line=line
+                "line {line} contains a character that is not UTF-8.",
+                "第 {line} 行有不是 UTF-8 的字符。",
+                line=line,
             ),
             Bilingual("save it again as UTF-8", "请另存为 UTF-8 编码"),
         ) from None
@@ -496,7 +502,7 @@ def decode_json(text: str, shape: type[T], name: str) -> T:
             if key in seen:
                 raise _bad_file(
                     name,
-                    Bilingual("{key} stands in it twice.", "{key} 出现了两次。", key=_quote(key)),
+                    Bilingual("{key} appears in it twice.", "{key} 出现了两次。", key=_quote(key)),
                     Bilingual("keep one of the two", "请只保留一个"),
                 )
             seen.add(key)
@@ -510,13 +516,13 @@ def decode_json(text: str, shape: type[T], name: str) -> T:
             line = before.count("\n") + 1
             raise _bad_file(
                 name,
-                Bilingual("line {line} has a comma too many.", "第 {line} 行多了一个逗号。", line=line),
+                Bilingual("line {line} has an extra comma.", "第 {line} 行多了一个逗号。", line=line),
                 CORRECT_THE_LINE,
             ) from None
         raise _bad_file(
             name,
             Bilingual(
-                "it is not JSON at line {lineno}, column {colno}.",
+                "it is not valid JSON at line {lineno}, column {colno}.",
                 "第 {lineno} 行第 {colno} 列不符合 JSON 格式。",
                 lineno=failure.lineno,
                 colno=failure.colno,
@@ -527,7 +533,7 @@ def decode_json(text: str, shape: type[T], name: str) -> T:
         raise _bad_file(
             name,
             Bilingual(
-                "it holds something else ({failure}).",
+                "its contents are not what was expected ({failure}).",
                 "文件的内容不对（{failure}）。",
                 failure=as_message(failure),
             ),

@@ -68,7 +68,7 @@ def failure_of_receipt(receipt: Receipt, registry: Registry) -> RpcFailure:
         by_code(receipt.code).slug,
         detail=(meaning.rstrip(".") or Bilingual("rule {rule}", "规则 {rule}", rule=rule))
         if rule or meaning
-        else Bilingual("no rule named", "没有指明规则"),
+        else Bilingual("no rule specified", "没有指明规则"),
         code=int(receipt.code),
         rule=rule or "-",
         limit=_plain(limit),

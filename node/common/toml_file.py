@@ -83,7 +83,7 @@ def _parse(name: str, text: str) -> dict[str, Any]:
         except (ValueError, RecursionError):
             raise OperationError(
                 "terms.toml",
-                Bilingual("{name} is not TOML.", "{name} 不是 TOML。", name=name),
+                Bilingual("{name} is not valid TOML.", "{name} 不是 TOML。", name=name),
                 SENTENCE(text=as_message(failure)),
                 CORRECT_THE_LINE,
             ) from failure

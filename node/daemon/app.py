@@ -323,30 +323,30 @@ class Daemon:
                 raise OperationError(
                     "safety.other_version",
                     Bilingual(
-                        "Node did not start: another version of this program wrote what this validator "
-                        "promised.",
+                        "Node did not start: this validator's consensus state was written by another version "
+                        "of coopd.",
                         "节点未启动：这位验证者的承诺由另一版本写成。",
                     ),
                     Bilingual(
-                        "the record is of version {data}, this program reads {version}.",
+                        "the state has format version {data}, but this coopd reads version {version}.",
                         "记录为版本 {data}，本程序读取版本 {version}。",
                         data=find_version(data),
                         version=SAFETY_VERSION,
                     ),
                     Bilingual(
-                        "run the version that wrote it until its epoch has ended, or give this one a new "
-                        "key.",
+                        "run the version that wrote it until its epoch has ended, or give the validator a "
+                        "new key.",
                         "请运行写它的版本直到本届结束，或换新密钥。",
                     ),
                 ) from refusal
             raise OperationError(
                 "safety.damaged",
                 Bilingual(
-                    "Node did not start: the record of what this validator promised cannot be read.",
+                    "Node did not start: this validator's consensus state cannot be read.",
                     "节点未启动：无法读取这位验证者的承诺记录。",
                 ),
                 Bilingual(
-                    "{detail}: it is unknown which block it stands behind.",
+                    "{detail}: the block that it has committed to is unknown.",
                     "{detail}：不知它支持哪个区块。",
                     detail=as_message(refusal.detail),
                 ),

@@ -65,7 +65,7 @@ class Denied:
 
 OTHER_NAME: Final = Denied(
     403,
-    Bilingual("this gateway does not go by that host name", "本网关没有这个主机名"),
+    Bilingual("this gateway does not accept that host name", "本网关没有这个主机名"),
     Bilingual(
         "its operator can add it to gateway_names in coopd.toml",
         "运营方可将它加入 coopd.toml 的 gateway_names",
@@ -88,10 +88,10 @@ _NO_JSON: Final = Denied(
 )
 _NOT_OPEN: Final = Denied(
     401,
-    Bilingual("this gateway is not open to callers from elsewhere", "本网关没有对外开放"),
+    Bilingual("this gateway is not open to remote callers", "本网关没有对外开放"),
     Bilingual(
-        "send the node's token (gateway.token in its folder) as Authorization: Bearer TOKEN, or let its "
-        "operator set gateway_open = true",
+        "send the node's token (gateway.token in its data directory) as Authorization: Bearer TOKEN, or ask "
+        "its operator to set gateway_open = true",
         "请以 Authorization: Bearer TOKEN 出示节点令牌（节点文件夹中的 gateway.token），或请运营方设置 "
         "gateway_open = true",
     ),
@@ -100,16 +100,17 @@ _WRONG_TOKEN: Final = Denied(
     401,
     Bilingual("the token is wrong", "令牌不对"),
     Bilingual(
-        "send what stands in gateway.token in the node's folder; a new one counts once the node has reloaded",
+        "send the contents of gateway.token in the node's data directory; a new token takes effect once the "
+        "node has reloaded",
         "请出示节点文件夹中 gateway.token 的内容；节点重新载入设置后，新令牌才生效",
     ),
 )
 METRICS_CLOSED: Final = Denied(
     401,
-    Bilingual("the numbers of a node are not public", "节点的运行指标不公开"),
+    Bilingual("the node's metrics are not public", "节点的运行指标不公开"),
     Bilingual(
-        "let Prometheus send the node's token, or set metrics_port in coopd.toml and scrape 127.0.0.1 at "
-        "that port",
+        "configure Prometheus to send the node's token, or set metrics_port in coopd.toml and scrape "
+        "127.0.0.1 on that port",
         "请让 Prometheus 出示节点令牌，或在 coopd.toml 设置 metrics_port，并从 127.0.0.1 的这个端口抓取",
     ),
 )

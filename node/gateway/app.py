@@ -94,7 +94,7 @@ def load_access_policy(config: Config) -> AccessPolicy:
                 token_path=config.token_path,
             ),
             Bilingual(
-                "make one with: coopd keys token, or set gateway_host to 127.0.0.1",
+                "create one with: coopd keys token, or set gateway_host to 127.0.0.1",
                 "请生成：coopd keys token，或将 gateway_host 设为 127.0.0.1",
             ),
         )
@@ -214,18 +214,18 @@ def _read_token(path: Path) -> str | None:
             "gateway.no_token",
             Bilingual("The gateway did not start: its token cannot be read.", "网关未启动：无法读取令牌。"),
             SENTENCE_ABOUT(subject=path, text=as_message(failure.strerror)),
-            Bilingual("check owner and mode of {path}", "请检查 {path} 的所有者和权限", path=path),
+            Bilingual("check the owner and mode of {path}", "请检查 {path} 的所有者和权限", path=path),
         ) from failure
     if mode & 0o077:
         raise OperationError(
             "gateway.token_mode",
             Bilingual(
-                "The gateway did not start: other people of this machine can read its token.",
+                "The gateway did not start: other users of this machine can read its token.",
                 "网关未启动：本机其他人可读其令牌。",
             ),
             Bilingual("{path} has mode {mode:o}.", "{path} 的权限为 {mode:o}。", path=path, mode=mode),
             Bilingual(
-                "chmod 600 {path}, or make a new one: coopd keys token",
+                "chmod 600 {path}, or create a new token: coopd keys token",
                 "请执行 chmod 600 {path}，或重新生成：coopd keys token",
                 path=path,
             ),

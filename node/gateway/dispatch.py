@@ -237,7 +237,7 @@ def _read_body(body: bytes, limits: Limits, work: Work) -> Any:
     except BadJson as bad:
         raise RpcFailure("rpc.parse", detail=as_message(bad)) from None
     if value == []:
-        raise RpcFailure("rpc.invalid_request", detail=Bilingual("an empty batch", "批量请求是空的"))
+        raise RpcFailure("rpc.invalid_request", detail=Bilingual("the batch is empty", "批量请求是空的"))
     if isinstance(value, list) and len(value) > limits.batch_max:
         raise _too_large(len(value), "calls", limits.batch_max)
     char_bytes = 1 if body.isascii() and b"\\" not in body else 4  # one wide character widens a whole string
@@ -259,7 +259,7 @@ def convert_params(kind: type[msgspec.Struct], given: Any) -> msgspec.Struct:
             raise RpcFailure(
                 "rpc.bad_params",
                 detail=Bilingual(
-                    "{count} params, at most {names} are taken",
+                    "{count} params were given, but at most {names} are accepted",
                     "有 {count} 个参数，最多 {names} 个",
                     count=len(given),
                     names=len(names),
@@ -279,25 +279,29 @@ def convert_params(kind: type[msgspec.Struct], given: Any) -> msgspec.Struct:
 def _read_id(call: Any) -> tuple[str | int | None, bool]:
     """Return the id, and whether the call is a notification; refuse what is no request."""
     if not isinstance(call, dict):
-        raise RpcFailure("rpc.invalid_request", detail=Bilingual("a call is an object", "调用须是一个对象"))
+        raise RpcFailure(
+            "rpc.invalid_request", detail=Bilingual("a call must be an object", "调用须是一个对象")
+        )
     # A bad id cannot be echoed; everything else that is wrong still has its id.
     call_id = call.get("id")
     if not (call_id is None or isinstance(call_id, str) or type(call_id) is int):
         raise RpcFailure(
             "rpc.invalid_request",
-            detail=Bilingual("an id is a text, a whole number or null", "id 须是文字、整数或 null"),
+            detail=Bilingual("an id must be a string, an integer or null", "id 须是文字、整数或 null"),
         )
     if isinstance(call_id, str) and len(call_id) > ID_CHARS_MAX:
         raise RpcFailure(
             "rpc.invalid_request",
             detail=Bilingual(
-                "an id has at most {id_chars_max} characters",
+                "an id must have at most {id_chars_max} characters",
                 "id 最多 {id_chars_max} 个字符",
                 id_chars_max=ID_CHARS_MAX,
             ),
         )
     if type(call_id) is int and not INTEGER_ID_MIN <= call_id <= INTEGER_ID_MAX:
-        raise RpcFailure("rpc.invalid_request", detail=Bilingual("an id fits 64 bits", "id 不能超过 64 位"))
+        raise RpcFailure(
+            "rpc.invalid_request", detail=Bilingual("an id must fit in 64 bits", "id 不能超过 64 位")
+        )
     if call.get("jsonrpc") != "2.0" or not isinstance(call.get("method"), str):
         raise _Malformed(call_id)
     if not isinstance(call.get("params", {}), dict | list):
@@ -312,7 +316,7 @@ class _Malformed(RpcFailure):
         super().__init__(
             "rpc.invalid_request",
             detail=Bilingual(
-                "jsonrpc is not 2.0, or method or params are wrong",
+                "jsonrpc is not 2.0, or method or params is invalid",
                 "jsonrpc 不是 2.0，或 method、params 有误",
             ),
         )

@@ -113,7 +113,8 @@ def read_cursor(text: str) -> Cursor:
     found = _CURSOR.fullmatch(text)
     if not found or int(found[2]) > INDEX_MAX:
         raise RpcFailure(
-            "rpc.bad_params", detail=Bilingual("a cursor is height.index", "游标的写法是 height.index")
+            "rpc.bad_params",
+            detail=Bilingual("a cursor must have the form height.index", "游标的写法是 height.index"),
         )
     return Cursor(int(found[1]), int(found[2]))
 

@@ -81,7 +81,7 @@ def _explain(failure: Exception) -> str:
 
 
 def _refuse_constant(name: str) -> NoReturn:
-    raise BadJson(Bilingual("{name} is not JSON", "{name} 不是 JSON", name=name))
+    raise BadJson(Bilingual("{name} is not valid JSON", "{name} 不是 JSON", name=name))
 
 
 def _read_integer(text: str) -> int:

@@ -232,7 +232,7 @@ def _failure_of_silence(failure: DaemonUnreachable) -> RpcFailure:
     return RpcFailure(
         slug,
         detail=Bilingual(
-            "the daemon does not answer ({failure})",
+            "the daemon is not responding ({failure})",
             "记账程序没有应答（{failure}）",
             failure=as_message(failure),
         ),
@@ -282,7 +282,9 @@ class Call:
             case _:
                 raise RpcFailure(
                     "rpc.bad_params",
-                    detail=Bilingual("at is a height, latest or earliest", "at 须是高度、latest 或 earliest"),
+                    detail=Bilingual(
+                        "at must be a height, latest or earliest", "at 须是高度、latest 或 earliest"
+                    ),
                 )
 
     def state_height_of(self, at: int | str | None) -> Height:

@@ -234,11 +234,13 @@ def load_served(txn: Txn, height: int) -> tuple[bytes, bytes] | None:
         raise BlockDamaged(
             "store.block_damaged",
             Bilingual(
-                "The stored block {height} is not the one that was committed.",
+                "Stored block {height} does not match the block that was committed.",
                 "已存的区块 {height} 与当时确认的不同。",
                 height=height,
             ),
-            Bilingual("{fault}: bytes changed on the disk.", "{fault}：磁盘上的数据变了。", fault=fault),
+            Bilingual(
+                "{fault}: the data on the disk has changed.", "{fault}：磁盘上的数据变了。", fault=fault
+            ),
             Bilingual(
                 "let the node fetch the block again from its peers, and check the disk.",
                 "请让节点从其他节点重新获取这个区块，并检查磁盘。",

@@ -35,16 +35,16 @@ def open_store(config: Config) -> Store:
         raise OperationError(
             "genesis.other",
             Bilingual(
-                "Node did not start: the data folder holds another chain.",
+                "Node did not start: the data directory contains a different chain.",
                 "节点未启动：数据文件夹中是另一本账。",
             ),
             Bilingual(
-                "{genesis_path} is not the genesis of {store_path}.",
+                "{genesis_path} is not the genesis file of {store_path}.",
                 "{genesis_path} 不是 {store_path} 的创世。",
                 genesis_path=config.genesis_path,
                 store_path=config.store_path,
             ),
-            Bilingual("use a data folder of its own for each chain", "每本账请用单独的数据文件夹"),
+            Bilingual("use a separate data directory for each chain", "每本账请用单独的数据文件夹"),
         )
     return store
 
@@ -86,14 +86,14 @@ def load_genesis(path: Path) -> Genesis:
             Bilingual("Node did not start: it has no chain.", "节点未启动：没有账本。"),
             MISSING_FILE(path=path),
             Bilingual(
-                "copy genesis.bin of the co-op there, or found a local one: coopd localnet up",
+                "copy the co-op's genesis.bin there, or create a local chain: coopd localnet up",
                 "请把合作社的 genesis.bin 复制到那里，或建本地账本：coopd localnet up",
             ),
         ) from None
     except Rejected as refusal:
         raise OperationError(
             "genesis.malformed",
-            Bilingual("Node did not start: its genesis cannot be read.", "节点未启动：无法读取创世。"),
+            Bilingual("Node did not start: its genesis file cannot be read.", "节点未启动：无法读取创世。"),
             SENTENCE_ABOUT(subject=path, text=as_message(refusal)),
-            Bilingual("copy genesis.bin of the co-op there again", "请重新复制合作社的 genesis.bin"),
+            Bilingual("copy the co-op's genesis.bin there again", "请重新复制合作社的 genesis.bin"),
         ) from refusal

@@ -132,7 +132,8 @@ class Executor:
             self.tree = StateTree.build(genesis.tree_bits, view.items())
         if self.tree.root != self.head.state_root:
             raise state_damaged(
-                self.head.height, Bilingual("its root is not that of the block", "它的根与区块中的不符")
+                self.head.height,
+                Bilingual("its root does not match the root in the block", "它的根与区块中的不符"),
             )
         self._require_versions()
 
@@ -414,17 +415,19 @@ def explain_missing(state: StateReader, missing: Versions) -> OperationError:
     return OperationError(
         "upgrade.missing",
         Bilingual(
-            "Node stopped: the next block needs another version of a contract.",
+            "Node stopped: the next block needs a different version of a contract.",
             "节点停止：下一区块需要另一版本的合约。",
         ),
         Bilingual(
-            "the co-operative decided contract {names}; this node, {version}, does not have just that.",
+            "the co-operative adopted contract {names}; this node, {version}, does not have that exact "
+            "version.",
             "合作社决定了合约 {names}；本节点 {version} 没有这个版本。",
             names=names,
             version=VERSION,
         ),
         Bilingual(
-            "install it (a plugin must also stand in the setting plugins), then start the node: it goes on",
+            "install it (a plugin must also be listed in the plugins setting), then start the node, which "
+            "will resume",
             "请安装它（插件还须写入设置 plugins），再启动节点，即可继续",
         ),
     )

@@ -97,18 +97,18 @@ def _check_space(path: Path, disk_free: Callable[[Path], int]) -> None:
         raise OperationError(
             "store.disk_low",
             Bilingual(
-                "Node did not start: there is no room to convert its database.",
+                "Node did not start: there is not enough disk space to convert its database.",
                 "节点未启动：磁盘空间不够转换数据库。",
             ),
             Bilingual(
-                "{free} MiB are free for {path}, {needed} MiB are needed.",
+                "{free} MiB are free for {path}, but {needed} MiB are needed.",
                 "{path} 剩余 {free} MiB，需要 {needed} MiB。",
                 free=free >> 20,
                 path=path,
                 needed=needed >> 20,
             ),
             Bilingual(
-                "free some space and start it again; until then the older version still runs",
+                "free some space and start the node again; until then, you can still run the older version",
                 "请腾出空间再启动；在这之前旧版本仍可运行",
             ),
         )

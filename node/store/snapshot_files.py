@@ -176,18 +176,18 @@ class SnapshotFolder:
             raise OperationError(
                 "snapshot.missing",
                 Bilingual(
-                    "There is no snapshot of height {height:,}.",
+                    "There is no snapshot at height {height:,}.",
                     "没有高度 {height:,} 的快照。",
                     height=height,
                 ),
                 Bilingual(
-                    "{path} has: {names}.",
+                    "{path} contains: {names}.",
                     "{path} 中有：{names}。",
                     path=self.path,
                     names=", ".join(map(str, self.heights())) or NONE,
                 ),
                 Bilingual(
-                    "list them: coopd snapshot ls, or make one: coopd snapshot create",
+                    "list them: coopd snapshot ls, or create one: coopd snapshot create",
                     "列出：coopd snapshot ls，或制作：coopd snapshot create",
                 ),
             ) from None
@@ -203,13 +203,13 @@ def damaged(height: int, why: Bilingual) -> OperationError:
     return OperationError(
         "snapshot.damaged",
         Bilingual(
-            "The snapshot of height {height:,} is not what it says it is.",
+            "The snapshot at height {height:,} failed verification.",
             "高度 {height:,} 的快照与其声明不符。",
             height=height,
         ),
         SENTENCE(text=why),
         Bilingual(
-            "do not use it; make a new one: coopd snapshot create, or take another copy",
+            "do not use it; create a new one: coopd snapshot create, or obtain another copy",
             "请勿使用；重新制作：coopd snapshot create，或另取一份",
         ),
     )

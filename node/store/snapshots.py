@@ -49,7 +49,7 @@ def create_snapshot(store: Store, folder: SnapshotFolder, height: int | None = N
             raise OperationError(
                 "snapshot.unavailable",
                 Bilingual(
-                    "No snapshot was made of height {height:,}.",
+                    "No snapshot was created at height {height:,}.",
                     "没有制作高度 {height:,} 的快照。",
                     height=height,
                 ),
@@ -61,7 +61,8 @@ def create_snapshot(store: Store, folder: SnapshotFolder, height: int | None = N
                     oldest=view.oldest(),
                 ),
                 Bilingual(
-                    "choose a height in between, or none for the newest", "请选其间的高度，或不填以取最新"
+                    "choose a height in that range, or omit it to use the latest",
+                    "请选其间的高度，或不填以取最新",
                 ),
             )
         rows = [make_row(key, value) for key, value in state.scan(b"")]
@@ -115,7 +116,7 @@ class Verified:
                 raise damaged(
                     height,
                     Bilingual(
-                        "chunk {at} has {count} bytes, the manifest says otherwise",
+                        "chunk {at} has {count} bytes, which does not match the manifest",
                         "第 {at} 块有 {count} 字节，与清单不符",
                         at=at,
                         count=len(data),
@@ -142,7 +143,7 @@ def open_snapshot(
         if anchor.header.height != height:
             raise damaged(
                 height,
-                Bilingual("it is of height {height:,}", "它的高度是 {height:,}", height=anchor.header.height),
+                Bilingual("its height is {height:,}", "它的高度是 {height:,}", height=anchor.header.height),
             )
         check_anchor(genesis, anchor, accepted=accepted)
         return Verified(genesis, manifest, anchor, check_manifest(manifest, anchor.header))
@@ -160,7 +161,11 @@ def check_rows(verified: Verified, folder: SnapshotFolder, on_chunk: Progress | 
     if rows != verified.manifest.rows:
         raise damaged(
             verified.manifest.height,
-            Bilingual("{rows:,} rows; the manifest says otherwise", "共 {rows:,} 行，与清单不符", rows=rows),
+            Bilingual(
+                "it has {rows:,} rows, which does not match the manifest",
+                "共 {rows:,} 行，与清单不符",
+                rows=rows,
+            ),
         )
 
 
@@ -182,7 +187,7 @@ def adopt_snapshot(store: Store, folder: SnapshotFolder, manifest: Manifest, anc
                 raise damaged(
                     manifest.height,
                     Bilingual(
-                        "a chunk that was fetched: {refusal}",
+                        "a downloaded chunk: {refusal}",
                         "获取的一块：{refusal}",
                         refusal=as_message(refusal),
                     ),

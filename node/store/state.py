@@ -78,17 +78,18 @@ def state_damaged(height: int, why: Bilingual) -> OperationError:
     return OperationError(
         "store.state_damaged",
         Bilingual(
-            "The node stops: its books on disk are not those that were committed.",
+            "The node is stopping: the books on its disk do not match those that were committed.",
             "节点停止：磁盘上的账目与已提交的不符。",
         ),
         Bilingual(
-            "state at height {height}: {why}; bytes changed on the disk.",
+            "state at height {height}: {why}; the data on the disk has changed.",
             "高度 {height} 的状态：{why}；磁盘字节已改变。",
             height=height,
             why=why,
         ),
         Bilingual(
-            "check the disk, then: coopd rejoin; it asks the peers first. A node alone: coopd backup restore",
+            "check the disk, then run: coopd rejoin, which checks with the peers first. If this is the only "
+            "node: coopd backup restore",
             "请检查磁盘，然后运行 coopd rejoin（它会先询问其他节点）。只有一个节点时：coopd backup restore",
         ),
     )

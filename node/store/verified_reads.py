@@ -62,15 +62,17 @@ class RowDamaged(OperationError):
         super().__init__(
             "store.row_damaged",
             Bilingual(
-                "What is stored of block {height:,} is not what was committed.",
+                "The stored data for block {height:,} does not match what was committed.",
                 "区块 {height:,} 已存的内容与当时确认的不同。",
                 height=height,
             ),
             Bilingual(
-                "{fault}: bytes changed on the disk.", "{fault}：磁盘上的数据变了。", fault=as_message(fault)
+                "{fault}: the data on the disk has changed.",
+                "{fault}：磁盘上的数据变了。",
+                fault=as_message(fault),
             ),
             Bilingual(
-                "ask another gateway; let the node fetch the block again, and check the disk.",
+                "use another gateway; let the node fetch the block again, and check the disk.",
                 "请换一个网关；让节点重新获取这个区块，并检查磁盘。",
             ),
         )

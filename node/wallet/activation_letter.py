@@ -9,9 +9,9 @@ from node.common.i18n.translation import translate
 
 _TITLE: Final = Bilingual("Your account", "开户信")
 _NOTE: Final = Bilingual(
-    "Keep this letter at home: it is your way back if the phone is lost. Without a phone, it is your "
-    "card at the counter. A counter that has seen the code could use it again: ask for a slip each time, "
-    "and compare your statement.",
+    "Keep this activation letter at home: you need it to recover your account if you lose your phone. If you "
+    "have no phone, use it as your card at the counter. A teller who has seen the code could use it again, "
+    "so ask for a slip each time and check it against your statement.",
     "请把这封信放在家里。手机丢了，可以凭它找回账户。没有手机，可以凭它在柜台办理。"
     "见过开户码的柜台有可能再次使用它。请每次索取单据，并核对对账单。",
 )
@@ -104,7 +104,7 @@ def _render_sheet(letter: PrintedLetter, weave: str, language: str) -> str:
     member = Bilingual("Member number {member}", "社员号 {member}", member=letter.member or "…")
     if opening is not None:
         if opening.old_number not in ("", str(letter.member)):
-            member += Bilingual(" (until now {number})", "（原编号 {number}）", number=opening.old_number)
+            member += Bilingual(" (previously {number})", "（原编号 {number}）", number=opening.old_number)
         if opening.village:
             member += Bilingual(", {village}", "，{village}", village=opening.village)
         caption = Bilingual("Your balances at the end of {day}", "截至 {day} 您的余额", day=opening.day)
@@ -115,14 +115,15 @@ def _render_sheet(letter: PrintedLetter, weave: str, language: str) -> str:
         balances = f"<table><caption>{write(caption)}</caption>{rows}</table><p>{write(wrong)}</p>"
     steps = (
         Bilingual(
-            "Scan this with your phone, or open {page} and type the code.",
+            "Scan this with your phone, or open {page} and enter the activation code.",
             "请用手机扫码，或打开 {page} 输入开户码。",
             page=letter.page,
         ),
         Bilingual(
-            "The page must show the same band of cloth as this letter.", "页面上的花纹应当和这封信的一样。"
+            "The page must show the same woven pattern as this activation letter.",
+            "页面上的花纹应当和这封信的一样。",
         ),
-        Bilingual("Show your phone and your papers at the desk.", "请到柜台出示手机和证件。"),
+        Bilingual("Show your phone and your ID documents at the counter.", "请到柜台出示手机和证件。"),
     )
     return _SHEET.format(
         title=write(_TITLE),

@@ -123,7 +123,7 @@ class Keyring:
             raise _refused(
                 "passphrase",
                 Bilingual("The key {name} was not opened.", "密钥 {name} 没有打开。", name=name),
-                Bilingual("it is sealed.", "它已加密。"),
+                Bilingual("it is encrypted.", "它已加密。"),
                 Bilingual(
                     "give its passphrase; a node reads it from the file that passphrase_file names in "
                     "coopd.toml",
@@ -135,7 +135,7 @@ class Keyring:
 
             secret = keystore.decrypt(document, passphrase)
         if public_key_of(secret) != _public_key(key_file):
-            raise _malformed(Bilingual("its public key is not that of its secret key", "公钥与私钥不符"))
+            raise _malformed(Bilingual("its public key does not match its secret key", "公钥与私钥不符"))
         return secret
 
     def destroy(self, name: str) -> None:
@@ -236,14 +236,14 @@ class Keyring:
                 known = join_messages(self.names()) or NONE
                 what = Bilingual("There is no key named {name}.", "没有名为 {name} 的密钥。", name=name)
                 why = Bilingual(
-                    "{path} holds: {known}.", "{path} 中有：{known}。", path=self._path, known=known
+                    "{path} contains: {known}.", "{path} 中有：{known}。", path=self._path, known=known
                 )
                 raise _refused(
                     "missing",
                     what,
                     why,
                     Bilingual(
-                        "name one of them, or: coop key new {name}",
+                        "choose one of them, or: coop key new {name}",
                         "请从中指定一个，或：coop key new {name}",
                         name=name,
                     ),
@@ -253,12 +253,15 @@ class Keyring:
             document = decode_text(document, name).encode()
             return msgspec.json.decode(document, type=_KeyFile), document
         except (msgspec.MsgspecError, BadInput):
-            raise _malformed(Bilingual("it is no key file of this program", "不是本程序的密钥文件")) from None
+            raise _malformed(
+                Bilingual("it is not a coop or coopd key file", "不是本程序的密钥文件")
+            ) from None
 
     def _file(self, name: str) -> Path:
         if not _NAME.fullmatch(name):
             why = Bilingual(
-                "a name has 1 to {most} characters of a-z, 0-9, - and _, not - or _ first.",
+                "a name must have 1 to {most} characters from a-z, 0-9, - and _, and cannot start with - or "
+                "_.",
                 "名字为 1 到 {most} 个 a-z、0-9、- 或 _ 字符，不以 - 或 _ 开头。",
                 most=NAME_CHARS_MAX,
             )
@@ -280,7 +283,7 @@ def _read_private(path: Path) -> bytes:
     with open(os.open(path, os.O_RDONLY | os.O_CLOEXEC | os.O_NONBLOCK), "rb") as file:
         mode = os.fstat(file.fileno()).st_mode
         if not stat.S_ISREG(mode):
-            raise _malformed(Bilingual("it is no regular file", "不是普通文件"))
+            raise _malformed(Bilingual("it is not a regular file", "不是普通文件"))
         _check_mode(path, mode, 0o077, "600")
         document = file.read(KEY_FILE_BYTES_MAX + 1)
     if len(document) > KEY_FILE_BYTES_MAX:
@@ -293,7 +296,7 @@ def _read_private(path: Path) -> bytes:
 def _check_mode(path: Path, mode: int, forbidden: int, wanted: str) -> None:
     if mode & forbidden:
         why = Bilingual(
-            "{path} has mode {mode:o}: other people of this machine can reach the key.",
+            "{path} has mode {mode:o}: other users of this machine can access the key.",
             "{path} 的权限为 {mode:o}：本机其他人可接触密钥。",
             path=path,
             mode=stat.S_IMODE(mode),
@@ -312,7 +315,7 @@ def _public_key(key_file: _KeyFile) -> PublicKey:
     except ValueError:
         data = b""
     if not is_public_key(data):
-        raise _malformed(Bilingual("its public key is none", "公钥无效"))
+        raise _malformed(Bilingual("its public key is not valid", "公钥无效"))
     return PublicKey(data)
 
 
@@ -320,7 +323,7 @@ def _read_plain(key_file: _KeyFile) -> SecretKey:
     try:
         return SecretKey(bytes.fromhex(key_file.secret_key))
     except (ValueError, Rejected):
-        raise _malformed(Bilingual("what it holds is no secret key", "其内容不是私钥")) from None
+        raise _malformed(Bilingual("it does not contain a secret key", "其内容不是私钥")) from None
 
 
 def _malformed(why: Bilingual) -> OperationError:

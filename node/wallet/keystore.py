@@ -136,7 +136,8 @@ def decrypt(document: bytes, passphrase: str) -> SecretKey:
             "key.wrong_passphrase",
             Bilingual("The key was not opened.", "密钥没有打开。"),
             Bilingual(
-                "the passphrase does not fit this key, or the file was changed.", "口令不符，或文件已被改动。"
+                "the passphrase is wrong for this key, or the file was modified.",
+                "口令不符，或文件已被改动。",
             ),
             Bilingual(
                 "try again; without the passphrase, recover the key from its phrase",
@@ -146,7 +147,7 @@ def decrypt(document: bytes, passphrase: str) -> SecretKey:
     try:
         return SecretKey(_aes_ctr(key, iv, ciphertext))
     except Rejected:
-        raise _malformed(Bilingual("what it holds is no secret key", "其内容不是私钥")) from None
+        raise _malformed(Bilingual("it does not contain a secret key", "其内容不是私钥")) from None
 
 
 def _read(document: bytes) -> _Crypto:
@@ -159,7 +160,7 @@ def _read(document: bytes) -> _Crypto:
     except (msgspec.MsgspecError, BadInput):
         raise _malformed(
             Bilingual(
-                "it is no Web3 Secret Storage document of version 3 with aes-128-ctr",
+                "it is not a version 3 Web3 Secret Storage document with aes-128-ctr",
                 "不是 Web3 Secret Storage 第 3 版 aes-128-ctr 文件",
             )
         ) from None
@@ -173,7 +174,7 @@ def _derive(crypto: _Crypto, passphrase: bytes) -> bytes:
     except msgspec.ValidationError:
         raise _malformed(
             Bilingual(
-                "the parameters of {kdf} are incomplete, or others than this program reads",
+                "the parameters of {kdf} are incomplete or not supported",
                 "{kdf} 的参数不全，或本程序不读取",
                 kdf=crypto.kdf,
             )
@@ -185,7 +186,7 @@ def _derive_scrypt(params: _Scrypt, passphrase: bytes) -> bytes:
     if n < 2 or n & (n - 1) or r < 1 or p < 1:
         raise _malformed(
             Bilingual(
-                "scrypt needs n, a power of two above 1, and r and p from 1",
+                "scrypt requires n to be a power of two above 1, and r and p to be at least 1",
                 "scrypt 的 n 须为大于 1 的二的幂，r 与 p 至少为 1",
             )
         )

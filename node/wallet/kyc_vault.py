@@ -115,9 +115,9 @@ class Vault:
         if not plain:
             raise _refused(
                 "number",
-                Bilingual("No tag was made.", "没有生成查重码。"),
+                Bilingual("No ID hash was created.", "没有生成查重码。"),
                 Bilingual("the number has neither digits nor letters.", "这个号码既无数字也无字母。"),
-                Bilingual("type it as it stands on the paper", "请照证件上的写法输入"),
+                Bilingual("enter it as it appears on the ID document", "请照证件上的写法输入"),
             )
         return self.make_tagger()(number)
 
@@ -142,25 +142,27 @@ class Vault:
         path = self._folder / "pepper"
         if len(pepper) != PEPPER_BYTES:
             why = Bilingual(
-                "it has {pepper_bytes} bytes; this has {count}.",
+                "it must have {pepper_bytes} bytes; this one has {count}.",
                 "应有 {pepper_bytes} 字节；这里有 {count} 字节。",
                 pepper_bytes=PEPPER_BYTES,
                 count=len(pepper),
             )
             raise _refused(
                 "pepper",
-                Bilingual("This is no pepper.", "这不是查重密钥。"),
+                Bilingual("This is not an ID hashing secret.", "这不是查重密钥。"),
                 why,
                 Bilingual("copy it again: coop papers pepper", "请重新复制：coop papers pepper"),
             )
         if path.exists() and self._unseal_own(path, b"pepper") != pepper:
             why = Bilingual(
-                "{path} holds another one: the tags made with it would match no more.",
+                "{path} contains a different one: the ID hashes made with it would no longer match.",
                 "{path} 中另有一个：用它生成的查重码将不再匹配。",
                 path=path,
             )
-            do = Bilingual("keep it, or move that file away by hand", "请保留它，或手工移走这份文件")
-            raise _refused("pepper", Bilingual("The pepper was not replaced.", "没有更换查重密钥。"), why, do)
+            do = Bilingual("keep it, or move that file away manually", "请保留它，或手工移走这份文件")
+            raise _refused(
+                "pepper", Bilingual("The ID hashing secret was not replaced.", "没有更换查重密钥。"), why, do
+            )
         self._write(path, _seal(self._key, pepper, b"pepper"))
 
     # --- records
@@ -173,16 +175,16 @@ class Vault:
         """
         if len(papers.content) > PAPERS_BYTES_MAX:
             why = Bilingual(
-                "they have {count:,} bytes, the limit is {most:,}.",
+                "they have {count:,} bytes; the limit is {most:,}.",
                 "共 {count:,} 字节，上限 {most:,}。",
                 count=len(papers.content),
                 most=PAPERS_BYTES_MAX,
             )
             raise _refused(
                 "too_large",
-                Bilingual("The papers were not kept.", "没有保存证件。"),
+                Bilingual("The ID documents were not stored.", "没有保存证件。"),
                 why,
-                Bilingual("scan them smaller", "请缩小扫描件"),
+                Bilingual("scan them at a lower resolution", "请缩小扫描件"),
             )
         for path, data in self._seal_record(papers):
             self._write(path, data)
@@ -229,7 +231,7 @@ class Vault:
         except Rejected:
             raise _damaged(Bilingual("its fields cannot be read", "无法读取其字段")) from None
         if papers.compute_commitment() != commitment:
-            raise _damaged(Bilingual("it is of another commitment", "它属于另一个校验码"))
+            raise _damaged(Bilingual("it belongs to another commitment", "它属于另一个校验码"))
         return papers
 
     def has(self, commitment: bytes) -> bool:
@@ -247,7 +249,7 @@ class Vault:
         Raises:
             OperationError: papers.disk.
         """
-        with disk_errors("papers.disk", Bilingual("erase the papers", "销毁证件")):
+        with disk_errors("papers.disk", Bilingual("erase the ID documents", "销毁证件")):
             for suffix in ("key", "box"):
                 path = self._path(commitment, suffix)
                 if path.exists():
@@ -287,18 +289,19 @@ class Vault:
             raise
 
     def _unseal(self, key: bytes, path: Path, bound: bytes, *, any_size: bool = False) -> bytes:
-        with disk_errors("papers.disk", Bilingual("read the papers", "读取证件")):
+        with disk_errors("papers.disk", Bilingual("read the ID documents", "读取证件")):
             try:
                 with path.open("rb") as file:
                     data = file.read(None if any_size else _FILE_BYTES_MAX)
             except FileNotFoundError:
                 do = Bilingual(
-                    "name others, or look where they were brought: coop papers list",
+                    "specify other documents, or look on the machine where they were handed in: coop papers "
+                    "list",
                     "请指定其他证件，或到提交处查看：coop papers list",
                 )
                 raise _refused(
                     "missing",
-                    Bilingual("There are no such papers here.", "这里没有这些证件。"),
+                    Bilingual("There are no such ID documents here.", "这里没有这些证件。"),
                     MISSING_FILE(path=path),
                     do,
                 ) from None
@@ -307,7 +310,7 @@ class Vault:
         except (InvalidTag, ValueError):
             raise _damaged(
                 Bilingual(
-                    "{path} was changed, or was sealed with another key",
+                    "{path} was modified, or was encrypted with another key",
                     "{path} 被改动，或由另一密钥密封",
                     path=path,
                 )
@@ -321,10 +324,14 @@ def _seal(key: bytes, data: bytes, bound: bytes) -> bytes:
 
 def _damaged(why: Bilingual) -> OperationError:
     do = Bilingual(
-        "restore the folder, or ask the member for the papers again", "请恢复文件夹，或请社员重新提交证件"
+        "restore the directory, or ask the member for the ID documents again",
+        "请恢复文件夹，或请社员重新提交证件",
     )
     return _refused(
-        "damaged", Bilingual("The papers cannot be opened.", "无法打开证件。"), SENTENCE(text=why), do
+        "damaged",
+        Bilingual("The ID documents cannot be decrypted.", "无法打开证件。"),
+        SENTENCE(text=why),
+        do,
     )
 
 

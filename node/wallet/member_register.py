@@ -68,8 +68,10 @@ def open_copy(copy: bytes, view_secret: SecretKey) -> tuple[Address, dict[bytes,
     except (InvalidTag, Rejected, ValueError):
         raise OperationError(
             "papers.copy",
-            Bilingual("The copy of the register cannot be opened.", "名册副本打不开。"),
-            Bilingual("it was changed, or is sealed for somebody else.", "它被改动过，或是给别人的。"),
+            Bilingual("The copy of the register cannot be decrypted.", "名册副本打不开。"),
+            Bilingual(
+                "it was modified, or is encrypted for another recipient.", "它被改动过，或是给别人的。"
+            ),
             Bilingual(
                 "ask the registrar for a new one: coop papers share", "请登记员重新生成：coop papers share"
             ),

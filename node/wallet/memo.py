@@ -65,9 +65,9 @@ def seal(text: str, payer: Address, payee: Address, readers: tuple[PublicKey, ..
     if not 1 <= len(readers) <= READERS_MAX:
         raise OperationError(
             "memo.readers",
-            Bilingual("The memo was not sealed.", "附言没有加密。"),
+            Bilingual("The memo was not encrypted.", "附言没有加密。"),
             Bilingual(
-                "it has {count} readers; 1 to {readers_max} can be.",
+                "it has {count} recipients; 1 to {readers_max} are allowed.",
                 "有 {count} 个读者；可有 1 到 {readers_max} 个。",
                 count=len(readers),
                 readers_max=READERS_MAX,
@@ -80,15 +80,15 @@ def seal(text: str, payer: Address, payee: Address, readers: tuple[PublicKey, ..
     if len(plain) > limit:
         raise OperationError(
             "memo.too_long",
-            Bilingual("The memo was not sealed.", "附言没有加密。"),
+            Bilingual("The memo was not encrypted.", "附言没有加密。"),
             Bilingual(
-                "it has {count} bytes; for {readers} readers at most {limit} fit.",
+                "it has {count} bytes; with {readers} recipients the limit is {limit}.",
                 "有 {count} 字节；{readers} 个读者时最多 {limit}。",
                 count=len(plain),
                 readers=len(readers),
                 limit=limit,
             ),
-            Bilingual("write less", "请写短些"),
+            Bilingual("shorten the memo", "请写短些"),
         )
     ephemeral, key = SecretKey(secrets.token_bytes(32)), secrets.token_bytes(KEY_BYTES)
     head = PREFIX + bytes([len(readers)]) + crypto.public_key_of(ephemeral)
@@ -105,11 +105,11 @@ def open_memo(memo: bytes, view_secret: SecretKey, payer: Address, payee: Addres
     count = memo[len(PREFIX)] if len(memo) > _HEAD_BYTES and is_private(memo) else 0
     end = _HEAD_BYTES + count * WRAPPED_BYTES
     if not 1 <= count <= READERS_MAX or len(memo) < end + TAG_BYTES:
-        raise _damaged(Bilingual("its form is not that of a sealed memo", "格式不是加密附言"))
+        raise _damaged(Bilingual("it is not in the format of an encrypted memo", "格式不是加密附言"))
     try:
         wrap = _compute_wrap(view_secret, PublicKey(memo[len(PREFIX) + 1 : _HEAD_BYTES]))
     except Rejected:
-        raise _damaged(Bilingual("it names no public key", "其中没有公钥")) from None
+        raise _damaged(Bilingual("it contains no public key", "其中没有公钥")) from None
     for at in range(_HEAD_BYTES, end, WRAPPED_BYTES):
         try:
             key = aes_key_unwrap(wrap, memo[at : at + WRAPPED_BYTES])
@@ -131,7 +131,7 @@ def _compute_wrap(secret: SecretKey, public_key: PublicKey) -> bytes:
 def _damaged(why: Bilingual) -> OperationError:
     return OperationError(
         "memo.damaged",
-        Bilingual("The memo cannot be opened.", "附言无法打开。"),
+        Bilingual("The memo cannot be decrypted.", "附言无法打开。"),
         SENTENCE(text=why),
         Bilingual("ask the payer what it said", "请向付款人询问内容"),
     )

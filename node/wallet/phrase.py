@@ -82,7 +82,7 @@ def read_phrase(text: str) -> Phrase:
         raise _refused(
             "word_count",
             Bilingual("it has {count} words.", "有 {count} 个词。", count=len(words)),
-            Bilingual("type all 12, 15, 18, 21 or 24 words", "请输入全部 12、15、18、21 或 24 个词"),
+            Bilingual("enter all 12, 15, 18, 21 or 24 words", "请输入全部 12、15、18、21 或 24 个词"),
         )
     book = _book(language)
     known = frozenset(book.wordlist)
@@ -101,7 +101,10 @@ def read_phrase(text: str) -> Phrase:
     if not book.check(joined):
         raise _refused(
             "checksum",
-            Bilingual("all words are known, but they do not fit together.", "每个词都认识，但合不成一组。"),
+            Bilingual(
+                "all the words are known, but they do not form a valid phrase.",
+                "每个词都认识，但合不成一组。",
+            ),
             Bilingual("check their order", "请检查顺序"),
         )
     return Phrase(joined, language)

@@ -24,8 +24,8 @@ class AuthError(ContractError):
 
     # fmt: off
     ADVISER = (201, Retry.NEVER,
-        ("An adviser gets no grant, no office and no place in a key policy.",
-         "Let the adviser write a draft, and sign it yourself: coop draft sign FILE"),
+        ("An adviser cannot receive a grant, hold a role or be part of a key policy.",
+         "Ask the adviser to write a draft, then sign it yourself: coop draft sign FILE"),
         ("顾问账户不能获得授权、担任职务或代人签名。",
          "请让顾问写成草稿，由您自己签名：coop draft sign FILE"))
     # fmt: on

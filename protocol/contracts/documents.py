@@ -32,22 +32,23 @@ class DocumentsError(ContractError):
 
     # fmt: off
     NO_DOCUMENT = (5101, Retry.CHANGE,
-        ("The account has no such document.", "List its documents, then name one of them."),
+        ("The account has no such document.", "List its documents and choose one of them."),
         ("这个账户没有这份文件。", "请列出其文件后再指定。"))
     REGISTERED = (5102, Retry.NEVER,
-        ("This commitment is on record already.", "Nothing: see the document that has it."),
+        ("This commitment is already recorded on the ledger.",
+         "No action is needed: see the existing document."),
         ("这份文件已经登记过。", "无需操作：请查看已有文件。"))
     RETAINED = (5103, Retry.LATER,
-        ("The document has to be kept for longer.", "Wait until the time that the rule names."),
+        ("The document's retention period has not ended.", "Wait until the time shown in the rule."),
         ("这份文件尚须保存。", "请等到规则所定的时间。"))
     ERASED = (5104, Retry.NEVER,
-        ("The document has been erased.", "Nothing: only its commitment is left."),
+        ("The document has been erased.", "No action is needed: only its commitment remains."),
         ("这份文件已销毁。", "无需操作：只留有校验码。"))
     SHORTER = (5105, Retry.CHANGE,
-        ("A document is never kept for a shorter time than was said.", "Give a later time."),
+        ("A document's retention period cannot be shortened.", "Give a later time."),
         ("文件保存期不可缩短。", "请给出更晚的时间。"))
     NOT_A_KEY = (5106, Retry.CHANGE,
-        ("This is not a public key.", "Copy it again: 33 bytes of a compressed point."),
+        ("This is not a public key.", "Copy it again: it must be a compressed public key of 33 bytes."),
         ("这不是公钥。", "请重新复制：33 字节压缩公钥。"))
     # fmt: on
 
@@ -117,7 +118,7 @@ class Erased(EventRecord):
 def register(
     ctx: Context, owner: Address, commitment: Commitment, kind: DocumentKind, keep_until: KeepUntil
 ) -> DocumentId:
-    """Put a document on record; returns its number."""
+    """Record a document on the ledger; returns its number."""
     view = ctx.view
     for _, known in DOCUMENTS.scan_index(view, BY_COMMITMENT, commitment):
         fail(DocumentsError.REGISTERED, "docs.commitment_once", None, known)
@@ -130,7 +131,7 @@ def register(
 
 @method(ID, 2, Owner("owner"), gas=20, zh="把{document}号文件延长保存到{keep_until}")
 def keep_longer(ctx: Context, owner: Address, document: DocumentId, keep_until: KeepUntil) -> bool:
-    """Keep a document for longer; never for less."""
+    """Extend a document's retention period; it can never be shortened."""
     row = _find(ctx, owner, document)
     if keep_until <= row.keep_until:
         fail(DocumentsError.SHORTER, "docs.keep_until", row.keep_until, keep_until)
@@ -140,7 +141,7 @@ def keep_longer(ctx: Context, owner: Address, document: DocumentId, keep_until: 
 
 @method(ID, 3, Owner("owner"), gas=20, zh="声明{document}号文件已销毁")
 def erase(ctx: Context, owner: Address, document: DocumentId) -> bool:
-    """Say that salt and content are destroyed, after the time for which they had to be kept."""
+    """Record that a document's salt and content were destroyed after its retention period."""
     row, time = _find(ctx, owner, document), ctx.environment.time
     if time <= row.keep_until:
         fail(DocumentsError.RETAINED, "docs.keep_until", row.keep_until, time)

@@ -47,19 +47,20 @@ class GrantsError(ContractError):
 
     # fmt: off
     NO_GRANT = (601, Retry.CHANGE,
-        ("The account has neither given nor got this grant.",
-         "List the grants of the account, then name one of them."),
+        ("The account has neither given nor received this grant.",
+         "List the account's grants and choose one of them."),
         ("这个账户没有给出或获得这项授权。", "请列出其授权后再指定。"))
     NOT_GRANTABLE = (602, Retry.CHANGE,
-        ("That method cannot be granted to anybody.",
-         "Grant a method that asks for an owner and is not of the kernel."),
+        ("That method cannot be included in a grant.",
+         "Grant a method that requires an owner and is not part of the kernel."),
         ("这个方法不可授权给他人。", "请选择需要所有者且不属于内核的方法。"))
     SPONSORED = (603, Retry.CHANGE,
-        ("This account is sponsored by another grant of the same grantor.", "Revoke that grant first."),
+        ("This account is already sponsored by another grant from the same grantor.",
+         "Revoke that grant first."),
         ("这个账户已由同一授权人的另一授权代付。", "请先撤销那一授权。"))
     TERMS = (604, Retry.CHANGE,
-        ("The terms of the grant contradict themselves.",
-         "Name everything once, allow something, and let it expire later than now."),
+        ("The terms of the grant are inconsistent.",
+         "List each item only once, allow at least one action, and set an expiry time in the future."),
         ("授权条款自相矛盾。", "每项只写一次，至少允许一件事，到期时间须晚于现在。"))
     # fmt: on
 
@@ -157,7 +158,7 @@ class Revoked(EventRecord):
 
 @method(ID, 1, Owner("grantor"), gas=100, zh="授权{grantee}代{grantor}办理业务")
 def create(ctx: Context, terms: Inline[Terms]) -> GrantId:
-    """Let an account use methods in the grantor's name, within limits; returns the grant."""
+    """Authorise an account to call methods for the grantor, within limits; returns the grant."""
     view, grantor, grantee = ctx.view, terms.grantor, terms.grantee
     if terms.methods and grantee != grantor:
         check_may_act(view, grantee, "grants.grantee")
@@ -196,7 +197,7 @@ def _check_grantable(registry: Registry, contract_id: int, method_id: int) -> No
 
 @method(ID, 2, Owner("account"), gas=20, zh="撤销{grant}号授权")
 def revoke(ctx: Context, account: Annotated[Address, "grantor or grantee"], grant: GrantId) -> bool:
-    """End a grant, as its grantor or its grantee."""
+    """Revoke a grant, as its grantor or its grantee."""
     view, key = ctx.view, GRANTS.key(grant)
     row = GRANTS.get(view, key)
     if row is None or account not in (row.terms.grantor, row.terms.grantee):
@@ -371,13 +372,13 @@ def _list_by(ctx: QueryContext, index: Index, address: Address, after: int | Non
 
 @query(ID)
 def query_by_grantor(ctx: QueryContext, address: Address, after: After[GrantId]) -> Page[GrantId]:
-    """List the grants that an account gave."""
+    """List the grants that an account has given."""
     return _list_by(ctx, BY_GRANTOR, address, after)
 
 
 @query(ID)
 def query_by_grantee(ctx: QueryContext, address: Address, after: After[GrantId]) -> Page[GrantId]:
-    """List the grants that an account has."""
+    """List the grants that an account has received."""
     return _list_by(ctx, BY_GRANTEE, address, after)
 
 

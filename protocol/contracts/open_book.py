@@ -42,36 +42,39 @@ class OpeningError(ContractError):
 
     # fmt: off
     NO_BOOK = (4901, Retry.CHANGE,
-        ("There is no such opening book.", "Check its number."),
+        ("There is no such set of opening balances.", "Check its number."),
         ("没有这套期初账。", "请检查编号。"))
     BOOK_OPEN = (4902, Retry.LATER,
-        ("Old books are being brought in, and this has to wait for them.",
-         "Try again when the loading is finished or stopped."),
+        ("A data migration is in progress, and this must wait until it ends.",
+         "Try again when the import has finished or been stopped."),
         ("正在导入旧账，这件事须等导入结束。", "请在导入完成或中止后重试。"))
     STATE = (4903, Retry.CHANGE,
-        ("The opening book is not in the state that this takes.",
-         "Look at its state: one that has stopped is resumed, or begun anew if no part is in."),
+        ("The status of the import does not allow this.",
+         "Check its status: a stopped import can be resumed, or started again if no part has been imported."),
         ("期初账的状态不允许这样办理。", "请查看状态：已中止的可以继续；一部分也没导入的，请重新开始。"))
     NOT_NEXT = (4904, Retry.CHANGE,
-        ("This is not the next part of the opening book.", "Ask for its state, then send the next part."),
+        ("This is not the next part of the opening balances.",
+         "Check the progress of the import, then send the next part."),
         ("这不是期初账的下一部分。", "请先查询进度，再发送下一部分。"))
     NOT_IN_BOOK = (4905, Retry.NEVER,
-        ("This part does not belong to the opening book.", "Load the very book that was begun."),
+        ("This part does not belong to these opening balances.",
+         "Import the same opening balances that the import was started with."),
         ("这一部分不属于这套期初账。", "请导入开始时登记的那一套。"))
     DAY = (4906, Retry.CHANGE,
-        ("A day of the opening book is too early or too late.",
-         "Take a cut-over of the last 31 days, and rows that are not newer than it."),
+        ("A date in the opening balances is too early or too late.",
+         "Use a cut-over date in the last 31 days, and no entries dated after it."),
         ("期初账里的日期过早或过晚。", "切换日须在最近 31 天内，各项记录不得晚于切换日。"))
     NUMBER = (4907, Retry.CHANGE,
-        ("This number is taken, or was not reserved for the opening book.", "Make the book anew."),
+        ("This number is already in use, or was not reserved for the opening balances.",
+         "Build the opening balances again."),
         ("这个编号已被使用，或不是为这套期初账预留的。", "请重新生成期初账。"))
     TOTALS = (4908, Retry.CHANGE,
-        ("The opening book does not agree with its trial balance.",
-         "Correct the old books, then make the book anew."),
+        ("The opening balances do not agree with their trial balance.",
+         "Correct the existing records, then build the opening balances again."),
         ("期初账与试算平衡表不符。", "请更正旧账后重新生成期初账。"))
     ROW = (4909, Retry.CHANGE,
-        ("A row of the old books contradicts itself or passes a limit.",
-         "Correct what the rule names, then make the book anew."),
+        ("An entry in the existing records is inconsistent or exceeds a limit.",
+         "Correct the value shown in the rule, then build the opening balances again."),
         ("旧账中有一行前后不符，或超出限值。", "请更正规则所指之处，再重新生成期初账。"))
     # fmt: on
 

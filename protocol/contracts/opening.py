@@ -138,7 +138,7 @@ def begin(
     reserved: Annotated[Reserved, "each above all numbers that were given"],
     until: Until,
 ) -> BookId:
-    """Open a book and reserve its numbers; gas is free while it is open. Returns its number.
+    """Start an import and reserve its numbers; gas is free while it is open. Returns its number.
 
     Rules: 1. one book at a time. 2. the council only before there is a member. 3. its totals take class 3990
         to zero: they balance, or complete a book that stopped halfway.
@@ -167,7 +167,7 @@ def put(
     program: ProgramBytes,
     proof: Annotated[tuple[Hash, ...], AtMost(PROOF_HASHES_MAX), "that it stands under the root"],
 ) -> Uint32:
-    """Run the next part, all of it or nothing; returns how many are in. For anybody."""
+    """Run the next part of an import atomically; returns the number of parts loaded. Open to all."""
     view, row = ctx.view, _get_book(ctx.view, book, BookState.OPEN)
     if part != row.done:
         fail(OpeningError.NOT_NEXT, "opening.part", row.done, part)
@@ -187,7 +187,7 @@ def put(
 
 @method(ID, 3, Signed(), gas=400, pause_seconds_max=0, zh="核对并完成{book}号期初账")
 def finish(ctx: Context, book: BookId) -> bool:
-    """Close a book whose parts are in and whose totals are met, to the unit. For anybody.
+    """Finish an import whose parts are all loaded and whose totals match exactly. Open to all.
 
     Rules: 1. the old provisions lower the cost of those that the loans have got. 2. the caller's free gas,
         which the parts have used up, is full again.
@@ -210,7 +210,7 @@ def finish(ctx: Context, book: BookId) -> bool:
 
 @method(ID, 4, *DECIDERS, System("sched:opening"), gas=100, pause_seconds_max=0, zh="中止导入{book}号期初账")
 def stop(ctx: Context, book: BookId) -> bool:
-    """Give a book up, as the chain does when its time is over: gas has its price, and members act.
+    """Abandon an import, as the chain does on expiry; gas is charged again and members can act.
 
     *Rule*: what is in stays, against class 3990. A book of which nothing is in gives its numbers back.
     """
@@ -225,7 +225,7 @@ def stop(ctx: Context, book: BookId) -> bool:
 
 @method(ID, 5, *DECIDERS, gas=100, zh="继续导入{book}号期初账，须在{until}前完成")
 def resume(ctx: Context, book: BookId, until: Until) -> bool:
-    """Open the newest book again that has stopped halfway."""
+    """Resume the latest import after it was stopped part way."""
     row = _get_book(ctx.view, book, BookState.STOPPED)
     _check_decider(ctx, row.is_first)
     if not row.done or BOOKS.get(ctx.view, BOOKS.key(book + 1)) is not None:
@@ -378,7 +378,7 @@ class Progress(Record):
 
 @query(ID)
 def query_state(ctx: QueryContext, book: Annotated[BookId | None, "nil: the newest"]) -> Progress | None:
-    """Return how far an opening book has come."""
+    """Return the progress of an import of opening balances."""
     number = book or COUNTER.get_count(ctx.view, "books")
     row = BOOKS.get(ctx.view, BOOKS.key(number))
     if row is None:
@@ -388,7 +388,7 @@ def query_state(ctx: QueryContext, book: Annotated[BookId | None, "nil: the newe
 
 @query(ID)
 def query_newest(ctx: QueryContext) -> Newest:
-    """Return the numbers above which a book can reserve its own."""
+    """Return the numbers above which an import can reserve its own."""
     return _read_newest(ctx.view)
 
 

@@ -38,26 +38,26 @@ class RecoveryError(ContractError):
     # fmt: off
     NOT_GUARDIAN = (2501, Retry.CHANGE,
         ("This account may not recover that one.",
-         "Let its guardian do it, or the board where the owner allows it."),
+         "Ask its guardian to do it, or the board if the owner allows that."),
         ("这个账户不能替对方找回账户。", "请由恢复联系人办理；本人允许的，也可由理事会办理。"))
     PENDING = (2502, Retry.LATER,
-        ("A recovery of this account waits already.", "Wait for it, or stop it with an old key."),
+        ("A recovery of this account is already pending.", "Wait for it, or stop it with an old key."),
         ("这个账户正在找回，还在等待期内。", "请等待，或用旧密钥取消。"))
     NO_RECOVERY = (2503, Retry.NEVER,
-        ("No recovery of this account waits.", "Nothing: its keys stay as they are."),
+        ("No recovery of this account is pending.", "No action is needed: its keys stay as they are."),
         ("没有人在找回这个账户。", "无需操作：密钥不变。"))
     NOT_OLD_KEY = (2504, Retry.CHANGE,
-        ("Only a key of the old policy stops a recovery.", "Sign with any single key of the account."),
+        ("Only a key from the old policy can stop a recovery.", "Sign with any single key of the account."),
         ("只有旧规则中的密钥可以叫停找回账户。", "请用这个账户的任一密钥签名。"))
     TOO_EARLY = (2505, Retry.LATER,
-        ("The delay of the recovery is not over.", "Wait until the time that the rule names."),
+        ("The waiting period for the recovery is not over.", "Wait until the time shown in the rule."),
         ("找回账户的等待期还没过。", "请等到规则所定的时间。"))
     SECOND_PERSON = (2506, Retry.CHANGE,
         ("A second member of the board must confirm.",
-         "Let another member confirm, whom it does not concern."),
+         "Ask another board member, who is not affected by it, to confirm."),
         ("须由另一位理事确认。", "请由另一位理事确认，当事人回避。"))
     ITSELF = (2507, Retry.CHANGE,
-        ("No account is its own guardian.", "Name another account."),
+        ("An account cannot be its own guardian.", "Specify another account."),
         ("账户不能做自己的恢复联系人。", "请指定其他账户。"))
     # fmt: on
 
@@ -123,7 +123,7 @@ class Finished(EventRecord):
 
 @method(ID, 1, Owner("account"), gas=40, zh="设定恢复联系人：{guardian}")
 def set_guardian(ctx: Context, account: Address, guardians: Inline[Guardians]) -> bool:
-    """Say who may recover this account."""
+    """Set who may recover this account."""
     if ctx.grant:
         fail(Code.POLICY_UNMET, "recovery.signs_itself", None, account)
     guardian = guardians.guardian
@@ -143,7 +143,7 @@ def start(
     policy: auth.PolicyValue,
     document: Evidence,
 ) -> Time:
-    """Recover an account as its guardian; returns the time from which the new policy counts."""
+    """Recover an account, as its guardian; returns the time at which the new policy takes effect."""
     if ctx.grant or _get_guardians(ctx.view, account).guardian != guardian:
         fail(RecoveryError.NOT_GUARDIAN, "recovery.guardian", None, guardian)
     return _begin(ctx, account, policy, guardian, document, confirmed=True)
@@ -151,7 +151,7 @@ def start(
 
 @method(ID, 3, Role(BOARD), gas=200, zh="以理事身份替{account}找回账户，新的签名规则：{policy}")
 def attest(ctx: Context, account: Address, policy: auth.PolicyValue, document: Evidence) -> Time:
-    """Recover an account as the board; a second member confirms. Returns the time of the new policy."""
+    """Recover an account, as a board member; a second confirms. Returns when the new policy starts."""
     if not _get_guardians(ctx.view, account).board:
         fail(RecoveryError.NOT_GUARDIAN, "recovery.board", None, account)
     assert ctx.actor is not None, "who holds a role is somebody"
@@ -193,7 +193,7 @@ def _begin(
 
 @method(ID, 4, Role(BOARD), gas=40, zh="确认为{account}更换密钥")
 def confirm(ctx: Context, account: Address) -> Time:
-    """Confirm what another member of the board attested; returns the time of the new policy."""
+    """Confirm a recovery attested by another board member; returns when the new policy starts."""
     row = _get_recovery(ctx.view, account)
     if row.confirmed or ctx.actor in (row.begun_by, account):
         fail(RecoveryError.SECOND_PERSON, "recovery.second_person", None, ctx.actor)
@@ -207,7 +207,7 @@ def cancel(
     signer: Annotated[Address, "account of any single key of the old policy, or the account itself"],
     account: Address,
 ) -> bool:
-    """Stop a recovery."""
+    """Cancel a recovery."""
     row = _get_recovery(ctx.view, account)
     if ctx.grant or signer not in _list_old_keys(ctx.view, account):
         fail(RecoveryError.NOT_OLD_KEY, "recovery.old_key", None, signer)
@@ -219,7 +219,7 @@ def cancel(
 
 @method(ID, 6, Signed(), GOV, System("sched:recovery"), gas=100, zh="启用{account}的新密钥")
 def finish(ctx: Context, account: Address) -> bool:
-    """Put the new policy in force after the delay; false when nobody confirmed it. For anybody."""
+    """Apply the new policy after the delay; returns false if it was not confirmed. Open to all."""
     view, now = ctx.view, int(ctx.environment.time)
     row = _get_recovery(view, account)
     if now < row.ready_at:
@@ -256,13 +256,13 @@ def _list_old_keys(view: View, account: Address) -> tuple[Address, ...]:
 
 @query(ID)
 def query_guardian(ctx: QueryContext, account: Address) -> Guardians:
-    """Return who may recover it."""
+    """Return who may recover an account."""
     return _get_guardians(ctx.view, account)
 
 
 @query(ID)
 def query_recovery(ctx: QueryContext, account: Address) -> Recovery | None:
-    """Return the recovery of an account that waits."""
+    """Return the pending recovery of an account."""
     return RECOVERIES.get(ctx.view, RECOVERIES.key(account))
 
 

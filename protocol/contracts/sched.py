@@ -68,22 +68,22 @@ class SchedError(ContractError):
 
     # fmt: off
     NO_JOB = (301, Retry.CHANGE,
-        ("The owner has no such job.", "List the jobs of the owner, then name one of them."),
+        ("The owner has no such job.", "List the owner's jobs and choose one of them."),
         ("这位所有者没有这项任务。", "请列出其任务后再指定。"))
     FULL_POWER = (302, Retry.CHANGE,
-        ("A call of this job would act with the owner's full power.",
-         "Make a grant first and let every call of the job use it."),
+        ("A call in this job would act with the owner's full authority.",
+         "Create a grant first, and use it for every call in the job."),
         ("这项任务中有调用会使用所有者的全部权限。", "请先建立授权，并让任务的每个调用使用它。"))
     DUE_TIME = (303, Retry.CHANGE,
-        ("A job cannot be due at that time.",
-         "Choose a time after now and within ten years, and an end after it."),
+        ("A job cannot be scheduled for that time.",
+         "Choose a time within the next ten years, and an end time after it."),
         ("任务不能定在这个时间。", "请选择现在之后、十年以内的时间，结束时间须更晚。"))
     ONE_A_RUN = (304, Retry.CHANGE,
-        ("A run of a job has tried to schedule a second job.", "Schedule one job in each run."),
+        ("A job tried to schedule a second job in a single run.", "Schedule only one job in each run."),
         ("一次任务运行试图安排第二个任务。", "每次运行只安排一个任务。"))
     NOT_QUARANTINED = (305, Retry.NEVER,
         ("The job is not in quarantine, so there is nothing to retry.",
-         "Nothing: it runs by itself when it is due."),
+         "No action is needed: it runs automatically when it is due."),
         ("这项定时任务没有因出错停用，不用重试。", "无需操作：到期会自动运行。"))
     # fmt: on
 
@@ -217,7 +217,7 @@ def create(
     catches_up: Annotated[bool, "whether a period that was missed has its own run"],
     gas: Annotated[JobGas, "most that one run may use, from the owner's free gas"],
 ) -> JobId:
-    """Let a program run at a time, once or again and again by the calendar; returns the job."""
+    """Schedule a program to run once or on a recurring calendar schedule; returns the job."""
     return _add(ctx, owner, 0, program, parameters, due, (unit, every), ends, catches_up, gas)
 
 
@@ -303,7 +303,7 @@ def _add(
 
 @method(ID, 2, Owner("owner"), gas=20, zh="取消{job}号定时任务")
 def cancel(ctx: Context, owner: Address, job: JobId) -> bool:
-    """Take back a job."""
+    """Cancel a job."""
     row = _find(ctx.view, owner, job)
     _delete(ctx.view, job)
     ctx.emit(Cancelled(job, row.owner))
@@ -321,7 +321,7 @@ def unschedule(ctx: Context, number: int) -> None:
 
 @method(ID, 3, Owner("owner"), Role(SCHEDULER), gas=20, zh="重新启用{job}号定时任务")
 def retry(ctx: Context, owner: Address, job: JobId) -> bool:
-    """Let a quarantined job run again."""
+    """Retry a quarantined job."""
     view, time = ctx.view, ctx.environment.time
     row = _find(view, owner, job)
     if row.state != JobState.QUARANTINED:
@@ -474,14 +474,14 @@ def query_by_owner(ctx: QueryContext, owner: Address, after: After[JobId]) -> Pa
 
 @query(ID)
 def query_due(ctx: QueryContext, after: After[DueJob]) -> Page[DueJob]:
-    """List what is due next, in order."""
+    """List the jobs that are due next, in order."""
     walk = JOBS.scan_index(ctx.view, DUE, after=(after.due, after.job) if after else ())
     return tuple([DueJob(due, job) for due, job in islice(walk, QUERY_ITEMS_MAX)])
 
 
 @query(ID)
 def query_history(ctx: QueryContext) -> History | None:
-    """Return what proves receipts of jobs."""
+    """Return the data needed to prove job receipts."""
     return HISTORY.get(ctx.view, HISTORY.prefix)
 
 

@@ -54,7 +54,7 @@ def _check_statements(books: Books, asset: int, year: int) -> Iterator[Missing]:
     rows = [row for _, row in CUSTODIANS.scan(books.view, asset)]
     if old := [row for row in rows if row.as_of < last_day]:
         what = Bilingual(
-            "Bank accounts without an attested statement of the year's last day or later: {n}",
+            "Bank accounts without an attested statement dated on or after the last day of the year: {n}",
             "尚无年末或此后对账单证明的银行账户：{n} 个",
             n=len(old),
         )
@@ -68,7 +68,8 @@ def _compare_statement(books: Books, asset: int, keeper: Address, row: Custodian
     who = format_address(keeper, choose_hrp(books.genesis.is_dev))
     if row.is_short:
         what = Bilingual(
-            "The bank account of {who} counts as short until an auditor confirms a sufficient statement",
+            "The bank account of {who} is treated as having a shortfall until an auditor confirms a "
+            "statement that covers the book balance",
             "{who} 保管的银行账户少于账面，须由审计员确认一份足额的对账单",
             who=who,
         )
@@ -83,7 +84,8 @@ def _compare_statement(books: Books, asset: int, keeper: Address, row: Custodian
     if abs(row.attested - booked) > row.tolerance:
         decimals = get_asset(books.view, asset).decimals
         what = Bilingual(
-            "The bank account of {who} had {attested} on {day} by its statement, and {booked} by the books",
+            "The bank account of {who} had a statement balance of {attested} on {day}, but a book balance of "
+            "{booked}",
             "{who} 保管的银行账户 {day} 的对账单余额为 {attested}，账面为 {booked}",
             who=who,
             day=format_day(day),
@@ -97,21 +99,22 @@ def _check_old_books(view: View, asset: int, year: int) -> Iterator[Missing]:
     book = [None, *[row for _, row in BOOKS.scan(view) if row.asset == asset]][-1]
     if book is not None and book.state == BookState.OPEN:
         what = Bilingual(
-            "Old books are being brought in, {done:,} of {parts:,} parts so far; no year closes meanwhile",
+            "Opening balances are being imported ({done:,} of {parts:,} parts so far); no year can be closed "
+            "until the import ends",
             "旧账正在导入，共 {parts:,} 部分，已导入 {done:,} 部分；其间不能结账",
             done=book.done,
             parts=book.parts,
         )
     elif book is not None and book.state == BookState.STOPPED and book.done:
         what = Bilingual(
-            "The old books have stopped after {done:,} of {parts:,} parts",
+            "The import of opening balances was stopped after {done:,} of {parts:,} parts",
             "旧账导入已中止，共 {parts:,} 部分，已导入 {done:,} 部分",
             done=book.done,
             parts=book.parts,
         )
     elif amount := _write_year_end(view, asset, Chart.OPENING_BALANCE, year):
         what = Bilingual(
-            "The old books are in but for {amount} (class 3990)",
+            "The import of opening balances is incomplete by {amount} (general ledger account 3990)",
             "旧账还差 {amount} 没有导入（科目 3990）",
             amount=amount,
         )
@@ -133,21 +136,21 @@ def _check_waiting(view: View, asset: int, year: int) -> Iterator[Missing]:
             payments.append(number)
     if bookings:
         what = Bilingual(
-            "Bookings for the year that are not posted: no. {numbers}",
+            "Journal entries for the year that have not been posted: no. {numbers}",
             "属于该年度、尚未入账的记账申请：{numbers} 号",
             numbers=_join(bookings),
         )
         yield Missing("bookings", what, "coop treasury book list")
     if payments:
         what = Bilingual(
-            "Bills of its budget that are not paid, and so are no cost of it: no. {numbers}",
+            "Unpaid bills from the year's budget, which are not yet counted as its expenses: no. {numbers}",
             "该年度预算中尚未支付、因而不计入其成本的付款申请：{numbers} 号",
             numbers=_join(payments),
         )
         yield Missing("bills", what, f"coop treasury book 5020 2110 AMOUNT --year {year}")
     if findings := [number for _, number in FINDINGS.scan_index(view, UNSETTLED)]:
         what = Bilingual(
-            "Findings that are open: no. {numbers}",
+            "Open audit findings: no. {numbers}",
             "尚未了结的审计发现：{numbers} 号",
             numbers=_join(findings),
         )
@@ -158,14 +161,16 @@ def _check_classes(view: View, asset: int, year: int) -> Iterator[Missing]:
     find = partial(_write_year_end, view, asset, year=year)
     if (amount := find(GeneralClass.EQUIPMENT)) and not _is_written_down(view, asset, year):
         what = Bilingual(
-            "Equipment of {amount} was not written down in the year",
+            "Equipment of {amount} was not depreciated during the year",
             "固定资产 {amount} 本年度未计提折旧",
             amount=amount,
         )
         yield Missing("depreciation", what, f"coop treasury book 5020 1510 AMOUNT --year {year}")
     if amount := find(GeneralClass.SUSPENSE):
         what = Bilingual(
-            "{amount} are not clear yet (class 2190)", "还有 {amount} 待查（科目 2190）", amount=amount
+            "{amount} is still in suspense (general ledger account 2190)",
+            "还有 {amount} 待查（科目 2190）",
+            amount=amount,
         )
         yield Missing("suspense", what, "coopd export csv --report ledger --out FILE")
 

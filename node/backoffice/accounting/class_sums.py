@@ -50,7 +50,8 @@ def load_trial_balance(source: Source) -> list[ClassRow]:
             raise refuse(
                 "export.differs",
                 Bilingual(
-                    "the journal of class {class_} does not add up to what the ledger says of {day}.",
+                    "the journal of general ledger account {class_} does not add up to the ledger's total "
+                    "for {day}.",
                     "科目 {class_} 的明细相加，与账本在 {day} 的合计不符。",
                     class_=class_,
                     day=format_day(last),

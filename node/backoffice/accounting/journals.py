@@ -176,7 +176,8 @@ def _read_account(source: Source) -> bytes:
         "export.account",
         Bilingual("there is no account {text!r}.", "没有 {text!r} 这个账户。", text=text[:80]),
         Bilingual(
-            "name it with --account: an address for its free balance, or ADDRESS/CLASS/SUB as in the journal",
+            "specify it with --account: an address for its current account, or ADDRESS/CLASS/SUB as shown in "
+            "the journal",
             "请用 --account 指定：地址表示其可用余额，或照日记账写成 地址/科目/明细号",
         ),
     )
@@ -186,16 +187,16 @@ def _days_missing(first_day: str) -> OperationError:
     return OperationError(
         "export.incomplete",
         Bilingual(
-            "Nothing was exported: this node does not have the first days.",
+            "Nothing was exported: this node does not have the earliest days.",
             "没有导出：本节点没有最初几天的账目。",
         ),
         Bilingual(
-            "it began with a snapshot, and its books are complete from {first_day} on.",
+            "it started from a snapshot, so its records are complete only from {first_day}.",
             "它从快照开始，账目自 {first_day} 起完整。",
             first_day=first_day,
         ),
         Bilingual(
-            "export it on a node that has all blocks, or begin there: --from-day {first_day}",
+            "export from a node that has all blocks, or start from that day: --from-day {first_day}",
             "请在有全部区块的节点上导出，或从该日开始：--from-day {first_day}",
             first_day=first_day,
         ),

@@ -138,7 +138,8 @@ def tabulate_plan(source: Source) -> Table:
         raise refuse(
             "export.differs",
             Bilingual(
-                "this node computes another list than the one confirmed for plan {plan}.",
+                "the allocation that this node computes differs from the one confirmed for distribution plan "
+                "{plan}.",
                 "本节点算出的清单与 {plan} 号方案已确认的不同。",
                 plan=number,
             ),
@@ -170,11 +171,12 @@ def _find_plan(source: Source) -> tuple[int, surplus.Plan]:
         raise refuse(
             "export.plan",
             Bilingual(
-                "there is no such plan in this currency, or its points were noted anew.",
+                "there is no such distribution plan in this currency, or its patronage has since been "
+                "recorded again.",
                 "这个币种没有这个方案，或它所依据的记录数量已有改动。",
             ),
             Bilingual(
-                "name one of these with --plan: {numbers}",
+                "specify one of these with --plan: {numbers}",
                 "请用 --plan 指定其中之一：{numbers}",
                 numbers=", ".join(str(number) for number, _ in plans[-20:]) or "-",
             ),

@@ -71,7 +71,7 @@ def _check_setting(file: TomlFile, section: str, key: str, value: object) -> Non
     if section == "company":
         if not (key in _COMPANY and isinstance(value, str) and re.fullmatch(_COMPANY[key], value)):
             wanted = Bilingual(
-                "name, registration_number, contact or country, as text that SAF-T has room for",
+                "name, registration_number, contact or country, as text within the length limits of SAF-T",
                 "name、registration_number、contact 或 country，内容是 SAF-T 容得下的文字",
             )
             raise _wrong(file, wanted, section, key)
@@ -138,8 +138,12 @@ def _add_account(source: Source, ledger: ET.Element, row: ClassRow, settings: Se
     if grouping is None:
         raise refuse(
             "export.settings",
-            Bilingual("class {n} has no standard account.", "科目 {n} 没有对应的标准科目。", n=row.class_),
-            Bilingual("give it a line under [accounts]", "请在 [accounts] 下为它添加一行"),
+            Bilingual(
+                "general ledger account {n} is not mapped to a standard account.",
+                "科目 {n} 没有对应的标准科目。",
+                n=row.class_,
+            ),
+            Bilingual("add a line for it under [accounts]", "请在 [accounts] 下为它添加一行"),
         )
     account = add(ledger, "Account")
     add(account, "AccountID", str(row.class_))
@@ -190,7 +194,7 @@ def _write_amount(source: Source, minor: int) -> str:
         raise refuse(
             "export.form",
             Bilingual(
-                "SAF-T holds {digits} digits with {decimals} decimals, and {amount} has more.",
+                "SAF-T allows {digits} digits with {decimals} decimal places, and {amount} has more.",
                 "SAF-T 最多容纳 {digits} 位数字、{decimals} 位小数，{amount} 超出了。",
                 digits=DIGITS_MAX,
                 decimals=DECIMALS_MAX,

@@ -73,11 +73,13 @@ class Standing:
             state = say("is closed", "已结账")
         else:
             state = (
-                say("is over, and not closed", "已结束，尚未结账") if self.is_over else say("runs", "进行中")
+                say("has ended but is not closed", "已结束，尚未结账")
+                if self.is_over
+                else say("is in progress", "进行中")
             )
         lines = [
             say(
-                "{year} ({first} to {last}) {state}. Result: {result}",
+                "{year} ({first} to {last}) {state}. Net result: {result}",
                 "{year} 年度（{first} 至 {last}）{state}。盈余：{result}",
                 year=self.year,
                 first=format_day(self.first_day),
@@ -91,7 +93,7 @@ class Standing:
         if self.is_over and not self.is_closed:
             lines.append(
                 say(
-                    "Bills of that year that came since are booked for it until it is closed: "
+                    "Until that year is closed, bills for it that arrived later can still be posted to it: "
                     "coop treasury book 5020 2110 AMOUNT --year {year}",
                     "此后收到的该年度账单，结账前仍可记入该年度："
                     "coop treasury book 5020 2110 AMOUNT --year {year}",
@@ -104,7 +106,7 @@ class Standing:
         """Say what comes next."""
         if not self.is_over:
             return say(
-                "It can be closed from {day} on.", "{day} 起可以结账。", day=format_day(self.last_day + 1)
+                "It can be closed on or after {day}.", "{day} 起可以结账。", day=format_day(self.last_day + 1)
             )
         if not self.is_closed:
             return say("Next: coopd year close {year}", "下一步：coopd year close {year}", year=self.year)
@@ -113,32 +115,32 @@ class Standing:
         number, plan = self.plan
         if self.refusal:
             return say(
-                "Plan {n} can no longer be paid. {why} Next: coopd year try plan.toml",
+                "Distribution plan {n} can no longer be paid. {why} Next: coopd year try plan.toml",
                 "{n} 号方案已无法发放。{why}下一步：coopd year try plan.toml",
                 n=number,
                 why=fill(by_code(self.refusal), session.terminal.language, {}).what,
             )
         if self.proposal is not None and plan.state == PlanState.CONFIRMED:
             return say(
-                "Members decide on plan {n}: coop vote show {proposal}",
+                "Members are voting on distribution plan {n}: coop vote show {proposal}",
                 "{n} 号方案已交社员表决：coop vote show {proposal}",
                 n=number,
                 proposal=self.proposal,
             )
         words = {
             PlanState.PLANNED: (
-                "The nodes compute the list of plan {n}.",
+                "The nodes are calculating the allocation for distribution plan {n}.",
                 "各节点正在计算 {n} 号方案的清单。",
             ),
             PlanState.CONFIRMED: (
-                "Plan {n} waits for the members' vote: coop year propose {n}",
+                "Distribution plan {n} is waiting for a members' vote: coop year propose {n}",
                 "{n} 号方案等待社员表决：coop year propose {n}",
             ),
             PlanState.DECLARED: (
-                "Plan {n} is being paid: {paid} of {parts} parts.",
+                "Distribution plan {n} is being paid: {paid} of {parts} parts.",
                 "{n} 号方案正在发放：共 {parts} 部分，已发 {paid} 部分。",
             ),
-            PlanState.PAID: ("Plan {n} is paid.", "{n} 号方案已发放完毕。"),
+            PlanState.PAID: ("Distribution plan {n} has been paid.", "{n} 号方案已发放完毕。"),
         }[plan.state]
         return say(*words, n=number, paid=plan.parts_paid, parts=plan.summary.parts if plan.summary else 0)
 
@@ -158,10 +160,15 @@ def load_standing(config: Config, currency: str, to_close: int | None = None) ->
         view, place = source.books.view, source.place
         if dict(get_versions(view)).get(TREASURY, 1) < YEARS_VERSION:
             raise Failure(
-                Bilingual("This co-op cannot close a year by its months yet.", "本社还不能按月份结算年度。"),
-                Bilingual("it runs the first rules of the treasury.", "财务规则还是第 1 版。"),
                 Bilingual(
-                    "let members take the newer ones: coop rules propose",
+                    "This co-op cannot yet close a year on the basis of its own twelve months.",
+                    "本社还不能按月份结算年度。",
+                ),
+                Bilingual(
+                    "it is running the first version of the treasury contract.", "财务规则还是第 1 版。"
+                ),
+                Bilingual(
+                    "ask the members to approve the contract upgrades: coop rules propose",
                     "请由社员表决采用新规则：coop rules propose",
                 ),
                 "year.old_rules",
@@ -202,15 +209,17 @@ def _check_closable(years: YearsAnswer, year: int) -> int:
         return year
     if year >= years.running:
         why = Bilingual(
-            "it is not over: {n} is running.", "这个年度还没有结束：现在是 {n} 年度。", n=years.running
+            "it has not ended: the current year is {n}.",
+            "这个年度还没有结束：现在是 {n} 年度。",
+            n=years.running,
         )
     elif years.closed and year <= years.closed:
         why = Bilingual(
-            "the years up to {n} are closed already.", "{n} 年及以前的年度已经结账。", n=years.closed
+            "the years up to {n} are already closed.", "{n} 年及以前的年度已经结账。", n=years.closed
         )
     else:
         why = Bilingual(
-            "years close in their order, and {n} is next.",
+            "years must be closed in order, and {n} is next.",
             "须按顺序结账，下一个是 {n} 年。",
             n=years.to_close,
         )
@@ -218,7 +227,7 @@ def _check_closable(years: YearsAnswer, year: int) -> int:
     raise Failure(
         what,
         why,
-        Bilingual("see what is to be done: coopd year", "请查看待办事项：coopd year"),
+        Bilingual("to see what needs to be done, run: coopd year", "请查看待办事项：coopd year"),
         "year.not_next",
     )
 

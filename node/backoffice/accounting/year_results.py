@@ -41,9 +41,12 @@ def tabulate_results(source: Source) -> Table:
     if calendar.compute_year(first) != year:
         raise refuse(
             "export.period",
-            Bilingual("results are those of one business year.", "损益表只能列一个会计年度之内的数字。"),
             Bilingual(
-                "leave --from-day out, or name a day from {first} to {last}",
+                "an income statement must cover a period within one financial year.",
+                "损益表只能列一个会计年度之内的数字。",
+            ),
+            Bilingual(
+                "omit --from-day, or specify a day from {first} to {last}",
                 "请去掉 --from-day，或改用 {first} 至 {last} 之间的日期",
                 first=format_day(calendar.compute_first_day(year)),
                 last=format_day(last),

@@ -201,14 +201,14 @@ def check_year(year: int, ended: range) -> None:
     if year not in ended:
         raise OperationError(
             "report.no_year",
-            Bilingual("There is no report of {year}.", "没有 {year} 年度的报告。", year=year),
+            Bilingual("There is no report for {year}.", "没有 {year} 年度的报告。", year=year),
             Bilingual(
                 "the years {a} to {b} have ended.", "已结束的是 {a} 至 {b} 年度。", a=ended[0], b=ended[-1]
             )
             if ended
-            else Bilingual("no year of these books has ended yet.", "这本账还没有结束的年度。"),
+            else Bilingual("no financial year has ended on this ledger yet.", "这本账还没有结束的年度。"),
             Bilingual(
-                "name a year that has ended; for the running one: coopd watch",
+                "specify a year that has ended; for the current year, run: coopd watch",
                 "请填已结束的年度；查看本年度的情况：coopd watch",
             ),
         )
@@ -230,10 +230,10 @@ def _read_year(view: View, basis: Basis, year: int, stated: Stated, founded: int
     if sum(closing.values()):
         raise OperationError(
             "report.unbalanced",
-            Bilingual("The figures of {year} do not balance.", "{year} 年度的账不平。", year=year),
-            Bilingual("a class of accounts is missing from them.", "其中少了一个科目。"),
+            Bilingual("The figures for {year} do not balance.", "{year} 年度的账不平。", year=year),
+            Bilingual("a general ledger account is missing from them.", "其中少了一个科目。"),
             Bilingual(
-                "make the report again; if it stays: coopd db check",
+                "generate the report again; if the problem persists, run: coopd db check",
                 "请重新生成报告；若仍是这样：coopd db check",
             ),
         )

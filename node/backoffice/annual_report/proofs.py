@@ -90,7 +90,7 @@ def write_report(proofs: Proofs, genesis: Genesis, header: Header) -> tuple[Shee
     """
     for one in proofs.records:
         if not verify_state(header.state_root, one.key, one.value, StateProof(one.page, one.siblings)):
-            raise _unproven(Bilingual("a record is not that of the books", "有一条记录与账本不符"))
+            raise _unproven(Bilingual("a record does not match the ledger", "有一条记录与账本不符"))
     values = {one.key: one.value for one in proofs.records}
 
     def get(key: bytes) -> bytes | None:

@@ -17,9 +17,9 @@ Answer: TypeAlias = Literal["agrees", "differs", "silent"]
 
 _LABELS: Final = {
     "shares": ("Shares", "股金"),
-    "balances": ("Free balance", "可用余额"),
+    "balances": ("Current account", "可用余额"),
     "savings": ("Savings", "存款"),
-    "loans": ("Loans, without interest", "贷款本金"),
+    "loans": ("Loans, excluding interest", "贷款本金"),
 }
 _STYLE: Final = (
     "body{font:12pt/1.5 sans-serif}section{break-after:page;max-width:40em;margin:3em auto}"
@@ -76,9 +76,9 @@ def render_letters(
     sheets = []
     for letter in letters:
         code = book.write_code(letter)
-        heading = ("Are your balances right?", "对账函")
+        heading = ("Balance confirmation request", "对账函")
         if len(letter.written) > 1:
-            heading = ("Second letter: are your balances right?", "对账函（第二次）")
+            heading = ("Balance confirmation request (reminder)", "对账函（第二次）")
         lines = [
             say(
                 "To member {n} {name}",
@@ -87,7 +87,8 @@ def render_letters(
                 name=names.get(letter.member, ""),
             ),
             say(
-                "I audit the books of {coop}. They say that at the end of {day} you had:",
+                "I am auditing the accounts of {coop}. According to its records, your balances at the end of "
+                "{day} were:",
                 "本人受托审计 {coop} 的账目。账上记载，您在 {day} 日终有：",
                 coop=coop,
                 day=book.day,
@@ -99,15 +100,17 @@ def render_letters(
             if name in letter.amounts
         ]
         by_post = say(
-            "Or mark one, sign, and send this sheet to me, not to the co-op's office: {contact}",
+            "Alternatively, tick one box, sign this sheet and send it directly to me, not to the co-op: "
+            "{contact}",
             "也可以勾选一项并签名，把这张纸直接寄给审计员，不要交给柜台：{contact}",
             contact=contact,
         )
         sheets.append(
             f"<section><h1>{say(*heading)}</h1>{''.join(f'<p>{escape(line)}' for line in lines)}"
             f"<table>{''.join(rows)}</table>"
-            f"<p>☐ {say('This is right:', '核对无误：')} <code>coop audit agree {code}</code>"
-            f"<p>☐ {say('This is not right:', '核对不符：')} <code>coop audit differ {code}</code>"
+            f"<p>☐ {say('These balances are correct:', '核对无误：')} <code>coop audit agree {code}</code>"
+            f"<p>☐ {say('These balances are not correct:', '核对不符：')} <code>coop audit differ "
+            f"{code}</code>"
             f"<p>{escape(by_post)}</section>"
         )
     head = f'<!doctype html><html lang="{escape(language)}"><meta charset="utf-8"><style>{_STYLE}</style>'

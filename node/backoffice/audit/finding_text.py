@@ -23,12 +23,12 @@ def salt_words(text: str) -> bytes:
             "finding.words",
             NOTHING_SIGNED,
             Bilingual(
-                "the words have {count:,} bytes; 1 to {most:,} can be.",
+                "the text is {count:,} bytes long; it must be 1 to {most:,} bytes.",
                 "内容有 {count:,} 字节，应为 1 至 {most:,} 字节。",
                 count=len(plain),
                 most=WORDS_BYTES_MAX,
             ),
-            Bilingual("say in short what is wrong, or what was done", "请简要写明问题或处理情况"),
+            Bilingual("describe briefly what is wrong, or what was done", "请简要写明问题或处理情况"),
         )
     return secrets.token_bytes(SALT_BYTES) + plain
 

@@ -41,10 +41,16 @@ class ReplyCode(NamedTuple):
                 return code
         raise OperationError(
             "letter.code",
-            Bilingual("This is not the code of a letter to you.", "这不是给您的对账函上的回复码。"),
-            Bilingual("a digit is wrong, or the letter is somebody else's.", "有数字不对，或这是别人的信。"),
             Bilingual(
-                "type it as in the letter, such as 1-4821-7730-1942", "请照信上输入，例如 1-4821-7730-1942"
+                "This is not the code of a balance confirmation request addressed to you.",
+                "这不是给您的对账函上的回复码。",
+            ),
+            Bilingual(
+                "a digit is wrong, or the request was sent to another member.", "有数字不对，或这是别人的信。"
+            ),
+            Bilingual(
+                "enter the code as printed on the request, for example 1-4821-7730-1942",
+                "请照信上输入，例如 1-4821-7730-1942",
             ),
         )
 

@@ -120,7 +120,7 @@ def read_card(file: TomlFile) -> Card:
         for key, signature in zip(card.keys, signatures, strict=False)
     ):
         why = Bilingual(
-            "changed after it was signed; ask {name} for a new one",
+            "the key card was changed after it was signed; ask {name} for a new one",
             "签名后被改动过；请 {name} 重新提供",
             name=card.name,
         )
@@ -138,7 +138,7 @@ class _Fields:
             raise self._refuse(
                 "form",
                 Bilingual(
-                    "its form is not {form}; ask for a card of this version",
+                    "its format is not {form}; ask for a key card made with this version",
                     "格式不是第 {form} 版；请对方用同一版本重新制作",
                     form=FORM,
                 ),
@@ -174,12 +174,15 @@ class _Fields:
     def end(self) -> None:
         for name in self._left:
             raise self._refuse(
-                name, Bilingual("a card has no field {name}", "卡片中不应有 {name} 这一项", name=name[:40])
+                name,
+                Bilingual(
+                    "{name} is not a field of a key card", "卡片中不应有 {name} 这一项", name=name[:40]
+                ),
             )
 
     def _refuse(self, name: str, why: Bilingual | None = None) -> FoundingRefused:
         why = why or Bilingual(
-            "{name} is missing or cannot be read; ask for the card again",
+            "{name} is missing or cannot be read; ask for the key card again",
             "缺少 {name} 或无法识别；请对方重新提供",
             name=name,
         )

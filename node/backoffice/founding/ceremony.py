@@ -58,7 +58,8 @@ def check_folder(folder: Path, own_keys: Mapping[str, PublicKey], now_ms: int) -
         found = path.read_bytes() if path.exists() else b""
     if found != founding.genesis.encode():
         why = Bilingual(
-            "it is not what founding.toml and the cards give: one of them was changed after it was made",
+            "it does not match founding.toml and the key cards: one of these files was changed after it was "
+            "built",
             "与 founding.toml 和卡片算出的结果不一致：生成后有文件被改动过",
         )
         raise FoundingRefused([Fault("found.other_bytes", GENESIS_FILE, why)])
@@ -78,7 +79,8 @@ def accept_number(folder: Path, checked: Checked, typed: str, secret: SecretKey,
     number, card = checked.founding.number, checked.own[0]
     if not is_same_number(typed, number):
         why = Bilingual(
-            "the number typed is not that of this folder: do not start, call the others",
+            "the genesis fingerprint you entered does not match this folder: do not start, and call the "
+            "other founders",
             "输入的创立号与这个文件夹不符：请不要启动，先打电话给其他人",
         )
         raise FoundingRefused([Fault("found.number", "", why)])
@@ -124,11 +126,12 @@ def _describe_stranger(named: list[Card], own_keys: Mapping[str, PublicKey]) -> 
     for card in named:
         if card.name in own_keys or set(card.keys) & set(own_keys.values()):
             return Bilingual(
-                "{name} is in it with another key than yours: the card was exchanged; call the others",
+                "it lists {name} with a key that is not yours: the key card was replaced; call the other "
+                "founders",
                 "里面 {name} 的密钥不是您的：卡片被换过，请打电话给其他人",
                 name=card.name,
             )
     return Bilingual(
-        "none of your keys is in it; is your card in the folder cards?",
+        "it contains none of your keys; is your key card in the cards folder?",
         "里面没有您的密钥；您的卡片在 cards 文件夹中吗？",
     )

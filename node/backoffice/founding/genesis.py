@@ -83,7 +83,7 @@ def make_document(
     begins: datetime | None = plan.begins  # None where a fault was found.
     if begins is not None and begins.timestamp() * 1_000 > now_ms:
         why = Bilingual(
-            "{isoformat} lies ahead; the first block would bear that time",
+            "{isoformat} is in the future; the first block would carry that timestamp",
             "{isoformat} 还没有到；第一个区块会记成那个时间",
             isoformat=begins.isoformat(),
         )
@@ -138,7 +138,7 @@ def _find_refused(genesis: Genesis, programs: Sequence[Program]) -> list[Fault]:
                         "found.program",
                         FOUNDING_FILE,
                         Bilingual(
-                            "the chain refuses it: {detail}",
+                            "the chain rejects it: {detail}",
                             "不符合账本规定：{detail}",
                             detail=as_message(rejected.detail),
                         ),
@@ -147,7 +147,7 @@ def _find_refused(genesis: Genesis, programs: Sequence[Program]) -> list[Fault]:
                 return faults
             program = left.pop(int(found[1]))
             why = Bilingual(
-                "{name}: the contract refuses it: {found}",
+                "{name}: the contract rejects it: {found}",
                 "{name}：不符合合约规定：{found}",
                 name=program.name,
                 found=_describe_reason(found[2]),
@@ -165,7 +165,7 @@ def _describe_reason(text: str) -> str:
         text
         if found is None
         else Bilingual(
-            "{rule}, limit {limit}, here {actual}",
+            "{rule}, limit {limit}, actual {actual}",
             "{rule}，规定为 {limit}，这里是 {actual}",
             rule=found[1],
             limit=found[2],
@@ -176,7 +176,7 @@ def _describe_reason(text: str) -> str:
 
 def _read_cards(folder: Path, faults: list[Fault]) -> list[tuple[str, Card]]:
     """Read all cards, in order of their file names."""
-    with disk_errors("found.disk", Bilingual("read the cards", "读取卡片")):
+    with disk_errors("found.disk", Bilingual("read the key cards", "读取卡片")):
         paths = sorted((folder / CARDS_FOLDER).glob("*.toml"))
     cards = []
     for path in paths:
@@ -200,7 +200,7 @@ def _collect_cards(cards: Sequence[tuple[str, Card]], faults: list[Fault]) -> di
                     "found.card_twice",
                     place,
                     Bilingual(
-                        "there is another {purpose} card of {name}",
+                        "there is already another {purpose} key card for {name}",
                         "{name} 已另有一张 {purpose} 卡片",
                         purpose=card.purpose,
                         name=card.name,

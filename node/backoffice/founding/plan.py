@@ -128,7 +128,7 @@ def find_table(file: TomlFile, faults: list[Fault], name: str) -> dict[str, Any]
         Fault(
             "found.key",
             file.locate(name),
-            Bilingual("[{name}] is missing, or is no table", "缺少 [{name}] 一节，或写法不对", name=name),
+            Bilingual("[{name}] is missing or is not a table", "缺少 [{name}] 一节，或写法不对", name=name),
         )
     )
     return {}
@@ -157,7 +157,7 @@ def _check_people(plan: Plan, faults: list[Fault]) -> None:
     members, count = len(board.members or ()), len(operators.validators or ())
     if members < (board.threshold or 1):
         why = Bilingual(
-            "{threshold} of {members} can never be reached",
+            "a threshold of {threshold} out of {members} can never be reached",
             "总共 {members} 人，永远凑不齐 {threshold} 人",
             threshold=board.threshold or 1,
             members=members,
@@ -165,7 +165,7 @@ def _check_people(plan: Plan, faults: list[Fault]) -> None:
         refuse("found.threshold", "board", "threshold", why)
     if not 1 <= count <= VALIDATORS_MAX:
         why = Bilingual(
-            "a chain has 1 to {most} operators, here are {count}",
+            "a chain needs 1 to {most} operators, but the file lists {count}",
             "运营方须有 1 至 {most} 家，这里有 {count} 家",
             most=VALIDATORS_MAX,
             count=count,
@@ -173,7 +173,7 @@ def _check_people(plan: Plan, faults: list[Fault]) -> None:
         refuse("found.engine", "operators", "validators", why)
     elif operators.engine == "bft" and count < BFT_VALIDATORS_MIN:
         why = Bilingual(
-            "bft needs {least} operators, here are {count}",
+            "bft needs at least {least} operators, but the file lists {count}",
             "bft 至少需要 {least} 家运营方，这里有 {count} 家",
             least=BFT_VALIDATORS_MIN,
             count=count,

@@ -77,7 +77,7 @@ TOP: Final = _section(
         Shaped(
             _CHAIN,
             Bilingual(
-                "3 to {most} of a-z, 0-9 and -",
+                "3 to {most} characters from a-z, 0-9 and -",
                 "3 至 {most} 个字符，只用 a-z、0-9 和 -",
                 most=CHAIN_NAME_BYTES_MAX,
             ),

@@ -99,14 +99,16 @@ class Names:
             if name in written[:at]:
                 raise Unreadable(
                     Bilingual(
-                        "each name once: {name} stands there twice",
+                        "each name only once: {name} appears twice",
                         "每个名字只写一次：{name} 出现了两次",
                         name=name[:40],
                     )
                 )
             if self.allowed and name not in self.allowed:
                 raise Unreadable(
-                    Bilingual("names of: {names}", "这些名称：{names}", names=", ".join(self.allowed))
+                    Bilingual(
+                        "names from this list: {names}", "这些名称：{names}", names=", ".join(self.allowed)
+                    )
                 )
         return (tuple(sorted(written)),)
 
@@ -136,7 +138,7 @@ class Moment:
         if not isinstance(written, datetime) or written.tzinfo is None:
             raise Unreadable(
                 Bilingual(
-                    "a time with its offset, such as 2026-12-01T06:00:00+03:00",
+                    "a time with its UTC offset, such as 2026-12-01T06:00:00+03:00",
                     "带时差的时间，例如 2026-12-01T06:00:00+03:00",
                 )
             )
@@ -174,7 +176,7 @@ def read_keys(
         except Unreadable as wanted:
             slug = "found.amount" if isinstance(notation, Money) else "found.value"
             why = Bilingual(
-                "{title} is {table!r}; right is {wanted}",
+                "{title} is {table!r}; expected {wanted}",
                 "{title} 写的是 {table!r}；应为 {wanted}",
                 title=title,
                 table=str(table[name])[:60],
@@ -188,7 +190,7 @@ def read_keys(
                 Fault(
                     "found.key",
                     file.locate(*path, name),
-                    Bilingual("{title} is not known here", "这里没有 {title} 这一项", title=title),
+                    Bilingual("{title} is not a known key here", "这里没有 {title} 这一项", title=title),
                 )
             )
     return read

@@ -73,13 +73,13 @@ def write_letters(letters: Sequence[PrintedLetter], out: Path, key: str, languag
     for number, first in enumerate(range(0, len(letters), LETTERS_A_FILE_MAX), 1):
         batch, path = letters[first : first + LETTERS_A_FILE_MAX], _name_file(out, number)
         title = Bilingual(
-            "Letters {first:,} to {last:,}",
+            "Activation letters {first:,} to {last:,}",
             "第 {first:,} 至 {last:,} 封开户信",
             first=first + 1,
             last=first + len(batch),
         )
         page = seal_page(render_letters(batch, language), title, key, language)
-        with disk_errors("letters.disk", Bilingual("write the letters", "写入开户信")):
+        with disk_errors("letters.disk", Bilingual("write the activation letters", "写入开户信")):
             out.mkdir(mode=0o700, parents=True, exist_ok=True)
             write_whole(path, page.encode())
         yield path
@@ -104,7 +104,7 @@ def erase_letters(out: Path) -> None:
     Raises:
         OperationError: letters.disk.
     """
-    with disk_errors("letters.disk", Bilingual("erase the letters", "销毁开户信")):
+    with disk_errors("letters.disk", Bilingual("erase the activation letters", "销毁开户信")):
         for path in find_letter_files(out):
             wipe(path)
 
@@ -129,13 +129,13 @@ def _list_balances(
         )
         rows += [(verbatim(deposit.product), deposit.balance), (earned, deposit.interest)]
     rows += [
-        (Bilingual("Free balance", "可用余额"), member.free_balance),
+        (Bilingual("Current account", "可用余额"), member.free_balance),
         (Bilingual("Overdrawn: you owe", "透支，您应归还"), member.owed),
     ]
     for loan in loans:
         named = Bilingual("Loan {number}", "贷款 {number}", number=loan.old_number)
         rows += [
-            (named + Bilingual(": principal that you owe", "：未还本金"), loan.principal),
+            (named + Bilingual(": outstanding principal", "：未还本金"), loan.principal),
             (named + Bilingual(": interest due", "：到期未还利息"), loan.interest),
             (named + Bilingual(": penalties", "：罚息"), loan.penalties),
         ]

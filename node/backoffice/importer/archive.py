@@ -53,10 +53,12 @@ def unpack(archive: bytes, key: str) -> dict[str, bytes]:
             "archive.key",
             _NOT_OPENED,
             Bilingual(
-                "the key is of another archive, or the file was changed.",
+                "the key belongs to another archive, or the file has been modified.",
                 "密码属于另一份档案，或文件被改动过。",
             ),
-            Bilingual("look for the other key, or another copy", "请找另一个密码，或另一份副本"),
+            Bilingual(
+                "find the matching key, or another copy of the archive", "请找另一个密码，或另一份副本"
+            ),
         )
     try:
         with zipfile.ZipFile(io.BytesIO(packed)) as files:
@@ -80,12 +82,12 @@ def check_size(size: int) -> None:
             "archive.size",
             Bilingual("The files are too large for an archive.", "文件太大，不能放进一份档案。"),
             Bilingual(
-                "they have {size:,} bytes, the limit is {most:,}.",
+                "they total {size:,} bytes; the limit is {most:,}.",
                 "共 {size:,} 字节，上限 {most:,}。",
                 size=size,
                 most=ARCHIVE_BYTES_MAX,
             ),
-            Bilingual("keep only the books in the folder", "请只把账簿留在文件夹里"),
+            Bilingual("keep only the records to be imported in the folder", "请只把账簿留在文件夹里"),
         )
 
 
@@ -95,7 +97,7 @@ def read_files(folder: Path, paths: list[Path]) -> dict[str, bytes]:
     Raises:
         OperationError: archive.disk, archive.size.
     """
-    with disk_errors("archive.disk", Bilingual("read the old books", "读取旧账")):
+    with disk_errors("archive.disk", Bilingual("read the existing records", "读取旧账")):
         check_size(sum(path.stat().st_size for path in paths))
         files = {}
         for path in paths:
@@ -138,10 +140,13 @@ def find_archive(folder: Path, key: str) -> tuple[Path, bytes, dict[str, bytes]]
         "archive.key",
         _NOT_OPENED,
         Bilingual(
-            "{folder} has none that this key opens.", "{folder} 中没有这个密码能打开的档案。", folder=folder
+            "{folder} contains no archive that this key can decrypt.",
+            "{folder} 中没有这个密码能打开的档案。",
+            folder=folder,
         ),
         Bilingual(
-            "put it back, or seal again: coopd books seal", "请把档案放回，或重新加密保存：coopd books seal"
+            "restore the archive, or create it again: coopd books seal",
+            "请把档案放回，或重新加密保存：coopd books seal",
         ),
     )
 
@@ -152,7 +157,7 @@ def write_files(files: Mapping[str, bytes], out: Path) -> None:
     Raises:
         OperationError: archive.disk.
     """
-    with disk_errors("archive.disk", Bilingual("write the old books", "写出旧账")):
+    with disk_errors("archive.disk", Bilingual("write the extracted records", "写出旧账")):
         for name, content in files.items():
             (out / name).parent.mkdir(mode=0o700, parents=True, exist_ok=True)
             write_new(out / name, content)
@@ -165,7 +170,7 @@ def erase_archived(paths: list[Path], files: Mapping[str, bytes]) -> Iterator[Pa
         OperationError: archive.disk.
     """
     contents = set(files.values())
-    with disk_errors("archive.disk", Bilingual("erase the open copies", "销毁未加密的副本")):
+    with disk_errors("archive.disk", Bilingual("erase the unencrypted copies", "销毁未加密的副本")):
         for path in paths:
             if path.read_bytes() in contents:
                 # Writing over a link would destroy a file elsewhere.
@@ -185,8 +190,11 @@ def _malformed() -> OperationError:
     return OperationError(
         "archive.malformed",
         _NOT_OPENED,
-        Bilingual("this is no archive of old books, or it was changed.", "这不是旧账档案，或它被改动过。"),
         Bilingual(
-            "name the file that this made: coopd books seal", "请指定这条命令生成的文件：coopd books seal"
+            "this is not an archive of the previous system's records, or it has been modified.",
+            "这不是旧账档案，或它被改动过。",
+        ),
+        Bilingual(
+            "specify the file created by: coopd books seal", "请指定这条命令生成的文件：coopd books seal"
         ),
     )

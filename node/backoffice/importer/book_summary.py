@@ -11,50 +11,52 @@ from node.common.journal.memo_text import show_line
 SUBJECTS_SHOWN_MAX: Final = 8
 _NOTES: Final = {
     Note.RENUMBERED: Template(
-        "Members who get a new number, since theirs is not free: {who}",
+        "Members who get a new number because theirs is not available: {who}",
         "原编号不能沿用、改用新编号的社员：{who}",
     ),
     Note.EARLY: Template(
-        "Members of before 1970, who count as joined in that year: {who}",
+        "Members who joined before 1970 and are recorded as joining in that year: {who}",
         "1970 年以前入社，按 1970 年入社计：{who}",
     ),
-    Note.DORMANT: Template("Dormant members, who come in as active: {who}", "休眠社员按正常社员导入：{who}"),
+    Note.DORMANT: Template(
+        "Dormant members, who are imported as active: {who}", "休眠社员按正常社员导入：{who}"
+    ),
     Note.CLOSED_WITH_BALANCE: Template(
-        "Closed members who still own or owe something, and come in as leaving: {who}",
+        "Closed members who still have a balance or a debt, and are imported as leaving: {who}",
         "已退社但仍有余额或债务，按正在退社导入：{who}",
     ),
     Note.NUMBER_TWICE: Template(
-        "Members with the national number of an earlier one, who get no tag: {who}",
+        "Members who have the same national ID number as an earlier member, and get no ID hash: {who}",
         "身份证号与前面的社员相同，不生成查重码：{who}",
     ),
     Note.OWED: Template(
-        "Debts from savings below zero, which the chain has as one sum in class 1610: {who}",
+        "Overdrawn savings, which are recorded as one total in general ledger account 1610: {who}",
         "余额为负形成的欠款，账本上只记 1610 类的合计：{who}",
     ),
     Note.OWN_RATE: Template(
-        "Savings that earn their product's rate from now on, not their own: {who}",
+        "Savings that will earn their product's rate from now on instead of their individual rate: {who}",
         "今后按品种利率而非原利率计息：{who}",
     ),
     Note.GUARANTEE_SHORT: Template(
-        "Guarantees that the guarantor's largest savings account covers only in part: {who}",
+        "Guarantees that are only partly covered by the guarantor's largest savings account: {who}",
         "担保人余额最多的账户不足以冻结全部担保额：{who}",
     ),
     Note.COLLECTED: Template(
-        "Loans so late that the chain takes the borrower's savings and the security, or charges them off, "
-        "a day after the loading, unless enforced_after and written_off_after of the product are raised "
-        "first: {who}",
+        "Loans so far overdue that, one day after the import, the chain will take the borrower's savings and "
+        "the security, or charge the loans off, unless the product's enforced_after and written_off_after "
+        "are raised first: {who}",
         "逾期过久的贷款，导入次日就会扣划借款人的存款和担保物，或被核销；如不希望这样，请先调高品种的 "
         "enforced_after 和 written_off_after：{who}",
     ),
     Note.NO_OFFICE: Template(
-        "Offices that are not given, since the holder of the card is no active member: {who}",
+        "Roles that are not assigned because the holder of the key card is not an active member: {who}",
         "持卡人不是正常社员，未授予职务：{who}",
     ),
     Note.CASH_HOLDER: Template(
-        "All cash in hand goes to one cashier: {who}", "库存现金全部记在一名出纳名下：{who}"
+        "All cash in hand is assigned to one cashier: {who}", "库存现金全部记在一名出纳名下：{who}"
     ),
     Note.BANK_HOLDER: Template(
-        "All money at the bank goes to one custodian: {who}", "银行里的钱全部记在一名保管人名下：{who}"
+        "All money at the bank is assigned to one custodian: {who}", "银行里的钱全部记在一名保管人名下：{who}"
     ),
 }
 _HOLDINGS: Final = {
@@ -115,7 +117,7 @@ def describe_book(book: OpeningBook) -> list[Bilingual]:
 def name_book(book: OpeningBook) -> Bilingual:
     """Say of which day a book is, and of how many members."""
     return Bilingual(
-        "Books of {day}, members: {count:,}",
+        "Opening balances as of {day}, members: {count:,}",
         "截至 {day} 的账，社员 {count:,} 人",
         day=book.cut_over,
         count=len(book.members),

@@ -32,7 +32,7 @@ from protocol.contracts.auth import REGISTRAR
 
 T = TypeVar("T")
 
-_NOT_MADE: Final = Bilingual("The opening book was not made.", "没有生成期初账。")
+_NOT_MADE: Final = Bilingual("The opening balances were not built.", "没有生成期初账。")
 
 
 def make_book(
@@ -98,13 +98,13 @@ def check_may_draw(chain: Chain, registrar: Registrar) -> None:
     if registrar.address in officers and len(officers) > 1:
         raise OperationError(
             "desk.draws_code",
-            Bilingual("No claim codes were drawn or shown.", "没有生成或显示开户码。"),
+            Bilingual("No activation codes were generated or shown.", "没有生成或显示开户码。"),
             Bilingual(
-                "you hold the office desk: with the codes you could act for every member alone.",
+                "you are a teller (the desk role): with the codes, you could act as any member on your own.",
                 "您担任柜台职务，知道开户码就能独自动用所有社员的账户。",
             ),
             Bilingual(
-                "ask a colleague without that office: --wallet DIR --as NAME",
+                "ask a colleague who does not have that role: --wallet DIR --as NAME",
                 "请交给不担任这个职务的同事：--wallet 文件夹 --as 密钥名",
             ),
         )
@@ -118,12 +118,12 @@ def _check_office(chain: Chain, registrar: Registrar) -> None:
             "books.registrar",
             _NOT_MADE,
             Bilingual(
-                "names and papers go to a registrar, and {address} is none.",
+                "names and KYC records must go to a registrar, and {address} is not one.",
                 "姓名和证件须交登记员保管，而 {address} 不是登记员。",
                 address=address,
             ),
             Bilingual(
-                "name a registrar's key: --wallet DIR --as NAME",
+                "specify a registrar's key: --wallet DIR --as NAME",
                 "请指定登记员的密钥：--wallet 文件夹 --as 密钥名",
             ),
         )
@@ -135,12 +135,12 @@ def _read_founders(chain: Chain, folder: Path | None) -> Founders:
         if chain.genesis.is_dev:
             raise refuse_chain(
                 Bilingual(
-                    "it is one of development, whose keys may be public.",
+                    "it is a development chain, whose keys may be public.",
                     "这是开发用的账本，密钥可能是公开的。",
                 ),
                 Bilingual(
-                    "found one for it: coopd found --rehearsal; or name the folder of its founding: "
-                    "--founding DIR",
+                    "create a rehearsal chain: coopd found --rehearsal; or specify this chain's founding "
+                    "folder: --founding DIR",
                     "请另建一本演练账：coopd found --rehearsal；或指定它的创立文件夹：--founding 文件夹",
                 ),
             )
@@ -164,12 +164,12 @@ def _read_founding(chain: Chain, folder: Path) -> Founding:
     if founding is None or founding.genesis != chain.genesis:
         raise refuse_chain(
             Bilingual(
-                "{file} and its cards are not what it was founded with.",
+                "{file} and its key cards are not those that the chain was founded with.",
                 "{file} 及其卡片与创立时的不一致。",
                 file=folder / FOUNDING_FILE,
             ),
             Bilingual(
-                "name the folder as it was accepted: --founding DIR",
+                "specify the founding folder as it was accepted: --founding DIR",
                 "请指定当时接受的创立文件夹：--founding 文件夹",
             ),
         )
@@ -180,7 +180,7 @@ def _check_given(given: Given, facts: CoopFacts) -> None:
     decimals = facts.currency.decimals
     if (given.decimals, given.share_par) != (decimals, facts.share_par):
         why = Bilingual(
-            "the files were read with shares of {read}, and those of the chain cost {own}",
+            "the files were read with a share price of {read}, but the share price on the chain is {own}",
             "读取文件时每股按 {read} 计，账本上每股为 {own}",
             read=format_amount(given.share_par, given.decimals),
             own=format_amount(facts.share_par, decimals),
@@ -198,9 +198,13 @@ def _begun(folder: Path) -> OperationError:
     return OperationError(
         "books.begun",
         _NOT_MADE,
-        Bilingual("the chain has begun the one that is there.", "账本已经开始导入现有的期初账。"),
         Bilingual(
-            "go on with it: coopd books load {folder}; afterwards correct it by bookings",
+            "the chain has already started importing the existing opening balances.",
+            "账本已经开始导入现有的期初账。",
+        ),
+        Bilingual(
+            "continue the import: coopd books load {folder}; afterwards, make corrections with journal "
+            "entries",
             "请继续导入：coopd books load {folder}；有错请在导入后记账更正",
             folder=folder,
         ),
@@ -209,12 +213,13 @@ def _begun(folder: Path) -> OperationError:
 
 def _in_use(*, is_printed: bool) -> OperationError:
     printed = Bilingual(
-        "it would differ from the one whose letters are printed: their codes would stay valid, but numbers "
-        "and balances on them may not.",
+        "the new opening balances would differ from those on the activation letters already printed: the "
+        "codes would stay valid, but the numbers and balances on the letters might be wrong.",
         "新的期初账与已打印的开户信不同：开户码仍然有效，但信上的编号和余额可能不对。",
     )
     proposed = Bilingual(
-        "it would differ from the one that the board or the members were asked to decide.",
+        "the new opening balances would differ from those that the board or the members were asked to "
+        "approve.",
         "新的期初账与已提请理事会或社员决定的那一份不同。",
     )
     return OperationError(
@@ -222,7 +227,7 @@ def _in_use(*, is_printed: bool) -> OperationError:
         _NOT_MADE,
         printed if is_printed else proposed,
         Bilingual(
-            "withdraw the letters or the proposal, then add --again",
+            "withdraw the activation letters or the proposal, then add --again",
             "请先收回开户信或撤回提议，再加上 --again",
         ),
     )

@@ -59,16 +59,17 @@ def ask_facts(chain: Chain, symbol: str | None = None) -> CoopFacts:
         int(one["contract"]) == opening.CONTRACT.id for one in chain.call("registry_versions")["value"]
     ):
         raise refuse_chain(
-            Bilingual("it runs without the contract opening.", "它还没有启用 opening 合约。"),
+            Bilingual("it does not run the contract opening.", "它还没有启用 opening 合约。"),
             Bilingual(
-                "take the newer rules first: coopd contract newer", "请先启用新规则：coopd contract newer"
+                "adopt the contract upgrades first: coopd contract newer",
+                "请先启用新规则：coopd contract newer",
             ),
         )
     assets = [row for row in _ask_pages(chain, "assets_assets", "asset") if symbol in (None, row["symbol"])]
     if not assets:
         raise refuse_chain(
             Bilingual("it has no currency {symbol}.", "它没有币种 {symbol}。", symbol=symbol or "-"),
-            Bilingual("read the books in the co-op's currency", "请按本社的币种读取旧账"),
+            Bilingual("import the records in the co-op's currency", "请按本社的币种读取旧账"),
         )
     currency = Currency(int(assets[0]["asset"]), assets[0]["symbol"], int(assets[0]["decimals"]))
 
@@ -98,7 +99,7 @@ def refuse_chain(why: Bilingual, do: Bilingual) -> OperationError:
     """Return the error of a chain that cannot take books."""
     return OperationError(
         "books.chain",
-        Bilingual("Books cannot be brought into this chain.", "不能向这本账导入旧账。"),
+        Bilingual("Existing records cannot be imported into this chain.", "不能向这本账导入旧账。"),
         why,
         do,
     )

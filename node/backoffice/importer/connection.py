@@ -141,12 +141,15 @@ def open_named_key(wallet: Path, key: str | None) -> "tuple[Address, SecretKey]"
         raise Failure(
             Bilingual("Your key was not found.", "没有找到您的密钥。"),
             Bilingual(
-                "{path} has these keys: {names}.",
+                "{path} contains these keys: {names}.",
                 "{path} 中的密钥有：{names}。",
                 path=wallet / "keys",
                 names=", ".join(names) or "-",
             ),
-            Bilingual("name folder and key: --wallet DIR --as NAME", "请指定：--wallet 文件夹 --as 密钥名"),
+            Bilingual(
+                "specify the wallet and the key: --wallet DIR --as NAME",
+                "请指定：--wallet 文件夹 --as 密钥名",
+            ),
             "books.no_key",
             Exit.USAGE,
         )

@@ -69,14 +69,15 @@ def try_book(chain: Chain, book: OpeningBook, sender: Address, progress: Progres
     if not auth.is_open(copy.view, sender):
         missing = Outcome(Code.NO_ACCOUNT, (), None, Reason("auth.account", None, sender))
         raise refuse_step(
-            Bilingual("the key that would send the book", "用来发送期初账的密钥"), _as_receipt(missing)
+            Bilingual("the key that would submit the opening balances", "用来发送期初账的密钥"),
+            _as_receipt(missing),
         )
     if state.stage in (Stage.NOT_BEGUN, Stage.STOPPED):
         outcome = copy.run(
             codec.encode(((), (acted_by(NO_ACTOR, make_begin(chain, book)),))), system=GOV.name
         )
         if outcome.code != Code.OK:
-            raise refuse_step(Bilingual("the beginning of the book", "期初账的开始"), _as_receipt(outcome))
+            raise refuse_step(Bilingual("the start of the import", "期初账的开始"), _as_receipt(outcome))
     number = state.number or opening.COUNTER.get_count(copy.view, "books")
     row = opening.BOOKS.get(copy.view, opening.BOOKS.key(number))
     assert row is not None, "it is begun"

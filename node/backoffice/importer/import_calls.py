@@ -78,7 +78,7 @@ _STATUS: Final = {
     OldStanding.CLOSED: MemberStatus.EXITED,
 }
 _NO_CARD: Final = Template(
-    "the founding has no card of {name}: name its folder by --founding",
+    "there is no key card for {name} in the founding files: specify their folder with --founding",
     "创立文件中没有 {name} 的卡片：请用 --founding 指定创立文件夹",
 )
 _NO_SAVINGS: Final = Template(
@@ -90,31 +90,35 @@ _NO_LOAN: Final = Template(
     '没有贷款品种 {name}：coopd books product loan "{name}" --rate 利率',
 )
 _NO_FUND: Final = Template("there is no fund {name}", "没有专项资金 {name}")
-_NO_CUSTODIAN: Final = Bilingual("no custodian answers for the money at the bank", "银行里的钱还没有保管人")
+_NO_CUSTODIAN: Final = Bilingual(
+    "no custodian is responsible for the money at the bank", "银行里的钱还没有保管人"
+)
 _NO_CASHIER: Final = Bilingual("there is no cashier to hold the cash", "还没有出纳来保管现金")
 _NO_END: Final = Template(
-    "{member}: {product} has a term, and the files say neither when this deposit began nor when it ends",
+    "{member}: {product} is a fixed-term product, but the files give neither a start date nor a maturity "
+    "date for this deposit",
     "{member}：{product} 是定期，但文件里既没有存入日，也没有到期日",
 )
 _NO_TERM: Final = Template(
-    "{member}: this deposit has an end, and {product} has no term",
+    "{member}: this deposit has a maturity date, but {product} is not a fixed-term product",
     "{member}：这笔有到期日，但 {product} 不是定期",
 )
 _MANY_ROWS: Final = Template(
-    "{loan}: {count} open instalments, the limit is {most}", "{loan}：未还 {count} 期，上限 {most} 期"
+    "{loan}: {count} unpaid instalments, the limit is {most}", "{loan}：未还 {count} 期，上限 {most} 期"
 )
 _MANY_GUARANTORS: Final = Template(
     "{loan}: {count} guarantors, the limit is {most}", "{loan}：担保人 {count} 位，上限 {most} 位"
 )
 _MANY_PLEDGES: Final = Template(
-    "{loan}: {count} pieces of collateral, the limit is {most}", "{loan}：抵押物 {count} 件，上限 {most} 件"
+    "{loan}: {count} items of collateral, the limit is {most}", "{loan}：抵押物 {count} 件，上限 {most} 件"
 )
 _OVERDRAWN: Final = Template(
-    "class {ledger_class} is below zero; an overdraft belongs to 2120, a deficit to 3050",
+    "general ledger account {ledger_class} is negative; an overdraft belongs in 2120, a deficit in 3050",
     "{ledger_class} 类余额为负；透支应归入 2120，亏损应归入 3050",
 )
 _DIFFERS: Final = Template(
-    "class {ledger_class}: the rows give {rows}, the trial balance has {books}",
+    "general ledger account {ledger_class}: the detail records total {rows}, but the trial balance shows "
+    "{books}",
     "{ledger_class} 类：明细合计 {rows}，试算平衡表为 {books}",
 )
 
@@ -126,11 +130,11 @@ def refuse_books(reasons: list[Bilingual]) -> OperationError:
     return OperationError(
         "books.misfit",
         Bilingual(
-            "The opening book was not made: the chain cannot take these books.",
+            "The opening balances were not built: the chain cannot accept these records.",
             "没有生成期初账：旧账与账本不符。",
         ),
         join_messages([*reasons[:MISFITS_SHOWN_MAX], *rest], "\n", "\n"),
-        Bilingual("mend each of them, then make it again", "请逐项解决后重新生成"),
+        Bilingual("correct each problem, then build them again", "请逐项解决后重新生成"),
     )
 
 
@@ -194,7 +198,7 @@ class Conversion:
         parts = cut_parts(self._convert(on_member))
         self._compare_totals()
         if not parts:
-            self._refuse(Bilingual("the books are empty", "旧账是空的"))
+            self._refuse(Bilingual("the existing records are empty", "旧账是空的"))
         if self._misfits:
             raise refuse_books(list(self._misfits))
         currency = self._facts.currency

@@ -24,15 +24,15 @@ class GivenOptions:
     """Options of every command that reads a folder.
 
     Args:
-        cut_over: Last day of the old books; without it, the one in answers.toml or in the files.
-        currency: Such as KES; without it, that of the co-op. So for the options below.
-        decimals: Digits of the currency after the point.
+        cut_over: Last day of the existing records. Default: the date in answers.toml or in the files.
+        currency: Currency, such as KES. This and the options below default to the co-op's own values.
+        decimals: Number of decimal places of the currency.
         share_price: As in 500.00.
-        savings: Name of a savings product; repeat it for each.
-        loans: Name of a loan product; repeat it for each.
-        funds: Name of a fund; repeat it for each.
-        cards: Name on the founding card of somebody of the board, or an officer; repeat it for each.
-        given: JSON file that says all of this, to read without a node.
+        savings: Name of a savings product; repeat for each product.
+        loans: Name of a loan product; repeat for each product.
+        funds: Name of a fund; repeat for each fund.
+        cards: Name on the key card of a founding board member or officer; repeat for each person.
+        given: JSON file that provides all these values, so that no node is needed.
     """
 
     cut_over: str | None = None
@@ -162,14 +162,14 @@ def _ask_chain(place: "Place", asset: str | None) -> "Known":
 
 def _not_given(option: Bilingual) -> Failure:
     return Failure(
-        Bilingual("The books cannot be read yet.", "还不能读取旧账。"),
+        Bilingual("The existing records cannot be read yet.", "还不能读取旧账。"),
         Bilingual(
-            "no co-op is founded here, and {option} is missing.",
+            "no co-op has been founded here, and {option} was not given.",
             "这里还没有创立合作社，也没有给出 {option}。",
             option=option,
         ),
         Bilingual(
-            "found it first: coopd found; or add --currency KES --share-price 500.00, or --given FILE",
+            "found the co-op first: coopd found; or add --currency KES --share-price 500.00, or --given FILE",
             "请先创立：coopd found；或加上 --currency CNY --share-price 1000.00，或 --given 文件",
         ),
         "books.given",

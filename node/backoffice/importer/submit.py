@@ -85,19 +85,20 @@ def check_cut_over(chain: Chain, cut_over: date) -> None:
     """
     back = compute_day(chain.read_clock(), chain.genesis.utc_offset_seconds) - count_days(cut_over)
     if not 0 <= back <= opening.CUT_OVER_DAYS_MAX:
-        ahead = Bilingual("it lies ahead.", "这一天还没有到。")
+        ahead = Bilingual("that day is in the future.", "这一天还没有到。")
         old = Bilingual(
-            "it was {back:,} days ago, the limit is {most}.",
+            "that was {back:,} days ago; the limit is {most}.",
             "已过去 {back:,} 天，上限 {most} 天。",
             back=back,
             most=opening.CUT_OVER_DAYS_MAX,
         )
         raise OperationError(
             "books.day",
-            Bilingual("Books of {day} cannot be brought in.", "不能导入截至 {day} 的旧账。", day=cut_over),
+            Bilingual("Records as of {day} cannot be imported.", "不能导入截至 {day} 的旧账。", day=cut_over),
             ahead if back < 0 else old,
             Bilingual(
-                "export the books anew, as of a day of the last month", "请重新导出最近一个月内某一天的旧账"
+                "export the records again, as of a day within the past month",
+                "请重新导出最近一个月内某一天的旧账",
             ),
         )
 
@@ -163,7 +164,7 @@ def load_book(
                 raise _not_open()
             if sender.send(state.parts_done):
                 return
-            why = Bilingual("the parts do not arrive in their order.", "各部分没有按顺序到达。")
+            why = Bilingual("the parts are arriving out of order.", "各部分没有按顺序到达。")
         except OperationError as error:
             if error.slug not in _PASSING:
                 raise
@@ -179,7 +180,7 @@ def refuse_step(subject: Bilingual, receipt: Receipt) -> OperationError:
     english, chinese = (fill(failure.entry, language, failure.params) for language in ("en", "zh"))
     return OperationError(
         "books.refused",
-        Bilingual("The chain refuses {subject}.", "账本不接受{subject}。", subject=subject),
+        Bilingual("The chain rejected {subject}.", "账本不接受{subject}。", subject=subject),
         verbatim(f"{english.what} {english.why}", chinese.what + chinese.why),
         verbatim(english.fix, chinese.fix),
     )
@@ -232,7 +233,7 @@ class _Sender:
 def name_step(step: int, parts: int) -> Bilingual:
     """Say which step of a book this is."""
     if step == parts:
-        return Bilingual("the totals of the book", "期初账的合计数")
+        return Bilingual("the totals of the opening balances", "期初账的合计数")
     return Bilingual(
         "part {part:,} of {parts:,}", "第 {part:,} 部分（共 {parts:,} 部分）", part=step + 1, parts=parts
     )
@@ -259,16 +260,19 @@ def _span(numbers: list[int]) -> Span:
 
 
 def _not_open() -> OperationError:
-    return _stalled(Bilingual("the book is not begun, or was stopped.", "期初账尚未开始，或已被中止。"))
+    return _stalled(Bilingual("the import has not started, or was stopped.", "期初账尚未开始，或已被中止。"))
 
 
 def _stalled(why: Bilingual) -> OperationError:
     return OperationError(
         "books.stalled",
-        Bilingual("The loading has paused; what is in stays in.", "导入已暂停；已导入的部分不受影响。"),
+        Bilingual(
+            "The import has paused; the parts already imported are kept.",
+            "导入已暂停；已导入的部分不受影响。",
+        ),
         why,
         Bilingual(
-            "see coopd status, then go on: coopd books load FOLDER",
+            "check coopd status, then continue: coopd books load FOLDER",
             "请先查看 coopd status，然后继续：coopd books load 文件夹",
         ),
     )

@@ -14,7 +14,7 @@ FILES_MAX: Final = 200
 NAME_BYTES_MAX: Final = 230
 """In UTF-8. File systems take 255, and the draft of a file has a longer name."""
 
-_NOT_TAKEN: Final = Bilingual("The file was not taken.", "文件没有收下。")
+_NOT_TAKEN: Final = Bilingual("The file was not accepted.", "文件没有收下。")
 
 
 class Upload(NamedTuple):
@@ -27,7 +27,7 @@ class Upload(NamedTuple):
 
 def list_uploads(folder: Path) -> tuple[Upload, ...]:
     """Return the files on which a reading depends, by name."""
-    with disk_errors("books.disk", Bilingual("list the old books", "列出旧账文件")):
+    with disk_errors("books.disk", Bilingual("list the files of existing records", "列出旧账文件")):
         paths = sorted(folder.iterdir()) if folder.exists() else []
         stats = {path.name: path.stat() for path in paths if _is_read(path.name) and path.is_file()}
     return tuple(Upload(name, stat.st_size, stat.st_ctime_ns) for name, stat in stats.items())
@@ -44,9 +44,12 @@ def save_upload(folder: Path, name: str, content: bytes) -> None:
         raise OperationError(
             "books.file_name",
             _NOT_TAKEN,
-            Bilingual("files of this name or kind are never read.", "这种名字或类型的文件不会读取。"),
             Bilingual(
-                "if it holds books, save it as .xlsx or .csv", "如果里面是账目，请另存为 .xlsx 或 .csv"
+                "files with this name or of this type are never read.", "这种名字或类型的文件不会读取。"
+            ),
+            Bilingual(
+                "if it contains records to import, save it as .xlsx or .csv",
+                "如果里面是账目，请另存为 .xlsx 或 .csv",
             ),
         )
     others = {one.name for one in list_uploads(folder)} - {name, ANSWERS_FILE}
@@ -55,11 +58,11 @@ def save_upload(folder: Path, name: str, content: bytes) -> None:
             "books.too_many",
             _NOT_TAKEN,
             Bilingual(
-                "the folder has {most} files, the limit.",
+                "the folder already contains the maximum of {most} files.",
                 "文件夹已有 {most} 个文件，达到上限。",
                 most=FILES_MAX,
             ),
-            Bilingual("remove those that hold no books", "请删除与账目无关的文件"),
+            Bilingual("remove the files that contain no records to import", "请删除与账目无关的文件"),
         )
     with disk_errors("books.disk", Bilingual("save the file", "保存文件")):
         folder.mkdir(mode=0o700, parents=True, exist_ok=True)
@@ -86,9 +89,10 @@ def _find_path(folder: Path, name: str) -> Path:
     if not is_plain or len(name.encode()) > NAME_BYTES_MAX:
         raise OperationError(
             "books.file_name",
-            Bilingual("The name of the file cannot be used.", "这个文件名不能用。"),
+            Bilingual("This file name cannot be used.", "这个文件名不能用。"),
             Bilingual(
-                '"{name}" must have 1 to {most} bytes, no / or \\, and no point at its start.',
+                '"{name}" must be 1 to {most} bytes long, must not contain / or \\, and must not start with '
+                "a dot.",
                 "“{name}”须为 1 至 {most} 字节，不含 / 和 \\，不以点开头。",
                 name=printable(name[:80]),
                 most=NAME_BYTES_MAX,

@@ -242,9 +242,11 @@ class Workbench:
     def _alone(self, *, changes_files: bool = False) -> Iterator[None]:
         with self._busy:
             if self.task is not None:
-                raise _not_now(Bilingual("another step is still at work.", "上一步还在进行。"))
+                raise _not_now(Bilingual("another step is still running.", "上一步还在进行。"))
             if changes_files and self.is_begun:
-                raise _not_now(Bilingual("the loading of these books has begun.", "这些账已经开始导入。"))
+                raise _not_now(
+                    Bilingual("the import of these records has already started.", "这些账已经开始导入。")
+                )
             self.failure = None
             yield
 
@@ -271,7 +273,7 @@ class Workbench:
 
 def _outdated() -> OperationError:
     return _not_now(
-        Bilingual("the folder has changed since the page showed it.", "页面显示之后，文件夹有了变动。")
+        Bilingual("the folder has changed since the page was loaded.", "页面显示之后，文件夹有了变动。")
     )
 
 
@@ -280,5 +282,5 @@ def _not_now(why: Bilingual) -> OperationError:
         "books.not_now",
         Bilingual("Nothing was done.", "没有执行。"),
         why,
-        Bilingual("go back: the page shows how things stand", "请返回，页面会显示最新的情况"),
+        Bilingual("go back: the page shows the current status", "请返回，页面会显示最新的情况"),
     )

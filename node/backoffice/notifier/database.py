@@ -103,7 +103,7 @@ class NoticeBook:
             return None
         contact = open_box(row[0], Contact, self.key, account)
         if contact is None:
-            raise _damaged(account, Bilingual("the key does not open its address", "密钥打不开它的地址"))
+            raise _damaged(account, Bilingual("the key does not decrypt its address", "密钥打不开它的地址"))
         return Subscriber(account, contact, row[1])
 
     def find_own_word(self, account: str) -> int | None:
@@ -224,7 +224,9 @@ def open_notice_book(folder: Path, *, is_copy: bool = False) -> Iterator[NoticeB
     path, key_path = folder / "book.sqlite", folder / "notifier.key"
     try:
         with ExitStack() as stack:
-            with disk_errors("notify.disk", Bilingual("open the notifier's folder", "打开通知程序的文件夹")):
+            with disk_errors(
+                "notify.disk", Bilingual("open the notifier's directory", "打开通知程序的文件夹")
+            ):
                 if not is_copy:
                     _claim(folder, stack)
                     if not path.exists():
@@ -251,9 +253,9 @@ def _claim(folder: Path, stack: ExitStack) -> None:
     except BlockingIOError:
         raise OperationError(
             "notify.running",
-            Bilingual("A notifier runs already.", "已有一个通知程序在运行。"),
-            Bilingual("another process holds {folder}.", "另一个进程正在使用 {folder}。", folder=folder),
-            Bilingual("see what it does: coopd notify status", "请查看它的情况：coopd notify status"),
+            Bilingual("A notifier is already running.", "已有一个通知程序在运行。"),
+            Bilingual("another process is using {folder}.", "另一个进程正在使用 {folder}。", folder=folder),
+            Bilingual("check its status: coopd notify status", "请查看它的情况：coopd notify status"),
         ) from None
 
 
@@ -261,16 +263,17 @@ def _load_key(path: Path) -> SecretKey:
     try:
         return SecretKey(path.read_bytes())
     except Rejected:
-        raise _damaged(str(path), Bilingual("it is no key", "不是密钥")) from None
+        raise _damaged(str(path), Bilingual("it is not a key", "不是密钥")) from None
 
 
 def _damaged(subject: str, why: str) -> OperationError:
     return OperationError(
         "notify.damaged",
-        Bilingual("The notifier's book cannot be used.", "通知程序的记录无法使用。"),
+        Bilingual("The notifier's records cannot be used.", "通知程序的记录无法使用。"),
         SENTENCE_ABOUT(subject=subject, text=why),
         Bilingual(
-            "check the disk; restore the folder notify, or remove it and let addresses be given again",
+            "check the disk; restore the directory `notify`, or remove it and ask members to register their "
+            "addresses again",
             "请检查磁盘；恢复 notify 文件夹，或删除它，再请大家重新登记地址",
         ),
     )

@@ -113,7 +113,7 @@ class _Table:
         for key in self.values:
             if key not in _KEYS[path]:
                 known = ", ".join(_KEYS[path])
-                self.refuse(key, Bilingual("it is none of {known}", "只能是 {known}", known=known))
+                self.refuse(key, Bilingual("it must be one of {known}", "只能是 {known}", known=known))
 
     def refuse(self, key: str, why: str) -> NoReturn:
         path = (*self._path, key)
@@ -128,7 +128,7 @@ class _Table:
         if key not in self.values:
             return None
         if not isinstance(self.values[key], dict):
-            self.refuse(key, Bilingual("it is a table, as in {{ ... }}", "须写成表，形如 {{ ... }}"))
+            self.refuse(key, Bilingual("it must be a table, such as {{ ... }}", "须写成表，形如 {{ ... }}"))
         return _Table(self._file, self._folder, key)
 
     def text(self, key: str, default: str | None = None) -> str:
@@ -136,7 +136,9 @@ class _Table:
         if value is None:
             self.refuse(key, Bilingual("it is missing", "缺少这一项"))
         if not isinstance(value, str) or not value.isprintable():
-            self.refuse(key, Bilingual("it is a line of text in quotation marks", "须是带引号的一行文字"))
+            self.refuse(
+                key, Bilingual("it must be a line of text in quotation marks", "须是带引号的一行文字")
+            )
         return value.strip()
 
     def number(self, key: str, default: int, most: int) -> int:
@@ -156,7 +158,7 @@ class _Table:
             self.refuse(key, why)
         if not (secret and secret.isascii() and secret.isprintable()):
             self.refuse(
-                key, Bilingual("{path} must hold one line of ASCII", "{path} 须是一行 ASCII", path=path)
+                key, Bilingual("{path} must contain one line of ASCII", "{path} 须是一行 ASCII", path=path)
             )
         return secret
 
@@ -168,9 +170,11 @@ class _Table:
         except ValueError:
             is_plain = False
         if not (is_plain and url.scheme in ("http", "https") and _HOST.fullmatch(url.hostname or "")):
-            self.refuse(key, Bilingual("it is like https://host/path", "须形如 https://host/path"))
+            self.refuse(
+                key, Bilingual("it must be a URL such as https://host/path", "须形如 https://host/path")
+            )
         if url.scheme == "http" and not is_loopback(url.hostname or ""):
-            self.refuse(key, Bilingual("another machine is reached by https", "别的机器须用 https"))
+            self.refuse(key, Bilingual("https is required to reach another machine", "别的机器须用 https"))
         return url
 
     def tls(self) -> ssl.SSLContext:
@@ -179,15 +183,15 @@ class _Table:
         try:
             return ssl.create_default_context(cafile=self._folder / name if name else None)
         except OSError:
-            self.refuse("ca_file", Bilingual("it is no file of certificates in PEM", "不是 PEM 证书文件"))
+            self.refuse("ca_file", Bilingual("it is not a PEM certificate file", "不是 PEM 证书文件"))
 
 
 def _read_mail(table: _Table) -> MailServer:
     host, sender, user = table.text("host"), table.text("from"), table.text("user", "")
     if not _HOST.fullmatch(host):
-        table.refuse("host", Bilingual("it is a name like mail.example", "须形如 mail.example"))
+        table.refuse("host", Bilingual("it must be a host name such as mail.example", "须形如 mail.example"))
     if not Contact("mail", sender).is_valid:
-        table.refuse("from", Bilingual("it is no mail address", "不是邮箱地址"))
+        table.refuse("from", Bilingual("it is not an e-mail address", "不是邮箱地址"))
     if not user.isascii() or ("password_file" in table.values and not user):
         table.refuse("user", Bilingual("a password needs a user, in ASCII", "有密码就须有用户名（ASCII）"))
     tls = None if is_loopback(host) and "ca_file" not in table.values else table.tls()
@@ -198,7 +202,9 @@ def _read_mail(table: _Table) -> MailServer:
 def _read_webhook(table: _Table) -> Webhook:
     url, secret = table.url("url"), table.secret("secret_file")
     if len(secret) < SECRET_CHARS_MIN:
-        why = Bilingual("a secret has at least {n} characters", "密钥至少 {n} 个字符", n=SECRET_CHARS_MIN)
+        why = Bilingual(
+            "a secret must have at least {n} characters", "密钥至少 {n} 个字符", n=SECRET_CHARS_MIN
+        )
         table.refuse("secret_file", why)
     return Webhook(url, table.tls() if url.scheme == "https" else None, secret.encode())
 
@@ -206,7 +212,7 @@ def _read_webhook(table: _Table) -> Webhook:
 def _read_quiet(top: _Table) -> tuple[int, int]:
     found = re.fullmatch(rf"{_CLOCK} *[-\u2013\u2014~] *{_CLOCK}", straighten(top.text("quiet", "0:00-0:00")))
     if found is None:
-        top.refuse("quiet", Bilingual("it is like 20:00-07:00", "须形如 20:00-07:00"))
+        top.refuse("quiet", Bilingual("it must be a range such as 20:00-07:00", "须形如 20:00-07:00"))
     first_hour, first_minute, end_hour, end_minute = map(int, found.groups())
     return first_hour * 60 + first_minute, end_hour * 60 + end_minute
 
@@ -218,7 +224,10 @@ def _read_operator(top: _Table) -> Contact | None:
     contact = Contact(guess_channel(address), address, "zh" if language == "zh" else "en", has_detail=True)
     if address and not (contact.is_valid and contact.channel in top.values):
         top.refuse(
-            "operator", Bilingual("it is no address to which this file sends", "按本文件的设置发不到这里")
+            "operator",
+            Bilingual(
+                "it is not an address that the channels in this file can send to", "按本文件的设置发不到这里"
+            ),
         )
     return contact if address else None
 

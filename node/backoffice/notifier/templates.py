@@ -32,14 +32,16 @@ def write_letter(letter_id: str, to: Contact, items: Sequence[dict[str, Any]], s
     """Write one letter about some items of `member_getDue`."""
     name, soonest = show_line(sender.name), min(item["time"] for item in items)
     if any(item["isUrgent"] for item in items):
-        subject = Bilingual("Something at {name} needs your look now", "{name} 有件事请您马上查看", name=name)
+        subject = Bilingual(
+            "Something at {name} needs your attention now", "{name} 有件事请您马上查看", name=name
+        )
     elif soonest > sender.now:
         day = say_day(compute_day(soonest, sender.utc_offset_seconds))
         subject = Bilingual(
             "Something is due at {name} on {day}", "{name} 有件事 {day} 到期", name=name, day=day
         )
     else:
-        subject = Bilingual("Something waits for you at {name}", "{name} 有件事等您查看", name=name)
+        subject = Bilingual("Something is waiting for you at {name}", "{name} 有件事等您查看", name=name)
     colon = "：" if to.language == "zh" else ": "
     lines = [colon.join(filter(None, (item["text"], item["command"]))) for item in items if to.has_detail]
     said = translate(subject, to.language)
@@ -55,7 +57,7 @@ def write_test(letter_id: str, to: Contact) -> Letter:
 def say_footer(language: str) -> str:
     """Return what stands below each mail."""
     footer = Bilingual(
-        "We never ask for a key or a recovery phrase. To get no more letters: coop notify off",
+        "We never ask for a key or a recovery phrase. To stop these notifications: coop notify off",
         "本社不会向您索要密钥或恢复词。不想再收信，请输入：coop notify off",
     )
     return translate(footer, language)

@@ -24,7 +24,7 @@ SAVINGS_DAYS: Final = 7
 """So long before and after its day the end of a term or of a notice is listed."""
 _TERM_ENDS: Final = Template("Savings {n}: the term ends on {day}", "{n} 号账户的定期于 {day} 到期")
 _NOTICE_ENDS: Final = Template(
-    "Savings {n}: your notice can be used from {day}", "{n} 号账户通知的钱 {day} 起可取"
+    "Savings {n}: the amount you gave notice for is available from {day}", "{n} 号账户通知的钱 {day} 起可取"
 )
 
 
@@ -84,7 +84,7 @@ def _list_key_changes(at: Moment, owner: Owner) -> Iterator[Matter]:
     version = get_key_version(at.view, owner.account)
     if owner.key_version is not None and version > owner.key_version:
         text = Bilingual(
-            "The keys of this account were changed. If that was not you, tell the desk at once",
+            "The keys of this account were changed. If that was not you, tell a teller at once",
             "这个账户的密钥已经更换。如果不是您本人办的，请马上告诉柜台",
         )
         yield Matter("key", str(version), "changed", text, is_urgent=True)
@@ -151,7 +151,7 @@ def _list_guarantees(at: Moment, owner: Owner) -> Iterator[Matter]:
             continue
         if lending.get_loan(at.view, number).status == lending.LoanStatus.ACTIVE:
             text = Bilingual(
-                "Loan {loan} of member {member}, which you guarantee, is late",
+                "Loan {loan} of member {member}, which you guarantee, is overdue",
                 "您担保的 {loan} 号贷款（{member} 号社员）已经逾期",
                 loan=number,
                 member=guarantee.borrower,
@@ -191,7 +191,7 @@ def _list_claims(at: Moment, owner: Owner) -> Iterator[Matter]:
     for key, claim in surplus.CLAIMS.scan(at.view, owner.account):
         _, asset, plan = surplus.CLAIMS.parts(key)
         text = Bilingual(
-            "{sum} of the surplus waits for you",
+            "{sum} of the surplus is waiting for you to collect",
             "有 {sum} 盈余等您领取",
             sum=at.show_amount(claim.amount, asset),
         )

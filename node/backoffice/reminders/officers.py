@@ -108,7 +108,7 @@ def _list_payments(at: Moment) -> Iterator[Shared]:
         assert payment is not None, "the index names it"
         asset = treasury.get_fund(view, treasury.get_line(view, payment.line).fund).asset
         text = Bilingual(
-            "Payment {n} of {sum} waits for your approval",
+            "Payment {n} of {sum} is awaiting your approval",
             "{n} 号付款（{sum}）等您审批",
             n=number,
             sum=at.show_amount(payment.amount, asset),
@@ -123,7 +123,7 @@ def _list_applications(at: Moment, numbers: Iterable[int]) -> Iterator[Shared]:
     view = at.view
     for number in numbers:
         loan = get_loan(view, number)
-        text = Bilingual("Loan {n} waits for your decision", "{n} 号贷款等您审批", n=number)
+        text = Bilingual("Loan {n} is awaiting your decision", "{n} 号贷款等您审批", n=number)
         officers = [
             one
             for one in at.list_holders(get_product(view, loan.product).committee)
@@ -143,7 +143,7 @@ def _list_pending(at: Moment) -> Iterator[Shared]:
         if version == pending.policy_version:
             rule = find_rule(view, number, pending.account)
             signers = set(_list_signers(at, policies.read_policy(rule.policy) if rule else policy))
-            text = Bilingual("Program {n} waits for your signature", "待签事项 {n} 等您签名", n=number)
+            text = Bilingual("Program {n} is awaiting your signature", "待签事项 {n} 等您签名", n=number)
             command = f"coop multisig show {number}"
             yield _make_work(at, "pending", number, text, command, signers - set(pending.approvals))
 
@@ -168,13 +168,13 @@ def _list_findings(at: Moment) -> Iterator[Shared]:
         assert finding is not None, "the index names it"
         command, day = f"coop audit show {number}", at.say_day_of(finding.due)
         if finding.state == audit.FindingState.ANSWERED:
-            text = Bilingual("Finding {n} is answered", "{n} 号审计问题已有答复", n=number)
+            text = Bilingual("Finding {n} has been answered", "{n} 号审计问题已有答复", n=number)
             stage = f"answered {finding.changed}"
             matter = Matter("finding", str(number), stage, text, command, facts={"finding": number})
             yield Shared(matter, frozenset({finding.raised_by}))
         elif finding.is_overdue(at.now):
             text = Bilingual(
-                "Finding {n} is overdue since {day}",
+                "Finding {n} has been overdue since {day}",
                 "{n} 号审计问题应在 {day} 前答复，已逾期",
                 n=number,
                 day=day,
@@ -195,7 +195,7 @@ def _list_offices(at: Moment) -> Iterator[Shared]:
             assert isinstance(holder, bytes) and isinstance(role, str)
             member = find_by_account(at.view, Address(holder))
             text = Bilingual(
-                "The office {role}{whose} ends on {day}",
+                "The role {role}{whose} ends on {day}",
                 "{whose}职务（{role}）于 {day} 到期",
                 role=show_line(role),
                 whose=Bilingual(" of member {n}", "{n} 号社员的", n=member) if member else "",
@@ -211,7 +211,7 @@ def _list_paid(at: Moment) -> Iterator[Shared]:
         plan = surplus.get_plan(at.view, declaration.plan)
         if plan.state == surplus.PlanState.PAID and at.today <= plan.declared_day + SURPLUS_DAYS:
             text = Bilingual(
-                "The surplus of {year} is paid; see your part",
+                "The surplus of {year} has been paid; see your part",
                 "{year} 年的盈余已经发放，请查看您的那一份",
                 year=plan.terms.year,
             )
@@ -224,7 +224,7 @@ def _list_jobs(at: Moment) -> Iterator[Shared]:
     for contract in at.registry.by_id.values():
         for number, job in list_quarantined(at.view, contract.address):
             text = Bilingual(
-                "Job {n} of {contract} is in quarantine",
+                "Job {n} of {contract} is quarantined",
                 "{contract} 的 {n} 号定时任务因出错停用",
                 n=number,
                 contract=contract.name,
@@ -236,7 +236,7 @@ def _list_jobs(at: Moment) -> Iterator[Shared]:
 
 def _list_missing(at: Moment, operators: Iterable[str]) -> Iterator[Shared]:
     for name in operators:
-        text = Bilingual("The node of {name} is missing", "连不上 {name} 的节点", name=show_line(name))
+        text = Bilingual("The node of {name} is unreachable", "连不上 {name} 的节点", name=show_line(name))
         matter = Matter("operator", name, f"day {at.today}", text, "coopd status", is_urgent=True)
         yield Shared(matter, frozenset({OPERATORS}))
 

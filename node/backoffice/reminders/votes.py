@@ -46,7 +46,7 @@ def _list_calls_to_vote(
     title, command = show_line(proposal.title), f"coop vote show {number}"
     facts: dict[str, int | str] = {"proposal": number, "title": title}
     text = Bilingual(
-        'Vote on "{title}" until {until}',
+        'Vote on "{title}" by {until}',
         "“{title}”等您投票，{until} 截止",
         title=title,
         until=at.say_time(until),
@@ -57,7 +57,7 @@ def _list_calls_to_vote(
     missing = quorum - v.get_tally(at.view, number).total.cast
     if missing > 0 and until - at.now <= QUORUM_SECONDS:
         text = Bilingual(
-            'Quorum missing for "{title}": {missing:,} more must vote',
+            'Quorum not reached for "{title}": {missing:,} more must vote',
             "“{title}”的投票人数还不够，还差 {missing:,} 票",
             title=title,
             missing=missing,
@@ -79,13 +79,15 @@ def _list_secret_steps(at: Moment, number: int, proposal: v.Proposal, poll: secr
         [one.account for one in poll.clerks],
     )
     if poll.askers:
-        text = Bilingual('Tokens for "{title}" wait for your signature', "“{title}”的票等您签名", title=title)
+        text = Bilingual(
+            'Tokens for "{title}" are awaiting your signature', "“{title}”的票等您签名", title=title
+        )
         busy = frozenset(
             one for place, one in enumerate(clerks) if any(secret.UNSIGNED.scan(at.view, number, place))
         )
     else:
         text = Bilingual(
-            '"{title}" is voted on secretly, and needs clerks',
+            '"{title}" is a secret ballot and needs clerks',
             "“{title}”是无记名投票，需要监票人",
             title=title,
         )
@@ -95,7 +97,7 @@ def _list_secret_steps(at: Moment, number: int, proposal: v.Proposal, poll: secr
     subject = f"{number}.{'tokens' if poll.askers else 'key'}"
     yield Shared(Matter("clerk", subject, stage, text, f"coop vote clerk {number}", facts=facts), busy)
     text = Bilingual(
-        'Your secret ballot on "{title}" is signed. Unless you have, hand it in before {until}',
+        'Your secret ballot on "{title}" is signed. If you have not yet submitted it, do so before {until}',
         "“{title}”的票已签好。还没有投的，请在 {until} 前投出",
         title=title,
         until=at.say_time(proposal.ends),
@@ -112,7 +114,7 @@ def _make_opening(at: Moment, number: int, proposal: v.Proposal, policy: v.Polic
 
     until = closing_time(proposal, policy)
     text = Bilingual(
-        'Open your sealed ballot on "{title}" from {ends} to {until}',
+        'Reveal your sealed ballot on "{title}" between {ends} and {until}',
         "“{title}”的密封票须在 {ends} 至 {until} 拆封",
         title=show_line(proposal.title),
         ends=at.say_time(proposal.ends),

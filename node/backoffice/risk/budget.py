@@ -87,13 +87,14 @@ def read_planned_income(
         "export.budget_record",
         _NOT_USED,
         Bilingual(
-            "{name} is not a file that was put on record by the end of {year}.",
+            "{name} had not been recorded on the ledger by the end of {year}.",
             "{name} 不是在 {year} 年度结束前登记过的文件。",
             name=budget.name,
             year=year,
         ),
         Bilingual(
-            "name the file as it was then; while the year runs: coop call docs register YOU @{name} budget 0",
+            "specify the file as it was then; if the year has not ended, record it: coop call docs register "
+            "YOU @{name} budget 0",
             "请使用当时的文件；年度未结束的可以先登记：coop call docs register YOU @{name} budget 0",
             name=budget.name,
         ),
@@ -105,7 +106,10 @@ def _read_line(view: View, asset: int, file: TomlFile, key: str, value: object) 
     assert currency is not None, "the caller has found it"
     if not (re.fullmatch("4[0-9]{3}", key) and is_income_or_cost(int(key))):
         raise _wrong(
-            file, Bilingual("name a class of income, such as 4010", "应写收入科目，例如 4010"), "income", key
+            file,
+            Bilingual("specify a general ledger account for income, such as 4010", "应写收入科目，例如 4010"),
+            "income",
+            key,
         )
     if not isinstance(value, str):
         raise _wrong(file, Bilingual("write the amount in quotes", "金额应写在引号里"), "income", key)

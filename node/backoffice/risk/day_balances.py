@@ -32,9 +32,11 @@ class NoJournal(OperationError):
     def __init__(self, day: int, why: Bilingual, first_day: int) -> None:
         super().__init__(
             "books.no_journal",
-            Bilingual("This node cannot tell of {day}.", "本节点查不到 {day} 的账。", day=format_day(day)),
+            Bilingual(
+                "This node has no records for {day}.", "本节点查不到 {day} 的账。", day=format_day(day)
+            ),
             why,
-            Bilingual("name a day from {day} on", "请改用 {day} 及以后的日期", day=format_day(first_day)),
+            Bilingual("specify {day} or a later day", "请改用 {day} 及以后的日期", day=format_day(first_day)),
         )
 
 
@@ -145,7 +147,7 @@ class Books:
         """
         if self._base and day < self.first_day:
             first = format_day(self.first_day)
-            why = Bilingual("it began with a snapshot on {day}.", "它在 {day} 从快照开始。", day=first)
+            why = Bilingual("it started from a snapshot on {day}.", "它在 {day} 从快照开始。", day=first)
             raise NoJournal(day, why, self.first_day)
 
     def _walk_rows(self, asset: int, first_day: int, last_day: int) -> Iterator[tuple[int, int, int]]:

@@ -10,22 +10,22 @@ from node.common.i18n.percent import write_percent
 from node.common.journal.postings import format_day
 
 MEANINGS: Final = {
-    "P1": Bilingual("set aside for loans over a year late", "逾期一年以上贷款的准备覆盖率"),
-    "P2": Bilingual("set aside for other late loans", "其他逾期贷款的准备覆盖率"),
-    "P6": Bilingual("what is there for members' money", "社员资金的偿付能力"),
-    "E1": Bilingual("loans, of all assets", "贷款占资产"),
-    "E5": Bilingual("members' deposits, of all assets", "社员存款占资产"),
-    "E6": Bilingual("borrowed from others, of all assets", "外部借入占资产"),
-    "E7": Bilingual("shares, of all assets", "股金占资产"),
-    "E8": Bilingual("own capital, of all assets", "自有资金占资产"),
-    "E9": Bilingual("own capital after late loans", "扣除逾期损失后的自有资金占资产"),
-    "A1": Bilingual("loans over 30 days late", "逾期 30 天以上的贷款占比"),
-    "A2": Bilingual("assets that earn nothing", "不生息资产占比"),
-    "R9": Bilingual("running costs of a year, of assets", "全年运营费用占平均资产"),
-    "L1": Bilingual("cash, of deposits", "现款占社员存款"),
-    "S11": Bilingual("growth of assets in a year", "资产年增长率"),
-    "TOP": Bilingual("the largest debtor, of capital", "最大一户贷款占资本"),
-    "INSIDERS": Bilingual("loans to office holders, of capital", "任职人员贷款占资本"),
+    "P1": Bilingual("allowance for loans over a year overdue", "逾期一年以上贷款的准备覆盖率"),
+    "P2": Bilingual("allowance for other overdue loans", "其他逾期贷款的准备覆盖率"),
+    "P6": Bilingual("solvency", "社员资金的偿付能力"),
+    "E1": Bilingual("net loans to total assets", "贷款占资产"),
+    "E5": Bilingual("members' deposits to total assets", "社员存款占资产"),
+    "E6": Bilingual("external borrowing to total assets", "外部借入占资产"),
+    "E7": Bilingual("share capital to total assets", "股金占资产"),
+    "E8": Bilingual("institutional capital to total assets", "自有资金占资产"),
+    "E9": Bilingual("net institutional capital to assets", "扣除逾期损失后的自有资金占资产"),
+    "A1": Bilingual("loans over 30 days overdue", "逾期 30 天以上的贷款占比"),
+    "A2": Bilingual("non-earning assets", "不生息资产占比"),
+    "R9": Bilingual("operating expenses to average assets", "全年运营费用占平均资产"),
+    "L1": Bilingual("liquid assets to deposits", "现款占社员存款"),
+    "S11": Bilingual("annual growth in assets", "资产年增长率"),
+    "TOP": Bilingual("largest borrower's debt to capital", "最大一户贷款占资本"),
+    "INSIDERS": Bilingual("loans to officers to capital", "任职人员贷款占资本"),
 }
 
 
@@ -33,7 +33,7 @@ def write_value(watch: Watch, name: str, *, is_private: bool = False) -> Bilingu
     """Write an indicator; one of few members only in private."""
     ratio = watch.reading.ratios.get(name)
     if ratio is None:
-        return Bilingual("not known here", "本节点查不到")
+        return Bilingual("not available on this node", "本节点查不到")
     if name in watch.reading.of_few and not is_private:
         return FEWER
     return Bilingual("none", "无") if ratio.bp is None else write_percent(ratio.bp)

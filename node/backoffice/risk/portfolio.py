@@ -182,6 +182,8 @@ def _walk_arrears(view: View, loan: int, product: Product) -> Iterator[tuple[int
 
 def _brought_in(day: int, opening_day: int) -> NoJournal:
     why = Bilingual(
-        "loans came from old books on {day}.", "贷款在 {day} 才从旧账转入。", day=format_day(opening_day)
+        "the loans were imported from the previous system on {day}.",
+        "贷款在 {day} 才从旧账转入。",
+        day=format_day(opening_day),
     )
     return NoJournal(day, why, opening_day)

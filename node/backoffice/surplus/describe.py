@@ -23,8 +23,8 @@ def tell_row(line: Line, row: Row, all_points: int, days: int, money: Money, say
     else:
         samples = {
             Sample.DAILY: say(" over {days} days / {days}", "（{days} 天余额之和）/ {days}", days=days),
-            Sample.MONTH_END: say(" at 12 months' ends / 12", "（12 个月末余额之和）/ 12"),
-            Sample.LOWEST_OF_MONTH: say(" at 12 months' lows / 12", "（12 个月最低余额之和）/ 12"),
+            Sample.MONTH_END: say(" over 12 month-end balances / 12", "（12 个月末余额之和）/ 12"),
+            Sample.LOWEST_OF_MONTH: say(" over 12 monthly lows / 12", "（12 个月最低余额之和）/ 12"),
         }
         rate = write_percent(line.rate_ppm, PPM, decimals=0)
         reckoning = f"{points}{samples.get(line.points.sample, '')} x {say(rate, rate.zh)}"
@@ -50,7 +50,7 @@ def tell_steps(steps: Steps, lines: Iterable[tuple[str, int]], money: Money) -> 
         Bilingual("{name} {amount}", "{name} {amount}", name=name, amount=money(n)) for name, n in shares if n
     ]
     return Bilingual(
-        "Of {result} earned and {carried} of earlier years: {shares}; {left} stay.",
+        "Of {result} earned and {carried} brought forward: {shares}; {left} is carried forward.",
         "本年盈余 {result}，以前年度结转 {carried}：{shares}；未分配 {left}。",
         result=money(steps.result),
         carried=money(steps.carried),

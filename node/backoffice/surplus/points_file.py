@@ -79,12 +79,12 @@ def _add_row(found: dict[int, int], row: Row, who: Cell, points: int) -> None:
                 Bilingual("the total is not the sum of the rows above", "合计与上面各行之和不符")
             )
     elif not member.isdecimal() or len(member) > 20 or not 0 < int(member) <= UINT32_MAX:
-        raise Unreadable(
-            Bilingual('"{text}" is no number of a member', "“{text}”不是社员号", text=member[:40])
-        )
+        raise Unreadable(Bilingual('"{text}" is not a member number', "“{text}”不是社员号", text=member[:40]))
     elif int(member) in found:
         raise Unreadable(
-            Bilingual("member {n} stands in an earlier row, too", "{n} 号社员在前面已经出现过", n=int(member))
+            Bilingual(
+                "member {n} also appears in an earlier row", "{n} 号社员在前面已经出现过", n=int(member)
+            )
         )
     else:
         found[int(member)] = points
@@ -99,7 +99,7 @@ def _read_units(cell: Cell, mark: str, decimals: int) -> int:
         if (written.is_open and not mark) or written.mark not in ("", mark or written.mark):
             raise Unreadable(
                 Bilingual(
-                    "{text} can be read in two ways; leave out the marks between thousands",
+                    "{text} is ambiguous; leave out the thousands separators",
                     "{text} 有两种读法，请去掉千位分隔符",
                     text=text,
                 )
@@ -108,7 +108,7 @@ def _read_units(cell: Cell, mark: str, decimals: int) -> int:
     if units is None or not 0 <= units <= AMOUNT_MAX:
         raise Unreadable(
             Bilingual(
-                '"{text}" is no number from 0 on with at most {decimals} decimals (--decimals)',
+                '"{text}" is not a non-negative number with at most {decimals} decimals (--decimals)',
                 "“{text}”应为不小于 0、最多 {decimals} 位小数的数（--decimals）",
                 text=text,
                 decimals=decimals,
@@ -168,7 +168,8 @@ def _load(path: Path, measure: str) -> Sheet:
             filled = [sheet for sheet in read_workbook(path.name, data) if sheet.rows and not sheet.is_hidden]
             if len(filled) != 1:
                 raise sheets.Unreadable(
-                    "file.kind", Bilingual("it must have one sheet with rows", "须只有一张有数据的工作表")
+                    "file.kind",
+                    Bilingual("it must have exactly one sheet with data", "须只有一张有数据的工作表"),
                 )
             return filled[0]
         # Numbers are the same in all encodings that are as likely.
@@ -185,7 +186,7 @@ def _refused(problems: list[str]) -> Failure:
     return Failure(
         NOTHING_SIGNED,
         why,
-        Bilingual("correct it, and type the same again", "请更正后再输入一次"),
+        Bilingual("correct it, then run the command again", "请更正后再输入一次"),
         "year.points",
         Exit.USAGE,
     )

@@ -48,7 +48,7 @@ from protocol.vm.view import View
 EXAMPLES: Final = 5
 """Members who are shown, from the one who gets least to the one who gets most."""
 
-_NOTHING_PLANNED: Final = Bilingual("Nothing was planned.", "没有制定方案。")
+_NOTHING_PLANNED: Final = Bilingual("No distribution plan was created.", "没有制定方案。")
 _KEYS: Final = {"surplus.cap_ppm": "rate", "surplus.cap_of_pool": "pool", "surplus.kept_bp": "kept"}
 """The key of a line that a rule is about; for other rules the line itself is named."""
 
@@ -117,7 +117,7 @@ def _read(file: TomlFile, coop: Coop) -> Terms:
         return read_plan(file, coop)
     except BadTerms as bad:
         do = Bilingual(
-            "correct each of them; docs/year/surplus.md shows a plan",
+            "correct each of them; docs/year/surplus.md has an example of a distribution plan",
             "请逐项更正；示例见 docs/year/surplus.zh.md",
         )
         raise Failure(
@@ -151,12 +151,13 @@ def _lacks_rows(year: int) -> Failure:
     return Failure(
         _NOTHING_PLANNED,
         Bilingual(
-            "this node began with a snapshot, and lacks rows of {year}.",
+            "this node was started from a snapshot, and is missing entries for {year}.",
             "本节点从快照开始，缺少 {year} 年度的分录。",
             year=year,
         ),
         Bilingual(
-            "type the same on a node that has all blocks of that year", "请到有这一年全部区块的节点上操作"
+            "run the same command on a node that has all the blocks for that year",
+            "请到有这一年全部区块的节点上操作",
         ),
         "E0370 books.no_journal",
     )
@@ -195,7 +196,7 @@ def _read_address(text: str) -> Address:
     try:
         return parse_address(text)[1]
     except Rejected:
-        raise ValueError(Bilingual("a whole address: coop contacts", "完整的账号：coop contacts")) from None
+        raise ValueError(Bilingual("a full address: coop contacts", "完整的账号：coop contacts")) from None
 
 
 def describe_trial(trial: Trial) -> str:
@@ -231,7 +232,8 @@ def describe_trial(trial: Trial) -> str:
 
 def _say_crossed(one: Crossed) -> str:
     return say(
-        "Paying it would take {name} beyond its limit of {limit}: from {now} to {then} (coopd watch).",
+        "Paying it would breach the limit of {limit} on {name}, which would go from {now} to {then} (coopd "
+        "watch).",
         "发放后 {name} 将越过限值 {limit}：从 {now} 变为 {then}（coopd watch）。",
         name=one.name,
         **{

@@ -176,7 +176,9 @@ def _check_row(given: dict[str, Any], summary: Summary, members: list[int]) -> R
 def _not_proven() -> Rejected:
     return Rejected(
         Code.BAD_PROOF,
-        Bilingual("surplus: this is not the list that operators confirmed", "这不是运营方确认的分配清单"),
+        Bilingual(
+            "surplus: this is not the allocation that the operators confirmed", "这不是运营方确认的分配清单"
+        ),
     )
 
 
@@ -210,17 +212,18 @@ def _check_line(
         return False
     raise Failure(
         Bilingual(
-            "Your part of the surplus is not what your statements give.", "清单上您的盈余与您的对账单不符。"
+            "Your part of the surplus does not agree with your statements.",
+            "清单上您的盈余与您的对账单不符。",
         ),
         Bilingual(
-            "in line {line} the list counts {listed:,} points, your statements {own:,}.",
+            "in line {line} the allocation uses a patronage of {listed:,}, but your statements give {own:,}.",
             "方案第 {line} 项按 {listed:,} 计算，您的对账单是 {own:,}。",
             line=number,
             listed=sum(row.points for row in listed),
             own=sum(row.points for row in expected),
         ),
         Bilingual(
-            "ask another operator (--rpc); if it says the same, tell the supervisors",
+            "ask another operator (--rpc); if the result is the same, tell the supervisors",
             "请换一家运营方再查（--rpc）；如果仍然不符，请告诉监事会",
         ),
         "year.differs",

@@ -41,7 +41,7 @@ def _find_nothing(form: str, name: str) -> Existing | None:
 
 
 def _find_nobody(name: str) -> Address:
-    raise ValueError(Bilingual("a known name: {name} is none", "已知的名称：没有 {name}", name=name))
+    raise ValueError(Bilingual("a known name: {name} is unknown", "已知的名称：没有 {name}", name=name))
 
 
 def _name_nobody(address: Address) -> str:

@@ -71,7 +71,9 @@ def decide(form: Form, table: Mapping[str, Any], coop: Coop, locate: Locate = lo
     wanted = str(table[CHANGES])
     existing = coop.find_existing(form.name, wanted)
     if existing is None:
-        right = Bilingual("the name of a {title} of this co-op", "本社已有的{title}的名称", title=form.title)
+        right = Bilingual(
+            "the name of an existing {title} of this co-op", "本社已有的{title}的名称", title=form.title
+        )
         raise BadTerms((Problem("terms.value", locate(CHANGES), form.name, CHANGES, f'"{wanted}"', right),))
     before = write_terms(form, existing.arguments, coop)
     given = {key: value for key, value in table.items() if key not in (CHANGES, LIKE)}
@@ -138,7 +140,7 @@ def _list_steps(terms: Terms, existing: Existing, coop: Coop, locate: Locate) ->
     changed = {name for name, value in terms.values.items() if value != before[name]}
     changed -= {field.name for field in method.arguments}
     right = Bilingual(
-        "it never changes: for a new {title} leave out {key}",
+        "this value cannot be changed: to create a new {title}, omit {key}",
         "这一项不能改动；要新设{title}请去掉 {key} 一行",
         title=form.title,
         key=CHANGES,

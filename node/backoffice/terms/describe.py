@@ -59,7 +59,7 @@ def describe_decision(decision: Decision) -> list[str]:
     """Say what is decided, and in which values it differs from what it is like."""
     is_change = decision.changed is not None
     title = _title(decision)
-    like = say(", like {like}", "（参照 {like}）", like=quote(decision.like))
+    like = say(", based on {like}", "（参照 {like}）", like=quote(decision.like))
     lines = [title + (say(", changed", "（改动）") if is_change else like)]
     for key, value, usual in decision.differences:
         lines.append(f"  {key.name:<18} " + _label(_show_change(value, usual), key.doc))
@@ -67,7 +67,7 @@ def describe_decision(decision: Decision) -> list[str]:
         lines.append(
             "  "
             + say(
-                "It takes the place of the old one; loans that run keep their terms.",
+                "It replaces the old one; existing loans keep their terms.",
                 "新的代替旧的；已有贷款条件不变。",
             )
         )

@@ -133,7 +133,7 @@ class Problem:
         """Say on one line where the problem is and what would be right."""
         said = (
             Bilingual(
-                "{found}; right is {right}", "{found}；应为 {right}", found=self.found, right=self.right
+                "{found}; expected {right}", "{found}；应为 {right}", found=self.found, right=self.right
             )
             if self.found
             else self.right
@@ -273,11 +273,13 @@ def _check(key: Key, fields: list[Field], values: Values, coop: Coop) -> None:
                 raise Unreadable(Bilingual("{low:,} to {high:,}", "{low:,} 至 {high:,}", low=low, high=high))
             case Text(high=high):
                 raise Unreadable(
-                    Bilingual("a text of at most {high} bytes", "最多 {high} 字节的文字", high=high)
+                    Bilingual("text of at most {high} bytes", "最多 {high} 字节的文字", high=high)
                 )
             case Many(low=low, high=high):
                 raise Unreadable(
-                    Bilingual("a list of {low} to {high}", "{low} 至 {high} 项的列表", low=low, high=high)
+                    Bilingual(
+                        "a list of {low} to {high} items", "{low} 至 {high} 项的列表", low=low, high=high
+                    )
                 )
         raise Unreadable(field.kind.name)
 
@@ -287,7 +289,7 @@ def _suggest(close: list[str], form: Form) -> str:
         Bilingual("did you mean {close}?", "您是指 {close} 吗？", close=close[0])
         if close
         else Bilingual(
-            "there are {names}", "可用的有 {names}", names=", ".join(key.name for key in form.keys)
+            "the valid keys are {names}", "可用的有 {names}", names=", ".join(key.name for key in form.keys)
         )
     )
 

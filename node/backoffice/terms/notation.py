@@ -122,7 +122,7 @@ class Money:
         if right := respell_amount(text):
             raise Unreadable(
                 Bilingual(
-                    '"{right}": as it stands it can be read in two ways',
+                    '"{right}": as written, the amount is ambiguous',
                     '"{right}"（现在的写法有两种读法）',
                     right=right,
                 )
@@ -132,7 +132,7 @@ class Money:
         except BadInput:
             digits = (
                 Bilingual(
-                    "with at most {count} digits after the point",
+                    "with at most {count} decimal places",
                     "、最多 {count} 位小数的",
                     count=currency.decimals,
                 )
@@ -180,7 +180,7 @@ class Percent:
         if len(part) > digits:
             raise Unreadable(
                 Bilingual(
-                    "a rate with at most {digits} digits after the point",
+                    "a rate with at most {digits} decimal places",
                     "最多 {digits} 位小数的比率",
                     digits=digits,
                 )
@@ -218,7 +218,7 @@ class Proportion:
         examples = ", ".join(['"' + f"{words} 2/3".strip() + '"' for words in self.fractions])
         raise Unreadable(
             Bilingual(
-                "a fraction such as {examples}, of at most {most} parts",
+                "a fraction such as {examples}, with a denominator of at most {most}",
                 "分数，如 {examples}，分母最大为 {most}",
                 examples=examples,
                 most=DENOMINATOR_MAX,
@@ -254,7 +254,7 @@ class Span:
                 return (0,)
             raise Unreadable(
                 Bilingual(
-                    'a time in {names}, such as "3 days"',
+                    'a duration in {names}, such as "3 days"',
                     '一段时间（{names}），例如 "3 days"',
                     names=join_messages([f"{unit}s" for unit in self.units], " or ", " 或 "),
                 )
@@ -295,7 +295,9 @@ class Range:
         if not isinstance(pair, list):
             pair = [pair]
         if not 1 <= len(pair) <= 2:
-            raise Unreadable(Bilingual("the least and the most, such as [1, 48]", "最少和最多，例如 [1, 48]"))
+            raise Unreadable(
+                Bilingual("a minimum and a maximum, such as [1, 48]", "最少和最多，例如 [1, 48]")
+            )
         return (*Count().read(pair[0], coop), *Count().read(pair[-1], coop))
 
     def write(self, values: Values, coop: Coop) -> Any:
@@ -391,7 +393,7 @@ class Named:
         for name, number in known.items():
             if fold_name(text) == fold_name(name):
                 return (number,)
-        raise Unreadable(ONE_OF(names=", ".join(known) or Bilingual("none is there", "还没有")))
+        raise Unreadable(ONE_OF(names=", ".join(known) or Bilingual("none exist yet", "还没有")))
 
     def write(self, values: Values, coop: Coop) -> Any:
         known: Mapping[str, int] = getattr(coop, self.numbers)

@@ -27,49 +27,60 @@ from protocol.finance.allocation import Bucket, FutureRule
 from protocol.finance.day_count import DayCount
 from protocol.finance.schedule import Method, PeriodUnit
 
-CURRENCY: Final = Key("currency", ("asset",), Named("symbols"), Bilingual("of all amounts", "所有金额的币种"))
+CURRENCY: Final = Key(
+    "currency", ("asset",), Named("symbols"), Bilingual("currency of all amounts", "所有金额的币种")
+)
 SHARES: Final = Form(
     "shares",
     "shares.create_class",
     (
-        Key("name", ("name",), Words(True), Bilingual("as members read it", "社员看到的名称")),
+        Key("name", ("name",), Words(True), Bilingual("name shown to members", "社员看到的名称")),
         CURRENCY,
-        Key("price", ("par",), Money(), Bilingual("of one share", "每股金额")),
+        Key("price", ("par",), Money(), Bilingual("price of one share", "每股金额")),
         Key(
             "membership",
             ("membership",),
             YesNo(),
-            Bilingual("one has to hold them to be a member", "社员必须持有"),
+            Bilingual("members must hold shares of this class", "社员必须持有"),
         ),
         Key(
             "least",
             ("minimum",),
             Count(),
-            Bilingual("as long as one is a member", "做社员期间至少持有的股数"),
+            Bilingual("minimum number of shares that a member must keep", "做社员期间至少持有的股数"),
         ),
-        Key("most", ("maximum",), Count(), Bilingual("of one member", "每位社员最多持有的股数")),
+        Key(
+            "most",
+            ("maximum",),
+            Count(),
+            Bilingual("maximum number of shares per member", "每位社员最多持有的股数"),
+        ),
         Key(
             "redeem_after",
             ("redeem_after_days",),
             Span(DAYS),
-            Bilingual("from the newest purchase to giving back", "最近一次认购后，要等多久才能退股"),
+            Bilingual("wait between the latest purchase and redemption", "最近一次认购后，要等多久才能退股"),
         ),
         Key(
             "yearly_cap",
             ("yearly_cap_bp",),
             Percent(BP),
-            Bilingual("of the capital that is given back in a year", "一年内最多退还的股金比例"),
+            Bilingual("maximum part of the capital redeemed in a year", "一年内最多退还的股金比例"),
         ),
         Key(
             "solvency",
             ("solvency_bp",),
             Percent(BP),
             Bilingual(
-                "net assets for deposits and capital, or it waits", "净资产与存款和股金之比；不够时退股要等候"
+                "minimum net assets to deposits and capital; below it, redemptions wait",
+                "净资产与存款和股金之比；不够时退股要等候",
             ),
         ),
         Key(
-            "dividend_cap", ("dividend_cap_ppm",), Percent(PPM), Bilingual("a year, at most", "每年分红上限")
+            "dividend_cap",
+            ("dividend_cap_ppm",),
+            Percent(PPM),
+            Bilingual("maximum annual dividend rate", "每年分红上限"),
         ),
     ),
     title=Bilingual("share class", "股金种类"),
@@ -91,7 +102,7 @@ SAVINGS: Final = Form(
     "savings",
     "savings.create_product",
     (
-        Key("name", ("name",), Words(True), Bilingual("as members read it", "社员看到的名称")),
+        Key("name", ("name",), Words(True), Bilingual("name shown to members", "社员看到的名称")),
         CURRENCY,
         Key(
             "kind",
@@ -106,8 +117,8 @@ SAVINGS: Final = Form(
                 }
             ),
             Bilingual(
-                "book: free at any time; notice; term; monthly: the same every month; group: of several "
-                "members",
+                "book: instant access; notice; term; monthly: fixed monthly deposit; group: shared by "
+                "several members",
                 "book 活期；notice 通知；term 定期；monthly 每月定额；group 几人合存",
             ),
         ),
@@ -115,48 +126,48 @@ SAVINGS: Final = Form(
             "rate",
             ("rates", "floors"),
             Steps(Money(), Percent(PPM)),
-            Bilingual("a year; can differ by balance", "年利率；可按余额分档"),
+            Bilingual("annual interest rate; can be tiered by balance", "年利率；可按余额分档"),
         ),
-        Key("day_count", ("day_count",), _DAY_COUNT, Bilingual("how days make a year", "计息天数的算法")),
+        Key("day_count", ("day_count",), _DAY_COUNT, Bilingual("day count convention", "计息天数的算法")),
         Key(
             "minimum",
             ("minimum",),
             Money(),
-            Bilingual("stays in the account as long as it is open", "账户中须一直保留的金额"),
+            Bilingual("minimum balance while the account is open", "账户中须一直保留的金额"),
         ),
         Key(
             "notice",
             ("notice_days",),
             Span(DAYS),
-            Bilingual("from notice to withdrawal, of kind notice", "通知后多久才能取（notice 类）"),
+            Bilingual("notice period for withdrawals (kind notice)", "通知后多久才能取（notice 类）"),
         ),
         Key(
             "term",
             ("term_days",),
             Span(DAYS),
-            Bilingual("for which money is bound, of kind term", "存期（term 类）"),
+            Bilingual("length of the fixed term (kind term)", "存期（term 类）"),
         ),
         Key(
             "break_loss",
             ("break_bp",),
             Percent(BP),
-            Bilingual("of the interest is lost when a term is broken", "提前支取时扣掉的利息比例"),
+            Bilingual("part of the interest forfeited on early withdrawal", "提前支取时扣掉的利息比例"),
         ),
         Key(
             "credited_every",
             ("posting_months",),
             Span(MONTHS),
-            Bilingual("interest is credited", "多久入账一次利息"),
+            Bilingual("how often interest is credited", "多久入账一次利息"),
         ),
         Key(
-            "tax", ("withholding_bp",), Percent(BP), Bilingual("of the interest is kept back", "代扣的利息税")
+            "tax", ("withholding_bp",), Percent(BP), Bilingual("withholding tax on interest", "代扣的利息税")
         ),
         Key(
             "reserve",
             ("reserve_bp",),
             Percent(BP),
             Bilingual(
-                "of deposits must be liquid, or withdrawals wait",
+                "part of deposits kept liquid; below it, withdrawals queue",
                 "存款中须保持可动用的比例；不够时取款要排队",
             ),
         ),
@@ -164,14 +175,16 @@ SAVINGS: Final = Form(
             "daily_free",
             ("daily_free",),
             Money(),
-            Bilingual("that a member may withdraw in a day all the same", "排队时每位社员每天仍可取的金额"),
+            Bilingual(
+                "amount a member may withdraw per day despite the queue", "排队时每位社员每天仍可取的金额"
+            ),
         ),
         Key(
             "basis",
             ("basis",),
             Choice({"daily": Basis.DAILY, "lowest": Basis.MINIMUM, "average": Basis.AVERAGE}),
             Bilingual(
-                "which balance earns: that of each day, the lowest of the period, or its average",
+                "balance that earns interest: daily, the lowest of the period, or its average",
                 "按哪种余额计息：每日、期内最低或平均",
             ),
         ),
@@ -179,7 +192,7 @@ SAVINGS: Final = Form(
             "monthly",
             ("monthly",),
             Money(),
-            Bilingual("to put aside every month, of kind monthly", "每月存入的金额（monthly 类）"),
+            Bilingual("amount to deposit every month (kind monthly)", "每月存入的金额（monthly 类）"),
         ),
     ),
     title=Bilingual("savings product", "存款品种"),
@@ -201,18 +214,23 @@ LOAN: Final = Form(
     "loan",
     "lending.create_product",
     (
-        Key("name", ("name",), Words(True), Bilingual("as members read it", "社员看到的名称")),
+        Key("name", ("name",), Words(True), Bilingual("name shown to members", "社员看到的名称")),
         CURRENCY,
         Key("least", ("principal_min",), Money(), Bilingual("smallest loan", "每笔最少")),
         Key("most", ("principal_max",), Money(), Bilingual("largest loan", "每笔最多")),
-        Key("instalments", ("rows_min", "rows_max"), Range(), Bilingual("least and most", "最少和最多期数")),
+        Key(
+            "instalments",
+            ("rows_min", "rows_max"),
+            Range(),
+            Bilingual("minimum and maximum number of instalments", "最少和最多期数"),
+        ),
         Key(
             "every",
             ("every", "period_unit"),
             Period(_PERIODS),
-            Bilingual("an instalment falls due", "多久还一期"),
+            Bilingual("how often an instalment falls due", "多久还一期"),
         ),
-        Key("rate", ("rate_ppm",), Percent(PPM), Bilingual("a year", "年利率")),
+        Key("rate", ("rate_ppm",), Percent(PPM), Bilingual("annual interest rate", "年利率")),
         Key(
             "method",
             ("method",),
@@ -227,59 +245,65 @@ LOAN: Final = Form(
                     "by parts": Method.CUSTOM,
                 }
             ),
-            Bilingual("how it is repaid", "还款方式"),
+            Bilingual("repayment method", "还款方式"),
         ),
-        Key("day_count", ("day_count",), _DAY_COUNT, Bilingual("how days make a year", "计息天数的算法")),
+        Key("day_count", ("day_count",), _DAY_COUNT, Bilingual("day count convention", "计息天数的算法")),
         Key(
             "rounded_to",
             ("instalment_unit",),
             Money(),
-            Bilingual("an instalment is a multiple of it", "每期金额是它的整数倍"),
+            Bilingual("instalments are rounded to a multiple of this", "每期金额是它的整数倍"),
         ),
         Key(
             "smooth",
             ("is_smooth",),
             YesNo(),
-            Bilingual("spread over all what the last instalment would differ by", "把末期的差额分摊到各期"),
+            Bilingual(
+                "spread the last instalment's difference over all instalments", "把末期的差额分摊到各期"
+            ),
         ),
         Key(
             "balloon",
             ("balloon_bp",),
             Percent(BP),
-            Bilingual("left for the last one, of method balloon", "留到末期偿还的本金比例（balloon 方式）"),
+            Bilingual(
+                "part of the principal left to the last instalment (method balloon)",
+                "留到末期偿还的本金比例（balloon 方式）",
+            ),
         ),
         Key(
             "parts",
             ("custom_bp",),
             Each(Percent(BP)),
             Bilingual(
-                "of the principal, one by one, of method by parts", "各期偿还的本金比例（by parts 方式）"
+                "part of the principal in each instalment (method by parts)",
+                "各期偿还的本金比例（by parts 方式）",
             ),
         ),
         Key(
             "grace_principal",
             ("grace_principal",),
             Count(),
-            Bilingual("first instalments that repay no principal", "开头几期不还本金"),
+            Bilingual("initial instalments that repay no principal", "开头几期不还本金"),
         ),
         Key(
             "grace_interest",
             ("grace_interest",),
             Count(),
-            Bilingual("first ones whose interest waits for the next", "开头几期的利息推到下一期"),
+            Bilingual("initial instalments whose interest is deferred", "开头几期的利息推到下一期"),
         ),
         Key(
             "interest_free",
             ("interest_free",),
             Count(),
-            Bilingual("first ones in which no interest arises", "开头几期不计利息"),
+            Bilingual("initial instalments that are free of interest", "开头几期不计利息"),
         ),
         Key(
             "daily_interest",
             ("is_daily",),
             YesNo(),
             Bilingual(
-                "follows what is owed each day, not the schedule", "利息按每天实际欠款计算，不按还款表"
+                "interest follows the daily balance, not the schedule", "利息按每天实际欠款计算，不按还款表"
             ),
         ),
         Key(
@@ -292,65 +316,82 @@ LOAN: Final = Form(
                     "next instalments": FutureRule.NEXT,
                 }
             ),
-            Bilingual("what money in advance brings", "提前还的钱用来做什么"),
+            Bilingual("effect of an early repayment", "提前还的钱用来做什么"),
         ),
-        Key("order", ("order",), Each(_BUCKETS), Bilingual("what a payment pays first", "还款先抵什么")),
+        Key(
+            "order",
+            ("order",),
+            Each(_BUCKETS),
+            Bilingual("order in which a payment is allocated", "还款先抵什么"),
+        ),
         Key(
             "grace",
             ("grace_days",),
             Span(DAYS),
-            Bilingual("in which an instalment is not late yet", "到期后的宽限"),
+            Bilingual("grace period before an instalment is overdue", "到期后的宽限"),
         ),
         Key(
             "penalty",
             ("penalty_flat",),
             Money(),
-            Bilingual("for an instalment that is late", "每期逾期的罚款"),
+            Bilingual("flat penalty for each overdue instalment", "每期逾期的罚款"),
         ),
         Key(
             "penalty_rate",
             ("penalty_ppm",),
             Percent(PPM),
-            Bilingual("a day, of the principal that is late", "逾期本金的每日罚息"),
+            Bilingual("daily penalty rate on overdue principal", "逾期本金的每日罚息"),
         ),
         Key(
             "cap",
             ("cap_bp",),
             Percent(BP),
             Bilingual(
-                "of the principal: most interest and penalties; 0 %: no cap",
+                "cap on interest and penalties, as part of the principal; 0 %: no cap",
                 "利息和罚息最多占本金多少；0 % 表示不限",
             ),
         ),
-        Key("fee", ("fee_flat",), Money(), Bilingual("when the loan is paid out", "放款时收取的手续费")),
+        Key(
+            "fee", ("fee_flat",), Money(), Bilingual("flat fee charged on disbursement", "放款时收取的手续费")
+        ),
         Key(
             "fee_rate",
             ("fee_bp",),
             Percent(BP),
-            Bilingual("of the principal, when the loan is paid out", "放款时收取的手续费，占本金的比例"),
+            Bilingual("fee on disbursement, as part of the principal", "放款时收取的手续费，占本金的比例"),
         ),
         Key(
             "fee_spread",
             ("spreads_fee",),
             YesNo(),
             Bilingual(
-                "the fee is income with the instalments, not at once", "手续费随各期计入收入，不一次计入"
+                "the fee is recognised as income over the instalments", "手续费随各期计入收入，不一次计入"
             ),
         ),
         Key(
             "member_for",
             ("months_min",),
             Span(MONTHS),
-            Bilingual("until one may borrow", "入社多久后可以借款"),
+            Bilingual("length of membership required to borrow", "入社多久后可以借款"),
         ),
-        Key("shares", ("shares_min",), Money(), Bilingual("share capital that is paid in", "须已缴的股金")),
-        Key("loans", ("loans_max",), Count(), Bilingual("of one member at a time", "每位社员同时最多几笔")),
+        Key(
+            "shares",
+            ("shares_min",),
+            Money(),
+            Bilingual("paid-in share capital required to borrow", "须已缴的股金"),
+        ),
+        Key(
+            "loans",
+            ("loans_max",),
+            Count(),
+            Bilingual("maximum number of loans per member at a time", "每位社员同时最多几笔"),
+        ),
         Key(
             "savings_multiple",
             ("savings_multiple_bp",),
             Percent(BP, True),
             Bilingual(
-                "of own savings, for an automatic loan; 0 %: any",
+                "maximum debt to own savings for automatic approval; 0 %: no limit",
                 "自动批准时，借款最多为本人存款的几倍；0 % 表示不看",
             ),
         ),
@@ -359,7 +400,7 @@ LOAN: Final = Form(
             ("dsr_bp",),
             Percent(BP),
             Bilingual(
-                "of income that instalments may take; 0 %: not asked",
+                "maximum part of income spent on instalments; 0 %: not checked",
                 "各期还款最多占收入的比例；0 % 表示不看",
             ),
         ),
@@ -368,7 +409,7 @@ LOAN: Final = Form(
             ("exposure_bp",),
             Percent(BP),
             Bilingual(
-                "of the co-op's equity for one member; 0 %: any",
+                "maximum debt of one member to the co-op's equity; 0 %: no limit",
                 "一位社员的欠款最多占本社权益的比例；0 % 表示不看",
             ),
         ),
@@ -376,21 +417,26 @@ LOAN: Final = Form(
             "reserve",
             ("reserve_bp",),
             Percent(BP),
-            Bilingual("of all savings that stay liquid", "放款后存款中仍须可动用的比例"),
+            Bilingual("part of all savings that must stay liquid", "放款后存款中仍须可动用的比例"),
         ),
         Key(
             "automatic",
             ("auto_max",),
             Money(),
-            Bilingual("most debt for which nobody is asked", "欠款不超过这个数时自动批准"),
+            Bilingual("maximum debt that is approved automatically", "欠款不超过这个数时自动批准"),
         ),
         Key(
             "committee",
             ("committee",),
             Words(),
-            Bilingual("office that decides the rest", "其余由哪个职务审批"),
+            Bilingual("role that decides the other applications", "其余由哪个职务审批"),
         ),
-        Key("approvals", ("approvals",), Count(), Bilingual("of so many of them", "需要几个人同意")),
+        Key(
+            "approvals",
+            ("approvals",),
+            Count(),
+            Bilingual("number of committee approvals required", "需要几个人同意"),
+        ),
         Key(
             "decided_by",
             ("decided_by",),
@@ -401,33 +447,39 @@ LOAN: Final = Form(
                     "vote": DecidedBy.VOTE,
                 }
             ),
-            Bilingual("what is not automatic", "不能自动批准的由谁决定"),
+            Bilingual("who decides loans that are not approved automatically", "不能自动批准的由谁决定"),
         ),
         Key(
             "score",
             ("score_min",),
             Count(),
-            Bilingual("least score of an automatic loan; 0: not asked", "自动批准的最低信用分；0 表示不看"),
+            Bilingual(
+                "minimum credit score for automatic approval; 0: not checked",
+                "自动批准的最低信用分；0 表示不看",
+            ),
         ),
         Key(
             "by_score",
             ("by_score",),
             YesNo(),
-            Bilingual("the table of credit adds to the rate and limits the amount", "按信用分调整利率和额度"),
+            Bilingual(
+                "the credit score table adds to the rate and limits the amount", "按信用分调整利率和额度"
+            ),
         ),
-        Key("guarantors", ("guarantors_max",), Count(), Bilingual("at most", "最多人数")),
+        Key("guarantors", ("guarantors_max",), Count(), Bilingual("maximum number", "最多人数")),
         Key(
             "guarantors_least",
             ("guarantors_min",),
             Count(),
-            Bilingual("least of an automatic loan", "自动批准时最少的担保人数"),
+            Bilingual("minimum guarantors for automatic approval", "自动批准时最少的担保人数"),
         ),
         Key(
             "covered",
             ("coverage_bp",),
             Percent(BP),
             Bilingual(
-                "of an automatic loan, by guarantees and collateral", "自动批准时，担保须覆盖的本金比例"
+                "cover by guarantees and collateral needed for automatic approval",
+                "自动批准时，担保须覆盖的本金比例",
             ),
         ),
         Key(
@@ -435,7 +487,8 @@ LOAN: Final = Form(
             ("collateral",),
             Each(Named("collateral")),
             Bilingual(
-                "paper, or an asset; none: any", "可接受的担保物：paper 指文件，或某个币种；不写表示都可以"
+                "accepted collateral: paper, or an asset; none: any",
+                "可接受的担保物：paper 指文件，或某个币种；不写表示都可以",
             ),
         ),
         Key(
@@ -443,7 +496,7 @@ LOAN: Final = Form(
             ("class_bp", "class_days"),
             Steps(Span(DAYS), Percent(BP)),
             Bilingual(
-                "of the principal, set aside from so many days late on", "逾期满多少天后计提的本金比例"
+                "loss allowance as part of the principal, by days overdue", "逾期满多少天后计提的本金比例"
             ),
         ),
         Key(
@@ -451,45 +504,50 @@ LOAN: Final = Form(
             ("floor_bp",),
             Percent(BP),
             Bilingual(
-                "of all that is 31 to 365 days late, at least", "逾期 31 至 365 天的贷款最少计提的比例"
+                "minimum allowance on loans 31 to 365 days overdue", "逾期 31 至 365 天的贷款最少计提的比例"
             ),
         ),
         Key(
             "no_income_after",
             ("suspend_days",),
             Span(DAYS),
-            Bilingual("late, interest is no income any more", "逾期这么久后，利息不再计入收入"),
+            Bilingual(
+                "time overdue after which interest is no longer income", "逾期这么久后，利息不再计入收入"
+            ),
         ),
         Key(
             "enforced_after",
             ("enforce_days",),
             Span(DAYS),
-            Bilingual("late, security is used; 0 days: never", "逾期这么久后动用担保；0 days 表示从不"),
+            Bilingual(
+                "time overdue after which security is enforced; 0 days: never",
+                "逾期这么久后动用担保；0 days 表示从不",
+            ),
         ),
         Key(
             "written_off_after",
             ("charge_off_days",),
             Span(DAYS),
-            Bilingual("late, the loan is a loss", "逾期这么久后核销"),
+            Bilingual("time overdue after which the loan is charged off", "逾期这么久后核销"),
         ),
         Key(
             "forgive_penalty",
             ("waive_max",),
             Money(),
-            Bilingual("most that a loan officer forgives at once", "信贷员一次最多减免的金额"),
+            Bilingual("maximum that a loan officer may waive at a time", "信贷员一次最多减免的金额"),
         ),
         Key(
             "forgive_interest",
             ("forgive_max",),
             Money(),
-            Bilingual("most that a loan officer forgives at once", "信贷员一次最多减免的金额"),
+            Bilingual("maximum that a loan officer may waive at a time", "信贷员一次最多减免的金额"),
         ),
         Key(
             "loss_fund",
             ("fund",),
             Named("funds", ""),
             Bilingual(
-                "of the treasury, bears losses first; empty: none", "先承担损失的专项资金；空着表示没有"
+                "treasury fund that bears losses first; empty: none", "先承担损失的专项资金；空着表示没有"
             ),
         ),
     ),

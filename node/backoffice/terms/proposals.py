@@ -83,7 +83,7 @@ def find_form(name: str) -> Form:
     if form is None:
         raise _refused(
             Bilingual("there is nothing called {name}", "没有叫 {name} 的项目", name=name[:40]),
-            Bilingual("name one of: {names}", "请从中选一项：{names}", names=", ".join(FORMS)),
+            Bilingual("choose one of: {names}", "请从中选一项：{names}", names=", ".join(FORMS)),
         )
     return form
 
@@ -105,11 +105,11 @@ def find_named(text: str, coop: Coop) -> tuple[Form, Existing]:
         return found[0]
     names = ", ".join([f"{form.name} {known.number}" for form, known in found])
     raise Failure(
-        Bilingual("Several things have that number or name.", "有几项用同一个编号或名称。")
+        Bilingual("Several items have that number or name.", "有几项用同一个编号或名称。")
         if found
-        else Bilingual("There is nothing of that number or name.", "没有这个编号或名称。"),
+        else Bilingual("There is no item with that number or name.", "没有这个编号或名称。"),
         SENTENCE_ABOUT(subject=text[:60], text=names) if names else SENTENCE(text=text[:60]),
-        Bilingual("name one of them: coop product list", "请指明是哪一项：coop product list"),
+        Bilingual("specify one of them: coop product list", "请指明是哪一项：coop product list"),
         "cli.nothing",
     )
 
@@ -126,9 +126,10 @@ def read_shown(words: Words, asked: Asked, program: str) -> list[Decision]:
     if program:
         raise _refused(
             Bilingual(
-                "calls were typed beside what is decided by name", "既写了调用，又写了按名称决定的内容"
+                "calls cannot be combined with items that are decided by name",
+                "既写了调用，又写了按名称决定的内容",
             ),
-            Bilingual("propose them by themselves", "请把调用单独提出"),
+            Bilingual("propose the calls separately", "请把调用单独提出"),
         )
     decisions = read_decisions(words, asked)
     lines = [line for decision in decisions for line in describe_decision(decision)]
@@ -152,7 +153,7 @@ def read_decisions(words: Words, asked: Asked) -> list[Decision]:
         raise failure_of_terms(problems)
     if not any(decision.differences or decision.changed is None for decision in found):
         raise _refused(
-            Bilingual("nothing in it differs from what there is", "内容与现行规定完全相同"),
+            Bilingual("it does not differ from the current terms", "内容与现行规定完全相同"),
             Bilingual("change a value", "请改动一个值"),
         )
     return found
@@ -162,9 +163,9 @@ def _list_tables(asked: Asked, coop: Coop, problems: list[Problem]) -> Iterator[
     if asked.file is not None:
         if asked.new or asked.change or asked.values:
             raise _refused(
-                Bilingual("a file says all by itself", "文件中已写明全部内容"),
+                Bilingual("a file must contain the whole decision", "文件中已写明全部内容"),
                 Bilingual(
-                    "leave out --new, --change and what belongs to them",
+                    "leave out --new, --change and the options that go with them",
                     "请去掉 --new、--change 及其后的选项",
                 ),
             )
@@ -175,15 +176,17 @@ def _list_tables(asked: Asked, coop: Coop, problems: list[Problem]) -> Iterator[
         unknown = ", ".join([f"--{name.replace('_', '-')}" for name in table])
         why = (
             Bilingual(
-                "it is not said to what {unknown} belongs", "没有写明 {unknown} 属于哪一项", unknown=unknown
+                "you did not specify which item {unknown} applies to",
+                "没有写明 {unknown} 属于哪一项",
+                unknown=unknown,
             )
             if unknown
-            else Bilingual("it is both new and a change", "不能既新设又改动")
+            else Bilingual("it cannot be both a new item and a change", "不能既新设又改动")
         )
         raise _refused(
             why,
             Bilingual(
-                'as in: coop propose --new loan --name "School Fees" --rate "4 %"',
+                'for example: coop propose --new loan --name "School Fees" --rate "4 %"',
                 '例如：coop propose --new loan --name "School Fees" --rate "4 %"',
             ),
         )
@@ -201,7 +204,9 @@ def _list_sections(
     for name, content in file.table.items():
         tables = content if isinstance(content, list) else [content]
         if name not in SECTIONS or not all(isinstance(table, dict) for table in tables):
-            right = Bilingual("a section of: {names}", "应为其中一节：{names}", names=", ".join(SECTIONS))
+            right = Bilingual(
+                "one of these sections: {names}", "应为其中一节：{names}", names=", ".join(SECTIONS)
+            )
             problems.append(Problem("terms.unknown_key", file.locate(name), "", name, "", right))
             continue
         for at, table in enumerate(tables):
@@ -239,8 +244,8 @@ def find_type(words: Words, kind: str) -> int:
         return types[name]
     names = join_messages(types)
     raise Failure(
-        Bilingual("There is no such type of proposal.", "没有这类提案。"),
-        Bilingual("there are: {names}.", "现有：{names}。", names=names),
+        Bilingual("There is no such proposal type.", "没有这类提案。"),
+        Bilingual("available: {names}.", "现有：{names}。", names=names),
         NAME_ONE,
         "cli.nothing",
     )
@@ -265,9 +270,11 @@ def find_vote_for(words: Words, needed: Mapping[tuple[int, int], str]) -> str:
     names = ", ".join(sorted(needed.values()))
     raise _refused(
         Bilingual(
-            "no type of votes can decide all of it: {names}", "没有一种表决能同时决定：{names}", names=names
+            "no single proposal type covers all of these: {names}",
+            "没有一种表决能同时决定：{names}",
+            names=names,
         ),
-        Bilingual("name fewer things in one proposal", "请分成几项提案"),
+        Bilingual("split them into several proposals", "请分成几项提案"),
     )
 
 
@@ -290,9 +297,10 @@ def check_account(words: Words, account: Address, decisions: list[Decision]) -> 
                 )
             raise Failure(
                 Bilingual("This account cannot decide it.", "这个账号不能决定此事。"),
-                Bilingual("{name} takes {who}.", "{name} 须由 {who} 决定。", name=step.name, who=who),
+                Bilingual("{name} requires {who}.", "{name} 须由 {who} 决定。", name=step.name, who=who),
                 Bilingual(
-                    "put the same to the members: coop propose", "请把同样的内容提交社员表决：coop propose"
+                    "put it to a vote of the members: coop propose",
+                    "请把同样的内容提交社员表决：coop propose",
                 ),
                 "cli.not_allowed",
             )
@@ -304,7 +312,7 @@ def failure_of_terms(problems: list[Problem]) -> Failure:
         Bilingual("This cannot be decided.", "这些内容还不能用来决定。"),
         describe_problems(problems),
         Bilingual(
-            "correct each of them; all keys: coop product new loan",
+            "correct each of them; to see all keys: coop product new loan",
             "请逐项更正；全部项目见：coop product new loan",
         ),
         "terms.refused",

@@ -56,7 +56,7 @@ _HELD: Final = re.compile(
 )
 _MOVED: Final = re.compile(r"paid (to|by) (.+)", re.IGNORECASE)
 _MEASURES: Final = Bilingual(
-    "one of {measures}; in place of daily also {samples}",
+    "one of {measures}; daily may be replaced by {samples}",
     "{measures} 之一；daily（每日余额）也可换成月末余额或每月最低余额：{samples}",
     samples='"month end", "lowest of month"',
     measures='"shares 1, daily", "savings, daily", "savings 2, daily", "loan interest", "paid to ADDRESS", '
@@ -169,7 +169,7 @@ class _Reading:
                 raise Unreadable(Bilingual("{least} to {most}", "{least} 至 {most}", least=least, most=most))
             if isinstance(kind, Text) and not kind.holds(value):
                 raise Unreadable(
-                    Bilingual("a text of at most {high} bytes", "最多 {high} 字节的文字", high=kind.high)
+                    Bilingual("text of at most {high} bytes", "最多 {high} 字节的文字", high=kind.high)
                 )
         except Unreadable as bad:
             self.refuse("terms.value", path, written, as_message(bad))
@@ -194,7 +194,9 @@ class _Reading:
             elif key not in others:
                 names = ", ".join(get_close_matches(key.lower(), [*keys, *others], 1) or [*keys, *others])
                 right = Bilingual(
-                    "no such key here; there is: {names}", "这里没有这一项；可用：{names}", names=names
+                    "no such key here; the valid keys are: {names}",
+                    "这里没有这一项；可用：{names}",
+                    names=names,
                 )
                 self.refuse("terms.unknown_key", (*path, key), None, right)
         return values
@@ -252,7 +254,7 @@ def _read_line(reading: _Reading, at: int, table: dict[str, Any]) -> dict[str, A
     given = [key for key in ("rate", "pool") if key in table]
     if len(given) != 1 or values[keys[given[0]][0]] == 0:
         right = Bilingual(
-            "either rate or pool, and above 0", "rate（比率）与 pool（总额）须填且只填一项，并大于 0"
+            "either rate or pool, with a value above 0", "rate（比率）与 pool（总额）须填且只填一项，并大于 0"
         )
         reading.refuse("terms.value", (*path, given[-1] if given else "rate"), None, right)
     return values
@@ -261,7 +263,9 @@ def _read_line(reading: _Reading, at: int, table: dict[str, Any]) -> dict[str, A
 def _read_funds(reading: _Reading) -> tuple[FundShare, ...]:
     table = reading.file.table.get("funds", {})
     if not isinstance(table, dict) or len(table) > FUNDS_MAX:
-        right = Bilingual("[funds], then at most {most} lines", "[funds] 之下最多 {most} 行", most=FUNDS_MAX)
+        right = Bilingual(
+            "a [funds] table of at most {most} lines", "[funds] 之下最多 {most} 行", most=FUNDS_MAX
+        )
         reading.refuse("terms.value", ("funds",), None, right)
         return ()
     amount = shape_of(FundShare).fields[1].kind
@@ -284,7 +288,7 @@ def read_rules(file: TomlFile, coop: Coop) -> tuple[int, Rules]:
     others = ("currency", "reserve", "unclaimed_to_fund", "unclaimed_to_account")
     if not table:  # Else a file that was not saved would end all rules.
         right = Bilingual(
-            'the file is empty; for no rules at all write by_use = "0 %"',
+            'the file is empty; to have no rules at all, write by_use = "0 %"',
             '文件是空的；如果不要任何规则，请写 by_use = "0 %"',
         )
         reading.refuse("terms.missing", ("by_use",), None, right)

@@ -104,7 +104,7 @@ def describe_receipt(receipt: dict[str, Any], words: Words) -> list[str]:
     lines = [describe_event(event, words) for event in receipt["events"] if event["contract"] != BOOKS]
     if not receipt["proven"]:
         would = say(
-            "It would be applied, for {gas:,} gas. Nothing was signed or sent.",
+            "It would succeed, using {gas:,} gas. Nothing was signed or sent.",
             "试算可以办理；没有签名，也没有提交。",
             gas=receipt["gas"],
         )
@@ -113,7 +113,7 @@ def describe_receipt(receipt: dict[str, Any], words: Words) -> list[str]:
     if returned and not lines:
         lines = [say("returned ", "结果：") + ", ".join(map(str, returned))]
     done = Bilingual(
-        "Done in block {height:,}; the receipt is proven and saved.",
+        "Done in block {height:,}; the receipt is verified and saved.",
         "已入账（区块 {height:,}），回执已核对并保存。",
         height=receipt["height"],
     )

@@ -77,15 +77,15 @@ def open_letter(typed: str, member: int | None) -> Letter:
     """
     home = session.home
     chain = home.chain().genesis.name
-    code = read_code(chain, typed or read_secret(Bilingual("code on the letter", "信上的开户码")))
+    code = read_code(chain, typed or read_secret(Bilingual("activation code", "信上的开户码")))
     if code is None:
         raise Failure(
-            Bilingual("This code has a typing error.", "开户码输入有误。"),
+            Bilingual("This activation code has a typing error.", "开户码输入有误。"),
             Bilingual(
-                "its last four signs do not fit the others, or it is of another co-op.",
+                "its last four characters do not match the rest, or it belongs to another co-op.",
                 "最后四位与前面的不符，或它属于别的合作社。",
             ),
-            Bilingual("compare it with the letter, sign by sign", "请对照信件逐位检查"),
+            Bilingual("compare it with the activation letter, character by character", "请对照信件逐位检查"),
             "claim.code",
             Exit.USAGE,
         )
@@ -106,15 +106,15 @@ def claim_account(
     plain: bool = False,
     out: Path | None = None,
 ) -> None:
-    """Open your account with the code of your letter; somebody at the desk confirms it within a day.
+    """Activate your account with the code in your activation letter; a teller confirms it within a day.
 
     Args:
-        code: As on the letter; asked for without it, which keeps it out of the history of the shell.
-        name: What to call the key that is made here.
-        member: Your number, if the letter replaces a lost one.
-        keep_letter: Letter and desk can give you another key when this one is lost.
-        plain: Keep the key unsealed: whoever reads the file can sign. For tests only.
-        out: Also write the half-signed claim, for a desk that uses another gateway.
+        code: Activation code. If omitted, you are asked for it, which keeps it out of the shell history.
+        name: Name for the key that is created on this machine.
+        member: Your member number, if the activation letter replaces a lost one.
+        keep_letter: Allow a teller, with your activation letter, to give you a new key if this one is lost.
+        plain: Store the key unencrypted: anyone who can read the file can sign. For tests only.
+        out: Also write the partly signed activation request to a file, for a teller who uses another gateway.
     """
     home, terminal, client = session.home, session.terminal, session.client()
     letter = open_letter(code, member)
@@ -134,7 +134,7 @@ def claim_account(
         except OSError as error:
             raise Failure(
                 Bilingual(
-                    "The claim waits at this gateway, but its file was not written.",
+                    "The activation request is pending at this gateway, but its file was not written.",
                     "开通申请已交到这个网关，但文件没有写成。",
                 ),
                 SENTENCE_ABOUT(subject=out, text=as_message(error.strerror)),
@@ -146,7 +146,8 @@ def claim_account(
         {"name": name, "address": address, "check": check},
         terminal.translate(
             Bilingual(
-                "Tell the desk the check number {check}. Once it has confirmed: coop --as {name} me",
+                "Give the teller the verification code {check}. Once the teller has confirmed it, run: coop "
+                "--as {name} me",
                 "请把核对号 {check} 告诉柜台。柜台确认后：coop --as {name} me",
                 check=check,
                 name=name,
@@ -159,7 +160,7 @@ def offer_file(file: Path) -> None:
     """Hand to the gateway what `coop claim --out` has written, however a mail has wrapped its lines."""
     try:
         txs = re.findall(r"0x(?:[0-9a-f]{2})+", "".join(read_text_file(file).split()))
-        why = Bilingual("it holds no claim", "里面没有开通申请")
+        why = Bilingual("it contains no activation request", "里面没有开通申请")
     except BadInput as error:
         txs, why = [], as_message(error)
     if not txs:
@@ -167,7 +168,7 @@ def offer_file(file: Path) -> None:
             NOTHING_SIGNED,
             SENTENCE_ABOUT(subject=file, text=why),
             Bilingual(
-                "ask the member for the file of: coop claim --out FILE",
+                "ask the member for the file written by: coop claim --out FILE",
                 "请向社员索取 coop claim --out FILE 生成的文件",
             ),
             "claim.file",

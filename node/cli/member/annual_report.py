@@ -14,12 +14,12 @@ if TYPE_CHECKING:
 
 
 def verify_report(report: Path, /, *, proofs: Path | None = None, accept_raft: bool = False) -> None:
-    """Check an annual report on this machine: each number as the page shows it, against the signed books.
+    """Verify each figure shown in an annual report against the signed ledger, on this machine.
 
     Args:
-        report: The page, such as report.html.
-        proofs: Its file of proofs, when that is not report.proofs beside it.
-        accept_raft: Accept that the chain went back from BFT to Raft.
+        report: Report file, such as report.html.
+        proofs: File with the report's proofs. Default: report.proofs next to the report.
+        accept_raft: Accept that the chain has switched back from BFT to Raft.
     """
     from node.backoffice.annual_report import proofs as files
     from node.backoffice.annual_report.sections import NOTHING, STATED
@@ -43,14 +43,14 @@ def verify_report(report: Path, /, *, proofs: Path | None = None, accept_raft: b
     signers = [record.validators[at].operator for at in final.certificate.signer_indexes()]
     comma = say(", ", "、")
     unproven = say(
-        "Not proven, and marked {sign}: {marks}",
+        "Not verified, and marked {sign}: {marks}",
         "带 {sign} 的数字没有证明：{marks}",
         sign=STATED,
         marks=comma.join(stated),
     )
     lines = [
         say(
-            "The report of {year} is what the books say: {count} figures are proven.",
+            "The report for {year} agrees with the books: {count} figures are verified.",
             "{year} 年度报告与账本相符：{count} 个数字已核对。",
             year=sheet.year,
             count=count,
@@ -74,18 +74,18 @@ def _refuse(difference: "WrongNumber | WrongLine", program: str) -> Failure:
     from node.backoffice.annual_report.proofs import WrongNumber
 
     do = Bilingual(
-        "ask for both files again, as they were made; if it stays, tell the supervisors",
+        "ask for the originals of both files again; if the problem persists, tell the supervisors",
         "请重新索取原始的两个文件；若仍是这样，请告诉监事会",
     )
     if program != VERSION:
         do = Bilingual(
-            "check it with version {program}, which wrote it, or ask for a new one",
+            "check it with version {program}, which produced it, or ask for a new report",
             "报告由 {program} 版生成；请用同一版本核对，或索取新的报告",
             program=program,
         )
     if isinstance(difference, WrongNumber):
         what = Bilingual(
-            "Number {mark} is not what the books say.", "数字 {mark} 与账本不符。", mark=difference.mark
+            "Figure {mark} does not agree with the books.", "数字 {mark} 与账本不符。", mark=difference.mark
         )
         why = Bilingual(
             "{place}: the page has {shown}, the books have {proven}.",
@@ -95,9 +95,11 @@ def _refuse(difference: "WrongNumber | WrongLine", program: str) -> Failure:
             proven=difference.proven,
         )
     else:
-        what = Bilingual("The page is not the one that the books give.", "报告与按账本生成的不一致。")
+        what = Bilingual(
+            "The page does not match the one generated from the books.", "报告与按账本生成的不一致。"
+        )
         why = Bilingual(
-            "line {one.line} has {one.shown!r} in the place of {one.proven!r}.",
+            "line {one.line} has {one.shown!r} instead of {one.proven!r}.",
             "第 {one.line} 行是 {one.shown!r}，应为 {one.proven!r}。",
             one=difference,
         )

@@ -37,7 +37,9 @@ SCOPES: Final = {
     "names": (Scope.NAMES, "姓名"),
 }
 
-audit_app = App(name="audit", help="Auditors: who may read, who has read your rows, and what they found.")
+audit_app = App(
+    name="audit", help="Manage audit engagements and findings, and see who has read your records."
+)
 for command in finding_commands.COMMANDS:
     audit_app.command(command, name=command.__name__.partition("_")[0])
 
@@ -55,17 +57,17 @@ def engage(
     propose: bool = False,
     dry_run: bool = False,
 ) -> None:
-    """Let somebody read a part of the books for a time; for supervisors.
+    """Give an auditor temporary access to part of the books, as a supervisor.
 
     Args:
         reader: Contact or address.
-        scope: Some of books, accounts, loans, votes, names, with commas.
-        from_day: First day of the rows that may be read.
-        to_day: Last day of the rows that may be read.
-        until: Last day of reading, or as in +60d; 400 days ahead at most.
-        kind: For whom the reader works.
-        propose: Put it to the members' vote instead.
-        dry_run: Sign and send nothing; show what would happen.
+        scope: Comma-separated list of any of: books, accounts, loans, votes, names.
+        from_day: First day of the records that may be read.
+        to_day: Last day of the records that may be read.
+        until: Last day of access, as a date or such as +60d; at most 400 days from now.
+        kind: Kind of auditor, by whom they work for.
+        propose: Put the decision to a members' vote instead.
+        dry_run: Show what would happen, without signing or sending anything.
     """
     actor = open_actor()
     first, last = (_read_day(text, actor.words) for text in (from_day, to_day))
@@ -76,12 +78,12 @@ def engage(
 
 @audit_app.command
 def end(engagement: int, /, *, propose: bool = False, dry_run: bool = False) -> None:
-    """End an engagement, as a supervisor or as its reader.
+    """End an audit engagement, as a supervisor or as its auditor.
 
     Args:
-        engagement: Number: see coop audit engagements.
-        propose: Put it to the members' vote instead.
-        dry_run: Sign and send nothing; show what would happen.
+        engagement: Engagement number; see coop audit engagements.
+        propose: Put the decision to a members' vote instead.
+        dry_run: Show what would happen, without signing or sending anything.
     """
     call = methods.end.instruction(read_number(engagement, 1, UINT32_MAX, "ENGAGEMENT"))
     _decide(open_actor(), call, ("End an engagement", "结束审计委托"), propose, dry_run)
@@ -89,11 +91,11 @@ def end(engagement: int, /, *, propose: bool = False, dry_run: bool = False) -> 
 
 @audit_app.command
 def accept(finding: int, /, *, dry_run: bool = False) -> None:
-    """Propose that the co-op lives with a finding as it is; only the members' vote can decide so.
+    """Propose accepting a finding without remedy, which only a members' vote can decide.
 
     Args:
-        finding: Number: see coop audit findings.
-        dry_run: Sign and send nothing; show what would happen.
+        finding: Finding number; see coop audit findings.
+        dry_run: Show what would happen, without signing or sending anything.
     """
     actor, number = open_actor(), read_number(finding, 1, UINT32_MAX, "FINDING")
     call = methods.settle.instruction(actor.address, number, FindingState.ACCEPTED)
@@ -125,8 +127,8 @@ def _read_scope(text: str) -> int:
     if not names or not names <= SCOPES.keys():
         raise Failure(
             NOTHING_SIGNED,
-            Bilingual("{text!r} is no scope.", "{text!r} 不是查账范围。", text=text[:60]),
-            Bilingual("name some of: {names}", "请从中选择：{names}", names=",".join(SCOPES)),
+            Bilingual("{text!r} is not a scope.", "{text!r} 不是查账范围。", text=text[:60]),
+            Bilingual("choose from: {names}", "请从中选择：{names}", names=",".join(SCOPES)),
             "cli.usage",
             Exit.USAGE,
         )
@@ -135,7 +137,7 @@ def _read_scope(text: str) -> int:
 
 @audit_app.command
 def engagements() -> None:
-    """List who may read the books, or might."""
+    """List current and past audit engagements."""
     client = session.client()
     words, rows = (
         open_words(client, session.home.chain().genesis),
@@ -159,12 +161,12 @@ def engagements() -> None:
                 say(*state, time=words.show_time(last)),
             )
         )
-    session.terminal.show(rows, line_up(lines) or say("Nobody was engaged.", "还没有委托过查账。"))
+    session.terminal.show(rows, line_up(lines) or say("No auditor has been engaged.", "还没有委托过查账。"))
 
 
 @audit_app.command
 def readers() -> None:
-    """Show which readers have read rows of yours, at each node that you know."""
+    """Show which auditors have read your records, on each node that you know."""
     rows = list(walk_readings())
     lines = [
         (
@@ -176,7 +178,9 @@ def readers() -> None:
         )
         for row in rows
     ]
-    session.terminal.show(rows, line_up(lines) or say("No reader has read your rows.", "没有人查过您的账。"))
+    session.terminal.show(
+        rows, line_up(lines) or say("No auditor has accessed your records.", "没有人查过您的账。")
+    )
 
 
 def walk_readings() -> Iterator[dict[str, Any]]:
@@ -190,22 +194,22 @@ def walk_readings() -> Iterator[dict[str, Any]]:
 
 @audit_app.command
 def agree(code: str, /, *, dry_run: bool = False) -> None:
-    """Tell the auditor that the balances in a letter are right.
+    """Confirm to the auditor that the balances in a confirmation request are correct.
 
     Args:
-        code: As it stands in the letter.
-        dry_run: Sign and send nothing; show what would happen.
+        code: Code given in the balance confirmation request.
+        dry_run: Show what would happen, without signing or sending anything.
     """
     _reply(code, agrees=True, dry_run=dry_run)
 
 
 @audit_app.command
 def differ(code: str, /, *, dry_run: bool = False) -> None:
-    """Tell the auditor that they are not; this is a finding, which a treasurer must answer in 14 days.
+    """Dispute the balances in a confirmation request; a treasurer must answer this finding within 14 days.
 
     Args:
-        code: As it stands in the letter.
-        dry_run: Sign and send nothing; show what would happen.
+        code: Code given in the balance confirmation request.
+        dry_run: Show what would happen, without signing or sending anything.
     """
     _reply(code, agrees=False, dry_run=dry_run)
 
@@ -221,11 +225,11 @@ def _reply(text: str, *, agrees: bool, dry_run: bool) -> None:
 
 @audit_app.command(name="open")
 def open_pack(file: Path, out: Path, /) -> None:
-    """Open the reports that `coopd audit pack` has sealed for you, as a ZIP file.
+    """Decrypt the reports that `coopd audit pack` encrypted for you, and save them as a ZIP file.
 
     Args:
-        file: As you got it.
-        out: Where to write them; it must not exist.
+        file: The encrypted file that you received.
+        out: File to write; it must not already exist.
     """
     content = open_own_envelope(file)
     with disk_errors("export.disk", Bilingual("write the export", "写入导出文件")):

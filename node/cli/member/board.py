@@ -34,13 +34,15 @@ from protocol.contracts.treasury.records import PaymentState
 from protocol.errors import Rejected
 from protocol.params import POLICY_LEAVES_MAX
 
-treasury_app = App(name="treasury", help="The co-op's money: funds, budget, payments.")
+treasury_app = App(name="treasury", help="Manage the co-op's funds, budget and payments.")
 treasury_app.command(book_app)
-multisig_app = App(name="multisig", help="Decide together: programs that wait for the signers of an account.")
+multisig_app = App(
+    name="multisig", help="Propose and approve programs for accounts that need several signatures."
+)
 
 STATES = {
     PaymentState.REQUESTED: ("requested", "待审批"),
-    PaymentState.APPROVED: ("approved, waits until {due}", "已批准，{due} 起可付"),
+    PaymentState.APPROVED: ("approved, payable from {due}", "已批准，{due} 起可付"),
     PaymentState.PAID: ("paid", "已付"),
     PaymentState.REJECTED: ("rejected", "未批准"),
 }
@@ -57,39 +59,39 @@ REPORT = {
 
 @treasury_app.command
 def request(line: int, payee: str, amount: str, /, *, invoice: str = NOTHING, dry_run: bool = False) -> None:
-    """Ask for a payment out of a budget line.
+    """Request a payment from a budget line.
 
     Args:
-        line: Its number: coop treasury budget 1
+        line: Budget line number; see coop treasury budget 1
         payee: Contact or address.
         amount: As in 100 or 100.50.
-        invoice: Its digest: @FILE, or 0x-hex.
-        dry_run: Sign and send nothing; show what would happen.
+        invoice: Hash of the supporting document: @FILE or 0x-hex.
+        dry_run: Show what would happen, without signing or sending anything.
     """
     act_and_show([("treasury.request", [str(line), payee, amount, invoice])], dry_run=dry_run)
 
 
 @treasury_app.command
 def approve(payment: int, /, *, dry_run: bool = False) -> None:
-    """Approve a payment; the last approval pays it, unless its size asks for a delay."""
+    """Approve a payment; the last approval pays it, unless the amount requires a delay."""
     act_and_show([("treasury.approve", [str(payment)])], dry_run=dry_run)
 
 
 @treasury_app.command
 def reject(payment: int, /, *, dry_run: bool = False) -> None:
-    """Refuse a payment, or take your own request back."""
+    """Reject a payment, or withdraw your own request."""
     act_and_show([("treasury.reject", [str(payment)])], dry_run=dry_run)
 
 
 @treasury_app.command
 def pay(payment: int, /, *, dry_run: bool = False) -> None:
-    """Pay an approved payment whose delay is over; anybody may."""
+    """Execute an approved payment whose delay has ended; anyone may do this."""
     act_and_show([("treasury.pay", [str(payment)])], dry_run=dry_run)
 
 
 @treasury_app.command
 def show(payment: int, /) -> None:
-    """Show where a payment stands."""
+    """Show the status of a payment."""
     client, words = _open()
     row = ask(client, "treasury_payment", payment=payment)
     line = ask(client, "treasury_line", line=row["line"])
@@ -97,7 +99,7 @@ def show(payment: int, /) -> None:
     names = [session.home.name_of(session.home.find_address(a)) for a in row["approvals"]]
     payee = session.home.name_of(session.home.find_address(row["payee"]))
     text = say(
-        "payment {payment}: {amount} to {payee} out of {line}: {state}",
+        "payment {payment}: {amount} to {payee} from {line}: {state}",
         "{payment} 号付款：从“{line}”付给 {payee} {amount}，{state}",
         payment=payment,
         amount=words.show_amount(int(row["amount"]), fund["asset"]),
@@ -112,7 +114,7 @@ def show(payment: int, /) -> None:
 
 @treasury_app.command
 def budget(fund: int = 1, /) -> None:
-    """Show the lines of a fund: amount, spent, promised."""
+    """Show a fund's budget lines, with the amounts budgeted, spent and committed."""
     client, words = _open()
     found = ask(client, "treasury_fund", fund=fund)
     asset = words.asset(found["asset"])
@@ -154,11 +156,11 @@ def report(*, currency: str = "") -> None:
 
 @multisig_app.command(name="new")
 def new_account(name: str, threshold: int, /, *keys: str) -> None:
-    """Make an account of several keys: a contact of yours, which the chain knows once somebody opens it.
+    """Create a multi-signature account as a contact; it appears on the chain once it is opened.
 
     Args:
-        name: What to call it.
-        threshold: So many of the keys decide.
+        name: Name to save it under.
+        threshold: Number of keys that must sign.
         keys: Names of keys on this machine, or public keys in hex.
     """
     name, publics = read_name(name), [session.home.find_public_key(key).hex() for key in keys]
@@ -183,13 +185,13 @@ def _policy_of(threshold: int, publics: list[str]) -> Value:
         read_policy(policy)
     except Rejected:
         raise Failure(
-            Bilingual("These keys make no account.", "这些密钥不能组成账户。"),
+            Bilingual("These keys cannot form an account.", "这些密钥不能组成账户。"),
             Bilingual(
-                "it takes 1 to {most} different keys, of which one or more decide.",
+                "an account needs 1 to {most} different keys, and a threshold from 1 to the number of keys.",
                 "须有 1 到 {most} 把不同的密钥；签名数至少为 1，不超过密钥数。",
                 most=POLICY_LEAVES_MAX,
             ),
-            Bilingual("as in: ", "例如：") + "coop multisig new board 2 ada bo cy",
+            Bilingual("for example: ", "例如：") + "coop multisig new board 2 ada bo cy",
             "cli.usage",
             Exit.USAGE,
         ) from None
@@ -209,18 +211,18 @@ def propose(
     dry_run: bool = False,
     values: Values = None,
 ) -> None:
-    """Propose what an account of several keys shall do, and approve it yourself.
+    """Propose an action for a multi-signature account, and add your own approval.
 
-    An account that is your own key alone does it at once.
+    If your key alone controls the account, the action runs immediately.
 
     Args:
-        account: Its contact or address, such as board.
-        program: Calls as in 'registry.pause assets transfer 3d'; several are separated by ;
-        file: What shall be decided by name, written by: coop product new loan
-        new: Something new, as in: --new loan --like flat --name "School Fees" --rate "4 %"
-        change: What there is, as in: --change "loan Normal Loan" --rate "11 %"
-        expires: Until when it waits for the others.
-        dry_run: Sign and send nothing; show what would happen.
+        account: Contact or address of the account, such as board.
+        program: Calls, such as 'registry.pause assets transfer 3d'; separate several calls with ;
+        file: File with the named values to decide on, as written by: coop product new loan
+        new: Kind of item to create, for example: --new loan --like flat --name "School Fees" --rate "4 %"
+        change: Existing item to change, for example: --change "loan Normal Loan" --rate "11 %"
+        expires: Deadline for the other signers' approvals.
+        dry_run: Show what would happen, without signing or sending anything.
         values: Any value, by its key: coop product new loan lists them.
     """
     actor = open_actor()
@@ -233,9 +235,9 @@ def propose(
     elif not program:
         raise Failure(
             NOTHING_PROPOSED,
-            Bilingual("it is not said what the account shall do.", "没有写明这个账号要做什么。"),
+            Bilingual("you did not specify what the account should do.", "没有写明这个账号要做什么。"),
             Bilingual(
-                "as in: coop multisig propose board --file FILE; or calls: coop call --help",
+                "for example: coop multisig propose board --file FILE; or calls: coop call --help",
                 "例如：coop multisig propose board --file FILE；或直接写调用：coop call --help",
             ),
             "cli.usage",
@@ -263,7 +265,7 @@ def propose(
 
 @multisig_app.command(name="approve")
 def approve_pending(number: int, /, *, dry_run: bool = False) -> None:
-    """Approve what waits, after it was shown to you; the last approval that is needed runs it."""
+    """Review and approve a pending program; the last required approval runs it."""
     lines, digest = _read_pending(number)
     session.terminal.note("\n".join(lines))
     act_and_show([("multisig.approve", [str(number), "0x" + digest.hex()])], dry_run=dry_run)
@@ -271,7 +273,7 @@ def approve_pending(number: int, /, *, dry_run: bool = False) -> None:
 
 @multisig_app.command(name="show")
 def show_pending(number: int, /) -> None:
-    """Show what waits for signers."""
+    """Show a program that is awaiting approval."""
     client, words = _open()
     row = ask(client, "multisig_pending", pending=number)
     kind = next(q for q in REGISTRY.by_name["multisig"].queries if q.name == "pending").result
@@ -283,18 +285,18 @@ def show_pending(number: int, /) -> None:
 
 @multisig_app.command
 def cancel(number: int, /, *, dry_run: bool = False) -> None:
-    """Take back what you proposed, or veto it where the account allows that."""
+    """Cancel a program that you proposed, or veto one if the account allows vetoes."""
     act_and_show([("multisig.cancel", [str(number)])], dry_run=dry_run)
 
 
 @multisig_app.command(name="list")
 def list_pending(account: str, /) -> None:
-    """List what waits for the signers of an account."""
+    """List the programs awaiting approval by an account's signers."""
     client, _ = _open()
     address = session.home.write_address(session.home.find_address(account))
     found = ask_all(client, "multisig_open", account=address)
     lines = [say("program {number}", "待签事项 {number}", number=number) for number in found]
-    session.terminal.show(found, "\n".join(lines) or say("nothing waits", "没有待签事项"))
+    session.terminal.show(found, "\n".join(lines) or say("nothing is pending", "没有待签事项"))
 
 
 def _read_pending(number: int) -> tuple[list[str], bytes]:

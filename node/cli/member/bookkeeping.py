@@ -39,18 +39,19 @@ def book(
     currency: str = "",
     dry_run: bool = False,
 ) -> None:
-    """Ask for a booking; other treasurers approve it, as they would a payment of its size.
+    """Request a journal entry; other treasurers approve it as they would a payment of the same amount.
 
-    As in: coop treasury book 2110 ada 500 pays a payable; 5020 1510 120 writes equipment down.
+    For example, coop treasury book 2110 ada 500 settles a payable; 5020 1510 120 depreciates equipment.
 
     Args:
-        debit: A class such as 2110, an account in it such as 2110.7, or you for your own free balance.
-        credit: The same, or the contact whose free balance gets the amount.
+        debit: A general ledger account such as 2110, a sub-account such as 2110.7, or yourself for your
+            current account.
+        credit: As for the debit, or the contact whose current account is credited.
         amount: As in 100 or 100.50.
-        voucher: Its digest: @FILE, or 0x-hex.
-        year: Last year, for what belongs to it while it is not closed.
-        currency: Its code, where the co-op has several.
-        dry_run: Sign and send nothing; show what would happen.
+        voucher: Hash of the supporting document: @FILE or 0x-hex.
+        year: The previous business year, for an entry that belongs to it; possible until that year is closed.
+        currency: Currency code, if the co-op has several currencies.
+        dry_run: Show what would happen, without signing or sending anything.
     """
     actor = open_actor()
     words, fields = actor.words, {field.name: field for field in bookings.book.arguments}
@@ -68,22 +69,24 @@ def book(
 
 @book_app.command(name="list")
 def list_waiting() -> None:
-    """List the bookings that wait for approval, or for their time."""
+    """List the journal entries that are awaiting approval or the end of their delay."""
     words = open_words(session.client(), session.home.chain().genesis)
     rows = _list_waiting(words)
     lines = [_describe(row, words) for row in rows]
-    session.terminal.show(rows, "\n".join(lines) or say("no booking waits", "没有待办的记账申请"))
+    session.terminal.show(
+        rows, "\n".join(lines) or say("no journal entries are pending", "没有待办的记账申请")
+    )
 
 
 @book_app.command
 def approve(booking: int, /, *, dry_run: bool = False) -> None:
-    """Approve a booking; the last approval posts it, unless its size asks for a delay."""
+    """Approve a journal entry; the last approval posts it, unless the amount requires a delay."""
     _decide("treasury.approve_booking", booking, dry_run=dry_run)
 
 
 @book_app.command
 def reject(booking: int, /, *, dry_run: bool = False) -> None:
-    """Refuse a booking, or take your own request back."""
+    """Reject a journal entry, or withdraw your own request."""
     _decide("treasury.reject_booking", booking, dry_run=dry_run)
 
 
@@ -105,12 +108,12 @@ def _read_side(text: str) -> bookings.Side:
         raise Failure(
             NOTHING_SIGNED,
             Bilingual(
-                "{text} is no account that is booked to by hand.",
+                "{text} is not an account that accepts manual journal entries.",
                 "{text} 不是可以手工记账的科目。",
                 text=text,
             ),
             Bilingual(
-                "name a contact, or one of these classes: {classes}",
+                "specify a contact, or one of these general ledger accounts: {classes}",
                 "请写联系人，或以下科目之一：{classes}",
                 classes=" ".join(map(str, GENERAL_CLASSES)),
             ),
@@ -130,7 +133,7 @@ def _describe(row: dict[str, Any], words: Words) -> str:
     record = from_value(bookings.BookingAnswer, plain).record
     names = say(", ", "、").join(map(session.home.name_of, record.approvals)) or say("nobody yet", "暂无")
     text = say(
-        "booking {number} of {who}: {call}\n  approved by {names}",
+        "journal entry {number} requested by {who}: {call}\n  approved by {names}",
         "{number} 号记账申请，申请人 {who}：{call}\n  审批人：{names}",
         number=row["booking"],
         who=session.home.name_of(record.requester),
@@ -138,5 +141,5 @@ def _describe(row: dict[str, Any], words: Words) -> str:
         names=names,
     )
     if record.state == PaymentState.APPROVED:
-        text += say("; waits until {due}", "；{due} 入账", due=words.show_time(record.due))
+        text += say("; pending until {due}", "；{due} 入账", due=words.show_time(record.due))
     return text

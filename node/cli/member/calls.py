@@ -32,18 +32,18 @@ def call_contract(
     dry_run: bool = False,
     grant: int = 0,
 ) -> None:
-    """Call any method of any contract; without a method, list what there is.
+    """Call any contract method; if no method is given, list those available.
 
-    The argument whose owner must act is you, unless you type all arguments. `-` is nothing; amounts are
-    typed as in 25.50, times as 3d, +3d from now, or 2030-01-31; assets and members by name or number; a
-    digest as 0x-hex or @FILE; a program as 'treasury.approve 3; treasury.pay 3'.
+    Unless you give all arguments, your account is used for the one that must authorise the call. `-` means no
+    value. Enter amounts as 25.50; times as 3d, +3d (from now) or 2030-01-31; assets and members by name or
+    number; a hash as 0x-hex or @FILE; and a program as 'treasury.approve 3; treasury.pay 3'.
 
     Args:
         contract: Its name.
         method: Its name.
-        arguments: In the order of the schema.
-        dry_run: Sign and send nothing; show what would happen.
-        grant: Number of the grant that is used: then the owner is who gave it.
+        arguments: Arguments, in the order of the schema.
+        dry_run: Show what would happen, without signing or sending anything.
+        grant: Number of the grant to use; the call is then made on behalf of the grantor.
     """
     if not contract or not method:
         _list_methods(contract)
@@ -73,13 +73,13 @@ def query_contract(
     *arguments: Annotated[str, Parameter(allow_leading_hyphen=True)],
     at: int | None = None,
 ) -> None:
-    """Ask any query of any contract; without a query, list what there is.
+    """Run any contract query; if no query is given, list those available.
 
     Args:
         contract: Its name.
         query: Its name.
-        arguments: In the order of the schema, typed as for `coop call`.
-        at: Height of the state that is asked; the newest one without it.
+        arguments: Arguments, in the order of the schema and entered as for `coop call`.
+        at: Block height at which to query the state. Default: the latest.
     """
     if not contract or not query:
         _list_queries(contract)
@@ -104,7 +104,9 @@ def query_contract(
     answer = ask_unhidden(client, f"{contract}_{camel(found.name)}", **params)
     asset = known.get("asset")
     if "hidden" in answer:
-        why = Bilingual("What is of {few} members is left out.", "涉及{few}社员的数字没有显示。", few=FEWER)
+        why = Bilingual(
+            "Figures that cover {few} members are not shown.", "涉及{few}社员的数字没有显示。", few=FEWER
+        )
         session.terminal.note(session.terminal.translate(why))
     session.terminal.show(answer, lambda: "\n".join(show_answer(found.result, answer["value"], words, asset)))
 
@@ -159,7 +161,7 @@ def _find_query(contract: str, name: str) -> Query:
             "{name} has no query {other}.", "{name} 没有查询 {other}。", name=found.name, other=name[:40]
         ),
         Bilingual(
-            "it has: {names}.", "可用：{names}。", names=", ".join(query.name for query in found.queries)
+            "available: {names}.", "可用：{names}。", names=", ".join(query.name for query in found.queries)
         ),
         NAME_ONE,
         "cli.usage",
@@ -170,14 +172,14 @@ def _find_query(contract: str, name: str) -> Query:
 def _too_many(query: Query, contract: str) -> Failure:
     names = " ".join(field.name.upper() for field in query.arguments)
     how = Bilingual(
-        "as in: coop query {contract} {name} {names}",
+        "for example: coop query {contract} {name} {names}",
         "例如：coop query {contract} {name} {names}",
         contract=contract,
         name=query.name,
         names=names,
     )
     return Failure(
-        Bilingual("Nothing was asked.", "没有查询。"),
+        Bilingual("No query was sent.", "没有查询。"),
         Bilingual("too many arguments.", "参数过多。"),
         how,
         "cli.usage",

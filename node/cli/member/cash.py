@@ -24,9 +24,9 @@ from protocol.params import JOB_AHEAD_SECONDS_MAX
 from protocol.types import Address
 from protocol.vm.program import TAG_RESULT, Operator
 
-cash_app = App(name="cash", help="Cash at the counter: for cashiers, and for members who want some.")
-escrow_app = App(name="escrow", help="Money set aside until what was agreed has happened.")
-order_app = App(name="order", help="Standing orders: payments that the chain makes by itself.")
+cash_app = App(name="cash", help="Deposit and withdraw cash at the counter, as a cashier or a member.")
+escrow_app = App(name="escrow", help="Hold money in escrow until the agreed conditions are met.")
+order_app = App(name="order", help="Manage standing orders: payments that are made automatically.")
 
 JOB_GAS = 100_000
 NO_PARAMETERS = codec.encode(())
@@ -34,7 +34,7 @@ UNITS = {"once": Unit.ONCE, "day": Unit.DAYS, "week": Unit.WEEKS, "month": Unit.
 CHINESE_UNITS = ("一次", "每天", "每周", "每月")
 STATES = {
     sched.JobState.WAITING: ("waits", "等待中"),
-    sched.JobState.QUARANTINED: ("in quarantine", "因出错停用"),
+    sched.JobState.QUARANTINED: ("quarantined", "因出错停用"),
 }
 GRANT_SPARE_SECONDS = 30 * SECONDS_PER_DAY
 """A grant outlives its order: the last payment runs after its time, and is tried again when it fails."""
@@ -44,35 +44,35 @@ ORDER_TRIES = 3
 
 @cash_app.command(name="in")
 def cash_in(member: str, amount: str, ref: str, /, *, currency: str = "", dry_run: bool = False) -> None:
-    """Credit somebody with cash that you have received as a cashier.
+    """Credit an account with cash that you have received as a cashier.
 
     Args:
         member: Contact or address.
         amount: As in 100 or 100.50.
-        ref: Number of the paper receipt; each only once.
-        currency: Its symbol; that of the co-op without it.
-        dry_run: Sign and send nothing; show what would happen.
+        ref: Number of the paper receipt; each number can be used only once.
+        currency: Currency symbol. Default: the co-op's currency.
+        dry_run: Show what would happen, without signing or sending anything.
     """
     act_and_show([("assets.cash_in", [member, currency, amount, ref])], dry_run=dry_run)
 
 
 @cash_app.command(name="out")
 def cash_out(cashier: str, amount: str, ref: str, /, *, currency: str = "", dry_run: bool = False) -> None:
-    """Ask a cashier for cash; the amount waits until the cashier has paid it.
+    """Request a cash withdrawal; the amount is on hold until the cashier has paid it.
 
     Args:
         cashier: Contact or address.
         amount: As in 100 or 100.50.
-        ref: Your own number for it.
-        currency: Its symbol; that of the co-op without it.
-        dry_run: Sign and send nothing; show what would happen.
+        ref: Your own reference number.
+        currency: Currency symbol. Default: the co-op's currency.
+        dry_run: Show what would happen, without signing or sending anything.
     """
     act_and_show([("assets.cash_out", [cashier, currency, amount, ref])], dry_run=dry_run)
 
 
 @cash_app.command
 def confirm(hold: int, /, *, dry_run: bool = False) -> None:
-    """Confirm cash that waits: as a second cashier, or as the cashier who pays it out."""
+    """Confirm a pending cash transaction, as a second cashier or as the cashier who pays the cash."""
     act_and_show([("assets.confirm_cash", [str(hold)])], dry_run=dry_run)
 
 
@@ -88,29 +88,29 @@ def open_escrow(
     currency: str = "",
     dry_run: bool = False,
 ) -> None:
-    """Set money aside for somebody.
+    """Place money in escrow for a payee.
 
     Args:
         payee: Contact or address.
         amount: As in 100 or 100.50.
-        arbiter: Who decides when you disagree.
-        deadline: When it comes back by itself: +30d, or a date.
-        terms: Digest of what was agreed: @FILE, or 0x-hex.
-        currency: Its symbol; that of the co-op without it.
-        dry_run: Sign and send nothing; show what would happen.
+        arbiter: Arbiter who decides in the event of a dispute.
+        deadline: When the money is refunded automatically: +30d or a date.
+        terms: Hash of the agreed terms: @FILE or 0x-hex.
+        currency: Currency symbol. Default: the co-op's currency.
+        dry_run: Show what would happen, without signing or sending anything.
     """
     act_and_show([("assets.escrow", [payee, currency, amount, arbiter, deadline, terms])], dry_run=dry_run)
 
 
 @escrow_app.command
 def release(hold: int, /, *, dry_run: bool = False) -> None:
-    """Pay what was set aside, as the payer or the arbiter."""
+    """Release the money in escrow to the payee, as the payer or the arbiter."""
     act_and_show([("assets.release_escrow", [str(hold)])], dry_run=dry_run)
 
 
 @escrow_app.command
 def refund(hold: int, /, *, dry_run: bool = False) -> None:
-    """Give back what was set aside, as the payee or the arbiter."""
+    """Refund the money in escrow to the payer, as the payee or the arbiter."""
     act_and_show([("assets.refund_escrow", [str(hold)])], dry_run=dry_run)
 
 
@@ -119,17 +119,18 @@ def create_order(
     payee: str, amount: str, first: str, /, *, every: str = "month", until: str = "", memo: str = NOTHING,
     currency: str = "", dry_run: bool = False,
 ) -> None:  # fmt: skip
-    """Let the chain pay somebody again and again: a grant to yourself says how much, a job says when.
+    """Set up a recurring payment; a grant to yourself sets the amount, and a scheduled job sets the dates.
 
     Args:
         payee: Contact or address.
-        amount: Of each payment.
-        first: Date of the first one, as in 2030-01-31T09:00; the 31st of shorter months is their last day.
+        amount: Amount of each payment.
+        first: Date of the first payment, such as 2030-01-31T09:00; in shorter months, the 31st means the last
+            day.
         every: once, day, week or month.
-        until: Date of the last one; without end if not said.
-        memo: For the payee; everybody can read it.
-        currency: Its symbol; that of the co-op without it.
-        dry_run: Sign and send nothing; show what would happen.
+        until: Date of the last payment. Default: no end date.
+        memo: Memo for the payee; anyone can read it.
+        currency: Currency symbol. Default: the co-op's currency.
+        dry_run: Show what would happen, without signing or sending anything.
     """
     words, unit = open_actor().words, read_unit(every)
     minor, asset = read_typed_amount(words.client, amount, currency)
@@ -245,7 +246,7 @@ def place_order(
 def _check_times(words: Words, first: int, ends: int) -> None:
     latest = words.now + JOB_AHEAD_SECONDS_MAX
     if first <= words.now:
-        why = Template("{first} is past: it is {now} now.", "{first} 已经过去，现在是 {now}。")
+        why = Template("{first} is in the past: it is now {now}.", "{first} 已经过去，现在是 {now}。")
     elif first > latest:
         why = Template("{first} is too far ahead: the latest is {latest}.", "{first} 太远，最晚是 {latest}。")
     elif ends and ends < first:
@@ -257,9 +258,9 @@ def _check_times(words: Words, first: int, ends: int) -> None:
         return
     times = {"first": first, "now": words.now, "latest": latest, "ends": ends}
     raise Failure(
-        Bilingual("No order was made.", "没有设立自动转账。"),
+        Bilingual("No standing order was created.", "没有设立自动转账。"),
         why(**{name: words.show_time(time) for name, time in times.items()}),
-        Bilingual("type another date", "请换一个日期"),
+        Bilingual("enter another date", "请换一个日期"),
         "cli.bad_date",
         Exit.USAGE,
     )
@@ -273,7 +274,7 @@ def read_unit(every: str) -> int:
             return unit
     if every not in UNITS:
         raise Failure(
-            Bilingual("No order was made.", "没有设立自动转账。"),
+            Bilingual("No standing order was created.", "没有设立自动转账。"),
             Bilingual(
                 "{every!r} is not once, day, week or month.",
                 "{every!r} 不是 once、day、week 或 month。",
@@ -310,7 +311,7 @@ def list_orders() -> None:
 
 @order_app.command(name="cancel")
 def cancel_order(order: int, /, *, dry_run: bool = False) -> None:
-    """End a standing order."""
+    """Cancel a standing order."""
     calls = [("grants.revoke", [str(grant)]) for grant in _list_own_grants(open_actor(), order)]
     act_and_show([("sched.cancel", [str(order)]), *calls], dry_run=dry_run)
 
@@ -333,5 +334,5 @@ def _list_own_grants(actor: Actor, order: int) -> list[int]:
 
 @order_app.command(name="retry")
 def retry_order(order: int, /, *, dry_run: bool = False) -> None:
-    """Let an order run again that failed too often and waits in quarantine."""
+    """Resume a standing order that was quarantined after too many failures."""
     act_and_show([("sched.retry", [str(order)])], dry_run=dry_run)

@@ -15,13 +15,13 @@ from protocol.chain.genesis import Genesis, decode_genesis
 
 
 def connect(url: str, /, *others: str, replace: bool = False, token_file: Path | None = None) -> None:
-    """Connect to a node and pin its chain: from then on no node can show you another one.
+    """Connect to a node and pin its chain, so that no node can later show you a different one.
 
     Args:
-        url: Such as http://127.0.0.1:9500
-        others: Gateways of the same co-operative that are asked when the first one fails.
-        replace: Pin this chain in place of the one before.
-        token_file: File with the token of the first node, when it is not on this machine.
+        url: URL of the node, such as http://127.0.0.1:9500
+        others: Other gateways of the same co-operative, used when the first one fails.
+        replace: Replace the previously pinned chain with this one.
+        token_file: File with the first node's token, if that node is not on this machine.
     """
     url, others = straighten(url), tuple(map(straighten, others))
     token = None if token_file is None else _read_token_file(token_file)
@@ -52,7 +52,7 @@ def connect(url: str, /, *others: str, replace: bool = False, token_file: Path |
 
 
 def show_nodes() -> None:
-    """Show the gateways that this program knows, how they are, and which one it asks."""
+    """Show the known gateways, their status and which one is in use."""
     connection = session.home.connection()
     genesis_hash = "0x" + session.home.chain().genesis.compute_hash().hex()
     states = [_describe(connection, url) for url in (connection.url, *connection.others)]
@@ -83,7 +83,7 @@ def _read_token_file(path: Path) -> str:
             Bilingual("Not connected: there is no token in that file.", "未连接：这份文件中没有令牌。"),
             Bilingual("{path} is empty.", "{path} 是空的。", path=path),
             Bilingual(
-                "name gateway.token in the folder of the node, or a copy of it",
+                "specify gateway.token in the node's data directory, or a copy of it",
                 "请指定节点文件夹中的 gateway.token，或它的副本",
             ),
             "member.token",

@@ -17,12 +17,14 @@ from node.common.parsing import find_name
 from protocol.addresses import format_address
 from protocol.contracts.credit.records import PART_POINTS
 
-credit_app = App(name="credit", help="Your score: what your record at the co-op says about lending to you.")
+credit_app = App(
+    name="credit", help="View or dispute your credit score, which is based on your history with the co-op."
+)
 
 PARTS: Final = {
-    "punctuality": ("paid in time", "按时还款"),
+    "punctuality": ("paying on time", "按时还款"),
     "regularity": ("saving regularly", "坚持存款"),
-    "depth": ("savings beside debt", "存款与欠款"),
+    "depth": ("savings to debt", "存款与欠款"),
     "tenure": ("time as a member", "入社时间"),
     "guarantees": ("guarantees given", "担保记录"),
     "use": ("use of loans", "贷款使用"),
@@ -31,28 +33,32 @@ PARTS: Final = {
 _NONE: Final = ("no record yet: two fifths of the points", "尚无记录：按五分之二计")
 _REASONS: Final = {
     "punctuality": (
-        "{count} instalments counted; in time is worth 1,000, your average {value}",
+        "{count} instalments counted; paying on time scores 1,000, and your average is {value}",
         "计入 {count} 期还款；按时计 1,000 分，平均 {value} 分",
     ),
     "regularity": (
-        "a deposit in {count} of the last 24 months; a member for {beside}",
+        "a deposit in {count} of the last 24 months; a member for {beside} months",
         "近 24 个月中有 {count} 个月存入；入社 {beside} 个月",
     ),
     "depth": ("{count} saved for each 1,000 owed", "每欠 1,000，有存款 {count}"),
-    "tenure": ("{count} months; all points from 36 on", "入社 {count} 个月；满 36 个月得满分"),
+    "tenure": ("{count} months; full points from 36 months", "入社 {count} 个月；满 36 个月得满分"),
     "guarantees": (
-        "{count} halves of guarantees ended well, {beside} did not",
+        "guarantees that ended well count {count}, the others {beside} (2 each, or 1 within a ring of "
+        "guarantors)",
         "担保过的贷款：顺利还清计 {count} 分，出问题计 {beside} 分（每笔 2 分，互保圈内 1 分）",
     ),
-    "use": ("{count} of each 1,000 lent is still out", "每借 1,000，还有 {count} 没还"),
-    "attestations": ("{count} of income, community, courses", "收入、社区、课程中有 {count} 项"),
+    "use": ("{count} of each 1,000 borrowed is still outstanding", "每借 1,000，还有 {count} 没还"),
+    "attestations": (
+        "attestations of income, community and courses: {count}",
+        "收入、社区、课程中有 {count} 项",
+    ),
 }
 _DEBT_FREE: Final = ("nothing is owed", "没有欠款")
 
 
 @credit_app.command
 def me() -> None:
-    """Show your score, its parts, and how much it carries."""
+    """Show your credit score, its components and how much it allows you to borrow."""
     name, address = session.me()
     client, chain = session.client(), session.home.chain()
     found = client.call("member_getCredit", address=format_address(address, chain.hrp))
@@ -63,7 +69,7 @@ def me() -> None:
     lines += [_show_part(part) for part in found["parts"]]
     lines.append(
         say(
-            "carries {amount} by your savings; adds {rate} a year to the rate of a loan",
+            "qualifies for {amount} based on your savings; adds {rate} a year to the rate of a loan",
             "按您的存款可借 {amount}；贷款年利率加 {rate}",
             amount=words.show_amount(int(offer["amount"])),
             rate=show_percent(offer["addonPpm"]),
@@ -84,10 +90,10 @@ def _show_part(part: dict[str, Any]) -> str:
 
 @credit_app.command
 def explain(member: str = "", /) -> None:
-    """Say where each part of a score comes from.
+    """Explain how each component of a credit score is calculated.
 
     Args:
-        member: Contact or address; you without it.
+        member: Contact or address. Default: your own account.
     """
     client, chain = session.client(), session.home.chain()
     address = session.home.find_address(member) if member else session.me().address
@@ -111,19 +117,21 @@ def explain_part(part: dict[str, Any]) -> str:
 
 @credit_app.command
 def dispute(part: str, document: str, /, *, dry_run: bool = False) -> None:
-    """Say that a part of your score is wrong; an assessor answers.
+    """Dispute a component of your credit score; an assessor will respond.
 
     Args:
-        part: Such as punctuality; see coop credit explain.
-        document: What shows it: @FILE, of which only the digest is sent, or 0x and its digest.
-        dry_run: Sign and send nothing; show what would happen.
+        part: Score component, such as punctuality; see coop credit explain.
+        document: Supporting evidence: @FILE (only its hash is sent), or its hash as 0x-hex.
+        dry_run: Show what would happen, without signing or sending anything.
     """
     numbers = {name: n for n, (key, both) in enumerate(PARTS.items(), 1) for name in (key, *both, say(*both))}
     found = find_name(part, numbers)
     if found is None:
         raise Failure(
-            Bilingual("{part} is no part of a score.", "信用分没有 {part} 这一项。", part=part),
-            Bilingual("Each part has one name.", "每一项只有一个名称。"),
+            Bilingual(
+                "{part} is not a component of the credit score.", "信用分没有 {part} 这一项。", part=part
+            ),
+            Bilingual("Each component has one name.", "每一项只有一个名称。"),
             Bilingual("one of {names}", "{names} 之一", names=", ".join(PARTS)),
             "cli.usage",
             Exit.USAGE,

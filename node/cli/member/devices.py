@@ -23,11 +23,11 @@ from protocol.contracts.policies import LeafTag
 
 _KINDS: Final = {
     0: Bilingual("the coop program", "coop 程序"),
-    p256.SCHEME_DEVICE: Bilingual("key of a browser", "浏览器密钥"),
+    p256.SCHEME_DEVICE: Bilingual("browser key", "浏览器密钥"),
     p256.SCHEME_PASSKEY: Bilingual("passkey", "指纹、人脸或锁屏密码"),
 }
 
-device_app = App(name="device", help="Phones and browsers that sign for you on the members' page.")
+device_app = App(name="device", help="Manage the phones and browsers that sign for you on the members' page.")
 
 
 def find_page(named: str = "") -> str:
@@ -37,14 +37,14 @@ def find_page(named: str = "") -> str:
 
 @device_app.command
 def link() -> None:
-    """Print the address at which a browser makes its key for your account."""
+    """Print the URL at which a browser can create a key for your account."""
     url = f"{find_page()}#link/{session.home.write_address(session.me().address)}"
     session.terminal.show({"link": url}, url)
 
 
 @device_app.command(name="ls")
 def list_devices() -> None:
-    """List the keys that sign for you, with their check numbers."""
+    """List the keys that can sign for you, with their verification codes."""
     keys = [key for kind, key, *_ in list_leaves(open_actor()) if kind == LeafTag.KEY]
     rows = [
         {"check": compute_check_number(key), "kind": _KINDS[p256.SCHEMES.get(key[0], 0)], "key": to_hex(key)}
@@ -57,22 +57,22 @@ def list_devices() -> None:
 
 @device_app.command
 def add(key: str, /, *, dry_run: bool = False) -> None:
-    """Let a phone or browser sign for you, alone.
+    """Authorise a phone or browser to sign for you on its own.
 
     Args:
-        key: As the page shows it.
-        dry_run: Sign and send nothing; show what would happen.
+        key: The device's key, as shown on the page.
+        dry_run: Show what would happen, without signing or sending anything.
     """
     key = fold_name(key).replace(" ", "")
     if not re.fullmatch(r"0x[12][23][0-9a-f]{64}", key):
         raise _refused(
-            Bilingual("this is not the key of a browser.", "这不是浏览器的公钥。"),
-            Bilingual("copy all of it from the page: 0x and 66 signs", "请从页面完整复制：0x 加 66 位"),
+            Bilingual("this is not a browser key.", "这不是浏览器的公钥。"),
+            Bilingual("copy all of it from the page: 0x and 66 characters", "请从页面完整复制：0x 加 66 位"),
         )
     actor, public_key = open_actor(), from_hex(key)
     check = compute_check_number(public_key)
     said = Bilingual(
-        "The device with the check number {check} will be able to spend all your money.",
+        "The device with the verification code {check} will be able to spend all your money.",
         "核对号为 {check} 的设备将能动用您所有的钱。",
         check=check,
     )
@@ -82,11 +82,11 @@ def add(key: str, /, *, dry_run: bool = False) -> None:
 
 @device_app.command
 def remove(check: str, /, *, dry_run: bool = False) -> None:
-    """Let a phone or browser sign for you no longer.
+    """Revoke the authorisation of a phone or browser to sign for you.
 
     Args:
-        check: Its check number: see coop device ls.
-        dry_run: Sign and send nothing; show what would happen.
+        check: The device's verification code; see coop device ls.
+        dry_run: Show what would happen, without signing or sending anything.
     """
     check = fold_name(check).replace(" ", "")
     actor = open_actor()
@@ -99,14 +99,14 @@ def remove(check: str, /, *, dry_run: bool = False) -> None:
     if kept == leaves:
         raise _refused(
             Bilingual(
-                "no other device has the check number {check}.",
+                "no other device has the verification code {check}.",
                 "没有核对号为 {check} 的其他设备。",
                 check=check[:20],
             ),
             Bilingual("see: coop device ls", "请看：coop device ls"),
         )
     said = say(
-        "The device with the check number {n} will sign no longer.",
+        "The device with the verification code {n} will no longer be able to sign.",
         "校验码为 {n} 的设备将不能再代您签名。",
         n=check,
     )

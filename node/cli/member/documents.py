@@ -11,7 +11,8 @@ from node.common.files import write_whole
 from node.common.parsing import digest_file
 
 docs_app = App(
-    name="docs", help="Documents on record: their digests stand on the chain, their content stays with you."
+    name="docs",
+    help="Record documents on the ledger: their hashes go on the chain, and their content stays with you.",
 )
 
 
@@ -19,14 +20,14 @@ docs_app = App(
 def register(
     file: Path, kind: str, /, *, keep_until: str = "0", plain: bool = False, dry_run: bool = False
 ) -> None:
-    """Put a document on record: a digest of a salt and its content. The salt is saved beside your keys.
+    """Record the salted hash of a document on the ledger. The salt is saved next to your keys.
 
     Args:
-        file: The document.
-        kind: Such as bylaws, contract, statement.
-        keep_until: Date until which it may not be erased.
-        plain: Without salt, so that whoever has the file can find it.
-        dry_run: Sign and send nothing; show what would happen.
+        file: Document to record.
+        kind: Kind of document, such as bylaws, contract or statement.
+        keep_until: Retention date, before which the document may not be erased.
+        plain: Use no salt, so that anyone who has the file can find its record.
+        dry_run: Show what would happen, without signing or sending anything.
     """
     salt = b"" if plain else secrets.token_bytes(32)
     commitment = digest_file(file, salt)

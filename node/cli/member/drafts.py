@@ -26,15 +26,17 @@ from protocol.params import PROGRAM_INSTRUCTIONS_MAX
 
 DRAFT_BYTES_MAX: Final = 64 * 1_024
 
-draft_app = App(name="draft", help="What an adviser has written for you: read it, and sign it or not.")
+draft_app = App(
+    name="draft", help="Review a draft that an adviser has prepared for you, and sign it if you agree."
+)
 
 
 @draft_app.command(name="show")
 def show_draft(file: Path, /) -> None:
-    """Put a draft into words and try it on today's books; nothing is signed.
+    """Describe a draft and simulate it against the current ledger; nothing is signed.
 
     Args:
-        file: One call a line, as in: savings.open 1 300
+        file: File with one call per line, such as: savings.open 1 300
     """
     actor = open_actor()
     calls, digest = _read_draft(actor, file)
@@ -48,10 +50,10 @@ def show_draft(file: Path, /) -> None:
 
 @draft_app.command(name="sign")
 def sign_draft(file: Path, /) -> None:
-    """Show a draft once more, and sign all of it as one transaction.
+    """Show a draft again, and sign all of it as one transaction.
 
     Args:
-        file: One call a line, as in: savings.open 1 300
+        file: File with one call per line, such as: savings.open 1 300
     """
     actor = open_actor()
     calls, digest = _read_draft(actor, file)
@@ -62,7 +64,10 @@ def _act(actor: Actor, calls: tuple[Value, ...], said: str, *, dry_run: bool) ->
     """Say the calls whatever the flags are, and also when the trial fails: the member has not typed them."""
     session.terminal.warn(said)
     events = [] if dry_run else try_out(actor, calls, find_gas_terms(actor))["events"]
-    lines = [*describe_sums(events, actor.words), say("All of it, or nothing.", "以上各项一起办理。")]
+    lines = [
+        *describe_sums(events, actor.words),
+        say("Either all of these succeed, or none does.", "以上各项一起办理。"),
+    ]
     return act(actor, calls, dry_run=dry_run, said="\n".join(lines))
 
 
@@ -77,7 +82,7 @@ def _read_draft(actor: Actor, file: Path) -> tuple[tuple[Value, ...], str]:
     lines = [(number, line) for number, line in lines if line and not line.startswith("#")]
     if not 0 < len(lines) <= PROGRAM_INSTRUCTIONS_MAX:
         why = Bilingual(
-            "a draft has 1 to {most} calls, this one has {count}",
+            "a draft must have 1 to {most} calls; this one has {count}",
             "草稿应有 1 至 {most} 项，这份有 {count} 项",
             most=PROGRAM_INSTRUCTIONS_MAX,
             count=len(lines),
@@ -96,7 +101,7 @@ def _read_draft(actor: Actor, file: Path) -> tuple[tuple[Value, ...], str]:
 def _read_call(actor: Actor, line: str) -> Value:
     if "@" in line:
         raise _refused(
-            Bilingual("a draft names no file of yours, so it has no @", "草稿不能用 @ 读取您的文件")
+            Bilingual("a draft cannot refer to your files, so it cannot use @", "草稿不能用 @ 读取您的文件")
         )
     name, *texts = split_call(line)
     return actor.words.read_call(name, texts, actor.address)
@@ -107,7 +112,7 @@ def _describe(actor: Actor, calls: tuple[Value, ...], digest: str) -> str:
     origin = say("Draft {digest}", "草稿 {digest}", digest=digest)
     if found:
         who = session.home.name_of(session.home.find_address(found["owner"]))
-        origin += say(", put on record by {who}", "，由 {who} 登记", who=who)
+        origin += say(", recorded on the ledger by {who}", "，由 {who} 登记", who=who)
     said = [show_line(describe_call(call, actor.words, actor.address)) for call in calls]
     return "\n".join([origin, *[f"{number:>3}. {line}" for number, line in enumerate(said, 1)]])
 

@@ -10,7 +10,7 @@ from node.common.journal.memo_text import show_line
 
 
 def show_due() -> None:
-    """List what is due: instalments, votes, ballots to open, and the work of your offices."""
+    """List what is due: instalments, votes, ballots to reveal and the tasks of your roles."""
     actor = open_actor()
     file = session.home.path / f"key-version-{actor.account}"
     seen = _load_version(file)

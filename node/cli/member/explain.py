@@ -33,10 +33,10 @@ _LABEL_CELLS: Final = 12
 
 
 def explain_transaction(tx_id: str, /) -> None:
-    """Explain a transaction or the run of a job: by whose authority, by which rules, which money moved.
+    """Explain a transaction or job run: who authorised it, which rules applied and what money moved.
 
     Args:
-        tx_id: Its id, tx1... or 0x...
+        tx_id: Transaction ID: tx1... or 0x...
     """
     client = session.client()
     told = client.call("audit_explain", id=straighten(tx_id).lower())
@@ -57,7 +57,7 @@ def describe(told: dict[str, Any], words: Words) -> Iterator[str]:
     comma = say(", ", "、")
     certified = comma.join(told["certifiedBy"])
     place = say(
-        "{height:,}, place {index}, certified by {who}",
+        "{height:,}, position {index}, certified by {who}",
         "第 {height:,} 页，位置 {index}，由 {who} 签名确认",
         who=certified,
         **told,
@@ -76,7 +76,7 @@ def describe(told: dict[str, Any], words: Words) -> Iterator[str]:
         yield _line(
             "shown",
             "范围",
-            say("your part alone: it concerns others, too", "只有您的部分，这笔业务还涉及他人"),
+            say("only your part: the transaction also involves others", "只有您的部分，这笔业务还涉及他人"),
         )
     if keys:
         yield _line("signed by", "签名人", comma.join(keys))
@@ -93,7 +93,7 @@ def describe(told: dict[str, Any], words: Words) -> Iterator[str]:
         for side, chinese in (("debit", "借方"), ("credit", "贷方")):
             text, balance = _name_account(leg[side]), leg[f"{side}Balance"]
             if balance is not None:
-                text += say(", then ", "，之后余额 ") + words.show_amount(int(balance), leg["asset"])
+                text += say(", new balance ", "，之后余额 ") + words.show_amount(int(balance), leg["asset"])
             yield _line(f"  {side}", f"  {chinese}", text)
     for event in told["events"]:
         yield _line("said", "记录", describe_event(event, words, told["time"] // 1_000))
@@ -116,7 +116,7 @@ def _describe_rule(call: dict[str, Any]) -> Iterator[str]:
 def _say_authority(text: str | None) -> str:
     """Say a capability as `audit_explain` names it."""
     if text is None:
-        return say("none that can be told", "无法确定")
+        return say("cannot be determined", "无法确定")
     if grant := re.fullmatch(r"grant (\d+), used by (\w+)", text):
         return say("grant {n}, used by {who}", "{who} 使用 {n} 号授权", n=grant[1], who=_name(grant[2]))
     if not is_chinese():

@@ -42,14 +42,14 @@ def raise_finding(
     due: str = "",
     dry_run: bool = False,
 ) -> None:
-    """Put on record what you found: as a reader, or as a member about your own rows.
+    """Record an audit finding, as an auditor or as a member about your own records.
 
     Args:
-        text: What is wrong. Only its digest goes to the chain.
-        weight: How much it matters.
-        owner: The office that must answer; for readers.
-        due: Last day for the answer, for readers; in 14 days without it.
-        dry_run: Sign and send nothing; show what would happen.
+        text: Description of the problem. Only its hash goes on the chain.
+        weight: Severity of the finding.
+        owner: Role that must respond; for auditors only.
+        due: Deadline for the response; for auditors only. Default: in 14 days.
+        dry_run: Show what would happen, without signing or sending anything.
     """
     actor, salted = open_actor(), salt_words(text)
     engagement = max(_list_engagements(actor), default=0)
@@ -64,12 +64,12 @@ def raise_finding(
 
 
 def answer_finding(finding: int, text: str, /, *, dry_run: bool = False) -> None:
-    """Answer a finding, as a holder of the office that owns it.
+    """Respond to a finding, as an officer in the role responsible for it.
 
     Args:
-        finding: Number: see coop audit findings.
-        text: What was done. Only its digest goes to the chain.
-        dry_run: Sign and send nothing; show what would happen.
+        finding: Finding number; see coop audit findings.
+        text: Description of the action taken. Only its hash goes on the chain.
+        dry_run: Show what would happen, without signing or sending anything.
     """
     actor, salted, number = open_actor(), salt_words(text), _read_finding(finding)
     _say_sealed(actor, methods.answer.instruction(actor.address, number, sha256(salted)), salted, dry_run)
@@ -78,27 +78,27 @@ def answer_finding(finding: int, text: str, /, *, dry_run: bool = False) -> None
 
 
 def close_finding(finding: int, /, *, dry_run: bool = False) -> None:
-    """Close a finding that was answered, as a reader or as the member who raised it.
+    """Close an answered finding, as an auditor or as the member who raised it.
 
     Args:
-        finding: Number: see coop audit findings.
-        dry_run: Sign and send nothing; show what would happen.
+        finding: Finding number; see coop audit findings.
+        dry_run: Show what would happen, without signing or sending anything.
     """
     _settle(finding, FindingState.CLOSED, dry_run)
 
 
 def reopen_finding(finding: int, /, *, dry_run: bool = False) -> None:
-    """Send a finding back to its owner, when the answer is not enough.
+    """Reopen a finding whose response is not sufficient.
 
     Args:
-        finding: Number: see coop audit findings.
-        dry_run: Sign and send nothing; show what would happen.
+        finding: Finding number; see coop audit findings.
+        dry_run: Show what would happen, without signing or sending anything.
     """
     _settle(finding, FindingState.OPEN, dry_run)
 
 
 def findings() -> None:
-    """List the findings that concern you; the board, supervisors and readers see all."""
+    """List the findings that concern you; the board, supervisors and auditors see all findings."""
     actor = open_actor()
     rows = list(walk_findings(actor))
     lines = [_describe(row, actor.words) for row in rows]
@@ -106,17 +106,17 @@ def findings() -> None:
 
 
 def show_finding(finding: int, /) -> None:
-    """Show a finding with its words, which are checked against the chain's digests.
+    """Show a finding and its text, verified against the hashes on the chain.
 
     Args:
-        finding: Number: see coop audit findings.
+        finding: Finding number; see coop audit findings.
     """
     actor = open_actor()
     found, known = _fetch(actor, _read_finding(finding))
     row = found["finding"]
     said = {part: read_words(known[row[part]]) if row[part] in known else None for part in _PARTS}
     missing = say(
-        "not sealed for you; who has the words can: coop audit share {n}",
+        "not encrypted for you; anyone who has the text can run: coop audit share {n}",
         "还没有加密给您；请知情的人执行：coop audit share {n}",
         n=finding,
     )
@@ -131,13 +131,15 @@ def show_finding(finding: int, /) -> None:
 
 
 def share_words(finding: int, /) -> None:
-    """Seal the words of a finding again for all who must know them now, such as a new treasurer.
+    """Re-encrypt the text of a finding for everyone who now needs it, such as a new treasurer.
 
     Args:
-        finding: Number: see coop audit findings.
+        finding: Finding number; see coop audit findings.
     """
     count = _hand_out(open_actor(), _read_finding(finding))
-    session.terminal.show({"envelopes": count}, say("Envelopes sent: {n}", "已发出 {n} 份加密内容", n=count))
+    session.terminal.show(
+        {"envelopes": count}, say("Encrypted copies sent: {n}", "已发出 {n} 份加密内容", n=count)
+    )
 
 
 COMMANDS: Final = (
@@ -187,7 +189,7 @@ def _describe(row: dict[str, Any], words: Words) -> tuple[str, ...]:
         show_choice("weight", row["weight"]),
         say("by {who}", "{who} 提出", who=name_of(parse_address(row["raisedBy"])[1])),
         say(
-            "for {owner} until {due}",
+            "for {owner} to answer by {due}",
             "{owner}须在 {due} 前答复",
             owner=show_role(row["owner"]),
             due=words.show_time(row["due"]),
@@ -205,7 +207,7 @@ def _say_sealed(actor: Actor, call: Value, salted: bytes, dry_run: bool) -> dict
 
     def keep() -> None:
         copy, own_key = _find_copy(to_hex(sha256(salted))), derive_view_key(session.load_key(actor.name))
-        with disk_errors("finding.disk", Bilingual("keep the words", "保存内容")):
+        with disk_errors("finding.disk", Bilingual("save the text", "保存内容")):
             copy.parent.mkdir(mode=0o700, exist_ok=True)
             write_whole(copy, seal_envelope(salted, own_key.public_key))
 
@@ -234,7 +236,7 @@ def _hand_out(actor: Actor, finding: int) -> int:
         for one in found["recipients"]:
             if one["viewKey"] is None and one["address"] != actor.account:
                 warning = say(
-                    "{who} cannot read it yet. After their coop memo publish, type: ",
+                    "{who} cannot read it yet. Once they have run coop memo publish, run: ",
                     "{who} 还不能阅读。请对方执行 coop memo publish，然后您执行：",
                     who=name_of(parse_address(one["address"])[1]),
                 )
@@ -251,7 +253,8 @@ def _hand_out(actor: Actor, finding: int) -> int:
     except Failure as failure:
         if session.has_sent:
             failure.do = (
-                Bilingual("it is on record; send its words with: ", "已经登记。请这样补发内容：") + again
+                Bilingual("it is recorded on the ledger; send its text with: ", "已经登记。请这样补发内容：")
+                + again
             )
             failure.is_applied_unknown = True
         raise

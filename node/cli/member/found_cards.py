@@ -28,12 +28,12 @@ def card(
     name: str = "",
     out: Path = Path(),
 ) -> None:
-    """Write your card: name and public key, signed. Send it to who collects them.
+    """Write your signed key card (name and public key), to send to the person who collects the key cards.
 
     Args:
-        purpose: board, or officer: cashier, registrar and so on.
-        name: In one word; that of your key without it.
-        out: Folder to write it to.
+        purpose: board, or officer (cashier, registrar and so on).
+        name: Your name, as one word. Default: the name of your key.
+        out: Directory to write the key card to.
     """
     from node.backoffice.founding.cards import Card, is_name, write_card
     from node.backoffice.founding.texts import say
@@ -41,13 +41,13 @@ def card(
     key, _ = session.me()
     if not is_name(name or key):
         raise Failure(
-            Bilingual("No card was written.", "没有制作卡片。"),
+            Bilingual("No key card was written.", "没有制作卡片。"),
             Bilingual(
-                "{name!r} cannot be on a card: a name is one word of a-z, 0-9, - and _.",
+                "{name!r} cannot be used on a key card: a name must be one word of a-z, 0-9, - and _.",
                 "{name!r} 不能写在卡片上：名字是一个词，只用 a-z、0-9、- 和 _。",
                 name=name,
             ),
-            Bilingual("as in: coop found card --name wema", "例如：coop found card --name wema"),
+            Bilingual("for example: coop found card --name wema", "例如：coop found card --name wema"),
             "found.card",
             Exit.USAGE,
         )
@@ -63,21 +63,21 @@ def card(
 
 @found_app.command(name="check")
 def check_founding(folder: Path, /) -> None:
-    """Make the document anew, compare it with genesis.bin, and find your own key in it.
+    """Rebuild the genesis file, compare it with genesis.bin and check that it contains your key.
 
     Args:
-        folder: Of the founding, as it was sent to you.
+        folder: Founding directory, as it was sent to you.
     """
     show_checked(session.terminal, folder, check(session.terminal, folder, _own_keys()))
 
 
 @found_app.command(name="accept")
 def accept_founding(folder: Path, /, *, number: str | None = None) -> None:
-    """Accept the founding number that was read out: write a slip, and know the chain from now on.
+    """Accept the genesis fingerprint that was read out to you: write a slip and pin the chain.
 
     Args:
-        folder: Of the founding, as it was sent to you.
-        number: As you heard it on the phone; asked for without it.
+        folder: Founding directory, as it was sent to you.
+        number: Genesis fingerprint, as you heard it on the phone. If omitted, you are asked for it.
     """
     from node.backoffice.founding.texts import say
 
@@ -88,14 +88,16 @@ def accept_founding(folder: Path, /, *, number: str | None = None) -> None:
     if pinned.exists() and pinned.read_bytes() != genesis:
         raise Failure(
             Bilingual(
-                "Nothing was accepted: your keys are those of another chain.",
+                "Nothing was accepted: your keys belong to another chain.",
                 "没有接受：您的密钥属于另一本账。",
             ),
             Bilingual(
-                "{pinned} is the document of another one.", "{pinned} 是另一本账的创立文件。", pinned=pinned
+                "{pinned} is the genesis file of another chain.",
+                "{pinned} 是另一本账的创立文件。",
+                pinned=pinned,
             ),
             Bilingual(
-                "use another folder for this co-operative: coop --home DIR",
+                "use another directory for this co-operative: coop --home DIR",
                 "请为本社另用一个文件夹：coop --home DIR",
             ),
             "member.other_chain",

@@ -44,7 +44,7 @@ def _ask_other_coops(identity: Value) -> None:
     terminal, coops = session.terminal, session.home.other_coops()
     if not coops:
         hint = say(
-            "No other co-op was asked about it. To name one: coop contacts add NAME https://...",
+            "No other co-op was asked about it. To add one: coop contacts add NAME https://...",
             "没有向别的合作社查询这张发票。添加合作社：coop contacts add 名字 https://...",
         )
         terminal.note(hint)
@@ -55,7 +55,7 @@ def _ask_other_coops(identity: Value) -> None:
             raise Failure(
                 NOTHING_SIGNED,
                 Bilingual(
-                    "the co-op {name} has this invoice on record too: it may be sold twice.",
+                    "the co-op {name} also has a record of this invoice: it may be sold twice.",
                     "合作社 {name} 也登记了这张发票，可能是重复融资。",
                     name=name,
                 ),
@@ -64,13 +64,15 @@ def _ask_other_coops(identity: Value) -> None:
             )
         if is_known is None:
             said = say(
-                "Warning: {name} does not say whether it knows this invoice.",
+                "Warning: {name} did not say whether it has a record of this invoice.",
                 "注意：{name} 没有答复是否登记过这张发票。",
                 name=name,
             )
             terminal.warn(said)
         else:
-            terminal.note(say("{name} does not know this invoice.", "{name} 没有登记这张发票。", name=name))
+            terminal.note(
+                say("{name} has no record of this invoice.", "{name} 没有登记这张发票。", name=name)
+            )
 
 
 def _ask(client: RpcClient, identity: bytes) -> bool | None:

@@ -31,18 +31,18 @@ from protocol.types import Address
 if TYPE_CHECKING:
     from node.wallet.phrase import Phrase
 
-key_app = App(name="key", help="Keys of this machine.")
-contacts_app = App(name="contacts", help="Names for addresses.")
+key_app = App(name="key", help="Manage the keys on this machine.")
+contacts_app = App(name="contacts", help="Manage your contacts, which give names to addresses.")
 
 
 @key_app.command(name="new")
 def key_new(name: str, /, *, chinese: bool = False, plain: bool = False) -> None:
-    """Make a key and show its recovery phrase once.
+    """Create a key and show its recovery phrase once.
 
     Args:
-        name: What to call it.
-        chinese: Write the phrase with Chinese words.
-        plain: Keep it unsealed: whoever reads the file can sign. For tests only.
+        name: Name to save it under.
+        chinese: Use Chinese words for the recovery phrase.
+        plain: Store the key unencrypted: anyone who can read the file can sign. For tests only.
     """
     from node.wallet.phrase import Language, new_phrase
 
@@ -50,7 +50,8 @@ def key_new(name: str, /, *, chinese: bool = False, plain: bool = False) -> None
     entry = session.home.keyring.recover(name, phrase, None if plain else session.terminal.new_passphrase())
     row = _describe_key(entry.name)
     said = say(
-        "Write these words down and keep them; they are the key:", "请抄下这些恢复词并收好，它们就是密钥："
+        "Write these words down and keep them safe; they are your key:",
+        "请抄下这些恢复词并收好，它们就是密钥：",
     )
     session.terminal.show(
         {**row, "phrase": phrase.reveal()}, f"{name}   {row['address']}\n{said}\n\n  {phrase.reveal()}\n"
@@ -59,12 +60,12 @@ def key_new(name: str, /, *, chinese: bool = False, plain: bool = False) -> None
 
 @key_app.command(name="recover")
 def key_recover(name: str, /, *, board: bool = False, plain: bool = False) -> None:
-    """Make a key out of its recovery phrase, which is read from standard input.
+    """Restore a key from its recovery phrase, which is read from standard input.
 
     Args:
-        name: What to call it.
-        board: The board's key, which the phrase of who founded a co-op alone holds, too.
-        plain: Keep it unsealed: whoever reads the file can sign. For tests only.
+        name: Name to save it under.
+        board: Restore the board's key, which is also derived from the phrase of a co-op's sole founder.
+        plain: Store the key unencrypted: anyone who can read the file can sign. For tests only.
     """
     words = _read_typed_phrase()
     passphrase = None if plain else session.terminal.new_passphrase()
@@ -89,16 +90,20 @@ def _read_typed_phrase() -> "Phrase":
 
 @key_app.command(name="show")
 def key_show(name: str = "", /) -> None:
-    """List the keys of this machine with their addresses.
+    """List the keys on this machine with their addresses.
 
     Args:
-        name: Only this one.
+        name: Show only this key.
     """
     home = session.home
     rows = [_describe_key(one) for one in ([home.pick_key(name)] if name else home.keyring.names())]
     lines = [
-        f"{row['name']:<12} {row['address']}{'' if row['sealed'] else say('   unsealed', '   未设密码')}\n"
-        + say("  public key {publicKey}   check number {check}", "  公钥 {publicKey}   校验码 {check}", **row)
+        f"{row['name']:<12} {row['address']}{'' if row['sealed'] else say('   unencrypted', '   未设密码')}\n"
+        + say(
+            "  public key {publicKey}   verification code {check}",
+            "  公钥 {publicKey}   校验码 {check}",
+            **row,
+        )
         for row in rows
     ]
     session.terminal.show(
@@ -108,7 +113,7 @@ def key_show(name: str = "", /) -> None:
 
 @key_app.command(name="use")
 def key_use(account: str, /) -> None:
-    """Let this key act from now on for an account that it was given, by a recovery or a rotation.
+    """Use this key from now on for an account that was assigned to it by a recovery or a key rotation.
 
     Args:
         account: Contact or address.
@@ -130,18 +135,18 @@ def use_account(name: str, address: Address, *, dry_run: bool = False) -> None:
         home.prefer_key(name)
     said = say("The key {name} signs for {address}.", "密钥 {name} 已能为 {address} 签名。", **shown)
     if shown["before"] != shown["address"]:
-        said += say("\nIts address before: {before}", "\n它原来的账号：{before}", **shown)
+        said += say("\nIts previous address: {before}", "\n它原来的账号：{before}", **shown)
     session.terminal.show(shown, said)
 
 
 @key_app.command(name="rotate")
 def key_rotate(new: str, /, *, alone: bool = False, dry_run: bool = False) -> None:
-    """Put another key in the place of this one; the account and its address stay.
+    """Replace this key with another; the account and its address do not change.
 
     Args:
-        new: Name of a key that coop key new has made here, or the public key of one elsewhere.
-        alone: Let no phone, browser or letter sign any longer either: after a theft.
-        dry_run: Sign and send nothing; show what would happen.
+        new: Name of a key created here with coop key new, or the public key of one held elsewhere.
+        alone: Also revoke every phone, browser and activation letter; use this after a theft.
+        dry_run: Show what would happen, without signing or sending anything.
     """
     home, key = session.home, session.home.find_public_key(new)
     name = home.name_of_key(key)
@@ -150,14 +155,14 @@ def key_rotate(new: str, /, *, alone: bool = False, dry_run: bool = False) -> No
     actor = open_actor()
     old = home.keyring.entry(actor.name).public_key
     if key == old or (name and home.account_of(name) != actor.address and not is_unused(actor.client, name)):
-        why = Bilingual("the key {name} is in use already.", "密钥 {name} 已经在用。", name=name)
-        do = Bilingual("make a new one: coop key new NAME", "请新建一把：coop key new 名称")
+        why = Bilingual("the key {name} is already in use.", "密钥 {name} 已经在用。", name=name)
+        do = Bilingual("create a new one: coop key new NAME", "请新建一把：coop key new 名称")
         raise Failure(NOTHING_SIGNED, why, do, "cli.bad_key", Exit.USAGE)
     others = [
         (tag, who, *rest) for tag, who, *rest in list_leaves(actor) if not alone and who not in (old, key)
     ]
     said = say(
-        "The key with the check number {check} will sign for your account, and {old} no longer.",
+        "The key with the verification code {check} will sign for your account instead of {old}.",
         "您的账户将改用校验码为 {check} 的密钥，密钥 {old} 将不能再签名。",
         check=compute_check_number(key),
         old=actor.name,
@@ -165,7 +170,9 @@ def key_rotate(new: str, /, *, alone: bool = False, dry_run: bool = False) -> No
     call = auth.rotate.instruction(actor.address, key)
     if others:
         call = auth.set_policy.instruction(actor.address, (1, ((LeafTag.KEY, key, 1), *others)))
-        said += say(" Your other devices and your letter stay.", "其他设备和开户信仍然有效。")
+        said += say(
+            " Your other devices and your activation letter remain valid.", "其他设备和开户信仍然有效。"
+        )
     try:
         show_receipt(act(actor, (call,), said=said, dry_run=dry_run), actor.words)
     except Failure as failure:
@@ -179,18 +186,19 @@ def key_rotate(new: str, /, *, alone: bool = False, dry_run: bool = False) -> No
     if name:
         home.prefer_key(name)
     else:
-        there = say("Where the new key is, type: ", "请在新密钥所在的机器上输入：")
+        there = say("On the machine that has the new key, run: ", "请在新密钥所在的机器上输入：")
         session.terminal.note(f"{there}coop key use {actor.account}")
 
 
 @contacts_app.command(name="add")
 def contacts_add(name: str, address: str, /, *, replace: bool = False) -> None:
-    """Give a name to an address.
+    """Save an address as a named contact.
 
     Args:
-        name: What to call it.
-        address: As its owner sees it with coop me; or https://... of a co-op to ask about invoices.
-        replace: The name stands for another address so far; change that.
+        name: Name to save it under.
+        address: Address as shown to its owner by coop me; or the https://... URL of a co-op to query for
+            invoices.
+        replace: Replace the address that is currently saved under this name.
     """
     if straighten(address).lower().startswith(("http://", "https://")):
         _add_coop(read_name(name), straighten(address), replace=replace)
@@ -210,7 +218,7 @@ def add_contact(name: str, address: Address, *, replace: bool = False) -> str:
     if is_address(name) or name.lower().startswith("coop:"):
         why = Bilingual("an address cannot be a name.", "不能用账号当名字。")
         raise _not_saved(
-            why, Bilingual("as in: coop contacts add bo ADDRESS", "例如：coop contacts add 阿波 账号")
+            why, Bilingual("for example: coop contacts add bo ADDRESS", "例如：coop contacts add 阿波 账号")
         )
     text, contacts = home.write_address(address), home.contacts()
     known = find_name(name, [*contacts, *home.keyring.names()])
@@ -239,7 +247,7 @@ def _add_coop(name: str, url: str, *, replace: bool) -> None:
         ) from None
     if served == to_hex(home.chain().genesis.compute_hash()):
         why = Bilingual("{url} is a gateway of your own co-op.", "{url} 是本社的服务器。", url=url)
-        raise _not_saved(why, Bilingual("name one of another co-op", "请填写别的合作社的网址"))
+        raise _not_saved(why, Bilingual("specify a gateway of another co-op", "请填写别的合作社的网址"))
     home.save_other_coops({**coops, name: url})
     session.terminal.show({"name": name, "address": url}, f"{name}   {url}")
 
@@ -247,7 +255,7 @@ def _add_coop(name: str, url: str, *, replace: bool) -> None:
 def _check_replacing(name: str, before: str, now: str, *, replace: bool) -> None:
     if before != now:
         why = Bilingual(
-            "{name} has been {before} so far.", "{name} 原来是 {before}。", name=name, before=before
+            "{name} currently refers to {before}.", "{name} 原来是 {before}。", name=name, before=before
         )
         if not (replace or session.terminal.yes):
             do = Bilingual("choose another name, or add --yes to replace it", "请换个名字，或加上 --yes 替换")
@@ -256,13 +264,15 @@ def _check_replacing(name: str, before: str, now: str, *, replace: bool) -> None
 
 
 def _name_taken(name: str) -> Failure:
-    why = Bilingual("{name} cannot be a person and a co-op.", "{name} 不能既是个人又是合作社。", name=name)
+    why = Bilingual(
+        "{name} cannot be both a person and a co-op.", "{name} 不能既是个人又是合作社。", name=name
+    )
     return _not_saved(why, Bilingual("choose another name", "请换个名字"))
 
 
 @contacts_app.command(name="ls")
 def contacts_ls() -> None:
-    """List the names."""
+    """List your contacts."""
     contacts = session.home.contacts() | session.home.other_coops()
     lines = [f"{pad(name, 12)} {address}" for name, address in sorted(contacts.items())]
     none = say("no contacts yet: coop contacts add NAME ADDRESS", "还没有联系人：coop contacts add 名字 账号")
@@ -271,16 +281,16 @@ def contacts_ls() -> None:
 
 @contacts_app.command(name="rm")
 def contacts_rm(name: str, /) -> None:
-    """Forget a name."""
+    """Remove a contact."""
     home = session.home
     is_coop = find_name(name, home.other_coops()) is not None
     contacts = home.other_coops() if is_coop else home.contacts()
     known = find_name(name, contacts)
-    said = say("{name} was no contact", "联系人中没有 {name}", name=name)
+    said = say("{name} was not a contact", "联系人中没有 {name}", name=name)
     if known is not None:
         del contacts[known]
         (home.save_other_coops if is_coop else home.save_contacts)(contacts)
-        said = say("{name} is forgotten", "已删除联系人 {name}", name=known)
+        said = say("{name} was removed from your contacts", "已删除联系人 {name}", name=known)
     session.terminal.show({"name": name, "removed": known is not None}, said)
 
 

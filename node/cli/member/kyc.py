@@ -41,7 +41,9 @@ from protocol.types import Address, Hash32, PublicKey
 
 KIND = "papers"
 
-papers_app = App(name="papers", help="Papers of members, sealed on this machine; for registrars.")
+papers_app = App(
+    name="papers", help="Manage members' KYC records, which are encrypted on this machine; for registrars."
+)
 
 
 def open_vault() -> Vault:
@@ -73,21 +75,21 @@ def read_secret(prompt: str) -> str:
 
 @papers_app.command
 def keep(member: str, file: Path, /, *, salt: str, keep_until: str, dry_run: bool = False) -> None:
-    """Check papers against what the member committed to, seal them, and put on record how long they stay.
+    """Check ID documents against the member's commitment, encrypt them and record their retention date.
 
     Args:
-        member: Name or number.
-        file: The papers, as the member brought them.
-        salt: As the member got it: 0x-hex, or @FILE that `coop apply` has written.
-        keep_until: Date until which the law wants them kept.
-        dry_run: Keep, sign and send nothing; show what would happen.
+        member: Member name or number.
+        file: The ID documents, as provided by the member.
+        salt: Salt that the member was given: 0x-hex, or the @FILE written by `coop apply`.
+        keep_until: Date until which the law requires the documents to be retained.
+        dry_run: Show what would happen, without storing, signing or sending anything.
     """
     words, found = _find_member(member)
     try:
         content = file.read_bytes()
     except OSError as error:
         raise Failure(
-            Bilingual("The papers were not kept.", "没有保存证件。"),
+            Bilingual("The ID documents were not stored.", "没有保存证件。"),
             SENTENCE_ABOUT(subject=file, text=as_message(error.strerror)),
             Bilingual("check the path", "请检查路径"),
             "papers.file",
@@ -97,16 +99,17 @@ def keep(member: str, file: Path, /, *, salt: str, keep_until: str, dry_run: boo
     if "0x" + commitment.hex() != found["kycCommit"]:
         raise Failure(
             Bilingual(
-                "These are not the papers that the member committed to.", "与社员申请时登记的证件不一致。"
+                "These are not the ID documents that the member applied with.",
+                "与社员申请时登记的证件不一致。",
             ),
             Bilingual(
-                "salt and file make 0x{commitment}..., the chain has {kyc_commit}...",
+                "the salt and the file give 0x{commitment}..., but the chain has {kyc_commit}...",
                 "随机码与文件得出 0x{commitment}...，账本上为 {kyc_commit}...",
                 commitment=commitment.hex()[:16],
                 kyc_commit=found["kycCommit"][:18],
             ),
             Bilingual(
-                "ask for the file as it was, and for the salt of that application",
+                "ask for the original file, and for the salt of that application",
                 "请索取原文件及这次申请的随机码",
             ),
             "papers.other",
@@ -119,11 +122,11 @@ def keep(member: str, file: Path, /, *, salt: str, keep_until: str, dry_run: boo
 
 @papers_app.command
 def show(member: str, file: Path, /) -> None:
-    """Unseal the newest papers of a member into a file, which only you can read.
+    """Decrypt a member's latest ID documents to a file that only you can read.
 
     Args:
-        member: Name or number.
-        file: Where to write them; it must not exist.
+        member: Member name or number.
+        file: File to write; it must not already exist.
     """
     _, found = _find_member(member)
     papers = open_vault().open(from_hex(found["kycCommit"]))
@@ -132,20 +135,23 @@ def show(member: str, file: Path, /) -> None:
             target.write(papers.content)
     except OSError as error:
         raise Failure(
-            Bilingual("The papers were not written.", "没有写出证件。"),
+            Bilingual("The ID documents were not written.", "没有写出证件。"),
             SENTENCE_ABOUT(subject=file, text=as_message(error.strerror)),
             NAME_A_NEW_FILE,
             "papers.file",
         ) from None
     shown = {"member": papers.member, "name": papers.name, "bytes": len(papers.content), "file": str(file)}
     session.terminal.show(
-        shown, say("{name}, {bytes:,} bytes, is in {file}", "{name}（{bytes:,} 字节）已写入 {file}", **shown)
+        shown,
+        say(
+            "{name} ({bytes:,} bytes) was written to {file}", "{name}（{bytes:,} 字节）已写入 {file}", **shown
+        ),
     )
 
 
 @papers_app.command(name="list")
 def list_papers() -> None:
-    """List what the vault holds, and until when it must."""
+    """List the KYC records in the vault and their retention dates."""
     client = session.client()
     words = open_words(client, session.home.chain().genesis)
     vault, rows, lines = open_vault(), [], []
@@ -167,11 +173,11 @@ def list_papers() -> None:
 
 @papers_app.command
 def erase(member: str, /, *, dry_run: bool = False) -> None:
-    """Say on the chain that a member's papers are destroyed, and destroy them; not before their time.
+    """Destroy a member's ID documents after their retention date, and record this on the ledger.
 
     Args:
-        member: Name or number.
-        dry_run: Destroy, sign and send nothing; show what would happen.
+        member: Member name or number.
+        dry_run: Show what would happen, without destroying, signing or sending anything.
     """
     _, found = _find_member(member)
     client, vault = session.client(), open_vault()
@@ -182,8 +188,8 @@ def erase(member: str, /, *, dry_run: bool = False) -> None:
     ]
     if not mine:
         raise Failure(
-            Bilingual("There are no papers of this member here.", "这里没有这位社员的证件。"),
-            Bilingual("the vault has none, or they were erased already.", "证件库中没有，或已销毁。"),
+            Bilingual("There are no ID documents for this member here.", "这里没有这位社员的证件。"),
+            Bilingual("the vault has none, or they have already been erased.", "证件库中没有，或已销毁。"),
             Bilingual("see: coop papers list", "请看：coop papers list"),
             "papers.none",
         )
@@ -198,20 +204,20 @@ def erase(member: str, /, *, dry_run: bool = False) -> None:
     for commitment in () if dry_run else mine:
         vault.erase(commitment)
     said = (
-        ("papers of {member} that would be destroyed: {count}", "将销毁 {member} 的 {count} 份证件")
+        ("ID documents of {member} that would be destroyed: {count}", "将销毁 {member} 的 {count} 份证件")
         if dry_run
-        else ("papers of {member} that are destroyed: {count}", "已销毁 {member} 的 {count} 份证件")
+        else ("ID documents of {member} destroyed: {count}", "已销毁 {member} 的 {count} 份证件")
     )
     session.terminal.note(say(*said, member=member, count=len(mine)))
 
 
 @papers_app.command
 def share(officer: str, file: Path, /) -> None:
-    """Seal the names and papers of your register for somebody at the desk; scans stay with you.
+    """Encrypt the names and ID details in your register for a teller; scans are not included.
 
     Args:
         officer: Contact or address.
-        file: Where to write them; it must not exist.
+        file: File to write; it must not already exist.
     """
     key = _need_view_key(officer, session.home.find_address(officer))
     _check_may_know_names(officer)
@@ -222,7 +228,7 @@ def share(officer: str, file: Path, /) -> None:
     session.terminal.show(
         {"entries": len(records), "file": str(file)},
         say(
-            "Entries sealed: {count}. {officer} takes them by: coop papers take {file}",
+            "Entries encrypted: {count}. {officer} can import them with: coop papers take {file}",
             "已加密 {count} 条记录。请 {officer} 执行：coop papers take {file}",
             count=len(records),
             officer=officer,
@@ -233,11 +239,11 @@ def share(officer: str, file: Path, /) -> None:
 
 @papers_app.command
 def tell(member: str, file: Path, /) -> None:
-    """Seal all that you hold of a member, so that only that member opens it, with coop data.
+    """Export all KYC records that you hold on a member, encrypted for that member to open with coop data.
 
     Args:
         member: Contact or address.
-        file: Where to write them; it must not exist.
+        file: File to write; it must not already exist.
     """
     client, address, vault = session.client(), session.home.find_address(member), open_vault()
     key = _need_view_key(member, address)
@@ -261,7 +267,7 @@ def tell(member: str, file: Path, /) -> None:
     session.terminal.show(
         {"papers": len(papers), "file": str(file)},
         say(
-            "Papers sealed: {count}, in {file}",
+            "ID documents encrypted: {count}, in {file}",
             "已加密 {count} 份证件，写入 {file}",
             count=len(papers),
             file=file,
@@ -271,8 +277,8 @@ def tell(member: str, file: Path, /) -> None:
 
 @papers_app.command
 def take(file: Path, /) -> None:
-    """Take a registrar's copy of the register, in the place of the one before."""
-    with disk_errors("papers.file", Bilingual("read the papers", "读取证件")):
+    """Import a registrar's copy of the register, replacing the previous copy."""
+    with disk_errors("papers.file", Bilingual("read the ID documents", "读取证件")):
         copy = file.read_bytes()
     registrar, entries = _open_copy(copy)
     kept = _find_folder() / f"{registrar.hex()}.copy"
@@ -282,7 +288,7 @@ def take(file: Path, /) -> None:
     session.terminal.show(
         {"entries": len(entries)},
         say(
-            "Entries taken: {count}. Delete {file}.",
+            "Entries imported: {count}. Delete {file}.",
             "已收下 {count} 条记录。请删除 {file}。",
             count=len(entries),
             file=file,
@@ -292,27 +298,27 @@ def take(file: Path, /) -> None:
 
 @papers_app.command
 def tag() -> None:
-    """Show the tag of a national number, which is asked for: the same number always makes the same tag."""
+    """Ask for a national ID number and show its ID hash; the same number always gives the same hash."""
     made = "0x" + open_vault().compute_tag(ask_national_number()).hex()
     session.terminal.show({"tag": made}, made)
 
 
 @papers_app.command
 def pepper(*, take: bool = False) -> None:
-    """Show the secret by which tags are made, for the co-op's other registrars alone; or take theirs over.
+    """Show the ID hashing secret, to share only with the co-op's other registrars, or import theirs.
 
     Args:
-        take: Ask for the one of another registrar, before you make a tag of your own.
+        take: Enter another registrar's secret; do this before you create any ID hashes of your own.
     """
     vault = open_vault()
     if take:
-        text = read_secret(Bilingual("pepper", "请输入查重密钥（不显示）"))
+        text = read_secret(Bilingual("ID hashing secret", "请输入查重密钥（不显示）"))
         try:
             vault.set_pepper(from_hex(text))
         except Rejected:
             vault.set_pepper(b"")
         session.terminal.show(
-            {"taken": True}, say("You make the same tags now.", "现在两位生成的标记一样了。")
+            {"taken": True}, say("You now both produce the same ID hashes.", "现在两位生成的标记一样了。")
         )
         return
     shown = "0x" + vault.pepper().hex()
@@ -322,9 +328,9 @@ def pepper(*, take: bool = False) -> None:
 def _need_view_key(who: str, address: Address) -> PublicKey:
     if (key := ask_view_key(session.client(), address)) is None:
         raise Failure(
-            Bilingual("The papers were not written.", "没有写出证件。"),
-            Bilingual("{who} has published no view key.", "{who} 尚未公布查看密钥。", who=who),
-            Bilingual("ask them to type: coop memo publish", "请对方执行：coop memo publish"),
+            Bilingual("The ID documents were not written.", "没有写出证件。"),
+            Bilingual("{who} has not published a view key.", "{who} 尚未公布查看密钥。", who=who),
+            Bilingual("ask them to run: coop memo publish", "请对方执行：coop memo publish"),
             "papers.no_view_key",
         )
     return key
@@ -342,9 +348,11 @@ def _check_may_know_names(who: str) -> None:
     scopes = [one["scope"] for one in terms if one["reader"] == address and one["until"] >= now]
     if scopes and not any(scope & Scope.NAMES for scope in scopes):
         raise Failure(
-            Bilingual("The papers were not written.", "没有写出证件。"),
+            Bilingual("The ID documents were not written.", "没有写出证件。"),
             Bilingual(
-                "{who} is a reader without the scope names.", "{who} 受托查账的范围不含姓名。", who=who
+                "{who} is an auditor whose engagement does not include the scope `names`.",
+                "{who} 受托查账的范围不含姓名。",
+                who=who,
             ),
             Bilingual("ask a supervisor: coop audit engage", "请监事办理委托：coop audit engage"),
             "papers.no_names",
@@ -392,12 +400,12 @@ def _read_salt(text: str) -> bytes:
         raise Failure(
             Bilingual("The salt cannot be read.", "无法读取随机码。"),
             Bilingual(
-                "{text!r} is neither 0x-hex nor a file of `coop apply`.",
+                "{text!r} is neither 0x-hex nor a file written by `coop apply`.",
                 "{text!r} 既非 0x 十六进制，也非 `coop apply` 的文件。",
                 text=text[:60],
             ),
             Bilingual(
-                "ask the member for the file papers-NAME.json, and name it as @FILE",
+                "ask the member for the file papers-NAME.json, and pass it as @FILE",
                 "请向社员索取文件 papers-NAME.json，并以 @FILE 指定",
             ),
             "papers.salt",

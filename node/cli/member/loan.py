@@ -35,7 +35,7 @@ from protocol.params import AMOUNT_MAX
 from protocol.vm.kinds import U32
 from protocol.vm.program import TAG_RESULT
 
-loan_app = App(name="loan", help="Loans: what they cost, how you ask for one, and how you pay it back.")
+loan_app = App(name="loan", help="Get a quote for a loan, apply for one and repay it.")
 _DAY_ZERO = datetime.date(1970, 1, 1).toordinal()
 ORDER_SECOND = 600
 """Of the day, at which a standing order pays: after the chain has found out what is due."""
@@ -45,22 +45,22 @@ ORDER_DAYS_AFTER = 30
 
 @loan_app.command
 def products() -> None:
-    """List what members can borrow."""
+    """List the loan products."""
     client, words = _open()
     rows = client.call("lending_products")["value"]
     lines = [told.show_product(row, _money(words, row["asset"])) for row in rows]
-    session.terminal.show(rows, "\n".join(lines) or say("there are none yet", "还没有贷款品种"))
+    session.terminal.show(rows, "\n".join(lines) or say("there are no loan products yet", "还没有贷款品种"))
 
 
 @loan_app.command
 def quote(product: int, amount: str, rows: int, /, *, income: str = "") -> None:
-    """Say what a loan would cost if it were paid out today; nothing is signed.
+    """Show what a loan would cost if it were disbursed today; nothing is signed.
 
     Args:
-        product: Number: see coop loan products.
+        product: Product number; see coop loan products.
         amount: As in 1000 or 1000.50.
-        rows: How many instalments.
-        income: What you earn in a year: then it is also said what would be decided if you asked.
+        rows: Number of instalments.
+        income: Your annual income; if given, the decision that an application would receive is also shown.
     """
     client, words = _open()
     kept = ask(client, "lending_product", product=read_number(product, PRODUCT.low, PRODUCT.high, "PRODUCT"))
@@ -90,7 +90,7 @@ def _show_decision(found: dict[str, Any], words: Words) -> Iterator[str]:
             **{name: show_bound(found["rule"], found[name], words) for name in ("limit", "actual")},
         )
     yield say(
-        "your score of {score:,} and your savings carry {amount}",
+        "your score of {score:,} and your savings qualify you for {amount}",
         "按您的信用分 {score:,} 和存款，可借 {amount}",
         score=found["score"],
         amount=_money(words)(found["carries"]),
@@ -101,15 +101,15 @@ def _show_decision(found: dict[str, Any], words: Words) -> Iterator[str]:
 def apply_for(
     product: int, amount: str, rows: int, income: str, purpose: str, /, *, dry_run: bool = False
 ) -> None:
-    """Ask for a loan; it is approved at once when the policy of the product can decide.
+    """Apply for a loan; it is approved at once if the product's policy allows an automatic decision.
 
     Args:
-        product: Number: see coop loan products.
+        product: Product number; see coop loan products.
         amount: As in 1000 or 1000.50.
-        rows: How many instalments.
-        income: What you earn in a year.
-        purpose: What it is for; everybody can read it.
-        dry_run: Sign and send nothing; show what would happen.
+        rows: Number of instalments.
+        income: Your annual income.
+        purpose: What the money is for; anyone can read this.
+        dry_run: Show what would happen, without signing or sending anything.
     """
     actor = open_actor()
     asked = actor.words.read_call(
@@ -130,36 +130,36 @@ def apply_for(
 
 @loan_app.command
 def approve(loan: int, /, *, dry_run: bool = False) -> None:
-    """Approve an application as one of the committee."""
+    """Approve a loan application, as a committee member."""
     act_and_show([("lending.approve", [str(loan)])], dry_run=dry_run)
 
 
 @loan_app.command
 def reject(loan: int, /, *, dry_run: bool = False) -> None:
-    """Reject an application as one of the committee."""
+    """Reject a loan application, as a committee member."""
     act_and_show([("lending.reject", [str(loan)])], dry_run=dry_run)
 
 
 @loan_app.command
 def withdraw(loan: int, /, *, dry_run: bool = False) -> None:
-    """Take your application back."""
+    """Withdraw your loan application."""
     act_and_show([("lending.withdraw", [str(loan)])], dry_run=dry_run)
 
 
 @loan_app.command
 def decide(loan: int, /, *, dry_run: bool = False) -> None:
-    """Let the policy of the product decide on an application."""
+    """Reassess a loan application under the product's policy."""
     act_and_show([("lending.decide", [str(loan)])], dry_run=dry_run)
 
 
 @loan_app.command
 def accept(loan: int, /, *, dry_run: bool = False) -> None:
-    """Accept the exact terms of today, which are shown before you sign, and be paid out."""
+    """Accept today's exact terms, which are shown before you sign, and receive the loan."""
     client, words = _open()
     kept, _ = _ask_loan(words, loan)
     offer, money = client.call("lending_offer", loan=loan, day=_today(words))["value"], _money(words)
     head = say(
-        "Borrow {amount} as loan {loan}, get {net} after the fee, and pay back in {count}:",
+        "Borrow {amount} as loan {loan}, receive {net} after the fee, and repay in {count}:",
         "将接受 {loan} 号贷款 {amount}，扣除手续费后到账 {net}，分 {count}归还：",
         loan=loan,
         amount=money(kept["principal"]),
@@ -177,11 +177,11 @@ def accept(loan: int, /, *, dry_run: bool = False) -> None:
 
 @loan_app.command
 def show(member: str = "", /, *, loan: int = 0) -> None:
-    """Show your loans and applications that are open, or those of another member.
+    """Show your open loans and applications, or those of another member.
 
     Args:
-        member: Contact, address or number; you without it.
-        loan: Number of one loan, whatever has become of it.
+        member: Contact, address or member number. Default: your own account.
+        loan: Number of a single loan to show, whatever its status.
     """
     client, words = _open()
     numbers = [read_number(loan, 0, LOAN.high, "--loan")]
@@ -192,22 +192,24 @@ def show(member: str = "", /, *, loan: int = 0) -> None:
         except NoMember:
             if member:
                 raise
-            session.terminal.show([], say("no loans yet: you are no member yet", "还没有贷款：您还不是社员"))
+            session.terminal.show(
+                [], say("no loans yet: you are not a member yet", "还没有贷款：您还不是社员")
+            )
             return
         numbers = [row["loan"] for row in rows]
     found = [client.call("loan_get", loan=number)["loan"] for number in numbers]
     lines = [line for one in found for line in told.show_loan(one, _money(words, one["asset"]))]
-    session.terminal.show(found, "\n".join(lines) or say("nothing is borrowed", "没有贷款"))
+    session.terminal.show(found, "\n".join(lines) or say("no loans", "没有贷款"))
 
 
 @loan_app.command
 def schedule(loan: int, /, *, form: Literal["text", "csv", "ics"] = "text", file: Path | None = None) -> None:
-    """Show the instalments of a loan, or write them for a spreadsheet or a calendar.
+    """Show a loan's repayment schedule, or export it for a spreadsheet or calendar.
 
     Args:
-        loan: Number: see coop loan show.
-        form: text; csv; ics, a calendar (RFC 5545) with what is not paid.
-        file: Where to write csv or ics; standard output without it.
+        loan: Loan number; see coop loan show.
+        form: text, csv or ics (an RFC 5545 calendar of the unpaid instalments).
+        file: File for the csv or ics output. Default: standard output.
     """
     client, words = _open()
     kept, product = _ask_loan(words, loan)
@@ -215,7 +217,7 @@ def schedule(loan: int, /, *, form: Literal["text", "csv", "ics"] = "text", file
     rows = parse_rows(answer["value"])
     if form == "text":
         lines = [told.show_row(number, row, _money(words)) for number, row in enumerate(rows, 1)]
-        session.terminal.show(answer["value"], "\n".join(lines) or say("not paid out yet", "还没有放款"))
+        session.terminal.show(answer["value"], "\n".join(lines) or say("not disbursed yet", "还没有放款"))
         return
     if form == "ics" and not rows:
         raise _not_running(loan, kept)
@@ -235,25 +237,26 @@ def schedule(loan: int, /, *, form: Literal["text", "csv", "ics"] = "text", file
 
 @loan_app.command
 def repay(loan: int, amount: str, /, *, dry_run: bool = False) -> None:
-    """Pay on a loan, yours or anybody's; every amount is taken.
+    """Make a repayment of any amount on your own or another member's loan.
 
     Args:
-        loan: Number: see coop loan show.
-        amount: As in 100 or 100.50. What is more than is due follows the early rule of the product.
-        dry_run: Sign and send nothing; show what would happen.
+        loan: Loan number; see coop loan show.
+        amount: Amount, such as 100 or 100.50. Any excess over the amount due follows the product's early
+            repayment rule.
+        dry_run: Show what would happen, without signing or sending anything.
     """
     act_and_show([("lending.repay", [str(loan), amount])], dry_run=dry_run)
 
 
 @loan_app.command
 def order(loan: int, /, *, most: str = "", until: str = "", dry_run: bool = False) -> None:
-    """Let the chain pay what is due of a loan by itself, each day, as far as your balance goes.
+    """Set up automatic daily payment of the amount due on a loan, as far as your balance allows.
 
     Args:
-        loan: Number: see coop loan show; yours or anybody's.
-        most: That one day may take, as in 600; what is due without it.
-        until: Date of the last day; else 30 days after the last instalment. See coop order list, cancel.
-        dry_run: Sign and send nothing; show what would happen.
+        loan: Number of your own or another member's loan; see coop loan show.
+        most: Maximum to pay on any one day, such as 600. Default: the amount due.
+        until: End date. Default: 30 days after the last instalment. See coop order list, cancel.
+        dry_run: Show what would happen, without signing or sending anything.
     """
     actor = open_actor()
     client, words = actor.client, actor.words
@@ -270,7 +273,7 @@ def order(loan: int, /, *, most: str = "", until: str = "", dry_run: bool = Fals
     ends = words.last_second(until) if until else last
     contract, method = find_method("lending.pay_due")
     said = say(
-        "Pay what is due of loan {loan} each day, from {day} on",
+        "Pay the amount due on loan {loan} automatically each day, starting on {day}",
         "自 {day}起，每天将从可用余额自动归还 {loan} 号贷款的到期款。",
         loan=loan,
         day=show_day(first_day),
@@ -286,7 +289,7 @@ def order(loan: int, /, *, most: str = "", until: str = "", dry_run: bool = Fals
 
 @loan_app.command
 def prepay(loan: int, /, *, dry_run: bool = False) -> None:
-    """Pay a loan off today, with all that it owes."""
+    """Pay off a loan in full today."""
     actor = open_actor()
     kept, _ = _ask_loan(actor.words, loan)
     if kept["status"] != LoanStatus.ACTIVE:
@@ -299,7 +302,7 @@ def prepay(loan: int, /, *, dry_run: bool = False) -> None:
     if not dry_run and (left := int(ask(actor.client, "lending_state", loan=loan)["payoff"])):
         session.terminal.note(
             say(
-                "{left} was added meanwhile. To pay that, too: coop loan prepay {loan}",
+                "A further {left} has accrued in the meantime. To pay that too: coop loan prepay {loan}",
                 "这期间又产生了 {left}。要全部还清，请再输入：coop loan prepay {loan}",
                 left=actor.words.show_amount(left),
                 loan=loan,
@@ -309,19 +312,19 @@ def prepay(loan: int, /, *, dry_run: bool = False) -> None:
 
 @loan_app.command
 def refund(loan: int, /, *, dry_run: bool = False) -> None:
-    """Get back what you paid on a loan and it does not need yet, or never will."""
+    """Get a refund of money paid on a loan in advance or in excess."""
     act_and_show([("lending.refund", [str(loan)])], dry_run=dry_run)
 
 
 @loan_app.command
 def waive(loan: int, amount: str, /, *, interest: bool = False, dry_run: bool = False) -> None:
-    """Forgive penalties that are due of a loan, as an officer.
+    """Waive penalties due on a loan, as an officer.
 
     Args:
         loan: Its number.
-        amount: As in 10 or 10.50; the product says how much one decision may forgive.
-        interest: Forgive interest instead.
-        dry_run: Sign and send nothing; show what would happen.
+        amount: Amount, such as 10 or 10.50; the product limits how much one decision may waive.
+        interest: Waive interest instead of penalties.
+        dry_run: Show what would happen, without signing or sending anything.
     """
     kind = "yes" if interest else "no"
     act_and_show([("lending.waive", [str(loan), kind, amount])], dry_run=dry_run)
@@ -329,25 +332,25 @@ def waive(loan: int, amount: str, /, *, interest: bool = False, dry_run: bool = 
 
 @loan_app.command
 def reverse(loan: int, payment: int, /, *, dry_run: bool = False) -> None:
-    """Reverse a payment as an officer: what came after it is done over as if it had never been.
+    """Reverse a loan payment, as an officer; later events are recalculated as if it had never been made.
 
     Args:
-        loan: Number: see coop loan show.
-        payment: Number: see coop loan payments.
-        dry_run: Sign and send nothing; show what would happen.
+        loan: Loan number; see coop loan show.
+        payment: Payment number; see coop loan payments.
+        dry_run: Show what would happen, without signing or sending anything.
     """
     act_and_show([("lending.reverse", [str(loan), str(payment)])], dry_run=dry_run)
 
 
 @loan_app.command
 def backdate(loan: int, payment: int, date: str, /, *, dry_run: bool = False) -> None:
-    """Let a payment count from the day on which its money was taken, as an officer.
+    """Backdate a loan payment to the day on which the money was received, as an officer.
 
     Args:
-        loan: Number: see coop loan show.
-        payment: Number: see coop loan payments.
-        date: Its value date, within the last 31 days.
-        dry_run: Sign and send nothing; show what would happen.
+        loan: Loan number; see coop loan show.
+        payment: Payment number; see coop loan payments.
+        date: Value date, within the last 31 days.
+        dry_run: Show what would happen, without signing or sending anything.
     """
     actor = open_actor()
     today = datetime.date.fromordinal(_today(actor.words) + _DAY_ZERO)
@@ -356,17 +359,19 @@ def backdate(loan: int, payment: int, date: str, /, *, dry_run: bool = False) ->
         raise Failure(
             NOTHING_SIGNED,
             Bilingual(
-                "value dates come with version 2 of lending, which this co-op has not decided.",
+                "value dates require version 2 of lending, which this co-op has not adopted.",
                 "贷款规则第 2 版才能改起算日，本社还没有表决通过。",
             ),
             Bilingual(
-                "forgive what the delay has cost: coop loan waive", "请减免因此多算的部分：coop loan waive"
+                "waive the charges caused by the delay: coop loan waive",
+                "请减免因此多算的部分：coop loan waive",
             ),
             "cli.usage",
             Exit.USAGE,
         )
     said = say(
-        "Count payment {payment} of loan {loan} from {day}, with interest and penalties as they follow",
+        "Set the value date of payment {payment} on loan {loan} to {day}, and recalculate interest and "
+        "penalties",
         "{loan} 号贷款的第 {payment} 笔还款将从 {day}起算，利息和罚息随之重算。",
         loan=loan,
         payment=payment,
@@ -379,38 +384,38 @@ def backdate(loan: int, payment: int, date: str, /, *, dry_run: bool = False) ->
 
 @loan_app.command
 def recover(loan: int, amount: str, /, *, dry_run: bool = False) -> None:
-    """Pay on a loan that was charged off; it is still owed.
+    """Make a repayment on a charged-off loan, which is still owed.
 
     Args:
         loan: Its number.
-        amount: As in 100 or 100.50; no more is taken than is owed.
-        dry_run: Sign and send nothing; show what would happen.
+        amount: Amount, such as 100 or 100.50; no more than the amount owed is taken.
+        dry_run: Show what would happen, without signing or sending anything.
     """
     act_and_show([("lending.recover", [str(loan), amount])], dry_run=dry_run)
 
 
 @loan_app.command
 def payments(loan: int, /) -> None:
-    """List what was paid on a loan, forgiven, given back, or taken from what stands for it."""
+    """List a loan's repayments, waivers, refunds and recoveries from guarantees and collateral."""
     client, words = _open()
     _ask_loan(words, loan)
     rows = ask_all(client, "lending_events", "event", 0, loan=loan)
     lines = [told.show_payment(row, _money(words)) for row in rows]
-    session.terminal.show(rows, "\n".join(lines) or say("nothing was paid yet", "还没有还款记录"))
+    session.terminal.show(rows, "\n".join(lines) or say("no payments yet", "还没有还款记录"))
 
 
 @loan_app.command
 def guarantee(
     loan: int, account: int, amount: str, /, *, withdraw: bool = False, dry_run: bool = False
 ) -> None:
-    """Stand for somebody's loan with a part of your savings, which is locked until the loan needs it no more.
+    """Guarantee another member's loan with part of your savings, which is locked while the loan needs it.
 
     Args:
         loan: Its number.
-        account: Of your savings: see coop savings show.
+        account: Number of your savings account; see coop savings show.
         amount: As in 100 or 100.50.
-        withdraw: Take the offer back; possible until the loan is paid out.
-        dry_run: Sign and send nothing; show what would happen.
+        withdraw: Withdraw the guarantee offer; possible until the loan is disbursed.
+        dry_run: Show what would happen, without signing or sending anything.
     """
     if withdraw:
         act_and_show([("security.withdraw_guarantee", [str(loan)])], dry_run=dry_run)
@@ -420,13 +425,13 @@ def guarantee(
 
 @loan_app.command
 def pledge(loan: int, what: str, amount: str = "", /, *, dry_run: bool = False) -> None:
-    """Let something stand for your loan: an asset, or what is known by its papers.
+    """Pledge collateral for your loan: an asset on the ledger, or property described in a document.
 
     Args:
         loan: Its number.
-        what: The symbol of an asset; or @FILE, of which only the digest is sent, or 0x and a digest.
-        amount: Of the asset.
-        dry_run: Sign and send nothing; show what would happen.
+        what: Asset symbol; or a document, as @FILE (only its hash is sent) or as its hash in 0x-hex.
+        amount: Amount of the asset to pledge.
+        dry_run: Show what would happen, without signing or sending anything.
     """
     if what.startswith(("@", "0x")):
         act_and_show([("security.pledge_document", [str(loan), what])], dry_run=dry_run)
@@ -436,10 +441,10 @@ def pledge(loan: int, what: str, amount: str = "", /, *, dry_run: bool = False) 
 
 @loan_app.command
 def risk(currency: str = "", /) -> None:
-    """Show the portfolio at risk: what is out of loans that are late.
+    """Show the portfolio at risk: the outstanding principal of overdue loans.
 
     Args:
-        currency: Its symbol, when there are several.
+        currency: Currency symbol, if there are several currencies.
     """
     client, words = _open()
     asset = words.find_asset(currency)
@@ -450,16 +455,16 @@ def risk(currency: str = "", /) -> None:
 def _not_running(loan: int, kept: dict[str, Any]) -> Failure:
     what, why, do = (
         Bilingual("Nothing is owed.", "没有欠款。"),
-        Bilingual("loan {loan} is paid.", "{loan} 号贷款已还清。", loan=loan),
+        Bilingual("loan {loan} has been repaid.", "{loan} 号贷款已还清。", loan=loan),
         Bilingual("nothing to do", "无需操作"),
     )
     if not kept["start"]:
-        why = Bilingual("loan {loan} was not paid out.", "{loan} 号贷款没有放款。", loan=loan)
+        why = Bilingual("loan {loan} has not been disbursed.", "{loan} 号贷款没有放款。", loan=loan)
     elif kept["status"] == LoanStatus.CHARGED_OFF:
         what, why, do = (
             NOTHING_SIGNED,
             Bilingual("loan {loan} was charged off.", "{loan} 号贷款已核销，仍须归还。", loan=loan),
-            Bilingual("pay on it with: coop loan recover", "请这样归还：coop loan recover"),
+            Bilingual("make a repayment with: coop loan recover", "请这样归还：coop loan recover"),
         )
     return Failure(what, why, do, "cli.nothing", Exit.USAGE)
 

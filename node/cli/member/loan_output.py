@@ -32,7 +32,7 @@ STATUSES: Final = {
 }
 _CLASSES: Final = (
     ("still rated sound", "仍列为正常"),
-    ("being watched", "已列为关注"),
+    ("rated special mention", "已列为关注"),
     ("rated substandard", "已列为次级"),
     ("rated doubtful", "已列为可疑"),
     ("rated a likely loss", "已列为损失"),
@@ -43,14 +43,14 @@ _NOTICES: Final = (
     ("first reminder sent", "已第一次提醒"),
     ("second reminder sent", "已第二次提醒"),
     ("third reminder sent", "已第三次提醒"),
-    ("last reminder sent", "已最后一次提醒"),
+    ("final reminder sent", "已最后一次提醒"),
 )
 _PAYMENTS: Final = {
-    EntryKind.PAID: ("paid, {who}", "{who} 归还"),
-    EntryKind.REFUNDED: ("refunded, {who}", "退还给 {who}"),
+    EntryKind.PAID: ("paid by {who}", "{who} 归还"),
+    EntryKind.REFUNDED: ("refunded to {who}", "退还给 {who}"),
     EntryKind.PENALTIES_WAIVED: ("penalties waived", "减免罚息"),
-    EntryKind.TAKEN_FROM_SECURITY: ("taken from security", "从存款或担保中扣还"),
-    EntryKind.INTEREST_FORGIVEN: ("interest forgiven", "减免利息"),
+    EntryKind.TAKEN_FROM_SECURITY: ("recovered from security", "从存款或担保中扣还"),
+    EntryKind.INTEREST_FORGIVEN: ("interest waived", "减免利息"),
 }
 OUTCOMES: Final = {
     "approved": ("you would be approved at once", "申请后将立即批准"),
@@ -75,7 +75,7 @@ def show_product(one: dict[str, Any], money: Money) -> str:
         most=show_count(one["rowsMax"]),
         rate=show_percent(one["ratePpm"]),
     )
-    terms += say(", more by score", "，按信用分上浮") if one["byScore"] else ""
+    terms += say(", higher depending on credit score", "，按信用分上浮") if one["byScore"] else ""
     terms += "" if one["isOpen"] else say("   closed", "   已停办")
     return f"{one['product']:>3}  {pad(show_line(one['name']), 20)} {terms}"
 
@@ -94,7 +94,8 @@ def show_quote(name: str, principal: int, found: dict[str, Any], money: Money) -
     if found["rateFromPpm"] != found["rateToPpm"]:
         lines.append(
             say(
-                "  this is the best score's; others pay up to {rate}: --income says what you do",
+                "  this is the rate for the best credit score; others pay up to {rate}: add --income to see "
+                "yours",
                 "  以上按最高信用分计算，年利率最高 {rate}。查看您的利率请加：--income",
                 rate=show_percent(found["rateToPpm"]),
             )
@@ -106,7 +107,7 @@ def show_cost(terms: dict[str, Any], annual_ppm: int | None, money: Money) -> li
     """Write interest, fee and the yearly rate of a quote or an offer."""
     interest, fee = sum([int(row["interest"]) for row in terms["rows"]]), int(terms["fee"])
     cost = say(
-        "  interest {interest}, fee {fee}, in all {cost}",
+        "  interest {interest}, fee {fee}, total {cost}",
         "  利息 {interest}，一次性手续费 {fee}，合计 {cost}",
         interest=money(interest),
         fee=money(fee),
@@ -117,7 +118,7 @@ def show_cost(terms: dict[str, Any], annual_ppm: int | None, money: Money) -> li
     rate = show_percent((annual_ppm + PPM_PER_BP // 2) // PPM_PER_BP * PPM_PER_BP)
     return [
         cost,
-        say("  {rate} a year, all that it costs included", "  贷款年化利率 {rate}，已含全部费用", rate=rate),
+        say("  {rate} a year, including all costs", "  贷款年化利率 {rate}，已含全部费用", rate=rate),
     ]
 
 
@@ -156,7 +157,7 @@ def show_loan(one: dict[str, Any], money: Money) -> list[str]:
         lines.append(say("  owed     ", "  尚未归还 ") + money(one["owed"]))
     elif one["status"] == "active":
         lines.append(say("  due      ", "  到期应还 ") + money(one["due"]) + _show_late(one))
-        lines.append(say("  pays off ", "  今天一次还清，共需 ") + money(one["payoff"]))
+        lines.append(say("  payoff   ", "  今天一次还清，共需 ") + money(one["payoff"]))
     if int(one["advance"]):
         lines.append(say("  advance  ", "  已预先还入 ") + money(one["advance"]))
     if int(one["cover"]):
@@ -168,7 +169,9 @@ def _show_late(one: dict[str, Any]) -> str:
     if not one["daysLate"]:
         return ""
     return say(
-        ", 1 day late: {rated}, {told}" if one["daysLate"] == 1 else ", {days} days late: {rated}, {told}",
+        ", 1 day overdue: {rated}, {told}"
+        if one["daysLate"] == 1
+        else ", {days} days overdue: {rated}, {told}",
         "，逾期 {days} 天：{rated}，{told}",
         days=one["daysLate"],
         rated=say(*_CLASSES[min(one["loanClass"], len(_CLASSES) - 1)]),
@@ -187,7 +190,7 @@ def show_risk(found: dict[str, Any], money: Money) -> list[str]:
     """Write the portfolio at risk."""
     lines = [
         say(
-            "{loans:,} loans   {out} out   {aside} set aside   {day}",
+            "{loans:,} loans   {out} outstanding   {aside} loss allowance   {day}",
             "{loans:,} 笔贷款   余额 {out}   贷款损失准备 {aside}   {day}",
             loans=found["loans"],
             out=money(found["principal"]),
@@ -204,7 +207,14 @@ def show_risk(found: dict[str, Any], money: Money) -> list[str]:
         )
         lines.append(f"  {say(*name, days=line['days'])}  {count}  {out}  {part:>8}")
     if "hidden" in found:
-        lines.append(say("  lines of fewer than 5 members are not shown", "  不足 5 位社员的各行不显示"))
+        lines.append(
+            say("  lines that cover fewer than 5 members are not shown", "  不足 5 位社员的各行不显示")
+        )
     if not found["isComplete"]:
-        lines.append(say("  there are more loans than one answer holds", "  贷款太多，这里只统计了一部分"))
+        lines.append(
+            say(
+                "  there are too many loans for one response; only some are counted",
+                "  贷款太多，这里只统计了一部分",
+            )
+        )
     return lines

@@ -19,7 +19,7 @@ from protocol import crypto
 from protocol.addresses import format_address
 from protocol.contracts.members.records import MemberStatus
 
-shares_app = App(name="shares", help="Your shares in the co-operative.")
+shares_app = App(name="shares", help="Manage your shares in the co-operative.")
 
 STATUSES: Final = {
     MemberStatus.APPLICANT: ("applicant", "申请中"),
@@ -41,13 +41,13 @@ def apply_for_membership(
     papers: Path | None = None,
     dry_run: bool = False,
 ) -> None:
-    """Ask to become a member. Only a salted digest of your papers goes to the chain; they stay here.
+    """Apply for membership. Your ID documents stay here; only their salted hash goes on the chain.
 
     Args:
         kind: person, organisation or group.
-        referrer: Member who brings you: name or number.
-        papers: File with what the registrar will see.
-        dry_run: Sign and send nothing; show what would happen.
+        referrer: Name or number of the member who referred you.
+        papers: File with the ID documents that you will show to the registrar.
+        dry_run: Show what would happen, without signing or sending anything.
     """
     salt = secrets.token_bytes(32)
     commitment = crypto.sha256(salt) if papers is None else digest_file(papers, salt)
@@ -70,15 +70,16 @@ def attest_member(
     evidence: str = NOTHING,
     dry_run: bool = False,
 ) -> None:
-    """Attest as a registrar who somebody is, by digests alone.
+    """Verify a member's identity (KYC) as a registrar; only hashes are recorded.
 
     Args:
-        member: Name or number.
-        tag: Keyed digest of the national number: 0x-hex, or @FILE. Without it the number is asked for.
-        level: Of the attestation.
-        until: Last day on which it counts, as in 2030-01-31; three years without it.
-        evidence: Digest of what was seen: 0x-hex, or @FILE.
-        dry_run: Sign and send nothing; show what would happen.
+        member: Member name or number.
+        tag: ID hash (keyed hash of the national ID number): 0x-hex or @FILE. If omitted, you are asked for
+            the number.
+        level: KYC verification level.
+        until: Last day of validity, such as 2030-01-31. Default: three years from now.
+        evidence: Hash of the evidence that was checked: 0x-hex or @FILE.
+        dry_run: Show what would happen, without signing or sending anything.
     """
     actor = open_actor()
     offset = actor.genesis.utc_offset_seconds
@@ -93,12 +94,12 @@ def attest_member(
 
 
 def join_co_op(shares: int = 0, /, *, share_class: int = 1, dry_run: bool = False) -> None:
-    """Pay the entry fee and your first shares; you are a member at once when the rules admit by themselves.
+    """Pay the entry fee and buy your first shares; you become a member at once if admission is automatic.
 
     Args:
-        shares: How many; the least that admission asks for without it.
-        share_class: Number of the class.
-        dry_run: Sign and send nothing; show what would happen.
+        shares: Number of shares. Default: the minimum required for admission.
+        share_class: Number of the share class.
+        dry_run: Show what would happen, without signing or sending anything.
     """
     client = session.client()
     found = ask(client, "shares_class", **{"class": share_class})
@@ -111,10 +112,10 @@ def join_co_op(shares: int = 0, /, *, share_class: int = 1, dry_run: bool = Fals
 
 
 def show_member(who: str = "", /) -> None:
-    """Show a membership: standing, shares, offices.
+    """Show a member's status, shares and roles.
 
     Args:
-        who: Name, address or number; you without it.
+        who: Name, address or member number. Default: your own account.
     """
     client, chain = session.client(), session.home.chain()
     words = open_words(client, chain.genesis)
@@ -131,14 +132,14 @@ def show_member(who: str = "", /) -> None:
     ]
     for office in offices:
         waits = "" if office["inEffect"] else say(" (not in effect yet)", "（还没有生效）")
-        lines.append(say("  office   ", "  职务  ") + show_role(office["role"]) + waits)
+        lines.append(say("  role     ", "  职务  ") + show_role(office["role"]) + waits)
     value = {"member": member, "holdings": holdings, "offices": offices}
     session.terminal.show(value, "\n".join(lines))
 
 
 @shares_app.command
 def buy(shares: int, /, *, share_class: int = 1, dry_run: bool = False) -> None:
-    """Buy shares from your balance."""
+    """Buy shares from your current account."""
     act_and_show([("shares.buy", [str(share_class), str(shares)])], dry_run=dry_run)
 
 
@@ -150,19 +151,19 @@ def instalment(amount: str, /, *, share_class: int = 1, dry_run: bool = False) -
 
 @shares_app.command
 def redeem(shares: int, /, *, share_class: int = 1, dry_run: bool = False) -> None:
-    """Ask for shares to be paid back; who asked first is paid first."""
+    """Request the redemption of shares; requests are paid in the order received."""
     act_and_show([("shares.request", [str(share_class), str(shares)])], dry_run=dry_run)
 
 
 @shares_app.command
 def cancel(request: int, /, *, share_class: int = 1, dry_run: bool = False) -> None:
-    """Leave the queue of those who want shares paid back."""
+    """Cancel your share redemption request."""
     act_and_show([("shares.cancel_request", [str(share_class), str(request)])], dry_run=dry_run)
 
 
 @shares_app.command(name="list")
 def list_shares() -> None:
-    """List your shares, and what waits to be paid back."""
+    """List your shares and pending redemptions."""
     client, chain = session.client(), session.home.chain()
     words = open_words(client, chain.genesis)
     account = format_address(session.me().address, chain.hrp)
@@ -177,7 +178,11 @@ def list_shares() -> None:
         lines.append(
             say("{count:>6} x ", "{count:>6} 股  ", **row)
             + f"{show_line(found['name'])}   {worth}"
-            + (say("   {queued} waiting", "   {queued} 股等待退股", **row) if row["queued"] else "")
+            + (
+                say("   {queued} awaiting redemption", "   {queued} 股等待退股", **row)
+                if row["queued"]
+                else ""
+            )
         )
     lines += [
         say("  request {request}: {shares} shares", "  {request} 号退股申请：{shares} 股", **w)

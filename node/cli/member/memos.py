@@ -20,15 +20,15 @@ from protocol.contracts import documents
 from protocol.contracts.assets.payments import Transferred
 from protocol.types import Address, PublicKey
 
-memo_app = App(name="memo", help="Private memos of payments.")
+memo_app = App(name="memo", help="Receive and read private payment memos.")
 
 
 @memo_app.command
 def publish(*, dry_run: bool = False) -> None:
-    """Let others seal memos for you: publishes a key that can read and not pay.
+    """Let others encrypt memos for you, by publishing a key that can read memos but not make payments.
 
     Args:
-        dry_run: Sign and send nothing; show what would happen.
+        dry_run: Show what would happen, without signing or sending anything.
     """
     actor = open_actor()
     key = crypto.public_key_of(derive_view_key(session.load_key(actor.name)))
@@ -39,10 +39,10 @@ def publish(*, dry_run: bool = False) -> None:
 
 @memo_app.command
 def read(tx_id: str, /) -> None:
-    """Read the memos of a transaction: public ones, and the private ones that are for you.
+    """Read a transaction's public memos, and the private ones addressed to you.
 
     Args:
-        tx_id: Of the payment.
+        tx_id: Transaction ID of the payment.
     """
     name, _ = session.me()
     answer = session.client().call("tx_getReceipt", id=tx_id)
@@ -51,10 +51,10 @@ def read(tx_id: str, /) -> None:
         raise Failure(
             Bilingual("There is no private memo for you.", "没有给您的私密附言。"),
             Bilingual(
-                "none of the payments in it has one that this key opens.", "其中没有这把密钥能打开的附言。"
+                "none of its payments has a memo that this key can decrypt.", "其中没有这把密钥能打开的附言。"
             ),
             Bilingual(
-                "use the key of payer, payee or auditor: coop --as NAME memo read",
+                "use the key of the payer, the payee or the auditor: coop --as NAME memo read",
                 "请用付款人、收款人或审计员的密钥：coop --as NAME memo read",
             ),
             "memo.not_for_you",
@@ -109,14 +109,14 @@ def ask_view_key(client: RpcClient, owner: Address) -> PublicKey | None:
 def _find_view_key(client: RpcClient, owner: Address) -> PublicKey:
     if (key := ask_view_key(client, owner)) is None:
         raise Failure(
-            Bilingual("The memo cannot be sealed.", "附言无法加密。"),
+            Bilingual("The memo cannot be encrypted.", "附言无法加密。"),
             Bilingual(
-                "{who} has published no view key.",
+                "{who} has not published a view key.",
                 "{who} 尚未公布查看密钥。",
                 who=session.home.name_of(owner),
             ),
             Bilingual(
-                "ask for it: coop memo publish; or leave --private out",
+                "ask them to run: coop memo publish; or leave out --private",
                 "请对方执行：coop memo publish；或去掉 --private",
             ),
             "memo.no_view_key",

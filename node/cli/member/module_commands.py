@@ -166,7 +166,7 @@ def _split(
     """
     kinds, typed, bare_words = {field.name: field.kind for field in fields}, Typed({}, set()), []
     usage = " ".join(["coop", command.replace("_", "-"), *[field.name.upper() for field in required]])
-    how = Bilingual("as in: {usage}; more with --help", "例如：{usage}；详见 --help", usage=usage)
+    how = Bilingual("usage: {usage}; for details, add --help", "例如：{usage}；详见 --help", usage=usage)
     waiting = list(tokens)
     while waiting:
         token = waiting.pop(0)
@@ -182,7 +182,7 @@ def _split(
             or not (has_value or waiting or isinstance(kinds[name], Flag))
         ):
             why = Bilingual(
-                "{token} is unknown, stands twice, or lacks its value",
+                "{token} is unknown, appears twice, or is missing its value",
                 "{token} 不是这个命令的选项，或写了两次，或缺少值",
                 token=token[:40],
             )
@@ -194,7 +194,7 @@ def _split(
     names = [field.name for field in required if field.name not in typed.texts]
     if len(names) != len(bare_words):
         why = Bilingual(
-            "it takes {count} arguments, {typed} were typed",
+            "it takes {count} arguments, but {typed} were given",
             "需要 {count} 个参数，输入了 {typed} 个",
             count=len(names),
             typed=len(bare_words),
@@ -216,11 +216,12 @@ def list_help(wording: Wording, wanted: str = "") -> list[str]:
         if wanted == word and fields:
             lines.append(line_up([explain_field(wording, field) for field in fields]))
 
-    add("list", (), [], say("List what there is.", "列出现有的记录。"))
+    add("list", (), [], say("List the existing records.", "列出现有的记录。"))
     for at, kind in enumerate(module.objects):
         asked = _list_asked(kind.one)
         does = say(
-            "Show it: what is yours, what you can do, what comes next.", "查看详情、您的部分和下一步。"
+            "Show the details, your part, what you can do and what comes next.",
+            "查看详情、您的部分和下一步。",
         )
         add(f"show {kind.name}" if at else "show", asked, asked, does)
     for method in list_commands(module):
@@ -240,7 +241,9 @@ def _say_who(method: Method) -> str:
     )
     said = say(" For the {offices}.", "由{offices}办理。", offices=offices) if offices else ""
     return said + (
-        say(" With --propose, by vote.", "加 --propose 则提交表决。") if VOTE in method.capabilities else ""
+        say(" Add --propose to put it to the vote.", "加 --propose 则提交表决。")
+        if VOTE in method.capabilities
+        else ""
     )
 
 

@@ -96,7 +96,7 @@ def show_object(actor: Actor, module: Module, kind: Object, row: Scope) -> None:
     if coming:
         lines.append(say("Next: ", "下一步：") + coming)
     commands = [(_write_command(module, one, kind, number.value), speaker.purpose(one)) for one in actions]
-    revoke = say("Take the mandate back.", "撤销扣款授权。")
+    revoke = say("Revoke the mandate.", "撤销扣款授权。")
     commands += [(f"coop call grants revoke {one['grant']}", revoke) for one in mandates]
     if commands:
         lines += [say("You can:", "您现在可以："), line_up([(f"  {one}", does) for one, does in commands])]

@@ -61,7 +61,7 @@ def ask_standings(client: RpcClient) -> dict[str, Standing]:
 
 
 def list_modules() -> None:
-    """List the modules, such as saving circles and campaigns: which are on, and what each does."""
+    """List the modules, such as saving circles and campaigns, with their purpose and whether each is enabled."""
     client, newest = session.client(), list_newest()
     words, standings = open_words(client, session.home.chain().genesis), ask_standings(client)
     rows: list[dict[str, Any]] = []
@@ -75,7 +75,8 @@ def list_modules() -> None:
             f"{'':<10} {wording.heading()}",
         ]
     hint = say(
-        "One that is on has its commands: coop NAME help. Ask the members: coop propose module on NAME",
+        "Each module that is on has its own commands: coop NAME help. To put one to the vote: coop propose "
+        "module on NAME",
         "已启用的模块各有命令：coop NAME help\n提交社员表决：coop propose module on NAME",
     )
     session.terminal.show(rows, "\n".join([*lines, hint]))
@@ -90,9 +91,9 @@ def _say_standing(words: Words, newest: Module, standing: Standing) -> str:
     if standing.since:
         said.append(say("since {time}", "自 {time} 起", time=words.show_time(standing.since)))
     if standing.decided:
-        said.append(say("version {n} is decided", "第 {n} 版已通过，即将生效", n=standing.decided))
+        said.append(say("version {n} is approved", "第 {n} 版已通过，即将生效", n=standing.decided))
     elif standing.version and standing.version < newest.version:
-        said.append(say("this program has version {n}", "这个软件里有第 {n} 版", n=newest.version))
+        said.append(say("coop includes version {n}", "这个软件里有第 {n} 版", n=newest.version))
     return say(", ", "，").join(said)
 
 
@@ -106,7 +107,9 @@ def check_on(module: Module, *, may_be_retired: bool) -> bool:
     if version is None or (version == RETIRED and not may_be_retired):
         what = Bilingual("The module {name} is off.", "模块 {name} 没有启用。", name=module.name)
         if ask_standings(session.client())[module.name].decided:
-            why = Bilingual("it is decided, and waits for the operators.", "表决已经通过，正在等运营方确认。")
+            why = Bilingual(
+                "it has been approved, and is waiting for the operators.", "表决已经通过，正在等运营方确认。"
+            )
             raise Failure(what, why, Bilingual("try again later", "请稍后再试"), "module.off")
         raise Failure(
             what,
@@ -134,7 +137,7 @@ def propose_switch(actor: Actor, switch: str, name: str, called_by: str, *, dry_
     if name not in newest:
         why = Bilingual("there is no module {name}", "没有模块 {name}", name=name[:40])
         raise _refused(
-            why, Bilingual("name one of: {names}", "请从中选一项：{names}", names=join_messages(standings))
+            why, Bilingual("choose one of: {names}", "请从中选一项：{names}", names=join_messages(standings))
         )
     module = newest[name]
     _check_switch(switch, module, standings, is_type_named=bool(called_by))
@@ -173,19 +176,17 @@ def _check_switch(
         why = Bilingual("it is a plugin, which operators must install", "这是插件，须由运营方安装")
         see = Bilingual("see: docs/plugins.md", "请看：docs/plugins.md")
     elif own.decided is not None:
-        why = Bilingual("version {n} is decided already", "第 {n} 版已经通过", n=own.decided)
+        why = Bilingual("version {n} is already approved", "第 {n} 版已经通过", n=own.decided)
     elif bool(own.version) == (switch == "on"):
         why = (
-            Bilingual("it is on already", "这个模块已经启用")
+            Bilingual("it is already on", "这个模块已经启用")
             if own.version
             else Bilingual("it is off", "这个模块没有启用")
         )
     elif switch == "upgrade" and (own.version or 0) >= module.version and not is_type_named:
-        why = Bilingual("this program has no newer version of it", "这个软件里没有更新的版本")
+        why = Bilingual("coop includes no newer version of it", "这个软件里没有更新的版本")
     elif switch == "off" and needing:
-        why = Bilingual(
-            "{names} would not work without it", "{names} 离不开这个模块", names=join_messages(needing)
-        )
+        why = Bilingual("it is required by {names}", "{names} 离不开这个模块", names=join_messages(needing))
     else:
         return
     raise _refused(why, see)
@@ -193,8 +194,12 @@ def _check_switch(
 
 def _find_deciding_type(actor: Actor) -> int:
     if dict(session.ask_versions()).get(adopt.contract, 1) < MODULES_VERSION:
-        why = Bilingual("the rules of this co-op know no modules yet", "本社现行的规则还不支持模块")
-        raise _refused(why, Bilingual("take the newer ones first: coop rules", "请先采用新规则：coop rules"))
+        why = Bilingual(
+            "the contracts of this co-op do not support modules yet", "本社现行的规则还不支持模块"
+        )
+        raise _refused(
+            why, Bilingual("adopt the contract upgrades first: coop rules", "请先采用新规则：coop rules")
+        )
     try:
         return int(find_vote_for(actor.words, {(adopt.contract, adopt.id): "registry.adopt"}))
     except Failure as failure:

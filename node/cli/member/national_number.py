@@ -21,14 +21,16 @@ def ask_national_number() -> str:
     """
     if sys.stdin.isatty():
         number = plain_number(
-            session.terminal.secret(Bilingual("national number", "请输入身份证号（不显示，号码不离开本机）"))
+            session.terminal.secret(
+                Bilingual("national ID number", "请输入身份证号（不显示，号码不离开本机）")
+            )
         )
         if plain_number(session.terminal.secret(Bilingual("again", "再次输入"))) != number:
             raise _mistyped(Bilingual("the two numbers differ.", "两次输入的号码不一样。"))
     else:
         number = plain_number(sys.stdin.readline())
     if re.fullmatch(_RESIDENT, number) and not _has_check_digit(number):
-        raise _mistyped(Bilingual("its last digit does not fit the others.", "最后一位和前面的数字对不上。"))
+        raise _mistyped(Bilingual("its last digit does not match the rest.", "最后一位和前面的数字对不上。"))
     return number
 
 
@@ -41,9 +43,9 @@ def _mistyped(why: Bilingual) -> Failure:
     from node.common.error_catalog import label_of  # It loads all contracts.
 
     return Failure(
-        Bilingual("No tag was made.", "没有生成查重码。"),
+        Bilingual("No ID hash was created.", "没有生成查重码。"),
         why,
-        Bilingual("type it as it stands on the paper", "请照证件上的写法输入"),
+        Bilingual("enter it as it appears on the ID document", "请照证件上的写法输入"),
         label_of("papers.number"),
         Exit.USAGE,
     )

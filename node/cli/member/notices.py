@@ -34,17 +34,17 @@ POLL_SECONDS: Final = 0.5
 _COLUMNS: Final = {"member": "社员号", "channel": "方式", "address": "地址", "language": "语言"}
 _NEEDED: Final = ("member", "channel", "address")
 
-notify_app = App(name="notify", help="Letters by mail or phone when something is due.")
+notify_app = App(name="notify", help="Receive notifications by e-mail or phone when something is due.")
 
 
 @notify_app.command(name="on")
 def turn_on(channel: Channel, address: str, /, *, detail: bool = False) -> None:
-    """Give your address to the notifier of this node, sealed; it never goes into the books.
+    """Send your contact address, encrypted, to this node's notifier; it is never stored on the ledger.
 
     Args:
-        channel: mail, or webhook for what the operator has set up, such as text messages.
-        address: Your mail address or phone number.
-        detail: Let letters say amounts and titles; others may read them.
+        channel: mail, or webhook for a channel that the operator has set up, such as text messages.
+        address: Your e-mail address or phone number.
+        detail: Include amounts and titles in notifications; other people may be able to read them.
     """
     actor = open_actor()
     contact = _make_contact(channel, address, "zh" if is_chinese() else "en", has_detail=detail)
@@ -53,14 +53,14 @@ def turn_on(channel: Channel, address: str, /, *, detail: bool = False) -> None:
 
 @notify_app.command(name="off")
 def turn_off() -> None:
-    """Let the notifier delete your address."""
+    """Turn off notifications and delete your address from the notifier."""
     actor = open_actor()
     _show(actor, _ask(actor, "off").holding)
 
 
 @notify_app.command(name="show")
 def show_holding() -> None:
-    """Show all that the notifier holds about you."""
+    """Show all the data that the notifier holds about you."""
     actor = open_actor()
     _show(actor, _ask(actor, "show").holding)
 
@@ -76,10 +76,10 @@ def ask_holding(actor: Actor) -> Any:
 
 @notify_app.command(name="hand-over")
 def hand_over(file: Path, /) -> None:
-    """As a registrar, give the notifier the addresses of members who agreed; a member's own word stands.
+    """Import consenting members' addresses into the notifier, as a registrar; members' own choices prevail.
 
     Args:
-        file: CSV with the columns member, channel, address, and language if you like.
+        file: CSV file with the columns member, channel, address and, optionally, language.
     """
     actor, contacts = open_actor(), {}
     for member, contact in _read_contacts(file).items():
@@ -92,7 +92,7 @@ def hand_over(file: Path, /) -> None:
         kept += _ask(actor, "on", dict(listed[first : first + CONTACTS_MAX])).kept
     taken = len(contacts) - len(kept)
     said = say(
-        "The notifier took {taken:,} addresses; {n:,} members have decided for themselves.",
+        "The notifier accepted {taken:,} addresses; {n:,} members have already made their own choice.",
         "通知程序收下 {taken:,} 个地址；{n:,} 位社员已自己设置，没有改动。",
         taken=taken,
         n=len(kept),
@@ -140,12 +140,12 @@ def _name_column(heading: str) -> str:
 
 def _add_contact(contacts: dict[int, Contact], head: list[str], row: list[str]) -> None:
     if len(row) > len(head):
-        raise _bad_row(Bilingual("it has more cells than the heading", "格数比表头多"))
+        raise _bad_row(Bilingual("it has more cells than the header row", "格数比表头多"))
     cells = dict(zip(head, row, strict=False))
     number, channel, address, language = (cells.get(name, "") for name in _COLUMNS)
     member = read_number(number.removesuffix(".0"), 1, (1 << 32) - 1)
     if member in contacts:
-        raise _bad_row(Bilingual("member {n} is here twice", "{n} 号社员出现两次", n=member))
+        raise _bad_row(Bilingual("member {n} appears twice", "{n} 号社员出现两次", n=member))
     contacts[member] = _make_contact(channel.lower(), address, language.lower() or session.terminal.language)
 
 
@@ -158,12 +158,16 @@ def _make_contact(channel: str, address: str, language: str, *, has_detail: bool
         contact = msgspec.convert(fields, Contact)
     except msgspec.ValidationError:
         why = Bilingual(
-            "a channel is mail or webhook, a language en or zh", "方式是 mail 或 webhook，语言是 en 或 zh"
+            "the channel must be mail or webhook, and the language en or zh",
+            "方式是 mail 或 webhook，语言是 en 或 zh",
         )
         raise _bad_row(why) from None
     if not contact.is_valid:
         why = Bilingual(
-            "{text!r} is no address for {way}", "{text!r} 不是 {way} 的地址", text=address[:60], way=channel
+            "{text!r} is not a valid address for {way}",
+            "{text!r} 不是 {way} 的地址",
+            text=address[:60],
+            way=channel,
         )
         raise _bad_row(why)
     return contact
@@ -171,7 +175,7 @@ def _make_contact(channel: str, address: str, language: str, *, has_detail: bool
 
 def _bad_row(why: Bilingual) -> Failure:
     return Failure(
-        Bilingual("No address was handed over.", "没有登记地址。"),
+        Bilingual("No addresses were imported.", "没有登记地址。"),
         SENTENCE(text=why),
         Bilingual("correct it", "请更正"),
         "notify.bad_address",
@@ -186,7 +190,7 @@ def _ask(
     notifier, given = actor.client.call("notify_getNotifier"), list((contacts or {}).values())
     if any(one.channel not in notifier["channels"] for one in given):
         ways = ", ".join(notifier["channels"])
-        raise _bad_row(Bilingual("this notifier sends by {ways} alone", "这里只能用 {ways} 发信", ways=ways))
+        raise _bad_row(Bilingual("this notifier sends only by {ways}", "这里只能用 {ways} 发信", ways=ways))
     secret, reply_key, accounts = session.load_key(actor.name), draw_key(), list(contacts or [actor.account])
     key = PublicKey(bytes.fromhex(notifier["key"].removeprefix("0x")))
     request = Request(
@@ -208,8 +212,10 @@ def _ask(
             break
     raise Failure(
         Bilingual("The notifier has not confirmed it.", "通知程序没有确认。"),
-        Bilingual("it is silent, or has a later request of yours.", "它没有应答，或已收到您更晚的请求。"),
-        Bilingual("check your clock, and type the same again", "请核对本机时钟，再输入一次"),
+        Bilingual(
+            "it is not responding, or has a later request from you.", "它没有应答，或已收到您更晚的请求。"
+        ),
+        Bilingual("check your clock, then run the command again", "请核对本机时钟，再输入一次"),
         "notify.no_answer",
         Exit.UNKNOWN,
     )
@@ -218,13 +224,15 @@ def _ask(
 def _show(actor: Actor, holding: Holding | None) -> None:
     holding = holding or Holding()
     if holding.contact is None:
-        lines = [say("The notifier holds no address of yours.", "通知程序没有保存您的地址。")]
+        lines = [say("The notifier has no address for you.", "通知程序没有保存您的地址。")]
     else:
-        lines = [say("Letters go to {to}", "通知将发到 {to}", to=show_line(holding.contact.address))]
+        lines = [
+            say("Notifications are sent to {to}", "通知将发到 {to}", to=show_line(holding.contact.address))
+        ]
         if holding.contact.has_detail:
-            lines.append(say("They say amounts and titles.", "信中会写明金额和事由。"))
+            lines.append(say("They include amounts and titles.", "信中会写明金额和事由。"))
         if holding.is_from_registrar:
-            lines.append(say("A registrar gave this address.", "这个地址由登记员代为登记。"))
+            lines.append(say("A registrar provided this address.", "这个地址由登记员代为登记。"))
     lines += [
         show_line(f"  {actor.words.show_time(at)}  {name}  {state}") for name, state, at in holding.letters
     ]

@@ -18,7 +18,7 @@ class Matter(NamedTuple):
 
 
 def me() -> None:
-    """Show your address and all that you have, as it was at one height."""
+    """Show your address and all your holdings, as at a single block height."""
     actor = open_actor()
     client, words = actor.client, actor.words
     height, balances = ask_all_at(client, "assets_balances", "asset", address=actor.account)
@@ -30,7 +30,7 @@ def me() -> None:
         yield say("{name}   {address}   height {height:,}", "{name}   {address}   账页 {height:,}", **shown)
         for row in balances:
             posted, free = (words.show_amount(int(row[key]), row["asset"]) for key in ("posted", "available"))
-            yield f"{posted:>20}" + ("" if posted == free else say("   free ", "   可用余额 ") + free)
+            yield f"{posted:>20}" + ("" if posted == free else say("   available ", "   可用余额 ") + free)
         yield from (matter.line for matter in matters)
         yield from _say_next(actor, member, has_money=any(int(row["posted"]) for row in balances))
 
@@ -39,7 +39,7 @@ def me() -> None:
 
 def _list_unanswered(actor: Actor) -> Iterator[Matter]:
     for one in Outbox(session.home).load(actor.address):
-        said = say("Signed, without a receipt yet: ", "已签名，还没有回执：")
+        said = say("Signed, but no receipt yet: ", "已签名，还没有回执：")
         yield Matter({"kind": "transaction", "id": one.ref}, f"{said}coop tx resend {one.ref}")
 
 
@@ -57,13 +57,13 @@ def _say_next(actor: Actor, member: dict[str, Any] | None, *, has_money: bool) -
         return
     elif not has_money:
         yield say(
-            "No money yet. Give cash to a cashier, who types:", "还没有钱。请把现金交给出纳，由出纳执行："
+            "No money yet. Give cash to a cashier, who runs:", "还没有钱。请把现金交给出纳，由出纳执行："
         )
         yield f"  coop cash in {actor.account} " + say("AMOUNT SLIP", "金额 单据号")
         if account is None:
             yield say_how_to_use()
     elif member is None:
-        yield say("No member yet. To join: coop apply", "还不是社员。要入社请执行：coop apply")
+        yield say("You are not a member yet. To join: coop apply", "还不是社员。要入社请执行：coop apply")
     else:
         yield say("You have applied. Next: coop join", "已申请入社。下一步：coop join")
 

@@ -26,18 +26,21 @@ from protocol.contracts.lending import records as lending
 
 _NOTES: Final = {
     "public": (
-        "Everybody sees totals of five members or more, rules and proposals; none of your rows, unless "
-        "members have voted to make the books public. Operators of nodes see all rows, without names.",
+        "Anyone can see rules, proposals and totals that cover five or more members, but none of your "
+        "records, unless the members have voted to make the books public. Node operators can see all "
+        "records, without names.",
         "人人可见的只有 5 位以上社员的合计、规则和提案，没有您的账目，除非社员表决公开账簿。"
         "运营方能看到全部账目，但看不到姓名。",
     ),
     "encrypted": (
-        "Name and papers at the registrar's, your address at a notifier, private memos, words of findings.",
+        "Your name and ID documents held by the registrar, your address held by a notifier, private memos, "
+        "and the text of findings.",
         "登记员处的姓名和证件、通知程序里的地址、私密附言、审计问题的内容。",
     ),
     "erasable": (
-        "A notifier's address at once: coop notify off. Papers after their keepUntil: ask the registrar. "
-        "Rows of the books never; without the papers nothing in them says who you are.",
+        "Your address at a notifier can be erased at once: coop notify off. ID documents can be erased after "
+        "their keepUntil date: ask the registrar. Ledger entries can never be erased, but without the ID "
+        "documents nothing in them identifies you.",
         "通知地址随时可删：coop notify off。证件过了保存期（keepUntil）可请登记员销毁。"
         "账目不能删除；证件销毁后，账上看不出您是谁。",
     ),
@@ -45,11 +48,11 @@ _NOTES: Final = {
 
 
 def export_data(file: Path, /, *, registrar: Path | None = None) -> None:
-    """Write one file with all rows of yours, who has read them, and what can be erased.
+    """Export all your records to one file, showing who has read them and what can be erased.
 
     Args:
-        file: Where to write them; it must not exist.
-        registrar: What the registrar has sealed for you with coop papers tell.
+        file: File to write; it must not already exist.
+        registrar: File that the registrar encrypted for you with coop papers tell.
     """
     actor = open_actor()
     held = registrar and decode_json(
@@ -69,11 +72,12 @@ def export_data(file: Path, /, *, registrar: Path | None = None) -> None:
     }
     with disk_errors("export.disk", Bilingual("write the export", "写入导出文件")):
         write_new(file, msgspec.json.format(msgspec.json.encode(data)))
-    lines = [say("Your data are in {file}", "您的资料已写入 {file}", file=file)]
+    lines = [say("Your data was written to {file}", "您的资料已写入 {file}", file=file)]
     if held is None:
         lines.append(
             say(
-                "For your papers, ask the registrar for coop papers tell; then add --registrar FILE.",
+                "To include your KYC records, ask the registrar to run coop papers tell; then add "
+                "--registrar FILE.",
                 "证件资料请让登记员执行 coop papers tell，再加上：--registrar FILE",
             )
         )

@@ -31,16 +31,16 @@ def pay(
     currency: str | None = None,
     dry_run: bool = False,
 ) -> None:
-    """Pay somebody: a contact's name, an address, or a payment request.
+    """Make a payment to a contact or an address, or pay a payment request.
 
     Args:
         who: Contact, address, or coop:... payment request.
-        amount: As in 25 or 25.50 or 25CNY.
-        memo: For the receiver; everybody can read it, unless it is private.
-        private: Seal the memo, so that only payer and payee read it: coop memo read.
-        auditor: Contact or address of somebody else who may read the private memo.
-        currency: Which one, when there are several.
-        dry_run: Sign and send nothing; show what would happen.
+        amount: Amount, such as 25, 25.50 or 25CNY.
+        memo: Memo for the payee; anyone can read it unless it is private.
+        private: Encrypt the memo so that only the payer and payee can read it, with coop memo read.
+        auditor: Contact or address of a third party who may also read the private memo.
+        currency: Currency, if there are several.
+        dry_run: Show what would happen, without signing or sending anything.
     """
     expires = None
     if who.strip().lower().startswith("coop:"):  # What is typed counts where the request leaves it open.
@@ -51,7 +51,7 @@ def pay(
         raise Failure(
             Bilingual("Nothing was paid.", "没有付款。"),
             Bilingual("no amount was given.", "没有给出金额。"),
-            Bilingual("as in: coop pay bo 25", "例如：coop pay bo 25"),
+            Bilingual("for example: coop pay bo 25", "例如：coop pay bo 25"),
             "cli.usage",
             Exit.USAGE,
         )
@@ -69,7 +69,7 @@ def pay(
     if dry_run:
         trial = try_out(actor, calls, terms, GAS_LIMIT)
         said = say(
-            "It would be applied, for {gas:,} gas of your free quota. Nothing was signed or sent.",
+            "It would succeed, using {gas:,} gas of your free quota. Nothing was signed or sent.",
             "试算可以办理；没有签名，也没有提交。",
             **trial,
         )
@@ -103,13 +103,13 @@ def _send_payment(actor: Actor, signed: SignedTransaction, minor: int, asset: As
 def request_payment(
     amount: str = "", /, *, memo: str = "", until: str = "", currency: str | None = None
 ) -> None:
-    """Print a request to be paid; the payer types: coop pay 'REQUEST'.
+    """Print a payment request; the payer runs: coop pay 'REQUEST'.
 
     Args:
-        amount: As in 25 or 25.50; without it the payer chooses.
-        memo: What it is for; everybody can read it.
-        until: Last day; without end if not said.
-        currency: Which one, when there are several.
+        amount: Amount, such as 25 or 25.50. If omitted, the payer chooses.
+        memo: What the money is for; anyone can read this.
+        until: Last day of validity. Default: no end date.
+        currency: Currency, if there are several.
     """
     actor, fields = open_actor(), dict[str, str | int]()
     if amount:
@@ -143,7 +143,7 @@ def _check_expiry(expires: int | None, actor: Actor) -> None:
     if expires is not None and expires < actor.words.now:
         raise Failure(
             Bilingual("The payment request has expired.", "付款请求已过期。"),
-            Bilingual("its time is over.", "期限已过。"),
+            Bilingual("its expiry time has passed.", "期限已过。"),
             Bilingual("ask for another", "请另要一份"),
             "cli.bad_uri",
         )

@@ -22,16 +22,16 @@ VALUE_COLUMNS: Final = 26
 
 product_app = App(
     name="product",
-    help="Products, offices, types of votes and limits, by name: list them, show them, write a new one.",
+    help="List, show and draft products, roles, proposal types and limits by name.",
 )
 
 
 @product_app.command(name="list")
 def list_products(form: str = "", /) -> None:
-    """List what the co-op offers, with the names of the templates for something new.
+    """List the co-op's products, and the templates for new ones.
 
     Args:
-        form: loan, savings, shares, vote or fund; all without it.
+        form: loan, savings, shares, vote or fund. Default: all.
     """
     words = _open_words()
     forms = [find_form(form).name] if form else list(LISTS)
@@ -58,7 +58,7 @@ def list_products(form: str = "", /) -> None:
 
 @product_app.command
 def new(form: str, /, *, values: Values = None) -> None:
-    """Write everything that something new takes, with comments: a file to change and to propose.
+    """Write a commented file with all the values for a new item, for you to edit and propose.
 
     Args:
         form: loan, savings, shares, office, vote, admission, leaving, cashier, fund, appropriation, payments
@@ -76,12 +76,12 @@ def new(form: str, /, *, values: Values = None) -> None:
 
 @product_app.command
 def show(form: str, name: str = "", /, *, toml: bool = False) -> None:
-    """Show what the co-op has, every value by name.
+    """Show an existing item, with the name of each value.
 
     Args:
-        form: loan, savings, shares, office, vote, admission, cashier, payments or security; or a name alone.
-        name: Name or number, where there are several.
-        toml: As a file: change a line of it, and propose the change with --file.
+        form: loan, savings, shares, office, vote, admission, cashier, payments or security; or just a name.
+        name: Name or number of the item, if there are several.
+        toml: Show it as a file that you can edit and then propose with --file.
     """
     coop = open_coop(_open_words())
     found, existing = find_named(f"{form} {name}".strip(), coop)

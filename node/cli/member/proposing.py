@@ -22,7 +22,9 @@ from protocol.contracts.voting.elections import CountMethod
 from protocol.vm.kinds import HASH, Field
 from protocol.vm.program import NO_ACTOR, literal
 
-petition_app = App(name="petition", help="Gather signatures for what members shall discuss and vote on.")
+petition_app = App(
+    name="petition", help="Collect signatures to put a proposal to the members for discussion and a vote."
+)
 
 PROGRAM: Final = Parameter(allow_leading_hyphen=True)
 
@@ -42,24 +44,25 @@ def propose(
     dry_run: bool = False,
     values: Values = None,
 ) -> None:
-    """Propose something to the members.
+    """Submit a proposal to the members.
 
-    A product, an office, a type of votes or a limit is proposed by name: from a file, or with --new or
-    --change and the values that shall differ. Type and title are then found where they are left out.
+    A product, role, proposal type or limit is proposed by name: from a file, or with --new or --change and
+    the values that should differ. The proposal's type and title are then filled in if you omit them.
 
-    A module is switched by: coop propose module on|upgrade|off NAME
+    To enable, upgrade or disable a module, run: coop propose module on|upgrade|off NAME
 
     Args:
-        kind: Type of proposal, by name or number: coop query voting policies
-        title: One line.
-        program: What shall be done when it passes, as in 'treasury.appropriate 1 500 no'.
-        file: What shall be decided by name, written by: coop product new loan
-        new: Something new, as in: --new loan --like flat --name "School Fees" --rate "4 %"
-        change: What there is, as in: --change "loan Normal Loan" --rate "11 %"
-        text: Digest of the full text: @FILE, or 0x-hex.
-        hearing: When the one concerned is heard, where the type asks for it, such as +60h: in its discussion.
-        called_by: Of a module: the type of proposals that may call it, where not the usual one.
-        dry_run: Sign and send nothing; show what would happen.
+        kind: Name or number of the proposal type; see coop query voting policies
+        title: One-line title.
+        program: Calls to run if the proposal passes, such as 'treasury.appropriate 1 500 no'.
+        file: File with the named values to decide on, as written by: coop product new loan
+        new: Kind of item to create, for example: --new loan --like flat --name "School Fees" --rate "4 %"
+        change: Existing item to change, for example: --change "loan Normal Loan" --rate "11 %"
+        text: Hash of the full text: @FILE or 0x-hex.
+        hearing: Time of the hearing, if the proposal type requires one, such as +60h; it must be within the
+            discussion period.
+        called_by: For a module: the proposal type that may call it, if not the usual one.
+        dry_run: Show what would happen, without signing or sending anything.
         values: Any value, by its key: coop product new loan lists them.
     """
     actor = open_actor()
@@ -76,7 +79,7 @@ def propose(
             NOTHING_PROPOSED,
             Bilingual("it has no type, or no title.", "缺少类型或标题。"),
             Bilingual(
-                "as in: coop propose TYPE TITLE PROGRAM; or by name: coop propose --file FILE",
+                "for example: coop propose TYPE TITLE PROGRAM; or by name: coop propose --file FILE",
                 "例如：coop propose TYPE TITLE PROGRAM；或按名称：coop propose --file FILE",
             ),
             "cli.usage",
@@ -103,17 +106,18 @@ def call_election(
     kind: str = "election",
     dry_run: bool = False,
 ) -> None:
-    """Propose that members elect who holds an office.
+    """Propose an election in which members fill a role.
 
     Args:
-        title: One line.
-        role: The office.
-        seats: How many are elected.
-        term: For how long.
-        approval: Whoever most papers name is elected; without it, by a single transferable vote.
-        text: Digest of the full text: @FILE, or 0x-hex.
-        kind: Type of proposal, by name or number, that may give offices.
-        dry_run: Sign and send nothing; show what would happen.
+        title: One-line title.
+        role: Role to fill.
+        seats: Number of seats to fill.
+        term: Length of the term.
+        approval: Use approval voting: the candidates on the most ballots win. Default: single transferable
+            vote.
+        text: Hash of the full text: @FILE or 0x-hex.
+        kind: Name or number of a proposal type that may assign roles.
+        dry_run: Show what would happen, without signing or sending anything.
     """
     actor = open_actor()
     terms = (
@@ -134,15 +138,15 @@ def call_priorities(
     kind: str = "priorities",
     dry_run: bool = False,
 ) -> None:
-    """Ask members to rank options by spreading equal credits over them: a participatory budget.
+    """Ask members to rank options by allocating equal credits to them (participatory budgeting).
 
     Args:
-        title: One line.
-        options: What there is to choose from, two at least.
-        credits_each: Credits of each member.
-        text: Digest of the full text: @FILE, or 0x-hex.
-        kind: Type of proposal, by name or number.
-        dry_run: Sign and send nothing; show what would happen.
+        title: One-line title.
+        options: Options to choose from; at least two.
+        credits_each: Number of credits that each member receives.
+        text: Hash of the full text: @FILE or 0x-hex.
+        kind: Name or number of the proposal type.
+        dry_run: Show what would happen, without signing or sending anything.
     """
     put_forward(open_actor(), "call_priorities", kind, title, text, options, credits_each, dry_run=dry_run)
 
@@ -159,12 +163,12 @@ def put_forward(
             raise Failure(
                 NOTHING_PROPOSED,
                 Bilingual(
-                    "what stands for {name} is not {kind}.",
+                    "the value given for {name} is not {kind}.",
                     "{name} 一项应为：{kind}。",
                     name=field.name,
                     kind=explain_kind(field.kind),
                 ),
-                Bilingual("see the command with --help", "请以 --help 查看这个命令"),
+                Bilingual("run the command with --help", "请以 --help 查看这个命令"),
                 "cli.usage",
                 Exit.USAGE,
             )
@@ -182,32 +186,32 @@ def start(
     kind: str = "petition",
     dry_run: bool = False,
 ) -> None:
-    """Start a petition. With enough signatures it is a proposal, and its discussion starts by itself.
+    """Start a petition. With enough signatures it becomes a proposal, and discussion opens automatically.
 
     Args:
-        title: One line.
-        program: What shall be done when it passes, if anything.
-        text: Digest of the full text: @FILE, or 0x-hex.
-        kind: Type of proposal, by name or number, of those that ask for signatures.
-        dry_run: Sign and send nothing; show what would happen.
+        title: One-line title.
+        program: Calls to run if the proposal passes, if any.
+        text: Hash of the full text: @FILE or 0x-hex.
+        kind: Name or number of a proposal type that requires signatures.
+        dry_run: Show what would happen, without signing or sending anything.
     """
     propose(kind, title, program, text=text, dry_run=dry_run)
 
 
 @petition_app.command
 def sign(petition: int, /, *, dry_run: bool = False) -> None:
-    """Sign a petition, yours too.
+    """Sign a petition, including one of your own.
 
     Args:
-        petition: Number of the proposal that it shall be.
-        dry_run: Sign and send nothing; show what would happen.
+        petition: Number of the petition, which is also its proposal number.
+        dry_run: Show what would happen, without signing or sending anything.
     """
     act_and_show([("voting.sponsor", [str(petition)])], dry_run=dry_run)
 
 
 @petition_app.command(name="list")
 def list_petitions() -> None:
-    """List petitions that wait for signatures."""
+    """List the petitions that are collecting signatures."""
     client = session.client()
     words = open_words(client, session.home.chain().genesis)
     rows = ask_proposals(client, "draft")
@@ -220,23 +224,23 @@ def list_petitions() -> None:
 
 
 def delegate(kind: str, to: str, /, *, dry_run: bool = False) -> None:
-    """Let another member vote for you on proposals to come of a type; your own vote overrides.
+    """Delegate your vote on future proposals of one type to another member; your own vote takes precedence.
 
     Args:
-        kind: Type of proposal, by name or number.
+        kind: Name or number of the proposal type.
         to: Contact or address.
-        dry_run: Sign and send nothing; show what would happen.
+        dry_run: Show what would happen, without signing or sending anything.
     """
     words = open_actor().words
     act_and_show([("voting.delegate", [str(find_type(words, kind)), to])], dry_run=dry_run)
 
 
 def undelegate(kind: str, /, *, dry_run: bool = False) -> None:
-    """Vote for yourself again.
+    """End a delegation and vote for yourself again.
 
     Args:
-        kind: Type of proposal, by name or number.
-        dry_run: Sign and send nothing; show what would happen.
+        kind: Name or number of the proposal type.
+        dry_run: Show what would happen, without signing or sending anything.
     """
     words = open_actor().words
     act_and_show([("voting.undelegate", [str(find_type(words, kind))])], dry_run=dry_run)

@@ -20,8 +20,8 @@ def read_ranking(actor: Actor, election: int, candidates: Sequence[str]) -> list
     paper = [numbers.get(_number_of(actor, who), -1) for who in candidates]
     if not paper or -1 in paper:
         raise Failure(
-            Bilingual("This is no paper of the election.", "这不是这次选举的选票。"),
-            Bilingual("a paper names members who stand for it.", "选票应写明参选的社员。"),
+            Bilingual("This is not a valid ranked ballot for the election.", "这不是这次选举的选票。"),
+            Bilingual("a ranked ballot must name members who are candidates.", "选票应写明参选的社员。"),
             Bilingual(
                 "see: coop query voting candidates {election}",
                 "请看：coop query voting candidates {election}",

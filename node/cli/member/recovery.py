@@ -24,17 +24,17 @@ from protocol.contracts.recovery import DELAY_SECONDS
 from protocol.money import SECONDS_PER_DAY
 from protocol.types import Address
 
-recover_app = App(name="recover", help="A new key for an account whose key is lost.")
+recover_app = App(name="recover", help="Recover an account whose key has been lost.")
 
 
 @recover_app.command
 def guardian(who: str, /, *, board: bool = True, dry_run: bool = False) -> None:
-    """Say who may give your account a new key when you have lost yours.
+    """Choose who may give your account a new key if you lose yours.
 
     Args:
-        who: Contact or address; none for nobody.
-        board: Two of the board may do it, too.
-        dry_run: Sign and send nothing; show what would happen.
+        who: Contact or address of the guardian; none for no guardian.
+        board: Also allow two board members to recover the account.
+        dry_run: Show what would happen, without signing or sending anything.
     """
     actor = open_actor()
     named = None if fold_name(who) in (NOTHING, "none", "无") else session.home.find_address(who)
@@ -53,19 +53,19 @@ def guardian(who: str, /, *, board: bool = True, dry_run: bool = False) -> None:
 
 @recover_app.command
 def start(account: str, key: str, /, *, paper: str = "", dry_run: bool = False) -> None:
-    """Give somebody's account a new key, as its guardian or as one of the board. It counts after seven days.
+    """Give an account a new key, as its guardian or a board member. It takes effect after seven days.
 
     Args:
         account: Contact or address.
-        key: The new public key, as coop key show prints it; or the name of a key of this machine.
-        paper: File with what it rests on; only its digest is sent.
-        dry_run: Sign and send nothing; show what would happen.
+        key: The new public key, as printed by coop key show; or the name of a key on this machine.
+        paper: File with the supporting evidence; only its hash is sent.
+        dry_run: Show what would happen, without signing or sending anything.
     """
     home, actor = session.home, open_actor()
     address, new = home.find_address(account), home.find_public_key(key)
     texts = [account, to_hex(new), "@" + paper.removeprefix("@") if paper else NOTHING]
     said = say(
-        "In {days} days the key with the check number {check} will replace all keys of {name}.",
+        "In {days} days the key with the verification code {check} will replace all keys of {name}.",
         "{days} 天后，{name} 的账户将改用校验码为 {check} 的密钥，原有密钥全部作废。",
         days=DELAY_SECONDS // SECONDS_PER_DAY,
         check=compute_check_number(new),
@@ -79,18 +79,18 @@ def start(account: str, key: str, /, *, paper: str = "", dry_run: bool = False) 
         if slug_of(failure) != "recovery.not_guardian" or BOARD not in roles:
             raise
         call = actor.words.read_call("recovery.attest", texts, actor.address)
-        said += say("\nBefore that, a second one of the board types: ", "\n在这之前，须由另一位理事输入：")
+        said += say("\nBefore then, a second board member must run: ", "\n在这之前，须由另一位理事输入：")
         said += f"coop recover confirm {home.write_address(address)}"
     _act(actor, call, said, dry_run)
 
 
 @recover_app.command
 def confirm(account: str, /, *, dry_run: bool = False) -> None:
-    """Confirm a recovery, as the second one of the board.
+    """Confirm a recovery, as the second board member.
 
     Args:
         account: Contact or address.
-        dry_run: Sign and send nothing; show what would happen.
+        dry_run: Show what would happen, without signing or sending anything.
     """
     actor, address = open_actor(), session.home.find_address(account)
     said = say("Confirm that {name} gets a new key.", "将确认为 {name} 更换密钥。", name=name_of(address))
@@ -104,16 +104,16 @@ def confirm(account: str, /, *, dry_run: bool = False) -> None:
 
 @recover_app.command
 def stop(account: str = "", /, *, dry_run: bool = False) -> None:
-    """Stop a recovery, with any key that the account has now.
+    """Cancel a recovery, using any of the account's current keys.
 
     Args:
-        account: Contact or address; yours without it.
-        dry_run: Sign and send nothing; show what would happen.
+        account: Contact or address. Default: your own account.
+        dry_run: Show what would happen, without signing or sending anything.
     """
     actor = open_actor()
     address = _find_account(actor, account)
     said = say(
-        "Stop the recovery: {name} keeps the keys of today.",
+        "Stop the recovery: {name} keeps the current keys.",
         "将停止找回 {name} 的账户，现有密钥不变。",
         name=name_of(address),
     )
@@ -122,13 +122,13 @@ def stop(account: str = "", /, *, dry_run: bool = False) -> None:
 
 @recover_app.command
 def finish(account: str = "", /, *, dry_run: bool = False) -> None:
-    """Go on with your account and its new key, after the seven days.
+    """Complete the recovery after the seven days, and start using your account with its new key.
 
-    The co-op puts the key in force by itself; should that be late, any other member can type this, too.
+    The new key takes effect automatically; if that is delayed, any other member can also run this command.
 
     Args:
-        account: Contact or address; yours without it.
-        dry_run: Sign and send nothing; show what would happen.
+        account: Contact or address. Default: your own account.
+        dry_run: Show what would happen, without signing or sending anything.
     """
     actor = open_actor()
     address = _find_account(actor, account)
@@ -136,16 +136,16 @@ def finish(account: str = "", /, *, dry_run: bool = False) -> None:
         return use_account(actor.name, address, dry_run=dry_run)
     if account and actor.client.call("auth_account", address=actor.account)["value"] is None:
         raise not_signer(actor.name, address)
-    said = say("End the recovery of {name}.", "将办结 {name} 的账户找回。", name=name_of(address))
+    said = say("Complete the recovery of {name}.", "将办结 {name} 的账户找回。", name=name_of(address))
     _act(actor, recovery.finish.instruction(address), said, dry_run)
 
 
 @recover_app.command
 def show(account: str = "", /) -> None:
-    """Show who may recover an account, and whether a recovery waits.
+    """Show who may recover an account, and whether a recovery is pending.
 
     Args:
-        account: Contact or address; yours without it.
+        account: Contact or address. Default: your own account.
     """
     actor = open_actor()
     address = _find_account(actor, account)
@@ -171,18 +171,18 @@ def _ask_recovery(actor: Actor, address: Address) -> Any:
 
 def _say_who(named: Address | None, board: bool) -> str:
     names = [say("the guardian ", "恢复联系人 ") + name_of(named)] if named else []
-    names += [say("two of the board", "两位理事")] if board else []
+    names += [say("two board members", "两位理事")] if board else []
     nobody = say(
-        "nobody: when its key is lost, all in it is lost", "没有人。密钥一旦丢失，账户里的钱就取不出来"
+        "nobody: if its key is lost, everything in it is lost", "没有人。密钥一旦丢失，账户里的钱就取不出来"
     )
     return say(", or by ", "，或").join(names) or nobody
 
 
 def _describe(actor: Actor, waiting: dict[str, Any] | None) -> str:
     if waiting is None:
-        return say("No recovery waits.", "目前没有人在找回。")
+        return say("No recovery is pending.", "目前没有人在找回。")
     said = say(
-        "{name} has begun a recovery: the key with the check number {check} counts from {time}.",
+        "{name} has started a recovery: the key with the verification code {check} takes effect on {time}.",
         "{name} 已发起找回：校验码为 {check} 的密钥将于 {time} 生效。",
         name=name_of(parse_address(waiting["begunBy"])[1]),
         check=", ".join(map(compute_check_number, list_policy_keys(waiting["policy"]))),

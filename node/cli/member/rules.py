@@ -16,30 +16,35 @@ from node.common.i18n.shared_messages import NOTHING_PROPOSED
 from protocol.contracts.voting import proposals as voting
 from protocol.contracts.voting.hearings import NO_DOCUMENT
 
-rules_app = App(name="rules", help="Newer rules that this software has: see them, put them to the vote.")
+rules_app = App(
+    name="rules", help="View the contract upgrades included in this software, and put them to a vote."
+)
 NAMED_IN_TITLE = 5
 """Subjects: a title has 128 bytes."""
 
 
 @rules_app.default
 def show() -> None:
-    """Show which newer rules this software has, and what they change."""
+    """Show the contract upgrades included in this software, and what they change."""
     session.terminal.show(*report_newer(list_newer(session.client().call), say))
 
 
 @rules_app.command
 def propose(*, dry_run: bool = False) -> None:
-    """Put all newer rules to the members' vote.
+    """Put all available contract upgrades to a members' vote.
 
     Args:
-        dry_run: Sign and send nothing; show what would happen.
+        dry_run: Show what would happen, without signing or sending anything.
     """
     actor = open_actor()
     wanted = [one.contract for one in list_newer(actor.client.call) if not one.is_decided]
     if not wanted:
         raise Failure(
             NOTHING_PROPOSED,
-            Bilingual("all rules of this software run or are decided.", "这个软件里的规则都已生效或已通过。"),
+            Bilingual(
+                "all contract upgrades in this software are already in effect or approved.",
+                "这个软件里的规则都已生效或已通过。",
+            ),
             Bilingual("see: coop rules", "请看：coop rules"),
             "cli.nothing",
         )
@@ -64,7 +69,7 @@ def _check_not_proposed(client: RpcClient, program: bytes) -> None:
                     raise Failure(
                         NOTHING_PROPOSED,
                         Bilingual(
-                            "proposal {number} asks for the same.",
+                            "proposal {number} already proposes the same.",
                             "提案 {number} 的内容与这项相同。",
                             number=number,
                         ),

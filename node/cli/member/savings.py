@@ -21,13 +21,13 @@ from node.common.parsing import read_amount
 from protocol.addresses import format_address
 from protocol.contracts.savings.records import ADDRESS_OF, Basis, ProductKind
 
-savings_app = App(name="savings", help="Savings: what you put aside, and what it earns.")
+savings_app = App(name="savings", help="Manage your savings accounts and see the interest that they earn.")
 KINDS = {
     ProductKind.ON_DEMAND: ("on demand", "活期"),
     ProductKind.WITH_NOTICE: ("{noticeDays} days' notice", "提前 {noticeDays} 天通知"),
     ProductKind.FOR_A_TERM: ("for {termDays} days", "定期 {termDays} 天"),
     ProductKind.REGULAR: (
-        "in months with {monthly} put aside, from the day it is there",
+        "for months in which {monthly} is deposited, from the day that amount is reached",
         "每月须存满 {monthly}，存满之日起当月计息",
     ),
     ProductKind.OF_A_GROUP: ("on demand, for groups", "活期，限团体"),
@@ -54,7 +54,7 @@ def _act(name: str, texts: list[str], dry_run: bool) -> None:
 
 @savings_app.command
 def products() -> None:
-    """List what members can save in, and what it earns a year."""
+    """List the savings products and their annual interest rates."""
     client = session.client()
     words = open_words(client, session.home.chain().genesis)
     rows = client.call("savings_products")["value"]
@@ -63,7 +63,9 @@ def products() -> None:
         rates = client.call("savings_rates", product=row["product"])["value"][0]["rates"]
         row["rates"] = rates
         lines.append(f"{row['product']:>3}  {pad(show_line(row['name']), 20)} {_describe(row, rates, words)}")
-    session.terminal.show(rows, "\n".join(lines) or say("there are none yet", "本社还没有开办存款"))
+    session.terminal.show(
+        rows, "\n".join(lines) or say("there are no loan products yet", "本社还没有开办存款")
+    )
 
 
 def _describe(row: dict[str, Any], rates: list[int], words: Words) -> str:
@@ -82,59 +84,59 @@ def _describe(row: dict[str, Any], rates: list[int], words: Words) -> str:
 
 @savings_app.command(name="open")
 def open_account(product: int, amount: str, /, *, dry_run: bool = False) -> None:
-    """Open an account with a first deposit; also for a term.
+    """Open a savings account or term deposit with an initial deposit.
 
     Args:
-        product: Number: see coop savings products.
+        product: Product number; see coop savings products.
         amount: As in 100 or 100.50.
-        dry_run: Sign and send nothing; show what would happen.
+        dry_run: Show what would happen, without signing or sending anything.
     """
     _act("savings.open", [str(product), amount], dry_run)
 
 
 @savings_app.command
 def deposit(account: int, amount: str, /, *, dry_run: bool = False) -> None:
-    """Put more aside."""
+    """Deposit money into a savings account."""
     _act("savings.deposit", [str(account), amount], dry_run)
 
 
 @savings_app.command
 def withdraw(account: int, amount: str, /, *, dry_run: bool = False) -> None:
-    """Take money back."""
+    """Withdraw money from a savings account."""
     _act("savings.withdraw", [str(account), amount], dry_run)
 
 
 @savings_app.command
 def notice(account: int, amount: str, /, *, dry_run: bool = False) -> None:
-    """Give notice of a withdrawal, where the product asks for it, in place of an older one."""
+    """Give notice of a withdrawal, if the product requires it; this replaces any earlier notice."""
     actor = open_actor()
     receipt = _run(actor, "savings.give_notice", [str(account), amount], dry_run)
     done = describe_receipt(receipt, actor.words)[-1]
-    said = say("From {day} on.", "{day}起可取。", day=show_day(receipt["results"][0]))
+    said = say("Available from {day}.", "{day}起可取。", day=show_day(receipt["results"][0]))
     session.terminal.show(receipt, f"{said}\n{done}")
 
 
 @savings_app.command
 def wait(account: int, amount: str, /, *, dry_run: bool = False) -> None:
-    """Let a withdrawal wait until enough is liquid; 0 takes it back.
+    """Queue a withdrawal until there is enough liquidity; an amount of 0 cancels it.
 
     Args:
-        account: Number: see coop savings show.
-        amount: All that is to wait, in place of what waited before.
-        dry_run: Sign and send nothing; show what would happen.
+        account: Savings account number; see coop savings show.
+        amount: Total amount to queue, replacing any amount queued before.
+        dry_run: Show what would happen, without signing or sending anything.
     """
     _act("savings.queue_exit", [str(account), amount], dry_run)
 
 
 @savings_app.command(name="break")
 def break_term(account: int, /, *, dry_run: bool = False) -> None:
-    """Take a term deposit back, with its interest; before its end less the part that is lost."""
+    """Withdraw a term deposit with its interest; part of the interest is forfeited before maturity."""
     _act("savings.end_term", [str(account)], dry_run)
 
 
 @savings_app.command
 def close(account: int, /, *, dry_run: bool = False) -> None:
-    """Close an account with all that it has earned."""
+    """Close a savings account, and receive its balance and all interest earned."""
     _act("savings.close", [str(account)], dry_run)
 
 
@@ -142,15 +144,16 @@ def close(account: int, /, *, dry_run: bool = False) -> None:
 def order(
     account: int, amount: str, first: str, /, *, every: str = "month", until: str = "", dry_run: bool = False
 ) -> None:
-    """Let the chain put something aside for you again and again; see also coop order list and cancel.
+    """Set up a recurring deposit; see also coop order list and cancel.
 
     Args:
-        account: Number: see coop savings show.
-        amount: Of each deposit.
-        first: Date of the first one, as in 2030-01-31T09:00; the 31st of shorter months is their last day.
+        account: Savings account number; see coop savings show.
+        amount: Amount of each deposit.
+        first: Date of the first payment, such as 2030-01-31T09:00; in shorter months, the 31st means the last
+            day.
         every: once, day, week or month.
-        until: Date of the last one; without end if not said.
-        dry_run: Sign and send nothing; show what would happen.
+        until: Date of the last payment. Default: no end date.
+        dry_run: Show what would happen, without signing or sending anything.
     """
     words, unit = open_actor().words, read_unit(every)
     kept = ask(words.client, "savings_account", account=account)
@@ -188,10 +191,10 @@ def order(
 
 @savings_app.command
 def show(member: str = "", /) -> None:
-    """Show your accounts, or those of another member.
+    """Show your savings accounts, or those of another member.
 
     Args:
-        member: Contact, address or number; you without it.
+        member: Contact, address or member number. Default: your own account.
     """
     client, chain = session.client(), session.home.chain()
     words = open_words(client, chain.genesis)
@@ -202,7 +205,7 @@ def show(member: str = "", /) -> None:
     ]:
         number = own["member"]
     else:
-        session.terminal.show([], say("no savings yet: you are no member yet", "还没有存款：您还不是社员"))
+        session.terminal.show([], say("no savings yet: you are not a member yet", "还没有存款：您还不是社员"))
         return
     rows = client.call("savings_accounts", member=number)["value"]
     lines = []
@@ -211,7 +214,7 @@ def show(member: str = "", /) -> None:
         lines += _show_account(row, product, words)
         if row["matures"]:
             lines.append(_say_rate(row["account"], number, words))
-    session.terminal.show(rows, "\n".join(lines) or say("nothing is saved", "还没有存款"))
+    session.terminal.show(rows, "\n".join(lines) or say("no savings", "还没有存款"))
 
 
 def _say_rate(account: int, member: int, words: Words) -> str:
@@ -224,7 +227,9 @@ def _say_rate(account: int, member: int, words: Words) -> str:
     )
     rates = say(", ", "、").join(map(show_percent, own["rates"]))
     if own["isRateFixed"]:
-        return say("  rate     {rates} a year, until it ends", "  年利率   {rates}，到期前不变", rates=rates)
+        return say(
+            "  rate     {rates} a year, fixed until maturity", "  年利率   {rates}，到期前不变", rates=rates
+        )
     return say(
         "  rate     {rates} a year; the co-op can change it", "  年利率   {rates}，本社可以调整", rates=rates
     )
@@ -241,13 +246,13 @@ def _show_account(row: dict[str, Any], product: dict[str, Any], words: Words) ->
     ]
     if product["kind"] == ProductKind.REGULAR:
         sums = {"put": money(row["putIn"]), "due": money(product["monthly"])}
-        lines.append(say("  month    {put} of {due} put aside", "  本月     已存 {put}，应存 {due}", **sums))
+        lines.append(say("  month    {put} of {due} deposited", "  本月     已存 {put}，应存 {due}", **sums))
     if row["matures"]:
-        lines.append(say("  ends     ", "  到期     ") + show_day(row["matures"]))
+        lines.append(say("  matures  ", "  到期     ") + show_day(row["matures"]))
     for field, said in MARKS.items():
         if int(row[field]):
             since = (
-                say(" from {day} on", "，{day}起可取", day=show_day(row["noticeDay"]))
+                say(" from {day}", "，{day}起可取", day=show_day(row["noticeDay"]))
                 if field == "notice"
                 else ""
             )
@@ -257,10 +262,10 @@ def _show_account(row: dict[str, Any], product: dict[str, Any], words: Words) ->
 
 @savings_app.command
 def statement(account: int, /, *, limit: int = 20) -> None:
-    """Show what was posted to a savings account, newest first, with the balance after it.
+    """Show a savings account's entries, newest first, with a running balance.
 
     Args:
-        account: Number: see coop savings show.
-        limit: Most lines.
+        account: Savings account number; see coop savings show.
+        limit: Maximum number of entries.
     """
     show_statement(savings=account, limit=limit)

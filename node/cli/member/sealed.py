@@ -53,21 +53,21 @@ def read_choice(text: str) -> str:
         if fold_name(text) in (choice, chinese, str(_NUMBERS[choice])):
             return choice
     raise Failure(
-        Bilingual("This is no ballot.", "看不出您投的是什么票。"),
+        Bilingual("This is not a valid ballot.", "看不出您投的是什么票。"),
         Bilingual("{text!r}.", "{text!r}。", text=text[:20]),
-        Bilingual("say yes, no or abstain", "请写赞成、反对或弃权"),
+        Bilingual("enter yes, no or abstain", "请写赞成、反对或弃权"),
         "cli.usage",
         Exit.USAGE,
     )
 
 
 def seal(proposal: int, choice: str, /, *, dry_run: bool = False) -> None:
-    """Leave a sealed ballot. Any command on this machine opens it after the vote; a calendar file says when.
+    """Cast a sealed ballot. Any command run here after the vote reveals it; a calendar file shows when.
 
     Args:
         proposal: Its number.
         choice: yes, no or abstain.
-        dry_run: Sign and send nothing; show what would happen.
+        dry_run: Show what would happen, without signing or sending anything.
     """
     choice, actor, salt = read_choice(choice), open_actor(), secrets.token_bytes(32)
     words, found = actor.words, actor.client.call("gov_get", proposal=proposal)
@@ -79,7 +79,9 @@ def seal(proposal: int, choice: str, /, *, dry_run: bool = False) -> None:
     def keep() -> None:
         ballots = [*_load_ballots(file), (choice, salt.hex())]
         task = say(
-            "Open your ballot on {title}: coop vote open {n}", "请拆封{title}的票：coop vote open {n}", **told
+            "Reveal your ballot on {title}: coop vote open {n}",
+            "请拆封{title}的票：coop vote open {n}",
+            **told,
         )
         appointment = write_appointment(f"{file.name}@{actor.genesis.name}", task, opens, closes, words.now)
         with disk_errors("member.disk", Bilingual("save the file", "保存文件")):
@@ -91,7 +93,8 @@ def seal(proposal: int, choice: str, /, *, dry_run: bool = False) -> None:
             )
 
     said = say(
-        "Seal {en} on proposal {n} {title}. After the vote this machine opens it, for all to see.",
+        "Cast a sealed ballot ({en}) on proposal {n} {title}. After voting ends, this machine reveals it for "
+        "all to see.",
         "将对 {n} 号提案{title}密封一张{zh}票。截止后本机会拆封公开，不是无记名投票。",
         **told,
     )
@@ -101,9 +104,8 @@ def seal(proposal: int, choice: str, /, *, dry_run: bool = False) -> None:
         show_receipt(receipt, words)
         return
     then = say(
-        "It counts only if it is opened from {opens} to {closes}.\n"
-        "  Any coop command on this machine does it then, or: coop vote open {n}\n"
-        "  For your calendar: {file}",
+        "It counts only if it is revealed between {opens} and {closes}.\n  Any coop command on this machine "
+        "reveals it during that time, or run: coop vote open {n}\n  For your calendar: {file}",
         "须在 {opens} 至 {closes} 拆封，不拆封不计赞成或反对。\n"
         "  到时在本机输入任何 coop 命令都会拆封，例如：coop vote open {n}\n  日历提醒：{file}",
         opens=words.show_time(opens),
@@ -118,16 +120,16 @@ def seal(proposal: int, choice: str, /, *, dry_run: bool = False) -> None:
 
 
 def open_ballot(proposal: int, /, *, dry_run: bool = False) -> None:
-    """Open your sealed ballot, once the vote has ended.
+    """Reveal your sealed ballot after voting has ended.
 
     Args:
         proposal: Its number.
-        dry_run: Sign and send nothing; show what would happen.
+        dry_run: Show what would happen, without signing or sending anything.
     """
     actor = open_actor()
     opened = _ballot_file(actor, proposal).with_suffix(".opened")
     if opened.exists():
-        session.terminal.note(say("Your ballot is open already.", "您的票已经拆封。"))
+        session.terminal.note(say("Your ballot has already been revealed.", "您的票已经拆封。"))
         show_receipt(read_json_file(opened, dict[str, Any]), actor.words)
     else:
         show_receipt(_reveal(actor, proposal, dry_run=dry_run), actor.words)
@@ -137,13 +139,13 @@ def _reveal(actor: Actor, proposal: int, *, dry_run: bool = False) -> dict[str, 
     """Open a ballot, and keep the receipt for whoever asks to open it later."""
     file = _ballot_file(actor, proposal)
     refused = Failure(
-        Bilingual("Your ballot cannot be opened here.", "您的票不能在这里拆封。"),
+        Bilingual("Your ballot cannot be revealed here.", "您的票不能在这里拆封。"),
         Bilingual(
-            "this machine has sealed none for proposal {proposal}.",
+            "no sealed ballot on proposal {proposal} was cast from this machine.",
             "本机没有为提案 {proposal} 投过密封票。",
             proposal=proposal,
         ),
-        Bilingual("open it where you sealed it", "请在当时投票的那台设备上拆封"),
+        Bilingual("reveal it on the machine where you cast it", "请在当时投票的那台设备上拆封"),
         "cli.nothing",
     )
     for choice, salt in reversed(_load_ballots(file)):  # The newest may never have reached the chain.
@@ -174,7 +176,7 @@ def open_due_ballots() -> None:
         except (Failure, OperationError, OSError) as failure:
             session.terminal.note(
                 say(
-                    "A sealed ballot waits ({name}): {why}",
+                    "A sealed ballot is waiting to be revealed ({name}): {why}",
                     "还有一张密封票等待拆封（{name}）：{why}",
                     name=path.stem,
                     why=session.terminal.translate(getattr(failure, "what", str(failure))),
@@ -197,13 +199,13 @@ def _follow(reminder: Reminder, path: Path) -> str:
     if found["state"] != "open" or words.now >= compute_closing(found):
         path.unlink(missing_ok=True)
         return say(
-            "This machine did not open the ballot of {key} on proposal {n}; the time ended on {closes}.",
+            "This machine did not reveal the ballot of {key} on proposal {n}; the deadline was {closes}.",
             "本机没有拆封 {key} 对 {n} 号提案的票，已在 {closes} 截止。",
             **told,
         )
     if session.home.keyring.entry(key).encrypted:
         task = say(
-            "The sealed ballot of {key} must be opened before {closes}: coop --as {key} vote open {n}",
+            "The sealed ballot of {key} must be revealed before {closes}: coop --as {key} vote open {n}",
             "{key} 的密封票须在 {closes} 之前拆封：coop --as {key} vote open {n}",
             **told,
         )
@@ -217,7 +219,7 @@ def _follow(reminder: Reminder, path: Path) -> str:
             return ""
         _reveal(actor, number)
     return say(
-        "Opened the sealed ballot of {key} on proposal {n}.", "已拆封 {key} 对 {n} 号提案的票。", **told
+        "Revealed the sealed ballot of {key} on proposal {n}.", "已拆封 {key} 对 {n} 号提案的票。", **told
     )
 
 

@@ -41,12 +41,13 @@ _VOTES: Final = {"yes": Vote.YES, "no": Vote.NO, "abstain": Vote.ABSTAIN}
 
 
 def vote_secretly(proposal: int, /, *choice: str, dry_run: bool = False) -> None:
-    """Vote secretly: with your choice it asks for a token; once that is signed, without, it hands it in.
+    """Cast a secret ballot: run this with your choice to request a token, then with no choice once it is
+    signed.
 
     Args:
         proposal: Its number.
-        choice: yes, no or abstain; in an election the members who stand, the best first.
-        dry_run: Sign and send nothing; show what would happen.
+        choice: yes, no or abstain; in an election, the candidates in order of preference.
+        dry_run: Show what would happen, without signing or sending anything.
     """
     actor = open_actor()
     moduli = [int(clerk["modulus"], 16) for clerk in _ask_poll(actor.client, proposal)["clerks"]]
@@ -73,8 +74,8 @@ def _ask_token(
     except ValueError:
         raise _refuse(SecretError.CLERK, "voting.clerk_key") from None
     said = say(
-        "Ask for the token of a secret ballot on proposal {n}: {choice}. It cannot be changed.\n"
-        "That you take part is public; who sees your token sees your vote.",
+        "Request a token for a secret ballot on proposal {n}: {choice}. It cannot be changed.\nThe fact that "
+        "you take part is public; anyone who sees your token can see your vote.",
         "将领取 {n} 号提案的无记名票，选择：{choice}。领票后不能更改。\n"
         "您参加了投票是公开的；看到票号的人就知道您投了什么。",
         n=proposal,
@@ -89,7 +90,7 @@ def _ask_token(
     show_receipt(receipt, actor.words)
     session.terminal.note(
         say(
-            "You have not voted yet. Once the clerks have signed, on this machine: coop vote secret {n}",
+            "You have not voted yet. Once the clerks have signed, run on this machine: coop vote secret {n}",
             "票还没有投出。监票人签名后，请在本机输入：coop vote secret {n}",
             n=proposal,
         )
@@ -105,15 +106,17 @@ def _hand_in(actor: Actor, proposal: int, moduli: list[int], *, dry_run: bool) -
         raise _refuse(SecretError.SECRET, "voting.token")
     if len(signed) < len(moduli):
         raise Failure(
-            Bilingual("Your ballot cannot be handed in yet.", "这张票还不能投。"),
+            Bilingual("Your ballot cannot be submitted yet.", "这张票还不能投。"),
             Bilingual(
-                "{n} of {of} clerks have signed; tokens wait for {who}.",
+                "{n} of {of} clerks have signed; tokens are waiting for {who}.",
                 "{of} 位监票人中已有 {n} 位签名，还在等 {who}。",
                 who=join_messages(_list_awaited(actor.client, proposal)),
                 n=len(signed),
                 of=len(moduli),
             ),
-            Bilingual("type the same later; coop due says when", "请稍后再输入一次；可以这样查看：coop due"),
+            Bilingual(
+                "run the command again later; coop due shows when", "请稍后再输入一次；可以这样查看：coop due"
+            ),
             "vote.unsigned",
         )
     numbers, genesis_hash = [bytes.fromhex(one[2:]) for one in signed], actor.genesis.compute_hash()
@@ -122,11 +125,12 @@ def _hand_in(actor: Actor, proposal: int, moduli: list[int], *, dry_run: bool) -
         raise _refuse(SecretError.TOKEN, "voting.signature")
     client = _open_stranger()
     if dry_run:
-        said = say("{url} would get your ballot.", "这张票将交给 {url}；现在没有提交。", url=client.url)
+        said = say("{url} would receive your ballot.", "这张票将交给 {url}；现在没有提交。", url=client.url)
     else:
         client.call("gov_castSecret", ballot=to_hex(codec.encode((proposal, to_value(ballot)))))
         said = say(
-            "{url} has your ballot, and will cast it among others. See that it counts: coop vote count {n}",
+            "{url} has your ballot, and will cast it together with others. To check that it is counted: coop "
+            "vote count {n}",
             "{url} 已收下这张票，会和别人的票一起投入。查看是否计入：coop vote count {n}",
             url=client.url,
             n=proposal,
@@ -148,7 +152,8 @@ def _open_stranger() -> RpcClient:
     others = [url for url in (connection.url, *connection.others) if url != asked]
     if not others:
         warning = say(
-            "Warning: this node could note who connects. With several known, another one gets the ballot.",
+            "Warning: this node could log who connects. If you are connected to several nodes, the ballot "
+            "goes to another one.",
             "注意：这台服务器可能记下是谁连接的。连接了多台服务器时，票会交给另一台。",
         )
         session.terminal.note(warning)
@@ -161,11 +166,12 @@ def _load_tokens(account: str, proposal: int) -> Iterator[BlindedBallot]:
 
 
 def serve_as_clerk(proposal: int, /, *, dry_run: bool = False) -> None:
-    """As a clerk of a secret vote: give a key first, then sign the tokens that wait; at last wipe the key.
+    """Serve as clerk of a secret vote: first publish a key, then sign pending tokens, and finally erase the
+    key.
 
     Args:
         proposal: Its number.
-        dry_run: Sign and send nothing; show what would happen.
+        dry_run: Show what would happen, without signing or sending anything.
     """
     actor = open_actor()
     clerks = _ask_poll(actor.client, proposal)["clerks"]
@@ -174,13 +180,14 @@ def serve_as_clerk(proposal: int, /, *, dry_run: bool = False) -> None:
     if actor.client.call("gov_get", proposal=proposal)["state"] not in ("draft", "open"):
         if file.exists() and not dry_run:
             wipe(file)
-        said = say("The vote is over, and its key is needed no more.", "表决已经结束，监票密钥不再需要。")
+        said = say("The vote is over, and its key is no longer needed.", "表决已经结束，监票密钥不再需要。")
         session.terminal.show({"signed": 0}, said)
     elif place is None:
         key = read_json_file(file, ClerkKey) if file.exists() else ClerkKey.draw()
         call = secret_ballots.be_clerk.instruction(actor.address, proposal, _write_modulus(key, file))
         said = say(
-            "Be a clerk of proposal {n}. No ballot counts until you have signed its token on this machine.",
+            "Act as a clerk for proposal {n}. No ballot counts until you have signed its token on this "
+            "machine.",
             "将担任 {n} 号提案的监票人。每张票都须由您在本机签名才有效。",
             n=proposal,
         )
@@ -217,7 +224,7 @@ def _sign_tokens(actor: Actor, proposal: int, place: int, key: ClerkKey, *, dry_
         call = secret_ballots.sign_tokens.instruction(actor.address, proposal, tuple(signed))
         act(actor, (call,), said=say("Sign {n} tokens.", "将为 {n} 张票签名。", n=len(signed)))
     texts = (
-        ("Tokens that wait: {n}", "等待签名的票：{n} 张")
+        ("Tokens awaiting signature: {n}", "等待签名的票：{n} 张")
         if dry_run
         else ("Tokens signed: {n}", "已签名：{n} 张")
     )
@@ -231,14 +238,14 @@ def _prove_request(actor: Actor, proposal: int, place: int, waiting: dict[str, A
     try:
         _, value, _ = check_record_proof(proof, key, session.home.epochs())
         if value is None:
-            raise Rejected(Code.BAD_PROOF, Bilingual("no such token was asked for", "没有人领过这张票"))
+            raise Rejected(Code.BAD_PROOF, Bilingual("no such token was requested", "没有人领过这张票"))
     except Rejected as rejected:
         raise failure_of_rejection(rejected, session.terminal.language) from None
     return decode_row(UNSIGNED, value).number
 
 
 def count_secret(proposal: int, /) -> None:
-    """Count the ballots of a secret vote again on this machine, and find your own among them.
+    """Recount the ballots of a secret vote on this machine, and check that yours is among them.
 
     Args:
         proposal: Its number.
@@ -250,7 +257,7 @@ def count_secret(proposal: int, /) -> None:
     tally = client.call("voting_tally", proposal=proposal, at=at)["value"]
     election = client.call("voting_election", proposal=proposal, at=at)["value"]
     head = say(
-        "{askers:,} asked for a token, {n:,} ballots are cast",
+        "{askers:,} requested a token, {n:,} ballots have been cast",
         "{askers:,} 位领票，已投 {n:,} 张",
         n=len(ballots),
         askers=poll["askers"],
@@ -279,9 +286,11 @@ def count_secret(proposal: int, /) -> None:
         say("Your ballot is among them.", "您的票在其中。")
         if own
         else say("No ballot of yours is among them.", "其中没有您的票。"),
-        say("The books say the same.", "与账本一致。")
+        say("This agrees with the ledger.", "与账本一致。")
         if is_sound
-        else say("The books say otherwise, or ballots were added.", "与账本不一致，或有人加了票。"),
+        else say(
+            "This does not agree with the ledger, or ballots were added.", "与账本不一致，或有人加了票。"
+        ),
     ]
     shown = {
         "askers": poll["askers"],

@@ -11,10 +11,10 @@ from node.gateway.page_files import load_page
 
 
 def verify_page(*urls: str) -> None:
-    """Compare each file of the page that gateways serve with that of this program.
+    """Compare each file of the web page that gateways serve with the copy included in `coop`.
 
     Args:
-        urls: Gateways; those of coop connect without any.
+        urls: Gateway URLs. Default: those set with coop connect.
     """
     if not urls:
         connection = Connection(session.rpc) if session.rpc else session.home.connection()
@@ -26,7 +26,7 @@ def verify_page(*urls: str) -> None:
         if other is not None:
             differences.append(
                 Bilingual(
-                    "{url} serves another {other}.", "{url} 提供的 {other} 不一样。", url=url, other=other
+                    "{url} serves a different {other}.", "{url} 提供的 {other} 不一样。", url=url, other=other
                 )
             )
     if differences:
@@ -34,8 +34,8 @@ def verify_page(*urls: str) -> None:
             Bilingual("This is not the page of this release.", "这不是本版本的页面。"),
             join_messages(differences, "\n", "\n"),
             Bilingual(
-                "compare the versions with coop nodes; if they are equal, sign nothing there and tell the "
-                "board",
+                "compare the versions with coop nodes; if they are the same, do not sign anything there, and "
+                "tell the board",
                 "请用 coop nodes 比较版本。如果版本相同，不要在那里签名，并告诉理事会",
             ),
             "page.differs",

@@ -14,7 +14,7 @@ from protocol.contracts import grants
 from protocol.contracts.periods import Period, Unit
 from protocol.money import SECONDS_PER_DAY
 
-sponsor_app = App(name="sponsor", help="Pay for the gas of somebody else's programs.")
+sponsor_app = App(name="sponsor", help="Pay for the gas of another account's transactions.")
 
 GAS: Final = 100_000
 """Some twelve payments."""
@@ -31,14 +31,14 @@ def give(
     until: str = "",
     dry_run: bool = False,
 ) -> None:
-    """Let somebody use your free gas: coop --sponsor YOU ...
+    """Let another account use your free gas, with: coop --sponsor YOU ...
 
     Args:
         who: Contact or address.
-        gas: How much in each period.
+        gas: Amount of gas per period.
         every: once, day, week or month.
-        until: Last day; without end if not said.
-        dry_run: Sign and send nothing; show what would happen.
+        until: Last day of validity. Default: no end date.
+        dry_run: Show what would happen, without signing or sending anything.
     """
     actor = open_actor()
     words = actor.words
@@ -61,7 +61,7 @@ def give(
 
 @sponsor_app.command(name="list")
 def list_sponsored() -> None:
-    """List for whom you pay, and who pays for you."""
+    """List the accounts that you sponsor and those that sponsor you."""
     actor = open_actor()
     me = actor.account
     numbers = [
@@ -87,12 +87,12 @@ def list_sponsored() -> None:
         )
         for row in rows
     ]
-    session.terminal.show(rows, "\n".join(lines) or say("nobody pays for anybody", "没有代付"))
+    session.terminal.show(rows, "\n".join(lines) or say("no sponsorships", "没有代付"))
 
 
 @sponsor_app.command
 def end(grant: int, /, *, dry_run: bool = False) -> None:
-    """End a grant of gas, by whoever gave it or has it."""
+    """End a gas grant, as its grantor or its grantee."""
     actor = open_actor()
     call = actor.words.read_call("grants.revoke", [str(grant)], actor.address)
     show_receipt(act(actor, (call,), dry_run=dry_run), actor.words)

@@ -53,16 +53,16 @@ def show_statement(
     savings: int | None = None,
     of: str = "",
 ) -> None:
-    """Show what was posted to your balance, newest first, with the balance after it.
+    """Show your current account's entries, newest first, with a running balance.
 
     Args:
-        currency: Its symbol; the first currency of the chain without it.
-        limit: Most lines, 1 to 200.
-        verify: Fetch the whole statement and check it on this machine; oldest first, by days.
+        currency: Currency symbol. Default: the chain's first currency.
+        limit: Maximum number of entries, from 1 to 200.
+        verify: Fetch the whole statement and verify it on this machine; it is shown by day, oldest first.
         from_day: First day, such as 2026-07-01.
         to_day: Last day.
-        savings: Number of a savings account, in place of your balance.
-        of: For auditors: contact or address of another member; name days of your engagement.
+        savings: Number of a savings account to use instead of your current account.
+        of: For auditors: contact or address of another member. Give dates that your engagement covers.
     """
     limit = read_number(min(limit, PAGE_ROWS), 1, PAGE_ROWS, "--limit")
     account, place, days = _open_account(currency, savings, from_day, to_day, of)
@@ -77,7 +77,7 @@ def show_statement(
     if older and (from_day or limit == PAGE_ROWS):
         session.terminal.note(
             say(
-                "{count:,} more before these; all of them: --verify",
+                "{count:,} earlier entries; to see them all, add --verify",
                 "前面还有 {count:,} 笔，查看全部请加：--verify",
                 count=older,
             )
@@ -94,15 +94,15 @@ def export_statement(
     out: Path | None = None,
     savings: int | None = None,
 ) -> None:
-    """Write your statement for other programs, from rows that are checked on this machine.
+    """Export your statement for other software, from entries verified on this machine.
 
     Args:
         form: csv, xlsx, camt053, beancount or ofx.
-        currency: Its symbol; the first currency of the chain without it.
+        currency: Currency symbol. Default: the chain's first currency.
         from_day: First day, such as 2026-07-01.
         to_day: Last day.
-        out: File to write; to the screen without it.
-        savings: Number of a savings account, in place of your balance.
+        out: File to write. Default: standard output.
+        savings: Number of a savings account to use instead of your current account.
     """
     from node.client.exports.formats import FORMS
 
@@ -114,7 +114,7 @@ def export_statement(
         raise Failure(
             Bilingual("Nothing was exported.", "没有导出。"),
             Bilingual("a workbook cannot be shown on the screen.", "工作簿不能显示在屏幕上。"),
-            Bilingual("name a file: --out statement.xlsx", "请指定文件：--out statement.xlsx"),
+            Bilingual("specify a file: --out statement.xlsx", "请指定文件：--out statement.xlsx"),
             "cli.usage",
             Exit.USAGE,
         )
@@ -140,7 +140,7 @@ def export_statement(
     save_export(out, text)
     session.terminal.show(
         {"rows": rows, "file": str(out)},
-        say("{rows:,} rows in {file}", "已把 {rows:,} 笔写入 {file}", rows=rows, file=out),
+        say("{rows:,} entries written to {file}", "已把 {rows:,} 笔写入 {file}", rows=rows, file=out),
     )
 
 
@@ -227,12 +227,12 @@ def _show_proven(statement: ProvenStatement, export: AccountExport, place: Place
         format_amount(minor, asset.decimals, asset.symbol) for minor in (export.opening, export.closing)
     ]
     lines = [
-        say("opening {amount} on {day}", "{day} 期初余额 {amount}", amount=opening, day=first),
+        say("opening balance {amount} on {day}", "{day} 期初余额 {amount}", amount=opening, day=first),
         _show_rows(list(export.postings), place),
-        say("closing {amount} on {day}", "{day} 期末余额 {amount}", amount=closing, day=last),
+        say("closing balance {amount} on {day}", "{day} 期末余额 {amount}", amount=closing, day=last),
         say(
-            "All {rows:,} rows of the account are proven by its record at height {height:,} of {day}, "
-            "signed by {signers}.",
+            "All {rows:,} entries of the account are verified against its record at height {height:,} on "
+            "{day}, signed by {signers}.",
             "全部 {rows:,} 笔已核对，截至 {day}（区块 {height:,}），由 {signers} 签名确认。",
             rows=len(statement.postings),
             height=place.height,

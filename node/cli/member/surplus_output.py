@@ -40,7 +40,7 @@ def describe_part(actor: Actor, part: dict[str, Any], checked: Checked) -> str:
         *_say_checks(part, checked),
         int(part["waits"])
         and say(
-            "{amount} wait for you: coop year claim",
+            "{amount} is waiting for you to collect: coop year claim",
             "还有 {amount} 等您领取：coop year claim",
             amount=money(int(part["waits"])),
         ),
@@ -60,7 +60,7 @@ def _say_state(actor: Actor, part: dict[str, Any], checked: Checked) -> str:
             members=", ".join(map(str, part["members"])) or "-",
         )
     heading = say(
-        "Surplus of {year}, plan {plan}: ",
+        "Surplus of {year}, distribution plan {plan}: ",
         "{year} 年度盈余分配，{plan} 号方案：",
         year=plan.terms.year,
         plan=part["plan"],
@@ -76,7 +76,7 @@ def _say_state(actor: Actor, part: dict[str, Any], checked: Checked) -> str:
     vote = actor.client.call("gov_get", proposal=proposal)
     if vote["state"] == "passed":
         return heading + say(
-            "passed; it is paid from {time} on.",
+            "passed; it will be paid from {time}.",
             "已通过，{time} 起发放。",
             time=actor.words.show_time(vote["ready"]),
         )
@@ -91,7 +91,7 @@ def _say_state(actor: Actor, part: dict[str, Any], checked: Checked) -> str:
 def _say_outcome(part: dict[str, Any], plan: Plan, rows: list[Row], money: Money) -> str:
     days = [row["paidDay"] for row in part["rows"]]
     if not rows:
-        return say("It has nothing for you.", "这个方案中没有您的份额。")
+        return say("Nothing is allocated to you.", "这个方案中没有您的份额。")
     gross, tax, kept, paid = (
         money(sum(getattr(row, name) for row in rows)) for name in ("gross", "tax", "kept", "paid")
     )
@@ -104,7 +104,7 @@ def _say_outcome(part: dict[str, Any], plan: Plan, rows: list[Row], money: Money
             gross=gross,
             tax=tax,
         )
-        of_it = say(" and {kept} kept as shares", "，转为股金 {kept}", kept=kept) if has_kept else ""
+        of_it = say(" and {kept} retained as shares", "，转为股金 {kept}", kept=kept) if has_kept else ""
         return slip + of_it + say(", is {paid}.", "，实付 {paid}。", paid=paid)
     where, number = part["destination"]["where"], part["destination"]["number"]
     if where == Where.SAVINGS and number not in part["savings"]:
@@ -112,15 +112,19 @@ def _say_outcome(part: dict[str, Any], plan: Plan, rows: list[Row], money: Money
     place = {
         Where.SAVINGS: say("savings account {n}", "{n} 号存款账户", n=number),
         Where.SHARES: say(
-            "shares of class {n}, or your free balance if you may hold no more",
+            "shares of class {n}, or your current account if you have reached the holding limit",
             "第 {n} 类股金（超过持股上限则转入可用余额）",
             n=number,
         ),
-    }.get(where, say("free balance", "可用余额"))
-    start = "" if plan.state >= PlanState.DECLARED else say("If members say yes, ", "如果表决通过，")
-    more = say(", and {kept} are kept as shares", "，另有 {kept} 转为股金", kept=kept) if has_kept else ""
+    }.get(where, say("current account", "可用余额"))
+    start = "" if plan.state >= PlanState.DECLARED else say("If the members approve, ", "如果表决通过，")
+    more = (
+        say(", and {kept} will be retained as shares", "，另有 {kept} 转为股金", kept=kept)
+        if has_kept
+        else ""
+    )
     return say(
-        "{start}{paid} come into your {place}{more}. Elsewhere: coop year into",
+        "{start}{paid} will be paid into your {place}{more}. To choose another account: coop year into",
         "{start}{paid} 将转入您的{place}{more}。改到别处：coop year into",
         start=start,
         paid=paid,
@@ -134,10 +138,11 @@ def _say_checks(part: dict[str, Any], checked: Checked) -> list[str]:
         return session.terminal.translate(join_messages(map(show_line, names)))
 
     unchecked = [checked.plan.terms.lines[number - 1].name for number in checked.unchecked]
-    but = say(" but for: {names}", "（{names} 除外）", names=join(unchecked)) if unchecked else ""
+    but = say(" except for: {names}", "（{names} 除外）", names=join(unchecked)) if unchecked else ""
     said = [
         say(
-            "Computed alike by {names}; checked here against the root, and against your own statements{but}.",
+            "The same allocation was computed by {names}; checked here against the root, and against your "
+            "own statements{but}.",
             "{names} 算出的清单相同；本机已核对清单，并已对照您的对账单{but}。",
             names=join(part["alike"]) or say("earlier operators", "当时的运营方"),
             but=but,
@@ -146,7 +151,7 @@ def _say_checks(part: dict[str, Any], checked: Checked) -> list[str]:
     if part["differing"]:
         said.append(
             say(
-                "{names} computed another list, which does not count.",
+                "{names} computed a different allocation, which does not count.",
                 "{names} 算出的清单不同，不予采用。",
                 names=join(part["differing"]),
             )

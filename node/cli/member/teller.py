@@ -48,19 +48,23 @@ from protocol.vm.program import TAG_RESULT, acted_by
 COUNTER_GAS: Final = 100_000
 """For what a member does at the counter; the officer cannot try it first, since the rows are not his."""
 
-desk_app = App(name="desk", help="At the counter: letters, new phones, members without a phone.")
+desk_app = App(
+    name="desk",
+    help="Serve members at the counter: activation letters, new phones and members without a phone.",
+)
 
 
 @desk_app.command
 def letter(name: str, file: Path, /, *, papers: str = "", page: str = "", dry_run: bool = False) -> None:
-    """Take somebody's application as a registrar, and write the letter whose code opens the account.
+    """Enrol an applicant as a registrar, and write the activation letter for the account.
 
     Args:
-        name: For the letter and your sealed register; it is sent nowhere.
-        file: HTML to print, and then to delete.
-        papers: What the desk shall ask to see, as in "ID card 2345678"; sealed with the name.
-        page: Address of the members' page; that of your gateway without it.
-        dry_run: Sign and send nothing; show what would happen.
+        name: Name for the activation letter and your encrypted register; it is not sent anywhere.
+        file: HTML file to write; print it and then delete it.
+        papers: ID document that the teller should ask to see, such as "ID card 2345678"; encrypted with the
+            name.
+        page: URL of the members' page. Default: that of your gateway.
+        dry_run: Show what would happen, without signing or sending anything.
     """
     actor = open_actor()
     printed, key = _draw(actor, name, file, page)
@@ -82,14 +86,16 @@ def letter(name: str, file: Path, /, *, papers: str = "", page: str = "", dry_ru
 
 @desk_app.command
 def group(name: str, /, *holders: str, needed: int = 2, papers: str = "", dry_run: bool = False) -> None:
-    """Take the application of a group as a registrar: two of its three key holders sign for it.
+    """Enrol a group as a registrar; two of its three key holders sign for it.
 
     Args:
-        name: For your sealed register; it is sent nowhere.
-        holders: Each by member number, or by the file of: coop found card --for officer
-        needed: So many of them sign together.
-        papers: What the desk shall ask to see, as in "ID card 2345678"; sealed with the name.
-        dry_run: Sign and send nothing; show what would happen.
+        name: Name for your encrypted register; it is not sent anywhere.
+        holders: Key holders, each given by member number or by the key card from: coop found card --for
+            officer
+        needed: Number of key holders who must sign.
+        papers: ID document that the teller should ask to see, such as "ID card 2345678"; encrypted with the
+            name.
+        dry_run: Show what would happen, without signing or sending anything.
     """
     actor = open_actor()
     accounts, policy = _read_holders(actor, holders, needed)
@@ -106,7 +112,8 @@ def group(name: str, /, *holders: str, needed: int = 2, papers: str = "", dry_ru
     session.terminal.show(
         shown,
         say(
-            "Member {member}: {needed} of {holders} sign. They begin with: coop multisig propose {address}",
+            "Member {member}: {needed} of {holders} key holders must sign. They start with: coop multisig "
+            "propose {address}",
             "{member} 号社员：{holders} 人中须有 {needed} 人签名。办理业务：coop multisig propose {address}",
             **shown,
         ),
@@ -115,14 +122,14 @@ def group(name: str, /, *holders: str, needed: int = 2, papers: str = "", dry_ru
 
 @desk_app.command
 def reissue(member: int, name: str, file: Path, /, *, page: str = "", dry_run: bool = False) -> None:
-    """Replace a lost letter, as one of the board. A second one confirms; seven days later it counts.
+    """Replace a lost activation letter, as a board member; a second must confirm, and it takes seven days.
 
     Args:
-        member: Number.
-        name: For the letter alone; it is sent nowhere.
-        file: HTML to print, and then to delete.
-        page: Address of the members' page; that of your gateway without it.
-        dry_run: Sign and send nothing; show what would happen.
+        member: Member number.
+        name: Name for the activation letter only; it is not sent anywhere.
+        file: HTML file to write; print it and then delete it.
+        page: URL of the members' page. Default: that of your gateway.
+        dry_run: Show what would happen, without signing or sending anything.
     """
     actor = open_actor()
     account = _find_account(actor, member)
@@ -139,7 +146,8 @@ def reissue(member: int, name: str, file: Path, /, *, page: str = "", dry_run: b
     _hand_out(file, printed, account)
     _note(
         Bilingual(
-            "It counts in seven days, if another one of the board types: coop desk confirm {member}",
+            "It takes effect in seven days, provided that another board member runs: coop desk confirm "
+            "{member}",
             "七天后生效，还须另一位理事执行：coop desk confirm {member}",
             member=member,
         )
@@ -148,7 +156,7 @@ def reissue(member: int, name: str, file: Path, /, *, page: str = "", dry_run: b
 
 @desk_app.command
 def confirm(member: int, /, *, dry_run: bool = False) -> None:
-    """Confirm a member's new letter, as the second one of the board."""
+    """Confirm a member's replacement activation letter, as the second board member."""
     act_and_show([("recovery.confirm", [_name(_find_account(open_actor(), member))])], dry_run=dry_run)
 
 
@@ -156,14 +164,15 @@ def confirm(member: int, /, *, dry_run: bool = False) -> None:
 def claim(
     check: str = "", /, *, file: Path | None = None, name: str = "", papers: str = "", dry_run: bool = False
 ) -> None:
-    """List the claims that wait; with the check number that a member shows you, let that device in.
+    """List pending activations, or approve a device with the verification code that the member shows you.
 
     Args:
-        check: Six digits, read on the member's own screen.
-        file: A claim that came from afar, as `coop claim --out` writes it.
-        name: Of somebody who joins now, for your sealed register.
-        papers: What the desk shall ask to see, as in "ID card 2345678"; sealed with the name.
-        dry_run: Sign and send nothing; show what would happen.
+        check: Six-digit verification code, read from the member's own screen.
+        file: File with a remote activation request, as written by `coop claim --out`.
+        name: Name of an applicant who is joining now, for your encrypted register.
+        papers: ID document that the teller should ask to see, such as "ID card 2345678"; encrypted with the
+            name.
+        dry_run: Show what would happen, without signing or sending anything.
     """
     if file is not None:
         offer_file(file)
@@ -173,7 +182,7 @@ def claim(
         return terminal.show(
             items,
             "\n".join(map(_describe, items))
-            or terminal.translate(Bilingual("No claim waits.", "没有待开通的账户。")),
+            or terminal.translate(Bilingual("No activation requests are pending.", "没有待开通的账户。")),
         )
     check = straighten(check).replace(" ", "")
     matching = [one for one in items if one["check"] == check]
@@ -195,8 +204,8 @@ def claim(
             raise _other_device(check)
         _note(
             Bilingual(
-                "Compare the papers with the register: this device will sign for the account, and no "
-                "earlier one.",
+                "Check the ID documents against the register: this device will sign for the account, and "
+                "earlier devices will not.",
                 "请核对证件。这台设备将能为账户签名，原来的设备全部失效。",
             )
         )
@@ -217,15 +226,15 @@ def pay(
     member: int | None = None,
     dry_run: bool = False,
 ) -> None:
-    """Pay for a member without a phone, who types the code of the letter; prints the slip.
+    """Make a payment for a member without a phone, who enters the activation code; prints a slip.
 
     Args:
-        who: Contact or address of who is paid.
+        who: Contact or address of the payee.
         amount: As in 25 or 25.50.
-        memo: For the payee; everybody can read it.
-        currency: Its symbol; that of the co-op without it.
-        member: Number, if the letter replaces a lost one.
-        dry_run: Sign and send nothing; show what would happen.
+        memo: Memo for the payee; anyone can read it.
+        currency: Currency symbol. Default: the co-op's currency.
+        member: Member number, if the activation letter replaces a lost one.
+        dry_run: Show what would happen, without signing or sending anything.
     """
     minor, asset = read_typed_amount(session.client(), amount, currency or None)
     _note(
@@ -243,14 +252,14 @@ def pay(
 def cash(
     amount: str, ref: str, /, *, currency: str = "", member: int | None = None, dry_run: bool = False
 ) -> None:
-    """Pay out cash as a cashier, to a member without a phone who types the code; prints the slip.
+    """Pay cash, as a cashier, to a member without a phone who enters the activation code; prints a slip.
 
     Args:
         amount: As in 25 or 25.50.
         ref: Number of the paper receipt.
-        currency: Its symbol; that of the co-op without it.
-        member: Number, if the letter replaces a lost one.
-        dry_run: Sign and send nothing; show what would happen.
+        currency: Currency symbol. Default: the co-op's currency.
+        member: Member number, if the activation letter replaces a lost one.
+        dry_run: Show what would happen, without signing or sending anything.
     """
     actor = open_actor()
     card = _open_card(actor, member)
@@ -266,13 +275,14 @@ def cash(
 
 @desk_app.command
 def claim_group(*holders: str, needed: int = 2, member: int | None = None, dry_run: bool = False) -> None:
-    """Give the account of a group that has a letter to its key holders. The code is dead from then on.
+    """Transfer a group's account from its activation letter to its key holders; the code then stops working.
 
     Args:
-        holders: Each by member number, or by the file of: coop found card --for officer
-        needed: So many of them sign together.
-        member: Number, if the letter replaces a lost one.
-        dry_run: Sign and send nothing; show what would happen.
+        holders: Key holders, each given by member number or by the key card from: coop found card --for
+            officer
+        needed: Number of key holders who must sign.
+        member: Member number, if the activation letter replaces a lost one.
+        dry_run: Show what would happen, without signing or sending anything.
     """
     actor = open_actor()
     accounts, policy = _read_holders(actor, holders, needed)
@@ -289,20 +299,20 @@ def claim_group(*holders: str, needed: int = 2, member: int | None = None, dry_r
 
 @desk_app.command(name="call")
 def call_for(first: str, /, *further: str, member: int | None = None, dry_run: bool = False) -> None:
-    """Do anything else for a member without a phone, all or nothing: members.pay_fee 'shares.buy 1 5'.
+    """Make any other calls, all or none, for a member without a phone: members.pay_fee 'shares.buy 1 5'.
 
     Args:
-        first: Method and arguments, as in a proposal; the member's own account is left out.
-        further: More of them.
-        member: Number, if the letter replaces a lost one.
-        dry_run: Sign and send nothing; show what would happen.
+        first: Method and arguments, as in a proposal; omit the member's own account.
+        further: Further calls.
+        member: Member number, if the activation letter replaces a lost one.
+        dry_run: Show what would happen, without signing or sending anything.
     """
     _serve([split_call(text) for text in (first, *further)], member, dry_run)
 
 
 @desk_app.command
 def audit() -> None:
-    """List the members who act at one desk alone, as an auditor or one of the board: ask them if they did."""
+    """List members who use only one teller, so that an auditor or the board can check with them."""
     actor, terminal, items, after = open_actor(), session.terminal, [], 0
     while True:
         page = actor.client.call("desk_listServed", officer=_name(actor.address), after=after)
@@ -312,7 +322,7 @@ def audit() -> None:
         after = page["next"]
     lines = [
         Bilingual(
-            "Member {member} acts only beside {officer}; times: {times}.",
+            "Member {member} transacts only through {officer}; transactions: {times}.",
             "{member} 号社员只经 {officer} 办理，共 {times} 次。",
             member=one["member"],
             officer=_contact(one["officer"]),
@@ -325,7 +335,12 @@ def audit() -> None:
         "\n".join(
             map(
                 terminal.translate,
-                lines or [Bilingual("Nobody acts at one desk alone.", "没有只经一名柜台人员办理的社员。")],
+                lines
+                or [
+                    Bilingual(
+                        "No member transacts through only one teller.", "没有只经一名柜台人员办理的社员。"
+                    )
+                ],
             )
         ),
     )
@@ -338,17 +353,22 @@ def _open_card(actor: Actor, member: int | None) -> Letter:
         raise Failure(
             NOTHING_SIGNED,
             Bilingual(
-                "a letter counts together with somebody else who holds the office desk.",
+                "an activation letter needs the signature of another person who is a teller (the `desk` "
+                "role).",
                 "开户信须由另一位担任柜台职务的人共同签名。",
             ),
-            Bilingual("ask one of them to do it", "请交给他们办理"),
+            Bilingual("ask a teller to do it", "请交给他们办理"),
             "desk.office",
         )
     if card.member is not None:
         found = actor.client.call("desk_findMember", officer=actor.account, member=card.member)
         commitment = from_hex(found["kycCommit"])
         entry = find_entries([commitment]).get(commitment, Entry("", ""))
-        whose = say("The letter is of member {member}.", "这是 {member} 号社员的开户信。", member=card.member)
+        whose = say(
+            "The activation letter belongs to member {member}.",
+            "这是 {member} 号社员的开户信。",
+            member=card.member,
+        )
         session.terminal.note(f"{whose}\n  {_describe_entry(*entry)}")
     return card
 
@@ -387,7 +407,8 @@ def _act_for(
         *describe_receipt(receipt, actor.words),
         receipt["ref"],
         say(
-            "Keep this slip, and compare your statement: who has seen your code could use it again.",
+            "Keep this slip and check it against your statement: anyone who has seen your activation code "
+            "could use it again.",
             "请保存这张单据，并核对对账单。见过开户码的柜台有可能再次使用它。",
         ),
     ]
@@ -397,7 +418,7 @@ def _act_for(
 def _show_untried(actor: Actor, tx: Transaction) -> None:
     calls = describe_calls(tx, actor.words)
     end = say(
-        "Nothing was signed. It was not tried either: an officer cannot read the member's balances.",
+        "Nothing was signed. No dry run was made either: an officer cannot read the member's balances.",
         "没有签名，也没有试算：柜台人员看不到社员的余额。",
     )
     session.terminal.show({"calls": calls, "proven": False}, "\n".join([*calls, end]))
@@ -416,7 +437,9 @@ def _draw(actor: Actor, name: str, file: Path, page: str) -> tuple[PrintedLetter
     if file.exists() or not file.parent.is_dir():
         raise _not_written(
             Bilingual(
-                "{file} exists, or its folder does not.", "{file} 已存在，或它的文件夹不存在。", file=file
+                "{file} already exists, or its directory does not.",
+                "{file} 已存在，或它的文件夹不存在。",
+                file=file,
             )
         )
     chain, code = actor.genesis.name, draw_code()
@@ -424,13 +447,14 @@ def _draw(actor: Actor, name: str, file: Path, page: str) -> tuple[PrintedLetter
     officers = actor.client.call("claim_prepare", key=to_hex(key))["officers"]
     if _name(actor.address) in officers and len(officers) > 1:
         raise Failure(
-            Bilingual("No letter was made.", "没有生成开户信。"),
+            Bilingual("No activation letter was created.", "没有生成开户信。"),
             Bilingual(
-                "you hold the office desk: with the code you could act for the member alone.",
+                "you are a teller (the `desk` role): with the activation code you could act for the member "
+                "on your own.",
                 "您担任柜台职务，知道开户码就能独自动用社员的账户。",
             ),
             Bilingual(
-                "ask a colleague without that office, or let the member draw a code on the page",
+                "ask a colleague without that role, or let the member generate a code on the web page",
                 "请交给不担任这个职务的同事，或请社员在页面上自己生成开户码",
             ),
             "desk.draws_code",
@@ -503,13 +527,13 @@ def _read_holders(actor: Actor, holders: tuple[str, ...], needed: int) -> tuple[
         raise Failure(
             NOTHING_SIGNED,
             Bilingual(
-                "{needed} shall sign, and {count} different key holders are named.",
+                "{needed} signatures are required, and {count} different key holders are named.",
                 "须有 {needed} 人签名，而列出了 {count} 位不同的签名人。",
                 needed=needed,
                 count=len(set(accounts)),
             ),
             Bilingual(
-                "name each key holder once; at least two sign together",
+                "name each key holder once; at least two must sign together",
                 "请把每位签名人列一次，至少两人共同签名",
             ),
             "desk.holders",
@@ -540,7 +564,7 @@ def _describe(item: dict[str, Any]) -> str:
     if not item["isOpen"]:
         return session.terminal.translate(
             Bilingual(
-                "{who} wants to join: a registrar takes the application first.",
+                "{who} wants to join: a registrar must accept the application first.",
                 "{who} 想入社，先由登记员受理申请。",
                 who=who,
             )
@@ -549,7 +573,7 @@ def _describe(item: dict[str, Any]) -> str:
     return (
         session.terminal.translate(
             Bilingual(
-                "Member {member} ({who}) waits with a letter.",
+                "Member {member} ({who}) is waiting with an activation letter.",
                 "{member} 号社员（{who}）凭开户信等待开通。",
                 member=item["member"],
                 who=who,
@@ -562,11 +586,15 @@ def _describe(item: dict[str, Any]) -> str:
 def _describe_entry(name: str, papers: str) -> str:
     if not name:
         return say(
-            "The register here has no name. Ask the registrar: coop papers share",
+            "The register on this machine has no name for this member. Ask the registrar to run: coop papers "
+            "share",
             "这里的名册中没有姓名。请登记员执行：coop papers share",
         )
     return say(
-        "name: {name}   papers: {papers}", "姓名：{name}   证件：{papers}", name=name, papers=papers or "-"
+        "name: {name}   ID documents: {papers}",
+        "姓名：{name}   证件：{papers}",
+        name=name,
+        papers=papers or "-",
     )
 
 
@@ -584,7 +612,7 @@ def _note(text: str) -> None:
 
 def _not_written(why: Bilingual) -> Failure:
     return Failure(
-        Bilingual("No letter was made.", "没有生成开户信。"),
+        Bilingual("No activation letter was created.", "没有生成开户信。"),
         why,
         NAME_A_NEW_FILE,
         "desk.file",
@@ -596,12 +624,12 @@ def _other_device(check: str) -> Failure:
     return Failure(
         NOTHING_SIGNED,
         Bilingual(
-            "no claim with the check number {check} waits for you at this gateway.",
+            "no activation request with the verification code {check} is waiting for you at this gateway.",
             "这台服务器上没有核对号为 {check} 的待办。",
             check=check[:20],
         ),
         Bilingual(
-            "read it again, and let the member use the same gateway; see: coop desk claim",
+            "check the code, and ask the member to use the same gateway; see: coop desk claim",
             "请再看一遍，并请社员使用同一台服务器。查看：coop desk claim",
         ),
         "desk.no_claim",

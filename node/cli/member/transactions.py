@@ -25,16 +25,16 @@ from protocol.addresses import format_tx_id, parse_tx_id
 from protocol.chain.transaction import SignedTransaction, decode_signed
 from protocol.types import Address, TxId
 
-NOTHING_WAITS: Final = Bilingual("Nothing waits for an answer.", "没有等待结果的业务。")
+NOTHING_WAITS: Final = Bilingual("No transactions are awaiting a result.", "没有等待结果的业务。")
 
-tx_app = App(name="tx", help="Transactions.")
+tx_app = App(name="tx", help="Track and resend transactions.")
 
 _STATUS = {"pending": "等待入账", "committed": "已入账", "failed": "没有办成", "expired": "已过期"}
 
 
 @tx_app.command(name="show")
 def tx_show(tx_id: str, /) -> None:
-    """Show where a transaction stands."""
+    """Show the status of a transaction."""
     _show_state(session.client().call("tx_get", id=straighten(tx_id).lower()))
 
 
@@ -43,8 +43,8 @@ def tx_wait(tx_id: str, /, *, seconds: int = 20) -> None:
     """Wait until a transaction is committed.
 
     Args:
-        tx_id: Its id, tx1... or 0x...
-        seconds: How long to wait, up to 30.
+        tx_id: Transaction ID: tx1... or 0x...
+        seconds: Number of seconds to wait, up to 30.
     """
     wait_ms = 1_000 * min(30, max(1, seconds))
     state = session.client().call("tx_get", id=straighten(tx_id).lower(), waitMs=wait_ms)
@@ -55,7 +55,7 @@ def tx_wait(tx_id: str, /, *, seconds: int = 20) -> None:
 
 @tx_app.command(name="list")
 def tx_list() -> None:
-    """List what was signed here and has no answer yet, the newest first."""
+    """List the transactions signed here that have no result yet, newest first."""
     waiting = _load_unanswered(_named_account())
 
     def text() -> str:
@@ -71,10 +71,10 @@ def tx_list() -> None:
 
 @tx_app.command(name="resend")
 def tx_resend(receipt: str = "", /) -> None:
-    """Send a transaction once more as it was signed; whatever is sent twice is done once.
+    """Resend a transaction exactly as it was signed; it is never executed twice.
 
     Args:
-        receipt: Its id, or a receipt that was saved; without it, the newest that has no answer.
+        receipt: Transaction ID or saved receipt. Default: the latest transaction with no result.
     """
     tx_id, account = _read_id(receipt), None if receipt else _named_account()
     waiting = [one for one in _load_unanswered(account) if not receipt or one.signed.id == tx_id]
@@ -84,18 +84,20 @@ def tx_resend(receipt: str = "", /) -> None:
         signed = _load_answered(session.home.receipt_file(tx_id) if tx_id else receipt, account)
         if not receipt:
             session.terminal.note(
-                session.terminal.translate(NOTHING_WAITS) + say(" The newest receipt:", "最近一张回执：")
+                session.terminal.translate(NOTHING_WAITS) + say(" The latest receipt:", "最近一张回执：")
             )
         found = _fetch_receipt(session.client(), signed)
     done = say(
-        "{ref} was done once, in block {height:,}", "{ref} 已入账（账页 {height:,}），只办理了一次", **found
+        "{ref} was processed once, in block {height:,}",
+        "{ref} 已入账（账页 {height:,}），只办理了一次",
+        **found,
     )
     if not found["ok"]:
-        done = say("{ref} has failed, in block {height:,}", "{ref} 没有办成（账页 {height:,}）", **found)
+        done = say("{ref} failed in block {height:,}", "{ref} 没有办成（账页 {height:,}）", **found)
     session.terminal.show(found, lambda: done if waiting else f"{done}\n{_describe(signed, _open_words())}")
     if more := len(waiting[1:]):
         session.terminal.note(
-            say("{n} more without an answer: coop tx resend", "还有 {n} 笔没有结果：coop tx resend", n=more)
+            say("{n} more without a result: coop tx resend", "还有 {n} 笔没有结果：coop tx resend", n=more)
         )
 
 
@@ -104,7 +106,7 @@ def _resend(one: Unanswered) -> dict[str, Any]:
     session.acts_as, session.account = one.record.key, one.record.account
     try:
         words = _open_words()
-        again = say("Without an answer so far: {ref}", "这笔业务此前没有结果：{ref}", ref=one.ref)
+        again = say("No result so far: {ref}", "这笔业务此前没有结果：{ref}", ref=one.ref)
         session.terminal.note(f"{again}\n{_describe(one.signed, words)}")
         standing = one.ask_standing(words.client)
         if standing is not Standing.EXPIRED:
@@ -114,9 +116,13 @@ def _resend(one: Unanswered) -> dict[str, Any]:
     if standing is Standing.EXPIRED:
         Outbox(session.home).remove(one.signed.id)
         raise Failure(
-            Bilingual("It was not done, and never will be.", "这笔业务没有办理，以后也不会办理。"),
-            Bilingual("{ref} has expired in no block.", "{ref} 等待超时，没有入账。", ref=one.ref),
-            Bilingual("type the command again, if you still want it", "如果还要办理，请重新输入命令"),
+            Bilingual(
+                "The transaction was not processed, and never will be.", "这笔业务没有办理，以后也不会办理。"
+            ),
+            Bilingual(
+                "{ref} expired before it was included in a block.", "{ref} 等待超时，没有入账。", ref=one.ref
+            ),
+            Bilingual("run the command again if you still want it", "如果还要办理，请重新输入命令"),
             label_of_refusal("tx.expired"),
         )
     settle(words, one, receipt)
@@ -152,10 +158,10 @@ def _load_answered(named: Path | str, account: Address | None) -> SignedTransact
                 return signed
     raise Failure(
         NOTHING_SENT,
-        Bilingual("{named!r} is no file.", "{named!r} 不是文件。", named=str(named)[-80:])
+        Bilingual("{named!r} is not a file.", "{named!r} 不是文件。", named=str(named)[-80:])
         if named
         else NOTHING_WAITS,
-        Bilingual("look into {path}", "请查看 {path}", path=session.home.path / "receipts"),
+        Bilingual("look in {path}", "请查看 {path}", path=session.home.path / "receipts"),
         "cli.no_receipt",
         Exit.USAGE,
     )
@@ -181,7 +187,7 @@ def _show_state(state: dict[str, Any]) -> None:
         status = state["status"]
         line = say("{en:<10}", "{zh}  ", en=status, zh=_STATUS.get(status, status)) + str(state["id"])
         if state["height"] is not None:
-            line += say("   height {height:,}, place {index}", "   账页 {height:,}，位置 {index}", **state)
+            line += say("   height {height:,}, position {index}", "   账页 {height:,}，位置 {index}", **state)
         if state.get("job") is not None:
             line += say("   run of job {job:,}", "   定时任务 {job:,}", **state)
         if not state.get("transaction") or not session.home.is_connected():

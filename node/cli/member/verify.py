@@ -26,18 +26,18 @@ from protocol.types import TxId
 
 EPOCHS_PAGE = 30
 
-verify_app = App(name="verify", help="Check on this machine, trusting no node.")
+verify_app = App(name="verify", help="Verify data on this machine, without trusting any node.")
 verify_app.command(verify_page, name="page")
 verify_app.command(verify_report, name="report")
 
 
 @verify_app.command(name="chain")
 def verify_chain(*, accept_raft: bool = False, accept_restart: str = "") -> None:
-    """Follow the chain of epochs from genesis to the newest block of the node, and remember it.
+    """Verify the chain of epochs from genesis to the node's latest block, and save the result.
 
     Args:
-        accept_raft: Accept that the chain went back from BFT to Raft.
-        accept_restart: Hash of the record of a restart, as the co-operative published it.
+        accept_raft: Accept that the chain has switched back from BFT to Raft.
+        accept_restart: Hash of the restart record, as published by the co-operative.
     """
     home, client = session.home, session.client()
     epochs = home.epochs()
@@ -71,7 +71,7 @@ def verify_chain(*, accept_raft: bool = False, accept_restart: str = "") -> None
         n=len(signers),
         all=len(record.validators),
     ) + comma.join(signers)
-    proved = say("The chain is proved from genesis on. ", "账本从创立起已核对无误。")
+    proved = say("The chain is verified from genesis. ", "账本从创立起已核对无误。")
     session.terminal.show(
         {
             "valid": True,
@@ -90,11 +90,11 @@ def verify_chain(*, accept_raft: bool = False, accept_restart: str = "") -> None
 
 @verify_app.command(name="receipt")
 def verify_receipt(receipt: str = "", /, *, accept_raft: bool = False) -> None:
-    """Check a receipt on this machine: certificate, Merkle proof, result.
+    """Verify a receipt on this machine: its certificate, Merkle proof and result.
 
     Args:
-        receipt: A file that `coop pay` saved, or the id of a transaction; the newest saved one without it.
-        accept_raft: Accept that the chain went back from BFT to Raft.
+        receipt: A file saved by `coop pay`, or a transaction ID. Default: the latest saved receipt.
+        accept_raft: Accept that the chain has switched back from BFT to Raft.
     """
     home, epochs = session.home, session.home.epochs()
     path = Path(receipt) if receipt else home.newest_receipt()
@@ -119,7 +119,7 @@ def verify_receipt(receipt: str = "", /, *, accept_raft: bool = False) -> None:
                 receipt=receipt[:80],
             ),
             Bilingual(
-                "look into {path}, or give the id: coop verify receipt tx1...",
+                "look in {path}, or give the id: coop verify receipt tx1...",
                 "请查看 {path}，或给出交易号：coop verify receipt tx1...",
                 path=home.path / "receipts",
             ),
@@ -158,21 +158,21 @@ def explain(proven: Proven) -> Iterator[str]:
         who=say(", ", "、").join(proven.signers),
     )
     yield say(
-        "epoch        {n}, {engine}, proved from genesis on",
+        "epoch        {n}, {engine}, verified from genesis",
         "运营方    第 {n} 届（{engine}），从创立起已核对",
         n=record.number,
         engine=record.engine.name,
     )
     if proven.signed is None:
         yield say(
-            "receipt      stands at place {n} among the jobs that the state root of that block names",
+            "receipt      is at position {n} among the jobs under the state root of that block",
             "回执      在这一页的定时任务中，位置 {n}",
             n=receipt.index - JOB_INDEX_FIRST,
         )
         yield say("job run      ", "定时任务  ") + format_tx_id(receipt.tx_id)
     else:
         yield say(
-            "receipt      stands at place {n} under the receipts root of that block",
+            "receipt      is at position {n} under the receipts root of that block",
             "回执      就在这一页，位置 {n}",
             n=receipt.index,
         )
@@ -187,7 +187,7 @@ def explain(proven: Proven) -> Iterator[str]:
 
 @verify_app.command(name="accuse")
 def verify_accuse() -> None:
-    """Show a node the evidence of the forks that were seen here; it gets into a block of its chain."""
+    """Send a node the evidence of forks detected here, to be included in a block of its chain."""
     client, pieces = session.client(), session.home.evidence()
     shown = []
     for piece in pieces:
@@ -201,14 +201,15 @@ def verify_accuse() -> None:
     session.terminal.show(
         shown,
         say(
-            "{n} pieces of evidence, {news} new to the node. See what follows: coopd validator evidence",
+            "{n} pieces of evidence, {news} new to the node. To see the outcome: coopd validator evidence",
             "共 {n} 份证据，{news} 份是新提交的。查看处理结果：coopd validator evidence",
             n=len(shown),
             news=news,
         )
         if shown
         else say(
-            "There is no evidence: no fork was seen here whose certificates convict somebody.",
+            "There is no evidence: this machine has seen no fork whose certificates prove misconduct by an "
+            "operator.",
             "没有证据：本机没见过运营方为两本不同的账签名。",
         ),
     )
@@ -244,11 +245,11 @@ def _verify_own_legs(client: RpcClient, state: dict[str, Any], epochs: EpochChai
         raise Failure(
             Bilingual("There is no such receipt.", "没有这份回执。"),
             Bilingual(
-                "it concerns others, and moved nothing of your free balance.",
+                "it involves others, and did not affect your current account.",
                 "这笔业务涉及他人，也没有变动您的可用余额。",
             ),
             Bilingual(
-                "prove the account that it moved: coop statement --help",
+                "verify the account that it affected: coop statement --help",
                 "请核对有变动的账户：coop statement --help",
             ),
             "cli.no_receipt",
@@ -256,7 +257,8 @@ def _verify_own_legs(client: RpcClient, state: dict[str, Any], epochs: EpochChai
     session.terminal.show(
         {"valid": True, "id": state["receipt"]["ref"], "height": state["height"], "legs": legs},
         say(
-            "It concerns others. Your statement proves your part of block {height:,}, place {index}: {sums}",
+            "The transaction also involves others. Your statement proves your part of block {height:,}, "
+            "position {index}: {sums}",
             "这笔业务还涉及他人。您的对账单证明了第 {height:,} 页、位置 {index} 中您的部分：{sums}",
             sums=", ".join(lines),
             **state,
@@ -271,9 +273,9 @@ def _read_id(text: str) -> TxId:
         return TxId(bytes.fromhex(text[2:]))
     except ValueError:
         raise Failure(
-            Bilingual("This is no transaction id.", "这不是交易号。"),
+            Bilingual("This is not a transaction id.", "这不是交易号。"),
             Bilingual("{text!r}.", "{text!r}。", text=text[:80]),
-            Bilingual("it begins with tx1", "交易号以 tx1 开头"),
+            Bilingual("a transaction id begins with tx1", "交易号以 tx1 开头"),
             "cli.usage",
             Exit.USAGE,
         ) from None

@@ -17,7 +17,7 @@ STATES: Final = {
     "draft": ("draft", "征集联名中"),
     "open": ("open", "表决中"),
     "counting": ("counting", "计票中"),
-    "passed": ("passed, waits", "已通过待执行"),
+    "passed": ("passed, pending", "已通过待执行"),
     "rejected": ("rejected", "未通过"),
     "no_quorum": ("no quorum", "投票人数不足"),
     "vetoed": ("vetoed", "被叫停"),
@@ -27,13 +27,13 @@ STATES: Final = {
 }
 CHOICES: Final = {"yes": "赞成", "no": "反对", "abstain": "弃权"}
 _WHY_NOT: Final = {
-    "voting.member": ("is no member.", "还不是社员"),
+    "voting.member": ("is not a member.", "还不是社员"),
     "voting.active_at_snapshot": (
-        "was no active member at block {limit}, when it was put to the members.",
+        "was not an active member at block {limit}, when it was put to the members.",
         "提出这项提案时还不是正式社员",
     ),
     "voting.member_days": (
-        "it takes {limit} days as a member, and it is {actual}.",
+        "needs {limit} days of membership, and had {actual}.",
         "须入社满 {limit} 天，当时是 {actual} 天",
     ),
     "voting.shares_at_snapshot": (
@@ -80,7 +80,9 @@ def _describe_standing(proposal: dict[str, Any], words: Words) -> Iterator[str]:
             yield say("hearing at {time}", "申辩时间：{time}", time=words.show_time(time))
         if proposal.get("isSecret"):
             yield say(
-                "secret: coop vote secret {n} CHOICE", "无记名投票：coop vote secret {n} 选择", n=number
+                "secret ballot: coop vote secret {n} CHOICE",
+                "无记名投票：coop vote secret {n} 选择",
+                n=number,
             )
         if proposal["policy"]["sealed"]:
             yield say("{quorum} must take part", "满 {quorum} 票有效", **tally)
@@ -88,7 +90,7 @@ def _describe_standing(proposal: dict[str, Any], words: Words) -> Iterator[str]:
             yield _say_missing(tally["missingYes"])
     if state == "passed" and proposal["objectionsNeeded"]:
         yield say(
-            "{objections} members object; {objectionsNeeded} stop it",
+            "{objections} members object; {objectionsNeeded} are needed to stop it",
             "已有 {objections} 位社员要求叫停，满 {objectionsNeeded} 位就叫停",
             **proposal,
         )
@@ -97,7 +99,7 @@ def _describe_standing(proposal: dict[str, Any], words: Words) -> Iterator[str]:
             yield f"{row['votes'] // 1_000:>6}.{row['votes'] % 1_000:03}  {show_line(row['name'])}"
     if proposal["code"]:
         yield say(
-            "its program failed {tries} times, the last time: {why}",
+            "its program failed {tries} times, most recently: {why}",
             "有 {tries} 次没能执行，最近一次：{why}",
             tries=proposal["tries"],
             why=say_code(proposal["code"]),
@@ -107,7 +109,7 @@ def _describe_standing(proposal: dict[str, Any], words: Words) -> Iterator[str]:
 def say_tally(proposal: dict[str, Any], tally: dict[str, Any], now: int, of_all: str = "") -> str:
     """Say what was cast; `of_all` follows the figures."""
     if proposal["kind"] != "program":
-        texts = "papers {yes}{of_all}", "已投 {yes} 票{of_all}"
+        texts = "ranked ballots {yes}{of_all}", "已投 {yes} 票{of_all}"
     elif not proposal["policy"]["sealed"]:
         texts = (
             "yes {yes}, no {no}, abstain {abstain}{of_all}",
@@ -120,7 +122,7 @@ def say_tally(proposal: dict[str, Any], tally: dict[str, Any], now: int, of_all:
         )
     else:
         texts = (
-            "yes {yes}, no {no}, not opened or blank {abstain}{of_all}",
+            "yes {yes}, no {no}, not revealed or blank {abstain}{of_all}",
             "赞成 {yes} 票，反对 {no} 票，没拆封或弃权 {abstain} 票{of_all}",
         )
     return say(*texts, of_all=of_all, **tally)
@@ -131,19 +133,19 @@ def say_times(proposal: dict[str, Any], words: Words) -> Iterator[str]:
     times = {key: words.show_time(proposal[key]) for key in ("starts", "ends", "ready")}
     if proposal["state"] == "draft":
         yield say(
-            "{has} of {needs} have signed, until {ends}",
+            "{has} of {needs} have signed; the deadline is {ends}",
             "已有 {has} 位社员联名，需要 {needs} 位，{ends} 截止",
             has=proposal["signatures"],
             needs=proposal["policy"]["sponsors"],
             **times,
         )
     elif proposal["state"] == "passed":
-        yield say("runs from {ready} on", "{ready} 起执行", **times)
+        yield say("can be executed from {ready}", "{ready} 起执行", **times)
     elif proposal["state"] == "open":
-        yield say("votes from {starts} to {ends}", "{starts} 开始投票，{ends} 截止", **times)
+        yield say("voting from {starts} to {ends}", "{starts} 开始投票，{ends} 截止", **times)
         if proposal["policy"]["sealed"]:
             yield say(
-                "ballots are opened from then until {closes}",
+                "ballots are revealed from then until {closes}",
                 "截止后拆封公开，最晚到 {closes}；不是无记名投票",
                 closes=words.show_time(compute_closing(proposal)),
             )
@@ -151,10 +153,10 @@ def say_times(proposal: dict[str, Any], words: Words) -> Iterator[str]:
 
 def _say_missing(missing: int | None) -> str:
     if missing is None:
-        return say("it cannot pass any more", "已经不可能通过")
+        return say("it can no longer pass", "已经不可能通过")
     if missing:
-        return say("{n} more yes needed", "还差 {n} 张赞成票", n=missing)
-    return say("enough yes, as it stands", "目前赞成票已够")
+        return say("{n} more yes votes needed", "还差 {n} 张赞成票", n=missing)
+    return say("enough yes votes so far", "目前赞成票已够")
 
 
 def say_right(name: str, proposal: int, right: dict[str, Any], ballot: dict[str, Any]) -> str:
@@ -174,9 +176,15 @@ def say_right(name: str, proposal: int, right: dict[str, Any], ballot: dict[str,
     )
     weight, choice = ballot["own"] + ballot["carried"], ballot["choice"]
     if ballot["isSealed"]:
-        return text + say("; has sealed a ballot, for {n}", "；已密封 {n} 票，还没有拆封", n=weight)
+        return text + say(
+            "; has cast a sealed ballot, with weight {n}", "；已密封 {n} 票，还没有拆封", n=weight
+        )
     if choice:
         return text + say(
-            "; has voted {en}, for {n}", "；已投{zh}票，计 {n} 票", en=choice, zh=CHOICES[choice], n=weight
+            "; has voted {en}, with weight {n}",
+            "；已投{zh}票，计 {n} 票",
+            en=choice,
+            zh=CHOICES[choice],
+            n=weight,
         )
-    return text + (say("; has cast a paper", "；已投票") if ballot["hasPaper"] else "")
+    return text + (say("; has cast a ranked ballot", "；已投票") if ballot["hasPaper"] else "")

@@ -27,7 +27,10 @@ from node.common.parsing import find_name, read_number
 from protocol.contracts.voting.records import TALLIES, CastWeights
 from protocol.errors import Code, Rejected
 
-vote_app = App(name="vote", help="Vote, openly or sealed; elect; rank; object; see how a vote stands.")
+vote_app = App(
+    name="vote",
+    help="Cast open or sealed ballots, elect officers, rank options, raise objections and follow votes.",
+)
 
 vote_app.command(seal)
 vote_app.command(open_ballot, name="open")
@@ -40,10 +43,10 @@ UNDECIDED: Final = ("draft", "open", "counting", "passed")
 
 @vote_app.command(name="list")
 def list_proposals(*, every: Annotated[bool, Parameter(name="--all")] = False) -> None:
-    """List the proposals that are not over, and until when members can act on them.
+    """List the open proposals and the deadlines for members to act on them.
 
     Args:
-        every: Those that are over, too.
+        every: Include finished proposals.
     """
     client = session.client()
     words = open_words(client, session.home.chain().genesis)
@@ -58,7 +61,7 @@ def list_proposals(*, every: Annotated[bool, Parameter(name="--all")] = False) -
                 yield from (f"      {line}" for line in times)
 
     session.terminal.show(
-        rows, lambda: "\n".join(write()) or say("nothing is put to the vote", "目前没有表决")
+        rows, lambda: "\n".join(write()) or say("there are no proposals to vote on", "目前没有表决")
     )
 
 
@@ -79,18 +82,18 @@ def cast(proposal: int, choice: str, /, *, dry_run: bool = False) -> None:
     Args:
         proposal: Its number.
         choice: yes, no or abstain.
-        dry_run: Sign and send nothing; show what would happen.
+        dry_run: Show what would happen, without signing or sending anything.
     """
     act_and_show([("voting.vote", [str(proposal), read_choice(choice)])], dry_run=dry_run)
 
 
 @vote_app.command
 def show(proposal: int, /, *, prove: bool = False) -> None:
-    """Show a proposal: what it would do, how it stands, how many yes are missing.
+    """Show a proposal: what it would do, its status and how many more yes votes it needs.
 
     Args:
         proposal: Its number.
-        prove: Check on this machine, by a proof from genesis on, what was cast.
+        prove: Verify the tally on this machine, with a proof that starts from genesis.
     """
     client = session.client()
     words = open_words(client, session.home.chain().genesis)
@@ -116,11 +119,11 @@ def _prove_tally(found: dict[str, Any], words: Words) -> str:
     told = CastWeights(**{field.name: answer[camel(field.name)] for field in TALLIES.fields})
     if told != (CastWeights() if value is None else decode_row(TALLIES, value)):
         wrong = Rejected(
-            Code.BAD_PROOF, Bilingual("the figures are not those of the record", "数字与账本的记录不符")
+            Code.BAD_PROOF, Bilingual("the figures do not match the record", "数字与账本的记录不符")
         )
         raise failure_of_rejection(wrong, session.terminal.language)
     return say(
-        "  proven for block {height:,}: {tally}; signed by {signers}",
+        "  verified at block {height:,}: {tally}; signed by {signers}",
         "  已核对第 {height:,} 页账：{tally}；由 {signers} 签名确认",
         height=header.height,
         tally=say_tally(found, answer, header.time_ms // 1_000),
@@ -134,30 +137,30 @@ def stand(election: int, /, *, dry_run: bool = False) -> None:
 
     Args:
         election: Number of the proposal.
-        dry_run: Sign and send nothing; show what would happen.
+        dry_run: Show what would happen, without signing or sending anything.
     """
     act_and_show([("voting.stand", [str(election)])], dry_run=dry_run)
 
 
 @vote_app.command
 def stand_down(election: int, /, *, dry_run: bool = False) -> None:
-    """Stand for election no more; papers that name you pass on to whom they name next.
+    """Withdraw from an election; ballots that rank you transfer to their next preference.
 
     Args:
         election: Number of the proposal.
-        dry_run: Sign and send nothing; show what would happen.
+        dry_run: Show what would happen, without signing or sending anything.
     """
     act_and_show([("voting.stand_down", [str(election)])], dry_run=dry_run)
 
 
 @vote_app.command
 def rank(election: int, /, *candidates: str, dry_run: bool = False) -> None:
-    """Cast a paper in an election.
+    """Cast a ranked ballot in an election.
 
     Args:
         election: Number of the proposal.
-        candidates: Members who stand, the best first; under approval in any order.
-        dry_run: Sign and send nothing; show what would happen.
+        candidates: Candidates in order of preference; with approval voting, in any order.
+        dry_run: Show what would happen, without signing or sending anything.
     """
     paper = read_ranking(open_actor(), election, candidates)
     said = _say_paper(election, candidates)
@@ -168,18 +171,21 @@ def _say_paper(proposal: int, chosen: Iterable[str]) -> str:
     """Say by name what the call says by number."""
     names = say(", ", "、").join(map(show_line, chosen))
     return say(
-        "Your paper on proposal {n}: {names}", "将在 {n} 号提案中依次选：{names}。", n=proposal, names=names
+        "Your ranked ballot on proposal {n}: {names}",
+        "将在 {n} 号提案中依次选：{names}。",
+        n=proposal,
+        names=names,
     )
 
 
 @vote_app.command
 def spread(proposal: int, /, *credits_of: str, dry_run: bool = False) -> None:
-    """Spread your credits over the options of a proposal that ranks them; n votes for one cost n * n.
+    """Allocate your credits to the options of a ranking proposal; n votes for one option cost n * n credits.
 
     Args:
         proposal: Its number.
-        credits_of: OPTION=CREDITS, each option once.
-        dry_run: Sign and send nothing; show what would happen.
+        credits_of: OPTION=CREDITS, at most once for each option.
+        dry_run: Show what would happen, without signing or sending anything.
     """
     rows = session.client().call("voting_ranking", proposal=proposal)["value"]
     options = {row["name"]: row["option"] for row in rows}
@@ -187,9 +193,9 @@ def spread(proposal: int, /, *credits_of: str, dry_run: bool = False) -> None:
     wanted = [(find_name(name, options) or "", amount) for name, _, amount in parts]
     if not wanted or any(name not in options for name, _ in wanted):
         raise Failure(
-            Bilingual("This spreads no credits.", "这没有分配任何点数。"),
-            Bilingual("options are {names}.", "选项有：{names}。", names=join_messages(options) or NONE),
-            Bilingual("say OPTION=CREDITS for each that you want", "请为每个想选的选项写 选项=点数"),
+            Bilingual("No credits were allocated.", "这没有分配任何点数。"),
+            Bilingual("the options are {names}.", "选项有：{names}。", names=join_messages(options) or NONE),
+            Bilingual("enter OPTION=CREDITS for each option that you want", "请为每个想选的选项写 选项=点数"),
             "cli.usage",
             Exit.USAGE,
         )
@@ -200,33 +206,33 @@ def spread(proposal: int, /, *credits_of: str, dry_run: bool = False) -> None:
 
 @vote_app.command(name="object")
 def object_to(proposal: int, /, *, dry_run: bool = False) -> None:
-    """Object to what has passed before it runs, where its type lets members or your office stop it.
+    """Object to a passed proposal before it runs, if its type allows members or your role to veto it.
 
     Args:
         proposal: Its number.
-        dry_run: Sign and send nothing; show what would happen.
+        dry_run: Show what would happen, without signing or sending anything.
     """
     act_and_show([("voting.veto", [str(proposal)])], dry_run=dry_run)
 
 
 @vote_app.command
 def leave(proposal: int, /, *, dry_run: bool = False) -> None:
-    """Leave the co-op over what has passed against your vote, with all free shares, where its type allows it.
+    """Leave the co-op with all unpledged shares over a passed proposal you voted against, if its type allows.
 
     Args:
         proposal: Its number.
-        dry_run: Sign and send nothing; show what would happen.
+        dry_run: Show what would happen, without signing or sending anything.
     """
     act_and_show([("voting.leave", [str(proposal)])], dry_run=dry_run)
 
 
 @vote_app.command
 def may(proposal: int, who: str = NOTHING, /) -> None:
-    """Say whether a member may vote on a proposal, with what weight, and how he did; or why not.
+    """Show whether a member may vote on a proposal (or why not), with what weight, and how they voted.
 
     Args:
         proposal: Its number.
-        who: Contact or address; you, when nobody is named.
+        who: Contact or address. Default: your own account.
     """
     client = session.client()
     name, account = session.me() if who == NOTHING else (who, session.home.find_address(who))

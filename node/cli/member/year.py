@@ -23,12 +23,15 @@ from protocol.elections.decision import WHOLE_BP
 from protocol.params import UINT32_MAX
 from protocol.vm.program import NO_ACTOR, TAG_RESULT, acted_by
 
-year_app = App(name="year", help="Your part of the year's surplus, the vote on it, and where it goes.")
+year_app = App(
+    name="year",
+    help="View your part of the year's surplus, put its distribution to a vote and choose where it is paid.",
+)
 
 _PLACES: Final = {"balance": Where.FREE_BALANCE, "savings": Where.SAVINGS, "shares": Where.SHARES}
 _DECIMALS: Final = 9
 _PLAN_AGAIN: Final = Bilingual(
-    "let the board plan again: coopd year plan", "请理事会重新制定方案：coopd year plan"
+    "ask the board for a new distribution plan: coopd year plan", "请理事会重新制定方案：coopd year plan"
 )
 
 
@@ -37,8 +40,8 @@ def show(*, year: str = "", plan: str = "") -> None:
     """Show your part of the surplus, checked on this machine; once paid, it is your slip for the tax.
 
     Args:
-        year: An earlier year.
-        plan: Number of a plan that is not voted on yet.
+        year: An earlier year to show.
+        plan: Number of a distribution plan that has not been voted on yet.
     """
     from node.backoffice.surplus.verify import check_part
     from node.cli.member.surplus_output import describe_part
@@ -53,7 +56,7 @@ def show(*, year: str = "", plan: str = "") -> None:
     )
     if part is None:
         session.terminal.show(
-            None, say("No plan for a surplus is confirmed.", "还没有已确认的盈余分配方案。")
+            None, say("No distribution plan has been confirmed.", "还没有已确认的盈余分配方案。")
         )
         return
     checked = check_part(actor, part)
@@ -64,12 +67,13 @@ def show(*, year: str = "", plan: str = "") -> None:
 
 @year_app.command
 def propose(plan: int, /, *, kept_days: str = "", dry_run: bool = False) -> None:
-    """Put a plan of the board to the vote.
+    """Put the board's distribution plan to a vote.
 
     Args:
         plan: Its number.
-        kept_days: For a plan that keeps a part as shares: after how many days they can be redeemed.
-        dry_run: Sign and send nothing; show what would happen.
+        kept_days: For a plan that retains part of the surplus as shares: the number of days until they can be
+            redeemed.
+        dry_run: Show what would happen, without signing or sending anything.
     """
     actor = open_actor()
     found = ask(actor.client, "surplus_plan", plan=plan)
@@ -92,18 +96,23 @@ def propose(plan: int, /, *, kept_days: str = "", dry_run: bool = False) -> None
 
 def _not_proposed(plan: dict[str, Any]) -> Failure:
     if plan["state"] >= PlanState.DECLARED:
-        why = Bilingual("members have decided on this plan already.", "社员已经表决通过这个方案。")
+        why = Bilingual(
+            "the members have already decided on this distribution plan.", "社员已经表决通过这个方案。"
+        )
         return Failure(
             NOTHING_PROPOSED, why, Bilingual("see: coop year", "请看：coop year"), "E2410 surplus.declared"
         )
     if plan["isOutdated"]:
-        why = Bilingual("points that it counts were noted anew since.", "方案所依据的数量后来又有改动。")
+        why = Bilingual(
+            "the patronage that it is based on has since been recorded again.",
+            "方案所依据的数量后来又有改动。",
+        )
         return Failure(NOTHING_PROPOSED, why, _PLAN_AGAIN, "E2415 surplus.outdated")
-    why = Bilingual("too few operators have confirmed its list.", "确认清单的运营方还不够。")
+    why = Bilingual("too few operators have confirmed its allocation.", "确认清单的运营方还不够。")
     return Failure(
         NOTHING_PROPOSED,
         why,
-        Bilingual("try again in some minutes", "请过几分钟再试"),
+        Bilingual("try again in a few minutes", "请过几分钟再试"),
         "E2409 surplus.not_ready",
     )
 
@@ -114,10 +123,11 @@ def _make_kept_class(classes: list[dict[str, Any]], plan: dict[str, Any], days: 
         raise Failure(
             NOTHING_PROPOSED,
             Bilingual(
-                "the plan keeps a part as shares, and it is not said for how long.",
+                "the distribution plan retains part of the surplus as shares, but you did not specify for "
+                "how long.",
                 "方案把一部分转为股金，但没有写明多久后可以退股。",
             ),
-            Bilingual("add, for five years: --kept-days 1826", "例如五年，请加上：--kept-days 1826"),
+            Bilingual("for five years, add: --kept-days 1826", "例如五年，请加上：--kept-days 1826"),
             "cli.usage",
             Exit.USAGE,
         )
@@ -143,11 +153,11 @@ def _put_to_vote(actor: Actor, title: str, calls: tuple[tuple[Value, ...], ...],
 
 @year_app.command
 def rules(file: Path, /, *, dry_run: bool = False) -> None:
-    """Propose the reserves and limits that every plan must keep. Those in force: coop query surplus rules
+    """Propose the reserves and limits for all distribution plans. Current rules: coop query surplus rules
 
     Args:
-        file: The rules, as docs/year/surplus.md shows them.
-        dry_run: Sign and send nothing; show what would happen.
+        file: File with the rules, as described in docs/year/surplus.md.
+        dry_run: Show what would happen, without signing or sending anything.
     """
     from node.backoffice.terms.current_terms import open_coop
     from node.backoffice.terms.form import BadTerms, describe_problems
@@ -167,22 +177,22 @@ def rules(file: Path, /, *, dry_run: bool = False) -> None:
 
 @year_app.command
 def into(place: str, number: int = 0, /, *, dry_run: bool = False) -> None:
-    """Say where your surplus goes, for all years to come.
+    """Choose where your surplus is paid, for all future years.
 
     Args:
         place: balance, savings or shares.
-        number: Of your savings account, or of the class of shares.
-        dry_run: Sign and send nothing; show what would happen.
+        number: Number of your savings account or of the share class.
+        dry_run: Show what would happen, without signing or sending anything.
     """
     where = _PLACES.get(fold_name(place))
     if where is None or (where == Where.FREE_BALANCE) == bool(number):
         raise Failure(
             NOTHING_SIGNED,
             Bilingual(
-                "savings and shares take a number, balance takes none.",
+                "savings and shares need a number; balance does not take one.",
                 "savings（存款）和 shares（股金）须写编号，balance（可用余额）不用写。",
             ),
-            Bilingual("as in: coop year into savings 12", "例如：coop year into savings 12"),
+            Bilingual("for example: coop year into savings 12", "例如：coop year into savings 12"),
             "cli.usage",
             Exit.USAGE,
         )
@@ -191,27 +201,28 @@ def into(place: str, number: int = 0, /, *, dry_run: bool = False) -> None:
 
 @year_app.command
 def claim(*, currency: str = "", dry_run: bool = False) -> None:
-    """Fetch surplus that waits because your free balance took nothing.
+    """Collect surplus that could not be credited to your current account.
 
     Args:
-        currency: Its code, where the co-op has several.
-        dry_run: Sign and send nothing; show what would happen.
+        currency: Currency code, if the co-op has several currencies.
+        dry_run: Show what would happen, without signing or sending anything.
     """
     act_and_show([("surplus.claim", [open_actor().words.find_asset(currency).symbol])], dry_run=dry_run)
 
 
 @year_app.command
 def note(measure: str, year: int, file: Path, /, *, decimals: int = 0, dry_run: bool = False) -> None:
-    """Note members' points as a recorder, from a table with the columns member and points.
+    """Record members' patronage, as a patronage recorder, from a table with the columns member and points.
 
-    Members whom the table leaves out keep what is noted. After an interruption, type the same again.
+    Members who are not in the table keep their recorded patronage. If the command is interrupted, run it
+    again.
 
     Args:
-        measure: Such as hours; a plan counts it as "noted hours".
+        measure: Patronage measure, such as hours; a distribution plan refers to it as "noted hours".
         year: The business year.
-        file: CSV or xlsx.
-        decimals: Digits after the point that count; with 2, 12.5 is noted as 1,250.
-        dry_run: Sign and send nothing; show what would happen.
+        file: CSV or xlsx file.
+        decimals: Number of decimal places to keep; with 2, 12.5 is recorded as 1,250.
+        dry_run: Show what would happen, without signing or sending anything.
     """
     from node.backoffice.surplus.points_file import read_measure, read_points
 
@@ -222,7 +233,7 @@ def note(measure: str, year: int, file: Path, /, *, decimals: int = 0, dry_run: 
     for first in range(0, len(rows), notes.NOTES_MAX):
         some = tuple(rows[first : first + notes.NOTES_MAX])
         said = say(
-            "Note {name} of {year} for the members {first} to {last}: {total:,} points.",
+            "Record {name} in {year} for members {first} to {last}: total patronage {total:,}.",
             "将登记 {first} 至 {last} 号社员 {year} 年度的 {name}，合计 {total:,}。",
             name=name,
             year=year,
@@ -234,7 +245,7 @@ def note(measure: str, year: int, file: Path, /, *, decimals: int = 0, dry_run: 
             act(actor, (notes.note.instruction(name, year, some),), dry_run=dry_run, said=said)["results"][0]
         )
     said = say(
-        "{total:,} points of {count:,} members; {changed:,} of them are new or changed.",
+        "Patronage of {total:,} for {count:,} members; {changed:,} of them are new or changed.",
         "{count:,} 位社员，合计 {total:,}；其中 {changed:,} 位是新登记或有改动的。",
         total=sum(points.values()),
         count=len(points),

@@ -85,8 +85,12 @@ class Reader:
             ):
                 return row
         raise Failure(
-            Bilingual("This is for a reader whose engagement holds.", "这件事须由受托查账的人办理。"),
-            Bilingual("{account} has none.", "{account} 没有有效的委托。", account=self.account),
+            Bilingual(
+                "Only an auditor with a current engagement can do this.", "这件事须由受托查账的人办理。"
+            ),
+            Bilingual(
+                "{account} has no current engagement.", "{account} 没有有效的委托。", account=self.account
+            ),
             Bilingual("ask a supervisor: coop audit engage", "请监事办理委托：coop audit engage"),
             "audit.not_reader",
         )
@@ -113,7 +117,7 @@ def open_reader(options: ReaderOptions) -> Reader:
     wallet = options.wallet or find_wallet()
     if not (wallet / CONNECTION_FILE).exists():
         raise Failure(
-            Bilingual("No co-op is known here.", "本机还没有连接合作社。"),
+            Bilingual("This machine is not connected to a co-op.", "本机还没有连接合作社。"),
             Bilingual("{path} is missing.", "缺少 {path}。", path=wallet / CONNECTION_FILE),
             Bilingual("connect first: coop connect URL", "请先连接：coop connect URL"),
             "cli.not_connected",

@@ -10,7 +10,9 @@ from cyclopts import App, Parameter
 
 from node.cli.operator.audit_options import ReaderOptions
 
-audit_app = App(name="audit", help="Samples, letters to members, and reports for regulators.")
+audit_app = App(
+    name="audit", help="Draw audit samples, request balance confirmations and prepare reports for regulators."
+)
 
 
 @audit_app.command
@@ -23,13 +25,13 @@ def seed(
     day: str = "",
     reader: ReaderOptions | None = None,
 ) -> None:
-    """Draw a secret, and put its digest on record with what you will sample.
+    """Generate a secret seed, and record its hash and the sampling parameters on the ledger.
 
     Args:
         of: What to sample.
-        size: How many to draw.
-        by: Each row as likely as any other, or each unit of money.
-        day: As this day ended; today, or the last day of your engagement, without it.
+        size: Sample size.
+        by: Sampling method: give an equal chance to each record, or to each monetary unit.
+        day: Sample as at the end of this day. Default: today, or the last day of your engagement.
     """
     from node.cli.operator.audit_samples import put_seed
 
@@ -38,12 +40,12 @@ def seed(
 
 @audit_app.command
 def sample(*, out: Path, secret: str = "", currency: str = "", reader: ReaderOptions | None = None) -> None:
-    """Draw the sample of your newest secret, or draw somebody's again.
+    """Draw the sample for your latest secret, or reproduce another auditor's sample.
 
     Args:
-        out: File for the sample.
-        secret: That an auditor has told you, as 0x-hex.
-        currency: Its symbol, when there are several.
+        out: File to write the sample to.
+        secret: Secret that an auditor has disclosed to you, as 0x-hex.
+        currency: Currency symbol, if there are several currencies.
     """
     from node.cli.operator.audit_samples import draw_sample
 
@@ -61,14 +63,15 @@ def letters(
     differs: Annotated[list[int] | None, Parameter(negative=())] = None,
     reader: ReaderOptions | None = None,
 ) -> None:
-    """Write a letter to each member of a sample. Again: show the answers, and write second letters.
+    """Write balance confirmation requests for a sample; run it again to see replies and write second
+    requests.
 
     Args:
-        sample: File of the sample; letters and their list are written beside it.
-        contact: Where answers by post go.
-        day: Of the balances; that of the sample without it.
-        agrees: Number of a member who has agreed by post.
-        differs: Number of a member who has objected by post; it becomes a finding.
+        sample: Sample file; the requests and a list of them are written next to it.
+        contact: Address for replies by post.
+        day: Date of the balances. Default: the date of the sample.
+        agrees: Number of a member who has confirmed the balances by post.
+        differs: Number of a member who has disputed the balances by post; this raises a finding.
     """
     from node.cli.operator.audit_letters import write_letters
 
@@ -77,13 +80,13 @@ def letters(
 
 @audit_app.command
 def pack(engagement: int, /, *, until: str, out: Path, currency: str = "") -> None:
-    """Seal the reports of a quarter in one file for a regulator, from a stopped or running node.
+    """Write a quarter's reports to one encrypted file for a regulator, from a stopped or running node.
 
     Args:
-        engagement: Number: see coop audit engagements.
-        until: Last day; the reports begin with its calendar quarter.
+        engagement: Engagement number; see coop audit engagements.
+        until: Last day covered; the reports start at the beginning of its calendar quarter.
         out: File to write.
-        currency: Its symbol, when there are several.
+        currency: Currency symbol, if there are several currencies.
     """
     from node.cli.operator.audit_pack import write_pack
 
@@ -92,7 +95,7 @@ def pack(engagement: int, /, *, until: str, out: Path, currency: str = "") -> No
 
 @audit_app.command
 def log() -> None:
-    """List the days on which readers read at this node, and check each day's log against its record."""
+    """List the days of auditor access on this node, and verify each day's log against its ledger record."""
     from node.cli.operator.audit_files import check_log
 
     check_log()
@@ -100,10 +103,10 @@ def log() -> None:
 
 @audit_app.command
 def forget(year: int, /) -> None:
-    """Destroy the secret by which members had their numbers in a year's lists, once these need not be kept.
+    """Destroy the secret behind a year's member pseudonyms, once that year's lists need not be retained.
 
     Args:
-        year: Such as 2026.
+        year: Year, such as 2026.
     """
     from node.cli.operator.audit_files import forget_year
 

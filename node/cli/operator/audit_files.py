@@ -29,14 +29,16 @@ def check_log() -> None:
     lines = [
         (
             str(row["day"]),
-            say("calls: {calls:,}", "查阅 {calls:,} 次", **row),
-            say("on record", "已登记")
+            say("requests: {calls:,}", "查阅 {calls:,} 次", **row),
+            say("recorded on the ledger", "已登记")
             if row["isOnRecord"]
-            else say("not on record: too new, or changed", "未登记：太新，或被改动过"),
+            else say("not recorded on the ledger: too recent, or altered", "未登记：太新，或被改动过"),
         )
         for row in rows
     ]
-    session.terminal.show(rows, line_up(lines) or say("No reader has read here.", "没有人在这里查过账。"))
+    session.terminal.show(
+        rows, line_up(lines) or say("No auditor has accessed the books on this node.", "没有人在这里查过账。")
+    )
 
 
 def forget_year(year: int) -> None:
@@ -46,19 +48,21 @@ def forget_year(year: int) -> None:
         raise Failure(
             Bilingual("Nothing was erased.", "没有销毁。"),
             Bilingual("{path} is missing.", "缺少 {path}。", path=file),
-            Bilingual("check the year, and --home", "请核对年份和 --home"),
+            Bilingual("check the year and --home", "请核对年份和 --home"),
             "cli.nothing",
             Exit.USAGE,
         )
     session.terminal.confirm(
         Bilingual(
-            "Nobody will be able to tell who is who in the lists of {year}. Destroy the secret?",
+            "Nobody will be able to identify members from their annual pseudonyms for {year}. Destroy the "
+            "secret?",
             "销毁后，{year} 年名单上的编号再也对不上人。确定销毁吗？",
             year=year,
         )
     )
-    with disk_errors("privacy.disk", Bilingual("destroy the secret of the year", "销毁年度编号密钥")):
+    with disk_errors("privacy.disk", Bilingual("destroy the year's pseudonym secret", "销毁年度编号密钥")):
         write_over(file, b"")
     session.terminal.show(
-        {"destroyed": year}, say("The secret of {year} is destroyed.", "已销毁 {year} 年的密钥。", year=year)
+        {"destroyed": year},
+        say("The pseudonym secret for {year} has been destroyed.", "已销毁 {year} 年的密钥。", year=year),
     )

@@ -46,8 +46,12 @@ def write_letters(
         book = _make_list(reader, sample, day)
     elif (book.commitment, book.day) != (sample.commitment, day):
         raise _refused(
-            Bilingual("{file} is of another sample or day.", "{file} 属于另一次抽样或另一天。", file=listed),
-            Bilingual("copy the sample to a file of another name", "请把抽样文件复制成另一个名字"),
+            Bilingual(
+                "{file} belongs to a different sample or date.",
+                "{file} 属于另一次抽样或另一天。",
+                file=listed,
+            ),
+            Bilingual("copy the sample to a file with a different name", "请把抽样文件复制成另一个名字"),
         )
     _take_answers(reader, book, listed, agrees, differs)
     due = [one for one in book.letters if not one.written or one.needs_second(reader.now)]
@@ -65,7 +69,7 @@ def write_letters(
     if printed:
         said.append(
             say(
-                "Letters to print: {count}, in {file}",
+                "Balance confirmation requests to print: {count}, in {file}",
                 "请打印 {count} 封信：{file}",
                 count=len(due),
                 file=printed,
@@ -111,9 +115,11 @@ def _take_answers(
         if member not in sent or (member in agrees and member in differs):
             raise _refused(
                 Bilingual(
-                    "member {n} got no letter, or is named twice.", "{n} 号社员没有信，或写了两次。", n=member
+                    "member {n} was not sent a balance confirmation request, or is listed twice.",
+                    "{n} 号社员没有信，或写了两次。",
+                    n=member,
                 ),
-                Bilingual("take the number from the sheet that came back", "请照寄回的信填写社员号"),
+                Bilingual("use the member number on the returned form", "请照寄回的信填写社员号"),
             )
     for one in sent.values():
         if one.answer != "differs":
@@ -135,7 +141,9 @@ def _take_answers(
 def _print(reader: Reader, book: LetterList, due: list[Letter], sample: Path, contact: str) -> Path:
     if not contact.strip():
         raise _refused(
-            Bilingual("a letter must say where answers go.", "信上须写明回信寄到哪里。"),
+            Bilingual(
+                "a balance confirmation request must say where to send the reply.", "信上须写明回信寄到哪里。"
+            ),
             Bilingual('add: --contact "A. Okello, P.O. Box 12"', '请加上：--contact "李审计 和平路 12 号"'),
         )
     setup = reader.client.call("page_getSetup")
@@ -171,5 +179,9 @@ def _save(book: LetterList, listed: Path) -> None:
 
 def _refused(why: Bilingual, do: Bilingual) -> Failure:
     return Failure(
-        Bilingual("No letters were made.", "没有生成对账函。"), why, do, "letters.incomplete", Exit.USAGE
+        Bilingual("No balance confirmation requests were created.", "没有生成对账函。"),
+        why,
+        do,
+        "letters.incomplete",
+        Exit.USAGE,
     )

@@ -13,8 +13,8 @@ class ReaderOptions:
     """Options of the commands that a reader types; they need no node on this machine.
 
     Args:
-        wallet: Folder of your keys and your node's address, as `coop` has it; COOP_HOME without it.
-        key: Name of the key to act with.
+        wallet: Directory of your keys and node address, as used by `coop`. Default: COOP_HOME.
+        key: Name of the key to sign with.
     """
 
     wallet: Path | None = None

@@ -65,8 +65,8 @@ def write_pack(engagement: int, until: str, out: Path, currency: str) -> None:
         if key is None:
             raise refuse(
                 "pack.refused",
-                Bilingual("the reader has published no view key.", "受托人尚未公布查看密钥。"),
-                Bilingual("ask them to type: coop memo publish", "请对方执行：coop memo publish"),
+                Bilingual("the auditor has not published a view key.", "受托人尚未公布查看密钥。"),
+                Bilingual("ask them to run: coop memo publish", "请对方执行：coop memo publish"),
             )
         names = [name for name, scope in _SCOPES.items() if not scope & ~terms.scope]
         sealed = seal_envelope(_zip_reports(source, names), key.key)
@@ -79,7 +79,7 @@ def write_pack(engagement: int, until: str, out: Path, currency: str) -> None:
     session.terminal.show(
         {"file": str(out), "reports": names},
         say(
-            "Reports sealed: {count}. The reader opens them by: coop audit open {file} reports.zip",
+            "Reports encrypted: {count}. The auditor can open them with: coop audit open {file} reports.zip",
             "已加密 {count} 份报表。请受托人执行：coop audit open {file} reports.zip",
             count=len(names),
             file=out,
@@ -100,7 +100,7 @@ def _find_terms(source: Source, engagement: int, now: int) -> Terms:
     raise refuse(
         "pack.refused",
         Bilingual(
-            "engagement {n} does not hold, or does not open the books of this quarter.",
+            "engagement {n} is not in force, or does not cover the books for this quarter.",
             "{n} 号审计委托已失效，或不含这个季度的账簿。",
             n=engagement,
         ),

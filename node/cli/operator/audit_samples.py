@@ -26,7 +26,7 @@ from protocol.contracts import documents
 from protocol.money import compute_day
 from protocol.types import Seconds
 
-WRITE_FILES: Final = Bilingual("write the audit's files", "写入审计文件")
+WRITE_FILES: Final = Bilingual("write the audit files", "写入审计文件")
 _NO_SAMPLE: Final = Bilingual("No sample was drawn.", "没有抽样。")
 
 
@@ -86,7 +86,8 @@ def put_seed(options: ReaderOptions, of: Population, size: int, *, by_amount: bo
     session.terminal.show(
         {"commitment": to_hex(commitment), "height": receipt["height"]},
         say(
-            "The secret is in block {height:,}. After the next block: coopd audit sample --out FILE",
+            "The secret was recorded in block {height:,}. After the next block, run: coopd audit sample "
+            "--out FILE",
             "密数已登记（区块 {height:,}）。下一个区块之后执行：coopd audit sample --out FILE",
             height=receipt["height"],
         ),
@@ -102,10 +103,11 @@ def draw_sample(options: ReaderOptions, out: Path, told: str, currency: str) -> 
     if found["nextBlock"] is None:
         raise _no_sample(
             Bilingual(
-                "this node does not have the block after the secret's.", "本节点还没有登记之后的那个区块。"
+                "this node does not have the block that follows the one in which the secret was recorded.",
+                "本节点还没有登记之后的那个区块。",
             ),
             Bilingual(
-                "try again in a minute, or at a node that has all blocks",
+                "try again in a minute, or use a node that has all blocks",
                 "请一分钟后再试，或改用有全部区块的节点",
             ),
         )
@@ -146,8 +148,9 @@ def _describe(sample: Sample, decimals: int) -> str:
         for one in sample.rows
     ]
     summary = say(
-        "{count:,} of {population:,} on {day}, by secret {place} of the {seeds} of engagement {engagement}.\n"
-        "Anybody who may read them draws the same: coopd audit sample --out FILE --secret {secret}",
+        "{count:,} of {population:,} sampled as at {day}, using secret {place} of {seeds} for engagement "
+        "{engagement}.\nAnyone with access to these records can draw the same sample: coopd audit sample "
+        "--out FILE --secret {secret}",
         "从 {day} 的 {population:,} 项中抽出 {count:,} 项。"
         "{engagement} 号审计委托共登记 {seeds} 个密数，这是第 {place} 个。\n"
         "有权查阅的人都能抽出同样的结果：coopd audit sample --out FILE --secret {secret}",
@@ -179,9 +182,9 @@ def _find_seed(reader: Reader, told: str) -> tuple[bytes, dict[str, Any], list[d
             if sampling.compute_commitment(secret) == commitment:
                 return secret, found, seeds
     raise _no_sample(
-        Bilingual("no such secret is on record.", "没有登记过这个密数。"),
+        Bilingual("no such secret is recorded on the ledger.", "没有登记过这个密数。"),
         Bilingual(
-            "check its 64 digits, or begin with: coopd audit seed",
+            "check its 64 digits, or first run: coopd audit seed",
             "请核对 64 位密数，或先执行：coopd audit seed",
         ),
     )

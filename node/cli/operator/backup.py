@@ -19,7 +19,7 @@ if TYPE_CHECKING:
     from node.store.backup.folder import BackupFolder
     from protocol.chain.genesis import Genesis
 
-backup_app = App(name="backup", help="Backups of the books, for a disk in another place.")
+backup_app = App(name="backup", help="Create, verify and restore off-site backups of the ledger.")
 
 NOTE_SECONDS = 5.0
 """How often progress is told."""
@@ -27,11 +27,11 @@ NOTE_SECONDS = 5.0
 
 @backup_app.command
 def run(folder: Path, /, *, keys_passphrase: Path | None = None) -> None:
-    """Add to a backup what it lacks: every block since the last time. The node may run meanwhile.
+    """Update a backup with all blocks since the last run. The node can keep running.
 
     Args:
-        folder: Where it lies: a disk in another place, or a folder that is copied there.
-        keys_passphrase: Put the keys of this node into it, too, sealed with the passphrase in this file.
+        folder: Backup location: an off-site disk, or a directory that is copied off site.
+        keys_passphrase: Also back up this node's keys, encrypted with the passphrase in this file.
     """
     from node.common.errors import disk_errors
     from node.common.files import write_whole
@@ -59,14 +59,14 @@ def run(folder: Path, /, *, keys_passphrase: Path | None = None) -> None:
     if backup.path.stat().st_dev == config.home.stat().st_dev:
         session.terminal.note(
             say(
-                "This folder is on the same disk as the node: copy it to another place.",
+                "This folder is on the same disk as the node: copy it to another location.",
                 "这个文件夹与节点在同一块磁盘上，请再复制到别处。",
             )
         )
     session.terminal.show(
         {"first": written.first, "last": written.last, "added": written.added, "folder": str(backup.path)},
         say(
-            "{added:,} blocks added; it has {first:,} to {last:,}\n  {folder}",
+            "{added:,} blocks added; the backup now has blocks {first:,} to {last:,}\n  {folder}",
             "已添加 {added:,} 个区块；现有区块 {first:,} 至 {last:,}\n  {folder}",
             added=written.added,
             first=written.first,
@@ -78,11 +78,11 @@ def run(folder: Path, /, *, keys_passphrase: Path | None = None) -> None:
 
 @backup_app.command
 def verify(folder: Path, /, *, books: bool = False) -> None:
-    """Check a backup: every block against the signatures of the operators, from the founding document on.
+    """Verify every block in a backup against the operators' signatures, starting from the genesis file.
 
     Args:
-        folder: Where it lies.
-        books: Execute every block again, too, and compare the books; takes as long as to restore it.
+        folder: Backup directory.
+        books: Also re-execute every block and compare the resulting state; this takes as long as a restore.
     """
     from tempfile import TemporaryDirectory
 
@@ -111,7 +111,7 @@ def verify(folder: Path, /, *, books: bool = False) -> None:
     session.terminal.show(
         {"first": start.height + 1, "last": height, "genesis": founding, "books": books},
         say(
-            "Everything holds: blocks {first:,} to {last:,} of {name}\n  founded as {founding}",
+            "Backup verified: blocks {first:,} to {last:,} of {name}\n  genesis fingerprint {founding}",
             "核对无误：{name} 的区块 {first:,} 至 {last:,}\n  创立文件的哈希值 {founding}",
             first=start.height + 1,
             last=height,
@@ -119,7 +119,7 @@ def verify(folder: Path, /, *, books: bool = False) -> None:
             founding=founding,
         )
         + (
-            say("\n  The books are those that the operators signed.", "\n  账目与运营方签名确认的一致。")
+            say("\n  The books match those that the operators signed.", "\n  账目与运营方签名确认的一致。")
             if books
             else ""
         ),
@@ -128,13 +128,15 @@ def verify(folder: Path, /, *, books: bool = False) -> None:
 
 @backup_app.command
 def restore(folder: Path, /, *, keys_passphrase: Path | None = None) -> None:
-    """Make the database of this node from a backup; its folder has keys, or gets those of the backup.
+    """Restore this node's database from a backup, using the keys in its data directory or in the backup.
 
-    A database that is here is kept until the new one has passed it. Can be stopped and started again.
+    Any existing database is kept until the new one has overtaken it. You can interrupt the restore and run it
+    again.
 
     Args:
-        folder: Where the backup lies.
-        keys_passphrase: Take the keys of the backup, too; the passphrase in this file opens them.
+        folder: Backup directory.
+        keys_passphrase: Also restore the keys from the backup, decrypting them with the passphrase in this
+            file.
     """
     from node.common.files import write_whole
     from node.common.plugins.loading import install_plugins
@@ -157,7 +159,7 @@ def restore(folder: Path, /, *, keys_passphrase: Path | None = None) -> None:
     if own.is_there:
         session.terminal.confirm(
             Bilingual(
-                "Put the backup in the place of the database of height {height:,}?",
+                "Replace the database, which is at height {height:,}, with the backup?",
                 "用备份替换高度为 {height:,} 的数据库吗？",
                 height=own.height,
             )
@@ -189,15 +191,15 @@ def restore(folder: Path, /, *, keys_passphrase: Path | None = None) -> None:
 def _say_next(config: Config) -> str:
     """Say what follows a restore."""
     following = say(
-        "Next: coopd run; newer blocks come from the peers.", "较新的区块会从其他节点获取。下一步：coopd run"
+        "Next: coopd run; the node will fetch newer blocks from its peers.",
+        "较新的区块会从其他节点获取。下一步：coopd run",
     )
     if not config.guard_path.exists():
         following += say(
-            "\n"
-            "Its key has no signing record here: the node follows and does not sign. Give the "
-            "validator a\n"
-            "new key (coopd validator rotate), or, if no other copy of the key runs anywhere:\n"
-            "coopd keys adopt --after HEIGHT, with the last height that the network ever had.",
+            "\nThe node's key has no signing state here, so the node will follow the chain without signing. "
+            "Give the\nvalidator a new key (coopd validator rotate) or, if no other copy of the key is in "
+            "use anywhere, run\ncoopd keys adopt --after HEIGHT, with the greatest height that the network "
+            "has ever reached.",
             "\n"
             "这里没有这把密钥的签名记录：节点只跟随，不签名。请换新密钥：coopd validator rotate\n"
             "如果这把密钥没有在别处使用，也可以填入全网有过的最高高度：coopd keys adopt --after "
@@ -223,15 +225,15 @@ def _load_founding(config: Config, backup: "BackupFolder") -> "Genesis":
     own = load_genesis(config.genesis_path)
     if load_genesis(place) != own:
         raise Failure(
-            Bilingual("This is the backup of another co-op.", "这是另一家合作社的备份。"),
+            Bilingual("This backup belongs to a different co-op.", "这是另一家合作社的备份。"),
             Bilingual(
-                "{place} is not {genesis_path}.",
+                "{place} does not match {genesis_path}.",
                 "{place} 与 {genesis_path} 不同。",
                 place=place,
                 genesis_path=config.genesis_path,
             ),
             Bilingual(
-                "name another backup, or the folder of another node: --home",
+                "choose another backup, or specify another node's directory with --home",
                 "请指定另一份备份，或另一节点的文件夹：--home",
             ),
             "backup.other",
@@ -255,14 +257,14 @@ def _progress(what: str) -> "OnHeight":
 
 def _has_gap(height: int, newest: int) -> Failure:
     return Failure(
-        Bilingual("The backup is not whole.", "备份不完整。"),
+        Bilingual("The backup is incomplete.", "备份不完整。"),
         Bilingual(
-            "it has blocks up to {height:,}, then some are missing before {newest:,}.",
+            "it has blocks up to {height:,}, but some are missing between there and {newest:,}.",
             "有到 {height:,} 为止的区块，之后到 {newest:,} 之前有缺少。",
             height=height,
             newest=newest,
         ),
-        Bilingual("let a node add them: coopd backup run", "请让节点补上：coopd backup run"),
+        Bilingual("add the missing blocks from a node: coopd backup run", "请让节点补上：coopd backup run"),
         "backup.damaged",
     )
 
@@ -270,10 +272,10 @@ def _has_gap(height: int, newest: int) -> Failure:
 def _no_keys(config: Config) -> Failure:
     return Failure(
         Bilingual("Nothing was restored: this node has no keys.", "没有恢复：本节点没有密钥。"),
-        Bilingual("{keys_path} holds none.", "{keys_path} 中没有。", keys_path=config.keys_path),
+        Bilingual("{keys_path} contains no keys.", "{keys_path} 中没有。", keys_path=config.keys_path),
         Bilingual(
-            "put their copies there, take those of the backup: --keys-passphrase, or make new ones: coopd "
-            "init",
+            "put copies of the keys there, restore them from the backup with --keys-passphrase, or create "
+            "new ones: coopd init",
             "请把密钥副本放入该处，或用 --keys-passphrase 取备份中的密钥，或新建：coopd init",
         ),
         "backup.keys",

@@ -10,7 +10,7 @@ from node.cli.operator.books_product import product
 from node.cli.operator.books_read import answer, read
 from node.cli.operator.books_seal import seal, unseal
 
-books_app = App(name="books", help="Bring in the books of today from spreadsheets and exports.")
+books_app = App(name="books", help="Import existing records from spreadsheets and exports.")
 books_app.command(read)
 books_app.command(answer)
 books_app.command(product)

@@ -26,19 +26,22 @@ def compare(
     reason: str = "",
     same: Words = (),
 ) -> int:
-    """Compare tonight's export with the chain, and say when the old system can go. It moves no money.
+    """Reconcile tonight's export with the chain, and show when the previous system can be retired. No money
+    moves.
 
-    Exit 0: the day is clean; 1: a difference is open, or the export has faults.
+    The exit code is 0 if the day reconciles, and 1 if a difference is unresolved or the export has errors.
 
     Args:
-        folder: That from which the books were loaded; it keeps the answers and the compared days.
-        export: Folder of tonight's files; without it they have replaced those in FOLDER.
-        day: Of the export; without it the day that its files name, else today.
-        accept: Number of a member or a loan, or cash or bank; `LN7:interest` is one line of it.
-        accept_up_to: Accept every difference of at most this amount.
-        by: Who accepts.
-        reason: Why it may stay. An acceptance ends when the difference grows.
-        same: Pair a new member whose numbers differ, as in M-0051=53; it is remembered.
+        folder: Directory from which the records were imported; it stores the answers and the reconciled days.
+        export: Directory with tonight's files. Default: FOLDER, where they have replaced the earlier files.
+        day: Date of the export. Default: the date in its files, or else today.
+        accept: Difference to accept: a member or loan number, cash or bank; `LN7:interest` selects a single
+            line.
+        accept_up_to: Accept every difference up to this amount.
+        by: Name of the person who accepts the difference.
+        reason: Reason for accepting the difference. The acceptance lapses if the difference grows.
+        same: Match a new member whose numbers differ between the systems, such as M-0051=53; the match is
+            saved.
     """
     from contextlib import closing
     from dataclasses import replace

@@ -11,7 +11,7 @@ from node.cli.session import session
 from node.common.failure import Exit, Failure
 from node.common.i18n.message import Bilingual
 
-_NO_LETTERS: Final = Bilingual("No letters were made.", "没有生成开户信。")
+_NO_LETTERS: Final = Bilingual("No balance confirmation requests were created.", "没有生成开户信。")
 
 
 def letters(
@@ -25,15 +25,17 @@ def letters(
     done: Annotated[bool, Parameter(negative=())] = False,
     registrar: RegistrarOptions | None = None,
 ) -> None:
-    """Write a letter for each member, 500 a file. A browser opens the files with the print key that is shown.
+    """Write each member's activation letter, 500 per file. Open the files in a browser with the print key
+    shown.
 
     Args:
-        folder: That from which the opening book was made.
-        out: Folder for the files.
-        contact: Whom members call if a balance is wrong, as in "Salma, 0700 123 456".
-        page: Address of the members' page; the first of `gateway_names` without it.
-        order: Of the letters; within a village they go by number.
-        done: All are printed: erase the files and the codes. From then on only the paper has them.
+        folder: Directory from which the opening balances were built.
+        out: Directory to write the files to.
+        contact: Contact for members to call if a balance is wrong, such as "Salma, 0700 123 456".
+        page: URL of the members' page. Default: the first entry in `gateway_names`.
+        order: Sort order of the activation letters; within a village they are sorted by member number.
+        done: Erase the files and activation codes once everything is printed; the codes then exist only on
+            paper.
     """
     from node.backoffice.importer.activation_codes import has_codes, open_codes
     from node.backoffice.importer.activation_letters import Sender, list_letters, write_letters
@@ -71,10 +73,9 @@ def letters(
 
 def _show(folder: Path, out: Path, files: list[str], key: str, count: int, others: int) -> None:
     said = Bilingual(
-        "Letters: {count:,}, in {out}. Without a letter (deceased, left, or with a key): {others:,}.\n"
-        "Print key: {key}\n"
-        "It is kept nowhere. Open each file in a browser, type the key and print. Then:\n"
-        "coopd books letters {folder} --out {out} --done",
+        "Activation letters: {count:,}, in {out}. Members who need none (deceased, left, or already have a "
+        "key): {others:,}.\nPrint key: {key}\nThis key is not stored anywhere. Open each file in a browser, "
+        "enter the key and print. Then run:\ncoopd books letters {folder} --out {out} --done",
         "已在 {out} 生成 {count:,} 封开户信。没有信的（已故、已退社或已有密钥）：{others:,} 位。\n"
         "打印密码：{key}\n"
         "密码不会保存。请用浏览器打开每个文件，输入密码后打印。打印完执行：\n"
@@ -106,23 +107,28 @@ def _erase(folder: Path, out: Path) -> None:
         raise Failure(
             Bilingual("Nothing was erased.", "没有销毁。"),
             Bilingual(
-                "{last} is missing: not all letters were written.",
+                "{last} is missing: not all the activation letters were written.",
                 "缺少 {last}：开户信还没有全部生成。",
                 last=last,
             ),
-            Bilingual("check --out, or write the letters again", "请核对 --out，或重新生成开户信"),
+            Bilingual(
+                "check --out, or generate the activation letters again", "请核对 --out，或重新生成开户信"
+            ),
             "letters.unfinished",
         )
     terminal.confirm(
         Bilingual(
-            "Are all letters printed? Then files and codes are erased for good.",
+            "Have all the activation letters been printed? The files and activation codes will be erased "
+            "permanently.",
             "开户信都打印好了吗？文件和开户码将永久销毁。",
         )
     )
     erase_codes(folder, genesis)
     erase_letters(out)
     said = Bilingual(
-        "The codes are erased, and files: {count}.", "已销毁开户码和 {count} 个文件。", count=len(files)
+        "The activation codes have been erased. Files erased: {count}.",
+        "已销毁开户码和 {count} 个文件。",
+        count=len(files),
     )
     terminal.show({"erased": len(files)}, terminal.translate(said))
 
@@ -130,8 +136,10 @@ def _erase(folder: Path, out: Path) -> None:
 def _codes_erased() -> Failure:
     return Failure(
         _NO_LETTERS,
-        Bilingual("the codes were erased after printing.", "开户码已在打印后销毁。"),
-        Bilingual("replace a lost letter: coop desk reissue", "补发丢失的信：coop desk reissue"),
+        Bilingual("the activation codes were erased after printing.", "开户码已在打印后销毁。"),
+        Bilingual(
+            "to replace a lost activation letter, run: coop desk reissue", "补发丢失的信：coop desk reissue"
+        ),
         "letters.erased",
     )
 
@@ -140,7 +148,8 @@ def _incomplete() -> Failure:
     return Failure(
         _NO_LETTERS,
         Bilingual(
-            "a letter must say where the members' page is, and whom to call about a wrong balance.",
+            "an activation letter must give the address of the members' page and a contact for reporting an "
+            "incorrect balance.",
             "信上须写明社员页面的网址，以及余额不对时找谁。",
         ),
         Bilingual(

@@ -23,11 +23,11 @@ if TYPE_CHECKING:
 STEPS: Final = {
     "members": Template("members: {done:,} of {total:,}", "社员：{done:,} / {total:,}"),
     "register": Template("register: {done:,} of {total:,}", "名册：{done:,} / {total:,}"),
-    "trial": Template("trying on a copy: {done:,} of {total:,}", "在副本上试算：{done:,} / {total:,}"),
-    "parts": Template("parts in: {done:,} of {total:,}", "已导入：{done:,} / {total:,}"),
+    "trial": Template("dry run on a copy: {done:,} of {total:,}", "在副本上试算：{done:,} / {total:,}"),
+    "parts": Template("parts imported: {done:,} of {total:,}", "已导入：{done:,} / {total:,}"),
 }
 BEGIN_AS_BOARD: Final = Bilingual(
-    "Bring these books in, as the board? Afterwards only bookings can correct them.",
+    "Import these records on behalf of the board? Afterwards they can only be corrected by journal entries.",
     "以理事会的名义导入这些账吗？导入后只能记账更正。",
 )
 
@@ -49,14 +49,16 @@ def make(
     founding: Path | None = None,
     again: bool = False,
 ) -> None:
-    """Make the opening book from files that are ready: numbers, claim codes, register. Nothing is sent.
+    """Build the opening balances, numbers, activation codes and register from checked files. Nothing is sent.
 
     Args:
-        folder: Of the old books.
+        folder: Directory with the existing records.
         given: What is known ahead of the files.
         registrar: Whose key seals register and codes.
-        founding: Folder with founding.toml and the cards, on a node that took no part in the founding.
-        again: Replace a book from which letters were printed, or that was proposed.
+        founding: Directory with founding.toml and the key cards, for a node that took no part in the
+            founding.
+        again: Replace opening balances that were already proposed, or for which activation letters were
+            printed.
     """
     from node.backoffice.importer.book_summary import describe_book, summarize
     from node.backoffice.importer.build import make_book
@@ -67,10 +69,13 @@ def make(
     books = read_books(folder, find_given(folder, given or GivenOptions())).books
     if books is None:
         raise Failure(
-            Bilingual("The opening book was not made.", "没有生成期初账。"),
-            Bilingual("the files have open questions or problems.", "文件里还有没回答的问题或没改正的错误。"),
+            Bilingual("The opening balances were not built.", "没有生成期初账。"),
             Bilingual(
-                "see them: coopd books read {folder}",
+                "the files have unanswered questions or unresolved problems.",
+                "文件里还有没回答的问题或没改正的错误。",
+            ),
+            Bilingual(
+                "to list them, run: coopd books read {folder}",
                 "请查看：coopd books read {folder}",
                 folder=_quote(folder),
             ),
@@ -86,7 +91,7 @@ def make(
         progress=_show_progress,
     )
     then = Bilingual(
-        "The opening book is made; nothing was sent. Next: coopd books load {folder}",
+        "The opening balances have been prepared; nothing was sent. Next: coopd books load {folder}",
         "期初账已生成，尚未发送。下一步：coopd books load {folder}",
         folder=_quote(folder),
     )
@@ -102,16 +107,18 @@ def load(
     gateway: Annotated[tuple[str, ...], Parameter(negative=())] = (),
     dry_run: bool = False,
 ) -> int:
-    """Bring the opening book into the chain; after any stop, type it again.
+    """Load the opening balances onto the chain; if interrupted, run the command again.
 
-    The book is tried on a copy before it is begun. Exit code 5: the board or the members must decide first.
+    The import is simulated on a copy before it starts. Exit code 5 means that the board or the members must
+    decide first.
 
     Args:
-        folder: Of the old books.
+        folder: Directory with the existing records.
         registrar: Whose key sends the parts; any account may.
-        board: Folder of the board's keys.
-        gateway: Address of another operator's gateway, for when this node fails; again for each one more.
-        dry_run: Run all of it on a copy of this node's state; sign and send nothing.
+        board: Directory of the board's keys.
+        gateway: URL of another operator's gateway, used if this node fails; may be repeated.
+        dry_run: Simulate the whole import on a copy of this node's state, without signing or sending
+            anything.
     """
     from node.backoffice.importer.book_summary import describe_book, summarize
     from node.backoffice.importer.dry_run import try_book
@@ -134,7 +141,7 @@ def load(
         _begin(chain, book, council)
     load_book(chain, book, sender, _show_progress)
     then = Bilingual(
-        "The books are in, and all totals agree. Next: coopd books letters {folder} --out DIR",
+        "The records have been imported, and all totals agree. Next: coopd books letters {folder} --out DIR",
         "旧账已导入，各项合计相符。下一步：coopd books letters {folder} --out 文件夹",
         folder=_quote(folder),
     )
@@ -183,8 +190,9 @@ def write_proposal(folder: Path, chain: Gateways, book: "OpeningBook", *, by_boa
     if by_board:
         command = f"coop multisig propose board {typed}"
         who = Bilingual(
-            "The trial went through. The board must begin the book, and its keys are not here. Unless that "
-            "is under way, one of them types\n  {command}\nand the others: coop multisig approve NUMBER",
+            "The dry run succeeded. The board must start the import, but its keys are not on this machine. "
+            "Unless this is already under way, one board member should run\n  {command}\nand the others: "
+            "coop multisig approve NUMBER",
             "试算通过。须由理事会决定开始导入，而密钥不在这里。如果还没有提议，请一位理事执行\n  {command}\n"
             "其他理事再执行：coop multisig approve 编号",
             command=command,
@@ -192,9 +200,9 @@ def write_proposal(folder: Path, chain: Gateways, book: "OpeningBook", *, by_boa
     else:
         command = f'coop propose books "Books of {book.cut_over}" {typed}'
         who = Bilingual(
-            "The trial went through. The co-op has members, so they must vote on the book. Unless that is "
-            "under way, a member types\n  {command}\n"
-            "The vote must take effect within 31 days of the cut-over.",
+            "The dry run succeeded. The co-op already has members, so they must vote on the import. Unless "
+            "this is already under way, a member should run\n  {command}\nThe vote must take effect within "
+            "31 days of the cut-over.",
             "试算通过。本社已有社员，须由社员表决。如果还没有提案，请一位社员执行\n  {command}\n"
             "表决须在切换日后 31 天内生效。",
             command=command,
@@ -207,7 +215,7 @@ def _ask_for_decision(folder: Path, chain: Gateways, book: "OpeningBook", *, by_
 
     program, command, who = write_proposal(folder, chain, book, by_board=by_board)
     then = Bilingual(
-        "Then: coopd books load {folder}", "然后再执行：coopd books load {folder}", folder=_quote(folder)
+        "Then run: coopd books load {folder}", "然后再执行：coopd books load {folder}", folder=_quote(folder)
     )
     waits = {
         "state": "waits",
@@ -228,7 +236,7 @@ def _show_trial(book: "OpeningBook", trial: "Trial") -> None:
         if balance
     ]
     head = Bilingual(
-        "The trial went through; nothing was sent. The chain would have today, by class:",
+        "The dry run succeeded; nothing was sent. Today's balances, by general ledger account, would be:",
         "试算通过，没有发送。导入后今天各类余额将是：",
     )
     balances = {str(ledger_class): balance for ledger_class, balance in trial.balances.items()}

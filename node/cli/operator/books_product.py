@@ -12,15 +12,15 @@ from node.common.i18n.shared_messages import SIGN_AS_COUNCIL
 def product(
     form: Literal["savings", "loan"], name: str, /, *, rate: str, like: str = "", board: Path | None = None
 ) -> None:
-    """Make a product that the old books name and the co-op lacks, with the keys of the board.
+    """Create a product that is in the existing records but not yet in the co-op, using the board's keys.
 
     Args:
         form: savings or loan.
-        name: As the files have it.
-        rate: A year, as in "4 %".
-        like: Template for all else: book, notice, term, monthly, group; "equal principal",
-            "equal instalment", flat, "at the end". Other values: coop product new
-        board: Folder of the board's keys.
+        name: Product name, as it appears in the files.
+        rate: Annual interest rate, such as "4 %".
+        like: Template for all remaining values: book, notice, term, monthly, group; "equal principal", "equal
+            instalment", flat, "at the end". To set other values, use: coop product new
+        board: Directory of the board's keys.
     """
     from node.backoffice.founding.rehearsal import note_product
     from node.backoffice.importer.chain_facts import ask_facts
@@ -38,7 +38,9 @@ def product(
     facts = ask_facts(chain)
     coop = facts.make_coop()
     if fold_name(name) in map(fold_name, facts.loans if kind is LOAN else facts.savings):
-        raise _refused(Bilingual("the co-op has {name} already.", "本社已有 {name}。", name=name))
+        raise _refused(
+            Bilingual("the co-op already has a product named {name}.", "本社已有 {name}。", name=name)
+        )
     council = load_council(board or place.board)
     table = {"name": name, "rate": rate} | ({LIKE: like} if like else {})
     try:
@@ -54,15 +56,17 @@ def product(
     if (founding := place.configs[0].home / FOUNDING_FOLDER).exists():
         note_product(founding, text)
     made = {"name": name, "product": int(receipt["results"][0])}
-    said = Bilingual("{name} is product {product} now.", "{name} 已成为 {product} 号品种。", **made)
+    said = Bilingual("{name} was created as product {product}.", "{name} 已成为 {product} 号品种。", **made)
     terminal.show(made, terminal.translate(said))
 
 
 def _refused(why: Bilingual) -> Failure:
     return Failure(
-        Bilingual("No product was made.", "没有新增品种。"),
+        Bilingual("No product was created.", "没有新增品种。"),
         why,
-        Bilingual("see what there is: coop product list", "请查看现有品种和模板：coop product list"),
+        Bilingual(
+            "to see what is available, run: coop product list", "请查看现有品种和模板：coop product list"
+        ),
         "terms.refused",
         Exit.USAGE,
     )

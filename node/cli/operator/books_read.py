@@ -25,14 +25,14 @@ _EXITS: Final = {"ready": Exit.OK, "refused": Exit.REFUSED, "questions": Exit.QU
 def read(
     folder: Path, /, *, only: Only | None = None, private: bool = False, given: GivenOptions | None = None
 ) -> int:
-    """Read the files of the old books, and show totals, problems and questions. Nothing is written.
+    """Check the files from the previous system, and show totals, problems and questions. Nothing is written.
 
-    Exit code 0: ready; 1: problems; 6: questions.
+    The exit code is 0 if the files are ready, 1 if there are problems and 6 if there are open questions.
 
     Args:
-        folder: With the files as they were saved: .xlsx, .csv, .tsv, .txt.
-        only: Read one kind alone, without control totals.
-        private: Show places, but no names and no content of cells.
+        folder: Directory with the files as they were saved: .xlsx, .csv, .tsv, .txt.
+        only: Read only one kind of record, without control totals.
+        private: Show cell references, but no names or cell contents.
         given: What is known ahead of the files.
     """
     from node.backoffice.importer.parsing.reader import read_books
@@ -52,16 +52,16 @@ def answer(
     private: bool = False,
     given: GivenOptions | None = None,
 ) -> int:
-    """Answer the open questions one by one. The answers go to answers.toml, and are never asked for again.
+    """Resolve the open questions one by one. Answers are saved in answers.toml and not asked for again.
 
-    Exit code as for `read`.
+    The exit codes are the same as for `coopd books read`.
 
     Args:
-        folder: Of the old books.
-        settings: Answer without being asked: "ID=ANSWER", or "CODE=ANSWER" for all open questions of a code,
-            as in "date.order=dmy". Repeat it for each.
-        only: Read one kind alone, without control totals.
-        private: Show places, but no names and no content of cells.
+        folder: Directory with the existing records.
+        settings: Give an answer without a prompt: "ID=ANSWER", or "CODE=ANSWER" for all open questions with
+            that code, such as "date.order=dmy". May be repeated.
+        only: Read only one kind of record, without control totals.
+        private: Show cell references, but no names or cell contents.
         given: What is known ahead of the files.
     """
     from node.backoffice.importer.parsing.answers_file import save_answers
@@ -71,7 +71,9 @@ def answer(
     known, kind = find_given(folder, options), only or find_only(options)
     reading = read_books(folder, known, only=kind)
     if not settings and reading.questions and not sys.stdin.isatty():
-        raise _no_answer(Bilingual("nobody is there to ask.", "无人可以询问。"))
+        raise _no_answer(
+            Bilingual("this session is not interactive, so questions cannot be asked.", "无人可以询问。")
+        )
     # Answers that were written by hand are tied to what they are about.
     save_answers(
         folder, [(one, one.answer) for one in reading.answered if one.answer is not None], known.cut_over
@@ -82,7 +84,7 @@ def answer(
     if left:
         raise _no_answer(
             Bilingual(
-                "{setting!r} names no question of this folder.",
+                "{setting!r} does not match any question for this folder.",
                 "{setting!r} 不是这个文件夹中的问题。",
                 setting=left[0],
             )
@@ -154,7 +156,7 @@ def _ask(question: "Question", decimals: int, *, private: bool) -> "Answer | Non
     terminal = session.terminal
     lines: list[str] = [describe_choice(choice, private=private) for choice in question.choices]
     if question.others:
-        lines.append(Bilingual("or the number of any member", "或任一社员的编号"))
+        lines.append(Bilingual("or any member number", "或任一社员的编号"))
     if question.amounts:
         form = "; ".join(f"{name}=..." for name in question.amounts)
         lines.append(Bilingual("or other amounts: {form}", "或另填金额：{form}", form=form))
@@ -166,7 +168,7 @@ def _ask(question: "Question", decimals: int, *, private: bool) -> "Answer | Non
         except BadInput as bad:
             raise Unclear(bad.why) from None
 
-    prompt = Bilingual("Answer (Enter: later)", "请回答（直接回车：以后再答）")
+    prompt = Bilingual("Answer (or press Enter to skip for now)", "请回答（直接回车：以后再答）")
     return ask(terminal, "--set", terminal.translate(prompt), read_typed, None)
 
 
@@ -181,10 +183,10 @@ def _list(lines: Sequence[str]) -> str:
 
 def _no_answer(why: Bilingual) -> Failure:
     return Failure(
-        Bilingual("An answer could not be taken.", "有回答没能采用。"),
+        Bilingual("An answer was not accepted.", "有回答没能采用。"),
         why,
         Bilingual(
-            'see the questions with coopd books read, then add --set "ID=ANSWER"',
+            'list the questions with coopd books read, then add --set "ID=ANSWER"',
             '请先用 coopd books read 查看问题，再加上：--set "编号=回答"',
         ),
         "books.answer",

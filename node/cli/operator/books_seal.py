@@ -19,10 +19,11 @@ DOCUMENT_KIND: Final = "old books"
 KEPT_SECONDS: Final = 3_653 * 86_400
 """Ten years."""
 
-_NOT_SEALED: Final = Bilingual("Nothing was sealed.", "没有加密保存。")
+_NOT_SEALED: Final = Bilingual("Nothing was archived.", "没有加密保存。")
 _KEY_QUESTION: Final = Bilingual("archive key", "请输入档案密码（不显示）")
 _ERASE_QUESTION: Final = Bilingual(
-    "To erase the open copies, type the archive key from your paper (Enter keeps them)",
+    "To erase the unencrypted copies, enter the archive key that you wrote down (or press Enter to keep "
+    "them)",
     "如要销毁未加密的副本，请照纸上输入档案密码（直接回车则保留）",
 )
 
@@ -34,11 +35,12 @@ def seal(
     erase: Annotated[bool, Parameter(negative=())] = False,
     registrar: RegistrarOptions | None = None,
 ) -> None:
-    """Pack files, answers, report and opening book under a key for the safe, and put the digest on record.
+    """Archive the files, answers, report and opening balances, encrypted with a key for the safe; record the
+    hash.
 
     Args:
-        folder: That from which the books were loaded.
-        erase: Erase the open copies of what is sealed already; asks for the archive key.
+        folder: Directory from which the records were imported.
+        erase: Erase the unencrypted copies of files that are already archived; asks for the archive key.
     """
     from node.cli.operator.target_node import find_place
 
@@ -53,12 +55,13 @@ def seal(
 def unseal(
     archive: Path, /, *, out: Path | None = None, offline: Annotated[bool, Parameter(negative=())] = False
 ) -> None:
-    """Check a sealed archive against the chain's record, and open it; for auditors.
+    """Verify an encrypted archive against its ledger record and extract it; for auditors.
 
     Args:
-        archive: As `coopd books seal` has written it.
-        out: Folder for its files; asks for the archive key. Without it, only check.
-        offline: Ask no node; show the digest, to look it up elsewhere.
+        archive: Archive written by `coopd books seal`.
+        out: Directory to extract the files to; asks for the archive key. If omitted, the archive is only
+            verified.
+        offline: Do not contact a node; show the hash so that you can look it up elsewhere.
     """
     from datetime import datetime, timedelta, timezone
 
@@ -70,7 +73,7 @@ def unseal(
     sealed = read_file(archive, 2 * ARCHIVE_BYTES_MAX)
     digest, record, files = "0x" + sha256(sealed).hex(), None, {}
     said = Bilingual(
-        "Not checked. Look it up: coop query docs find {digest}",
+        "Not verified. To look it up, run: coop query docs find {digest}",
         "没有核对。请查询：coop query docs find {digest}",
         digest=digest,
     )
@@ -79,7 +82,7 @@ def unseal(
         record = _find_record(place, archive, sealed)
         zone = timezone(timedelta(seconds=place.genesis.utc_offset_seconds))
         said = Bilingual(
-            "Unchanged since {time}, when {owner} put it on record as document {document}.",
+            "Unchanged since {time}, when {owner} recorded it on the ledger as document {document}.",
             "{owner} 于 {time} 把它登记为 {document} 号文件，此后没有改动。",
             time=f"{datetime.fromtimestamp(int(record['registered']), zone):%Y-%m-%d %H:%M}",
             owner=record["owner"],
@@ -110,7 +113,7 @@ def _seal(folder: Path, place: "Place", options: RegistrarOptions) -> None:
     sealed = pack(files, key)
     terminal.confirm(
         Bilingual(
-            "Files to seal: {count}. Put their digest on record?",
+            "Files to encrypt and archive: {count}. Record their hash on the ledger?",
             "将加密保存 {count} 个文件，并登记校验码。确认吗？",
             count=len(files),
         )
@@ -137,10 +140,10 @@ def _seal(folder: Path, place: "Place", options: RegistrarOptions) -> None:
         "key": key,
     }
     said = Bilingual(
-        "Sealed in {archive}, and on record as document {document}: {digest}\n"
-        "Archive key: {key}\n"
-        "It is kept nowhere: write it on paper for the safe, and copy the archive to a second place.\n"
-        "The open copies hold names. Erase them: coopd books seal {folder} --erase",
+        "Encrypted in {archive}, and recorded on the ledger as document {document}: {digest}\nArchive key: "
+        "{key}\nThis key is not stored anywhere: write it down and keep it in the safe, and copy the archive "
+        "to a second location.\nThe unencrypted copies contain names. To erase them, run: coopd books seal "
+        "{folder} --erase",
         "已加密保存到 {archive}，登记为 {document} 号文件：{digest}\n"
         "档案密码：{key}\n"
         "密码不会保存。请抄在纸上放进保险柜，并把档案另存一处。\n"
@@ -171,11 +174,11 @@ def _collect(folder: Path, place: "Place") -> dict[str, bytes]:
 
     book, language = read_book(folder, place.genesis), session.terminal.language
     if find_state(open_chain(place), book).stage is not Stage.FINISHED:
-        why = Bilingual("these books are not on the chain yet.", "这些旧账还没有导入完。")
+        why = Bilingual("these records have not been imported yet.", "这些旧账还没有导入完。")
         raise Failure(
             _NOT_SEALED,
             why,
-            Bilingual("first: coopd books load", "请先执行：coopd books load"),
+            Bilingual("first run: coopd books load", "请先执行：coopd books load"),
             "archive.not_loaded",
         )
     given = find_given(folder, GivenOptions(str(book.cut_over), book.symbol))
@@ -184,11 +187,11 @@ def _collect(folder: Path, place: "Place") -> dict[str, bytes]:
         raise Failure(
             _NOT_SEALED,
             Bilingual(
-                "the files no longer give the balances that were loaded for {day}.",
+                "the files no longer produce the balances that were imported for {day}.",
                 "这些文件已得不出 {day} 导入时的余额。",
                 day=book.cut_over,
             ),
-            Bilingual("put the files of that day back", "请把那一天的文件放回"),
+            Bilingual("restore the files as they were on that day", "请把那一天的文件放回"),
             "archive.other_files",
         )
     opening = find_opening_folder(folder, place.genesis)
@@ -214,13 +217,13 @@ def _erase(folder: Path, place: "Place", typed: str) -> None:
     erased = list(erase_archived(copies, files))
     kept = [one.name for one in copies if one not in erased]
     said = Bilingual(
-        "Files erased: {count}. The answers stay, for coopd books compare.",
+        "Files erased: {count}. The answers have been kept for coopd books compare.",
         "已销毁 {count} 个文件。回答仍然保留，供对账使用。",
         count=len(erased),
     )
     if kept:
         said += Bilingual(
-            "\nKept, since the archive does not have them: {kept}",
+            "\nKept because they are not in the archive: {kept}",
             "\n档案中没有，所以保留：{kept}",
             kept=list_some(kept),
         )
@@ -237,9 +240,10 @@ def _find_record(place: "Place", path: Path, sealed: bytes) -> dict[str, Any]:
     record: dict[str, Any] | None = open_chain(place).call("docs_find", commitment=digest)["value"]
     if record is None:
         raise Failure(
-            Bilingual("{path} is not on record.", "{path} 没有登记。", path=path),
+            Bilingual("{path} is not recorded on the ledger.", "{path} 没有登记。", path=path),
             Bilingual(
-                "{chain} has no document {digest}: the file was changed, or is of another co-op.",
+                "{chain} has no document with the hash {digest}: the file has been altered, or belongs to "
+                "another co-op.",
                 "{chain} 没有校验码为 {digest} 的文件：它被改动过，或属于别的合作社。",
                 chain=place.genesis.name,
                 digest=digest,
@@ -259,12 +263,14 @@ def _check_key(typed: str) -> str:
 
     if (key := read_paper_key(typed)) is None:
         raise Failure(
-            Bilingual("This key has a typing error.", "密码输入有误。"),
+            Bilingual("This key was mistyped.", "密码输入有误。"),
             Bilingual(
-                "it has 24 signs, of which the last four check the others.",
+                "a key has 24 characters, the last four of which are a checksum.",
                 "密码共 24 位，最后四位用来核对前面的。",
             ),
-            Bilingual("compare it with the paper, sign by sign", "请对照纸上的密码逐位检查"),
+            Bilingual(
+                "compare it with your written copy, character by character", "请对照纸上的密码逐位检查"
+            ),
             "archive.typing",
             Exit.USAGE,
         )

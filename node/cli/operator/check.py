@@ -8,10 +8,10 @@ from node.common.failure import Exit
 
 
 def check(*, public: str = "") -> None:
-    """Look whether this node can start and run on this machine; changes nothing. Exit code 1: it cannot.
+    """Check that this node can start and run on this machine, changing nothing. Exits with 1 if it cannot.
 
     Args:
-        public: Look at this address instead, as a stranger sees it, such as https://books.example.coop.
+        public: Check this URL instead, as seen from outside, such as https://books.example.coop.
     """
     if public:
         from node.cli.operator.check_public import check_public

@@ -58,7 +58,7 @@ def check_machine(home: Path | None) -> list[Finding]:
                 Bilingual("There is no node here.", "这里没有节点。"),
                 MISSING_FILE(path=config.home / CONFIG_FILE),
                 Bilingual(
-                    "name its folder with --home, or make one: coopd init",
+                    "specify its directory with --home, or create a node: coopd init",
                     "请用 --home 指定文件夹，或新建一个：coopd init",
                 ),
             )
@@ -95,9 +95,9 @@ def check_program(config: Config) -> Iterator[Finding]:
     except ImportError as failure:
         yield refuse(
             "program",
-            Bilingual("The node cannot be loaded.", "无法载入节点程序。"),
+            Bilingual("The node software cannot be loaded.", "无法载入节点程序。"),
             SENTENCE(text=as_message(failure)),
-            Bilingual("install coopd again, with all that it needs", "请重新安装 coopd 及其全部依赖"),
+            Bilingual("reinstall coopd with all its dependencies", "请重新安装 coopd 及其全部依赖"),
         )
         return
     from node.common.plugins.loading import install_plugins
@@ -106,7 +106,7 @@ def check_program(config: Config) -> Iterator[Finding]:
     yield fine(
         "program",
         Bilingual(
-            "The program is coopd {version} on Python {platform}.",
+            "This is coopd {version} on Python {platform}.",
             "程序为 coopd {version}，Python {platform}。",
             version=VERSION,
             platform=platform.python_version(),
@@ -125,7 +125,7 @@ def check_keys(config: Config) -> Iterator[Finding]:
         if mode & 0o077:
             yield warn(
                 "keys",
-                Bilingual("Others can read the passphrase.", "别人可以读到口令。"),
+                Bilingual("Other users can read the passphrase.", "别人可以读到口令。"),
                 Bilingual(
                     "{passphrase_file} has mode {mode:o}.",
                     "{passphrase_file} 的权限为 {mode:o}。",
@@ -143,15 +143,17 @@ def check_keys(config: Config) -> Iterator[Finding]:
     if not ring.entry(NODE_KEY).encrypted:
         yield warn(
             "keys",
-            Bilingual("The keys lie open.", "密钥没有加密。"),
+            Bilingual("The keys are not encrypted.", "密钥没有加密。"),
             Bilingual(
-                "whoever reads this disk or a copy of it can sign as this node.",
+                "anyone who can read this disk, or a copy of it, can sign as this node.",
                 "谁读到这块磁盘或它的副本，谁就能以本节点的名义签名。",
             ),
-            Bilingual("seal them: coopd keys seal", "请加密：coopd keys seal"),
+            Bilingual("encrypt them: coopd keys seal", "请加密：coopd keys seal"),
         )
     else:
-        yield fine("keys", Bilingual("The keys are sealed and can be opened.", "密钥已加密，并且可以打开。"))
+        yield fine(
+            "keys", Bilingual("The keys are encrypted and can be decrypted.", "密钥已加密，并且可以打开。")
+        )
 
 
 def check_record(config: Config) -> Iterator[Finding]:
@@ -163,7 +165,7 @@ def check_record(config: Config) -> Iterator[Finding]:
             "record",
             Bilingual("This node will not sign.", "本节点将不签名。"),
             Bilingual(
-                "{guard_path}, its signing record, is missing.",
+                "its signing state, {guard_path}, is missing.",
                 "缺少它的签名记录 {guard_path}。",
                 guard_path=config.guard_path,
             ),
@@ -180,7 +182,7 @@ def check_record(config: Config) -> Iterator[Finding]:
         "record",
         signed
         if height
-        else Bilingual("The consensus key has signed nothing yet.", "共识密钥还没有签过名。"),
+        else Bilingual("The consensus key has not signed anything yet.", "共识密钥还没有签过名。"),
     )
 
 
@@ -198,7 +200,7 @@ def check_chain(config: Config) -> Iterator[Finding]:
             "chain",
             Bilingual("The clock is wrong.", "时钟不对。"),
             Bilingual(
-                "it is earlier here than the founding of {name}.",
+                "it shows a time before {name} was founded.",
                 "这里的时间早于 {name} 的创立时间。",
                 name=genesis.name,
             ),
@@ -208,13 +210,16 @@ def check_chain(config: Config) -> Iterator[Finding]:
         yield warn(
             "chain",
             Bilingual(
-                "This node has another consensus key than at the founding.", "本节点的共识密钥与创立时不同。"
+                "This node's consensus key is not the one in the genesis file.",
+                "本节点的共识密钥与创立时不同。",
             ),
             Bilingual(
-                "{operator} had another one.", "创立时 {operator} 用的是另一把。", operator=me.operator
+                "{operator} had a different key when the co-op was founded.",
+                "创立时 {operator} 用的是另一把。",
+                operator=me.operator,
             ),
             Bilingual(
-                "right after a rotation; else put the former key back",
+                "this is expected after a key rotation; otherwise, restore the previous key",
                 "换过密钥就没有问题；否则请放回原来的密钥",
             ),
         )
@@ -226,7 +231,7 @@ def check_chain(config: Config) -> Iterator[Finding]:
         yield fine(
             "chain",
             Bilingual(
-                "The chain is {name}; this node was no validator at its founding.",
+                "The chain is {name}; this node was not one of its founding validators.",
                 "这本账是 {name}；创立时本节点不是验证者。",
                 name=genesis.name,
             ),
@@ -251,7 +256,7 @@ def check_gateway(config: Config) -> Iterator[Finding]:
         load_access_policy(config)
         yield fine(
             "gateway",
-            Bilingual("The gateway's token can be read by its owner alone.", "网关令牌只有所有者可以读取。"),
+            Bilingual("The gateway's token can be read only by its owner.", "网关令牌只有所有者可以读取。"),
         )
 
 
@@ -261,7 +266,8 @@ def check_ports(config: Config) -> Iterator[Finding]:
         yield fine(
             "ports",
             Bilingual(
-                "The node runs already, so its ports were not tried.", "节点已在运行，因此没有测试端口。"
+                "The node is already running, so its ports were not tested.",
+                "节点已在运行，因此没有测试端口。",
             ),
         )
         return
@@ -282,7 +288,7 @@ def check_ports(config: Config) -> Iterator[Finding]:
                 Bilingual("Port {port} cannot be used.", "端口 {port} 不能使用。", port=port),
                 SENTENCE_ABOUT(subject=host, text=as_message(failure.strerror)),
                 Bilingual(
-                    "see who has it: ss -ltnp sport = :{port}, or choose another one: {name} in "
+                    "find out what is using it: ss -ltnp sport = :{port}, or choose another port: {name} in "
                     "{config_file}",
                     "查看谁在使用：ss -ltnp sport = :{port}，或换一个端口：{name}（在 {config_file} 中）",
                     port=port,
@@ -294,7 +300,9 @@ def check_ports(config: Config) -> Iterator[Finding]:
         yield fine(
             "ports",
             Bilingual(
-                "Free: {names}.", "可用：{names}。", names=", ".join((str(port) for _, port, _ in wanted))
+                "Available: {names}.",
+                "可用：{names}。",
+                names=", ".join((str(port) for _, port, _ in wanted)),
             ),
         )
     if is_loopback(config.listen_host) and any(not is_loopback(peer.host) for peer in config.peers):
@@ -307,7 +315,7 @@ def check_ports(config: Config) -> Iterator[Finding]:
                 listen_host=config.listen_host,
             ),
             Bilingual(
-                'write listen_host = "0.0.0.0" into {path}',
+                'set listen_host = "0.0.0.0" in {path}',
                 '请把 listen_host = "0.0.0.0" 写进 {path}',
                 path=config.home / CONFIG_FILE,
             ),
@@ -333,13 +341,14 @@ def check_peers(config: Config) -> Iterator[Finding]:
                 ),
                 SENTENCE(text=why),
                 Bilingual(
-                    "ask its operator whether the node runs and its firewall lets this machine in",
+                    "ask its operator whether the node is running and whether its firewall allows "
+                    "connections from this machine",
                     "请问它的运营方：节点是否在运行，防火墙是否放行本机",
                 ),
             )
     reached = [peer.operator for peer, why in answers if not why]
     if reached:
-        yield fine("peers", Bilingual("Reached: {names}.", "可以联系：{names}。", names=", ".join(reached)))
+        yield fine("peers", Bilingual("Reachable: {names}.", "可以联系：{names}。", names=", ".join(reached)))
 
 
 def check_clock(config: Config) -> Iterator[Finding]:
@@ -347,15 +356,15 @@ def check_clock(config: Config) -> Iterator[Finding]:
     if ctypes.CDLL(None).adjtimex(ctypes.create_string_buffer(256)) == _TIME_ERROR:
         yield warn(
             "clock",
-            Bilingual("Nothing keeps the clock of this machine right.", "没有服务校准本机的时钟。"),
+            Bilingual("This machine's clock is not synchronised.", "没有服务校准本机的时钟。"),
             Bilingual("no time service has set it.", "没有时间服务设定过时钟。"),
             Bilingual(
-                "timedatectl set-ntp true, or install chrony",
+                "run timedatectl set-ntp true, or install chrony",
                 "请运行 timedatectl set-ntp true，或安装 chrony",
             ),
         )
     else:
-        yield fine("clock", Bilingual("A time service keeps the clock right.", "时间服务在校准时钟。"))
+        yield fine("clock", Bilingual("A time service keeps the clock synchronised.", "时间服务在校准时钟。"))
 
 
 def check_disk(config: Config) -> Iterator[Finding]:
@@ -367,27 +376,27 @@ def check_disk(config: Config) -> Iterator[Finding]:
     if mount.kind in REMOTE_FILE_SYSTEMS:
         yield refuse(
             "disk",
-            Bilingual("The data folder lies on another machine.", "数据文件夹在另一台机器上。"),
+            Bilingual("The data directory is stored on another machine.", "数据文件夹在另一台机器上。"),
             Bilingual(
-                "{path} is a file system of the kind {kind}: a database can be damaged there.",
+                "{path} is on a file system of type {kind}, where a database can become corrupted.",
                 "{path} 的文件系统是 {kind}：数据库在那里可能损坏。",
                 path=mount.path,
                 kind=mount.kind,
             ),
-            Bilingual("move the folder to a disk of this machine", "请把文件夹移到本机的磁盘"),
+            Bilingual("move the directory to a local disk", "请把文件夹移到本机的磁盘"),
         )
     if mount.kind in PASSING:
         yield warn(
             "disk",
-            Bilingual("The data folder may not outlive a restart.", "重启后数据文件夹可能消失。"),
+            Bilingual("The data directory may not survive a restart.", "重启后数据文件夹可能消失。"),
             Bilingual(
-                "{path} is a file system of the kind {kind}.",
+                "{path} is on a file system of type {kind}.",
                 "{path} 的文件系统是 {kind}。",
                 path=mount.path,
                 kind=mount.kind,
             ),
             Bilingual(
-                "move the folder to a disk, or a volume of the container",
+                "move the directory to a disk or to a container volume",
                 "请把文件夹移到磁盘，或容器的数据卷",
             ),
         )
@@ -396,13 +405,14 @@ def check_disk(config: Config) -> Iterator[Finding]:
             "disk",
             Bilingual("The disk is almost full.", "磁盘快满了。"),
             Bilingual(
-                "{free:,} MiB are free; below {least} MiB the node writes nothing.",
+                "{free:,} MiB are free; below {least} MiB the node stops writing.",
                 "剩余 {free:,} MiB；少于 {least} MiB 时节点停止写入。",
                 free=free >> 20,
                 least=DISK_FREE_BYTES_MIN >> 20,
             ),
             Bilingual(
-                "free space, or move the folder to a larger disk", "请腾出空间，或把文件夹移到更大的磁盘"
+                "free some space, or move the directory to a larger disk",
+                "请腾出空间，或把文件夹移到更大的磁盘",
             ),
         )
     else:
@@ -425,9 +435,9 @@ def check_limits(config: Config) -> Iterator[Finding]:
     if memory < MEMORY_BYTES_MIN:
         yield warn(
             "limits",
-            Bilingual("There is little memory.", "内存偏小。"),
+            Bilingual("This machine has too little memory.", "内存偏小。"),
             Bilingual(
-                "this machine has {memory:,} MiB; a node wants 1 GiB.",
+                "it has {memory:,} MiB; a node needs 1 GiB.",
                 "本机有 {memory:,} MiB；节点需要 1 GiB。",
                 memory=memory >> 20,
             ),
@@ -436,15 +446,15 @@ def check_limits(config: Config) -> Iterator[Finding]:
     if files != resource.RLIM_INFINITY and files < OPEN_FILES_MIN:
         yield warn(
             "limits",
-            Bilingual("Too few files may be open.", "可以同时打开的文件太少。"),
+            Bilingual("The limit on open files is too low.", "可以同时打开的文件太少。"),
             Bilingual(
-                "the limit is {files:,}; a node wants {least:,}.",
+                "the limit is {files:,}; a node needs {least:,}.",
                 "上限为 {files:,}；节点需要 {least:,}。",
                 files=files,
                 least=OPEN_FILES_MIN,
             ),
             Bilingual(
-                "ulimit -n {least}; the unit of `coopd service` sets it",
+                "run ulimit -n {least}; the systemd unit from `coopd service` sets this for you",
                 "ulimit -n {least}；`coopd service` 的单元会设好",
                 least=OPEN_FILES_MIN,
             ),
@@ -452,7 +462,7 @@ def check_limits(config: Config) -> Iterator[Finding]:
     yield fine(
         "limits",
         Bilingual(
-            "{memory:,} MiB of memory, {files:,} open files.",
+            "{memory:,} MiB of memory; up to {files:,} open files.",
             "内存 {memory:,} MiB，可打开文件 {files:,} 个。",
             memory=memory >> 20,
             files=files,
@@ -510,12 +520,12 @@ def _check_founders_known(config: Config, unknown: list[str]) -> Iterator[Findin
             "chain",
             Bilingual("Some founders cannot be reached.", "有些创始节点无法联系。"),
             Bilingual(
-                "no [[peers]] has the key of: {names}.",
+                "no [[peers]] entry has the key of: {names}.",
                 "[[peers]] 中没有这些节点的密钥：{names}。",
                 names=", ".join(unknown),
             ),
             Bilingual(
-                "write their addresses into {path}",
+                "add their addresses to {path}",
                 "请把它们的地址写进 {path}",
                 path=config.home / CONFIG_FILE,
             ),

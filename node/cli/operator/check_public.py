@@ -62,7 +62,7 @@ def check_public(url: str, home: Path | None) -> list[Finding]:
                 Bilingual("The certificate is not valid.", "证书无效。"),
                 SENTENCE(text=failure.verify_message),
                 Bilingual(
-                    "renew it, or let the proxy send the whole chain of certificates",
+                    "renew it, or configure the proxy to send the full certificate chain",
                     "请更新证书，或让代理发送完整的证书链",
                 ),
             )
@@ -73,7 +73,7 @@ def check_public(url: str, home: Path | None) -> list[Finding]:
                 "address",
                 Bilingual("{url} does not answer.", "{url} 没有应答。", url=address.url),
                 SENTENCE(text=getattr(failure, "strerror", None) or str(failure) or type(failure).__name__),
-                Bilingual("check the name, the proxy and the firewall", "请检查域名、代理和防火墙"),
+                Bilingual("check the host name, the proxy and the firewall", "请检查域名、代理和防火墙"),
             )
         ]
 
@@ -86,12 +86,12 @@ def _read_address(url: str) -> Address:
     except ValueError:
         pass  # a port that is none
     raise Failure(
-        Bilingual("Nothing was checked: this is no public address.", "没有检查：这不是公开网址。"),
+        Bilingual("Nothing was checked: this is not a public address.", "没有检查：这不是公开网址。"),
         Bilingual(
             "{url!r} is not of the form https://NAME.", "{url!r} 不是 https://NAME 的形式。", url=url[:80]
         ),
         Bilingual(
-            "as in: coopd check --public https://books.example.coop",
+            "for example: coopd check --public https://books.example.coop",
             "例如：coopd check --public https://books.example.coop",
         ),
         "cli.usage",
@@ -104,18 +104,20 @@ def _check_encryption(address: Address) -> Iterator[Finding]:
         if is_loopback(address.host):
             yield fine(
                 "tls",
-                Bilingual("Not encrypted, and not needed on this machine.", "没有加密；在本机上不需要。"),
+                Bilingual(
+                    "Not encrypted, but a local connection does not need to be.", "没有加密；在本机上不需要。"
+                ),
             )
             return
         yield refuse(
             "tls",
             Bilingual("The connection is not encrypted.", "连接没有加密。"),
             Bilingual(
-                "whoever is on the way reads it, and no phone signs there.",
+                "anyone on the network path can read the traffic, and phones cannot sign over it.",
                 "途中的人可以读到内容，手机也不能在这里签名。",
             ),
             Bilingual(
-                "put a proxy with a certificate in front: coopd proxy",
+                "put a proxy with a certificate in front of the gateway: coopd proxy",
                 "请在前面放一个有证书的代理：coopd proxy",
             ),
         )
@@ -138,9 +140,11 @@ def judge_certificate(days: int) -> Finding:
         )
     return warn(
         "tls",
-        Bilingual("The certificate ends soon.", "证书快到期了。"),
+        Bilingual("The certificate expires soon.", "证书快到期了。"),
         Bilingual("it is valid for {days} more days.", "还有 {days} 天有效。", days=days),
-        Bilingual("renew it, and look why that did not happen by itself", "请更新，并查明为什么没有自动更新"),
+        Bilingual(
+            "renew it, and find out why it was not renewed automatically", "请更新，并查明为什么没有自动更新"
+        ),
     )
 
 
@@ -150,7 +154,7 @@ def _check_books(address: Address, home: Path | None) -> Iterator[Finding]:
     if isinstance(info, Failure):
         yield refuse(
             "books",
-            Bilingual("This is no gateway that strangers can use.", "外人不能使用这个网关。"),
+            Bilingual("This gateway is not open to the public.", "外人不能使用这个网关。"),
             info.why,
             Bilingual(
                 "set gateway_open = true and gateway_names in coopd.toml",
@@ -165,13 +169,13 @@ def _check_books(address: Address, home: Path | None) -> Iterator[Finding]:
         if load_genesis(genesis).compute_hash().hex() != str(info["genesisHash"]).removeprefix("0x"):
             yield refuse(
                 "books",
-                Bilingual("Another chain is behind this address.", "这个网址后面是另一本账。"),
+                Bilingual("This address serves a different chain.", "这个网址后面是另一本账。"),
                 Bilingual(
-                    "it is {network_name}, and not that of this node.",
+                    "it serves {network_name}, which is not this node's chain.",
                     "它是 {network_name}，不是本节点的账本。",
                     network_name=info["networkName"],
                 ),
-                Bilingual("let the proxy lead to this node's gateway", "请让代理指向本节点的网关"),
+                Bilingual("point the proxy at this node's gateway", "请让代理指向本节点的网关"),
             )
             return
     yield from _check_privacy(address, info)
@@ -187,7 +191,7 @@ def _check_privacy(address: Address, info: dict[str, Any]) -> Iterator[Finding]:
         yield fine(
             "books",
             Bilingual(
-                "{network_name}: a stranger sees totals, and no rows of members.",
+                "{network_name}: anonymous visitors can see totals, but no members' records.",
                 "{network_name}：外人只看到总数，看不到社员的明细。",
                 network_name=info["networkName"],
             ),
@@ -196,17 +200,18 @@ def _check_privacy(address: Address, info: dict[str, Any]) -> Iterator[Finding]:
         yield fine(
             "books",
             Bilingual(
-                "Everybody reads everything, as the members decided (books_public).",
+                "All records are public, as the members decided (books_public).",
                 "按社员的决定（books_public），人人可以读全部账目。",
             ),
         )
     else:
         yield refuse(
             "books",
-            Bilingual("A stranger reads the rows of all members.", "外人可以读到全体社员的明细。"),
-            Bilingual("the gateway takes this connection for a trusted one.", "网关把这个连接当作可信连接。"),
+            Bilingual("Anonymous visitors can read every member's records.", "外人可以读到全体社员的明细。"),
+            Bilingual("the gateway treats this connection as trusted.", "网关把这个连接当作可信连接。"),
             Bilingual(
-                "let no proxy add the node's token; a chain of development trusts its whole machine",
+                "make sure that no proxy adds the node's token; a development chain trusts every connection "
+                "from its own machine",
                 "代理不要附加节点令牌；开发用的账本信任整台机器",
             ),
         )
@@ -220,14 +225,14 @@ def _check_metrics(address: Address) -> Iterator[Finding]:
     if is_open:
         yield refuse(
             "metrics",
-            Bilingual("A stranger reads the numbers of this node.", "外人可以读到本节点的运行数据。"),
-            Bilingual("/metrics answers without a token.", "/metrics 不要令牌也应答。"),
+            Bilingual("Anonymous visitors can read this node's metrics.", "外人可以读到本节点的运行数据。"),
+            Bilingual("/metrics responds without a token.", "/metrics 不要令牌也应答。"),
             Bilingual(
-                "close it in the proxy, as `coopd proxy` does", "请在代理中关闭它，像 `coopd proxy` 那样"
+                "block it in the proxy, as `coopd proxy` does", "请在代理中关闭它，像 `coopd proxy` 那样"
             ),
         )
     else:
-        yield fine("metrics", Bilingual("The numbers of the node are not public.", "节点的运行数据不公开。"))
+        yield fine("metrics", Bilingual("The node's metrics are not public.", "节点的运行数据不公开。"))
 
 
 def _check_events(address: Address) -> Iterator[Finding]:
@@ -238,14 +243,14 @@ def _check_events(address: Address) -> Iterator[Finding]:
         connection.request("GET", "/ws", headers={**headers, "Sec-WebSocket-Key": key})
         status = connection.getresponse().status
     if status == http.client.SWITCHING_PROTOCOLS:
-        yield fine("events", Bilingual("WebSockets get through.", "WebSocket 可以通过。"))
+        yield fine("events", Bilingual("WebSocket connections work.", "WebSocket 可以通过。"))
     else:
         yield refuse(
             "events",
-            Bilingual("WebSockets do not get through.", "WebSocket 不能通过。"),
-            Bilingual("/ws answers with status {status}.", "/ws 的应答状态为 {status}。", status=status),
+            Bilingual("WebSocket connections do not work.", "WebSocket 不能通过。"),
+            Bilingual("/ws responds with status {status}.", "/ws 的应答状态为 {status}。", status=status),
             Bilingual(
-                "let the proxy pass Upgrade and Connection on, as `coopd proxy` does",
+                "configure the proxy to forward the Upgrade and Connection headers, as `coopd proxy` does",
                 "请让代理转发 Upgrade 和 Connection，像 `coopd proxy` 那样",
             ),
         )

@@ -30,8 +30,12 @@ if TYPE_CHECKING:
     from node.cli.operator.target_node import Place
     from node.client.rpc import RpcClient
 
-consensus_app = App(name="consensus", help="Which engine and validators certify blocks.")
-migrate_app = App(name="migrate", help="Change engine or validators while the chain runs.")
+consensus_app = App(
+    name="consensus", help="Show or change the consensus engine and the validators that certify blocks."
+)
+migrate_app = App(
+    name="migrate", help="Change the consensus engine or the validators while the chain is running."
+)
 consensus_app.command(migrate_app)
 
 DELAY_UNITS: Final = {"s": 1, "m": 60, "h": 3_600, "d": 86_400}
@@ -39,7 +43,7 @@ DELAY_UNITS: Final = {"s": 1, "m": 60, "h": 3_600, "d": 86_400}
 
 @consensus_app.command(name="status")
 def consensus_status() -> None:
-    """Show the epoch in force, a decided change, who is ready, and all epochs before."""
+    """Show the current epoch, any scheduled change, which nodes are ready and all earlier epochs."""
     from node.cli.operator.target_node import find_place
 
     answer = find_place().client().call("chain_getMigration")
@@ -48,7 +52,7 @@ def consensus_status() -> None:
 
 @migrate_app.command(name="status")
 def migrate_status() -> None:
-    """Show the decided change, and who is ready for one."""
+    """Show the scheduled change, and which nodes are ready for a change."""
     from node.cli.operator.target_node import find_place
 
     answer = find_place().client().call("chain_getMigration")
@@ -67,15 +71,15 @@ def migrate_propose(
     at_height: int = 0,
     board: Path | None = None,
 ) -> None:
-    """Decide the next epoch, with the keys of the council: its engine, and who certifies.
+    """Schedule the next epoch, with its engine and validators, using the board's keys.
 
     Args:
         engine: raft or bft.
-        add: Operator that is ready, or the first digits of its consensus key; may be given several times.
-        remove: Operator that certifies now; may be given several times.
-        delay: How long the change can be cancelled at least, such as 90s, 10m, 2h or 7d.
-        at_height: Last block of the epoch that runs; without it the soonest one.
-        board: Folder of the council's keys.
+        add: Ready operator to add, or the first digits of its consensus key; may be repeated.
+        remove: Operator to remove from the current validators; may be repeated.
+        delay: Minimum time during which the change can be cancelled, such as 90s, 10m, 2h or 7d.
+        at_height: Last block of the current epoch. Default: the earliest possible.
+        board: Directory of the board's keys.
     """
     from node.cli.operator.target_node import find_place
 
@@ -91,16 +95,20 @@ def migrate_propose(
         ", ".join(shown["validators"]),
     )
     when = (
-        say(", or the first one from {time} on,", "（最早为 {time} 之后的第一个）", time=format_time(waits))
+        say(
+            ", or the first block from {time} onwards,",
+            "（最早为 {time} 之后的第一个）",
+            time=format_time(waits),
+        )
         if waits
         else ""
     )
     session.terminal.show(
         shown,
         say(
-            "Decided in block {height:,}: block {seal:,}{when} is the last one under {was}, the next "
-            "one the first under {engine}, certified by {names}.\n"
-            "See it: coopd consensus status. Until the seal: coopd consensus migrate cancel",
+            "Decided in block {height:,}: block {seal:,}{when} will be the last under {was}, and the next "
+            "will be the first under {engine}, certified by {names}.\nTo check progress: coopd consensus "
+            "status. To cancel before the seal: coopd consensus migrate cancel",
             "已在区块 {height:,} 决定：区块 {seal:,}{when}是 {was} 的最后一个，此后改用 {engine}，由 "
             "{names} 签名确认。\n"
             "查看：coopd consensus status\n"
@@ -137,7 +145,7 @@ def decide(
     was, names = answer["epoch"]["protocol"].upper(), ", ".join(one["operator"] for one in chosen)
     session.terminal.note(
         say(
-            "Change the epoch: from {was} to {engine}, certified by {names}",
+            "Start a new epoch: change from {was} to {engine}, certified by {names}",
             "将换届：从 {was} 改为 {engine}，由 {names} 签名确认",
             was=was,
             engine=engine.upper(),
@@ -156,8 +164,8 @@ def decide(
     if _is_return(answer, engine):
         session.terminal.note(
             say(
-                "Raft bears no liar. Programs of members refuse what it certifies until their owners "
-                "accept it.",
+                "Raft does not tolerate a dishonest validator. Members' clients will reject blocks certified "
+                "under Raft until each member accepts the change.",
                 "Raft 防不住作假的运营方。社员本人接受之前，他们的程序不承认 Raft 确认的区块。",
             )
         )
@@ -197,8 +205,8 @@ def migrate_program(
 
     Args:
         engine: raft or bft.
-        add: As with propose.
-        remove: As with propose.
+        add: Same as for propose.
+        remove: Same as for propose.
     """
     from node.cli.operator.target_node import find_place
 
@@ -213,10 +221,10 @@ def migrate_program(
 
 @migrate_app.command(name="cancel")
 def migrate_cancel(*, board: Path | None = None) -> None:
-    """Cancel a decided change that is not sealed yet, with the keys of the council.
+    """Cancel a scheduled change before the epoch is sealed, using the board's keys.
 
     Args:
-        board: Folder of the council's keys.
+        board: Directory of the board's keys.
     """
     from node.cli.operator.target_node import find_place
     from node.client.board import load_council, send_as_council
@@ -228,9 +236,9 @@ def migrate_cancel(*, board: Path | None = None) -> None:
     pending = answer["pending"]
     if pending is None:
         raise Failure(
-            Bilingual("Nothing was cancelled: no change is decided.", "没有取消：没有已决定的变更。"),
+            Bilingual("Nothing was cancelled: no change is scheduled.", "没有取消：没有已决定的变更。"),
             Bilingual(
-                "rule: only a decided change can be cancelled, and only before its seal.",
+                "rule: only a change that has been decided can be cancelled, and only before its seal.",
                 "规则：只有已决定且未交接的变更可取消。",
             ),
             Bilingual("see: coopd consensus status", "请看：coopd consensus status"),
@@ -239,7 +247,7 @@ def migrate_cancel(*, board: Path | None = None) -> None:
     council = load_council(board or place.board)
     session.terminal.note(
         say(
-            "Cancel the change to {engine} at the seal {seal:,}, {left}",
+            "Cancel the change to {engine} that is scheduled for the seal at block {seal:,}, {left}",
             "将取消改用 {engine} 的决定；原定在区块 {seal:,} 交接，{left}",
             engine=pending["protocol"].upper(),
             seal=pending["sealHeight"],
@@ -252,7 +260,7 @@ def migrate_cancel(*, board: Path | None = None) -> None:
     session.terminal.show(
         {"id": receipt["id"], "height": receipt["height"], "cancelled": True},
         say(
-            "Cancelled in block {height:,}: the epoch goes on.",
+            "Cancelled in block {height:,}: the current epoch continues.",
             "已在区块 {height:,} 取消：本届继续。",
             height=receipt["height"],
         ),
@@ -266,12 +274,12 @@ def migrate_dry_run(
     add: Annotated[tuple[str, ...], Parameter(negative=())] = (),
     remove: Annotated[tuple[str, ...], Parameter(negative=())] = (),
 ) -> None:
-    """Say whether a change would be decided now, and when it would seal; nothing is sent.
+    """Check whether a change would be accepted now and when the epoch would be sealed; nothing is sent.
 
     Args:
         engine: raft or bft.
-        add: As with propose.
-        remove: As with propose.
+        add: Same as for propose.
+        remove: Same as for propose.
     """
     from node.cli.operator.target_node import find_place
 
@@ -297,9 +305,9 @@ def migrate_dry_run(
         for one in obstacles
     ]
     lines.append(
-        say("It would be refused now.", "现在还不能决定。")
+        say("The change would be refused now.", "现在还不能决定。")
         if obstacles
-        else say("It would be decided now. Nothing was sent.", "现在可以决定。没有提交任何内容。")
+        else say("The change would be accepted now. Nothing was sent.", "现在可以决定。没有提交任何内容。")
     )
     shown = {
         "passes": not obstacles,
@@ -330,7 +338,7 @@ def _trial_lines(rows: list[dict[str, Any]], answer: dict[str, Any], seal: int, 
     days = say(", {days} days from now", "，{days} 天后", days=waits // 86400) if waits else ""
     lines.append(
         say(
-            "seal        block {seal:,} at the soonest{days}",
+            "seal        block {seal:,} at the earliest{days}",
             "交接        最早在区块 {seal:,}{days}",
             seal=seal,
             days=days,
@@ -339,7 +347,8 @@ def _trial_lines(rows: list[dict[str, Any]], answer: dict[str, Any], seal: int, 
     if len({one.get("software") for one in rows}) > 1:
         lines.append(
             say(
-                "note        their software differs; that refuses nothing",
+                "note        the validators run different software versions; this does not prevent the "
+                "change",
                 "提示        各家的软件版本不同；这不妨碍换届",
             )
         )
@@ -353,14 +362,14 @@ def _time_after(answer: dict[str, Any], delay: str) -> int:
     number, unit = delay[:-1], DELAY_UNITS.get(delay[-1:])
     if unit is None or not number.isdecimal():
         raise Failure(
-            Bilingual("Nothing was decided: the delay cannot be read.", "未作决定：无法识别延迟。"),
+            Bilingual("Nothing was decided: the delay is not valid.", "未作决定：无法识别延迟。"),
             Bilingual(
-                "a delay is a number and one of {names}; it was {delay}.",
+                "a delay is a number followed by one of {names}; you entered {delay}.",
                 "延迟由数字和 {names} 之一组成；输入的是 {delay}。",
                 names=", ".join(DELAY_UNITS),
                 delay=delay[:20],
             ),
-            Bilingual("write it like 90s, 10m, 2h or 7d", "请写成 90s, 10m, 2h 或 7d"),
+            Bilingual("enter a delay such as 90s, 10m, 2h or 7d", "请写成 90s, 10m, 2h 或 7d"),
             "cli.usage",
             Exit.USAGE,
         )
@@ -385,7 +394,7 @@ def _epoch_lines(answer: dict[str, Any]) -> list[str]:
             height=answer["height"],
         ),
         say(
-            "validators  {names}   {quorum} of {count} certify",
+            "validators  {names}   {quorum} of {count} must certify",
             "验证者      {names}   {count} 家中须 {quorum} 家签名确认",
             names=names,
             quorum=epoch["quorum"],
@@ -421,8 +430,8 @@ def _epoch_lines(answer: dict[str, Any]) -> list[str]:
 def _restart_lines(answer: dict[str, Any]) -> list[str]:
     return [
         say(
-            "restart     people restarted the chain above block {height:,}, epoch {epoch}: no quorum "
-            "handed it over",
+            "restart     the chain was restarted manually after block {height:,}, epoch {epoch}, without a "
+            "handover signed by a quorum",
             "重启        账本在区块 {height:,} 之后由人工重新启动（第 {epoch} 届）：没有足够多的运营"
             "方签名交接",
             height=item["sinceHeight"] - 1,
@@ -436,7 +445,7 @@ def _restart_lines(answer: dict[str, Any]) -> list[str]:
 def _change_lines(answer: dict[str, Any]) -> list[str]:
     pending = answer["pending"]
     if pending is None:
-        lines = [say("change      none is decided", "换届        还没有决定")]
+        lines = [say("change      none scheduled", "换届        还没有决定")]
     else:
         names = " ".join(sorted(one["operator"] for one in pending["validators"]))
         lines = [
@@ -454,8 +463,8 @@ def _change_lines(answer: dict[str, Any]) -> list[str]:
         place = say("validator", "验证者") if one["isValidator"] else say("observer", "观察者")
         lines.append(
             say(
-                "ready       {operator:<10} {place:<10} said at {height:,}, counts for {left:,} blocks "
-                "more   {software}",
+                "ready       {operator:<10} {place:<10} declared at {height:,}, valid for {left:,} more "
+                "blocks   {software}",
                 "就绪        {operator:<10} {place:<10} 在区块 {height:,} 声明，还有 {left:,} 个区块有效 "
                 "  {software}",
                 operator=one["operator"],
@@ -471,7 +480,7 @@ def _change_lines(answer: dict[str, Any]) -> list[str]:
         else [
             *lines,
             say(
-                "ready       nobody; on each node: coopd validator ready",
+                "ready       none; on each node, run: coopd validator ready",
                 "就绪        还没有。请在每个节点上运行：coopd validator ready",
             ),
         ]

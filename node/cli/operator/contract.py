@@ -14,19 +14,19 @@ from node.common.i18n.message import Bilingual
 from protocol.types import Hash32
 from protocol.vm.contract import Contract
 
-contract_app = App(name="contract", help="Newer rules of this software, and contracts that plugins bring.")
+contract_app = App(name="contract", help="Manage contract upgrades and the contracts provided by plugins.")
 
 
 @contract_app.command(name="check")
 def contract_check(
     place: str, /, *, programs: int = 800, python: Annotated[tuple[str, ...], Parameter(negative=())] = ()
 ) -> None:
-    """Check a plugin: its source, and the same chain under every hash seed and interpreter.
+    """Check a plugin's source, and that it produces the same chain under every hash seed and interpreter.
 
     Args:
-        place: Folder of its project, or NAME==VERSION of one that is installed.
-        programs: Random programs of each run.
-        python: A further interpreter to try; may be given several times.
+        place: The plugin's project directory, or NAME==VERSION of an installed plugin.
+        programs: Number of random programs in each run.
+        python: Additional interpreter to test with; may be repeated.
     """
     from node.devtools.testkit.conformance import check
 
@@ -44,10 +44,10 @@ def contract_check(
 
 @contract_app.command(name="ls")
 def contract_ls(*, builtin: bool = False) -> None:
-    """List the contracts of the plugins that this node's settings name, with the fingerprints to vote for.
+    """List the contracts of the plugins in this node's settings, with the fingerprints to vote for.
 
     Args:
-        builtin: List the later versions of builtin contracts that this release has, instead.
+        builtin: List the upgrades of built-in contracts in this release instead.
     """
     from node.cli.operator.target_node import find_place
 
@@ -70,7 +70,7 @@ def contract_ls(*, builtin: bool = False) -> None:
         rows,
         "\n".join(lines)
         or say(
-            "no plugins: name them in the settings, plugins = [...]",
+            "no plugins: list them in the settings, as plugins = [...]",
             "没有插件。请在设置中写明：plugins = [...]",
         ),
     )
@@ -78,7 +78,7 @@ def contract_ls(*, builtin: bool = False) -> None:
 
 @contract_app.command(name="newer")
 def contract_newer() -> None:
-    """Show which newer rules this software has, and what they change."""
+    """Show the contract upgrades included in this software, and what they change."""
     from node.cli.operator.target_node import find_place
     from node.common.i18n.rule_changes import list_newer, report_newer
 
@@ -88,13 +88,13 @@ def contract_newer() -> None:
 
 @contract_app.command(name="decide")
 def contract_decide(number: int, version: int, /, *, from_height: int = 0, board: Path | None = None) -> None:
-    """Decide, with the keys of the council, that a version of a contract runs; 0 takes a plugin's out.
+    """Schedule a contract version, using the board's keys; version 0 removes a plugin's contract.
 
     Args:
-        number: Of the contract.
-        version: That runs from then on; 0: none.
-        from_height: First block that runs it; without it the soonest one.
-        board: Folder of the council's keys.
+        number: Contract number.
+        version: Version to run from then on; 0 for none.
+        from_height: First block that runs the version. Default: the earliest possible.
+        board: Directory of the board's keys.
     """
     from node.cli.operator.target_node import find_place
     from node.client.board import load_council, send_as_council
@@ -107,7 +107,7 @@ def contract_decide(number: int, version: int, /, *, from_height: int = 0, board
     council = load_council(board or place.board)
     session.terminal.confirm(
         Bilingual(
-            "Decide contract {number} in version {version}: sign as the council and send?",
+            "Approve version {version} of contract {number}: sign on behalf of the board and send?",
             "合约 {number} 将改用第 {version} 版。以理事会的名义签名并提交吗？",
             number=number,
             version=version,
@@ -119,8 +119,8 @@ def contract_decide(number: int, version: int, /, *, from_height: int = 0, board
     session.terminal.show(
         {"id": receipt["id"], "height": receipt["height"], "firstHeight": first},
         say(
-            "Decided in block {height:,}: contract {number} in version {version} from block {first:,}"
-            " on, when enough validators have it.",
+            "Decided in block {height:,}: contract {number} will run version {version} from block {first:,}, "
+            "once enough validators have installed it.",
             "已在区块 {height:,} 决定：足够多的验证者装好后，合约 {number} 从区块 {first:,} 起改用第 "
             "{version} 版。",
             height=receipt["height"],
@@ -133,11 +133,11 @@ def contract_decide(number: int, version: int, /, *, from_height: int = 0, board
 
 @contract_app.command(name="cancel")
 def contract_cancel(number: int, /, *, board: Path | None = None) -> None:
-    """Cancel a decided version of a contract before it is in force, with the keys of the council.
+    """Cancel a scheduled contract version before it takes effect, using the board's keys.
 
     Args:
-        number: Of the contract.
-        board: Folder of the council's keys.
+        number: Contract number.
+        board: Directory of the board's keys.
     """
     from node.cli.operator.target_node import find_place
     from node.client.board import load_council, send_as_council
@@ -147,7 +147,7 @@ def contract_cancel(number: int, /, *, board: Path | None = None) -> None:
     council = load_council(board or place.board)
     session.terminal.confirm(
         Bilingual(
-            "Cancel the decided version of contract {number}: sign as the council and send?",
+            "Cancel the approved version of contract {number}: sign on behalf of the board and send?",
             "将取消合约 {number} 的改版。以理事会的名义签名并提交吗？",
             number=number,
         )
@@ -158,7 +158,7 @@ def contract_cancel(number: int, /, *, board: Path | None = None) -> None:
     session.terminal.show(
         {"id": receipt["id"], "height": receipt["height"], "cancelled": True},
         say(
-            "Cancelled in block {height:,}: contract {number} stays as it is.",
+            "Cancelled in block {height:,}: contract {number} remains unchanged.",
             "已在区块 {height:,} 取消：合约 {number} 保持不变。",
             height=receipt["height"],
             number=number,
@@ -168,7 +168,7 @@ def contract_cancel(number: int, /, *, board: Path | None = None) -> None:
 
 @contract_app.command(name="installed")
 def contract_installed(number: int, version: int, /) -> None:
-    """Say, signed with the node key of each node here, that it has a version of a contract."""
+    """Declare that a contract version is installed, signing with the key of each node on this machine."""
     from node.cli.operator.target_node import client_of, find_place, read_passphrase
     from node.client.board import send_call
     from node.client.transactions import sign_transaction
@@ -199,7 +199,9 @@ def contract_installed(number: int, version: int, /) -> None:
         said.append({"operator": config.operator, "height": receipt["height"]})
     session.terminal.show(
         said,
-        "\n".join(say("{operator} has it", "{operator} 已装好", operator=one["operator"]) for one in said),
+        "\n".join(
+            say("{operator} has installed it", "{operator} 已装好", operator=one["operator"]) for one in said
+        ),
     )
 
 
@@ -224,18 +226,18 @@ def _find(plugins: tuple[str, ...], number: int, version: int) -> tuple[bytes, s
             return contract.compute_fingerprint(), package
     raise Failure(
         Bilingual(
-            "Contract {number} in version {version} is not here.",
+            "Version {version} of contract {number} is not installed here.",
             "这里没有合约 {number} 的版本 {version}。",
             number=number,
             version=version,
         ),
         Bilingual(
-            "the setting plugins names: {names}.",
+            "the plugins setting lists: {names}.",
             "设置 plugins 中有：{names}。",
             names=", ".join(plugins) or Bilingual("nothing", "无"),
         ),
         Bilingual(
-            "install its package, and name it in the settings; see: coopd contract ls",
+            "install its package and add it to the settings; see: coopd contract ls",
             "请安装其软件包，并写入设置；参见：coopd contract ls",
         ),
         "plugin.missing",

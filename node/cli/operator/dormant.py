@@ -25,10 +25,10 @@ class Silent(NamedTuple):
 
 
 def silent(*, years: str = "2") -> None:
-    """List members whose accounts have signed nothing for years and hold money, also those who left.
+    """List dormant accounts, which hold money but have signed nothing for years, including former members'.
 
     Args:
-        years: For at least so many.
+        years: Minimum number of years without activity.
     """
     from node.cli.operator.target_node import find_place
     from node.common.amounts import format_amount
@@ -51,7 +51,7 @@ def silent(*, years: str = "2") -> None:
         )
         assets = {ASSETS.parts(key)[0]: (row.decimals, row.symbol) for key, row in ASSETS.scan(view)}
     heading = say(
-        "member|silent since|free balance|to be claimed", "社员号|最后办理日|可用余额|待领盈余"
+        "member|dormant since|available balance|unclaimed surplus", "社员号|最后办理日|可用余额|待领盈余"
     ).split("|")
     cells = [
         [
@@ -71,7 +71,9 @@ def silent(*, years: str = "2") -> None:
             }
             for one in found
         ],
-        line_up([heading, *cells], right=(0, 2, 3)) if found else say("nobody", "没有这样的社员"),
+        line_up([heading, *cells], right=(0, 2, 3))
+        if found
+        else say("no dormant accounts", "没有这样的社员"),
     )
 
 

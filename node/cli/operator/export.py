@@ -43,17 +43,22 @@ def export_books(
         content, rows = write_books(store, form, from_day, to_day, report, options)
     save_export(out, content)
     if report:
-        lines = [say("{rows:,} rows in {file}", "已把 {rows:,} 行写入 {file}", rows=rows, file=out)]
+        lines = [
+            say("{rows:,} entries written to {file}", "已把 {rows:,} 行写入 {file}", rows=rows, file=out)
+        ]
     else:
-        lines = [say("{rows:,} movements in {file}", "已把 {rows:,} 笔分录写入 {file}", rows=rows, file=out)]
+        lines = [
+            say("{rows:,} entries written to {file}", "已把 {rows:,} 笔分录写入 {file}", rows=rows, file=out)
+        ]
     if first_day:
         lines.append(
-            say("This node has the books from {day} on.", "本节点的账簿从 {day} 起完整。", day=first_day)
+            say("This node has the books from {day} onwards.", "本节点的账簿从 {day} 起完整。", day=first_day)
         )
     if read_form(form, REPORTS[_read_report(report)]) == "saft" and options.settings is None:
         lines.append(
             say(
-                "It has Norway's standard accounts, and no number or contact of the co-op: --settings FILE",
+                "The file uses Norway's standard accounts, and has no registration number or contact details "
+                "for the co-op. To set them, add: --settings FILE",
                 "文件用的是挪威的标准科目，也没有本社的登记号和联系人：--settings FILE",
             )
         )
@@ -92,8 +97,10 @@ def _find_writer(typed: str, report: str, options: Options) -> Writer:
     for name, what in (needed if form == "saft" else needed | {"settings": "saf-t"}).items():
         if getattr(options, name):
             raise _misused(
-                Bilingual("--{name} is for {what} alone.", "--{name} 只用于 {what}。", name=name, what=what),
-                Bilingual("leave it out, or ask for {what}", "请去掉它，或改用 {what}", what=what),
+                Bilingual(
+                    "--{name} applies only to {what}.", "--{name} 只用于 {what}。", name=name, what=what
+                ),
+                Bilingual("omit it, or export {what}", "请去掉它，或改用 {what}", what=what),
             )
     return REPORTS[report][form]
 
@@ -111,9 +118,9 @@ def open_names(vault: Vault) -> Callable[[bytes], str]:
     if not vault.commitments():
         raise refuse(
             "export.no_register",
-            Bilingual("this key has no register on this machine.", "这把密钥在本机没有名册。"),
+            Bilingual("this key has no member register on this machine.", "这把密钥在本机没有名册。"),
             Bilingual(
-                "leave --names out, or name the registrar's folder and key: --wallet DIR --as NAME",
+                "omit --names, or specify the registrar's wallet and key: --wallet DIR --as NAME",
                 "请去掉 --names，或指定登记员的文件夹和密钥：--wallet 文件夹 --as 密钥名",
             ),
         )

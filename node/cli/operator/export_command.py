@@ -25,24 +25,24 @@ def export(
     wallet: Path | None = None,
     key: Annotated[str | None, Parameter(name="--as")] = None,
 ) -> None:
-    """Write the journal or another report of the books to a file, from a stopped or running node.
+    """Export the journal or another accounting report to a file, from a stopped or running node.
 
     Args:
         form: csv or xlsx; for the first three reports also beancount and saf-t; for a statement also
             beancount, ofx and camt053.
         out: File to write.
         report: journal, ledger, trial-balance, results, balance-sheet, balances, late-loans, tax, plan or
-            statement; the journal without it.
+            statement. Default: journal.
         from_day: First day, such as 2026-07-01.
         to_day: Last day.
-        currency: Its symbol; without it the first one, and in the journal all.
-        account: Of a statement: an address, or ADDRESS/CLASS/SUB as in the journal.
-        plan: Number of the plan; without it the declared or newest one.
-        budget: File with the planned income, for results.
-        settings: File with the company and its standard accounts, for saf-t.
+        currency: Currency symbol. Default: the first currency, or all currencies for the journal.
+        account: Account for a statement: an address, or ADDRESS/CLASS/SUB as in the journal.
+        plan: Number of the distribution plan. Default: the declared plan, or else the latest.
+        budget: File with the budgeted income, for the income statement.
+        settings: File with the company details and standard accounts, for saf-t.
         names: Show members by name, from the register on this machine.
-        wallet: Folder of your keys, as `coop` has it; the founder's without it, else COOP_HOME.
-        key: Name of the registrar's key, where there are several.
+        wallet: Directory of your keys, as used by `coop`. Default: the founder's, or else COOP_HOME.
+        key: Name of the registrar's key, if there are several keys.
     """
     from node.backoffice.accounting.source import Options
     from node.backoffice.importer.connection import RegistrarOptions, open_registrar

@@ -32,20 +32,21 @@ def found_alone(
     """Found a co-operative on this machine, alone; others can join later. What no option says is asked for.
 
     Args:
-        name: Of the co-operative.
+        name: Name of the co-operative.
         kind: village, sacco, credit-union, mutual or producers.
-        currency: Three letters, such as KES.
-        decimals: Digits of the currency after the point.
+        currency: Three-letter currency code, such as KES.
+        decimals: Number of decimal places of the currency.
         zone: Time zone, such as Africa/Nairobi.
-        offset: Hours ahead of UTC, where clocks change in the year, such as 1 or -3:30.
+        offset: UTC offset in hours, for time zones with daylight saving time, such as 1 or -3:30.
         share_price: As in 500.00.
-        who: You, in one word.
-        chain: Short name of the chain; made of the name without it.
-        passphrase_file: File with the passphrase for your keys; asked for without it.
-        plain: Keep your keys unsealed: whoever reads the files can sign. For tests only.
-        trial: A chain of development, whose clock can be moved; never for real money.
-        again: Put the folder of an earlier founding aside, and begin with new keys.
-        rehearsal: A chain to rehearse moving in; with --again and no answers, on the terms of the last.
+        who: Your name, as one word.
+        chain: Short name of the chain. Default: derived from the co-operative's name.
+        passphrase_file: File with the passphrase for your keys. If omitted, you are asked for it.
+        plain: Store your keys unencrypted: anyone who can read the files can sign. For tests only.
+        trial: Create a development chain, whose clock can be moved; never use it for real money.
+        again: Move the directory of an earlier founding out of the way, and start again with new keys.
+        rehearsal: Create a chain for rehearsing the data migration; with --again and no answers, the last
+            terms are reused.
     """
     from node.cli.operator.found_alone import Keys, found
     from node.cli.operator.found_questions import Said
@@ -78,21 +79,21 @@ def new(
     threshold: int = 0,
     operators: Annotated[tuple[str, ...], Parameter(negative=())] = (),
 ) -> None:
-    """Begin a founding of several: write founding.toml with every value, or fill up the one that is there.
+    """Start a joint founding: write founding.toml with every value, or complete the existing file.
 
     Args:
-        folder: Of the founding; it travels to everybody who takes part.
+        folder: Founding directory, which is sent to everyone who takes part.
         kind: village, sacco, credit-union, mutual or producers.
-        name: Of the co-operative.
-        currency: Three letters, such as KES.
-        decimals: Digits of the currency after the point.
+        name: Name of the co-operative.
+        currency: Three-letter currency code, such as KES.
+        decimals: Number of decimal places of the currency.
         zone: Time zone, such as Africa/Nairobi.
-        offset: Hours ahead of UTC, where clocks change in the year.
+        offset: UTC offset in hours, for time zones with daylight saving time.
         share_price: As in 500.00.
         chain: Short name of the chain.
-        board: Name of a member of the board, as on a card; again for each one more.
-        threshold: So many of the board decide together; more than half without it.
-        operators: Name of an operator, as on a card; again for each one more.
+        board: Name of a board member, as on their key card; repeat for each board member.
+        threshold: Number of board members needed for a decision. Default: more than half.
+        operators: Name of an operator, as on its key card; repeat for each operator.
     """
     from node.cli.operator.found_questions import Said
     from node.cli.operator.found_several import begin
@@ -103,13 +104,13 @@ def new(
 
 @found_app.command
 def card(*, host: str, port: int | None = None, name: str = "", out: Path = Path()) -> None:
-    """Write the card of this node: its public keys and its address, signed. Send it to who collects them.
+    """Write this node's signed key card (public keys and address), to send to the person who collects them.
 
     Args:
-        host: Name or address on which the other nodes reach this one, such as north.example.
-        port: Port on which they reach it; that of the settings without it.
-        name: Of the operator; that of `coopd init` without it.
-        out: Folder to write it to.
+        host: Host name or address at which other nodes reach this one, such as north.example.
+        port: Port on which other nodes reach this one. Default: the port in the settings.
+        name: Name of the operator. Default: the name given to `coopd init`.
+        out: Directory to write the key card to.
     """
     from node.cli.operator.found_several import write_operator_card
 
@@ -119,11 +120,11 @@ def card(*, host: str, port: int | None = None, name: str = "", out: Path = Path
 
 @found_app.command
 def make(folder: Path, /, *, dry_run: bool = False) -> None:
-    """Make the founding document out of founding.toml and the cards, and show it in words with its number.
+    """Build the genesis file from founding.toml and the key cards, and show its summary and fingerprint.
 
     Args:
-        folder: Of the founding.
-        dry_run: Write nothing.
+        folder: Founding directory.
+        dry_run: Show the result without writing anything.
     """
     from node.cli.operator.found_several import make_document
 
@@ -132,10 +133,10 @@ def make(folder: Path, /, *, dry_run: bool = False) -> None:
 
 @found_app.command
 def check(folder: Path, /) -> None:
-    """Make the document anew, compare it with genesis.bin, and find this node's own keys in it.
+    """Rebuild the genesis file, compare it with genesis.bin and check that it contains this node's keys.
 
     Args:
-        folder: Of the founding, as it was sent to you.
+        folder: Founding directory, as it was sent to you.
     """
     from node.cli.found_output import check, show_checked
     from node.cli.operator.found_several import own_public_keys
@@ -146,11 +147,11 @@ def check(folder: Path, /) -> None:
 
 @found_app.command
 def accept(folder: Path, /, *, number: str | None = None) -> None:
-    """Accept the founding number that was read out: write a slip, and let this node take part.
+    """Accept the genesis fingerprint that was read out to you: write a slip and let this node take part.
 
     Args:
-        folder: Of the founding, as it was sent to you.
-        number: As you heard it on the phone; asked for without it.
+        folder: Founding directory, as it was sent to you.
+        number: Genesis fingerprint, as you heard it on the phone. If omitted, you are asked for it.
     """
     from node.cli.operator.found_several import accept_as_operator
 

@@ -80,7 +80,7 @@ def found(config: Config, said: Said, keys: Keys, *, trial: bool, again: bool, r
     summary = "\n  ".join(describe_founding(sitting.founding, terminal.language))
     terminal.note(f"\n{summary}\n")
     if not terminal.yes:
-        terminal.confirm(Bilingual("Found it like this?", "就这样创立吗？"))
+        terminal.confirm(Bilingual("Found the co-op with these settings?", "就这样创立吗？"))
         if not rehearsal:
             _show_phrase(phrase)
     if again:
@@ -113,23 +113,25 @@ def _check_free(config: Config, *, again: bool) -> None:
     if is_running:
         why, do = (
             Bilingual(
-                "{home} has one, and its node runs.", "{home} 中已有账本，节点正在运行。", home=config.home
+                "{home} contains a chain, and its node is running.",
+                "{home} 中已有账本，节点正在运行。",
+                home=config.home,
             ),
             Bilingual("stop the node first", "请先停止节点"),
         )
     else:
         why = Bilingual(
-            "{home} has one with {config:,} blocks.",
+            "{home} contains a chain with {config:,} blocks.",
             "{home} 中的账本已有 {config:,} 个区块。",
             home=config.home,
             config=_count_blocks(config),
         )
         do = Bilingual(
-            "go on with it: coopd run; or put it aside: coopd found --again",
+            "continue with it: coopd run; or move it out of the way and start again: coopd found --again",
             "继续使用请执行 coopd run；要另行创立请执行：coopd found --again",
         )
     raise Failure(
-        Bilingual("Nothing was founded: there is a chain already.", "没有创立：这里已经有账本。"),
+        Bilingual("Nothing was founded: a chain already exists.", "没有创立：这里已经有账本。"),
         why,
         do,
         "found.exists",
@@ -167,7 +169,7 @@ def _read_passphrase(file: Path | None) -> str:
         raise Failure(
             Bilingual("Nothing was founded: your keys need a passphrase.", "没有创立：您的密钥需要密码。"),
             Bilingual(
-                "nobody is there to type it, and it is never read from the command line.",
+                "this session is not interactive, and a passphrase is never read from the command line.",
                 "无人可以输入；密码不会从命令行读取。",
             ),
             Bilingual("add --passphrase-file FILE", "请加上 --passphrase-file 文件"),

@@ -115,7 +115,7 @@ def _read_decimals(text: str) -> int:
 def _read_zone(text: str) -> ZoneInfo:
     zone = find_zone(text.strip().replace(" ", "_"))
     if zone is None:
-        raise Unclear(Bilingual("a zone such as Africa/Nairobi", "一个时区，例如 Asia/Shanghai"))
+        raise Unclear(Bilingual("a time zone such as Africa/Nairobi", "一个时区，例如 Asia/Shanghai"))
     return zone
 
 
@@ -152,7 +152,9 @@ def _price_reader(symbol: str, decimals: int) -> Callable[[str], str]:
 def _read_who(text: str) -> str:
     plain = unicodedata.normalize("NFKC", text).lower()
     if not is_name(plain):
-        raise Unclear(Bilingual("one word of a-z, 0-9, - and _", "一个词，只用 a-z、0-9、- 和 _"))
+        raise Unclear(
+            Bilingual("a single word using only a-z, 0-9, - and _", "一个词，只用 a-z、0-9、- 和 _")
+        )
     return plain
 
 

@@ -93,13 +93,13 @@ def _fill_up(known: dict[str, Any]) -> str:
         raise Failure(
             NOTHING_WRITTEN,
             Bilingual(
-                "{file} says nothing of {key}.",
+                "{file} does not specify {key}.",
                 "{file} 中没有写 {key}。",
                 file=FOUNDING_FILE,
                 key=missing.args[0],
             ),
             Bilingual(
-                "write kind, and under [currency] symbol and decimals",
+                "set kind, and set symbol and decimals under [currency]",
                 "请写明 kind，并在 [currency] 下写明 symbol 和 decimals",
             ),
             "found.key",
@@ -108,7 +108,7 @@ def _fill_up(known: dict[str, Any]) -> str:
         raise Failure(
             NOTHING_WRITTEN,
             Bilingual(
-                "{file} has keys that are not known: {names}.",
+                "{file} contains unknown keys: {names}.",
                 "{file} 中有不认识的项：{names}。",
                 file=FOUNDING_FILE,
                 names=", ".join(lost),
@@ -127,24 +127,27 @@ def write_operator_card(config: Config, name: str, host: str, port: int, out: Pa
     """
     if not (config.home / CONFIG_FILE).exists():
         raise Failure(
-            Bilingual("No card was written: this node has no keys yet.", "没有制作卡片：本节点还没有密钥。"),
+            Bilingual(
+                "No key card was written: this node has no keys yet.", "没有制作卡片：本节点还没有密钥。"
+            ),
             Bilingual("{home} is not set up.", "{home} 还没有设置。", home=config.home),
-            Bilingual("make it first: coopd init --name north", "请先执行：coopd init --name north"),
+            Bilingual("set it up first: coopd init --name north", "请先执行：coopd init --name north"),
             "found.no_node",
             Exit.USAGE,
         )
     if not is_name(name) or not is_host(host) or not 1 <= port <= 65_535:
         raise Failure(
-            Bilingual("No card was written.", "没有制作卡片。"),
+            Bilingual("No key card was written.", "没有制作卡片。"),
             Bilingual(
-                "{name!r} at {host!r}, port {port}: a name is one word of a-z, 0-9, - and _.",
+                "{name!r} at {host!r}, port {port}: a name must be a single word using only a-z, 0-9, - and "
+                "_.",
                 "{name!r}（{host!r}，端口 {port}）：名字是一个词，只用 a-z、0-9、- 和 _。",
                 name=name,
                 host=host,
                 port=port,
             ),
             Bilingual(
-                "as in: coopd found card --name north --host north.example --port 9400",
+                "for example: coopd found card --name north --host north.example --port 9400",
                 "例如：coopd found card --name north --host north.example --port 9400",
             ),
             "found.card",
@@ -198,7 +201,9 @@ def refuse_demo_keys(founding: Founding) -> None:
         Fault(
             "found.demo_key",
             f"{CARDS_FOLDER}/{card.file_name}",
-            Bilingual("it has a public demo key: anybody can sign", "这是公开的演示密钥：谁都可以用它签名"),
+            Bilingual(
+                "it has a public demo key, which anyone can sign with", "这是公开的演示密钥：谁都可以用它签名"
+            ),
         )
         for card in founding.people.cards.values()
         if card.key in known
@@ -227,14 +232,17 @@ def accept_as_operator(config: Config, folder: Path, number: str | None) -> None
     genesis = checked.founding.genesis.encode()
     if config.genesis_path.exists() and config.genesis_path.read_bytes() != genesis:
         raise Failure(
-            Bilingual("Nothing was accepted: this node has another chain.", "没有接受：本节点已有另一本账。"),
             Bilingual(
-                "{genesis_path} is the document of another one.",
+                "Nothing was accepted: this node already has a different chain.",
+                "没有接受：本节点已有另一本账。",
+            ),
+            Bilingual(
+                "{genesis_path} is the genesis file of a different chain.",
                 "{genesis_path} 是另一本账的创立文件。",
                 genesis_path=config.genesis_path,
             ),
             Bilingual(
-                "take part with a new folder and a new card: coopd --home DIR init",
+                "take part with a new directory and a new key card: coopd --home DIR init",
                 "请用新的文件夹和新的卡片参加：coopd --home DIR init",
             ),
             "found.exists",

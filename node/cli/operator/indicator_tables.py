@@ -74,14 +74,14 @@ def _read_day(books: Books, text: str) -> int:
     if not founded <= day <= today:
         raise BadInput(
             "cli.bad_date",
-            Bilingual("There are no books of {date}.", "没有 {date} 的账。", date=date),
+            Bilingual("There are no records for {date}.", "没有 {date} 的账。", date=date),
             Bilingual(
-                "they go from {first} to {last}.",
+                "the books run from {first} to {last}.",
                 "账目从 {first} 记到 {last}。",
                 first=format_day(founded),
                 last=format_day(today),
             ),
-            Bilingual("name one of these days, or leave --day out", "请填其中的一天，或不加 --day"),
+            Bilingual("choose a date in that range, or omit --day", "请填其中的一天，或不加 --day"),
         )
     return day
 
@@ -119,7 +119,7 @@ class _Tables:
             for name, meaning in MEANINGS.items()
         ]
         head = say(
-            "{day}, {currency}. Limits crossed: {count}",
+            "{day}, {currency}. Limits breached: {count}",
             "{day}，{currency}。超出限值 {count} 项",
             day=format_day(watch.day),
             currency=self.currency,
@@ -143,12 +143,12 @@ class _Tables:
         listed = [(name(member), debt, Ratio(debt, capital).bp) for member, debt in large]
         rows = [(who, self._write(debt), _show_ratio(bp)) for who, debt, bp in listed]
         title = say(
-            "Who owes more than {limit} of the capital",
+            "Members who owe more than {limit} of capital",
             "贷款超过资本 {limit} 的社员",
             limit=write_percent(limit_bp),
         )
-        who = say("member", "社员号") if self.is_private else say("number of the year", "年度编号")
-        head = (who, say("owes", "贷款余额"), say("of capital", "占资本"))
+        who = say("member", "社员号") if self.is_private else say("annual pseudonym", "年度编号")
+        head = (who, say("outstanding", "贷款余额"), say("of capital", "占资本"))
         value = [{"member": who, "owes": str(debt), "bp": bp} for who, debt, bp in listed]
         return {"large": value}, _write_table(title, head, rows, right=(1, 2))
 
@@ -163,17 +163,17 @@ class _Tables:
         day = self.watch.day
         insiders = [member for member, since in list_insiders(self.books).items() if since <= day]
         inside, others = compare_terms(self.books, portfolio, insiders)
-        title = say("Loans of office holders, beside the others", "任职人员与其他社员的贷款")
+        title = say("Loans to officers, compared with other members", "任职人员与其他社员的贷款")
         if not inside.members:
             return {"insiders": []}, ""
         if not self.is_private and (is_few(inside.members) or is_few(others.members)):
             return {"insiders": None}, title + say(": {few}", "：{few}", few=FEWER)
-        groups = {say("office holders", "任职人员"): inside, say("others", "其他社员"): others}
+        groups = {say("officers", "任职人员"): inside, say("others", "其他社员"): others}
         head = [
             "",
             say("members", "人数"),
-            say("owe", "贷款余额"),
-            say("mean rate", "平均年利率"),
+            say("outstanding", "贷款余额"),
+            say("average rate", "平均年利率"),
             say("instalments", "平均期数"),
         ]
         rows = [
@@ -198,9 +198,11 @@ class _Tables:
             list_due(self.books, self.asset, today),
         )
         title = say(
-            "What falls due, against {cash} of cash", "即将到期的款项（现款 {cash}）", cash=self._write(cash)
+            "Amounts falling due, against cash of {cash}",
+            "即将到期的款项（现款 {cash}）",
+            cash=self._write(cash),
         )
-        head = ("", say("members may take", "社员可取"), say("borrowers are to pay", "应收还款"))
+        head = ("", say("withdrawable", "社员可取"), say("repayments due", "应收还款"))
         rows = [
             (
                 say("in {n} days", "{n} 天内", n=one.days),
@@ -222,7 +224,7 @@ class _Tables:
     def _ageing(self, past: PastLoans) -> Part:
         ageing, products = list_ageing(past, self.watch.day), list_products(self.books.view, self.asset)
         ends = [f"{first}-{after - 1}" for first, after in pairwise(AGES[1:])]
-        head = ("", "", say("not late", "未逾期"), *ends, f">{AGES[-1] - 1}")
+        head = ("", "", say("not overdue", "未逾期"), *ends, f">{AGES[-1] - 1}")
         rows = [
             (format_day(one.day), products[one.product].name, *map(self._tell, one.totals)) for one in ageing
         ]
@@ -234,7 +236,7 @@ class _Tables:
             }
             for one in ageing
         ]
-        title = say("Loans by days late", "贷款按逾期天数")
+        title = say("Loans by days overdue", "贷款按逾期天数")
         return {"ages": AGES, "late": value}, _write_table(title, head, rows, right=range(2, len(head)))
 
     def _write(self, amount: int) -> str:

@@ -6,11 +6,11 @@ from node.common.i18n.vocabulary import choose_vocabulary
 
 
 def watch(*, day: str = "", private: bool = False) -> None:
-    """Show how safe the co-op is: indicators and their limits, late loans, what falls due, large debtors.
+    """Show the prudential indicators and their limits, overdue loans, maturities and large borrowers.
 
     Args:
-        day: At the end of a past day, such as 2026-07-31.
-        private: For the board alone: also figures of fewer than 5 members, and members' own numbers.
+        day: Show the position at the end of a past day, such as 2026-07-31.
+        private: For the board only: include figures that cover fewer than 5 members, and real member numbers.
     """
     from node.cli.operator.indicator_tables import show_watch
 

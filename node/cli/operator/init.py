@@ -18,16 +18,16 @@ if TYPE_CHECKING:
 
 
 def init(*, name: str = "", genesis: Path | None = None) -> None:
-    """Make the data folder: settings, node key, consensus key, gateway token.
+    """Create the data directory, with the settings, node key, consensus key and gateway token.
 
     Args:
         name: Name of the operator.
-        genesis: Founding document of the chain, to be copied into the folder.
+        genesis: The chain's genesis file, which is copied into the data directory.
     """
     config = load(session.home)
     if (config.home / CONFIG_FILE).exists():
         raise Failure(
-            Bilingual("Nothing was made: the folder is set up already.", "没有新建：文件夹已设置。"),
+            Bilingual("Nothing was created: the directory is already set up.", "没有新建：文件夹已设置。"),
             Bilingual("{path} exists.", "{path} 已存在。", path=config.home / CONFIG_FILE),
             Bilingual("start the node: coopd run", "请启动节点：coopd run"),
             "init.exists",
@@ -40,9 +40,8 @@ def init(*, name: str = "", genesis: Path | None = None) -> None:
         say("Next: coopd run", "下一步：coopd run")
         if genesis is not None
         else say(
-            "Next: found a co-operative: coopd found\n"
-            "      or take part in the founding of one: coopd found card\n"
-            "      or join one: put its genesis.bin and the peers into {home}, then: coopd run",
+            "Next: found a co-operative: coopd found\n      or take part in founding one: coopd found card\n "
+            "     or join one: put its genesis.bin and its peers' addresses in {home}, then run: coopd run",
             "下一步：创立合作社：coopd found\n"
             "        或参加创立：coopd found card\n"
             "        或加入现有的：把它的 genesis.bin 和其他节点写入 {home}，然后：coopd run",
@@ -51,7 +50,7 @@ def init(*, name: str = "", genesis: Path | None = None) -> None:
     )
     session.terminal.show(
         {"home": str(config.home), "keys": keys},
-        say("Made {home}\n", "已建立 {home}\n", home=config.home)
+        say("Created {home}\n", "已建立 {home}\n", home=config.home)
         + "".join(
             say("  {label:<10} key {key}\n", "  {label:<10} 公钥 {key}\n", label=label, key=key)
             for label, key in keys.items()

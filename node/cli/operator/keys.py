@@ -19,21 +19,21 @@ if TYPE_CHECKING:
 
 
 def keys_show() -> None:
-    """Show the public keys of this node, and the address of its account."""
+    """Show this node's public keys and account address."""
     from node.wallet.keyring import Keyring
 
     config = load(session.home)
     ring = Keyring(config.keys_path)
     entries = [ring.entry(name) for name in ring.names()]
     shown = {entry.name: entry.public_key.hex() for entry in entries}
-    unsealed = say("   unsealed", "   未加密")
+    unsealed = say("   unencrypted", "   未加密")
     lines = [f"{e.name:<10} {e.public_key.hex()}{'' if e.encrypted else unsealed}" for e in entries]
     if NODE_KEY in shown:
         shown["address"] = _address_of(config, ring.entry(NODE_KEY).public_key)
         lines += [
             f"{'address':<10} {shown['address']}",
             say(
-                "The account of that address pays for `coopd validator ready`.",
+                "The account with that address pays for `coopd validator ready`.",
                 "这个地址的账户为此付费：coopd validator ready",
             ),
         ]
@@ -41,13 +41,13 @@ def keys_show() -> None:
 
 
 def keys_seal(*, new_passphrase: Path | None = None) -> None:
-    """Seal the keys of this node with a passphrase, or with another one.
+    """Encrypt this node's keys with a passphrase, or change the passphrase.
 
-    Open keys are sealed with the passphrase that the node reads when it starts (the setting passphrase_file).
-    Without that file, and to change a passphrase, the new one is typed.
+    Unencrypted keys are encrypted with the passphrase that the node reads at start-up (the passphrase_file
+    setting). If there is no such file, or you are changing the passphrase, you are asked for the new one.
 
     Args:
-        new_passphrase: File with the new passphrase, instead of typing it.
+        new_passphrase: File to read the new passphrase from, instead of asking for it.
     """
     from node.cli.operator.target_node import read_passphrase
     from node.daemon.consensus.consensus_keys import read_kept_passphrase, read_passphrase_file
@@ -60,14 +60,13 @@ def keys_seal(*, new_passphrase: Path | None = None) -> None:
         new = kept if old is None and kept is not None else session.terminal.new_passphrase()
     names = _rewrite(config, (new, old), new)
     session.terminal.show(
-        {"sealed": names}, say("Sealed: {names}", "已加密：{names}", names=", ".join(names))
+        {"sealed": names}, say("Encrypted: {names}", "已加密：{names}", names=", ".join(names))
     )
     if kept is None:
         session.terminal.note(
             say(
-                "The node needs the passphrase when it starts. Write it into a file of mode 0600, and "
-                "name that\n"
-                'in {path}: passphrase_file = "FILE"',
+                "The node needs the passphrase when it starts. Write it to a file with mode 0600, and "
+                'specify that file\nin {path}: passphrase_file = "FILE"',
                 "节点启动时需要口令。请把它写入权限为 0600 的文件，\n"
                 '并在 {path} 中写明：passphrase_file = "FILE"',
                 path=config.home / CONFIG_FILE,
@@ -76,7 +75,7 @@ def keys_seal(*, new_passphrase: Path | None = None) -> None:
     elif kept != new:
         session.terminal.note(
             say(
-                "Write the new passphrase into {path}: the next start reads it there.",
+                "Write the new passphrase to {path}: the node will read it from there when it next starts.",
                 "请把新口令写入 {path}：下次启动时从那里读取。",
                 path=config.passphrase_file,
             )
@@ -84,20 +83,20 @@ def keys_seal(*, new_passphrase: Path | None = None) -> None:
 
 
 def keys_unseal() -> None:
-    """Write the keys of this node without a passphrase: whoever reads the files can sign."""
+    """Decrypt this node's keys permanently, so that anyone who can read the files can sign."""
     from node.cli.operator.target_node import read_passphrase
 
     config = load(session.home)
     old = read_passphrase(config)
     session.terminal.confirm(
         Bilingual(
-            "Write the keys so that whoever reads their files can sign?",
+            "Store the keys unencrypted, so that anyone who can read the files can sign with them?",
             "密钥将以明文保存，能读文件的人都能签名。继续吗？",
         )
     )
     names = _rewrite(config, (old,), None)
     session.terminal.show(
-        {"unsealed": names}, say("Unsealed: {names}", "已取消加密：{names}", names=", ".join(names))
+        {"unsealed": names}, say("Decrypted: {names}", "已取消加密：{names}", names=", ".join(names))
     )
 
 

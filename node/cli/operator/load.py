@@ -10,7 +10,7 @@ from node.common.failure import Exit, Failure
 from node.common.i18n.message import Bilingual
 from node.common.i18n.shared_messages import NOTHING_SENT
 
-load_app = App(name="load", help="Measure a cluster under load.")
+load_app = App(name="load", help="Benchmark a cluster under load.")
 
 
 @load_app.command
@@ -21,13 +21,14 @@ def run(
     outstanding: int = 4_000,
     batch: int = 100,
 ) -> None:
-    """Send signed transfers to the local cluster and show what was committed, how fast, at what cost.
+    """Send signed transfers to the local cluster, and show how many were committed, how fast and at what
+    cost.
 
     Args:
-        seconds: How long to send.
-        tps: Transfers a second to offer; 0 offers as many as are taken.
-        outstanding: Most transfers that wait for their commit at once.
-        batch: Transfers in one JSON-RPC batch.
+        seconds: Number of seconds to send for.
+        tps: Transfers to send per second; 0 sends as many as are accepted.
+        outstanding: Maximum number of uncommitted transfers at any one time.
+        batch: Number of transfers per JSON-RPC batch.
     """
     from node.cli.operator.localnet import localnet_home
     from node.devtools.localnet.cluster import LocalNet
@@ -37,7 +38,7 @@ def run(
         raise Failure(
             NOTHING_SENT,
             Bilingual(
-                "it was asked for {seconds} s, {tps} a second, batches of {batch}, {outstanding} "
+                "you requested {seconds} s at {tps} per second, in batches of {batch}, with {outstanding} "
                 "outstanding.",
                 "要求的是 {seconds} 秒，每秒 {tps} 笔，每批 {batch} 笔，最多 {outstanding} 笔等待入账。",
                 seconds=seconds,
@@ -59,11 +60,11 @@ def run(
 
 @load_app.command
 def failover(*, how: Literal["kill", "pause", "cut", "handover"] = "kill", rounds: int = 5) -> None:
-    """Take the leader away again and again, and show how long nothing is committed.
+    """Take down the leader repeatedly, and show how long commits are interrupted.
 
     Args:
-        how: kill -9, pause, cut off, or ask it to hand over.
-        rounds: How often.
+        how: How to take down the leader: kill -9, pause it, partition it or ask it to hand over.
+        rounds: Number of rounds.
     """
     from node.cli.operator.localnet import localnet_home
     from node.devtools.localnet.cluster import LocalNet

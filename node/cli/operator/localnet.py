@@ -26,13 +26,13 @@ if TYPE_CHECKING:
     from node.common.ipc.messages import Status
     from node.devtools.localnet.cluster import LocalNet
 
-localnet_app = App(name="localnet", help="A demo co-operative of several nodes on this machine.")
+localnet_app = App(name="localnet", help="Run a demo co-operative with several nodes on this machine.")
 
 LISTEN_SECONDS = 30.0
 """How long `up` waits for validators that listen for their own keys before they sign."""
 RAFT_NODES = 3
 STATES = {"down": "已停止", "paused": "已暂停", "starting": "启动中", "up": "运行中"}
-NOT_MOVED = Bilingual("The clocks were not moved.", "时钟没有移动。")
+NOT_MOVED = Bilingual("The clocks were not advanced.", "时钟没有移动。")
 
 
 def localnet_home() -> Path:
@@ -57,18 +57,18 @@ def up(
     scenario: Literal["village", "plain"] = "village",
     founded: str = "",
 ) -> None:
-    """Start the cluster; makes it the first time. Ctrl-C stops it.
+    """Start the cluster, creating it on first use. Ctrl-C stops it.
 
     Args:
-        nodes: How many validators: 3 on Raft, 4 on BFT if not said.
-        spare: How many nodes more that only follow, to be taken in later.
-        port: First port to try; the block moves by 100 while ports are busy.
-        load_members: Members more, for load tests.
-        detach: Leave it running and return.
-        raft: Found it on Raft, which is what happens if not said.
-        bft: Found it on BFT.
-        scenario: Found it as a village of fifty members, or plain: three members and a cashier.
-        founded: Found it on a later day, as in 2046-01-31T09:00, and let its clocks go on from there.
+        nodes: Number of validators. Default: 3 with Raft, 4 with BFT.
+        spare: Number of additional follower nodes, which can become validators later.
+        port: First port to try; the port range moves up by 100 until its ports are free.
+        load_members: Number of additional members for load tests.
+        detach: Run the cluster in the background.
+        raft: Create the cluster with Raft consensus (the default).
+        bft: Create the cluster with BFT consensus.
+        scenario: Scenario to start with: village (fifty members) or plain (three members and a cashier).
+        founded: Found the co-op at a future date, such as 2046-01-31T09:00, and run its clocks from there.
     """
     from node.devtools.localnet.cluster import STATE_FILE, LocalNet
     from protocol.chain.validators import EngineKind
@@ -78,10 +78,10 @@ def up(
         raise Failure(
             NO_CLUSTER_MADE,
             Bilingual(
-                "a chain begins on one engine; --raft and --bft were given.",
+                "a chain starts with one consensus engine, but both --raft and --bft were given.",
                 "一本账只从一种引擎开始；同时给出了 --raft 与 --bft。",
             ),
-            Bilingual("leave one of them out", "请去掉其一"),
+            Bilingual("omit one of them", "请去掉其一"),
             "cli.usage",
             Exit.USAGE,
         )
@@ -116,25 +116,25 @@ def up(
 
 @localnet_app.command
 def status() -> None:
-    """Show every node on one line."""
+    """Show the status of each node, one per line."""
     rows = [_row(node) for node in _open().state.nodes]
     session.terminal.show(rows, "\n".join(map(_say_row, rows)))
 
 
 @localnet_app.command
 def kill(node: str, /) -> None:
-    """End a node at once, as a power cut would."""
+    """Kill a node immediately, as a power cut would."""
     from node.devtools.localnet import faults
 
     faults.kill(_open().node(node))
     session.terminal.show(
-        {"node": node, "killed": True}, say("{node} is killed", "{node} 已强行结束", node=node)
+        {"node": node, "killed": True}, say("{node} has been killed", "{node} 已强行结束", node=node)
     )
 
 
 @localnet_app.command
 def pause(node: str, /) -> None:
-    """Stop a node in its tracks; `resume` lets it go on."""
+    """Pause a node; `resume` lets it continue."""
     from node.devtools.localnet import faults
 
     faults.pause(_open().node(node))
@@ -143,21 +143,21 @@ def pause(node: str, /) -> None:
 
 @localnet_app.command
 def resume(node: str, /) -> None:
-    """Let a paused node go on."""
+    """Resume a paused node."""
     from node.devtools.localnet import faults
 
     faults.resume(_open().node(node))
     session.terminal.show(
-        {"node": node, "paused": False}, say("{node} goes on", "{node} 继续运行", node=node)
+        {"node": node, "paused": False}, say("{node} has resumed", "{node} 继续运行", node=node)
     )
 
 
 @localnet_app.command
 def restart(node: str, /, *, gateway: bool = True) -> None:
-    """Start a node anew; ends it first, in order, when it still runs.
+    """Restart a node, first shutting it down cleanly if it is still running.
 
     Args:
-        gateway: Its gateway, too, which reads the same settings.
+        gateway: Also restart the node's gateway, which reads the same settings.
     """
     from node.devtools.localnet.cluster import is_free
     from node.devtools.localnet.processes import stop_all
@@ -173,17 +173,19 @@ def restart(node: str, /, *, gateway: bool = True) -> None:
         net.wait(lambda _: found.status(0.5) is not None)
         tell_clock(net, found)
     session.terminal.show(
-        {"node": node, "restarted": True}, say("{node} starts again", "{node} 正在重新启动", node=node)
+        {"node": node, "restarted": True}, say("{node} is restarting", "{node} 正在重新启动", node=node)
     )
 
 
 @localnet_app.command
 def advance(what: str, /, *, steps: int = 0) -> None:
-    """Let time pass: all nodes move their clocks, and what comes due on the way runs in its order.
+    """Advance the clocks of all nodes; anything that falls due in that time runs in order.
 
     Args:
-        what: How long, as in 5m, 12h, 30d, 2w; or until when there, as in 2030-01-31 or 2030-01-31T09:00.
-        steps: In how many at most, which is faster: what comes due within one runs at the end of it.
+        what: Duration, such as 5m, 12h, 30d or 2w; or a time in the co-op's zone, such as 2030-01-31 or
+            2030-01-31T09:00.
+        steps: Maximum number of steps; fewer are faster. Anything that falls due within a step runs at its
+            end.
     """
     from node.client.rpc import RpcClient
     from node.devtools.localnet.processes import is_alive
@@ -198,12 +200,12 @@ def advance(what: str, /, *, steps: int = 0) -> None:
         raise Failure(
             NOT_MOVED,
             Bilingual(
-                "it is {now_ms} there already, and time does not go back.",
+                "the cluster's time is already {now_ms}, and it cannot go backwards.",
                 "那里已是 {now_ms}，时间不能倒退。",
                 now_ms=format_time(now_ms // 1000, offset),
             ),
             Bilingual(
-                "name a later time, or begin anew: coopd localnet clean",
+                "specify a later time, or start again: coopd localnet clean",
                 "请给更晚的时间，或重新开始：coopd localnet clean",
             ),
             "cli.usage",
@@ -222,7 +224,7 @@ def advance(what: str, /, *, steps: int = 0) -> None:
     session.terminal.show(
         {"time": header["time"], "height": header["height"], "steps": taken},
         say(
-            "It is {shown} now, at height {height:,}.",
+            "The time is now {shown}, at height {height:,}.",
             "现在是 {shown}，高度 {height:,}。",
             shown=shown,
             height=header["height"],
@@ -251,11 +253,11 @@ def read_time_ms(text: str, now_ms: int, utc_offset_seconds: int, refusal: Bilin
         raise Failure(
             refusal,
             Bilingual(
-                "{text!r} is neither a span of time nor a date.",
+                "{text!r} is neither a duration nor a date.",
                 "{text!r} 既非时长，也非日期。",
                 text=text[:40],
             ),
-            Bilingual("as in: 30d, or 2046-01-31T09:00", "例如：30d，或 2046-01-31T09:00"),
+            Bilingual("for example: 30d, or 2046-01-31T09:00", "例如：30d，或 2046-01-31T09:00"),
             "cli.usage",
             Exit.USAGE,
         ) from None
@@ -279,11 +281,11 @@ def _read_founding_ms(text: str) -> int:
         raise Failure(
             NO_CLUSTER_MADE,
             Bilingual(
-                "it is {now_ms} there already.",
+                "the cluster's time is already {now_ms}.",
                 "那里已是 {now_ms}。",
                 now_ms=format_time(now_ms // 1000, UTC_OFFSET_SECONDS),
             ),
-            Bilingual("name a later time, or leave out --founded", "请给更晚的时间，或去掉 --founded"),
+            Bilingual("specify a later time, or omit --founded", "请给更晚的时间，或去掉 --founded"),
             "cli.usage",
             Exit.USAGE,
         )
@@ -298,35 +300,36 @@ def format_time(seconds: int, utc_offset_seconds: int) -> str:
 
 @localnet_app.command
 def cut(*nodes: str) -> None:
-    """Part some nodes from all others; `heal` joins them again."""
+    """Partition some nodes from all the others; `heal` reconnects them."""
     from node.devtools.localnet import faults
 
     net = _open()
     faults.cut(net, [net.node(name) for name in nodes])
     session.terminal.show(
-        {"cut": list(nodes)}, say("cut off: {nodes}", "已断开：{nodes}", nodes=", ".join(nodes))
+        {"cut": list(nodes)},
+        say("partitioned from the rest: {nodes}", "已断开：{nodes}", nodes=", ".join(nodes)),
     )
 
 
 @localnet_app.command
 def heal() -> None:
-    """Let all nodes talk to each other again."""
+    """Heal a network partition, so that all nodes can communicate again."""
     from node.devtools.localnet import faults
 
     faults.heal(_open())
-    session.terminal.show({"healed": True}, say("all nodes talk to each other", "所有节点已恢复互通"))
+    session.terminal.show({"healed": True}, say("all nodes can reach each other", "所有节点已恢复互通"))
 
 
 @localnet_app.command
 def down() -> None:
-    """End all processes; the chain stays."""
+    """Stop all processes, but keep the chain."""
     net = _open()
     count = len(net.processes)
     net.stop()
     session.terminal.show(
         {"ended": count},
         say(
-            "{count} processes ended; go on with: coopd localnet up",
+            "{count} processes stopped; to continue, run: coopd localnet up",
             "已结束 {count} 个进程；继续运行：coopd localnet up",
             count=count,
         ),
@@ -335,11 +338,11 @@ def down() -> None:
 
 @localnet_app.command
 def clean() -> None:
-    """End all processes and forget the chain."""
+    """Stop all processes and delete the chain."""
     net = _open()
     net.clean()
     session.terminal.show(
-        {"removed": str(net.home)}, say("{home} is removed", "已删除 {home}", home=net.home)
+        {"removed": str(net.home)}, say("{home} has been removed", "已删除 {home}", home=net.home)
     )
 
 
@@ -349,7 +352,7 @@ def logs(node: str, /, *, lines: int = 20) -> None:
 
     Args:
         node: Its name.
-        lines: How many.
+        lines: Number of lines.
     """
     path = Path(_open().node(node).home) / "node.log"
     text = path.read_text(encoding="utf-8", errors="replace").splitlines()[-lines:]
@@ -438,12 +441,12 @@ def _not_started(net: "LocalNet") -> Failure:
     return Failure(
         Bilingual("The cluster did not start.", "集群没有启动。"),
         Bilingual(
-            "no block came; the last error in the logs is: {said}.",
+            "no block was produced; the last error in the logs is: {said}.",
             "没有区块；日志中最后的错误：{said}。",
             said=said[:300] or NONE,
         ),
         Bilingual(
-            "look into {home}/n1/node.log, then: coopd localnet clean",
+            "check {home}/n1/node.log, then run: coopd localnet clean",
             "请查看 {home}/n1/node.log，然后：coopd localnet clean",
             home=net.home,
         ),
@@ -481,11 +484,9 @@ def _screen(net: "LocalNet", wanted_port: int, took: float, *, detach: bool) -> 
         "",
         *(f"  {n.name:<9} {n.url}/rpc   {say('log', '日志')} {n.home}/node.log" for n in net.state.nodes),
         say(
-            "  metrics   {url}/metrics   ready {url}/readyz\n"
-            "  data      {home}\n"
-            "  members   {people}: public demo keys in {wallet}/keys\n"
-            "  stop      {stop}; forget: {coopd} localnet clean\n\n"
-            "Try, in another terminal:",
+            "  metrics   {url}/metrics   ready {url}/readyz\n  data      {home}\n  members   {people}: "
+            "public demo keys in {wallet}/keys\n  stop      {stop}; delete: {coopd} localnet clean\n\nTry "
+            "these in another terminal:",
             "  指标      {url}/metrics   就绪 {url}/readyz\n"
             "  数据      {home}\n"
             "  社员      {people}：公开的演示密钥在 {wallet}/keys\n"
@@ -514,21 +515,21 @@ def _list_surprises(net: "LocalNet", wanted_port: int) -> Iterator[str]:
 
     if net.state.base_port != wanted_port:
         yield say(
-            "  Ports from {wanted} on were busy; these are {port} and up.",
+            "  The ports from {wanted} upwards were in use, so the cluster uses {port} upwards.",
             "  从 {wanted} 起的端口已被占用，改从 {port} 起。",
             wanted=wanted_port,
             port=net.state.base_port,
         )
     if net.state.ahead_ms:
         yield say(
-            "  It is {time} there: its clocks are ahead of those of this machine.",
+            "  The cluster's time is {time}: its clocks are ahead of this machine's.",
             "  那里现在是 {time}：它的时钟比本机快。",
             time=format_time(compute_now_ms(net) // 1_000, net.genesis.utc_offset_seconds),
         )
 
 
 def _list_examples(coop: str, coopd: str) -> list[str]:
-    link = say("prints where a browser gets in as ada", "显示以 ada 的身份打开网页的网址")
+    link = say("prints a link that signs a browser in as ada", "显示以 ada 的身份打开网页的网址")
     return [
         f"  {coop} --as ada device link   # {link}",
         f"  {coop} --as ada me",
@@ -592,12 +593,12 @@ def _stay(net: "LocalNet", interrupted: threading.Event) -> None:
 
 def _runs_already(net: "LocalNet") -> Failure:
     return Failure(
-        Bilingual("The cluster runs already.", "集群已在运行。"),
+        Bilingual("The cluster is already running.", "集群已在运行。"),
         Bilingual(
-            "{count} of its processes are alive.", "有 {count} 个进程在运行。", count=len(net.processes)
+            "{count} of its processes are running.", "有 {count} 个进程在运行。", count=len(net.processes)
         ),
         Bilingual(
-            "see it: coopd localnet status, or end it: coopd localnet down",
+            "check it: coopd localnet status, or stop it: coopd localnet down",
             "查看：coopd localnet status，或结束：coopd localnet down",
         ),
         "localnet.running",

@@ -20,7 +20,9 @@ if TYPE_CHECKING:
 PAUSE_SECONDS: Final = 2
 """Between two rounds when nothing waits."""
 
-notify_app = App(name="notify", help="Tell members by mail or webhook what is due; settings in notify.toml.")
+notify_app = App(
+    name="notify", help="Notify members by e-mail or webhook of what is due; the settings are in notify.toml."
+)
 
 
 @notify_app.default
@@ -28,8 +30,8 @@ def run_notifier(*, once: bool = False, dry_run: bool = False) -> None:
     """Run the notifier in the foreground.
 
     Args:
-        once: Do what waits now, and end.
-        dry_run: Show the letters that wait; send and note nothing.
+        once: Process everything that is pending now, then exit.
+        dry_run: Show the pending notifications, without sending or recording anything.
     """
     import time
 
@@ -81,7 +83,7 @@ def _show_waiting(settings: "NotifySettings") -> None:
         while notifier.run_round(answers=False):
             pass
     total = say(
-        "Letters that wait: {n:,}. Nothing was sent.", "有 {n:,} 封信待发；没有发送。", n=len(letters)
+        "Pending notifications: {n:,}. Nothing was sent.", "有 {n:,} 封信待发；没有发送。", n=len(letters)
     )
     session.terminal.show(
         letters, "\n".join([*[f"{one['channel']:8}{one['subject']}" for one in letters], total])
@@ -90,10 +92,10 @@ def _show_waiting(settings: "NotifySettings") -> None:
 
 @notify_app.command(name="test")
 def send_test(address: str, /) -> None:
-    """Send one letter now, to see that the settings work.
+    """Send one notification now to test the settings.
 
     Args:
-        address: With @ it goes by mail, else to the webhook.
+        address: Recipient; an address with @ is sent by e-mail, and any other to the webhook.
     """
     import secrets
 
@@ -105,11 +107,13 @@ def send_test(address: str, /) -> None:
     contact = Contact(guess_channel(address), address, "zh" if session.terminal.language == "zh" else "en")
     try:
         if not contact.is_valid:
-            raise Undelivered(Bilingual("{text!r} is no address", "{text!r} 不是收信地址", text=address[:60]))
+            raise Undelivered(
+                Bilingual("{text!r} is not a valid address", "{text!r} 不是收信地址", text=address[:60])
+            )
         deliver(_load_settings(), write_test(secrets.token_hex(16), contact), lambda: None)
     except Undelivered as failure:
         raise Failure(
-            Bilingual("The letter was not delivered.", "信没有送到。"),
+            Bilingual("The notification was not delivered.", "信没有送到。"),
             SENTENCE(text=failure.args[0]),
             Bilingual(
                 "check the address, notify.toml and the server", "请核对地址、notify.toml 和对方服务器"
@@ -117,20 +121,22 @@ def send_test(address: str, /) -> None:
             "notify.undelivered",
         ) from None
     session.terminal.show(
-        {"channel": contact.channel}, say("The server took the letter.", "对方服务器已收下这封信。")
+        {"channel": contact.channel}, say("The server accepted the notification.", "对方服务器已收下这封信。")
     )
 
 
 @notify_app.command(name="status")
 def show_status() -> None:
-    """Count addresses and letters, and list what may not have arrived; then exit with 1."""
+    """Count addresses and notifications, and list those that may not have arrived; exits with 1 if there are
+    any.
+    """
     from node.backoffice.notifier.database import open_notice_book
 
     with open_notice_book(_load_settings().folder, is_copy=True) as book:
         found = book.summarise()
     head = say(
-        "addresses {addresses:,}   waiting {waiting:,}   told {told:,}   undelivered {undelivered:,}   "
-        "unsure {unsure:,}",
+        "addresses {addresses:,}   pending {waiting:,}   delivered {told:,}   undelivered {undelivered:,}   "
+        "unconfirmed {unsure:,}",
         "地址 {addresses:,}   待发 {waiting:,}   已通知 {told:,}   未送达 {undelivered:,}   "
         "不确定 {unsure:,}",
         **found,
@@ -142,10 +148,10 @@ def show_status() -> None:
 
 @notify_app.command(name="service")
 def show_service(*, user: str = "") -> None:
-    """Print the systemd unit of the notifier, for /etc/systemd/system/coopd-notify.service.
+    """Print the notifier's systemd unit, for /etc/systemd/system/coopd-notify.service.
 
     Args:
-        user: Who runs it; without it the owner of the data folder.
+        user: User that runs the service. Default: the owner of the data directory.
     """
     from node.cli.operator.systemd_unit import make_notifier_unit
 

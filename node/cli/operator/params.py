@@ -13,7 +13,7 @@ from node.common.failure import Exit, Failure
 from node.common.i18n.message import Bilingual, join_messages
 from node.common.i18n.shared_messages import NAME_ONE, SIGN_AS_COUNCIL
 
-params_app = App(name="params", help="Parameters of the chain: values, bounds, and changes.")
+params_app = App(name="params", help="Show and change the chain's parameters.")
 
 
 @params_app.command(name="ls")
@@ -28,7 +28,7 @@ def params_show(name: str, /) -> None:
     """Show one parameter.
 
     Args:
-        name: As `coopd params ls` shows it.
+        name: Parameter name, as shown by `coopd params ls`.
     """
     row = find_row(_ask(), name)
     session.terminal.show(row, lambda: format_row(row))
@@ -36,13 +36,13 @@ def params_show(name: str, /) -> None:
 
 @params_app.command(name="set")
 def params_set(name: str, value: int, /, *, from_height: int = 0, board: Path | None = None) -> None:
-    """Decide another value, with the keys of the council.
+    """Change the value of a parameter, using the board's keys.
 
     Args:
-        name: As `coopd params ls` shows it.
-        value: Inside the bounds.
-        from_height: First block that uses it; without it the soonest one.
-        board: Folder of the council's keys.
+        name: Parameter name, as shown by `coopd params ls`.
+        value: New value, within the parameter's bounds.
+        from_height: First block that uses the new value. Default: the earliest possible.
+        board: Directory of the board's keys.
     """
     from node.cli.operator.target_node import find_place
     from node.client.board import load_council, send_as_council
@@ -69,7 +69,7 @@ def params_set(name: str, value: int, /, *, from_height: int = 0, board: Path | 
     session.terminal.show(
         {"id": receipt["id"], "height": receipt["height"], "name": name, "value": value, "fromHeight": first},
         say(
-            "Decided in block {height:,}: {name} is {value:,} {unit} from block {first:,} on.",
+            "Decided in block {height:,}: {name} will be {value:,} {unit} from block {first:,} onwards.",
             "已在区块 {height:,} 决定：从区块 {first:,} 起，{name} 为 {value:,}（单位：{unit}）。",
             height=receipt["height"],
             name=name,
@@ -99,7 +99,7 @@ def find_row(rows: list[dict[str, Any]], name: str) -> dict[str, Any]:
             return row
     raise Failure(
         Bilingual("There is no parameter {name}.", "没有参数 {name}。", name=name[:70]),
-        Bilingual("there are: {names}.", "现有：{names}。", names=join_messages(row["name"] for row in rows)),
+        Bilingual("available: {names}.", "现有：{names}。", names=join_messages(row["name"] for row in rows)),
         NAME_ONE,
         "registry.no_parameter",
         Exit.USAGE,
@@ -109,7 +109,7 @@ def find_row(rows: list[dict[str, Any]], name: str) -> dict[str, Any]:
 def format_row(row: dict[str, Any]) -> str:
     """Write a parameter on one line."""
     bounds = (
-        say("fixed since the founding", "创立时已固定")
+        say("fixed at genesis", "创立时已固定")
         if row["isFounding"]
         else say("{low} to {high}", "{low} 至 {high}", low=row["low"], high=row["high"])
     )

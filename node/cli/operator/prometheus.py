@@ -9,7 +9,7 @@ from cyclopts import App
 from node.cli.session import say, session
 from node.common.config import CONFIG_FILE, Config, load
 
-prometheus_app = App(name="prometheus", help="Watch this node with Prometheus and Grafana.")
+prometheus_app = App(name="prometheus", help="Monitor this node with Prometheus and Grafana.")
 
 USUAL_PORT: Final = 9_600
 
@@ -29,14 +29,14 @@ rule_files:
 
 @prometheus_app.command
 def scrape() -> None:
-    """Print where Prometheus finds the numbers of this node."""
+    """Print the Prometheus scrape configuration for this node's metrics."""
     config = load(session.home)
     text = make_scrape(config)
     session.terminal.show({"scrape": text}, text)
     if not config.metrics_port:
         session.terminal.note(
             say(
-                "This port is closed. Write metrics_port = {port} into {path},\nthen: systemctl reload coopd",
+                "This port is closed. Set metrics_port = {port} in {path},\nthen run: systemctl reload coopd",
                 "这个端口没有开。请把 metrics_port = {port} 写入 {path}，\n然后：systemctl reload coopd",
                 port=USUAL_PORT,
                 path=config.home / CONFIG_FILE,
@@ -46,14 +46,14 @@ def scrape() -> None:
 
 @prometheus_app.command
 def rules() -> None:
-    """Print the alert rules: each alert says what happened and what to do."""
+    """Print the alert rules; each alert describes what happened and what to do."""
     text = read_rules()
     session.terminal.show({"rules": text}, text)
 
 
 @prometheus_app.command
 def dashboard() -> None:
-    """Print a dashboard that Grafana imports (Dashboards, New, Import)."""
+    """Print a dashboard to import into Grafana (Dashboards, New, Import)."""
     from node.daemon.monitoring.dashboard import make_dashboard
 
     made = make_dashboard()

@@ -108,18 +108,18 @@ def proxy(
     certificate: Path | None = None,
     certificate_key: Path | None = None,
 ) -> None:
-    """Print the configuration of a web server in front of this node, for members elsewhere.
+    """Print a reverse proxy configuration that makes this node available to remote members.
 
     Args:
         server: nginx or caddy.
-        name: Host name under which members reach it, such as books.example.coop
-        certificate: File with the certificate and its chain (PEM); without it certbot or Caddy fetches one.
-        certificate_key: File with the key of the certificate (PEM).
+        name: Host name that members use to reach the node, such as books.example.coop
+        certificate: File with the certificate and its chain (PEM). If omitted, certbot or Caddy obtains one.
+        certificate_key: File with the certificate's private key (PEM).
     """
     if (certificate is None) != (certificate_key is None):
         raise Failure(
-            Bilingual("No configuration was made.", "没有生成配置。"),
-            Bilingual("a certificate and its key belong together.", "证书和它的密钥须一起给出。"),
+            Bilingual("No configuration was generated.", "没有生成配置。"),
+            Bilingual("a certificate and its key must be given together.", "证书和它的密钥须一起给出。"),
             Bilingual(
                 "give both: --certificate FILE --certificate-key FILE",
                 "请两个都给：--certificate FILE --certificate-key FILE",
@@ -147,10 +147,10 @@ def read_host_name(text: str) -> str:
         host = ""
     if len(host) > HOST_BYTES_MAX or not _HOST.fullmatch(host):
         raise Failure(
-            Bilingual("No configuration was made.", "没有生成配置。"),
+            Bilingual("No configuration was generated.", "没有生成配置。"),
             Bilingual("{text!r} is not a host name.", "{text!r} 不是主机名。", text=text[:80]),
             Bilingual(
-                "give the name alone, as in: --name books.example.coop",
+                "give only the host name, for example: --name books.example.coop",
                 "请只写主机名，例如：--name books.example.coop",
             ),
             "cli.usage",
@@ -190,7 +190,7 @@ def _missing_settings(config: Config, host: str) -> str:
         missing.append("  gateway_open = true")
     if not missing:
         return say(
-            "{path} lets members in under {host}.",
+            "{path} allows members to connect through {host}.",
             "{path} 已允许社员通过 {host} 访问。",
             path=config.home / CONFIG_FILE,
             host=host,
@@ -198,7 +198,7 @@ def _missing_settings(config: Config, host: str) -> str:
     return "\n".join(
         [
             say(
-                "Set in {path}, then restart or reload the node:",
+                "Set the following in {path}, then restart or reload the node:",
                 "请在 {path} 中写入以下设置，然后重启节点或让它重新读取：",
                 path=config.home / CONFIG_FILE,
             ),

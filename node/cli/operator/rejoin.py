@@ -38,17 +38,17 @@ class Own(NamedTuple):
 
 
 def rejoin(*, from_snapshot: bool = False, accept_loss: bool = False) -> None:
-    """Bring a node back that lost its disk or whose database is damaged: fetch all from peers, and run.
+    """Recover a node whose disk was lost or whose database is damaged: fetch all data from peers, then run.
 
-    Keys, settings, genesis.bin and, if it is there, the signing record stay. The peers are asked first how
-    far they are. The old database is kept until the new one has passed it. Without its signing record the
-    node follows and does not sign.
+    The keys, settings, genesis.bin and any signing state are kept. The peers are first asked for their
+    heights. The old database is kept until the new one has overtaken it. If the signing state is missing, the
+    node follows the chain but does not sign.
 
     Args:
-        from_snapshot: Begin with a snapshot and the blocks above it: fast, but statements, exports and
-            histories of this node begin there, too.
-        accept_loss: Go on although no peer says that it is as far as this node: payments of the blocks that
-            only this node has are lost, if no other copy turns up.
+        from_snapshot: Start from a snapshot and the blocks after it. This is fast, but the node's statements,
+            exports and histories also start there.
+        accept_loss: Continue even if no peer has reached this node's height. Payments in blocks that only
+            this node has are lost, unless another copy is found.
     """
     from node.store.bootstrap import load_genesis
 
@@ -61,7 +61,7 @@ def rejoin(*, from_snapshot: bool = False, accept_loss: bool = False) -> None:
     if lowest > 1:
         session.terminal.note(
             say(
-                "No peer has blocks below {lowest:,}: statements of this node will begin there.",
+                "No peer has blocks below {lowest:,}, so statements from this node will start at that block.",
                 "其他节点都没有 {lowest:,} 之前的区块：本节点的明细将从那里开始。",
                 lowest=lowest,
             )
@@ -130,7 +130,7 @@ def _ask(config: Config) -> "tuple[PeerAnswer, ...]":
     if config.peers:
         session.terminal.note(
             say(
-                "Asking {count} peers how far they are ...",
+                "Asking {count} peers for their height ...",
                 "正在询问 {count} 个节点的高度……",
                 count=len(config.peers),
             )
@@ -146,8 +146,8 @@ def _begin_anew(config: Config, own: Own, *, wants_all_blocks: bool) -> None:
         kept = former_path(config.store_path)
         session.terminal.confirm(
             Bilingual(
-                "Fetch the chain anew from the peers? The database of this node, of height {height:,}, is "
-                "kept in {kept} until the new one has passed it.",
+                "Fetch the chain again from the peers? This node's database, at height {height:,}, will be "
+                "kept in {kept} until the new one has passed that height.",
                 "将从其他节点重新获取账本。现有数据库（高度 {height:,}）保留在 {kept}，直到新库超过它。",
                 height=own.height,
                 kept=kept,
@@ -158,10 +158,9 @@ def _begin_anew(config: Config, own: Own, *, wants_all_blocks: bool) -> None:
     if not config.guard_path.exists():
         session.terminal.note(
             say(
-                "This key has no signing record here: the node follows and does not sign.\n"
-                "  Do:  give the validator a new key and let it be ready (coopd validator ready), or, if "
-                "no\n"
-                "       other copy of the key runs anywhere: coopd keys adopt --after HEIGHT",
+                "This key has no signing state here, so the node will follow the chain without signing.\n  "
+                "Do:  give the validator a new key and declare it ready (coopd validator ready) or, if no\n  "
+                "     other copy of the key is in use anywhere, run: coopd keys adopt --after HEIGHT",
                 "这里没有这把密钥的签名记录：节点只跟随，不签名。\n"
                 "  办法：请换新密钥并声明就绪：coopd validator ready\n"
                 "        如果这把密钥没有在别处使用：coopd keys adopt --after HEIGHT",
@@ -175,7 +174,7 @@ def _line(answer: "PeerAnswer") -> str:
     if answer.height is None:
         return say("  {operator:<12} no answer", "  {operator:<12} 没有应答", operator=answer.operator)
     blocks = (
-        say("blocks from {lowest:,} on", "有 {lowest:,} 起的区块", lowest=answer.lowest)
+        say("blocks from {lowest:,} onwards", "有 {lowest:,} 起的区块", lowest=answer.lowest)
         if answer.lowest != 1
         else say("all blocks", "有全部区块")
     )
@@ -199,17 +198,17 @@ def _nobody_is_as_far(own: Own, answers: "tuple[PeerAnswer, ...]") -> Failure:
     )
     return Failure(
         Bilingual(
-            "Nothing was touched: no peer is as far as this node.",
+            "Nothing was changed: no peer has reached this node's height.",
             "没有任何改动：没有其他节点达到本节点的高度。",
         ),
         Bilingual(
-            "this node has height {height:,}; asked were: {said}.",
+            "this node is at height {height:,}; the peers asked were: {said}.",
             "本节点高度为 {height:,}；已询问：{said}。",
             height=own.height,
             said=said or NOBODY,
         ),
         Bilingual(
-            "let the others start first, or take the books from a backup: coopd backup restore",
+            "start the other nodes first, or restore the books from a backup: coopd backup restore",
             "请先让其他节点启动，或从备份恢复账目：coopd backup restore",
         ),
         "rejoin.alone",
@@ -219,15 +218,17 @@ def _nobody_is_as_far(own: Own, answers: "tuple[PeerAnswer, ...]") -> Failure:
 def _history_would_be_lost(lowest: int) -> Failure:
     return Failure(
         Bilingual(
-            "Nothing was touched: statements would become shorter.", "没有任何改动：否则对账单会变短。"
+            "Nothing was changed: older entries would be lost from statements.",
+            "没有任何改动：否则对账单会变短。",
         ),
         Bilingual(
-            "this node may have all blocks, its peers have none below {lowest:,}.",
+            "this node may have all blocks, but its peers have none below {lowest:,}.",
             "本节点可能有全部区块，其他节点没有 {lowest:,} 以下的区块。",
             lowest=lowest,
         ),
         Bilingual(
-            "take the books from a backup: coopd backup restore, or accept it: coopd rejoin --from-snapshot",
+            "restore the books from a backup: coopd backup restore, or accept the shorter history: coopd "
+            "rejoin --from-snapshot",
             "请从备份恢复账目：coopd backup restore，或接受变短：coopd rejoin --from-snapshot",
         ),
         "rejoin.shorter",

@@ -9,14 +9,14 @@ ROUND_SECONDS: Final = 5.0
 
 
 def relay(url: str, /, *, once: bool = False) -> None:
-    """Carry the payments of this co-op's members to another co-op, and bring back what became of them.
+    """Relay payments from this co-op's members to another co-op, and bring back their outcomes.
 
-    It signs with the node key, which needs an account in both. It keeps nothing, so it can be ended at any
-    moment, and several can run.
+    The relay signs with the node key, which needs an account in both co-ops. It is stateless, so you can stop
+    it at any time or run several at once.
 
     Args:
         url: Gateway of the other co-op.
-        once: Do what can be done now, and end.
+        once: Process everything that is ready now, then exit.
     """
     import time
 

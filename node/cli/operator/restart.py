@@ -26,7 +26,10 @@ if TYPE_CHECKING:
     from node.store.store import Store
     from protocol.chain.restart import Restart
 
-restart_app = App(name="restart", help="When a quorum is lost for good: go on with those that are left.")
+restart_app = App(
+    name="restart",
+    help="Restart the chain with the remaining validators after a quorum has been permanently lost.",
+)
 
 LABELS: Final = {
     "hash": "哈希值", "height": "高度", "block": "区块", "stateRoot": "状态根", "epoch": "届次",
@@ -45,13 +48,13 @@ def propose(
     keep: Annotated[tuple[str, ...], Parameter(negative=())],
     board: Path,
 ) -> None:
-    """Write a restart above the newest block of this stopped node, unsigned.
+    """Write an unsigned restart record that follows this stopped node's latest block.
 
     Args:
-        file: Where to write it.
+        file: File to write the restart record to.
         engine: raft or bft.
-        keep: Operator of the present epoch that goes on; may be given several times.
-        board: Folder of the council's account.
+        keep: Operator from the current epoch that continues as a validator; may be repeated.
+        board: Directory of the board's account.
     """
     from node.client.board import read_council
     from node.store.bootstrap import open_store
@@ -66,7 +69,7 @@ def propose(
         if header is None or certificate is None:
             raise _refused(
                 Bilingual(
-                    "the chain has no certified block yet: found it again.",
+                    "the chain has no certified block yet: found the co-op again.",
                     "这本账尚无已签名确认的区块：请重新创立。",
                 )
             )
@@ -74,7 +77,10 @@ def propose(
         record = read_epoch(make_record(header, previous, EngineKind[engine.upper()], keep).to_value())
         if {validator.operator for validator in record.validators} != set(keep):
             raise _refused(
-                Bilingual("an operator that is to stay does not certify now.", "要保留的运营方不在本届之列。")
+                Bilingual(
+                    "an operator that is to remain is not a current validator.",
+                    "要保留的运营方不在本届之列。",
+                )
             )
         check_restart(header, previous, record)
         promises = find_promises(config, store)
@@ -87,7 +93,8 @@ def propose(
     _show(
         restart,
         say(
-            "Written to {file}. Compare the block on every node that is left: the highest one counts.",
+            "Written to {file}. Compare the latest block on every remaining node: the restart must use the "
+            "highest.",
             "已写入 {file}。请在剩下的每个节点上比对区块，以最高的为准。",
             file=file,
         ),
@@ -96,11 +103,11 @@ def propose(
 
 @restart_app.command
 def sign(file: Path, /, *, board: Path) -> None:
-    """Sign a restart with the keys of the council that are here.
+    """Sign a restart record with the board's keys on this machine.
 
     Args:
-        file: The restart; signatures are added to it.
-        board: Folder of the council's keys.
+        file: Restart record file; the signatures are added to it.
+        board: Directory of the board's keys.
     """
     from node.client.board import read_council
     from protocol import crypto
@@ -110,23 +117,27 @@ def sign(file: Path, /, *, board: Path) -> None:
         raise OperationError(
             "restart.no_key",
             Bilingual(
-                "Nothing was signed: no key here is of the council that the restart names.",
+                "Nothing was signed: none of the keys here belongs to the board named in the restart.",
                 "没有签名：这里没有这次重启所指理事会的密钥。",
             ),
             Bilingual(
-                "{count} keys of {size} are in {path}.",
+                "{count} of the {size} keys are in {path}.",
                 "{size} 个密钥中有 {count} 个在 {path}。",
                 count=len(council.names),
                 size=council.size,
                 path=board / "keys",
             ),
             Bilingual(
-                "name the folder of the council's keys: --board DIR", "请指定理事会密钥的文件夹：--board DIR"
+                "specify the directory with the board's keys: --board DIR",
+                "请指定理事会密钥的文件夹：--board DIR",
             ),
         )
     session.terminal.note("\n".join(_lines(_describe(restart))))
     session.terminal.confirm(
-        Bilingual("Has the co-operative decided so? Sign it?", "请确认本社已这样决定。签名吗？")
+        Bilingual(
+            "Sign only if the co-operative has decided on this restart. Sign it?",
+            "请确认本社已这样决定。签名吗？",
+        )
     )
     signed = dict(restart.signatures)
     for name in council.names:
@@ -145,7 +156,7 @@ def sign(file: Path, /, *, board: Path) -> None:
     _show(
         restart,
         say(
-            "Signed. Once it is ratified, publish file and hash to all members and operators.",
+            "Signed. Once it is ratified, publish the file and its hash to all members and operators.",
             "已签名。批准后，请向全体社员和运营方公布文件和哈希值。",
         ),
     )
@@ -153,7 +164,7 @@ def sign(file: Path, /, *, board: Path) -> None:
 
 @restart_app.command
 def show(file: Path, /) -> None:
-    """Show what a restart says, who signed it, and whether that is enough."""
+    """Show the contents of a restart record, who has signed it and whether it has enough signatures."""
     _show(_read(file), "")
 
 
@@ -162,8 +173,8 @@ def apply(file: Path, /, *, accept: str) -> None:
     """Restart the chain on this stopped node.
 
     Args:
-        file: The restart.
-        accept: Its hash, as the co-operative published it.
+        file: Restart record file.
+        accept: Hash of the restart record, as published by the co-operative.
     """
     from node.common.log import get_logger
     from node.store.bootstrap import open_store
@@ -171,7 +182,7 @@ def apply(file: Path, /, *, accept: str) -> None:
     restart = _read(file)
     if accept.removeprefix("0x") != restart.record.compute_hash().hex():
         raise _refused(
-            Bilingual("it has another hash than the one that you accept.", "其哈希值与您接受的不同。")
+            Bilingual("its hash differs from the one that you accepted.", "其哈希值与您接受的不同。")
         )
     store = open_store(_config())
     try:
@@ -184,7 +195,7 @@ def apply(file: Path, /, *, accept: str) -> None:
     _show(
         restart,
         say(
-            "The chain goes on here by social recovery: coopd run",
+            "The chain has been restarted here by social recovery. Next: coopd run",
             "账本经人工重新启动，在这里继续：coopd run",
         ),
     )
@@ -206,12 +217,13 @@ def check_fits(restart: "Restart", store: "Store") -> None:
 
     head, header = store.head(), restart.header
     if header.genesis_hash != store.genesis().compute_hash():
-        raise _refused(Bilingual("it is of another chain.", "它属于另一本账。"))
+        raise _refused(Bilingual("it belongs to a different chain.", "它属于另一本账。"))
     newest = head.height, head.block_id, head.state_root
     if newest != (header.height, header.compute_id(), header.state_root):
         raise _refused(
             Bilingual(
-                "it stands on block {height:,}; the newest here is {head:,}, or another.",
+                "it is based on block {height:,}, which does not match the latest block here (height "
+                "{head:,}).",
                 "它基于区块 {height:,}；这里最新为 {head:,}，或另一块。",
                 height=header.height,
                 head=head.height,
@@ -226,7 +238,7 @@ def check_fits(restart: "Restart", store: "Store") -> None:
             # What the state holds goes before: it counts as of the last block, changed keys included.
             auth.check_actors(state, (restart.council,), keys, ((0, restart.policy),))
             if not auth.holds_role(state, restart.council, COUNCIL):
-                raise _refused(Bilingual("who signed it is not the council.", "签名者不是理事会。"))
+                raise _refused(Bilingual("it was not signed by the board.", "签名者不是理事会。"))
     except Rejected as refusal:
         raise _refused(SENTENCE(text=as_message(refusal.detail))) from refusal
 
@@ -250,7 +262,7 @@ def _find_votes(config: "Config", newest: int) -> list[str]:
         except OperationError as failure:
             found.append(
                 say(
-                    "what key {name} signed is unknown: {why}",
+                    "it is not known what key {name} has signed: {why}",
                     "不知道密钥 {name} 签过什么：{why}",
                     name=key.name,
                     why=failure.why,
@@ -260,7 +272,7 @@ def _find_votes(config: "Config", newest: int) -> list[str]:
         if height > newest:
             found.append(
                 say(
-                    "key {name} voted at height {height:,}; the newest certified block is {newest:,}.",
+                    "key {name} voted at height {height:,}; the latest certified block is {newest:,}.",
                     "密钥 {name} 在高度 {height:,} 投过票；最新的已确认区块是 {newest:,}。",
                     name=key.name,
                     height=height,
@@ -288,7 +300,7 @@ def find_promises(config: "Config", store: "Store") -> list[str]:
     except Rejected as refusal:
         found.append(
             say(
-                "what this node promised cannot be read ({detail}).",
+                "this node's record of its consensus votes cannot be read ({detail}).",
                 "无法读取本节点作过的表态（{detail}）。",
                 detail=refusal.detail,
             )
@@ -298,7 +310,7 @@ def find_promises(config: "Config", store: "Store") -> list[str]:
         if block is not None:
             found.append(
                 say(
-                    "this node accepted block {height:,} 0x{block} and has no certificate of it.",
+                    "this node accepted block {height:,} 0x{block} but has no certificate for it.",
                     "本节点接受过区块 {height:,} 0x{block}，但没有它的区块签名。",
                     height=block.height,
                     block=block.id.hex(),
@@ -308,8 +320,8 @@ def find_promises(config: "Config", store: "Store") -> list[str]:
     if found:
         found.append(
             say(
-                "a block above may be final and acknowledged: look for it on every other node and disk "
-                "first.",
+                "a later block may already be final and acknowledged: look for it on every other node and "
+                "disk first.",
                 "更高的区块可能已经确定并告知付款人：请先在其他每个节点和磁盘上查找。",
             )
         )
@@ -328,7 +340,7 @@ def _read(file: Path) -> "Restart":
     except (OSError, Rejected) as failure:
         raise OperationError(
             "restart.unreadable",
-            Bilingual("{file} is no restart.", "{file} 不是重启文件。", file=file),
+            Bilingual("{file} is not a restart file.", "{file} 不是重启文件。", file=file),
             SENTENCE(text=as_message(failure)),
             Bilingual("ask for the file again; its hash was published", "请重新索取文件；其哈希值已公布"),
         ) from failure
@@ -339,11 +351,12 @@ def _refused(why: Bilingual) -> OperationError:
     return OperationError(
         "restart.refused",
         Bilingual(
-            "Not done: this restart does not fit the chain here.", "未执行：这次重启与这里的账本不符。"
+            "Nothing was done: this restart does not match the chain on this node.",
+            "未执行：这次重启与这里的账本不符。",
         ),
         why,
         Bilingual(
-            "compare the newest block of every node that is left; propose above the highest",
+            "compare the latest block on every remaining node, and propose the restart from the highest",
             "请比较所余各节点的最新区块；在最高者之上提出",
         ),
     )

@@ -37,14 +37,15 @@ READY_LEFT_MIN: Final = 100
 def validator_rotate(
     *, node: Annotated[tuple[str, ...], Parameter(negative=())] = (), board: Path | None = None
 ) -> None:
-    """Make a fresh consensus key for this validator, say that it is ready, and ask for the epoch it signs in.
+    """Generate a new consensus key for this validator, declare it ready and request an epoch that uses it.
 
-    The node signs with it from the seal on, without a restart; the old key is destroyed a week of chain time
-    later. Without the keys of the council it says what the council has to type.
+    The node signs with the new key once the epoch is sealed, without a restart; the old key is destroyed
+    after a week of chain time. If the board's keys are not available, this prints the command that the board
+    must run.
 
     Args:
-        node: Of a local cluster only this one; may be given several times.
-        board: Folder of the council's keys.
+        node: In a local cluster, apply to this node only; may be repeated.
+        board: Directory of the board's keys.
     """
     from node.cli.operator.target_node import find_place
 
@@ -71,7 +72,7 @@ def validator_rotate(
     shown: dict[str, Any] = {"keys": said, "decided": None, "reasons": [one.why for one in obstacles]}
     lines = [
         say(
-            "{operator} is ready under the key {key}",
+            "{operator} is ready with the key {key}",
             "{operator} 已用密钥 {key} 声明就绪",
             operator=one["operator"],
             key=one["consensusKey"][2:],
@@ -82,7 +83,8 @@ def validator_rotate(
         lines += [session.terminal.translate(one.why + "\n  " + one.do) for one in obstacles]
         lines.append(
             say(
-                "Then the council decides: coopd consensus migrate propose --engine {engine} {words}",
+                "The board must then approve the change: coopd consensus migrate propose --engine {engine} "
+                "{words}",
                 "然后由理事会决定：coopd consensus migrate propose --engine {engine} {words}",
                 engine=engine,
                 words=words,
@@ -92,7 +94,8 @@ def validator_rotate(
         shown["decided"] = decided = decide(place, client, answer, engine, future, board)
         lines.append(
             say(
-                "Decided in block {height:,}: from block {first:,} on it signs. See it: coopd validator ls",
+                "Decided in block {height:,}: the new key will sign from block {first:,} onwards. See: coopd "
+                "validator ls",
                 "已在区块 {height:,} 决定：新密钥从区块 {first:,} 起签名。查看：coopd validator ls",
                 height=decided["height"],
                 first=decided["firstHeight"],
@@ -114,16 +117,17 @@ def _choose_rotating(place: "Place", node: tuple[str, ...], names: dict[str, Any
     if unknown or not rotating:
         raise Failure(
             Bilingual(
-                "No key was made: {unknown} does not certify.",
+                "No key was created: {unknown} is not a current validator.",
                 "没有生成密钥：{unknown} 不在本届之列。",
                 unknown=(unknown or outside)[0],
             ),
             Bilingual(
-                "rule: a validator of the epoch that runs can be given a fresh key.",
+                "rule: only a validator of the current epoch can be given a new key.",
                 "规则：只有本届的验证者可换新密钥。",
             ),
             Bilingual(
-                "to take part in a next epoch: coopd validator ready", "如要参加下一届：coopd validator ready"
+                "to take part in a future epoch, run: coopd validator ready",
+                "如要参加下一届：coopd validator ready",
             ),
             "registry.no_operator",
             Exit.USAGE,
@@ -132,7 +136,7 @@ def _choose_rotating(place: "Place", node: tuple[str, ...], names: dict[str, Any
 
 
 def validator_ls() -> None:
-    """Show who certifies under which key, and the consensus keys of the nodes that are here."""
+    """Show the validators and their keys, and the consensus keys of the nodes on this machine."""
     from node.cli.operator.target_node import find_place, own_keys
 
     place = find_place()
@@ -165,14 +169,18 @@ def validator_ls() -> None:
 
 def _say_state(key: "OwnKey", *, is_running: bool, is_coming: bool) -> Bilingual:
     if is_running:
-        state = Bilingual("signs", "正在签名")
+        state = Bilingual("signing", "正在签名")
     elif is_coming:
-        state = Bilingual("signs after the seal", "交接后签名")
+        state = Bilingual("will sign after the seal", "交接后签名")
     else:
-        state = Bilingual("waits for an epoch", "等待换届") if key.is_fresh else Bilingual("old", "已停用")
+        state = (
+            Bilingual("waiting for a new epoch", "等待换届")
+            if key.is_fresh
+            else Bilingual("retired", "已停用")
+        )
     if key.may_sign:
         return state
-    return state + Bilingual(", without a signing record: it signs nothing", "，但没有签名记录：不会签名")
+    return state + Bilingual(", but has no signing state, so it cannot sign", "，但没有签名记录：不会签名")
 
 
 def _take_fresh(config: "Config", answer: dict[str, Any]) -> "OwnKey":

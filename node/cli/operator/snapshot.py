@@ -16,15 +16,17 @@ if TYPE_CHECKING:
     from node.store.snapshots import Progress, Verified
     from protocol.sync.snapshot import Manifest
 
-snapshot_app = App(name="snapshot", help="Snapshots of the state: how a new node begins without all blocks.")
+snapshot_app = App(
+    name="snapshot", help="Manage state snapshots, which let a new node start without replaying every block."
+)
 
 
 @snapshot_app.command
 def create(*, height: int | None = None) -> None:
-    """Make a snapshot of a running or stopped node; the newest two are kept.
+    """Create a snapshot of a running or stopped node; the latest two are kept.
 
     Args:
-        height: Of which height; the newest if not said.
+        height: Block height of the snapshot. Default: the latest.
     """
     from node.store.snapshot_files import SnapshotFolder
     from node.store.snapshots import create_snapshot
@@ -38,12 +40,12 @@ def create(*, height: int | None = None) -> None:
         manifest = create_snapshot(store, folder, height)
     finally:
         store.close()
-    _show(manifest, folder.place(manifest.height), say("Made", "已生成"))
+    _show(manifest, folder.place(manifest.height), say("Created", "已生成"))
 
 
 @snapshot_app.command(name="ls")
 def list_() -> None:
-    """List the snapshots of this node."""
+    """List this node's snapshots."""
     from node.store.snapshot_files import SnapshotFolder
 
     folder = SnapshotFolder(load(session.home).snapshots_path)
@@ -57,28 +59,28 @@ def list_() -> None:
 
 @snapshot_app.command
 def verify(height: int | None = None, /, *, source: Path | None = None, block: str = "") -> None:
-    """Check every chunk of a snapshot, and the epochs from genesis to it.
+    """Verify every chunk of a snapshot, and the epochs from genesis up to it.
 
     Args:
-        height: Which snapshot; the newest if not said.
-        source: Folder of snapshots; that of this node if not said.
-        block: Block id that it must have, as somebody you trust tells you.
+        height: Height of the snapshot to use. Default: the latest.
+        source: Snapshot directory. Default: this node's.
+        block: Block ID that the snapshot must have, obtained from a source that you trust.
     """
     from node.store.snapshots import check_rows
 
     folder, verified = _open(height, source, block)
     check_rows(verified, folder, _progress(say("checked", "已核对")))
-    _show(verified.manifest, folder.place(verified.manifest.height), say("Everything holds:", "核对无误："))
+    _show(verified.manifest, folder.place(verified.manifest.height), say("Snapshot verified:", "核对无误："))
 
 
 @snapshot_app.command
 def restore(height: int | None = None, /, *, source: Path | None = None, block: str = "") -> None:
-    """Found the database of this node on a snapshot; the folder must have none.
+    """Create this node's database from a snapshot; the data directory must not already have one.
 
     Args:
-        height: Which snapshot; the newest if not said.
-        source: Folder of snapshots; that of this node if not said.
-        block: Block id that it must have, as somebody you trust tells you.
+        height: Height of the snapshot to use. Default: the latest.
+        source: Snapshot directory. Default: this node's.
+        block: Block ID that the snapshot must have, obtained from a source that you trust.
     """
     from node.store.snapshots import restore_store
 
@@ -89,7 +91,10 @@ def restore(height: int | None = None, /, *, source: Path | None = None, block: 
         verified.manifest,
         config.store_path,
         say("Restored", "已恢复"),
-        say("Blocks above it come from peers: coopd run", "此后的区块会从其他节点获取：coopd run"),
+        say(
+            "The node will fetch later blocks from its peers: coopd run",
+            "此后的区块会从其他节点获取：coopd run",
+        ),
     )
 
 
@@ -109,22 +114,21 @@ def _open(height: int | None, source: Path | None, block: str) -> "tuple[Snapsho
             "snapshot.other",
             Bilingual("This is not the snapshot that you trust.", "这不是您信任的快照。"),
             Bilingual(
-                "height {height:,} has block {block_id} here.",
+                "its block at height {height:,} is {block_id}.",
                 "这里高度 {height:,} 的区块是 {block_id}。",
                 height=verified.manifest.height,
                 block_id=block_id,
             ),
             Bilingual(
-                "take another copy, and ask other operators for the id of that block",
+                "use another copy, and ask other operators for the ID of that block",
                 "请另取一份，并向其他运营方询问这个区块的标识",
             ),
         )
     if not block:
         session.terminal.note(
             say(
-                "Nothing here shows that the other operators have the same chain. Ask one of them for "
-                "the id\n"
-                "of block {height:,}: it must be 0x{block}. --block ID compares it.",
+                "This does not prove that the other operators have the same chain. Ask one of them for the "
+                "ID\nof block {height:,}: it must be 0x{block}. To compare it, add --block ID.",
                 "这还不能说明其他运营方的账本与此相同。请向其中一家询问区块 {height:,} 的哈希值，\n"
                 "应为 0x{block}。比对：--block ID",
                 height=verified.manifest.height,

@@ -19,7 +19,7 @@ _ALARMS_SECONDS: Final = 3
 
 
 def status() -> None:
-    """Show how the node is, and which programs the others run."""
+    """Show this node's status and the software that the other nodes run."""
     answer = ask_status()
     try:
         nodes = ask_network().nodes
@@ -38,9 +38,10 @@ def status() -> None:
 
 
 def health() -> None:
-    """Exit with 0 when the node is ready, 1 when not, 3 without an answer.
+    """Check the node's health: exit with 0 if it is ready, 1 if it is not, and 3 if it does not respond.
 
-    A validator is ready when it signs blocks and sees a quorum; any other node when it follows the chain.
+    A validator is ready when it signs blocks and sees a quorum; any other node is ready when it follows the
+    chain.
     """
     answer = ask_status()
     ready, not_ready = say("ready", "就绪"), say("not ready: ", "未就绪：")
@@ -79,13 +80,13 @@ def ask_network() -> "Network":
         answer = ask(load(session.home).socket_path, AskNetwork())
     except (OperationError, Rejected):
         raise Failure(
-            Bilingual("The node does not tell about the others.", "本节点没有告知其他节点的情况。"),
+            Bilingual("The node did not report on the other nodes.", "本节点没有告知其他节点的情况。"),
             Bilingual(
-                "it is of an older release than this command, or just ends.",
+                "it is running an older release than this command, or is shutting down.",
                 "它的版本比本命令旧，或正在停止。",
             ),
             Bilingual(
-                "start the node again, so that it runs the program that is installed",
+                "restart the node so that it runs the installed version of coopd",
                 "请重启节点，使其运行已安装的程序",
             ),
             "cli.older_node",
@@ -111,12 +112,12 @@ def _write_alarms(alarms: list[dict[str, Any]] | None) -> list[str]:
     if alarms is None:
         return [
             say(
-                "limits: the gateway does not tell; see coopd watch",
+                "limits: not reported by the gateway; see coopd watch",
                 "限值：网关没有答复，请查看：coopd watch",
             )
         ]
     return [
-        say("limit crossed, {currency}: {text}", "超出限值（{currency}）：{text}", **one) for one in alarms
+        say("limit breached, {currency}: {text}", "超出限值（{currency}）：{text}", **one) for one in alarms
     ]
 
 
@@ -144,7 +145,11 @@ def _write_programs(nodes: "Sequence[NodeState]") -> str:
     """Write which program each other node runs; one of the first release does not tell."""
     return say("nodes: ", "其他节点：") + ", ".join(
         f"{node.operator or node.node_key.hex()[:12]} "
-        + (node.program or say("older release", "旧版本") if node.is_connected else say("away", "未连接"))
+        + (
+            node.program or say("older release", "旧版本")
+            if node.is_connected
+            else say("disconnected", "未连接")
+        )
         for node in nodes
         if not node.is_self
     )

@@ -100,7 +100,7 @@ def service(*, user: str = "") -> None:
     """Print the systemd unit that runs this node on this machine.
 
     Args:
-        user: Who runs it; without it the owner of the data folder.
+        user: User that runs the service. Default: the owner of the data directory.
     """
     config = load(session.home)
     command = _find_command()
@@ -121,9 +121,8 @@ def service(*, user: str = "") -> None:
     if "\nUser=root\n" in text:
         session.terminal.note(
             say(
-                "It would run as root. Better give the folder to a user of its own first:\n"
-                "  useradd --system --shell /usr/sbin/nologin coopd\n"
-                "  chown -R coopd: {home}",
+                "The node would run as root. It is safer to give its directory to a dedicated user first:\n  "
+                "useradd --system --shell /usr/sbin/nologin coopd\n  chown -R coopd: {home}",
                 "节点将以 root 身份运行。最好先把文件夹交给一个专门的用户：\n"
                 "  useradd --system --shell /usr/sbin/nologin coopd\n"
                 "  chown -R coopd: {home}",

@@ -84,7 +84,7 @@ class _OwnGateway(RpcClient):
     """The gateway of a node of this machine: when it is silent, its operator starts it."""
 
     when_silent = Bilingual(
-        "start the node: coopd run, or systemctl start coopd; if it runs: coopd health",
+        "start the node: coopd run, or systemctl start coopd; if it is already running: coopd health",
         "请启动节点：coopd run 或 systemctl start coopd；如果已在运行，请看：coopd health",
     )
 
@@ -110,13 +110,13 @@ def find_place() -> Place:
     raise Failure(
         Bilingual("There is no node here.", "这里没有节点。"),
         Bilingual(
-            "neither {home} nor {cluster} holds one.",
+            "neither {home} nor {cluster} contains a node.",
             "{home} 与 {cluster} 中都没有。",
             home=home,
             cluster=cluster,
         ),
         Bilingual(
-            "name its folder with --home, or make one: coopd init, or coopd localnet up",
+            "specify its directory with --home, or create a node: coopd init, or coopd localnet up",
             "请用 --home 指定文件夹，或新建：coopd init，或 coopd localnet up",
         ),
         "cli.no_node",
@@ -151,7 +151,7 @@ def read_passphrase(config: Config) -> str | None:
         return kept
     return session.terminal.secret(
         Bilingual(
-            "passphrase of the keys of {operator}",
+            "passphrase for the keys of {operator}",
             "请输入 {operator} 的密钥口令（不显示）",
             operator=config.operator,
         )

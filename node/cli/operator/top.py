@@ -72,10 +72,10 @@ class Picture(NamedTuple):
 
 
 def top(*, once: bool = False) -> None:
-    """Show all operators of the network, live: heights, roles, who signed the last blocks, warnings.
+    """Show a live view of all the network's operators: heights, roles, recent block signers and warnings.
 
     Args:
-        once: Print one picture and end, as without a terminal and with --json.
+        once: Print the status once and exit, which is also the behaviour without a terminal or with --json.
     """
     from rich.console import Console
 

@@ -20,7 +20,7 @@ if TYPE_CHECKING:
     from node.common.config import Config
     from node.daemon.consensus.consensus_keys import OwnKey, OwnKeys
 
-validator_app = App(name="validator", help="This node as a validator.")
+validator_app = App(name="validator", help="Manage this node as a validator.")
 
 LAG_BLOCKS_MAX: Final = 10
 """Further behind, a node is still catching up."""
@@ -28,10 +28,10 @@ LAG_BLOCKS_MAX: Final = 10
 
 @validator_app.command(name="ready")
 def validator_ready(*, node: Annotated[tuple[str, ...], Parameter(negative=())] = ()) -> None:
-    """Say, signed with the consensus key of this node, that it could take part in a next epoch.
+    """Declare this node ready to join a future epoch, signing with its consensus key.
 
     Args:
-        node: Of a local cluster only this one; may be given several times.
+        node: In a local cluster, apply to this node only; may be repeated.
     """
     from node.cli.operator.target_node import find_place
 
@@ -61,7 +61,7 @@ def validator_ready(*, node: Annotated[tuple[str, ...], Parameter(negative=())] 
             said,
             lambda: "\n".join(
                 say(
-                    "{operator} is ready, since block {height:,}",
+                    "{operator} is ready as of block {height:,}",
                     "{operator} 已就绪，从区块 {height:,} 起",
                     operator=one["operator"],
                     height=one["height"],
@@ -82,7 +82,7 @@ def validator_ready(*, node: Annotated[tuple[str, ...], Parameter(negative=())] 
 
 @validator_app.command(name="evidence")
 def validator_evidence() -> None:
-    """Show which validators signed what they must not, by the evidence on the chain."""
+    """Show which validators have broken the signing rules, according to the evidence on the chain."""
     from node.cli.operator.target_node import find_place
 
     answer = find_place().client().call("chain_getEvidence")
@@ -91,11 +91,11 @@ def validator_evidence() -> None:
 
 @validator_app.command(name="lift")
 def validator_lift(operator: str, /, *, board: Path | None = None) -> None:
-    """Lift all that stands against an operator, with the keys of the council.
+    """Reinstate an operator by clearing all its convictions, using the board's keys.
 
     Args:
-        operator: Who may be in the next epochs again.
-        board: Folder of the council's keys.
+        operator: Operator that may take part in future epochs again.
+        board: Directory of the board's keys.
     """
     from node.cli.operator.target_node import find_place
     from node.client.board import load_council, send_as_council
@@ -107,12 +107,12 @@ def validator_lift(operator: str, /, *, board: Path | None = None) -> None:
     if operator not in answer["suspended"]:
         raise Failure(
             Bilingual(
-                "Nothing was lifted: nothing stands against {operator}.",
+                "No operator was reinstated: {operator} is not suspended.",
                 "没有解除：{operator} 没有被停权。",
                 operator=operator[:70],
             ),
             Bilingual(
-                "suspended are: {names}.",
+                "the suspended operators are: {names}.",
                 "被停权的有：{names}。",
                 names=", ".join(answer["suspended"]) or NOBODY,
             ),
@@ -123,7 +123,7 @@ def validator_lift(operator: str, /, *, board: Path | None = None) -> None:
     session.terminal.note("\n".join(evidence_lines(answer)))
     session.terminal.confirm(
         Bilingual(
-            "Let {operator} be in the next epochs again: sign as the council and send?",
+            "Reinstate {operator} for future epochs: sign on behalf of the board and send?",
             "将解除 {operator} 的停权。以理事会的名义签名并提交吗？",
             operator=operator,
         )
@@ -132,8 +132,8 @@ def validator_lift(operator: str, /, *, board: Path | None = None) -> None:
     session.terminal.show(
         {"id": receipt["id"], "height": receipt["height"], "operator": operator},
         say(
-            "Lifted in block {height:,}: {operator} may be in the next epochs. What it does wrong "
-            "after this block counts again.",
+            "Reinstated in block {height:,}: {operator} may take part in future epochs. Any misbehaviour "
+            "after this block will count against it again.",
             "已在区块 {height:,} 解除：{operator} 可以参加以后各届。此后再违规，仍会记录。",
             height=receipt["height"],
             operator=operator,
@@ -146,14 +146,14 @@ def evidence_lines(answer: dict[str, Any]) -> list[str]:
     if not answer["items"]:
         return [
             say(
-                "No validator is convicted of anything, up to block {height:,}.",
+                "No validator has been convicted of misbehaviour, up to block {height:,}.",
                 "到区块 {height:,} 为止，没有验证者被认定违规。",
                 height=answer["height"],
             )
         ]
     lines = [
         say(
-            "operator     deed                 epoch     height  round      block   state",
+            "operator     offence              epoch     height  round      block   status",
             "运营方       违规                  届次       高度   轮次   记录区块   状态",
         )
     ]
@@ -161,10 +161,10 @@ def evidence_lines(answer: dict[str, Any]) -> list[str]:
         state = (
             say("suspended", "已停权")
             if item["lifted"] is None
-            else say("lifted at {height:,}", "已在区块 {height:,} 解除", height=item["lifted"])
+            else say("reinstated at {height:,}", "已在区块 {height:,} 解除", height=item["lifted"])
         )
         state += (
-            say(", still validates", "，仍在本届") if item["isValidator"] and item["lifted"] is None else ""
+            say(", still a validator", "，仍在本届") if item["isValidator"] and item["lifted"] is None else ""
         )
         deed = item["kind"].replace("_", " ")
         lines.append(
@@ -175,7 +175,7 @@ def evidence_lines(answer: dict[str, Any]) -> list[str]:
     if names:
         lines.append(
             say(
-                "Kept out of the next epochs, until the council lifts it: {names}",
+                "Excluded from future epochs until reinstated by the board: {names}",
                 "理事会解除之前，不能参加以后各届：{names}",
                 names=names,
             )
@@ -205,12 +205,12 @@ def say_ready(config: "Config", key: "OwnKey | None" = None) -> dict[str, Any]:
     if status["targetHeight"] - status["height"] > LAG_BLOCKS_MAX:
         raise Failure(
             Bilingual(
-                "{operator} did not say that it is ready: it lags.",
+                "{operator} was not declared ready: it is too far behind.",
                 "{operator} 未声明就绪：它落后了。",
                 operator=config.operator,
             ),
             Bilingual(
-                "rule: who is ready is at most {most} blocks behind; it has block {height:,} of "
+                "rule: a node must be at most {most} blocks behind to be ready; it is at block {height:,} of "
                 "{target_height:,}.",
                 "规则：就绪者最多落后 {most} 个区块；它在 {height:,}，账本在 {target_height:,}。",
                 most=LAG_BLOCKS_MAX,
@@ -242,15 +242,15 @@ def _choose_key(config: "Config", keys: "OwnKeys", client: "RpcClient") -> "OwnK
     if not usable:
         raise Failure(
             Bilingual(
-                "{operator} did not say that it is ready: it has no consensus key that may sign.",
+                "{operator} was not declared ready: it has no consensus key that is allowed to sign.",
                 "{operator} 未声明就绪：没有可签名的共识密钥。",
                 operator=config.operator,
             ),
             Bilingual(
-                "rule: a key whose signing record is lost signs nothing any more.",
+                "rule: a key whose signing state has been lost can no longer sign.",
                 "规则：签名记录丢失的密钥不得再签名。",
             ),
-            Bilingual("give it a fresh one: coopd validator rotate", "请换新密钥：coopd validator rotate"),
+            Bilingual("give it a new key: coopd validator rotate", "请换新密钥：coopd validator rotate"),
             "sign_state.missing",
         )
     return (signing or usable)[-1]

@@ -13,7 +13,7 @@ def show_year(*, currency: str = "") -> None:
     """Show how far the end of the year has come, what is missing, and the next step.
 
     Args:
-        currency: Its symbol; the first currency of the chain without it.
+        currency: Currency symbol. Default: the chain's first currency.
     """
     from node.backoffice.accounting.year_end import load_standing
     from node.cli.operator.target_node import find_place
@@ -30,13 +30,13 @@ def close(
     wallet: Path | None = None,
     key: Annotated[str | None, Parameter(name="--as")] = None,
 ) -> None:
-    """Close a business year for the board, for good: what is found afterwards belongs to the running one.
+    """Close a business year permanently, for the board; later adjustments go into the current year.
 
     Args:
-        year: The calendar year in which it ended.
-        currency: Its symbol; the first currency of the chain without it.
-        wallet: Folder of your keys, as `coop` has it; the founder's without it, else COOP_HOME.
-        key: Name of your key, where there are several.
+        year: The calendar year in which the business year ended.
+        currency: Currency symbol. Default: the chain's first currency.
+        wallet: Directory of your keys, as used by `coop`. Default: the founder's, or else COOP_HOME.
+        key: Name of your key, if you have several.
     """
     from node.backoffice.accounting.year_end import load_standing
     from node.cli.operator.board_access import send_as_board
@@ -47,14 +47,14 @@ def close(
     standing = load_standing(place.configs[0], currency, year)
     session.terminal.note(standing.describe())
     session.terminal.confirm(
-        Bilingual("Close {year} for good?", "确定结清 {year} 年的账目吗？结账后不能撤销。", year=year)
+        Bilingual("Close {year} permanently?", "确定结清 {year} 年的账目吗？结账后不能撤销。", year=year)
     )
     receipt = send_as_board(place, wallet, key, close_year.instruction(standing.asset, year))
     result = int(receipt["results"][0])
     session.terminal.show(
         {"id": receipt["id"], "year": year, "result": str(result)},
         say(
-            "{year} is closed with a result of {result}. Next: coopd year try plan.toml",
+            "{year} has been closed with a net result of {result}. Next: coopd year try plan.toml",
             "{year} 年已结账，盈余 {result}。下一步：coopd year try plan.toml",
             year=year,
             result=standing.money(result),

@@ -7,7 +7,7 @@ from node.cli.operator.year_close import close, show_year
 from node.cli.operator.year_plan import plan, try_plan
 from node.cli.operator.year_report import report
 
-year_app = App(name="year", help="The end of a year: its closing, and the plan for its surplus.")
+year_app = App(name="year", help="Close a business year and plan the distribution of its surplus.")
 year_app.default(show_year)
 year_app.command(close)
 year_app.command(try_plan, name="try")

@@ -15,10 +15,10 @@ CONFIRM_SECONDS: Final = 900
 
 
 def try_plan(file: Path, /) -> None:
-    """Compute what a plan would give, and check it against the rules; nothing goes to the chain.
+    """Preview a distribution plan and check it against the rules; nothing is sent to the chain.
 
     Args:
-        file: The plan, as docs/year/surplus.md shows it.
+        file: File with the distribution plan, as described in docs/year/surplus.md.
     """
     from node.backoffice.surplus.preview import describe_trial, run_trial, trial_json
     from node.cli.operator.target_node import find_place
@@ -30,12 +30,13 @@ def try_plan(file: Path, /) -> None:
 def plan(
     file: Path, /, *, wallet: Path | None = None, key: Annotated[str | None, Parameter(name="--as")] = None
 ) -> None:
-    """Try a plan, put it on the chain as one of the board, and wait until the nodes confirm its list.
+    """Check and submit a distribution plan, as a board member, and wait for the nodes to confirm its
+    allocation.
 
     Args:
-        file: The plan, as docs/year/surplus.md shows it.
-        wallet: Folder of your keys, as `coop` has it; the founder's without it, else COOP_HOME.
-        key: Name of your key, where there are several.
+        file: File with the distribution plan, as described in docs/year/surplus.md.
+        wallet: Directory of your keys, as used by `coop`. Default: the founder's, or else COOP_HOME.
+        key: Name of your key, if you have several.
     """
     from node.backoffice.surplus.preview import describe_trial, run_trial
     from node.cli.operator.board_access import send_as_board
@@ -45,12 +46,14 @@ def plan(
     place = find_place()
     trial = run_trial(place.configs[0], file)
     session.terminal.note(describe_trial(trial))
-    session.terminal.confirm(Bilingual("Sign this plan for the board?", "代表理事会签署这个方案吗？"))
+    session.terminal.confirm(
+        Bilingual("Sign this distribution plan on behalf of the board?", "代表理事会签署这个方案吗？")
+    )
     receipt = send_as_board(place, wallet, key, plans.plan.instruction(trial.terms))
     number = int(receipt["results"][0])
     session.terminal.note(
         say(
-            "It is plan {plan}; the nodes compute its list.",
+            "This is distribution plan {plan}; the nodes are calculating its allocation.",
             "方案编号为 {plan}，各节点正在计算清单。",
             plan=number,
         )
@@ -58,19 +61,21 @@ def plan(
     root = _await_root(place.client(), number)
     if root is None:
         said = say(
-            "Too few nodes have confirmed plan {plan} so far: coop query surplus confirmations {plan}",
+            "Too few nodes have confirmed distribution plan {plan} so far: coop query surplus confirmations "
+            "{plan}",
             "确认 {plan} 号方案的节点还不够，节点会继续计算：coop query surplus confirmations {plan}",
             plan=number,
         )
     elif root != "0x" + trial.payout.summary.root.hex():
         said = say(
-            "Plan {plan} is confirmed, but with another list than this node has shown: coopd status",
+            "Distribution plan {plan} is confirmed, but its allocation differs from the one that this node "
+            "showed: coopd status",
             "{plan} 号方案已确认，但清单与本节点刚才显示的不同：coopd status",
             plan=number,
         )
     else:
         said = say(
-            "Plan {plan} is confirmed. Put it to the members: coop year propose {plan}",
+            "Distribution plan {plan} is confirmed. Put it to a members' vote: coop year propose {plan}",
             "{plan} 号方案已确认。请提交社员表决：coop year propose {plan}",
             plan=number,
         )

@@ -15,14 +15,14 @@ if TYPE_CHECKING:
 
 _NOT_WRITTEN: Final = Bilingual("No report was written.", "没有生成报告。")
 _HAND_OUT: Final = (
-    "{title} is in {out}, its proofs in {beside}. Hand out both; members check them with: "
+    "{title} was written to {out}, and its proofs to {beside}. Distribute both; members can check them with: "
     "coop verify report {out.name}",
     "{title}已写入 {out}，证明在 {beside}。请把两个文件一起发出，社员可以这样核对："
     "coop verify report {out.name}",
 )
 _KEEP_PROOFS: Final = (
-    "{title} is in {out}, and anybody may read it. {beside} tells what fewer than 5 members have saved: "
-    "hand it out only if they agree.",
+    "{title} was written to {out}, and anyone may read it. {beside} reveals the savings of a group of fewer "
+    "than 5 members: distribute it only if they agree.",
     "{title}已写入 {out}，可以发给任何人。{beside} 里有不足 5 位社员的存款合计，征得他们同意才能发出。",
 )
 
@@ -30,14 +30,14 @@ _KEEP_PROOFS: Final = (
 def report(
     year: str, /, *, out: Path, currency: str = "", budget: Path | None = None, private: bool = False
 ) -> None:
-    """Write the annual report as a page to print, in the language of --lang, and its proofs beside it.
+    """Write the annual report as a printable page in the language set by --lang, with its proofs next to it.
 
     Args:
         year: A business year that has ended, such as 2026.
         out: File to write, such as report.html; the proofs go into report.proofs.
-        currency: Its symbol; the first of the co-op without it.
-        budget: File with the planned income; without it budget-YEAR.toml of the data folder, if it is there.
-        private: Write the proofs even if they tell what fewer than 5 members have saved.
+        currency: Currency symbol. Default: the co-op's first currency.
+        budget: File with the budgeted income. Default: budget-YEAR.toml in the data directory, if it exists.
+        private: Write the proofs even if they disclose the savings of fewer than 5 members.
     """
     number = read_number(year, 1970, 9_999)
     write_annual_report(load(session.home), number, out, currency, budget, is_private=private)
@@ -66,8 +66,8 @@ def write_annual_report(
 
     if out.suffix.lower() not in (".html", ".htm"):
         raise _not_written(
-            Bilingual("{out} is not the name of a web page.", "{out} 不是网页文件的名称。", out=out),
-            Bilingual("let it end in .html", "请让文件名以 .html 结尾"),
+            Bilingual("{out} is not the name of an HTML file.", "{out} 不是网页文件的名称。", out=out),
+            Bilingual("use a name that ends in .html", "请让文件名以 .html 结尾"),
         )
     store = Store.open(config.store_path, readonly=True)
     try:
@@ -146,11 +146,11 @@ def _refuse_few_savers() -> OperationError:
         "report.few_savers",
         _NOT_WRITTEN,
         Bilingual(
-            "its proofs would tell the savings or term deposits of fewer than 5 members.",
+            "its proofs would reveal the savings or term deposits of a group of fewer than 5 members.",
             "证明文件会透露不足 5 位社员的存款或定期存款合计。",
         ),
         Bilingual(
-            "add --private; hand out the page to all, the proofs only if these members agree",
+            "add --private; give the report to everyone, but share the proofs only if those members agree",
             "请加 --private；报告可以发给大家，证明文件须先征得这几位社员同意",
         ),
     )

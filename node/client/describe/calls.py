@@ -52,7 +52,7 @@ _NOTHING: Final = (None, "", "0x", "0x" + "00" * 32)
 _SUMS: Final = {
     ("members", "feePaid"): ("amount", "The entry fee is {sum}.", "入社费为 {sum}。"),
     ("shares", "bought"): ("paid", "The shares cost {sum}.", "股金共 {sum}。"),
-    ("savings", "moved"): ("paidOut", "You get {sum}.", "您将收到 {sum}。"),
+    ("savings", "moved"): ("paidOut", "You receive {sum}.", "您将收到 {sum}。"),
 }
 _DAY_FIELDS: Final = (
     "day",
@@ -217,7 +217,7 @@ def _describe_ballot(cast: dict[str, Any], words: Words, time: int) -> str | Non
     )
     if proposal and proposal["kind"] != "program":
         return say(
-            "voting.cast: proposal {proposal}, member {member}, a paper",
+            "voting.cast: proposal {proposal}, member {member}, a ranked ballot",
             "{member} 号社员已对 {proposal} 号提案投票。",
             **cast,
         )
@@ -241,7 +241,7 @@ def describe_sums(events: list[dict[str, Any]], words: Words) -> Iterator[str]:
         if (declared := _find_event(event)) is None:
             continue
         if spoken := _say_in_module(event["contract"], declared, event["fields"], words):
-            yield say("It would follow: ", "（试算）") + spoken
+            yield say("Expected result: ", "（试算）") + spoken
         elif found := _SUMS.get((event["contract"], event["event"])):
             key, english, chinese = found
             if minor := int(event["fields"][key]):

@@ -34,7 +34,8 @@ def _explain_end(module: Module) -> tuple[Saying, ...]:
     return (
         Saying(f"{en}: switch the module off", reword(f"停用模块“{zh}”")),
         Saying(
-            "That is refused while it holds money or has anything unsettled. Its records stay readable.",
+            "This is refused while the module holds money or has unsettled items. Its records remain "
+            "readable.",
             "模块里还有钱或有事没了结时，不能停用。已有的记录仍可查看。",
         ),
     )
@@ -46,7 +47,8 @@ def _explain_version(module: Module, calling: str) -> tuple[Saying, ...]:
         Saying(f"{en}: run version {version} of the module", reword(f"启用模块“{zh}”的第 {version} 版")),
         Saying(module.words.purpose[0], reword(module.words.purpose[1])),
         Saying(
-            "It moves only money that is paid into it, or that its owner lets it collect.",
+            "The module can move only money that is paid into it, or that the owner authorises it to "
+            "collect.",
             "模块只能动用交给它的钱，和本人授权它扣的钱。",
         ),
     ]

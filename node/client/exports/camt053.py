@@ -39,7 +39,7 @@ def write_account(export: AccountExport, place: Place) -> str:
         raise Rejected(
             Code.LIMIT,
             Bilingual(
-                "camt.053 holds {decimals_max} decimals, {symbol} has {decimals}",
+                "camt.053 allows {decimals_max} decimal places, but {symbol} has {decimals}",
                 "camt.053 最多 {decimals_max} 位小数，{symbol} 有 {decimals} 位",
                 decimals_max=DECIMALS_MAX,
                 symbol=asset.symbol,
@@ -115,7 +115,7 @@ def _add_amount(parent: ET.Element, minor: int, asset: Asset) -> None:
         raise Rejected(
             Code.LIMIT,
             Bilingual(
-                "camt.053 holds {digits_max} digits and {decimals} decimals, not {shown}",
+                "camt.053 allows {digits_max} digits and {decimals} decimal places, so {shown} does not fit",
                 "camt.053 最多 {digits_max} 位数字、{decimals} 位小数，写不下 {shown}",
                 digits_max=DIGITS_MAX,
                 decimals=decimals,

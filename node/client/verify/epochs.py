@@ -124,12 +124,16 @@ class EpochChain:
         """Say in lines what a proof up to an epoch rests on."""
         passed = [record for record in self.restarts if record.number <= epoch]
         if not passed:
-            return [Bilingual("No node was trusted for this.", "核对全在本机完成，不用相信任何服务器。")]
+            return [
+                Bilingual(
+                    "This was verified without trusting any node.", "核对全在本机完成，不用相信任何服务器。"
+                )
+            ]
         return [
             *(
                 Bilingual(
-                    "People restarted the chain above block {first_height:,}; you accepted it by hand: "
-                    "0x{hash}",
+                    "The chain was restarted manually above block {first_height:,}, and you accepted the "
+                    "restart: 0x{hash}",
                     "账本在第 {first_height:,} 页之后由人工重新启动，您已亲自接受：0x{hash}",
                     first_height=one.first_height - 1,
                     hash=one.compute_hash().hex(),
@@ -137,7 +141,8 @@ class EpochChain:
                 for one in passed
             ),
             Bilingual(
-                "But for that no node was trusted: there you trust who published the hash.",
+                "Apart from that, no node was trusted; for the restart, you rely on whoever published the "
+                "hash.",
                 "这一处要相信公布校验码的人，其余不用相信任何服务器。",
             ),
         ]
@@ -171,7 +176,7 @@ class EpochChain:
             raise Rejected(
                 Code.BAD_PROOF,
                 Bilingual(
-                    "seals from epoch {first} on do not go on from {count}",
+                    "the seals starting at epoch {first} do not follow on from {count}",
                     "第 {first} 届起的交接记录接不上第 {count} 届",
                     first=first,
                     count=len(self._trusts),
@@ -207,7 +212,9 @@ class EpochChain:
             raise Rejected(
                 Code.BAD_PROOF,
                 Bilingual(
-                    "epoch {epoch}: no proof leads there", "缺少第 {epoch} 届的交接证明", epoch=header.epoch
+                    "epoch {epoch}: the proof of the handover is missing",
+                    "缺少第 {epoch} 届的交接证明",
+                    epoch=header.epoch,
                 ),
             )
         trust = self._trusts[header.epoch]
@@ -216,7 +223,7 @@ class EpochChain:
             raise Rejected(
                 Code.BAD_PROOF,
                 Bilingual(
-                    "block {height} is below its epoch {epoch}",
+                    "block {height} comes before the start of its epoch {epoch}",
                     "区块 {height} 早于它所属的第 {epoch} 届",
                     height=header.height,
                     epoch=header.epoch,
@@ -283,7 +290,7 @@ class EpochChain:
         if len(data) != HASH_BYTES:
             raise Rejected(
                 Code.MALFORMED,
-                Bilingual("the hash of a record has 64 hexadecimal digits", "校验码须是 64 位十六进制"),
+                Bilingual("the hash of a record must have 64 hexadecimal digits", "校验码须是 64 位十六进制"),
             )
         self._restarts = (*self._restarts, Hash32(data))
 
@@ -292,19 +299,19 @@ class EpochChain:
             text = "0x" + record.compute_hash().hex()
             raise Failure(
                 Bilingual(
-                    "Not accepted: the chain was restarted by people, no quorum handed it over.",
+                    "Not accepted: the chain was restarted manually, without a handover signed by a quorum.",
                     "未接受：这本账由人工重新启动，没有足够多的运营方签名交接。",
                 ),
                 Bilingual(
-                    "from block {first_height:,} on only {names} certify; what the lost validators may have "
-                    "certified above it is gone.",
+                    "from block {first_height:,}, only {names} certify blocks; anything that the lost "
+                    "validators may have certified above it is gone.",
                     "自区块 {first_height:,} 起仅 {names} 签名确认；"
                     "失去的验证者在其上签名确认的内容已不存在。",
                     first_height=record.first_height,
                     names=", ".join(v.operator for v in record.validators),
                 ),
                 Bilingual(
-                    "ask the co-operative for its hash; only if it is the same: coop verify chain "
+                    "ask the co-operative for its hash; only if it matches, run: coop verify chain "
                     "--accept-restart {text}",
                     "请向合作社索取其哈希值；仅当相同时：coop verify chain --accept-restart {text}",
                     text=text,
@@ -329,15 +336,15 @@ class EpochChain:
                         "未接受：这本账从 BFT 退回 Raft。",
                     ),
                     Bilingual(
-                        "from block {first_height:,} on, under epoch {number}, one operator who lies is "
-                        "enough to deceive you; before, it took two of four.",
+                        "from block {first_height:,}, in epoch {number}, one dishonest operator is enough to "
+                        "deceive you; previously it took two out of four.",
                         "自区块 {first_height:,} 起（第 {number} 届），一家运营方作假就能骗过您；"
                         "以前要两家。",
                         first_height=self._trusts[number].record.first_height,
                         number=number,
                     ),
                     Bilingual(
-                        "ask the co-operative whether it decided so; if it did: coop verify chain "
+                        "ask the co-operative whether it decided this; if it did, run: coop verify chain "
                         "--accept-raft",
                         "请向合作社核实；若确已决定：coop verify chain --accept-raft",
                     ),
@@ -352,7 +359,7 @@ class EpochChain:
         guilty = sorted(record.validators[i].operator for i in first & second) if is_one_epoch else []
         return Fork(
             Bilingual(
-                "final are {header} and, as this node shows, {name}; both are signed by: {names}.",
+                "{header} is final, but this node shows {name} as final; both are signed by: {names}.",
                 "{header} 已最终确认，这个节点却显示 {name}；两者都有签名的是：{names}。",
                 header=_name(known.header),
                 name=_name(shown.header),

@@ -19,12 +19,12 @@ class Fork(Failure):
     def __init__(self, why: Bilingual, evidence: "tuple[Evidence, ...]") -> None:
         super().__init__(
             Bilingual(
-                "The chain is forked: do not trust this node, and keep both proofs.",
+                "The chain has forked: do not trust this node, and keep both proofs.",
                 "账本出现分叉：不要相信这个节点，请保留两份证明。",
             ),
             why,
             Bilingual(
-                "show this to the other members and operators; pay nothing until it is cleared up",
+                "show this to the other members and operators; make no payments until it is resolved",
                 "请告知其他社员和运营方；查清之前不要付款",
             ),
             "member.fork",

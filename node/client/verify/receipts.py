@@ -122,7 +122,7 @@ def decode_bundle(data: bytes) -> Bundle:
         raise Rejected(
             Code.MALFORMED,
             Bilingual(
-                "not a receipt file of this program: {fault}",
+                "not a coop receipt file: {fault}",
                 "这不是本程序的回执文件：{fault}",
                 fault=as_message(fault),
             ),
@@ -131,7 +131,7 @@ def decode_bundle(data: bytes) -> Bundle:
         raise Rejected(
             Code.MALFORMED,
             Bilingual(
-                "format {format!r}, this program reads {other}",
+                "format {format!r}, but coop reads {other}",
                 "格式是 {format!r}，本程序读的是 {other}",
                 format=bundle.format[:32],
                 other=FORMAT,
@@ -157,7 +157,8 @@ def verify_bundle(bundle: Bundle, epochs: EpochChain) -> Proven:
         raise Rejected(
             Code.WRONG_CHAIN,
             Bilingual(
-                "the receipt is of another chain than the one you are connected to", "这张回执属于另一本账"
+                "the receipt is from a different chain from the one you are connected to",
+                "这张回执属于另一本账",
             ),
         )
     epochs.follow(bundle.seals)
@@ -173,11 +174,11 @@ def verify_bundle(bundle: Bundle, epochs: EpochChain) -> Proven:
     signed = decode_signed(read_hex(bundle.transaction, TX_SIGNED_BYTES_MAX), trust.genesis_hash)
     if signed.id != receipt.tx_id:
         raise Rejected(
-            Code.BAD_PROOF, Bilingual("the receipt is of another transaction", "这张回执属于另一笔业务")
+            Code.BAD_PROOF, Bilingual("the receipt belongs to another transaction", "这张回执属于另一笔业务")
         )
     if not all(crypto.verify_many(signed.signature_checks())):
         raise Rejected(
-            Code.BAD_SIG, Bilingual("a signature of the transaction does not hold", "这笔业务有一个签名无效")
+            Code.BAD_SIG, Bilingual("a signature on the transaction is not valid", "这笔业务有一个签名无效")
         )
     return Proven(signed, receipt, header, certificate, trust.record)
 

@@ -125,7 +125,7 @@ def fetch_remarks(
         if (receipt.height, receipt.index) != (height, index):
             raise Rejected(
                 Code.BAD_PROOF,
-                Bilingual("statement: a memo is that of another payment", "对账单的附言属于另一笔付款"),
+                Bilingual("statement: a memo belongs to another payment", "对账单的附言属于另一笔付款"),
             )
         return receipt
 

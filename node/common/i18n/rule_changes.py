@@ -32,91 +32,111 @@ SUBJECTS: Final = {
     "members": Saying("Members", "社员"),
     "treasury": Saying("Treasury", "财务"),
     "surplus": Saying("Surplus", "盈余分配"),
-    "opening": Saying("Old books", "旧账导入"),
+    "opening": Saying("Data migration", "旧账导入"),
     "audit": Saying("Audit", "审计"),
 }
 CHANGES: Final[dict[tuple[str, int], tuple[Saying, ...]]] = {
     ("auth", 2): (
         Saying(
-            "Members can sign on the page, with a phone or a browser.", "社员可以在网页上用手机或浏览器签名。"
+            "Members can sign on the members' page, using a phone or a browser.",
+            "社员可以在网页上用手机或浏览器签名。",
         ),
-        Saying("An account can declare that it only advises.", "账户可以声明只做顾问，不代任何人办事。"),
+        Saying(
+            "An account can declare that it acts only as an adviser.",
+            "账户可以声明只做顾问，不代任何人办事。",
+        ),
     ),
     ("registry", 2): (
         Saying(
-            "One vote switches a module, such as campaigns, on or off.", "一次表决即可启用或停用众筹等模块。"
+            "A single vote turns a module, such as campaigns, on or off.",
+            "一次表决即可启用或停用众筹等模块。",
         ),
         Saying(
-            "The board cannot change or take out a module or plugin that members decide from now on.",
+            "The board cannot change or remove a module or plugin that the members approve from now on.",
             "今后由社员表决启用的模块和插件，理事会不能改版，也不能停用。",
         ),
     ),
     ("voting", 2): (
         Saying("A quorum counts only votes that can be cast.", "计算总票数时，只算能投出的票。"),
         Saying(
-            "Abstentions do not replace yes: with a quorum of 10, a simple majority takes at least 5 yes.",
+            "Abstentions cannot stand in for yes votes: with a quorum of 10, a simple majority needs at "
+            "least 5 yes votes.",
             "弃权票不能顶替赞成票。例如满 10 票有效、过半通过的，至少要 5 票赞成。",
         ),
         Saying(
-            "Fractions are exact: 66.66 % means at least two thirds, which a bylaw may then ask for.",
+            "Fractions are exact: 66.66 % means at least two thirds, so a bylaw can require that majority.",
             "分数按准确值计算：66.66% 就是至少三分之二。修改章程也可以定为这个比例。",
         ),
         Saying(
-            "Members can make the ballots of elections and recalls secret.",
+            "Members can choose to hold elections and recalls by secret ballot.",
             "社员可以把选举和罢免定为无记名投票。",
         ),
-        Saying("Votes that are open keep their rules.", "已经开始的表决仍按原规则。"),
+        Saying(
+            "Votes that are already open continue under their existing rules.", "已经开始的表决仍按原规则。"
+        ),
     ),
     ("shares", 2): (
         Saying(
-            "A yearly cap lets at least one share be paid back, unless it is 0 %.",
+            "The annual cap always allows at least one share to be redeemed, unless it is 0 %.",
             "每年至少可以退 1 股，退股上限为 0% 的除外。",
         ),
         Saying(
-            "After a loss the whole payment is rounded once, not each share.",
+            "After a loss, a redemption is rounded once on the total, not for each share.",
             "亏损后退股，只对总金额去一次零头，不再每股都去。",
         ),
-        Saying("Both hold for requests that wait, too.", "正在排队的退股也按新规则。"),
+        Saying("Both changes also apply to pending requests.", "正在排队的退股也按新规则。"),
     ),
     ("savings", 2): (
         Saying(
-            "A term deposit keeps its rate until its end, whether rates rise or fall.",
+            "A term deposit keeps its rate until maturity, whether rates rise or fall.",
             "定期存款到期前利率不变，不随调整升降。",
         ),
-        Saying("After its end it earns the product's rate of each day.", "到期后按这个品种当天的利率计算。"),
         Saying(
-            "Existing deposits keep the rate that they have when this begins.",
+            "After maturity, it earns the product's current rate each day.",
+            "到期后按这个品种当天的利率计算。",
+        ),
+        Saying(
+            "Existing deposits keep the rate that they have when this change takes effect.",
             "已有的定期存款，保持新规则生效当天的利率。",
         ),
     ),
     ("lending", 2): (
-        Saying("A loan product can ask for a finished course.", "贷款品种可以要求先学完一门课程。"),
         Saying(
-            "A payoff that comes some days late costs only the interest of those days.",
+            "A loan product can require the borrower to have completed a course.",
+            "贷款品种可以要求先学完一门课程。",
+        ),
+        Saying(
+            "A payoff that arrives a few days late costs only the interest for those days.",
             "一次还清晚了几天，只需补这几天的利息。",
         ),
         Saying("Paying early never costs more interest.", "提前还款不会多付利息。"),
         Saying("Interest and penalties together stay within their cap.", "利息和罚息合计不超过上限。"),
         Saying(
-            "An instalment that is paid in full and on time gets no late fee.",
+            "No late fee is charged on an instalment that is paid in full and on time.",
             "按时足额还的一期，不收逾期费。",
         ),
-        Saying("Equal instalments are equal, and rounded as agreed.", "等额还款每期相同，并按约定取整。"),
-        Saying("A new schedule gives no new months free of interest.", "调整还款计划后，免息期不重新计算。"),
         Saying(
-            "A loan officer can count a payment from the day it was received.",
+            "Equal instalments are all the same amount, and are rounded as agreed.",
+            "等额还款每期相同，并按约定取整。",
+        ),
+        Saying(
+            "Rescheduling a loan does not start a new interest-free period.",
+            "调整还款计划后，免息期不重新计算。",
+        ),
+        Saying(
+            "A loan officer can backdate a payment to the day it was received.",
             "信贷员可以让还款从实际收款日起算。",
         ),
         Saying(
-            "A loan officer cannot waive, reverse or call in on a loan of their own.",
+            "A loan officer cannot waive charges on, reverse payments on, or call in their own loan.",
             "信贷员不能对自己的贷款办理减免、撤销还款或提前收回。",
         ),
         Saying(
-            "Savings are taken for an overdue loan also when they pay all of it.",
+            "Savings are applied to an overdue loan even when they repay it in full.",
             "存款够还清逾期贷款的，也照常扣还。",
         ),
         Saying(
-            "Money that the borrower has pledged pays ahead of guarantors.",
+            "Money that the borrower has pledged is used before the guarantors' money.",
             "先用借款人作担保的钱还款，不够的才由担保人还。",
         ),
         Saying(
@@ -124,13 +144,13 @@ CHANGES: Final[dict[tuple[str, int], tuple[Saying, ...]]] = {
             "逾期款还清或调整还款计划后，担保物停止拍卖。",
         ),
         Saying(
-            "Existing loans keep their schedules, and what is due stays due.",
+            "Existing loans keep their schedules, and amounts already due remain due.",
             "未还清的贷款，还款计划不变，已到期的仍要归还。",
         ),
     ),
     ("security", 2): (
         Saying(
-            "A guarantor who is replaced keeps the claim to what they have paid.",
+            "A guarantor who is replaced keeps the right to recover what they have paid.",
             "更换担保人后，原担保人代还的钱仍记在他名下。",
         ),
         Saying(
@@ -139,53 +159,62 @@ CHANGES: Final[dict[tuple[str, int], tuple[Saying, ...]]] = {
         ),
     ),
     ("assets", 2): (
-        Saying("Cash and free balances of old books can be brought in.", "可以导入旧账里的现金和可用余额。"),
+        Saying(
+            "Cash and current account balances can be imported from existing records.",
+            "可以导入旧账里的现金和可用余额。",
+        ),
     ),
     ("members", 2): (
         Saying(
-            "A registrar can certify that a member has finished a course.", "登记员可以登记社员学完的课程。"
+            "A registrar can certify that a member has completed a course.", "登记员可以登记社员学完的课程。"
         ),
         Saying(
-            "Members of old books can be brought in, with their day of joining.",
+            "Members can be imported from existing records, with their original joining dates.",
             "可以导入旧账里的社员，入社日期不变。",
         ),
     ),
     ("treasury", 2): (
         Saying(
-            "Treasurers book equipment, debts and other income and cost; others approve as for a payment.",
+            "Treasurers can post journal entries for equipment, debts and other income and expenses; these "
+            "are approved in the same way as payments.",
             "固定资产、欠款和其他收支可以手工记账，审批办法与付款相同。",
         ),
         Saying(
-            "Funds and accounts of old books can be brought in.", "可以导入旧账里的专项资金和各科目余额。"
+            "Funds and general ledger accounts can be imported from existing records.",
+            "可以导入旧账里的专项资金和各科目余额。",
         ),
         Saying(
-            "A year is closed with the income and cost of its own twelve months, whenever that is done.",
+            "A year is closed with the income and expenses of its own twelve months, whenever the closing "
+            "takes place.",
             "无论何时结账，都只结算这个年度十二个月的收入和支出。",
         ),
         Saying(
-            "The board fills funds from closed years alone; the indivisible reserve only covers a loss.",
+            "The board can allocate to funds only from closed years; the indivisible reserve can only be "
+            "used to cover a loss.",
             "理事会只能用已结账年度的盈余拨给专项资金；不可分配公积金只能用于弥补亏损。",
         ),
     ),
     ("surplus", 1): (
         Saying(
-            "A year's surplus can go back to members by shares, savings or use. Each plan needs a vote.",
+            "A year's surplus can be distributed to members in proportion to shares, savings or patronage. "
+            "Each distribution plan needs a vote.",
             "年度盈余可以按股金、存款或交易量返还给社员。每个分配方案都须表决。",
         ),
     ),
     ("opening", 1): (
         Saying(
-            "The books of a branch, with shares, savings and loans, can be brought in by a vote.",
+            "A branch's records, including shares, savings and loans, can be imported after a vote.",
             "可以导入分社的旧账，包括股金、存款和贷款。每次导入都须表决。",
         ),
     ),
     ("audit", 1): (
         Saying(
-            "Supervisors or a vote can let an auditor read the books for a time; you see who read your rows.",
+            "The supervisors, or a members' vote, can give an auditor access to the books for a limited "
+            "time; you can see who has read your records.",
             "监事会或社员表决可以委托审计员在限期内查账。谁查过您的账，您都能看到。",
         ),
         Saying(
-            "What auditors and members find stays on record until it is answered and closed.",
+            "Findings by auditors and members remain on the ledger until they are answered and closed.",
             "审计员和社员发现的问题都有记录，须答复后才能了结。",
         ),
         Saying("Members set the limits at which the board is warned.", "社员可以设定向理事会预警的限度。"),
@@ -252,21 +281,22 @@ def report_newer(found: list[Newer], say: Callable[[str, str], str]) -> tuple[li
         if is_decided:
             lines.append(
                 say(
-                    "  Decided: it begins within a day once two thirds of the operators have this software.",
+                    "  Approved: it takes effect within a day once two thirds of the operators have "
+                    "installed this software.",
                     "  已通过。三分之二的运营方装好新软件后，一天内生效。",
                 )
             )
     if not found:
         lines.append(
             say(
-                "The co-op runs the newest rules that this software has.",
+                "The co-op is running the latest contract versions that this software provides.",
                 "本社已在使用这个软件里最新的规则。",
             )
         )
     elif not all(one.is_decided for one in found):
         lines.append(
             say(
-                "Any member puts them to the vote: coop rules propose",
+                "Any member can put them to a vote: coop rules propose",
                 "任何社员都可以提交表决：coop rules propose",
             )
         )

@@ -43,7 +43,7 @@ def ask(path: Path, request: Request, timeout_seconds: float = 5) -> Answer:
             Bilingual("The node does not answer.", "节点没有应答。"),
             SENTENCE_ABOUT(subject=path, text=as_message(failure)),
             Bilingual(
-                "start it with: coopd run, or name its data folder with --home",
+                "start it with: coopd run, or specify its data directory with --home",
                 "请启动：coopd run，或用 --home 指定数据文件夹",
             ),
         ) from failure

@@ -91,11 +91,11 @@ def find_installed(name: str) -> Source:
                 "The plugin {wanted!r} is not installed.", "插件 {wanted!r} 没有安装。", wanted=wanted or name
             ),
             Bilingual(
-                "the setting plugins names it, and this Python does not find it.",
+                "it is listed in the plugins setting, but this Python interpreter cannot find it.",
                 "设置 plugins 中有它，但这个 Python 找不到。",
             ),
             Bilingual(
-                "install it into {prefix}, or take it out of the settings",
+                "install it into {prefix}, or remove it from the settings",
                 "请装入 {prefix}，或从设置中去掉",
                 prefix=sys.prefix,
             ),
@@ -104,19 +104,20 @@ def find_installed(name: str) -> Source:
         raise OperationError(
             "plugin.version",
             Bilingual(
-                "The plugin {wanted} is not of the version that is wanted.",
+                "The plugin {wanted} is not the required version.",
                 "插件 {wanted} 的版本不符。",
                 wanted=wanted,
             ),
             Bilingual(
-                "the setting plugins says {name!r}; {wanted}=={version} is installed.",
+                "the plugins setting specifies {name!r}, but {wanted}=={version} is installed.",
                 "设置 plugins 写的是 {name!r}；已安装 {wanted}=={version}。",
                 name=name,
                 wanted=wanted,
                 version=found.version,
             ),
             Bilingual(
-                "install that version, or name this one: a plugin is always named with its version",
+                "install that version, or specify the installed one: a plugin must always be listed with its "
+                "version",
                 "请安装这个版本，或改写为已有版本：插件须连同版本指定",
             ),
         )
@@ -162,7 +163,7 @@ def _source(name: str, version: str, root: Path, entries: list[tuple[str, str]])
         _refuse(
             name,
             Bilingual(
-                "it has no entry point of the group {group!r}", "它没有 {group!r} 组的入口点", group=GROUP
+                "it has no entry point in the group {group!r}", "它没有 {group!r} 组的入口点", group=GROUP
             ),
         )
     for module, attribute in entries:
@@ -170,7 +171,7 @@ def _source(name: str, version: str, root: Path, entries: list[tuple[str, str]])
             _refuse(
                 name,
                 Bilingual(
-                    "the entry point {module}:{attribute} is not module:NAME",
+                    "the entry point {module}:{attribute} is not of the form module:NAME",
                     "入口点 {module}:{attribute} 不是 module:NAME 的形式",
                     module=module,
                     attribute=attribute,
@@ -193,14 +194,14 @@ def load(source: Source) -> tuple[Contract, ...]:
             raise OperationError(
                 "plugin.refused",
                 Bilingual(
-                    "The plugin {package} is refused: it breaks {count} rules for plugins.",
+                    "The plugin {package} was rejected: it breaks {count} plugin rules.",
                     "不能使用插件 {package}：它违反 {count} 条插件规则。",
                     package=source.package,
                     count=len(breaches),
                 ),
                 verbatim(shown),
                 Bilingual(
-                    "have its author correct it: coopd contract check shows all of it",
+                    "ask its author to correct it: coopd contract check lists all the violations",
                     "请作者更正：coopd contract check 列出全部",
                 ),
             )
@@ -239,7 +240,7 @@ def _load(source: Source, modules: dict[str, str], module: str, attribute: str) 
         _refuse(
             source.name,
             Bilingual(
-                "{module}:{attribute} is no contract",
+                "{module}:{attribute} is not a contract",
                 "{module}:{attribute} 不是 contract",
                 module=module,
                 attribute=attribute,
@@ -287,7 +288,7 @@ def read_modules(source: Source, module: str) -> dict[str, str]:
             _refuse(
                 source.name,
                 Bilingual(
-                    "the module {name} has {count} bytes, limit {most}",
+                    "the module {name} is {count} bytes long; the limit is {most}",
                     "模块 {name} 有 {count} 字节，上限为 {most}",
                     name=name,
                     count=len(data),
@@ -366,18 +367,18 @@ def _check_apart(contracts: tuple[Contract, ...]) -> None:
             raise OperationError(
                 "plugin.clash",
                 Bilingual(
-                    "Two contracts of this node have one number or one name.",
+                    "Two contracts on this node have the same number or name.",
                     "本节点有两个合约编号或名称相同。",
                 ),
                 Bilingual(
-                    "contract {id}, {name!r}, version {version} is there twice, or is {other!r} already.",
+                    "contract {id}, {name!r}, version {version} appears twice, or conflicts with {other!r}.",
                     "合约 {id}、{name!r}、版本 {version} 出现两次，或已是 {other!r}。",
                     id=contract.id,
                     name=contract.name,
                     version=contract.version,
                     other=other or contract.name,
                 ),
-                Bilingual("take one of the plugins out of the settings", "请从设置中去掉其中一个插件"),
+                Bilingual("remove one of the plugins from the settings", "请从设置中去掉其中一个插件"),
             )
         versions.add((contract.id, contract.version))
         taken[contract.id] = contract.name
@@ -389,6 +390,6 @@ def _refuse(name: str, why: Bilingual) -> NoReturn:
         Bilingual("The plugin {name} cannot be used.", "插件 {name} 不可用。", name=name),
         SENTENCE(text=why),
         Bilingual(
-            "see docs/plugins.md, or take it out of the settings", "请看 docs/plugins.md，或从设置中去掉"
+            "see docs/plugins.md, or remove it from the settings", "请看 docs/plugins.md，或从设置中去掉"
         ),
     )

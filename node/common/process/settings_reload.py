@@ -76,7 +76,7 @@ def check_certificate(config: Config) -> None:
     except OSError as failure:
         raise OperationError(
             "gateway.certificate",
-            Bilingual("The certificate of the gateway cannot be used.", "网关的证书无法使用。"),
+            Bilingual("The gateway's certificate cannot be used.", "网关的证书无法使用。"),
             Bilingual(
                 "{certificate} with the key {key}: {cause}.",
                 "{certificate} 和密钥 {key}：{cause}。",
@@ -85,7 +85,7 @@ def check_certificate(config: Config) -> None:
                 cause=as_message(failure.strerror),
             ),
             Bilingual(
-                "name PEM files without a passphrase in gateway_tls_certificate and gateway_tls_key",
+                "set gateway_tls_certificate and gateway_tls_key to PEM files that have no passphrase",
                 "请在 gateway_tls_certificate 和 gateway_tls_key 中指定没有口令的 PEM 文件",
             ),
         ) from None

@@ -235,12 +235,11 @@ def read_passphrase_file(path: Path) -> str:
     except BadInput as failure:
         raise OperationError(
             "key.passphrase",
-            Bilingual(
-                "The passphrase of the keys of this node cannot be read.", "无法读取本节点的密钥口令。"
-            ),
+            Bilingual("The passphrase for this node's keys cannot be read.", "无法读取本节点的密钥口令。"),
             SENTENCE_ABOUT(subject=path, text=as_message(failure)),
             Bilingual(
-                "write it into that file, in one line, or name another file: passphrase_file in coopd.toml",
+                "write the passphrase in that file, on a single line, or specify another file: "
+                "passphrase_file in coopd.toml",
                 "请把口令写进这个文件（一行），或在 coopd.toml 的 passphrase_file 中指定另一个文件",
             ),
         ) from failure

@@ -168,14 +168,12 @@ class Signer:
         except FileExistsError:
             raise OperationError(
                 "sign_state.exists",
+                Bilingual("There is already signing state in {path}.", "{path} 中已有签名记录。", path=path),
                 Bilingual(
-                    "There is a signing record in {path} already.", "{path} 中已有签名记录。", path=path
-                ),
-                Bilingual(
-                    "beginning a new one would forget what this key has signed.",
+                    "creating it again would lose the record of what this key has signed.",
                     "新建会忘记这把密钥签过什么。",
                 ),
-                Bilingual("use the one that is there.", "请使用现有的。"),
+                Bilingual("use the existing signing state.", "请使用现有的。"),
             ) from None
         if not after_height:
             _write_lease(path)
@@ -194,17 +192,18 @@ class Signer:
             raise OperationError(
                 "sign_state.missing",
                 Bilingual(
-                    "This key has no signing record in {parent}.",
+                    "This key has no signing state in {parent}.",
                     "这把密钥在 {parent} 中没有签名记录。",
                     parent=path.parent,
                 ),
                 Bilingual(
-                    "starting without it could sign two different blocks at one height.",
+                    "a node that starts with no signing state could sign two different blocks at the same "
+                    "height.",
                     "没有记录就启动，可能在同一高度签署两个区块。",
                 ),
                 Bilingual(
-                    "if no other copy of the key runs anywhere: coopd keys adopt --after HEIGHT, with the "
-                    "last height of the network.",
+                    "if no other copy of the key is in use anywhere, run: coopd keys adopt --after HEIGHT, "
+                    "with the network's latest height.",
                     "若确无这把密钥的其他副本在运行：coopd keys adopt --after HEIGHT，其中填网络的最后高度。",
                 ),
             ) from None
@@ -215,13 +214,14 @@ class Signer:
                 raise OperationError(
                     "sign_state.other_key",
                     Bilingual(
-                        "The signing record in {path} is of another key.",
+                        "The signing state in {path} belongs to a different key.",
                         "{path} 中的签名记录属于另一密钥。",
                         path=path,
                     ),
-                    Bilingual("each key has a record of its own.", "每个密钥有自己的记录。"),
+                    Bilingual("each key has its own signing state.", "每个密钥有自己的记录。"),
                     Bilingual(
-                        "name the key that belongs to this data folder.", "请指定属于这个数据文件夹的密钥。"
+                        "specify the key that belongs to this data directory.",
+                        "请指定属于这个数据文件夹的密钥。",
                     ),
                 )
         except BaseException:
@@ -315,13 +315,16 @@ class Signer:
         if self._is_broken or self._file < 0:
             raise _unwritable(
                 self._path,
-                Bilingual("an earlier write failed, or the record is closed", "先前写入失败，或记录已关闭"),
+                Bilingual(
+                    "an earlier write failed, or the signing state file is closed",
+                    "先前写入失败，或记录已关闭",
+                ),
             )
         if place.height <= state.after_height:
             raise _double_sign(
                 place,
                 Bilingual(
-                    "this key may sign above height {after_height} only",
+                    "this key may only sign above height {after_height}",
                     "这把密钥只可在高度 {after_height} 以上签名",
                     after_height=state.after_height,
                 ),
@@ -332,14 +335,17 @@ class Signer:
             raise _double_sign(
                 place,
                 Bilingual(
-                    "it has signed {place}, which is later",
+                    "it has already signed {place}, which comes later",
                     "它已签署 {place}，更靠后",
                     place=_name(last.place),
                 ),
             )
         if digest != last.digest:
             raise _double_sign(
-                place, Bilingual("it has signed something else there", "它在那里已签署别的内容")
+                place,
+                Bilingual(
+                    "it has already signed something different at that position", "它在那里已签署别的内容"
+                ),
             )
 
     def _save(self, place: Place, digest: Hash32) -> None:
@@ -386,9 +392,9 @@ def load_newest_height(path: Path, *kinds: SignKind) -> tuple[EpochNumber, Heigh
     except OSError as failure:
         raise OperationError(
             "sign_state.missing",
-            Bilingual("The signing record {path} cannot be read.", "无法读取签名记录 {path}。", path=path),
+            Bilingual("The signing state {path} cannot be read.", "无法读取签名记录 {path}。", path=path),
             SENTENCE(text=as_message(failure.strerror)),
-            Bilingual("look for it", "请查找"),
+            Bilingual("locate the file", "请查找"),
         ) from failure
     try:
         return _newest_height(_load(file, path), kinds)
@@ -416,12 +422,13 @@ def _lock(file: int, path: Path) -> None:
         raise OperationError(
             "sign_state.locked",
             Bilingual(
-                "Another process signs with the record in {path}.",
+                "Another process is using the signing state in {path}.",
                 "另一进程正用 {path} 中的记录签名。",
                 path=path,
             ),
             Bilingual(
-                "two signers of one key would contradict each other.", "同一密钥的两个签名者会互相矛盾。"
+                "two signers with the same key would contradict each other.",
+                "同一密钥的两个签名者会互相矛盾。",
             ),
             Bilingual("stop the other node.", "请停止另一节点。"),
         ) from None
@@ -437,11 +444,11 @@ def _load(file: int, path: Path) -> _State:
         raise OperationError(
             "sign_state.other_version",
             Bilingual(
-                "The signing record in {path} was written by another version of this program.",
+                "The signing state in {path} was written by another version of coopd.",
                 "{path} 中的签名记录由另一版本写成。",
                 path=path,
             ),
-            Bilingual("its form is not the one that this program reads.", "其格式不是本程序所读的。"),
+            Bilingual("this version cannot read its format.", "其格式不是本程序所读的。"),
             Bilingual(
                 "run the version that wrote it, or give the validator a new key.",
                 "请运行写它的版本，或为验证者换新密钥。",
@@ -451,10 +458,11 @@ def _load(file: int, path: Path) -> _State:
         raise OperationError(
             "sign_state.damaged",
             Bilingual(
-                "The signing record in {path} cannot be read.", "无法读取 {path} 中的签名记录。", path=path
+                "The signing state in {path} cannot be read.", "无法读取 {path} 中的签名记录。", path=path
             ),
             Bilingual(
-                "neither of its two copies has a correct checksum: it is unknown what this key has signed.",
+                "neither of its two copies has a correct checksum, so it is not known what this key has "
+                "signed.",
                 "两份副本的校验和都不对：不知这把密钥签过什么。",
             ),
             Bilingual(
@@ -489,13 +497,13 @@ def _double_sign(place: Place, why: Bilingual) -> OperationError:
         "sign_state.double_sign",
         Bilingual("The signer refused to sign a {place}.", "签名器没有签署 {place}。", place=_name(place)),
         Bilingual(
-            "{why}: signing could prove that this operator cheats.",
+            "{why}: the signature could be used as evidence that this operator misbehaved.",
             "{why}：签名会证明这家运营方作弊。",
             why=why,
         ),
         Bilingual(
-            "let the node run without voting, and find out whether its database was set back or its key is "
-            "in use elsewhere.",
+            "leave the node running without voting, and find out whether its database was rolled back or its "
+            "key is in use elsewhere.",
             "请让节点不投票运行，并查明数据库是否被回退、密钥是否在别处使用。",
         ),
     )
@@ -518,10 +526,10 @@ def _write_lease(path: Path) -> None:
 def _silent(why: str) -> OperationError:
     return OperationError(
         "sign_state.elsewhere",
-        Bilingual("The signer is silent.", "签名器保持沉默。"),
+        Bilingual("The signer has stopped signing.", "签名器保持沉默。"),
         SENTENCE(text=why),
         Bilingual(
-            "find the other machine that has this key and stop it; then start this node again, or give the "
+            "find the other machine that has this key and stop it; then restart this node, or give the "
             "validator a new key.",
             "请找到持有这把密钥的另一台机器并停止；再启动本节点，或换新密钥。",
         ),
@@ -532,8 +540,8 @@ def _unwritable(path: Path, why: Bilingual) -> OperationError:
     return OperationError(
         "sign_state.unwritable",
         Bilingual(
-            "The signing record in {path} cannot be written.", "无法写入 {path} 中的签名记录。", path=path
+            "The signing state in {path} cannot be written.", "无法写入 {path} 中的签名记录。", path=path
         ),
         SENTENCE(text=why),
-        Bilingual("check the disk, then start the node again.", "请检查磁盘，再启动节点。"),
+        Bilingual("check the disk, then restart the node.", "请检查磁盘，再启动节点。"),
     )

@@ -122,10 +122,13 @@ class IpcServer:
             sock.close()
             raise OperationError(
                 "ipc.socket",
-                Bilingual("The socket {path} could not be made.", "无法建立套接字 {path}。", path=self._path),
+                Bilingual(
+                    "The socket {path} could not be created.", "无法建立套接字 {path}。", path=self._path
+                ),
                 SENTENCE(text=as_message(failure.strerror or failure)),
                 Bilingual(
-                    "check that the data folder is writable and its path shorter than 100 characters",
+                    "check that the data directory is writable and that its path is shorter than 100 "
+                    "characters",
                     "请确认数据文件夹可写，且路径短于 100 个字符",
                 ),
             ) from failure

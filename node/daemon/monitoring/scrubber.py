@@ -117,7 +117,7 @@ class Scrubber:
                             raise state_damaged(
                                 state.height,
                                 Bilingual(
-                                    "the value of key {key} is another one",
+                                    "the value of key {key} does not match",
                                     "键 {key} 的值不符",
                                     key=key.hex(),
                                 ),

@@ -133,7 +133,7 @@ def cannot_listen(missing: str) -> OperationError:
             missing=missing or Bilingual("its address", "其地址"),
         ),
         Bilingual(
-            "The port is taken by another program, or the address is not of this machine.",
+            "The port is in use by another program, or the address does not belong to this machine.",
             "端口被其他程序占用，或地址不属于本机。",
         ),
         Bilingual(

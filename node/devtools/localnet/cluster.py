@@ -125,10 +125,10 @@ class LocalNet:
         if (home / STATE_FILE).exists():
             raise OperationError(
                 "localnet.exists",
-                Bilingual("There is a local cluster already.", "已有本地集群。"),
+                Bilingual("A local cluster already exists.", "已有本地集群。"),
                 Bilingual("{path} exists.", "{path} 已存在。", path=home / STATE_FILE),
                 Bilingual(
-                    "go on with it: coopd localnet up, or forget it: coopd localnet clean",
+                    "continue with it: coopd localnet up, or delete it: coopd localnet clean",
                     "继续使用：coopd localnet up，或清除：coopd localnet clean",
                 ),
             )
@@ -138,7 +138,8 @@ class LocalNet:
                 "localnet.load_members",
                 NO_CLUSTER_MADE,
                 Bilingual(
-                    "{load_members:,} members for load tests; there can be 0 to {most:,}.",
+                    "you requested {load_members:,} members for load tests; the allowed range is 0 to "
+                    "{most:,}.",
                     "供压测的社员为 {load_members:,} 位；可有 0 到 {most:,} 位。",
                     load_members=load_members,
                     most=LOAD_MEMBERS_MAX,
@@ -177,9 +178,9 @@ class LocalNet:
             raise OperationError(
                 "localnet.missing",
                 Bilingual("There is no local cluster here.", "这里没有本地集群。"),
-                Bilingual("{home} holds none.", "{home} 中没有。", home=home),
+                Bilingual("{home} does not contain one.", "{home} 中没有。", home=home),
                 Bilingual(
-                    "make one: coopd localnet up, or name its folder with --home",
+                    "create one: coopd localnet up, or specify its directory with --home",
                     "请新建：coopd localnet up，或用 --home 指定文件夹",
                 ),
             ) from None
@@ -291,13 +292,13 @@ def find_ports(base_port: int, nodes: int) -> int:
             "localnet.ports",
             NO_CLUSTER_MADE,
             Bilingual(
-                "ports cannot begin at {base_port}; they can at 1 to {port_max}.",
+                "the first port cannot be {base_port}; it must be between 1 and {port_max}.",
                 "端口不能从 {base_port} 开始；可从 1 到 {port_max} 开始。",
                 base_port=base_port,
                 port_max=PORT_MAX - PORT_STEP,
             ),
             Bilingual(
-                "choose others: coopd localnet up --port 20000", "请另选：coopd localnet up --port 20000"
+                "choose other ports: coopd localnet up --port 20000", "请另选：coopd localnet up --port 20000"
             ),
         )
     for block in range(PORT_BLOCKS_TRIED):
@@ -309,14 +310,16 @@ def find_ports(base_port: int, nodes: int) -> int:
             return base
     raise OperationError(
         "localnet.ports",
-        Bilingual("No cluster was made: there are no free ports.", "没有建立集群：没有空闲端口。"),
+        Bilingual("No cluster was created: there are no free ports.", "没有建立集群：没有空闲端口。"),
         Bilingual(
-            "{tried} blocks of ports from {base_port} on have busy ones.",
+            "each of the {tried} port ranges from {base_port} upwards has a port in use.",
             "自 {base_port} 起的 {tried} 组端口均被占用。",
             tried=PORT_BLOCKS_TRIED,
             base_port=base_port,
         ),
-        Bilingual("choose others: coopd localnet up --port 20000", "请另选：coopd localnet up --port 20000"),
+        Bilingual(
+            "choose other ports: coopd localnet up --port 20000", "请另选：coopd localnet up --port 20000"
+        ),
     )
 
 
@@ -411,7 +414,7 @@ def _check_nodes(nodes: int, spare: int, engine: EngineKind) -> None:
             "localnet.nodes",
             NO_CLUSTER_MADE,
             Bilingual(
-                "{nodes} nodes and {spare} spare; {name} has {low} to {nodes_max} in all.",
+                "you requested {nodes} nodes and {spare} spare; {name} needs {low} to {nodes_max} in total.",
                 "{nodes} 个节点加 {spare} 个备用；{name} 共可有 {low} 到 {nodes_max} 个。",
                 nodes=nodes,
                 spare=spare,

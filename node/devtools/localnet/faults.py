@@ -60,8 +60,8 @@ def _running(node: LocalNode) -> Started:
     if node.daemon is None:
         raise OperationError(
             "localnet.not_running",
-            Bilingual("{name} does not run.", "{name} 没有运行。", name=node.name),
-            Bilingual("it was not started, or was ended before.", "它没有启动，或已结束。"),
+            Bilingual("{name} is not running.", "{name} 没有运行。", name=node.name),
+            Bilingual("it was never started, or has already been stopped.", "它没有启动，或已结束。"),
             Bilingual(
                 "start it: coopd localnet restart {name}",
                 "请启动：coopd localnet restart {name}",

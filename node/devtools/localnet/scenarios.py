@@ -56,7 +56,7 @@ SCENARIOS: Final = {
         demo_coop.board_policy,
         demo_coop.BOARD_THRESHOLD,
         Bilingual(
-            "fifty, such as ada, bo, cy; the board {board}; the cashiers till and desk",
+            "fifty, including ada, bo, cy; the board {board}; the cashiers till and desk",
             "五十人，如 ada、bo、cy；理事会 {board}；出纳 till 和 desk",
             board=join_messages(demo_coop.BOARD),
         ),

@@ -50,12 +50,14 @@ def advance(net: LocalNet, target_ms: int, find_due: Callable[[], int | None], s
         if is_alive(node.daemon) and is_paused(node.daemon):
             raise OperationError(
                 "localnet.not_running",
-                Bilingual("The clocks were not moved.", "时钟没有移动。"),
+                Bilingual("The clocks were not advanced.", "时钟没有移动。"),
                 Bilingual(
-                    "{name} is paused and would not notice.", "{name} 已暂停，不会察觉。", name=node.name
+                    "{name} is paused and would not notice the change.",
+                    "{name} 已暂停，不会察觉。",
+                    name=node.name,
                 ),
                 Bilingual(
-                    "let it go on: coopd localnet resume {name}",
+                    "resume it: coopd localnet resume {name}",
                     "请让它继续：coopd localnet resume {name}",
                     name=node.name,
                 ),
@@ -93,7 +95,7 @@ def _move(net: LocalNet, to_ms: int) -> None:
     while not all((found := node.status()) is not None and found.time_ms >= to_ms for node in alive):
         if time.monotonic() > deadline:
             raise _stuck(
-                Bilingual("not every node has a block of that time", "并非每个节点都有这个时间的区块")
+                Bilingual("not every node has a block for that time", "并非每个节点都有这个时间的区块")
             )
         time.sleep(0.01)
 
@@ -103,14 +105,14 @@ def _await_jobs(to_ms: int, find_due: Callable[[], int | None]) -> None:
     deadline = time.monotonic() + READY_SECONDS
     while (due := find_due()) is not None and due * 1_000 <= to_ms:
         if time.monotonic() > deadline:
-            raise _stuck(Bilingual("jobs are still waiting", "仍有任务在等待"))
+            raise _stuck(Bilingual("scheduled jobs are still pending", "仍有任务在等待"))
         time.sleep(0.01)
 
 
 def _stuck(why: Bilingual) -> OperationError:
     return OperationError(
         "localnet.stuck",
-        Bilingual("Time passes, but the chain does not follow.", "时间在走，但账本没有跟上。"),
+        Bilingual("The clocks were advanced, but the chain has not caught up.", "时间在走，但账本没有跟上。"),
         Bilingual(
             "{why}; waited {seconds:.0f} s.",
             "{why}；已等待 {seconds:.0f} 秒。",

@@ -142,14 +142,14 @@ def _run(python: str, arguments: tuple[str, ...], seed: str) -> dict[str, Any]:
         raise OperationError(
             "plugin.malformed",
             Bilingual(
-                "The plugin was not tried: {python} ended with {returncode}.",
+                "The plugin was not tested: {python} exited with status {returncode}.",
                 "插件未经检验：{python} 以 {returncode} 结束。",
                 python=python,
                 returncode=done.returncode,
             ),
             SENTENCE(text=last[0]),
             Bilingual(
-                "name an interpreter that has coincurve and msgpack, or correct the plugin",
+                "specify an interpreter that has coincurve and msgpack, or correct the plugin",
                 "请指定装有 coincurve 和 msgpack 的解释器，或更正插件",
             ),
         )

@@ -193,7 +193,7 @@ async def export(call: Call, params: ExportParams) -> ExportForm:
         raise RpcFailure(
             "rpc.bad_params",
             detail=Bilingual(
-                "a day from `fromDay` on - at `$.toDay`", "不早于 `fromDay` 的日期（位置 `$.toDay`）"
+                "a day on or after `fromDay` - at `$.toDay`", "不早于 `fromDay` 的日期（位置 `$.toDay`）"
             ),
         )
     low, high, _ = _find_stretch(call, account, record.sequence, days, place)
@@ -269,7 +269,7 @@ def read_day(text: str) -> datetime.date:
             return date
     raise RpcFailure(
         "rpc.bad_params",
-        detail=Bilingual("{text} is no day of the calendar", "日历上没有 {text} 这一天", text=text),
+        detail=Bilingual("{text} is not a valid date", "日历上没有 {text} 这一天", text=text),
     )
 
 

@@ -84,7 +84,7 @@ async def get_watch(call: Call, params: WatchParams) -> WatchForm:
     day = None if params.day is None else days_from_date(*read_day(params.day).timetuple()[:3])
     if day is not None and day > compute_day(call.now(), call.facts.genesis.utc_offset_seconds):
         raise RpcFailure(
-            "rpc.bad_params", detail=Bilingual("{day} is yet to come", "{day} 还没有到", day=params.day)
+            "rpc.bad_params", detail=Bilingual("{day} is in the future", "{day} 还没有到", day=params.day)
         )
     try:
         look = await call.service.lookout.look(day)

@@ -200,7 +200,9 @@ def _list_rows(
         parts = [(member, file.load_part(summary, part)) for member, part in file.find_places(address)]
     except ListMissing:
         detail = Bilingual(
-            "it is still computing the list of plan {plan}", "{plan} 号方案的清单还在计算", plan=number
+            "it is still computing the allocation for distribution plan {plan}",
+            "{plan} 号方案的清单还在计算",
+            plan=number,
         )
         raise RpcFailure("node.not_ready", detail=detail) from None
     found = []

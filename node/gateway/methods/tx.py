@@ -319,7 +319,7 @@ def read_id(text: str) -> TxId:
         raise RpcFailure(
             "rpc.bad_params",
             detail=Bilingual(
-                "an id is tx1... or 0x and 64 digits - at `$.id`",
+                "an id must be tx1... or 0x followed by 64 digits - at `$.id`",
                 "业务编号以 tx1 开头，或是 0x 加 64 位（位置 `$.id`）",
             ),
         )
@@ -329,7 +329,7 @@ def read_id(text: str) -> TxId:
         raise RpcFailure(
             "rpc.bad_params",
             detail=Bilingual(
-                "an id is hexadecimal after 0x - at `$.id`", "0x 后面须是十六进制（位置 `$.id`）"
+                "an id must be hexadecimal after 0x - at `$.id`", "0x 后面须是十六进制（位置 `$.id`）"
             ),
         ) from None
 

@@ -76,7 +76,7 @@ def _write_founding(store: Store, folder: BackupFolder) -> None:
             write_whole(path, founding)
         is_same = path.read_bytes() == founding
     if not is_same:
-        raise _other(folder, Bilingual("its founding document is another one", "创立文件不同"))
+        raise _other(folder, Bilingual("its genesis file is different", "创立文件不同"))
 
 
 def _find_first(store: Store, folder: BackupFolder) -> int:
@@ -97,7 +97,7 @@ def _check_same_chain(store: Store, folder: BackupFolder, head: Height) -> None:
     *_, newest = folder.read(last)
     if newest.block != store.block_bytes(last.last):
         raise _other(
-            folder, Bilingual("its block {last:,} is another one", "区块 {last:,} 不同", last=last.last)
+            folder, Bilingual("its block {last:,} is different", "区块 {last:,} 不同", last=last.last)
         )
 
 
@@ -108,16 +108,17 @@ def _read_blocks(store: Store, stretch: Stretch, on_height: OnHeight) -> Iterato
             raise OperationError(
                 "backup.unsound",
                 Bilingual(
-                    "The backup was not finished: a block is damaged on the disk of this node.",
+                    "The backup was not completed: a block on this node's disk is damaged.",
                     "备份没有完成：本节点磁盘上有一个区块已损坏。",
                 ),
                 Bilingual(
-                    "block {height:,} is not the one that was committed.",
+                    "block {height:,} does not match the block that was committed.",
                     "区块 {height:,} 与已提交的不符。",
                     height=height,
                 ),
                 Bilingual(
-                    "let the node run: it fetches the block again from its peers; then run this again",
+                    "leave the node running so that it fetches the block again from its peers, then repeat "
+                    "this command",
                     "请让节点运行，它会从其他节点重新取得该区块；然后再运行一次",
                 ),
             )
@@ -131,11 +132,11 @@ def _other(folder: BackupFolder, why: Bilingual) -> OperationError:
     return OperationError(
         "backup.other",
         Bilingual(
-            "Nothing was written: the folder has the backup of another chain.",
+            "Nothing was written: the folder contains a backup of a different chain.",
             "没有写入：该文件夹中是另一本账的备份。",
         ),
         SENTENCE_ABOUT(subject=folder.path, text=why),
-        Bilingual("name another folder", "请指定另一个文件夹"),
+        Bilingual("choose a different folder", "请指定另一个文件夹"),
     )
 
 
@@ -143,17 +144,17 @@ def _gap(height: int, base: int) -> OperationError:
     return OperationError(
         "backup.gap",
         Bilingual(
-            "Nothing was written: this node does not have the blocks that the backup lacks.",
+            "Nothing was written: this node does not have the blocks that are missing from the backup.",
             "没有写入：备份缺少的区块，本节点也没有。",
         ),
         Bilingual(
-            "the backup lacks block {height:,}, and this node has those above {base:,} only.",
+            "the backup needs block {height:,}, but this node only has blocks above {base:,}.",
             "备份缺少区块 {height:,}，本节点只有 {base:,} 以上的区块。",
             height=height,
             base=base,
         ),
         Bilingual(
-            "run it on a node that has them, or begin a backup in a new folder",
+            "run the backup on a node that has those blocks, or start a new backup in another folder",
             "请在有这些区块的节点上运行，或在新文件夹中另做备份",
         ),
     )

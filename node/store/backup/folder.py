@@ -123,9 +123,9 @@ def missing(folder: BackupFolder) -> OperationError:
     return OperationError(
         "backup.missing",
         Bilingual("There is no backup here.", "这里没有备份。"),
-        Bilingual("{path} has no blocks.", "{path} 中没有区块。", path=folder.path),
+        Bilingual("{path} contains no blocks.", "{path} 中没有区块。", path=folder.path),
         Bilingual(
-            "name the folder of a backup, or make one: coopd backup run FOLDER",
+            "specify the folder of an existing backup, or create one: coopd backup run FOLDER",
             "请指定备份所在的文件夹，或新做一份：coopd backup run FOLDER",
         ),
     )
@@ -135,10 +135,11 @@ def damaged(why: Bilingual) -> OperationError:
     """Return the error of a backup that is not what was committed."""
     return OperationError(
         "backup.damaged",
-        Bilingual("The backup is not whole.", "备份不完整。"),
+        Bilingual("The backup is incomplete.", "备份不完整。"),
         SENTENCE(text=why),
         Bilingual(
-            "remove that file and run: coopd backup run, which writes what is missing; or take another copy",
+            "delete that file and run coopd backup run, which writes whatever is missing; or use another "
+            "copy",
             "请删除该文件，再运行 coopd backup run 补写缺少的部分；或另取一份备份",
         ),
     )

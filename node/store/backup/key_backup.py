@@ -59,12 +59,12 @@ def restore_keys(folder: BackupFolder, config: Config, passphrase: str, sealed_b
         raise OperationError(
             "backup.keys",
             Bilingual(
-                "Nothing was restored: the backup has no keys that can be read.",
+                "Nothing was restored: the backup contains no readable keys.",
                 "没有恢复：备份中没有可读的密钥。",
             ),
             Bilingual("{path} is missing or damaged.", "{path} 不存在或已损坏。", path=folder.path / KEYS),
             Bilingual(
-                "put the copies of the node's keys into its folder `keys`, and leave the option out",
+                "put copies of the node's keys in its `keys` directory, and omit the option",
                 "请把节点密钥的副本放入其文件夹 `keys`，并去掉该选项",
             ),
         ) from failure
@@ -93,6 +93,6 @@ def read_passphrase_file(path: Path) -> str:
             Bilingual(
                 "{path} is missing, empty or not UTF-8.", "{path} 不存在、为空或不是 UTF-8 编码。", path=path
             ),
-            Bilingual("write it into that file, in one line", "请把口令写入该文件，只写一行"),
+            Bilingual("write the passphrase in that file, on a single line", "请把口令写入该文件，只写一行"),
         )
     return text

@@ -105,7 +105,9 @@ def walk_blocks(folder: BackupFolder, start: Start, above: int = 0) -> Iterator[
                 if (block.height, block.header.parent_id) != (height + 1, parent):
                     raise damaged(
                         Bilingual(
-                            "block {at:,} does not follow the one before", "区块 {at:,} 接不上前一个", at=at
+                            "block {at:,} does not follow the previous block",
+                            "区块 {at:,} 接不上前一个",
+                            at=at,
                         )
                     )
                 verify_header(trust, block.header, certificate)
@@ -188,13 +190,14 @@ def execute(store: Store, blocks: Iterable[ProvedBlock], on_height: OnHeight) ->
             raise OperationError(
                 "backup.rules",
                 Bilingual(
-                    "Block {height:,} was not executed as the operators did.",
+                    "Executing block {height:,} gave a different result from the one that the operators "
+                    "signed.",
                     "区块 {height:,} 的执行结果与各运营方签名的不同。",
                     height=block.height,
                 ),
                 SENTENCE(text=as_message(refusal)),
                 Bilingual(
-                    "use the version of this program that the other operators run, with the same plugins",
+                    "use the same version of coopd as the other operators, with the same plugins",
                     "请使用与其他运营方相同的程序版本和插件",
                 ),
             ) from refusal

@@ -148,7 +148,7 @@ def compute_float(view: View, floating: bytes) -> int:
 def cash_out(
     ctx: Context, member: Address, cashier: Address, asset: AssetId, amount: Positive, ref: CashRef
 ) -> HoldId:
-    """Ask a cashier for cash; the amount is on hold until it is confirmed. Returns the hold."""
+    """Request a cash withdrawal; the amount is on hold until it is confirmed. Returns the hold."""
     view = ctx.view
     get_asset(view, asset)
     get_cashier(view, cashier, asset)
@@ -162,7 +162,7 @@ def cash_out(
 
 @method(ID, 6, Signed(), gas=20, pause_seconds_max=PAUSE_EXIT_SECONDS_MAX, zh="确认{hold}号现金已点清")
 def confirm_cash(ctx: Context, hold: HoldId) -> Amount:
-    """Confirm cash in as a second cashier, or cash out as the cashier who pays; returns the amount."""
+    """Confirm a cash deposit (second cashier) or withdrawal (paying cashier); returns the amount."""
     view = ctx.view
     row = holds.get_hold(view, hold)
     if (

@@ -81,7 +81,7 @@ class Attested(EventRecord):
 
 @method(ID, 9, GOV, gas=20, zh="指定{custodian}为存款银行，允许相差{tolerance}")
 def set_custodian(ctx: Context, custodian: Address, asset: AssetId, tolerance: Tolerance) -> bool:
-    """Let an account, such as a bank's, keep what the co-op owns."""
+    """Appoint an account, such as a bank's, as a custodian of the co-op's assets."""
     view, key = ctx.view, CUSTODIANS.key(asset, custodian)
     get_asset(view, asset)
     old = CUSTODIANS.get(view, key)
@@ -105,7 +105,7 @@ def settle(
     amount: Positive,
     ref: Annotated[CashRef, "each only once"],
 ) -> Amount:
-    """Confirm cash that a cashier has brought; returns the amount."""
+    """Confirm cash that a cashier has delivered to a custodian; returns the amount."""
     view = ctx.view
     get_moving(view, asset)
     _get_custodian(view, custodian, asset)
@@ -125,7 +125,7 @@ def draw(
     amount: Positive,
     ref: Annotated[CashRef, "each only once"],
 ) -> Amount:
-    """Confirm cash that was fetched from a custodian; returns the amount."""
+    """Confirm cash that a cashier has drawn from a custodian; returns the amount."""
     view = ctx.view
     get_moving(view, asset)
     _get_custodian(view, custodian, asset)
@@ -147,7 +147,7 @@ def attest(
     statement: Annotated[Hash, "of the custodian's statement"],
     as_of: Time,
 ) -> bool:
-    """Say what is kept; returns whether it is enough. When not, nothing is issued any more."""
+    """Attest the amount in custody; returns whether it is sufficient. A shortfall stops issuance."""
     view, now = ctx.view, ctx.environment.time
     row = _get_custodian(view, custodian, asset)
     if not row.as_of < as_of <= now:
@@ -176,7 +176,7 @@ def confirm_attestation(
     asset: AssetId,
     statement: Annotated[Hash, "of the custodian's statement"],
 ) -> bool:
-    """Confirm the newest attestation as an auditor; returns whether more may be issued now.
+    """Confirm the latest attestation, as an auditor; returns whether issuance is now allowed.
 
     Rules: 1. the auditor is not the custodian. 2. issuing goes on when no custodian of the asset is short.
     """

@@ -11,54 +11,57 @@ class AssetsError(ContractError):
         ("Another asset has this symbol.", "Choose another symbol."),
         ("这个代号已被其他币种使用。", "请换一个代号。"))
     SYMBOL_FORM = (1602, Retry.CHANGE,
-        ("This is not a symbol.", "Use 1 to 12 characters of A-Z and 0-9."),
+        ("This is not a valid symbol.", "Use 1 to 12 characters of A-Z and 0-9."),
         ("代号格式不正确。", "请用 1 到 12 个 A-Z 或 0-9 字符。"))
     SUPPLY_CAP = (1603, Retry.CHANGE,
-        ("More would be issued than the asset's cap allows.", "Issue at most what is left below the cap."),
+        ("The amount issued would exceed the asset's cap.",
+         "Issue no more than the amount left under the cap."),
         ("入账后总额会超过本社上限。", "请不要超过剩余额度。"))
     REF_USED = (1604, Retry.NEVER,
-        ("The cashier has used this reference already: it is counted once.",
-         "If it is another payment, give it a reference of its own."),
+        ("The cashier has already used this reference, and it is counted only once.",
+         "If this is a different payment, give it a new reference."),
         ("这个单据号已经入账，不会重复记。", "如为另一笔款项，请使用新的单据号。"))
     FLOAT_LIMIT = (1605, Retry.LATER,
-        ("The cashier would hold more cash than allowed.", "Bring cash to the custodian first, or use less."),
+        ("The cashier would hold more cash than allowed.",
+         "Take cash to the custodian first, or use a smaller amount."),
         ("出纳持有的现金将超过限额。", "请先把现金送存银行，或减少金额。"))
     DAILY_LIMIT = (1606, Retry.LATER,
-        ("The cashier would take more cash today than allowed.",
-         "Use less, or continue tomorrow or with another cashier."),
+        ("The cashier would exceed the daily cash limit.",
+         "Use a smaller amount, or continue tomorrow or with another cashier."),
         ("出纳今日收付将超过限额。", "请减少金额、明日继续或换一名出纳。"))
     ASSET_PAUSED = (1607, Retry.LATER,
         ("The asset is paused.", "Wait until the co-operative resumes it."),
         ("这个币种已暂停。", "请等待合作社恢复。"))
     SECOND_CASHIER = (1608, Retry.CHANGE,
-        ("A second cashier must confirm, not the one who began.",
-         "Let another cashier of this asset confirm."),
+        ("A second cashier must confirm this, not the one who started it.",
+         "Ask another cashier of this asset to confirm it."),
         ("须由另一名出纳复核，经办人不能自己复核。", "请由这个币种的另一名出纳确认。"))
     MINTING_PAUSED = (1609, Retry.LATER,
-        ("A custodian keeps too little of the asset, so nothing more is issued.",
+        ("A custodian holds too little of the asset, so no more can be issued.",
          "Wait for an attestation that covers what was issued."),
         ("银行存款少于账面数，暂停现金入账。", "请等银行余额证明补足。"))
     NO_CUSTODIAN = (1610, Retry.CHANGE,
-        ("This account is no custodian of the asset.", "Name a custodian of this asset."),
+        ("This account is not a custodian of the asset.", "Specify a custodian of this asset."),
         ("这个账户不是这个币种的存款银行。", "请指定这个币种的存款银行。"))
     NO_ATTESTATION = (1611, Retry.CHANGE,
-        ("No such statement of the custodian waits for an auditor.",
-         "Compare the statement with the custodian's newest one."),
+        ("No such statement from the custodian is awaiting an auditor.",
+         "Compare the statement with the custodian's latest one."),
         ("这份余额证明不在待审之列。", "请与存款银行的最新证明核对。"))
     NOT_NEWER = (1612, Retry.CHANGE,
-        ("The statement is not newer than the last one, or is of the future.",
-         "Give a time after the last statement and not after now."),
+        ("The statement is not newer than the last one, or is dated in the future.",
+         "Give a time that is after the last statement and not in the future."),
         ("证明的时间不晚于上一份，或在将来。", "时间须晚于上一份且不晚于现在。"))
     NO_ESCROW = (1613, Retry.CHANGE,
         ("There is no such escrow.", "Check its number; it may be settled already."),
         ("没有这笔代管款。", "请检查编号；可能已结清。"))
     NOT_PARTY = (1614, Retry.CHANGE,
-        ("This account has no say in it.", "Let payer, payee, arbiter or an auditor do it, whoever may."),
+        ("This account is not authorised to do this.",
+         "Ask the party who is authorised to do it: the payer, the payee, the arbiter or an auditor."),
         ("这件事不归这个账户办理。", "请由付款人、收款人、仲裁人或审计员中有权者操作。"))
     NOT_FROZEN = (1615, Retry.NEVER,
-        ("No order has frozen this balance.", "Nothing: it is free."),
+        ("No order has frozen this balance.", "No action is needed: the balance is available."),
         ("这笔余额没有被命令冻结。", "无需操作：余额可用。"))
     TERMS = (1616, Retry.CHANGE,
-        ("The terms are outside of what is allowed.", "Stay within the limit that the rule names."),
+        ("The terms are outside the permitted range.", "Stay within the limit shown in the rule."),
         ("条款超出允许范围。", "请在规则限值之内设定。"))
     # fmt: on

@@ -58,7 +58,7 @@ def escrow(
     deadline: Annotated[Time, "when it is given back by itself"],
     terms: Annotated[Hash, "of what was agreed"],
 ) -> HoldId:
-    """Set an amount aside until what was agreed has happened; returns the hold."""
+    """Hold an amount in escrow until the agreed conditions are met; returns the hold."""
     if len({payer, payee, arbiter}) != 3:
         fail(AssetsError.TERMS, "assets.three_parties", 3, len({payer, payee, arbiter}))
     get_moving(ctx.view, asset)
@@ -73,7 +73,7 @@ def escrow(
 
 @method(ID, 15, Owner("account"), gas=20, zh="把{hold}号代管款付给收款人")
 def release_escrow(ctx: Context, account: Address, hold: HoldId) -> Amount:
-    """Pay what was set aside, as the payer or the arbiter; returns the amount."""
+    """Release an escrow to the payee, as the payer or the arbiter; returns the amount."""
     row = _find(ctx, hold)
     if account not in (row.payer, row.arbiter):
         fail(AssetsError.NOT_PARTY, "assets.escrow_release", None, account)
@@ -84,7 +84,7 @@ def release_escrow(ctx: Context, account: Address, hold: HoldId) -> Amount:
 
 @method(ID, 16, Owner("account"), gas=20, zh="把{hold}号代管款退给付款人")
 def refund_escrow(ctx: Context, account: Address, hold: HoldId) -> Amount:
-    """Give back what was set aside, as the payee or the arbiter; returns the amount."""
+    """Refund an escrow to the payer, as the payee or the arbiter; returns the amount."""
     row = _find(ctx, hold)
     if account not in (row.payee, row.arbiter):
         fail(AssetsError.NOT_PARTY, "assets.escrow_refund", None, account)

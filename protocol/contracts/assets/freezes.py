@@ -46,7 +46,7 @@ class Frozen(EventRecord):
 def freeze(
     ctx: Context, account: Address, asset: AssetId, document: Annotated[Hash, "the order"], until: Time
 ) -> bool:
-    """Let nothing leave a free balance for a while, by a document."""
+    """Temporarily freeze debits from a current account, on the basis of a document."""
     view, now = ctx.view, ctx.environment.time
     get_asset(view, asset)
     by_members = ctx.environment.system == "gov"
@@ -67,7 +67,7 @@ def freeze(
 
 @method(ID, 18, System("sched:assets"), GOV, gas=20, pause_seconds_max=0, zh="解冻{account}的{asset}余额")
 def lift_freeze(ctx: Context, account: Address, asset: AssetId) -> bool:
-    """Free what an order froze, when its time has come or the members say so."""
+    """Lift a freeze order when it has expired or the members have decided to lift it."""
     view = ctx.view
     row = FROZEN.need(view, FROZEN.key(account, asset), AssetsError.NOT_FROZEN, "assets.frozen", account)
     if ctx.environment.system != "gov" and ctx.environment.time < row.until:

@@ -78,7 +78,7 @@ def set_status(
     asset: AssetId,
     status: Annotated[int, Integer("status", AssetStatus.ACTIVE, AssetStatus.PAUSED), AssetStatus],
 ) -> bool:
-    """Pause an asset or let it move again."""
+    """Pause or resume transfers of an asset."""
     put_status(ctx.view, asset, get_asset(ctx.view, asset), status)
     return True
 
@@ -98,7 +98,7 @@ def set_cashier(
     daily_limit: DailyLimit,
     four_eyes_limit: FourEyesLimit,
 ) -> bool:
-    """Let an account take and give cash within limits."""
+    """Authorise an account to receive and pay cash as a cashier, within limits."""
     view = ctx.view
     get_asset(view, asset)
     key = CASHIERS.key(cashier, asset)

@@ -54,7 +54,7 @@ def transfer_many(
     asset: AssetId,
     payments: Annotated[tuple[Payment, ...], AtMost(ARGUMENT_LIST_ITEMS_MAX, low=1)],
 ) -> Amount:
-    """Pay many accounts, all or none; returns the sum."""
+    """Pay several accounts, either all or none; returns the total."""
     get_moving(ctx.view, asset)
     for payment in payments:
         _pay(ctx, from_, payment.to, asset, payment.amount)

@@ -100,7 +100,7 @@ def query_assets(
 
 @query(ID)
 def query_balance(ctx: QueryContext, address: Address, asset: AssetId) -> FreeBalance:
-    """Return the free balance of an account in one asset."""
+    """Return the current account balance of an account in one asset."""
     row = get_account(ctx.view, account_key(address, Chart.FREE_BALANCE, asset))
     return FreeBalance() if row is None else _show_balance(row)
 
@@ -116,7 +116,7 @@ def _show_balance(row: Account) -> FreeBalance:
 
 @query(ID)
 def query_balances(ctx: QueryContext, address: Address, after: After[AssetId]) -> Page[AssetBalance]:
-    """List the free balances of an account."""
+    """List the current account balances of an account."""
     behind = () if after is None else (after, UINT32_MAX)
     rows = ACCOUNT.page_rows(ctx.view, address, Chart.FREE_BALANCE, after=behind)
     return tuple([AssetBalance(asset, _show_balance(row)) for (_, _, asset, _), row in rows])
@@ -124,7 +124,7 @@ def query_balances(ctx: QueryContext, address: Address, after: After[AssetId]) -
 
 @query(ID)
 def query_cashier(ctx: QueryContext, cashier: Address, asset: AssetId) -> CashierAnswer | None:
-    """Return limits and float of a cashier."""
+    """Return a cashier's limits and float."""
     row = CASHIERS.get(ctx.view, CASHIERS.key(cashier, asset))
     if row is None:
         return None
@@ -137,7 +137,7 @@ def query_cashier(ctx: QueryContext, cashier: Address, asset: AssetId) -> Cashie
 def query_statement(
     ctx: QueryContext, address: Address, asset: AssetId, before: Uint48 | None, limit: Uint8
 ) -> Page[ledger.StatementEntry]:
-    """List what was posted to the free balance of an account, newest first."""
+    """List the entries of a current account, newest first."""
     return ledger.query_statement(ctx, AccountName(address, Chart.FREE_BALANCE, asset), before, limit)
 
 
@@ -145,7 +145,7 @@ def query_statement(
 def query_custodians(
     ctx: QueryContext, asset: AssetId
 ) -> Annotated[tuple[CustodianAnswer, ...], AtMost(CUSTODIANS_MAX)]:
-    """List who keeps an asset, and what they said of it."""
+    """List the custodians of an asset and their attestations."""
     found = []
     for key, row in CUSTODIANS.scan(ctx.view, asset):
         _, custodian = CUSTODIANS.parts(key)
@@ -161,5 +161,5 @@ def query_escrow(ctx: QueryContext, hold: HoldId) -> Escrow | None:
 
 @query(ID)
 def query_freeze(ctx: QueryContext, account: Address, asset: AssetId) -> Freeze | None:
-    """Return the newest order against a free balance; its time may have passed."""
+    """Return the latest freeze order on a current account; it may have expired."""
     return FROZEN.get(ctx.view, FROZEN.key(account, asset))

@@ -23,7 +23,7 @@ def take_over_cash(
     is_custodian: Annotated[bool, "class 1010; else a cashier, class 1020"],
     amount: Positive,
 ) -> Amount:
-    """Bring in what a bank or a cashier holds, whatever the cashier's limits; returns all that is issued."""
+    """Import the cash of a bank or cashier, ignoring cashier limits; returns the total issued."""
     view = ctx.view
     asset = get_open_book(view).asset
     if is_custodian:
@@ -40,7 +40,7 @@ def take_over_cash(
 
 @take_over_method(ID, 20, gas=20, zh="从旧账转入{account}的可用余额{amount}")
 def take_over_balance(ctx: Context, account: Address, amount: Positive) -> Amount:
-    """Bring in the free balance of an account that is open; returns the amount."""
+    """Import the current account balance of an open account; returns the amount."""
     if not auth.is_open(ctx.view, account):
         fail(Code.NO_ACCOUNT, "auth.account", None, account)
     bring_in(ctx, account_key(account, Chart.FREE_BALANCE, get_open_book(ctx.view).asset), -amount)

@@ -93,7 +93,7 @@ class LimitSet(EventRecord):
 
 @method(ID, 1, GOV, Role(SUPERVISORS), gas=60, zh="委托{reader}查阅{first_day}至{last_day}的账目")
 def engage(ctx: Context, terms: Inline[Terms]) -> EngagementId:
-    """Let somebody read a part of the books, of some days and for a time; returns the engagement."""
+    """Give an auditor temporary access to part of the books for a period; returns the engagement."""
     view, now = ctx.view, int(ctx.environment.time)
     _check_not_board(ctx)
     if terms.first_day > terms.last_day:
@@ -112,7 +112,7 @@ def engage(ctx: Context, terms: Inline[Terms]) -> EngagementId:
 
 @method(ID, 2, GOV, Signed(), gas=40, pause_seconds_max=0, zh="结束{engagement}")
 def end(ctx: Context, engagement: EngagementId) -> bool:
-    """End an engagement, as a supervisor or as its reader."""
+    """End an engagement, as a supervisor or as its auditor."""
     row = _get_holding(ctx, engagement)
     if ctx.environment.system != GOV.name and (ctx.grant or ctx.actor != row.terms.reader):
         if not _acts_as(ctx, SUPERVISORS):
@@ -172,7 +172,7 @@ def raise_(
     due: Annotated[Time, "last second for the answer; 0, as a member must say: in 14 days"],
     text: Words,
 ) -> FindingId:
-    """Put on record what was found, and who must answer by when; returns the finding."""
+    """Record a finding, with who must respond and by when; returns the finding."""
     view, now = ctx.view, int(ctx.environment.time)
     if engagement:
         _get_holding(ctx, engagement)
@@ -193,7 +193,7 @@ def raise_(
 
 @method(ID, 4, Owner("from"), gas=40, zh="答复{finding}")
 def answer(ctx: Context, from_: Address, finding: FindingId, text: Words) -> bool:
-    """Answer a finding, as a holder of the office that owns it."""
+    """Respond to a finding, as an officer in the role responsible for it."""
     row = _get_finding(ctx, finding)
     if not _acts_as(ctx, row.owner):
         fail(AuditError.NOT_OWNER, "audit.owner", row.owner, from_)
@@ -205,7 +205,7 @@ def answer(ctx: Context, from_: Address, finding: FindingId, text: Words) -> boo
 
 @method(ID, 5, Owner("from"), GOV, gas=60, zh="把{finding}改为{state}")
 def settle(ctx: Context, from_: Address, finding: FindingId, state: State) -> bool:
-    """Close an answered finding or open it again, as a reader or its member; or accept it by vote."""
+    """Close or reopen an answered finding, as an auditor or its member; or accept it by vote."""
     row = _get_finding(ctx, finding)
     if ctx.environment.system == GOV.name:
         is_allowed = state == FindingState.ACCEPTED and not row.is_settled
@@ -265,7 +265,7 @@ def _move(ctx: Context, number: int, row: Finding, state: int, text: bytes) -> N
 
 @method(ID, 6, Owner("from"), gas=60, pause_seconds_max=0, zh="回复{engagement}的{letter}号对账函")
 def reply(ctx: Context, from_: Address, engagement: EngagementId, letter: Letter, agrees: bool) -> Uint32:
-    """Say whether the balances in a reader's letter are right; returns the finding that a no raises, or 0."""
+    """Answer a balance confirmation request; returns the finding that a dispute raises, or 0."""
     view, now = ctx.view, int(ctx.environment.time)
     row = _get_holding(ctx, engagement)
     key = REPLIES.key(engagement, _get_member(ctx, from_), letter)
@@ -284,7 +284,7 @@ def reply(ctx: Context, from_: Address, engagement: EngagementId, letter: Letter
 
 @method(ID, 7, GOV, gas=20, zh="设定指标{name}的预警限度")
 def set_limit(ctx: Context, name: Indicator, limit: Inline[Limit]) -> bool:
-    """Set the limits of an indicator; without any it never warns."""
+    """Set the limits of a prudential indicator; one with no limits never raises a warning."""
     if name not in INDICATORS:
         fail(AuditError.NO_INDICATOR, "audit.indicator", None, name)
     if limit.low_bp is not None and limit.high_bp is not None and limit.low_bp > limit.high_bp:

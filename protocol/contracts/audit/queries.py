@@ -77,7 +77,7 @@ def query_findings(ctx: QueryContext, after: After[FindingId]) -> Page[FindingAn
 
 @query(ID)
 def query_unsettled(ctx: QueryContext, after: After[FindingId]) -> Page[FindingAnswer]:
-    """List the findings that are open or answered, by the time at which they are due."""
+    """List the open and answered findings, by due date."""
     last = None if after is None else query_finding(ctx, after)
     start = () if last is None else (last.record.due, last.finding)
     walk = islice(FINDINGS.scan_index(ctx.view, UNSETTLED, after=start), QUERY_ITEMS_MAX)
@@ -88,11 +88,11 @@ def query_unsettled(ctx: QueryContext, after: After[FindingId]) -> Page[FindingA
 def query_replied(
     ctx: QueryContext, engagement: EngagementId, member: MemberId, letter: Letter
 ) -> Reply | None:
-    """Return what a member answered to a letter."""
+    """Return a member's reply to a balance confirmation request."""
     return REPLIES.get(ctx.view, REPLIES.key(engagement, member, letter))
 
 
 @query(ID)
 def query_limits(ctx: QueryContext) -> Page[LimitAnswer]:
-    """List the limits that members have set."""
+    """List the indicator limits that the members have set."""
     return tuple([LimitAnswer(name, row) for (name,), row in LIMITS.page_rows(ctx.view)])

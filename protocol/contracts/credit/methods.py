@@ -39,7 +39,7 @@ from protocol.vm.values import AssetId, Hash, Uint32
 
 @method(ID, 1, *DECIDERS, gas=200, zh="设定信用分的档次：{bands}；起步额度{starter}")
 def set_table(ctx: Context, asset: AssetId, table: Inline[BandTable]) -> bool:
-    """Set what a score is worth in an asset: multiplier of savings, addition to the rate, starter.
+    """Set an asset's score table: savings multipliers, rate surcharges and the starter limit.
 
     It counts from the next application on.
     """
@@ -58,7 +58,7 @@ def attest(
     until_day: Annotated[Uint32, "a past day: it counts no more"],
     document: Hash,
 ) -> bool:
-    """Say that something counts for a member.
+    """Attest a fact that counts towards a member's credit score.
 
     It replaces an earlier attestation of the kind.
     """
@@ -74,7 +74,7 @@ def attest(
 
 @method(ID, 3, Owner("owner"), gas=40, pause_seconds_max=0, zh="对信用分中的“{part}”提出异议")
 def dispute(ctx: Context, owner: Address, part: PartNumber, document: Hash) -> DisputeId:
-    """Say that a part of one's score is wrong; returns the number of the dispute."""
+    """Dispute a component of one's own credit score; returns the dispute number."""
     view = ctx.view
     member, _ = get_by_account(view, owner)
     row = DISPUTES_OPEN.get(view, DISPUTES_OPEN.key(member))

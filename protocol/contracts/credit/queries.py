@@ -53,14 +53,14 @@ class OfferAnswer(Record):
 
 @query(ID)
 def query_score(ctx: QueryContext, member: MemberId) -> ScoreAnswer:
-    """Return the score of a member, its parts and its day."""
+    """Return a member's credit score, its components and its date."""
     found = compute_for(ctx.view, member, ctx.day)
     return ScoreAnswer(found.score, tuple([part.points for part in found.parts]), found.as_of)
 
 
 @query(ID)
 def query_explain(ctx: QueryContext, member: MemberId) -> Annotated[tuple[PartAnswer, ...], AtMost(PARTS)]:
-    """Say where each part of a score comes from."""
+    """Explain how each component of a credit score is calculated."""
     facts = collect_facts(ctx.view, member, ctx.day)
     parts = zip(ScorePart.words(), compute_parts(facts), count_facts(facts), strict=True)
     return tuple([PartAnswer(number, part, count, beside) for number, part, (count, beside) in parts])
@@ -68,7 +68,7 @@ def query_explain(ctx: QueryContext, member: MemberId) -> Annotated[tuple[PartAn
 
 @query(ID)
 def query_offer(ctx: QueryContext, member: MemberId, asset: AssetId) -> OfferAnswer:
-    """Return how much the score and the savings of a member carry."""
+    """Return how much a member's credit score and savings allow them to borrow."""
     score = compute_for(ctx.view, member, ctx.day).score
     table = get_table(ctx.view, asset)
     band = find_band(table.bands, score)
@@ -79,7 +79,7 @@ def query_offer(ctx: QueryContext, member: MemberId, asset: AssetId) -> OfferAns
 
 @query(ID)
 def query_bands(ctx: QueryContext, asset: AssetId) -> BandTable:
-    """Return the table."""
+    """Return the table of credit score bands."""
     return get_table(ctx.view, asset)
 
 

@@ -106,7 +106,7 @@ def hold(
 
 @method(ID, 4, GOV, gas=20, zh="把{hold}号预留款入账")
 def capture(ctx: Context, hold: HoldId, amount: Annotated[Amount | None, "nil: all of it"]) -> Amount:
-    """Post a hold of this contract, or a part of it; returns the amount posted.
+    """Post all or part of a hold placed by this contract; returns the amount posted.
 
     Raises:
         CallFailed: HOLD_STATE (unknown, resolved, or another contract's), HOLD_EXPIRED, EXCEEDS_HOLD, CLOSED.
@@ -128,7 +128,7 @@ def capture(ctx: Context, hold: HoldId, amount: Annotated[Amount | None, "nil: a
 
 @method(ID, 5, GOV, gas=20, zh="退回{hold}号预留款")
 def release(ctx: Context, hold: HoldId) -> Amount:
-    """Give a hold of this contract back; returns its amount.
+    """Release a hold placed by this contract; returns its amount.
 
     Raises:
         CallFailed: HOLD_STATE, HOLD_EXPIRED.

@@ -37,7 +37,7 @@ class FlagsSet(EventRecord):
 def open_(
     ctx: Context, account: AccountName, flags: Annotated[Uint8 | None, "nil: those of the class"]
 ) -> bool:
-    """Open an account; false when it exists already."""
+    """Open an account; returns false if it already exists."""
     if not is_account_class(account.class_):
         fail(Code.TYPE, "ledger.class", None, account.class_)
     if flags is not None and flags & ~(FLAGS_ALL & ~CLOSED):

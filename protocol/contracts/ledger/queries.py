@@ -103,7 +103,7 @@ class StatementEntry(Record):
 
 @query(ID)
 def query_account(ctx: QueryContext, account: AccountName) -> AccountAnswer | None:
-    """Return balance, flags and counters of an account."""
+    """Return an account's balance, flags and counters."""
     row = get_account(ctx.view, account.key)
     return None if row is None else AccountAnswer(_compute_balance(account.key, row), row)
 
@@ -121,7 +121,7 @@ def query_accounts(ctx: QueryContext, owner: Address, after: After[AccountOfOwne
 
 @query(ID)
 def query_totals(ctx: QueryContext, asset: AssetId, after: After[Uint16]) -> Page[TotalAnswer]:
-    """Return the trial balance of an asset: sums by class, and how often each posted sum began again."""
+    """Return an asset's trial balance: totals by general ledger account, and their wrap counts."""
     found = []
     for (_, class_), total in TOTAL.page_rows(ctx.view, asset, after=() if after is None else (after,)):
         turns = TURNS.get(ctx.view, TURNS.key(asset, class_)) or Turns()
@@ -133,7 +133,7 @@ def query_totals(ctx: QueryContext, asset: AssetId, after: After[Uint16]) -> Pag
 def query_period(
     ctx: QueryContext, asset: AssetId, class_: Uint16, month: Annotated[Month, "as 202611"]
 ) -> Turnover:
-    """Return what a class moved in a month, and its balance at the end of it."""
+    """Return a general ledger account's movements in a month, and its closing balance."""
     closing = find_closing(ctx.view, asset, class_, month)
     opening = find_closing(ctx.view, asset, class_, month_before(month))
     return Turnover(
@@ -156,7 +156,7 @@ def query_statement(
     before: Annotated[Uint48 | None, "sequence; nil: from the newest"],
     limit: Uint8,
 ) -> Page[StatementEntry]:
-    """List posted movements of an account, newest first."""
+    """List the posted entries of an account, newest first."""
     if ctx.journal is None:
         return ()
     name = account.key

@@ -67,7 +67,7 @@ def apply(
     income: Annotated[Amount, "of a year"],
     purpose: Purpose,
 ) -> LoanId:
-    """Ask for a loan; returns its number.
+    """Apply for a loan; returns its number.
 
     Raises:
         CallFailed: NOT_ELIGIBLE, with the rule, its limit and what was found; TERMS outside the product.
@@ -130,7 +130,7 @@ def get_own(ctx: Context, owner: Address, number: int, *status: int) -> Loan:
 
 @method(ID, 7, Owner("from"), gas=60, zh="撤回{loan}的申请")
 def withdraw(ctx: Context, from_: Address, loan: LoanId) -> Status:
-    """Take an application back; returns its status."""
+    """Withdraw a loan application; returns its status."""
     record = get_own(ctx, from_, loan, LoanStatus.APPLIED, LoanStatus.APPROVED)
     return end_application(ctx, loan, record, LoanStatus.WITHDRAWN)
 
@@ -146,7 +146,7 @@ def accept(
     terms_hash: Hash,
     annual_ppm: Annotated[Uint32, "as the offer says"],
 ) -> Amount:
-    """Accept the exact terms of today and what they cost a year, and be paid out; returns what arrives.
+    """Accept today's exact terms and annual cost, and receive the loan; returns the net amount.
 
     Rules: 1. the loan was approved within `OFFER_DAYS`. 2. what refuses an application still does, and what
         was approved is what stands there. 3. enough stays liquid, and no withdrawal of savings is queued.

@@ -100,7 +100,7 @@ def enforce_all(ctx: Context, number: int) -> None:
 
 @method(ID, 19, *BY_OFFICER, gas=300, zh="提前收回{loan}，并出售担保物")
 def call_in(ctx: Context, loan: LoanId) -> Amount:
-    """Call in a loan whose margin call was not met, and sell its collateral; returns what is due now.
+    """Call in a loan after an unmet margin call and sell its collateral; returns the amount due.
 
     *Rule*: what a sale leaves is collected as of any loan that is late, from the day of the call on.
     """
@@ -223,7 +223,7 @@ def _find_oldest(loan: Loan, state: State) -> int:
 
 @method(ID, 15, Owner("from"), gas=200, pause_seconds_max=0, zh="归还已核销的{loan} {amount}")
 def recover(ctx: Context, from_: Address, loan: LoanId, amount: Positive) -> Amount:
-    """Pay on a loan that was charged off: the co-op first, then its guarantors; returns what was taken."""
+    """Repay a charged-off loan, to the co-op first and then guarantors; returns the amount taken."""
     record = get_loan(ctx.view, loan, LoanStatus.CHARGED_OFF)
     product = get_product(ctx.view, record.product)
     return _recover(ctx, loan, record, product, account_key(from_, Chart.FREE_BALANCE, product.asset), amount)
@@ -231,7 +231,7 @@ def recover(ctx: Context, from_: Address, loan: LoanId, amount: Positive) -> Amo
 
 @method(ID, 16, Signed(), gas=300, zh="用出售担保物的钱归还{loan}")
 def collect(ctx: Context, loan: LoanId) -> Amount:
-    """Let what the sale of collateral has brought pay on a loan; returns it.
+    """Apply the proceeds from the sale of collateral to a loan; returns the amount.
 
     The loan may be one that was charged off.
 

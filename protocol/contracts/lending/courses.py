@@ -33,7 +33,7 @@ COURSES: Final = Table(ID, 30, "course", (data_key("name_digest", 32),), Conditi
 
 @method(ID, 40, *DECIDERS, gas=40, zh="规定申请贷款{name}须先学完的课程：{course}")
 def require_course(ctx: Context, name: ProductName, course: Course | None) -> bool:
-    """Lend by the products of a name only to members who have finished a course; without one, to all."""
+    """Require a completed course for loan products of a given name; no course lifts the condition."""
     if course is None:
         COURSES.delete(ctx.view, _key(name))
     else:
@@ -43,7 +43,7 @@ def require_course(ctx: Context, name: ProductName, course: Course | None) -> bo
 
 @query(ID)
 def query_course(ctx: QueryContext, name: ProductName) -> Condition | None:
-    """Return the course that the products of a name ask for."""
+    """Return the course required for loan products of a given name."""
     return COURSES.get(ctx.view, _key(name))
 
 

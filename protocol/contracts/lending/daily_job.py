@@ -48,7 +48,7 @@ look at it, the rest to use all that stands for it, with as many rows and guaran
 
 @method(ID, 30, System("sched:lending"), gas=200, zh="办理{product}今天到期的事项")
 def run_day(ctx: Context, product: ProductId) -> bool:
-    """Look at the loans and approvals of a product for which it is time, by the chain itself."""
+    """Process a product's loans and approvals that are due for review; run by the chain."""
     view, today = ctx.view, ctx.environment.day
     terms = get_product(view, product)
     settle_total(ctx, product, terms)

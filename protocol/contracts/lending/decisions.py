@@ -202,7 +202,7 @@ def _show_ratio(part: int, whole: int) -> int | None:
 
 @method(ID, 4, Signed(), gas=100, zh="按本社规则自动审批{loan}")
 def decide(ctx: Context, loan: LoanId) -> Status:
-    """Let the policy decide on an application; returns its status.
+    """Assess an application under the product's policy; returns its status.
 
     Raises:
         CallFailed: NOT_ELIGIBLE, or COMMITTEE with the reason why the policy does not decide.
@@ -219,7 +219,7 @@ def decide(ctx: Context, loan: LoanId) -> Status:
 
 @method(ID, 5, Signed(), GOV, gas=100, zh="同意{loan}")
 def approve(ctx: Context, loan: LoanId) -> Status:
-    """Approve an application as one of the committee, or by a vote; returns its status.
+    """Approve an application, as a committee member or by a vote; returns its status.
 
     The status changes with the last approval that is needed.
 
@@ -249,7 +249,7 @@ def approve(ctx: Context, loan: LoanId) -> Status:
 
 @method(ID, 6, Signed(), GOV, gas=60, zh="对{loan}表示不同意")
 def reject(ctx: Context, loan: LoanId) -> Status:
-    """Reject an application as one of the committee, or by a vote; returns its status."""
+    """Reject an application, as a committee member or by a vote; returns its status."""
     record = get_loan(ctx.view, loan, LoanStatus.APPLIED)
     _get_decider(ctx, get_product(ctx.view, record.product), get_member(ctx.view, record.member))
     return end_application(ctx, loan, record, LoanStatus.REJECTED)

@@ -8,51 +8,57 @@ class LendingError(ContractError):
 
     # fmt: off
     NO_PRODUCT = (3101, Retry.CHANGE,
-        ("There is no such loan product, or it takes no applications.",
-         "List the products, then name an open one."),
+        ("There is no such loan product, or it is closed to applications.",
+         "List the products and choose one that is open."),
         ("没有这种贷款，或已停止受理。", "请列出产品，选择仍受理的产品。"))
     NO_LOAN = (3102, Retry.CHANGE,
-        ("The member has no such loan.", "List the loans, then name one of them."),
+        ("The member has no such loan.", "List the loans and choose one of them."),
         ("这位社员没有这笔贷款。", "请列出贷款后再指定。"))
     TERMS = (3103, Retry.CHANGE,
-        ("The terms contradict themselves or go beyond a limit.", "Correct what the rule names."),
+        ("The terms are inconsistent or exceed a limit.", "Correct the value shown in the rule."),
         ("填写的内容前后不符，或超出限额。", "请更正规则所指之处。"))
     NOT_ELIGIBLE = (3104, Retry.CHANGE,
-        ("A rule of the product refuses the application; the reason names it.",
-         "Ask for less, or meet the rule first."),
+        ("The application does not meet a rule of the product; the reason shows which one.",
+         "Apply for a smaller amount, or meet the rule first."),
         ("按这种贷款的规则，暂时不能批准；原因见下。", "请减少金额，或先满足规则。"))
     STATUS = (3105, Retry.CHANGE,
-        ("The loan is in another state.", "Look at the loan."),
+        ("The loan's status does not allow this.", "Check the status of the loan."),
         ("贷款状态不符。", "请查看贷款状态。"))
     TERMS_CHANGED = (3106, Retry.CHANGE,
-        ("The terms of today are not those that were accepted.", "Read the offer of today, and accept that."),
+        ("Today's terms differ from those that were accepted.",
+         "Read today's offer and accept that instead."),
         ("今日条款与所接受的不同。", "请阅读今日条款后再接受。"))
     NO_FUNDS = (3107, Retry.LATER,
-        ("Too little is liquid for another loan.", "Wait until more is liquid, or ask for less."),
+        ("There is not enough liquidity for another loan.",
+         "Wait until there is more liquidity, or apply for a smaller amount."),
         ("流动资金不足以放款。", "请等待流动资金，或减少金额。"))
     COMMITTEE = (3108, Retry.CHANGE,
-        ("The policy does not decide: the committee has to, without the borrower, or members by a vote.",
-         "Let the committee approve, or propose a vote."),
+        ("This loan cannot be decided by the policy: it needs the committee, excluding the borrower, or a "
+         "members' vote.",
+         "Ask the committee to approve it, or propose a vote."),
         ("这笔贷款须由贷款审批小组或社员表决决定，借款人回避。", "请由贷款审批小组批准，或提请投票。"))
     NO_EVENT = (3109, Retry.CHANGE,
-        ("There is no such payment to reverse.", "List the payments, then name one that stands."),
+        ("There is no such payment to reverse.",
+         "List the payments and choose one that has not been reversed."),
         ("没有这笔可以撤销的还款。", "请列出还款后再指定。"))
     NOT_REVERSIBLE = (3110, Retry.NEVER,
-        ("Too much has followed from this payment.", "Pay the difference instead."),
+        ("This payment cannot be reversed, because the loan has changed too much since.",
+         "Pay the difference instead."),
         ("这笔还款之后的变动过多，不能撤销。", "请改为支付差额。"))
     NOTHING = (3111, Retry.NEVER,
-        ("Nothing is there to give back.", "Nothing: no money is kept for this loan."),
+        ("There is nothing to refund.", "No action is needed: no money is being held for this loan."),
         ("没有可退还的款项。", "无需操作：这笔贷款没有提前多还的钱。"))
     TOO_MUCH = (3112, Retry.CHANGE,
-        ("It is more than is owed, or than one decision may be.", "Take the amount that the rule names."),
+        ("The amount is more than is owed, or exceeds the limit for a single decision.",
+         "Use the amount shown in the rule."),
         ("超过所欠金额或单次权限。", "请采用规则所示金额。"))
     VALUE_DAY = (3113, Retry.CHANGE,
-        ("The payment cannot count from that day.",
-         "Name a day of the last 31, not before the schedule began and not after the payment."),
+        ("The payment cannot be given that value date.",
+         "Choose a date in the last 31 days, not before the schedule began and not after the payment."),
         ("这笔还款不能从那一天起算。", "请选最近 31 天内的日期，不早于还款计划开始，不晚于这笔还款。"))
     NO_CERTIFICATE = (3130, Retry.CHANGE,
         ("This loan is for members who have finished a course.",
-         "no certificate of the course {limit} counts for the member today.",
+         "the member has no valid certificate for course {limit}.",
          "Finish the course, and ask the registrar for the certificate."),
         ("这种贷款只借给学完课程的社员。", "这位社员没有课程 {limit} 的有效结业记录。",
          "请先学完课程，再请登记员登记。"))

@@ -84,7 +84,7 @@ def _check_product(view: View, product: Product) -> None:
 
 @method(ID, 2, *DECIDERS, gas=40, zh="停办{product}")
 def close_product(ctx: Context, product: ProductId) -> bool:
-    """Take no more applications for a product; its loans go on."""
+    """Close a product to new applications; its existing loans continue."""
     closed = StoredProduct(get_product(ctx.view, product), is_open=False)
     PRODUCTS.put(ctx.view, PRODUCTS.key(product), closed)
     return True

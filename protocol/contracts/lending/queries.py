@@ -123,7 +123,7 @@ def query_products(ctx: QueryContext) -> Page[ProductAnswer]:
 def query_quote(
     ctx: QueryContext, product: ProductId, principal: Positive, rows: Rows, day: PayoutDay
 ) -> Quote:
-    """Say what a loan would cost."""
+    """Return a quote of what a loan would cost."""
     terms = get_product(ctx.view, product)
     check_range(terms, principal, rows)
     made = make_rows(terms, principal, rows, day, get_next_version(ctx.view))
@@ -161,7 +161,7 @@ def query_loan(ctx: QueryContext, loan: LoanId) -> LoanAnswer | None:
 def query_loans(
     ctx: QueryContext, member: MemberId
 ) -> Annotated[tuple[LoanAnswer, ...], AtMost(LOANS_OPEN_MAX)]:
-    """List the applications and loans of a member that are open."""
+    """List a member's open applications and loans."""
     return tuple(
         [LoanAnswer(number, record) for (number,), record in LOANS.page(ctx.view, BY_MEMBER, member)]
     )
@@ -169,13 +169,13 @@ def query_loans(
 
 @query(ID)
 def query_decision(ctx: QueryContext, loan: LoanId) -> Decision | None:
-    """Return what an application was decided from."""
+    """Return the data on which an application was decided."""
     return DECISIONS.get(ctx.view, DECISIONS.key(loan))
 
 
 @query(ID)
 def query_rows(ctx: QueryContext, loan: LoanId) -> Annotated[tuple[Instalment, ...], AtMost(ROWS_MAX)]:
-    """List the rows of a loan."""
+    """List the instalments of a loan."""
     return tuple([row for _, row in INSTALMENTS.scan(ctx.view, loan)])
 
 
@@ -183,14 +183,14 @@ def query_rows(ctx: QueryContext, loan: LoanId) -> Annotated[tuple[Instalment, .
 def query_events(
     ctx: QueryContext, loan: LoanId, after: Annotated[Uint32, "0: from the first"]
 ) -> Page[EntryAnswer]:
-    """List what was paid on a loan."""
+    """List the payments made on a loan."""
     page = EVENTS.page_rows(ctx.view, loan, after=(after,))
     return tuple([EntryAnswer(event, entry) for (_, event), entry in page])
 
 
 @query(ID)
 def query_state(ctx: QueryContext, loan: LoanId) -> StateAnswer | None:
-    """Return how a loan stands today."""
+    """Return the status of a loan as of today."""
     view = ctx.view
     if STATES.get(view, STATES.key(loan)) is None:
         return None
@@ -204,13 +204,13 @@ def query_state(ctx: QueryContext, loan: LoanId) -> StateAnswer | None:
 
 @query(ID)
 def query_claim(ctx: QueryContext, loan: LoanId) -> Claim | None:
-    """Return what is owed of a loan that was charged off."""
+    """Return the amount owed on a charged-off loan."""
     return CLAIMS.get(ctx.view, CLAIMS.key(loan))
 
 
 @query(ID)
 def query_total(ctx: QueryContext, product: ProductId) -> Total | None:
-    """Return sums of a product."""
+    """Return the totals of a product."""
     return TOTALS.get(ctx.view, TOTALS.key(product))
 
 

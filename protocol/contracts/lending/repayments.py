@@ -64,14 +64,14 @@ from protocol.vm.view import View
 
 @method(ID, 10, Owner("from"), gas=300, pause_seconds_max=0, zh="从可用余额归还{loan} {amount}")
 def repay(ctx: Context, from_: Address, loan: LoanId, amount: Positive) -> Amount:
-    """Pay on a loan, anybody's; returns what still pays it off."""
+    """Make a repayment on any member's loan; returns the remaining payoff amount."""
     record = get_loan(ctx.view, loan, LoanStatus.ACTIVE)
     return check_amount(_pay(ctx, from_, loan, record, amount))
 
 
 @method(ID, 11, Owner("from"), gas=300, pause_seconds_max=0, zh="从可用余额归还{loan}的到期款，最多{at_most}")
 def pay_due(ctx: Context, from_: Address, loan: LoanId, at_most: Positive) -> Amount:
-    """Pay what is due today, as far as there is free balance; returns it.
+    """Pay what is due today, as far as the available balance allows; returns the amount paid.
 
     *Rule*: made for standing orders, so that nothing due, or a loan that is paid off, is no failure.
     """
@@ -100,7 +100,7 @@ def _pay(ctx: Context, payer: Address, number: int, loan: Loan, amount: int) -> 
 
 @method(ID, 12, Owner("from"), gas=200, zh="取回{loan}提前多还的钱")
 def refund(ctx: Context, from_: Address, loan: LoanId) -> Amount:
-    """Get back what is kept in advance; returns it."""
+    """Refund money paid in advance on a loan; returns the amount."""
     record = get_own(ctx, from_, loan, LoanStatus.ACTIVE, LoanStatus.CLOSED)
     book, before = load_book(ctx, loan, record)
     amount = book.state.advance
@@ -117,7 +117,7 @@ def refund(ctx: Context, from_: Address, loan: LoanId) -> Amount:
 def waive(
     ctx: Context, loan: LoanId, of_interest: Annotated[bool, "else of penalties"], amount: Positive
 ) -> Amount:
-    """Forgive penalties or interest that are due; returns what is owed of them still.
+    """Waive penalties or interest that are due; returns the amount of them still owed.
 
     *Rule*: what is forgiven is income no more; the product says how much of it one decision forgives.
     """
@@ -144,7 +144,7 @@ def waive(
 
 @method(ID, 14, *BY_OFFICER, gas=1_000, zh="撤销{loan}的第{event}笔还款，之后的重新计算")
 def reverse(ctx: Context, loan: LoanId, event: Uint32) -> Amount:
-    """Reverse a payment and do over what came after it; returns what now pays the loan off.
+    """Reverse a payment and recalculate later events; returns the new payoff amount.
 
     The money goes back to its payer.
 
@@ -182,7 +182,7 @@ def backdate(
     event: Annotated[Uint32, "0: the newest"],
     day: Annotated[Uint32, "on which the money was taken"],
 ) -> Amount:
-    """Let a payment count from an earlier day; returns what now pays the loan off.
+    """Backdate a payment to an earlier value date; returns the new payoff amount.
 
     Rules: 1. the difference is posted today: no day of the ledger changes. 2. not on one's own loan.
 

@@ -48,7 +48,7 @@ from protocol.vm.records import replace
 
 @method(ID, 17, Owner("from"), gas=60, zh="申请把{loan}的欠款改分{rows}期")
 def ask_plan(ctx: Context, from_: Address, loan: LoanId, rows: Rows) -> RowCount:
-    """Ask to pay what is still owed in so many rows; returns them.
+    """Ask to reschedule the remaining debt over a given number of instalments; returns them.
 
     It replaces an older request.
     """
@@ -64,7 +64,7 @@ def ask_plan(ctx: Context, from_: Address, loan: LoanId, rows: Rows) -> RowCount
 
 @method(ID, 18, Signed(), GOV, gas=2_000, zh="同意{loan}的新还款计划")
 def reschedule(ctx: Context, loan: LoanId) -> RowCount:
-    """Grant as one of the committee, or by a vote, what the borrower has asked for; returns the rows.
+    """Approve a rescheduling request, as a committee member or by a vote; returns the instalments.
 
     Rules: 1. the class cannot improve for `HELD_DAYS`. 2. what was paid before can no longer be reversed.
     """

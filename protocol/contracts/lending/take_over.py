@@ -88,7 +88,7 @@ def take_over(
     guarantees: Annotated[tuple[OldGuarantee, ...], AtMost(GUARANTEES_MAX)],
     collateral: Annotated[tuple[OldCollateral, ...], AtMost(COLLATERAL_MAX)],
 ) -> LoanId:
-    """Bring in a loan with what stands for it, whatever its product would lend; returns its number."""
+    """Import a loan with guarantees and collateral, ignoring product limits; returns its number."""
     view = ctx.view
     book = get_open_book(view)
     terms = _check_new(view, book, loan, member, product)

@@ -44,7 +44,7 @@ def certify(
     course: Course,
     until: Annotated[Time, "last second in which it counts; one that has passed takes it back"],
 ) -> bool:
-    """Say that a member has finished a course."""
+    """Certify that a member has completed a course."""
     row = get_member(ctx.view, member)
     if row.status not in OPEN_STATUSES:
         fail(MembersError.STANDING, "members.attest_kyc", None, row.status)
@@ -57,7 +57,7 @@ def certify(
 
 @query(ID)
 def query_certificate(ctx: QueryContext, member: MemberId, course: Course) -> Certificate | None:
-    """Return until when a member's certificate of a course counts."""
+    """Return the expiry of a member's course certificate."""
     return CERTIFICATES.get(ctx.view, CERTIFICATES.key(member, course))
 
 

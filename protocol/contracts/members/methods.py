@@ -118,7 +118,7 @@ class EstateEvent(EventRecord):
 
 @method(ID, 1, GOV, gas=20, zh="修改入社规则：入社费{entry_fee}，股金至少{shares}")
 def set_rules(ctx: Context, rules: Inline[Rules]) -> bool:
-    """Set what admission asks for."""
+    """Set the admission requirements."""
     RULES.put(ctx.view, RULES.key(), rules)
     return True
 
@@ -127,7 +127,7 @@ def set_rules(ctx: Context, rules: Inline[Rules]) -> bool:
 def apply(
     ctx: Context, kind: KindOfMember, account: Address, kyc_commit: KycCommit, referrer: MemberId | None
 ) -> MemberId:
-    """Ask to join; opens the account when it is new. Returns the member's number."""
+    """Apply for membership, opening the account if it is new; returns the member number."""
     view = ctx.view
     check_no_open_book(view)
     held = find_by_account(view, account)
@@ -163,7 +163,7 @@ def attest_kyc(
         bytes, Data("tag", 32, 32), "keyed digest of the national number, of a secret of registrars"
     ],
 ) -> Status:
-    """Attest who a member is, by digests only; returns the standing, which may follow from it."""
+    """Verify a member's identity (KYC), recording only hashes; returns the resulting status."""
     view = ctx.view
     check_no_open_book(view)  # its tags are not all in yet
     row = get_member(view, member)
@@ -184,7 +184,7 @@ def attest_kyc(
 
 @method(ID, 4, Owner("account"), gas=20, zh="登记新的证件，核对后生效")
 def update_kyc(ctx: Context, account: Address, kyc_commit: KycCommit) -> MemberId:
-    """Commit to other personal data; they count after the next attestation."""
+    """Commit to updated KYC data, which takes effect after the next verification."""
     number, member = get_by_account(ctx.view, account)
     put_member(ctx.view, number, replace(member, kyc_commit=kyc_commit, kyc_level=0, kyc_until=0))
     return number
@@ -215,13 +215,13 @@ def pay_fee(ctx: Context, account: Address) -> Amount:
 
 @method(ID, 6, *BY_BOARD, gas=40, zh="批准{member}入社")
 def admit(ctx: Context, member: MemberId) -> Status:
-    """Admit an applicant who meets the rule; returns the standing."""
+    """Admit an applicant who meets the admission requirements; returns the member's status."""
     return admit_applicant(ctx, member, get_member(ctx.view, member))
 
 
 @method(ID, 7, Signed(), GOV, gas=40, zh="终止{member}的入社申请，退还入社费")
 def decline(ctx: Context, member: MemberId) -> Status:
-    """End an application, as the board or the applicant; an entry fee goes back."""
+    """Decline or withdraw an application, as the board or the applicant; any entry fee is refunded."""
     view = ctx.view
     row = get_member(view, member)
     after = check_step(row, "decline")
@@ -251,7 +251,7 @@ def suspend(ctx: Context, member: MemberId, document: DecisionHash) -> Time:
 
 @method(ID, 9, *BY_BOARD, gas=20, zh="确认继续暂停{member}的资格")
 def confirm_suspension(ctx: Context, member: MemberId, document: DecisionHash) -> bool:
-    """Let a suspension last, by a second member of the board."""
+    """Confirm a suspension so that it continues, as a second board member."""
     row = get_member(ctx.view, member)
     check_step(row, "confirm")
     _check_second(ctx, row)
@@ -262,7 +262,7 @@ def confirm_suspension(ctx: Context, member: MemberId, document: DecisionHash) -
 
 @method(ID, 10, *BY_BOARD, gas=40, pause_seconds_max=0, zh="恢复{member}的资格")
 def lift_suspension(ctx: Context, member: MemberId) -> Status:
-    """End a suspension."""
+    """Lift a suspension."""
     row = get_member(ctx.view, member)
     return change(ctx, member, row, check_step(row, "lift")).status
 
@@ -296,14 +296,14 @@ def expel(ctx: Context, member: MemberId) -> Status:
 
 @method(ID, 13, Owner("account"), gas=40, zh="申请退社，今后不再参加表决")
 def exit_(ctx: Context, account: Address) -> Status:
-    """Begin to leave: the vote ends, and all shares can be redeemed."""
+    """Start leaving the co-op: voting rights end, and all shares can be redeemed."""
     number, member = get_by_account(ctx.view, account)
     return change(ctx, number, member, check_step(member, "exit")).status
 
 
 @method(ID, 14, Signed(), GOV, gas=40, zh="办结{member}的退社")
 def leave(ctx: Context, member: MemberId) -> Status:
-    """End a membership that nothing holds any more."""
+    """End a membership that has no remaining obligations."""
     row = get_member(ctx.view, member)
     after = check_step(row, "leave")
     check_free(ctx.view, member)
@@ -314,7 +314,7 @@ def leave(ctx: Context, member: MemberId) -> Status:
 
 @method(ID, 15, Role(REGISTRAR), GOV, gas=40, zh="登记{member}已故，并冻结可用余额")
 def report_death(ctx: Context, member: MemberId, document: DecisionHash) -> bool:
-    """Record a death; the free balance is frozen until the estate is opened."""
+    """Record a death; the current account is frozen until the estate is opened."""
     row = get_member(ctx.view, member)
     after = check_step(row, "report_death")
     change(ctx, member, row, after, int(ctx.environment.time), ctx.actor or b"")
@@ -325,7 +325,7 @@ def report_death(ctx: Context, member: MemberId, document: DecisionHash) -> bool
 
 @method(ID, 16, Owner("account"), gas=40, pause_seconds_max=0, zh="声明本人健在，撤销已故登记")
 def refute_death(ctx: Context, account: Address) -> Status:
-    """Say that a report of one's own death was wrong."""
+    """Refute a mistaken report of one's own death."""
     number, member = get_by_account(ctx.view, account)
     after = check_step(member, "refute_death")
     if not member.until:
@@ -366,7 +366,7 @@ def open_estate(ctx: Context, member: MemberId, executor: Address, document: Dec
 
 @method(ID, 22, Signed(), GOV, gas=100, zh="办理已经到期的资格和职务变动")
 def settle(ctx: Context) -> Uint16:
-    """Do what has come due: ends of probations and suspensions, offices that begin or end. For anybody."""
+    """Apply due changes: probations and suspensions that end, roles that start or end. Open to all."""
     changes, roles = settle_due(ctx.view, int(ctx.environment.height), int(ctx.environment.time))
     for change_event in (*changes, *roles):
         ctx.emit(change_event)

@@ -87,13 +87,13 @@ def query_members(
 
 @query(ID)
 def query_standing_at(ctx: QueryContext, member: MemberId, height: BlockHeight) -> Status | None:
-    """Return the standing of a member after the block of a height."""
+    """Return a member's status after the block at a given height."""
     return status.find_standing(ctx.view, member, height)
 
 
 @query(ID)
 def query_eligible_at(ctx: QueryContext, height: BlockHeight) -> Uint32:
-    """Return the number of active members after the block of a height."""
+    """Return the number of active members after the block at a given height."""
     return status.count_eligible(ctx.view, height)
 
 
@@ -101,14 +101,14 @@ def query_eligible_at(ctx: QueryContext, height: BlockHeight) -> Uint32:
 def query_obligations(
     ctx: QueryContext, member: MemberId, after: Annotated[Uint16 | None, "the last of the previous page"]
 ) -> Page[Obligation]:
-    """List what keeps a member from leaving."""
+    """List the obligations that prevent a member from leaving."""
     page = TIES.page_rows(ctx.view, member, after=() if after is None else (after,))
     return tuple([Obligation(contract, tie.count) for (_, contract), tie in page])
 
 
 @query(ID)
 def query_rules(ctx: QueryContext) -> Rules | None:
-    """Return what admission asks for."""
+    """Return the admission requirements."""
     return RULES.get(ctx.view, RULES.key())
 
 
@@ -120,7 +120,7 @@ def query_hearing(ctx: QueryContext, member: MemberId) -> Hearing | None:
 
 @query(ID)
 def query_role(ctx: QueryContext, role: RoleName) -> DefinedRole | None:
-    """Return the terms of an office."""
+    """Return the terms of a role."""
     return ROLES.get(ctx.view, ROLES.key(role))
 
 
@@ -128,12 +128,12 @@ def query_role(ctx: QueryContext, role: RoleName) -> DefinedRole | None:
 def query_offices(
     ctx: QueryContext, holder: Address, after: Annotated[RoleName | None, "the last of the previous page"]
 ) -> Page[OfficeAnswer]:
-    """List the offices that an account holds or will hold."""
+    """List the roles that an account holds or will hold."""
     page = OFFICES.page_rows(ctx.view, holder, after=() if after is None else (after,))
     return tuple([OfficeAnswer(role, office) for (_, role), office in page])
 
 
 @query(ID)
 def query_role_delay(ctx: QueryContext, role: RoleName) -> Uint32:
-    """Return how long a program must have waited to use an office, seconds; 0: not at all."""
+    """Return how many seconds a program must wait before it can use a role; 0 means no delay."""
     return auth.get_role_delay(ctx.view, role)

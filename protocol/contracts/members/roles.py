@@ -68,7 +68,7 @@ class RoleTurned(EventRecord):
 
 @method(ID, 18, GOV, gas=20, zh="设定职务{role}：由{admin}任命，{guardian}可以叫停")
 def define_role(ctx: Context, role: RoleName, terms: Inline[RoleTerms]) -> bool:
-    """Set delay, term, admin and guardian of an office."""
+    """Set the delay, term, admin and guardian of a role."""
     view, key = ctx.view, ROLES.key(role)
     old = ROLES.get(view, key)
     holders = 0 if old is None else old.holders
@@ -83,7 +83,7 @@ def delay_role(
     role: RoleName,
     seconds: Annotated[int, Integer("seconds", 0, PENDING_DELAY_SECONDS_MAX), "0: it acts at once"],
 ) -> bool:
-    """Set how long a program must wait to use an office; its guardian may cancel it meanwhile."""
+    """Set how long a program must wait to use a role; the role's guardian may cancel it meanwhile."""
     _get_role(ctx.view, role)
     auth.set_role_delay(ctx.view, role, seconds)
     ctx.emit(RoleDefined(role))
@@ -103,7 +103,7 @@ def guards_delayed(view: View, guardian: Address, holder: Address) -> bool:
 def grant_role(
     ctx: Context, holder: Address, role: RoleName, term_seconds: Annotated[TermSeconds, "0: no end"]
 ) -> Time:
-    """Give an office, as its admin; returns the time at which it takes effect."""
+    """Grant a role, as its admin; returns the time at which it takes effect."""
     return give_office(ctx, holder, role, term_seconds, is_old=False)
 
 
@@ -139,7 +139,7 @@ def give_office(ctx: Context, holder: Address, role: str, term_seconds: int, *, 
 
 @method(ID, 20, Signed(), GOV, gas=20, pause_seconds_max=0, zh="撤回{holder}还没生效的{role}任命")
 def cancel_role(ctx: Context, holder: Address, role: RoleName) -> bool:
-    """Take back, as guardian, what has not taken effect."""
+    """Cancel a role grant that has not yet taken effect, as the role's guardian."""
     row = _get_role(ctx.view, role)
     _check_authority(ctx, row.terms.guardian, "members.role_guardian")
     office = _get_office(ctx.view, holder, role)
@@ -152,7 +152,7 @@ def cancel_role(ctx: Context, holder: Address, role: RoleName) -> bool:
 
 @method(ID, 21, Signed(), GOV, gas=20, pause_seconds_max=0, zh="免去{holder}的{role}职务")
 def revoke_role(ctx: Context, holder: Address, role: RoleName) -> bool:
-    """Take an office, as its admin, or lay it down."""
+    """Revoke a role, as its admin, or resign from it."""
     row = _get_role(ctx.view, role)
     if ctx.actor != holder or ctx.grant:
         _check_authority(ctx, row.terms.admin, "members.role_admin")

@@ -61,7 +61,7 @@ def take_over(
     kyc_commit: KycCommit,
     tag: Annotated[Annotated[bytes, Data("tag", 32, 32)] | None, "keyed digest of the national number"],
 ) -> MemberId:
-    """Bring in a member of the old books, whatever admission asks for; returns the number.
+    """Import an existing member, ignoring the admission requirements; returns the member number.
 
     Rules: 1. a suspension lasts until it is lifted. 2. a death counts as reported today.
     """
@@ -108,7 +108,7 @@ def _take_tag(view: View, tag: bytes, member: int) -> None:
 def take_office(
     ctx: Context, holder: Address, role: RoleName, term_seconds: Annotated[TermSeconds, "0: no end"]
 ) -> Time:
-    """Give an office of the old books, however many hold it; returns the time at which it takes effect.
+    """Import an officer's role, however many hold it; returns the time at which it takes effect.
 
     *Rule*: who holds it already keeps it as it is.
     """

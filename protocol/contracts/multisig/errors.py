@@ -11,26 +11,28 @@ class MultisigError(ContractError):
         ("There is no such pending program.", "Check its number."),
         ("没有这个待签事项。", "请检查编号。"))
     POLICY_UNKNOWN = (2102, Retry.CHANGE,
-        ("The account has not shown its policy yet.", "Let it show its policy first: multisig.reveal."),
+        ("The account has not revealed its policy yet.", "Reveal its policy first: multisig.reveal."),
         ("这个账户尚未公开其签名规则。", "请先公开：multisig.reveal。"))
     NOT_OPEN = (2103, Retry.NEVER,
-        ("The program is executed, cancelled, expired or void.", "Propose it again if it is still wanted."),
+        ("The program has been executed or cancelled, has expired, or is void.",
+         "Propose it again if it is still wanted."),
         ("这个待签事项已执行、取消、过期或作废。", "如仍需要，请重新提出。"))
     OTHER_PROGRAM = (2104, Retry.CHANGE,
-        ("The hash is that of another program.", "Look at the program, then approve what you have read."),
+        ("The hash belongs to a different program.",
+         "Review the program, then approve the one you have read."),
         ("校验码属于另一个待签事项。", "请查看待签事项后批准所读内容。"))
     NOT_SIGNER = (2105, Retry.CHANGE,
-        ("The policy does not give this account that right.", "Let a signer of the account do it."),
+        ("The policy does not give this account that right.", "Ask a signer of the account to do it."),
         ("签名规则没有给这个账户这项权利。", "请由这个账户的签名人操作。"))
     APPROVED_ALREADY = (2106, Retry.NEVER,
-        ("This signer has approved already.", "Nothing: wait for the others."),
+        ("This signer has already approved.", "No action is needed: wait for the other signers."),
         ("这位签名人已批准。", "无需操作：等待其他人。"))
     NOT_APPROVED = (2107, Retry.NEVER,
-        ("This signer has not approved.", "Nothing: there is no approval to take back."),
+        ("This signer has not approved.", "No action is needed: there is no approval to withdraw."),
         ("这位签名人尚未批准。", "无需操作：没有可撤回的批准。"))
     TERMS = (2108, Retry.CHANGE,
-        ("A pending program has no parameters and expires within thirty days.",
-         "Write the values into the program, and let it expire sooner."),
+        ("A pending program cannot have parameters and must expire within thirty days.",
+         "Write the values into the program, and set an earlier expiry."),
         ("待签事项不能有参数，且须在三十天内到期。", "请把数值写入程序，并缩短期限。"))
     NOT_READY = (2109, Retry.LATER,
         ("The policy is not met, or the delay is not over.",

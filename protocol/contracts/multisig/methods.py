@@ -121,7 +121,7 @@ def propose(
     program: Annotated[ProgramBytes, "canonical bytes; actor 0 is the account"],
     expires: Annotated[Time, "last second"],
 ) -> NewPending:
-    """Propose a program in an account's name and approve it; returns number and outcome."""
+    """Propose and approve a program on behalf of an account; returns its number and outcome."""
     view, time = ctx.view, int(ctx.environment.time)
     policy, version = get_policy(view, account)
     template = read_template(ctx, program, 1)
@@ -156,7 +156,7 @@ def propose(
 def approve(
     ctx: Context, signer: Address, pending: PendingId, hash_: Annotated[Hash, "of the program that was read"]
 ) -> Outcome:
-    """Approve a program; the approval that meets the policy runs it."""
+    """Approve a program; it runs as soon as the approvals satisfy the policy."""
     row, policy = _find_open(ctx, pending)
     if policy is None:
         return _close(ctx, pending, row)
@@ -173,7 +173,7 @@ def approve(
 
 @method(ID, 3, Owner("signer"), gas=800, pause_seconds_max=0, zh="撤回对{pending}号待签事项的同意")
 def revoke(ctx: Context, signer: Address, pending: PendingId) -> Outcome:
-    """Take an approval back."""
+    """Revoke an approval."""
     row, policy = _find_open(ctx, pending)
     if policy is None:
         return _close(ctx, pending, row)
@@ -189,8 +189,9 @@ def revoke(ctx: Context, signer: Address, pending: PendingId) -> Outcome:
 
 @method(ID, 4, Owner("signer"), gas=800, pause_seconds_max=0, zh="取消{pending}号待签事项")
 def cancel(ctx: Context, signer: Address, pending: PendingId) -> Outcome:
-    """Cancel a program: its proposer, the account itself, the guardian of an office that it waits for, or any
-    signer where the account allows a veto."""
+    """Cancel a program, as its proposer, the account itself, the guardian of a role that it is waiting for,
+    or any signer if the account allows a veto.
+    """
     row, policy = _find_open(ctx, pending)
     if policy is None:
         return _close(ctx, pending, row)
@@ -219,7 +220,7 @@ def execute(ctx: Context, signer: Address, pending: PendingId) -> Outcome:
 
 @method(ID, 6, Owner("account"), gas=20, zh="修改{account}的共同签名办法")
 def configure(ctx: Context, account: Address, settings: Inline[Settings]) -> bool:
-    """Say what an account asks beside its policy."""
+    """Set an account's approval settings, which apply in addition to its policy."""
     if ctx.grant:
         fail(MultisigError.NOT_SIGNER, "multisig.signs_itself", None, account)
     SETTINGS.put(ctx.view, SETTINGS.key(account), settings)
@@ -237,7 +238,7 @@ def set_rule(
     delay: Delay,
     policy: Annotated[auth.PolicyValue | None, "nil: no such tier any more"],
 ) -> bool:
-    """Set what programs need that call one method only; open ones become void."""
+    """Set the approval rule for programs that call only one method; pending ones become void."""
     if ctx.grant:
         fail(MultisigError.NOT_SIGNER, "multisig.signs_itself", None, account)
     view, key = ctx.view, RULES.key(account, contract, method, tier)
@@ -260,7 +261,7 @@ def set_rule(
 
 @method(ID, 7, Signed(), gas=400, zh="公开{account}的签名规则：{policy}")
 def reveal(ctx: Context, account: Address, policy: auth.PolicyValue) -> bool:
-    """Show the policy that an address was made from, so that its signers are known."""
+    """Reveal the policy from which an address was derived, so that its signers are known."""
     try:
         policies.read_policy(policy)
     except Rejected as rejected:

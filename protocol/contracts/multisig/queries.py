@@ -47,7 +47,7 @@ def query_pending(ctx: QueryContext, pending: PendingId) -> PendingAnswer | None
 
 @query(ID)
 def query_program(ctx: QueryContext, pending: PendingId) -> ProgramBytes | None:
-    """Return the bytes of an open program."""
+    """Return the bytes of a pending program."""
     return load_program(ctx.view, PROGRAMS, pending) or None
 
 
@@ -55,14 +55,14 @@ def query_program(ctx: QueryContext, pending: PendingId) -> ProgramBytes | None:
 def query_open(
     ctx: QueryContext, account: Address, after: Annotated[PendingId | None, "the last of the previous page"]
 ) -> Page[PendingId]:
-    """List the open programs of an account."""
+    """List the pending programs of an account."""
     page = PENDINGS.page_keys(ctx.view, BY_ACCOUNT, account, after=() if after is None else (after,))
     return tuple([number for (number,) in page])
 
 
 @query(ID)
 def query_settings(ctx: QueryContext, account: Address) -> Settings:
-    """Return what an account asks beside its policy."""
+    """Return an account's approval settings, which apply in addition to its policy."""
     return get_settings(ctx.view, account)
 
 
@@ -70,6 +70,6 @@ def query_settings(ctx: QueryContext, account: Address) -> Settings:
 def query_rules(
     ctx: QueryContext, account: Address, contract: Uint16, method: Uint16
 ) -> Annotated[tuple[RuleAnswer, ...], AtMost(TIERS_MAX)]:
-    """List the tiers of an account for a method."""
+    """List an account's approval tiers for a method."""
     page = RULES.page_rows(ctx.view, account, contract, method)
     return tuple([RuleAnswer(tier, rule) for (*_, tier), rule in page])

@@ -38,7 +38,7 @@ def adopt(
     fingerprint: Fingerprint,
     type_: CallingType,
 ) -> bool:
-    """Switch a module on, to another version, or off; returns whether that holds at once."""
+    """Enable a module, change its version or disable it; returns whether this takes effect at once."""
     view, time = ctx.view, ctx.environment.time
     last, key = RUNNING.get(view, RUNNING.key(contract)), UPGRADES.key(contract)
     if contract not in MODULE_IDS or (last is not None and last.package):
@@ -71,6 +71,6 @@ class AdoptionAnswer(Record):
 
 @query(ID)
 def query_modules(ctx: QueryContext) -> Page[AdoptionAnswer]:
-    """List the modules and plugins that members have decided, also those that are off again."""
+    """List the modules and plugins that members have adopted, including those since turned off."""
     versions, rows = dict(upgrades.get_versions(ctx.view)), ADOPTIONS.page_rows(ctx.view)
     return tuple([AdoptionAnswer(number, versions.get(number, RETIRED), row) for (number,), row in rows])

@@ -30,7 +30,7 @@ def is_by_members(ctx: Context) -> bool:
 
 @method(ID, 12, GOV, gas=20, zh="把{method}号事项永久交给社员表决，理事会不再决定")
 def take_over(ctx: Context, method: Annotated[Uint16, "of this contract, that the council may call"]) -> bool:
-    """Let the council decide something no more, for good; returns whether that is new."""
+    """Permanently transfer a decision from the board to the members; returns whether this is new."""
     _, found = ctx.registry.methods.get((ID, method), (None, None))
     if found is None or Role(COUNCIL) not in found.capabilities:
         fail(Code.UNKNOWN_METHOD, "registry.council_method", None, method)
@@ -44,7 +44,7 @@ def take_over(ctx: Context, method: Annotated[Uint16, "of this contract, that th
 
 @query(ID)
 def query_taken_over(ctx: QueryContext) -> Page[Uint16]:
-    """List the methods of this contract that members decide alone; the council decides the others, too."""
+    """List this contract's methods that only the members decide; the board may also decide the rest."""
     return tuple([number for (number,), _ in TAKEN_OVER.page_rows(ctx.view)])
 
 

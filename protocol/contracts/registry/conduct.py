@@ -141,7 +141,7 @@ def check_not_suspended(view: View, operator: str, consensus_key: PublicKey, nod
 
 @council_method(16, gas=40, zh="解除运营方{operator}的停权")
 def lift(ctx: Context, operator: Operator) -> Annotated[int, Integer("count", 1, 1 << 31)]:
-    """Lift all that stands against an operator; returns how many convictions that were."""
+    """Reinstate an operator by clearing its convictions; returns how many were cleared."""
     view = ctx.view
     standing = [
         (key, row) for key, row in CONVICTIONS.scan(view) if row.operator == operator and not row.lifted
@@ -156,7 +156,7 @@ def lift(ctx: Context, operator: Operator) -> Annotated[int, Integer("count", 1,
 
 @query(ID)
 def query_convictions(ctx: QueryContext, after: After[ConvictionKey]) -> Page[ConvictionAnswer]:
-    """List what validators are convicted of by evidence in blocks."""
+    """List the convictions of validators, based on evidence in blocks."""
     rows = CONVICTIONS.page_rows(
         ctx.view, after=(after.consensus_key, after.epoch, after.kind) if after else ()
     )

@@ -76,7 +76,7 @@ def ready(
     engines: EngineSet,
     synced_height: Annotated[BlockHeight, "to which it has the chain"],
 ) -> bool:
-    """Say that a node could take part in a next epoch, under a consensus key that it has."""
+    """Declare a node ready to join a future epoch, with a consensus key that it holds."""
     check_own_key(node, node_key)
     if not crypto.verify(consensus_key, compute_ready_digest(node_key, consensus_key), proof):
         fail(RegistryError.OTHER_KEY, "registry.proof", None, consensus_key)
@@ -111,7 +111,7 @@ def propose(
     seal_height: ChosenHeight,
     not_before: ChosenTime,
 ) -> BlockHeight:
-    """Decide the next epoch; returns the height of the seal, the least one if it also waits for a time."""
+    """Schedule the next epoch; returns the seal height, or the earliest one if a time is also set."""
     if engine == EngineKind.RAFT and _runs_bft(ctx):
         fail(RegistryError.WAY_BACK, "registry.way_back", int(EngineKind.BFT), engine)
     return _decide(ctx, engine, consensus_keys, seal_height, not_before, 0)
@@ -121,7 +121,7 @@ def propose(
 def return_to_raft(
     ctx: Context, consensus_keys: ConsensusKeys, seal_height: ChosenHeight, not_before: ChosenTime
 ) -> BlockHeight:
-    """Decide to go back from BFT to Raft; returns the least height of the seal: it waits for a time."""
+    """Schedule a return from BFT to Raft, which has a time delay; returns the earliest seal height."""
     if not _runs_bft(ctx):
         fail(RegistryError.WAY_BACK, "registry.runs_bft", int(EngineKind.BFT), int(EngineKind.RAFT))
     earliest = ctx.environment.time + get_value(ctx.view, RAFT_RETURN)
@@ -194,13 +194,13 @@ def _choose_seal(ctx: Context, seal_height: int, not_before: int, earliest: int)
 
 @council_method(3, gas=20, zh="取消已经决定的换届")
 def cancel(ctx: Context) -> bool:
-    """Cancel a decided change that is not sealed yet."""
+    """Cancel a scheduled change before the epoch is sealed."""
     return _cancel(ctx, is_return=False)
 
 
 @council_method(11, gas=20, zh="取消改回 Raft 的决定")
 def cancel_return(ctx: Context) -> bool:
-    """Cancel a return to Raft that is not sealed yet."""
+    """Cancel a return to Raft before the epoch is sealed."""
     return _cancel(ctx, is_return=True)
 
 
@@ -287,7 +287,7 @@ class ReadyAnswer(Record):
 
 @query(ID)
 def query_pending(ctx: QueryContext) -> ChangeAnswer | None:
-    """Return the decided change."""
+    """Return the scheduled epoch change."""
     pending = PENDING.get(ctx.view, PENDING.key())
     if pending is None:
         return None
@@ -297,6 +297,6 @@ def query_pending(ctx: QueryContext) -> ChangeAnswer | None:
 
 @query(ID)
 def query_ready(ctx: QueryContext, after: After[PublicKey]) -> Page[ReadyAnswer]:
-    """List who could take part in a next epoch."""
+    """List the nodes that are ready to join a future epoch."""
     rows = READY.page_rows(ctx.view, after=() if after is None else (after,))
     return tuple([ReadyAnswer(key, row) for (key,), row in rows])

@@ -27,7 +27,7 @@ def pause(
     method: Uint16,
     seconds: Annotated[int, Integer("seconds", 1, PAUSE_SECONDS_MAX)],
 ) -> Time:
-    """Refuse all calls of a method for a while; returns when that ends."""
+    """Pause a method, temporarily rejecting all calls to it; returns when the pause ends."""
     view, time = ctx.view, int(ctx.environment.time)
     found = ctx.registry.methods.get((contract, method))
     if found is None:

@@ -71,7 +71,7 @@ def upgrade(
     package: Annotated[Package, "that brings it, such as coop-rosca 1.0; empty: this program"],
     first_height: Annotated[BlockHeight, "first block that runs it; 0: as soon as may be"],
 ) -> BlockHeight:
-    """Decide that a contract is to run another version when enough validators have it, or is taken out."""
+    """Schedule a contract's removal, or a version change for when enough validators have it."""
     if ctx.contract.version >= MODULES_VERSION and contract >= PLUGIN_ID_MIN:
         if is_by_members(ctx):
             note_members(ctx.view, contract)
@@ -140,7 +140,7 @@ def _find_holding(view: View, registry: Registry, running: Contract) -> Reason |
 
 @council_method(8, gas=40, zh="取消本社规则{contract}的改版")
 def cancel_upgrade(ctx: Context, contract: Uint16) -> bool:
-    """Cancel a decided upgrade that is not in force yet."""
+    """Cancel a scheduled upgrade that has not yet taken effect."""
     row = UPGRADES.need(
         ctx.view, UPGRADES.key(contract), RegistryError.NO_UPGRADE, "registry.upgrade", contract
     )
@@ -159,7 +159,7 @@ def installed(
     version: Uint16,
     fingerprint: Annotated[Hash32, "of the schema that the node has"],
 ) -> bool:
-    """Say as a validator that the decided version of a contract is installed."""
+    """Declare, as a validator, that the scheduled version of a contract is installed."""
     check_own_key(node, node_key)
     record = ctx.environment.epoch
     validators = () if record is None else record.validators
@@ -267,13 +267,13 @@ class UpgradeAnswer(Record):
 
 @query(ID)
 def query_versions(ctx: QueryContext) -> ContractVersions:
-    """List the contracts that run another version than the chain began with."""
+    """List the contracts whose version has changed since genesis."""
     return tuple([ContractVersion(contract, version) for contract, version in get_versions(ctx.view)])
 
 
 @query(ID)
 def query_upgrades(ctx: QueryContext) -> Annotated[tuple[UpgradeAnswer, ...], AtMost(UPGRADES_MAX)]:
-    """List the upgrades that are decided and not in force."""
+    """List the scheduled upgrades that have not yet taken effect."""
     found = []
     for key, row in UPGRADES.scan(ctx.view):
         contract = _of(key)

@@ -31,7 +31,7 @@ def set_parameter(
     value: Annotated[Uint63, "inside the bounds of the parameter"],
     from_height: Annotated[BlockHeight, "first block that uses it; 0: as soon as may be"],
 ) -> BlockHeight:
-    """Decide another value of a parameter; returns the height from which it counts."""
+    """Change the value of a parameter; returns the height at which it takes effect."""
     parameter, height = BY_NAME.get(name), ctx.environment.height
     if parameter is None:
         fail(RegistryError.NO_PARAMETER, "registry.parameter", None, name)
@@ -78,7 +78,7 @@ class ParameterAnswer(Record):
 
 @query(ID)
 def query_parameters(ctx: QueryContext) -> Annotated[tuple[ParameterAnswer, ...], AtMost(len(PARAMETERS))]:
-    """List all parameters with their bounds, present values and decided changes."""
+    """List all parameters with their bounds, current values and scheduled changes."""
     found = []
     for parameter in PARAMETERS:
         following = NEXT_VALUES.get(ctx.view, NEXT_VALUES.key(parameter.id))

@@ -8,34 +8,37 @@ class SavingsError(ContractError):
 
     # fmt: off
     NO_PRODUCT = (3001, Retry.CHANGE,
-        ("There is no such savings product.", "List the products, then name one of them."),
+        ("There is no such savings product.", "List the products and choose one of them."),
         ("没有这种存款产品。", "请列出产品后再指定。"))
     NO_ACCOUNT = (3002, Retry.CHANGE,
-        ("The member has no such savings account.", "List the accounts, then name one of them."),
+        ("The member has no such savings account.", "List the accounts and choose one of them."),
         ("这位社员没有这个存款账户。", "请列出账户后再指定。"))
     TERMS = (3003, Retry.CHANGE,
-        ("The terms contradict themselves or go beyond a limit.", "Correct what the rule names."),
+        ("The terms are inconsistent or exceed a limit.", "Correct the value shown in the rule."),
         ("填写的内容前后不符，或超出限额。", "请更正规则所指之处。"))
     STANDING = (3004, Retry.CHANGE,
-        ("The member's standing does not allow this.", "Look at the standing of the member."),
+        ("The member's status does not allow this.", "Check the member's status."),
         ("按这位社员目前的资格，不能办理。", "请查看社员资格。"))
     BELOW_MINIMUM = (3005, Retry.CHANGE,
-        ("Less than the minimum would be in the account.", "Leave the minimum, or take all of it."),
+        ("The account would fall below its minimum balance.",
+         "Leave the minimum balance, or withdraw all of it."),
         ("账户余额将低于最低额。", "请保留最低额，或全部取出。"))
     NOT_FREE = (3006, Retry.CHANGE,
-        ("So much of the account is not free.", "Take less: a part is locked or waits in the queue."),
+        ("The account's available balance is too low.",
+         "Withdraw less: part of the balance is locked or in the withdrawal queue."),
         ("账户中没有这么多可用余额。", "请减少金额：部分已锁定或在排队。"))
     NO_NOTICE = (3007, Retry.LATER,
-        ("Notice was not given for so much, or its day has not come.", "Give notice, and wait for its day."),
+        ("Notice has not been given for this amount, or the notice period has not ended.",
+         "Give notice, and wait until the notice period ends."),
         ("这笔钱要提前通知才能取：通知的金额不够，或日子还没到。", "请先通知，并等到那一天。"))
     LIQUIDITY = (3008, Retry.LATER,
-        ("Too little is liquid today; the rest can wait in the queue.",
-         "Take what is left for today, and queue the rest."),
+        ("There is not enough liquidity today; the rest can wait in the withdrawal queue.",
+         "Withdraw what is available today, and queue the rest."),
         ("今天可付的现款不够，其余可以排队。", "请先取今日额度，其余排队。"))
     KIND = (3009, Retry.CHANGE,
-        ("The product does not work that way.", "Look at the kind of the product."),
+        ("The product does not support this.", "Check what kind of product it is."),
         ("这种产品不支持这样办理。", "请查看产品种类。"))
     QUEUED = (3010, Retry.NEVER,
-        ("Nothing of this account waits.", "Nothing: there is nothing to take back."),
+        ("This account has no queued withdrawal.", "No action is needed: there is nothing to cancel."),
         ("这个账户没有排队的取款。", "无需操作：没有可撤回的。"))
     # fmt: on

@@ -113,7 +113,7 @@ def use_notice(ctx: Context, account: Account, product: Product, amount: int) ->
 def queue_exit(
     ctx: Context, from_: Address, account: AccountId, amount: Annotated[Amount, "0: wait no more"]
 ) -> Amount:
-    """Let a withdrawal wait until enough is liquid; returns what waits."""
+    """Queue a withdrawal until there is enough liquidity; returns the amount queued."""
     view = ctx.view
     saved = get_savings(view, account)
     product = get_product(view, saved.product)

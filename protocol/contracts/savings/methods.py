@@ -136,7 +136,7 @@ def create_product(
 
 @method(ID, 2, *DECIDERS, gas=40, zh="把{product}的年利率改为{rates}")
 def set_rates(ctx: Context, product: ProductId, rates: Rates) -> bool:
-    """Set what a product earns from today on.
+    """Set a product's interest rates, effective from today.
 
     Rules: 1. from version 2 on, term deposits keep theirs until they mature.
     """
@@ -159,7 +159,7 @@ def _put_rates(ctx: Context, number: int, product: Product, rates: tuple[int, ..
 
 @method(ID, 3, Owner("from"), gas=100, zh="从可用余额存入{amount}，开立{product}的账户")
 def open_(ctx: Context, from_: Address, product: ProductId, amount: Positive) -> AccountId:
-    """Open an account with a first deposit; returns its number."""
+    """Open a savings account with an initial deposit; returns its number."""
     view, today = ctx.view, ctx.environment.day
     terms = get_product(view, product)
     member, record = get_by_account(view, from_)
@@ -197,7 +197,7 @@ def open_(ctx: Context, from_: Address, product: ProductId, amount: Positive) ->
 
 @method(ID, 4, Owner("from"), gas=100, zh="从可用余额向{account}存入{amount}")
 def deposit(ctx: Context, from_: Address, account: AccountId, amount: Positive) -> Amount:
-    """Put more aside; returns the balance."""
+    """Deposit money into a savings account; returns the balance."""
     saved, product = find_for_deposit(ctx, from_, account)
     _pay_in(ctx, from_, account, saved, product, amount)
     return find_balance(ctx.view, account, product)
@@ -227,7 +227,7 @@ def find_for_deposit(ctx: Context, from_: Address, account: int) -> tuple[Accoun
     zh="从{account}取出{amount}，转入可用余额",
 )
 def withdraw(ctx: Context, from_: Address, account: AccountId, amount: Positive) -> Amount:
-    """Take money back; returns the balance.
+    """Withdraw money from a savings account; returns the balance.
 
     Rules: 1. what is locked or waits in the queue stays. 2. the minimum stays, unless all is taken. 3. with
         notice only what notice was given for, from its day on. 4. when too little is liquid, or others wait,
@@ -248,7 +248,7 @@ def withdraw(ctx: Context, from_: Address, account: AccountId, amount: Positive)
 
 @method(ID, 6, Owner("from"), gas=40, pause_seconds_max=0, zh="预约从{account}取出{amount}")
 def give_notice(ctx: Context, from_: Address, account: AccountId, amount: Positive) -> Uint32:
-    """Give notice of a withdrawal; returns the first day of it."""
+    """Give notice of a withdrawal; returns the first day on which it can be made."""
     saved, product = _find(ctx, from_, account)
     if product.kind != ProductKind.WITH_NOTICE:
         fail(SavingsError.KIND, "savings.notice", ProductKind.WITH_NOTICE, product.kind)
@@ -266,7 +266,7 @@ def give_notice(ctx: Context, from_: Address, account: AccountId, amount: Positi
     zh="取出{account}的全部本息；没到期的会损失利息",
 )
 def end_term(ctx: Context, from_: Address, account: AccountId) -> Amount:
-    """Take a term deposit back; returns the amount.
+    """Withdraw a term deposit; returns the amount.
 
     Rules: 1. ended early, it loses a part of its interest. 2. interest that was credited already stays.
     """
@@ -295,7 +295,7 @@ def end_term(ctx: Context, from_: Address, account: AccountId) -> Amount:
     ID, 8, Owner("from"), gas=200, pause_seconds_max=PAUSE_EXIT_SECONDS_MAX, zh="关闭{account}，取出全部本息"
 )
 def close(ctx: Context, from_: Address, account: AccountId) -> Amount:
-    """Close an account with all that it has earned; returns the amount."""
+    """Close a savings account, paying its balance and all interest earned; returns the amount."""
     view = ctx.view
     saved, product = _find(ctx, from_, account)
     if product.kind == ProductKind.FOR_A_TERM and find_balance(view, account, product):
@@ -412,7 +412,7 @@ def _sleep(ctx: Context, number: int) -> None:
 
 @method(ID, 12, System("sched:savings"), gas=200, zh="把{product}的利息算到今天")
 def run_day(ctx: Context, product: ProductId) -> bool:
-    """Bring a product up to today, by the chain itself.
+    """Process a product up to today; run by the chain.
 
     Rules: 1. a product in which nobody saves rests until somebody does. 2. term deposits are settled once
         after a change of rates, so that the books follow the rates that they keep.
@@ -436,7 +436,7 @@ def run_day(ctx: Context, product: ProductId) -> bool:
 def credit_some(
     ctx: Context, product: ProductId, after: Annotated[Uint32, "number of the last account that was credited"]
 ) -> Uint16:
-    """Credit the interest of some accounts, by the chain itself; returns how many."""
+    """Credit interest to a batch of accounts, run by the chain; returns the number of accounts."""
     view, begun = ctx.view, ctx.view.gas_used
     terms = get_product(view, product)
     found: list[int] = []

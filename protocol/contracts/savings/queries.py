@@ -118,13 +118,13 @@ def _describe(ctx: QueryContext, number: int) -> AccountAnswer:
 
 @query(ID)
 def query_total(ctx: QueryContext, product: ProductId) -> Total | None:
-    """Return sums of a product."""
+    """Return the totals of a product."""
     return TOTALS.get(ctx.view, TOTALS.key(product))
 
 
 @query(ID)
 def query_liquidity(ctx: QueryContext, product: ProductId) -> Liquidity:
-    """Return how much may leave savings, and how much waits."""
+    """Return how much can be withdrawn from savings, and how much is queued."""
     terms = get_product(ctx.view, product)
     waiting = sum([row.amount for _, row in EXITS.scan(ctx.view, terms.asset)])
     return Liquidity(compute_budget(ctx.view, terms.asset, terms.reserve_bp), waiting)

@@ -59,7 +59,7 @@ def take_over(
     matures: Annotated[Day, "of a term deposit, also in the past; else 0"],
     rate_ppm: Annotated[Rate | None, "that a term deposit keeps; nil: the product's at the cut-over"],
 ) -> AccountId:
-    """Bring in a savings account or a term deposit, also below the minimum; returns its number."""
+    """Import a savings account or term deposit, even below the minimum; returns its number."""
     view = ctx.view
     book, terms = get_open_book(view), get_product(view, product)
     get_old_member(view, member)

@@ -49,7 +49,7 @@ def find_price(piece: Collateral, time: int) -> int | None:
 
 @method(ID, 12, Owner("buyer"), gas=120, zh="买下{loan}的{piece}号担保物，最多付{price_most}")
 def bid(ctx: Context, buyer: Address, loan: LoanId, piece: PieceId, price_most: Amount) -> Amount:
-    """Take a piece that is for sale at its price; returns the price."""
+    """Buy an item of collateral that is for sale, at its current price; returns the price."""
     view, time = ctx.view, int(ctx.environment.time)
     case, record = get_case(view, loan), get_collateral(view, loan, piece)
     price = find_price(record, time)

@@ -61,7 +61,7 @@ from protocol.vm.view import View
 
 @method(ID, 1, *DECIDERS, gas=20, zh="设定担保限额和担保物的出售办法")
 def set_limits(ctx: Context, limits: Inline[Limits]) -> bool:
-    """Set what members can promise, and how collateral is sold."""
+    """Set the limits on what members can guarantee, and how collateral is sold."""
     if limits.floor_bp > limits.start_bp:
         fail(SecurityError.TERMS, "security.floor_bp", limits.start_bp, limits.floor_bp)
     LIMITS.put(ctx.view, LIMITS.key(), limits)
@@ -72,7 +72,7 @@ def set_limits(ctx: Context, limits: Inline[Limits]) -> bool:
 def set_kind(
     ctx: Context, asset: Annotated[AssetId, "0: what is on paper"], kind: Inline[CollateralKind]
 ) -> bool:
-    """Take an asset as collateral, with its haircut and its margin.
+    """Accept an asset as collateral, and set its haircut and margin.
 
     What is pledged already keeps its haircut.
     """
@@ -82,7 +82,7 @@ def set_kind(
 
 @method(ID, 7, Owner("owner"), gas=120, zh="用{amount}作{loan}的担保物")
 def pledge(ctx: Context, owner: Address, loan: LoanId, asset: AssetId, amount: Positive) -> PieceId:
-    """Let an asset stand for one's loan; returns the number of the piece."""
+    """Pledge an asset as collateral for one's own loan; returns the item number."""
     if asset == PAPER:
         fail(SecurityError.TERMS, "security.asset_named", 1, PAPER)
     get_moving(ctx.view, asset)
@@ -95,7 +95,7 @@ def pledge(ctx: Context, owner: Address, loan: LoanId, asset: AssetId, amount: P
 
 @method(ID, 8, Owner("owner"), gas=60, zh="用文件写明的财物作{loan}的担保物")
 def pledge_document(ctx: Context, owner: Address, loan: LoanId, document: Hash) -> PieceId:
-    """Let something documented stand for one's loan; returns the number of the piece."""
+    """Pledge documented property as collateral for one's own loan; returns the item number."""
     number = _add(ctx, owner, loan, PAPER, 1, document)
     ctx.emit(Pledged(loan, number, amount=1))
     return number
@@ -103,7 +103,7 @@ def pledge_document(ctx: Context, owner: Address, loan: LoanId, document: Hash) 
 
 @method(ID, 9, Owner("owner"), gas=120, pause_seconds_max=0, zh="给{loan}的{piece}号担保物追加{amount}")
 def top_up(ctx: Context, owner: Address, loan: LoanId, piece: PieceId, amount: Positive) -> Amount:
-    """Add to what is pledged; returns what is kept.
+    """Top up pledged collateral; returns the amount now pledged.
 
     Its valuations grow in proportion.
     """
@@ -121,7 +121,7 @@ def top_up(ctx: Context, owner: Address, loan: LoanId, piece: PieceId, amount: P
 
 @method(ID, 10, Owner("owner"), gas=120, zh="从{loan}的{piece}号担保物取回{amount}")
 def take_back(ctx: Context, owner: Address, loan: LoanId, piece: PieceId, amount: Positive) -> Amount:
-    """Take back what the loan does not need; returns what is kept.
+    """Withdraw collateral that the loan does not need; returns the amount still pledged.
 
     Rules: 1. what the loan needs stays, once it is disbursed. 2. nothing while something is for sale.
     """
@@ -152,7 +152,7 @@ def value(
     value: Annotated[Amount, "in the asset of the loan"],
     document: Hash,
 ) -> Amount:
-    """Say what a piece is worth; returns what it counts for.
+    """Record a valuation of an item of collateral; returns the cover that it provides.
 
     It replaces the valuer's earlier valuation.
     """

@@ -8,40 +8,44 @@ class SecurityError(ContractError):
 
     # fmt: off
     NO_LOAN = (3301, Retry.CHANGE,
-        ("Nothing can stand for a loan of this number.", "List the member's loans, then name one of them."),
+        ("There is no loan with this number that can be secured.",
+         "List the member's loans and choose one of them."),
         ("没有这个编号的贷款可供担保。", "请列出这位社员的贷款后再指定。"))
     NO_GUARANTEE = (3302, Retry.CHANGE,
-        ("The member does not stand for this loan.", "List who stands for the loan."),
+        ("The member is not a guarantor of this loan.", "List the loan's guarantors."),
         ("这位社员未为这笔贷款担保。", "请列出这笔贷款的担保人。"))
     NO_COLLATERAL = (3303, Retry.CHANGE,
-        ("There is no such collateral of this owner.", "List the collateral of the loan."),
+        ("This owner has no such collateral.", "List the loan's collateral."),
         ("这位所有者没有这件担保物。", "请列出这笔贷款的担保物。"))
     STANDING = (3304, Retry.CHANGE,
-        ("The member's standing does not allow this.", "Look at the standing of the member."),
+        ("The member's status does not allow this.", "Check the member's status."),
         ("按这位社员目前的资格，不能办理。", "请查看社员资格。"))
     TOO_MANY = (3305, Retry.CHANGE,
-        ("There are as many already as a limit allows.", "End another one first, or use another loan."),
+        ("The maximum number has already been reached.", "End another one first, or use another loan."),
         ("数量已达上限。", "请先结束其中一项，或换一笔贷款。"))
     TOO_MUCH = (3306, Retry.CHANGE,
-        ("More is promised than the savings allow, or less than is needed.", "Name the amount of the rule."),
+        ("The guarantee is more than the savings allow, or less than is required.",
+         "Use the amount shown in the rule."),
         ("担保额超出存款允许的范围，或低于所需。", "请改用规则所示的金额。"))
     LATE = (3307, Retry.LATER,
-        ("A loan of the guarantor is overdue for more than 30 days.", "Repay what is overdue first."),
+        ("The guarantor has a loan that is more than 30 days overdue.", "Repay what is overdue first."),
         ("担保人自己的贷款逾期超过 30 天。", "请先偿还逾期款项。"))
     RING = (3308, Retry.CHANGE,
-        ("The promise would close a ring of members who stand for one another.",
-         "Let somebody outside the ring stand for the loan."),
+        ("The guarantee would create a circle of members who guarantee one another's loans.",
+         "Ask a member outside that circle to guarantee the loan."),
         ("这样会形成互保圈。", "请由圈外社员担保。"))
     STATE = (3309, Retry.CHANGE,
-        ("It is not at the step that this needs.", "Look at the loan's guarantees and collateral."),
+        ("This cannot be done at the current stage.", "Check the loan's guarantees and collateral."),
         ("当前步骤不允许这样办理。", "请查看这笔贷款的担保人和担保物。"))
     TERMS = (3310, Retry.CHANGE,
-        ("The terms do not fit the loan or contradict themselves.", "Correct what the rule names."),
+        ("The terms do not match the loan, or are inconsistent.", "Correct the value shown in the rule."),
         ("条款与贷款不符或自相矛盾。", "请更正规则所指之处。"))
     COVER = (3311, Retry.CHANGE,
-        ("Less would stand for the loan than it needs.", "Take back less."),
+        ("The loan's guarantees and collateral would fall below what is required.",
+         "Release a smaller amount."),
         ("贷款的担保将低于所需。", "请减少取回的数额。"))
     PRICE = (3312, Retry.LATER,
-        ("The price is above what was named.", "Wait until it has fallen, or name more."),
+        ("The price is above the maximum that was given.",
+         "Wait until the price has fallen, or raise the maximum."),
         ("价格高于所报上限。", "请等价格下降，或提高上限。"))
     # fmt: on

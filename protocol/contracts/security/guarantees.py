@@ -58,7 +58,7 @@ from protocol.vm.view import View
 def offer_guarantee(
     ctx: Context, owner: Address, loan: LoanId, account: AccountId, amount: Positive
 ) -> Amount:
-    """Offer to stand for a loan with a part of one's savings; returns the amount.
+    """Offer to guarantee a loan with part of one's own savings; returns the amount.
 
     Rules: 1. an active member, not the borrower, once for a loan. 2. as many as the loan takes, and as the
         co-op lets a member give. 3. all that a member promises is at most its part of what he saves. 4. no
@@ -91,7 +91,7 @@ def offer_guarantee(
 
 @method(ID, 4, Owner("owner"), gas=60, pause_seconds_max=0, zh="撤回对{loan}的担保")
 def withdraw_guarantee(ctx: Context, owner: Address, loan: LoanId) -> Amount:
-    """Take an offer back unless the loan is disbursed; returns what is free.
+    """Withdraw a guarantee offer, unless the loan is disbursed; returns the amount released.
 
     An offer made later, which was not needed, can be taken back as well.
     """
@@ -101,7 +101,7 @@ def withdraw_guarantee(ctx: Context, owner: Address, loan: LoanId) -> Amount:
 
 @method(ID, 5, Owner("owner"), gas=60, zh="谢绝{guarantor}为{loan}担保")
 def decline_guarantee(ctx: Context, owner: Address, loan: LoanId, guarantor: MemberId) -> Amount:
-    """Do without an offer, as the borrower; returns what is free."""
+    """Decline a guarantee offer, as the borrower; returns the amount released."""
     case = get_case(ctx.view, loan)
     if find_by_account(ctx.view, owner) != case.borrower:
         fail(SecurityError.STANDING, "security.borrower", case.borrower, owner)
@@ -120,7 +120,7 @@ def _end_offer(ctx: Context, loan: int, guarantor: int) -> int:
 def substitute(
     ctx: Context, owner: Address, loan: LoanId, by: Annotated[MemberId, "who has offered as much"]
 ) -> Amount:
-    """Let another member stand in one's place; returns what he holds.
+    """Transfer one's own guarantee to another member; returns the amount that they guarantee.
 
     Rules: 1. he has offered at least as much, which is his consent. 2. what he offered beyond it is free.
         3. from version 2 on, the old guarantor keeps his claim to what he has paid.

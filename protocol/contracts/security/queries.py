@@ -55,13 +55,13 @@ class PieceAnswer(Record):
 
 @query(ID)
 def query_case(ctx: QueryContext, loan: LoanId) -> Case | None:
-    """Return the file of a loan."""
+    """Return the security record of a loan."""
     return CASES.get(ctx.view, CASES.key(loan))
 
 
 @query(ID)
 def query_cover(ctx: QueryContext, loan: LoanId) -> Amount:
-    """Return what stands for a loan, in its asset."""
+    """Return the value of a loan's guarantees and collateral, in the loan's asset."""
     if CASES.get(ctx.view, CASES.key(loan)) is None:
         return 0
     cover = compute_cover(ctx.view, loan, get_case(ctx.view, loan), ctx.day, get_next_version(ctx.view))
@@ -72,7 +72,7 @@ def query_cover(ctx: QueryContext, loan: LoanId) -> Amount:
 def query_guarantees(
     ctx: QueryContext, loan: LoanId
 ) -> Annotated[tuple[GuarantorAnswer, ...], AtMost(GUARANTEES_MAX)]:
-    """List who stands for a loan."""
+    """List the guarantors of a loan."""
     return tuple(
         [GuarantorAnswer(guarantor, record) for guarantor, record in list_guarantees(ctx.view, loan)]
     )
@@ -80,7 +80,7 @@ def query_guarantees(
 
 @query(ID)
 def query_given(ctx: QueryContext, member: MemberId) -> Annotated[tuple[GivenAnswer, ...], AtMost(LOANS_MAX)]:
-    """List what a member stands for."""
+    """List the guarantees that a member has given."""
     return tuple([GivenAnswer(loan, record) for loan, record in list_given(ctx.view, member)])
 
 
@@ -88,7 +88,7 @@ def query_given(ctx: QueryContext, member: MemberId) -> Annotated[tuple[GivenAns
 def query_collateral(
     ctx: QueryContext, loan: LoanId
 ) -> Annotated[tuple[PieceAnswer, ...], AtMost(COLLATERAL_MAX)]:
-    """List what is pledged for a loan, and its price when it is for sale."""
+    """List a loan's collateral, with the price of any item that is for sale."""
     pieces = list_collateral(ctx.view, loan)
     return tuple([PieceAnswer(piece, record, find_price(record, int(ctx.time))) for piece, record in pieces])
 

@@ -8,38 +8,40 @@ class SharesError(ContractError):
 
     # fmt: off
     UNKNOWN_CLASS = (2301, Retry.CHANGE,
-        ("There is no such class of shares.", "List the classes, then name one of them."),
+        ("There is no such share class.", "List the share classes and choose one of them."),
         ("没有这类股金。", "请列出类别后再指定。"))
     MAX_HOLDING = (2302, Retry.CHANGE,
-        ("A member may not hold so many shares.", "Buy fewer."),
+        ("A member may not hold that many shares.", "Buy fewer shares."),
         ("社员不可持有这么多股金。", "请减少购买数量。"))
     STANDING = (2303, Retry.CHANGE,
-        ("The member's standing does not allow this.", "Look at the standing of the member."),
+        ("The member's status does not allow this.", "Check the member's status."),
         ("按这位社员目前的资格，不能办理。", "请查看社员资格。"))
     TOO_FEW = (2304, Retry.CHANGE,
-        ("The member has not so many shares free.", "Name fewer, or free pledged ones first."),
+        ("The member does not have that many shares available.",
+         "Specify fewer shares, or release pledged shares first."),
         ("这位社员没有这么多可用股金。", "请减少数量，或先解除质押。"))
     BELOW_MINIMUM = (2305, Retry.CHANGE,
-        ("A member keeps the minimum of shares.", "Redeem fewer, or leave the co-operative first."),
+        ("A member must keep the minimum number of shares.",
+         "Redeem fewer shares, or leave the co-operative first."),
         ("社员须留足最低股数。", "请减少退股数量，或先申请退社。"))
     TOO_SOON = (2306, Retry.LATER,
-        ("The shares were bought too recently.", "Wait until the day that the rule names."),
+        ("The shares were bought too recently.", "Wait until the date shown in the rule."),
         ("股金购入时间过短。", "请等到规则所定的日期。"))
     NOTHING = (2307, Retry.NEVER,
         ("There is nothing to take back.", "Nothing."),
         ("没有可取回的金额。", "无需操作。"))
     YEARLY_CAP = (2308, Retry.LATER,
-        ("This year's redemptions have reached their cap.", "Wait for the next year; the queue is kept."),
+        ("This year's redemptions have reached their cap.", "Wait until next year; the queue is kept."),
         ("今年的退股已达上限。", "请等到明年；队列保留。"))
     SOLVENCY = (2309, Retry.LATER,
-        ("The co-operative would not be solvent enough after it.",
-         "Wait; the queue is paid when there is enough."),
+        ("This would leave the co-operative's solvency too low.",
+         "Wait: queued requests are paid when there are enough funds."),
         ("现在退股会影响本社兑付，须等待。", "请等待；资金充足时按队列支付。"))
     NO_REQUEST = (2310, Retry.NEVER,
-        ("No such request waits.", "List the requests of the member."),
+        ("No such request is pending.", "List the member's requests."),
         ("这项申请不在等待之列。", "请列出这位社员的申请。"))
     NO_PLEDGE = (2311, Retry.CHANGE,
-        ("The keeper holds no such pledge.", "Name at most what is pledged to the keeper."),
+        ("The pledgee holds no such pledge.", "Specify no more than is pledged to the pledgee."),
         ("质权人没有这笔质押。", "请不要超过已质押数量。"))
     TERMS = (2312, Retry.CHANGE,
         ("The minimum is above the maximum.", "Correct one of the two."),

@@ -93,7 +93,7 @@ def create_class(ctx: Context, new: Inline[NewClass]) -> ClassId:
 
 @method(ID, 2, GOV, gas=20, zh="修改{class}：每位社员持有{minimum}至{maximum}股")
 def set_terms(ctx: Context, class_: ClassId, terms: Inline[Terms]) -> bool:
-    """Change limits of a class; asset and par stay."""
+    """Change the limits of a share class; its asset and par value stay the same."""
     row = get_class(ctx.view, class_)
     _check_terms(terms)
     CLASSES.put(ctx.view, CLASSES.key(class_), replace(row, terms=terms))
@@ -107,7 +107,7 @@ def _check_terms(terms: Terms) -> None:
 
 @method(ID, 3, Owner("from"), gas=40, zh="用可用余额入股{shares}股（{class}）")
 def buy(ctx: Context, from_: Address, class_: ClassId, shares: SomeShares) -> Shares:
-    """Pay shares from the free balance; returns how many the member holds."""
+    """Buy shares from the current account; returns how many the member holds."""
     view = ctx.view
     member, record, row, holding = _find(view, from_, class_)
     _check_buyer(record, row, holding, shares)
@@ -121,7 +121,7 @@ def buy(ctx: Context, from_: Address, class_: ClassId, shares: SomeShares) -> Sh
 
 @method(ID, 4, Owner("from"), gas=40, zh="从可用余额分期缴纳股金{amount}（{class}）")
 def pay_instalment(ctx: Context, from_: Address, class_: ClassId, amount: Positive) -> Shares:
-    """Pay towards shares; returns how many became whole."""
+    """Pay an instalment towards shares; returns how many became fully paid."""
     view = ctx.view
     member, record, row, holding = _find(view, from_, class_)
     _check_buyer(record, row, holding, -(-(holding.instalment + amount) // row.par))
@@ -172,7 +172,7 @@ def _add_instalment(
 
 @method(ID, 5, Owner("from"), gas=40, zh="取回不满一股的股金（{class}）")
 def return_instalment(ctx: Context, from_: Address, class_: ClassId) -> Amount:
-    """Take back what was paid towards a share; returns the amount."""
+    """Refund the instalments paid towards a share; returns the amount."""
     view = ctx.view
     member, _, row, holding = _find(view, from_, class_)
     amount = holding.instalment
@@ -231,7 +231,7 @@ def _add(
 
 @method(ID, 6, Owner("from"), gas=40, zh="把{shares}股质押给{keeper}（{class}）")
 def pledge(ctx: Context, from_: Address, class_: ClassId, shares: SomeShares, keeper: Address) -> Shares:
-    """Bind shares until a keeper frees them; returns how many are pledged to it."""
+    """Pledge shares to a pledgee until it releases them; returns how many are pledged to it."""
     view = ctx.view
     member, _, _, holding = _find(view, from_, class_)
     if not auth.is_open(view, keeper):
@@ -252,7 +252,7 @@ def pledge(ctx: Context, from_: Address, class_: ClassId, shares: SomeShares, ke
 def release_pledge(
     ctx: Context, keeper: Address, member: MemberId, class_: ClassId, shares: SomeShares
 ) -> Shares:
-    """Free pledged shares; returns how many stay pledged."""
+    """Release pledged shares; returns how many remain pledged."""
     view = ctx.view
     key = PLEDGES.key(member, class_, keeper)
     old = PLEDGES.get(view, key)

@@ -115,14 +115,14 @@ def query_class(ctx: QueryContext, class_: ClassId) -> ClassAnswer | None:
 
 @query(ID)
 def query_classes(ctx: QueryContext, after: After[ClassId]) -> Page[ClassAnswer]:
-    """List the classes."""
+    """List the share classes."""
     page = CLASSES.page_rows(ctx.view, after=() if after is None else (after,))
     return tuple([ClassAnswer(class_, row) for (class_,), row in page])
 
 
 @query(ID)
 def query_price(ctx: QueryContext, class_: ClassId) -> Amount | None:
-    """Return what a share would be redeemed at."""
+    """Return the redemption price of a share."""
     row = CLASSES.get(ctx.view, CLASSES.key(class_))
     return None if row is None else compute_price(ctx.view, row).compute_worth(1)
 
@@ -136,14 +136,14 @@ def query_holdings(ctx: QueryContext, member: MemberId, after: After[ClassId]) -
 
 @query(ID)
 def query_requests(ctx: QueryContext, member: MemberId, after: After[RequestKey]) -> Page[RequestAnswer]:
-    """List what a member waits to redeem."""
+    """List a member's pending redemption requests."""
     page = REQUESTS.page(ctx.view, BY_MEMBER, member, after=(after.class_, after.request) if after else ())
     return tuple([RequestAnswer(class_, request, row) for (class_, request), row in page])
 
 
 @query(ID)
 def query_position(ctx: QueryContext, class_: ClassId, request: Uint48) -> Position | None:
-    """Return what stands ahead of a request."""
+    """Return a redemption request's position in the queue."""
     own = REQUESTS.key(class_, request)
     if REQUESTS.get(ctx.view, own) is None:
         return None
@@ -164,7 +164,7 @@ def query_pledges(ctx: QueryContext, member: MemberId, after: After[PledgeKey]) 
 
 @query(ID)
 def query_exit_plan(ctx: QueryContext, member: MemberId, after: After[ExitKey]) -> Page[ExitStep]:
-    """List what keeps a member from leaving, in the order in which it is settled."""
+    """List the obligations that prevent a member from leaving, in order of settlement."""
     last = (after.step, after.of) if after else (0, 0)
     plan = (found for found in _walk_exit_plan(ctx.view, member) if (found.step, found.of) > last)
     return tuple(islice(plan, QUERY_ITEMS_MAX))
@@ -193,5 +193,5 @@ def _walk_exit_plan(view: View, member: int) -> Iterator[ExitStep]:
 
 @query(ID)
 def query_year(ctx: QueryContext, class_: ClassId, year: Uint16) -> Year | None:
-    """Return what a calendar year has redeemed."""
+    """Return the redemptions of a calendar year."""
     return YEARS.get(ctx.view, YEARS.key(class_, year))

@@ -101,7 +101,7 @@ class Price(NamedTuple):
 
 @method(ID, 8, Owner("from"), gas=40, zh="申请退股{shares}股（{class}）")
 def request(ctx: Context, from_: Address, class_: ClassId, shares: SomeShares) -> Uint48:
-    """Ask to redeem shares; returns the number of the request."""
+    """Request the redemption of shares; returns the request number."""
     view, day = ctx.view, ctx.environment.day
     member, record = get_by_account(view, from_)
     row, holding = get_class(view, class_), get_holding(view, member, class_)
@@ -130,7 +130,7 @@ def request(ctx: Context, from_: Address, class_: ClassId, shares: SomeShares) -
 
 @method(ID, 9, Owner("from"), gas=40, zh="撤回{request}号退股申请（{class}）")
 def cancel_request(ctx: Context, from_: Address, class_: ClassId, request: Uint48) -> Shares:
-    """Leave the queue; returns the shares that are free again."""
+    """Cancel a redemption request; returns the number of shares released."""
     view = ctx.view
     member, _ = get_by_account(view, from_)
     key = REQUESTS.key(class_, request)
@@ -149,7 +149,7 @@ def redeem(
     class_: ClassId,
     items: Annotated[int, Integer("requests", 1, REDEEM_ITEMS_MAX), "most that are looked at"],
 ) -> Amount:
-    """Pay requests in their order within cap and solvency; returns the shares redeemed. For anybody.
+    """Pay requests in order, within cap and solvency limits; returns shares redeemed. Open to all.
 
     Rules: 1. the first request is paid as far as the limits allow before the second is looked at. 2. when
         not one share can be paid, the call fails with the limit that forbids it. Anybody may call it.
@@ -164,7 +164,7 @@ def redeem(
 
 @method(ID, 13, System("sched:shares"), gas=100, zh="办理今天的退股（{class}）")
 def redeem_daily(ctx: Context, class_: ClassId) -> Amount:
-    """Pay what the limits allow, once a day while anybody waits; returns the shares redeemed."""
+    """Pay queued requests once a day, as far as the limits allow; returns the shares redeemed."""
     view = ctx.view
     QUEUE_JOBS.delete(view, QUEUE_JOBS.key(class_))
     total, _ = _redeem_waiting(ctx, class_, DAILY_ITEMS)
@@ -277,7 +277,7 @@ def _pay(ctx: Context, member: int, number: int, share: ShareClass, price: Price
 
 @method(ID, 14, GOV, gas=200, zh="立即退还{member}的全部股金，不用排队")
 def redeem_all(ctx: Context, member: MemberId) -> Shares:
-    """Pay all shares of a member at once, ahead of the queue and its cap; returns how many."""
+    """Redeem all of a member's shares at once, bypassing the queue and its cap; returns how many."""
     view = ctx.view
     waiting = [key for key, _ in REQUESTS.page(view, BY_MEMBER, member)]
     total = 0
@@ -319,7 +319,7 @@ def _find_payee(view: View, member: int, record: Member, asset: int) -> bytes:
 
 @method(ID, 12, Owner("from"), gas=40, zh="领取还没到账的{asset}退股款")
 def claim(ctx: Context, from_: Address, asset: AssetId) -> Amount:
-    """Take what could not be credited when shares were redeemed; returns the amount."""
+    """Collect redemption proceeds that could not be credited at the time; returns the amount."""
     view = ctx.view
     member, _ = get_by_account(view, from_)
     payable = account_key(ADDRESS_OF, Chart.DUE_TO_MEMBERS, asset, member)
@@ -334,7 +334,7 @@ def claim(ctx: Context, from_: Address, asset: AssetId) -> Amount:
 
 @method(ID, 11, Owner("from"), gas=40, zh="取回申请入社时缴的股金（{class}）")
 def refund(ctx: Context, from_: Address, class_: ClassId) -> Amount:
-    """Take share capital back as an applicant; returns the amount."""
+    """Refund one's own share capital, as an applicant; returns the amount."""
     view = ctx.view
     member, record = get_by_account(view, from_)
     share, holding = get_class(view, class_), get_holding(view, member, class_)

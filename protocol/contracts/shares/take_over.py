@@ -41,7 +41,7 @@ def take_over(
     instalment: Annotated[Amount, "paid towards the next share; class 2040"],
     since: Annotated[Day, "of the newest purchase"],
 ) -> Shares:
-    """Bring in what a member holds of a class, whatever its least and most; returns the shares."""
+    """Import a member's shares of a class, ignoring its minimum and maximum; returns the shares."""
     view = ctx.view
     book, record, row = get_open_book(view), get_old_member(view, member), get_class(view, class_)
     check_past(book, since)

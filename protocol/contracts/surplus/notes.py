@@ -59,7 +59,7 @@ def note(
     year: Year,
     points: Annotated[tuple[MemberPoints, ...], AtMost(NOTES_MAX, 1)],
 ) -> Uint16:
-    """Set the points of members for a year that is not declared; returns how many have changed.
+    """Record members' patronage for a year not yet declared; returns how many records changed.
 
     *Rule*: a plan that counts them must be made again afterwards.
     """

@@ -97,7 +97,7 @@ def pay(
     rows: Rows,
     proof: Annotated[tuple[Hash, ...], AtMost(PROOF_HASHES_MAX), "their salt, then their path to the root"],
 ) -> Uint8:
-    """Pay a part of a declared list, once, in any order; returns its number of rows. For anybody."""
+    """Pay one part of a declared allocation, once, in any order; returns its size. Open to all."""
     view, row = ctx.view, get_plan(ctx.view, plan)
     if row.summary is None or row.state < PlanState.DECLARED:
         fail(SurplusError.NOT_READY, "surplus.state", PlanState.DECLARED, row.state)
@@ -165,7 +165,7 @@ def _open_free_balance(view: View, member: Member, asset: int) -> bytes:
 
 @method(ID, 7, Owner("from"), gas=40, zh="选择今后的盈余返还转入{where}")
 def choose(ctx: Context, from_: Address, destination: Inline[Destination]) -> bool:
-    """Say what one's surplus is paid into, for all years to come."""
+    """Choose where one's own surplus is paid, for all future years."""
     view, number = ctx.view, destination.number
     member, _ = get_by_account(view, from_)
     if destination.where == Where.SAVINGS:
@@ -186,14 +186,14 @@ def choose(ctx: Context, from_: Address, destination: Inline[Destination]) -> bo
 
 @method(ID, 8, Owner("from"), gas=40, pause_seconds_max=0, zh="把待领的盈余返还领到可用余额")
 def claim(ctx: Context, from_: Address, asset: AssetId) -> Amount:
-    """Fetch into the free balance all that waits; returns the amount."""
+    """Collect all unclaimed surplus into the current account; returns the amount."""
     target = account_key(from_, Chart.FREE_BALANCE, asset)
     return _settle_claims(ctx, _list_claims(ctx.view, from_, asset), target, PostingCode.SURPLUS_CLAIMED)
 
 
 @method(ID, 9, Signed(), GOV, gas=40, zh="按规则转出{member}逾期未领的盈余返还")
 def lapse(ctx: Context, member: MemberId, asset: AssetId) -> Amount:
-    """Hand on, as the rules say, what a member has not fetched in time; returns the amount. For anybody."""
+    """Forfeit surplus not collected in time, as the rules direct; returns the amount. Open to all."""
     view, today = ctx.view, ctx.environment.day
     rules, claims = get_rules(view, asset), _list_claims(view, get_member(view, member).account, asset)
     ends = [add_months(row.day, rules.wait_months) for _, row in claims]
@@ -240,7 +240,7 @@ def begin_paying(ctx: Context, plan: int, asset: int) -> None:
 
 @method(ID, 10, System("sched:surplus"), gas=40, pause_seconds_max=0, zh="结束发放{plan}期间的免费计算量")
 def end_free_gas(ctx: Context, plan: PlanId) -> bool:
-    """Give gas its price again, by the chain itself; parts can still be paid."""
+    """End the period of free gas, run by the chain; the remaining parts can still be paid."""
     view = ctx.view
     row = FREE_GAS.get(view, FREE_GAS.key())
     if row is None or row.plan != plan:

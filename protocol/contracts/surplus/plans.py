@@ -85,7 +85,7 @@ class Confirmed(EventRecord):
 
 @method(ID, 1, GOV, gas=40, zh="规定盈余分配的规则，先提取：{reserves}")
 def set_rules(ctx: Context, asset: AssetId, rules: Inline[Rules]) -> bool:
-    """Set the reserves and the limits that every plan in a currency must keep."""
+    """Set the reserves and limits that every distribution plan in a currency must observe."""
     view = ctx.view
     _check_funds(view, asset, [reserve.fund for reserve in rules.reserves])
     _check_funds(view, asset, [rules.then.fund])
@@ -116,7 +116,7 @@ def _check_asset(asset: int, other: int) -> None:
 
 @method(ID, 3, *BY_BOARD, gas=200, zh="制定{year}年的盈余分配方案：{lines}")
 def plan(ctx: Context, terms: Inline[Terms]) -> PlanId:
-    """Keep a plan for the newest closed year, so that validators compute its list; returns its number."""
+    """Submit a plan for the last closed year, for validators to compute; returns its number."""
     view = ctx.view
     if not has_business_years(ctx):
         fail(Code.NOT_YET, "surplus.version", YEARS_VERSION, "treasury")
@@ -207,7 +207,7 @@ def confirm(
     plan: PlanId,
     summary: Inline[Summary],
 ) -> Annotated[Uint8, PlanState]:
-    """Say as a validator what the list of a plan is; returns the state of the plan.
+    """Confirm a distribution plan's allocation, as a validator; returns the plan's state.
 
     Rules: 1. the first list that more than half of the validators have said is the plan's, for good. 2. a
         validator may correct itself, and is heard afterwards too, so that one who differs is known.
@@ -253,7 +253,7 @@ def _check_sums(terms: Terms, summary: Summary) -> None:
 def declare(
     ctx: Context, plan: PlanId, kept: Annotated[ClassId, "of the shares that are kept; 0: none are"]
 ) -> Amount:
-    """Book a confirmed plan, all of it or nothing, so that its list is paid; returns what members get.
+    """Post a confirmed plan atomically, so that its allocation is paid; returns the members' total.
 
     Rules: 1. the rules are those of today, and so is what earlier years have left. 2. one plan a year.
     """

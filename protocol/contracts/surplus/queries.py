@@ -68,7 +68,7 @@ def query_rules(ctx: QueryContext, asset: AssetId) -> Rules:
 
 @query(ID)
 def query_measures(ctx: QueryContext) -> Annotated[tuple[MeasureName, ...], AtMost(MEASURES_MAX)]:
-    """List the names under which points are noted."""
+    """List the measures under which patronage is recorded."""
     return tuple([MEASURES.parts(key)[0] for key, _ in MEASURES.scan(ctx.view)])
 
 
@@ -76,28 +76,28 @@ def query_measures(ctx: QueryContext) -> Annotated[tuple[MeasureName, ...], AtMo
 def query_noted(
     ctx: QueryContext, measure: MeasureName, year: Year, after: After[MemberId]
 ) -> Page[MemberPoints]:
-    """List the points of a measure and year, by member."""
+    """List the patronage for a measure and year, by member."""
     found = (one for one in scan_noted(ctx.view, measure, year, after or 0) if one[0] != after)
     return tuple([MemberPoints(member, points) for member, points in islice(found, QUERY_ITEMS_MAX)])
 
 
 @query(ID)
 def query_points(ctx: QueryContext, member: MemberId, measure: MeasureName, year: Year) -> MemberPoints:
-    """Return what is noted of one member."""
+    """Return the recorded patronage of one member."""
     found = dict(islice(scan_noted(ctx.view, measure, year, member), 1))
     return MemberPoints(member, found.get(member))
 
 
 @query(ID)
 def query_plan(ctx: QueryContext, plan: PlanId) -> PlanAnswer | None:
-    """Return a plan with the root and sums of its list."""
+    """Return a distribution plan with the root and totals of its allocation."""
     row = PLANS.get(ctx.view, PLANS.key(plan))
     return None if row is None else PlanAnswer(plan, row, find_changed(ctx.view, plan, row) is not None)
 
 
 @query(ID)
 def query_plans(ctx: QueryContext, asset: AssetId, year: Year, after: After[PlanId]) -> Page[PlanId]:
-    """List the plans of a year, oldest first."""
+    """List the distribution plans of a year, oldest first."""
     keys = PLANS.page_keys(ctx.view, PLANS_OF_YEAR, asset, year, after=() if after is None else (after,))
     return tuple([plan for (plan,) in keys])
 
@@ -113,25 +113,25 @@ def query_confirmations(ctx: QueryContext, plan: PlanId) -> Page[Said]:
 
 @query(ID)
 def query_declaration(ctx: QueryContext, asset: AssetId, year: Year) -> Declaration | None:
-    """Return the plan that was declared for a year, with the way of its money."""
+    """Return the distribution plan declared for a year, and how its money was applied."""
     return DECLARATIONS.get(ctx.view, DECLARATIONS.key(year, asset))
 
 
 @query(ID)
 def query_paid_parts(ctx: QueryContext, plan: PlanId, after: After[PartNumber]) -> Page[PartNumber]:
-    """List the parts of a plan that are paid."""
+    """List the parts of a distribution plan that have been paid."""
     page = PAID_PARTS.page_rows(ctx.view, plan, after=() if after is None else (after,))
     return tuple([part for (_, part), _ in page])
 
 
 @query(ID)
 def query_destination(ctx: QueryContext, member: MemberId) -> Destination:
-    """Return what a member's surplus is paid into."""
+    """Return where a member's surplus is paid."""
     return DESTINATIONS.get(ctx.view, DESTINATIONS.key(member)) or Destination()
 
 
 @query(ID)
 def query_claims(ctx: QueryContext, address: Address) -> Page[ClaimAnswer]:
-    """List what waits for an account."""
+    """List the unclaimed surplus of an account."""
     page = CLAIMS.page_rows(ctx.view, address)
     return tuple([ClaimAnswer(asset, plan, row) for (_, asset, plan), row in page])

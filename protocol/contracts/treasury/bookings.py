@@ -105,7 +105,7 @@ class BookingTurned(EventRecord):
 
 @method(ID, 21, Signed(), gas=60, zh="申请记账{amount}：借方{debit}，贷方{credit}")
 def book(ctx: Context, entry: Inline[Entry]) -> BookingId:
-    """Ask for a booking between general accounts, or to a free balance, as a treasurer; returns its number.
+    """Request a journal entry (general ledger or current account), as treasurer; returns its number.
 
     *Rule*: a free balance is debited at its holder's request alone, who needs no office for it.
     """
@@ -126,7 +126,7 @@ def book(ctx: Context, entry: Inline[Entry]) -> BookingId:
 
 @method(ID, 22, *BY_ANYBODY, gas=60, zh="同意{booking}号记账申请")
 def approve_booking(ctx: Context, booking: BookingId) -> State:
-    """Approve a booking, by the tiers of payments; the last approval posts it unless it has a delay.
+    """Approve a journal entry under the payment tiers; the last approval posts it unless delayed.
 
     Rules: 1. neither who asked nor who is paid approves, and nobody twice. 2. gov's approval is enough, and
         it alone debits reserves or surplus.
@@ -157,7 +157,7 @@ def approve_booking(ctx: Context, booking: BookingId) -> State:
 
 @method(ID, 23, *BY_ANYBODY, gas=40, pause_seconds_max=0, zh="终止{booking}号记账申请")
 def reject_booking(ctx: Context, booking: BookingId) -> State:
-    """Refuse a booking, or take one's own request back; returns the state."""
+    """Reject a journal entry, or withdraw one's own request; returns the state."""
     row = _get_booking(ctx.view, booking)
     if not row.is_open:
         fail(TreasuryError.STATE, "treasury.reject", PaymentState.APPROVED, row.state)
@@ -168,7 +168,7 @@ def reject_booking(ctx: Context, booking: BookingId) -> State:
 
 @method(ID, 24, *BY_ANYBODY, System("sched:treasury"), gas=40, zh="把已批准的{booking}号记账申请入账")
 def post_booking(ctx: Context, booking: BookingId) -> State:
-    """Post an approved booking whose delay is over, as the chain does; returns the state. For anybody."""
+    """Post an approved journal entry once it is due, as the chain does; returns state. Open to all."""
     row, now = _get_booking(ctx.view, booking), int(ctx.environment.time)
     if row.state != PaymentState.APPROVED:
         return row.state
@@ -242,13 +242,13 @@ class BookingAnswer(Record):
 
 @query(ID)
 def query_booking(ctx: QueryContext, booking: BookingId) -> BookingAnswer | None:
-    """Return a booking."""
+    """Return a journal entry."""
     row = BOOKINGS.get(ctx.view, BOOKINGS.key(booking))
     return None if row is None else BookingAnswer(booking, row)
 
 
 @query(ID)
 def query_bookings(ctx: QueryContext, after: After[BookingId]) -> Page[BookingAnswer]:
-    """List the bookings that wait for approval, or for their time; oldest first."""
+    """List the journal entries awaiting approval or the end of their delay, oldest first."""
     page = BOOKINGS.page(ctx.view, OPEN_BOOKINGS, after=() if after is None else (after,))
     return tuple([BookingAnswer(booking, row) for (booking,), row in page])

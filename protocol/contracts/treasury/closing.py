@@ -54,7 +54,7 @@ CLOSING_WAIT_SECONDS: Final = 600
 
 @method(ID, 15, *BY_BOARD, gas=400, zh="结清{year}年的账目")
 def close_year(ctx: Context, asset: AssetId, year: Year) -> Balance:
-    """Close the income and cost of a business year into the surplus; returns the result.
+    """Close a business year's income and expenses to the surplus; returns the net result.
 
     Rules: 1. the year is over. 2. years close in their order, once; one without income or cost may be left
         out. 3. what is found afterwards belongs to the running year.
@@ -105,7 +105,7 @@ def _find_oldest_open(view: View, asset: int, year: int) -> int:
 
 @method(ID, 25, GOV, gas=20, zh="规定会计年度从{month}月开始")
 def set_year_month(ctx: Context, month: MonthOfYear) -> bool:
-    """Set the month with which business years begin, while nothing is booked by its year."""
+    """Set the first month of the business year; possible until entries are posted by business year."""
     view = ctx.view
     if any(YEARS.scan(view)) or any(LATE.scan(view)) or any(RELEASED.scan(view)):
         fail(TreasuryError.TERMS, "treasury.year_month", get_calendar(view).first_month, month)
@@ -142,7 +142,7 @@ class YearAnswer(Record):
 
 @query(ID)
 def query_years(ctx: QueryContext, asset: AssetId) -> YearsAnswer:
-    """Return which business year runs, which is closed, and which is to be closed."""
+    """Return the current business year, the last one closed and the next one to close."""
     view, calendar = ctx.view, get_calendar(ctx.view)
     running, closed = calendar.compute_year(ctx.day), find_newest_closed(view, asset)
     to_close = _find_oldest_open(view, asset, running - 1) if max(closed, 1969) < running - 1 else None
@@ -152,7 +152,7 @@ def query_years(ctx: QueryContext, asset: AssetId) -> YearsAnswer:
 
 @query(ID)
 def query_year(ctx: QueryContext, asset: AssetId, year: Year) -> YearAnswer:
-    """Return the figures of a business year by class; closing it changes none of them."""
+    """Return a business year's figures by general ledger account; closing does not change them."""
     view, calendar = ctx.view, get_calendar(ctx.view)
     results, closed = list_results(view, asset, year, year), YEARS.get(view, YEARS.key(asset, year))
     classes = [

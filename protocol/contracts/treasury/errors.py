@@ -8,69 +8,73 @@ class TreasuryError(ContractError):
 
     # fmt: off
     UNKNOWN_FUND = (2001, Retry.CHANGE,
-        ("There is no such fund.", "List the funds, then name one of them."),
+        ("There is no such fund.", "List the funds and choose one of them."),
         ("没有这项专项资金。", "请列出专项资金后再指定。"))
     UNKNOWN_LINE = (2002, Retry.CHANGE,
-        ("There is no such budget line.", "List the lines of the fund, then name one of them."),
+        ("There is no such budget line.", "List the fund's budget lines and choose one of them."),
         ("没有这个预算项目。", "请列出专项资金的预算项目后再指定。"))
     UNKNOWN_PAYMENT = (2003, Retry.CHANGE,
         ("There is no such payment.", "Check its number."),
         ("没有这笔付款。", "请检查编号。"))
     UNKNOWN_STREAM = (2004, Retry.CHANGE,
-        ("There is no such stream.", "Check its number."),
+        ("There is no such payment stream.", "Check its number."),
         ("没有这项持续付款。", "请检查编号。"))
     ALLOTMENT = (2005, Retry.CHANGE,
-        ("The lines would be allotted more than the fund has.",
-         "Fill the fund first, allot less, or let a vote allow a deficit."),
+        ("The budget lines would be allotted more than the fund holds.",
+         "Top up the fund first, allot less, or allow a deficit by a vote."),
         ("预算项目总额将超过专项资金所有。", "请先充实专项资金、减少额度，或由表决允许赤字。"))
     BUDGET = (2006, Retry.CHANGE,
-        ("The budget line has not so much left.", "Ask for less, or let the board change the line."),
+        ("The budget line does not have that much left.",
+         "Request a smaller amount, or ask the board to change the budget line."),
         ("这个预算项目余额不足。", "请减少金额，或由理事会调整预算。"))
     SECOND_PERSON = (2007, Retry.CHANGE,
-        ("Somebody else must approve: not who asks, who is paid, or who has approved.",
-         "Let another treasurer approve."),
+        ("Another person must approve this: not the requester, the payee or anyone who has already approved "
+         "it.",
+         "Ask another treasurer to approve it."),
         ("须由他人批准：申请人、收款人和已批准者除外。", "请由另一位财务审批人批准。"))
     STATE = (2008, Retry.CHANGE,
-        ("The payment or stream is not in the state that this takes.",
-         "Look at its state, then take a step that fits it."),
+        ("The status of the payment or payment stream does not allow this.",
+         "Check its status, then choose an action that it allows."),
         ("付款或持续付款的状态不允许这样办理。", "请查看状态后选择合适的步骤。"))
     TOO_EARLY = (2009, Retry.LATER,
-        ("The time for this has not come.", "Wait until the time that the rule names."),
+        ("It is too early to do this.", "Wait until the time shown in the rule."),
         ("时间未到。", "请等到规则所定的时间。"))
     NO_SURPLUS = (2010, Retry.CHANGE,
-        ("There is not so much surplus.", "Take less, or let a vote allow a deficit."),
+        ("There is not enough surplus.", "Use a smaller amount, or allow a deficit by a vote."),
         ("盈余不足。", "请减少金额，或由表决允许赤字。"))
     RESTRICTED = (2011, Retry.CHANGE,
-        ("A restricted fund pays its own lines only.", "Use another fund."),
+        ("A restricted fund can only pay for its own budget lines.", "Use another fund."),
         ("限定用途的专项资金只能支付自己的预算项目。", "请使用其他专项资金。"))
     LINE_YEAR = (2012, Retry.CHANGE,
-        ("The budget line is of another year.", "Use a line of this year, or one that carries over."),
+        ("The budget line belongs to another year.",
+         "Use a budget line for this year, or one that carries over."),
         ("这个预算项目属于其他年度。", "请使用本年度或可结转的预算项目。"))
     YEAR_CLOSED = (2013, Retry.NEVER,
-        ("The year is closed already.", "Nothing: its result stands."),
+        ("The year is already closed.", "No action is needed: its result is final."),
         ("这个年度已结账。", "无需操作：结果已定。"))
     NOTHING = (2014, Retry.LATER,
         ("There is nothing to pay.", "Wait until something has been earned."),
         ("没有可支付的金额。", "请等待产生应付款项。"))
     TERMS = (2015, Retry.CHANGE,
-        ("These terms contradict each other.", "Compare them with the limit that the rule names."),
+        ("These terms contradict each other.", "Compare them with the limit shown in the rule."),
         ("条款自相矛盾。", "请对照规则所定的限值。"))
     UNKNOWN_BOOKING = (2016, Retry.CHANGE,
-        ("There is no such booking.", "Check its number."),
+        ("There is no such journal entry.", "Check its number."),
         ("没有这笔记账申请。", "请检查编号。"))
     CLASS = (2017, Retry.CHANGE,
-        ("This account cannot be booked to by hand.",
-         "Name two general accounts, or one and a free balance; the rest moves by its own commands."),
+        ("Manual journal entries cannot be posted to this account.",
+         "Specify two general ledger accounts, or one and a current account; other accounts have their own "
+         "commands."),
         ("这个科目不能手工记账。",
          "请指定两个一般科目，或一个一般科目和一个可用余额；其他科目各有专门的命令。"))
     NOT_OWED = (2018, Retry.CHANGE,
-        ("Not so much is owed on this account.", "Book at most its balance."),
+        ("Less than that is owed on this account.", "Post no more than its balance."),
         ("这个科目没有这么多欠款。", "记账金额不得超过它的余额。"))
     YEAR_ORDER = (2019, Retry.CHANGE,
-        ("An earlier year is still open.", "Close the years in their order, the oldest first."),
+        ("An earlier year is still open.", "Close the years in order, oldest first."),
         ("还有更早的年度没有结账。", "请按顺序结账，从最早的年度开始。"))
     RESERVE = (2020, Retry.CHANGE,
-        ("The indivisible reserve only covers a loss.",
-         "Book from it to class 3050, and at most what closed years have lost."),
+        ("The indivisible reserve can only be used to cover a loss.",
+         "Post from it to general ledger account 3050, and no more than the losses of closed years."),
         ("不可分配公积金只能用于弥补亏损。", "请转入 3050 科目，金额不得超过已结账年度的亏损。"))
     # fmt: on

@@ -101,7 +101,7 @@ def create_fund(ctx: Context, name: Name, purpose: Purpose, asset: AssetId, rest
 
 @method(ID, 2, *BY_BOARD, gas=60, zh="从盈余拨{amount}到{fund}")
 def appropriate(ctx: Context, fund: FundId, amount: Positive, deficit: Deficit) -> Amount:
-    """Move surplus to a fund; returns the amount.
+    """Appropriate surplus to a fund; returns the amount.
 
     Rules, from version 2 on: 1. the board takes from closed years alone. 2. fund 0 is the indivisible reserve
         in the co-op's first currency.
@@ -134,7 +134,7 @@ def open_fund(view: View, fund: int, asset: int) -> bytes:
 
 @method(ID, 3, Owner("from"), gas=40, zh="从可用余额捐{amount}给{fund}")
 def contribute(ctx: Context, from_: Address, fund: FundId, amount: Positive) -> Amount:
-    """Give to a fund from the free balance; returns the amount."""
+    """Contribute to a fund from the current account; returns the amount."""
     row = get_fund(ctx.view, fund)
     source = account_key(from_, Chart.FREE_BALANCE, row.asset)
     leg(ctx, source, reserve_key(fund, row.asset), amount, PostingCode.FUND_GIFT)
@@ -144,7 +144,7 @@ def contribute(ctx: Context, from_: Address, fund: FundId, amount: Positive) -> 
 
 @method(ID, 4, *BY_BOARD, gas=40, zh="从{source}转{amount}到{target}")
 def transfer(ctx: Context, source: FundId, target: FundId, amount: Positive) -> Amount:
-    """Move from an unrestricted fund what its lines do not need; returns the amount."""
+    """Transfer money that an unrestricted fund's budget lines do not need; returns the amount."""
     view = ctx.view
     giver, taker = get_fund(view, source), get_fund(view, target)
     if giver.restricted:
@@ -208,7 +208,7 @@ def allot(
     owner: RoleName,
     deficit: Deficit,
 ) -> LineId:
-    """Make a budget line; returns its number."""
+    """Create a budget line; returns its number."""
     view = ctx.view
     check_deficit(ctx, deficit)
     row = get_fund(view, fund)
@@ -225,7 +225,7 @@ def allot(
 
 @method(ID, 6, *BY_BOARD, gas=40, zh="把{line}改为{amount}")
 def change_line(ctx: Context, line: LineId, amount: Amount, deficit: Deficit) -> Amount:
-    """Change the amount of a budget line; returns it."""
+    """Change the amount of a budget line; returns the new amount."""
     view = ctx.view
     check_deficit(ctx, deficit)
     row = get_line(view, line)
@@ -239,7 +239,7 @@ def change_line(ctx: Context, line: LineId, amount: Amount, deficit: Deficit) ->
 
 @method(ID, 17, *BY_ANYBODY, gas=40, zh="收回{line}往年没用完的钱")
 def lapse(ctx: Context, line: LineId) -> Amount:
-    """Give back what a line of a past year has left, unless it carries over; returns it. For anybody."""
+    """Release the rest of a past year's budget line, unless carried over; returns it. Open to all."""
     view = ctx.view
     row = get_line(view, line)
     this_year = find_year(ctx)
@@ -282,7 +282,7 @@ def fund_balance(view: View, number: int, fund: Fund) -> int:
     zh="规定付款审批：{first}以内一人，{second}以内两人；再多须三人，并等待{delay_seconds}",
 )
 def set_tiers(ctx: Context, asset: AssetId, tiers: Inline[Tiers]) -> bool:
-    """Set who approves how much."""
+    """Set the approval tiers, which determine who approves which amounts."""
     if tiers.first > tiers.second:
         fail(TreasuryError.TERMS, "treasury.tiers", tiers.second, tiers.first)
     TIERS.put(ctx.view, TIERS.key(asset), tiers)
@@ -291,7 +291,7 @@ def set_tiers(ctx: Context, asset: AssetId, tiers: Inline[Tiers]) -> bool:
 
 @method(ID, 15, *BY_BOARD, gas=400, zh="结清{year}年的账目")
 def close_year(ctx: Context, asset: AssetId, year: Year) -> Balance:
-    """Close income and cost into the surplus; returns the result.
+    """Close income and expenses to the surplus; returns the net result.
 
     Rules: 1. the year is over. 2. each year once. 3. one leg for each class, against a closing account of the
         class, because its accounts belong to many.

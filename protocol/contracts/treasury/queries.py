@@ -149,7 +149,7 @@ def query_line(ctx: QueryContext, line: LineId) -> LineAnswer | None:
 
 @query(ID)
 def query_budget(ctx: QueryContext, fund: FundId, after: After[LineId]) -> Page[LineAnswer]:
-    """List the budget lines of a fund: amount, spent, committed."""
+    """List a fund's budget lines, with the amounts budgeted, spent and committed."""
     page = LINES.page(ctx.view, LINES_OF_FUND, fund, after=() if after is None else (after,))
     return tuple([LineAnswer(line, row) for (line,), row in page])
 
@@ -167,7 +167,7 @@ def query_waiting(
     state: Annotated[int, Integer("state", PaymentState.REQUESTED, PaymentState.APPROVED), PaymentState],
     after: After[PaymentId],
 ) -> Annotated[tuple[PaymentAnswer, ...], AtMost(QUERY_ITEMS_MAX // 2)]:
-    """List payments that wait for approval, or for their time; oldest first."""
+    """List the payments awaiting approval or the end of their delay, oldest first."""
     page = PAYMENTS.page(ctx.view, OPEN_PAYMENTS, state, after=() if after is None else (after,))
     return tuple([PaymentAnswer(payment, row) for (payment,), row in page[: QUERY_ITEMS_MAX // 2]])
 
@@ -188,7 +188,7 @@ def query_streams(ctx: QueryContext, payee: Address, after: After[StreamId]) -> 
 
 @query(ID)
 def query_tiers(ctx: QueryContext, asset: AssetId) -> Tiers | None:
-    """Return who approves how much."""
+    """Return the approval tiers, which determine who approves which amounts."""
     return TIERS.get(ctx.view, TIERS.key(asset))
 
 
@@ -201,7 +201,7 @@ def query_closed_year(ctx: QueryContext, asset: AssetId, year: Year) -> Balance 
 
 @query(ID)
 def query_report(ctx: QueryContext, asset: AssetId) -> Report:
-    """Return balance sheet and income statement of an asset, from class totals."""
+    """Return an asset's balance sheet and income statement, from general ledger totals."""
     balances = list_balances(ctx.view, asset)
     assets, liabilities = sum_leading(balances, 1), sum_leading(balances, 2)
     equity = compute_equity(balances)
@@ -223,7 +223,7 @@ def query_report(ctx: QueryContext, asset: AssetId) -> Report:
 def query_cash_flow(
     ctx: QueryContext, asset: AssetId, first: Annotated[int, MONTH, "as 202601"], last: Annotated[int, MONTH]
 ) -> CashFlow:
-    """Return where the cash of some months came from and went to, from class totals."""
+    """Return the cash flow statement for a range of months, from general ledger totals."""
     before = month_before(first)
     changes = list_changes(ctx.view, asset, before, last)
     cash = [find_closing(ctx.view, asset, c, before) for c in CASH]
@@ -248,7 +248,7 @@ def query_cash_flow(
 
 @query(ID)
 def query_actuals(ctx: QueryContext, fund: FundId, after: Annotated[LineId, _AFTER_OR_0]) -> Page[Actual]:
-    """List the budget lines of a fund against what the books say was spent."""
+    """List a fund's budget lines against the actual spending in the ledger."""
     page = LINES.page(ctx.view, LINES_OF_FUND, fund, after=(after,) if after else ())
     asset = 0 if not page else get_fund(ctx.view, fund).asset
     found = []

@@ -88,7 +88,7 @@ class Streamed(EventRecord):
 def request(
     ctx: Context, line: LineId, payee: Address, amount: Positive, document: Annotated[Hash, "the invoice"]
 ) -> PaymentId:
-    """Ask for a payment; returns its number."""
+    """Request a payment; returns its number."""
     view, actor = ctx.view, ctx.actor
     row = get_line(view, line)
     assert actor is not None, "the capability asks for an actor"
@@ -166,7 +166,7 @@ def approve(ctx: Context, payment: PaymentId) -> State:
 
 @method(ID, 10, *BY_ANYBODY, gas=40, pause_seconds_max=0, zh="终止{payment}号付款申请")
 def reject(ctx: Context, payment: PaymentId) -> State:
-    """Refuse a payment, or take one's own request back; returns the state."""
+    """Reject a payment, or withdraw one's own request; returns the state."""
     view = ctx.view
     row = _get_payment(view, payment)
     if not row.is_open:
@@ -184,7 +184,7 @@ def reject(ctx: Context, payment: PaymentId) -> State:
 
 @method(ID, 11, *BY_ANYBODY, gas=40, zh="付出已批准的{payment}号付款")
 def pay(ctx: Context, payment: PaymentId) -> State:
-    """Pay an approved payment that is due; returns the state. For anybody."""
+    """Execute an approved payment that is due; returns the state. Open to all."""
     view, now = ctx.view, int(ctx.environment.time)
     row = _get_payment(view, payment)
     if row.state != PaymentState.APPROVED:
@@ -199,7 +199,7 @@ def pay(ctx: Context, payment: PaymentId) -> State:
 
 @method(ID, 16, System("sched:treasury"), gas=40, zh="付出到期的{payment}号付款")
 def pay_due(ctx: Context, payment: PaymentId) -> State:
-    """Pay what is due, by the chain itself; returns the state."""
+    """Execute a payment that is due, run by the chain; returns the state."""
     state = _get_payment(ctx.view, payment).state
     return pay(ctx, payment) if state == PaymentState.APPROVED else state
 
@@ -248,7 +248,7 @@ def open_stream(
     from_time: Time,
     until: Time,
 ) -> StreamId:
-    """Promise a payment that grows with every second; returns its number."""
+    """Open a payment stream that accrues every second; returns its number."""
     view = ctx.view
     if from_time >= until or from_time < ctx.environment.time:
         fail(TreasuryError.TERMS, "treasury.stream_time", until, from_time)
@@ -265,7 +265,7 @@ def open_stream(
 
 @method(ID, 13, *BY_ANYBODY, gas=40, zh="付出{stream}号持续付款已产生的部分")
 def claim_stream(ctx: Context, stream: StreamId) -> Amount:
-    """Pay what a stream has earned; returns the amount. For anybody."""
+    """Pay the amount that a stream has accrued; returns the amount. Open to all."""
     row = _get_stream(ctx.view, stream)
     due = row.compute_due(int(ctx.environment.time))
     if not due:
@@ -276,7 +276,7 @@ def claim_stream(ctx: Context, stream: StreamId) -> Amount:
 
 @method(ID, 14, *BY_BOARD, gas=40, pause_seconds_max=0, zh="结清并停止{stream}号持续付款")
 def stop_stream(ctx: Context, stream: StreamId) -> Amount:
-    """End a stream and pay it up to now; returns the amount."""
+    """Stop a stream and pay what it has accrued so far; returns the amount."""
     view = ctx.view
     row = _get_stream(view, stream)
     if not row.is_open:

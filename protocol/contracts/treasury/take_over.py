@@ -43,7 +43,7 @@ def take_over_account(
     sub: Annotated[Uint32, "tells the accounts of a class apart"],
     balance: Annotated[Balance, "debits less credits"],
 ) -> Balance:
-    """Bring in a general account, such as equipment, a payable or the year's income; returns the balance."""
+    """Import a general ledger account, such as equipment, payables or income; returns the balance."""
     account = general_key(class_, get_open_book(ctx.view).asset, sub)
     open_general(ctx.view, account)
     bring_in(ctx, account, balance)
@@ -52,7 +52,7 @@ def take_over_account(
 
 @take_over_method(ID, 19, gas=20, zh="从旧账转入{fund}的余额{balance}")
 def take_over_fund(ctx: Context, fund: FundId, balance: Positive) -> Amount:
-    """Bring in what a fund has; returns it."""
+    """Import the balance of a fund; returns the balance."""
     bring_in(ctx, reserve_key(fund, _get_fund(ctx.view, fund).asset), -balance)
     return balance
 
@@ -73,7 +73,7 @@ def take_over_line(
     carry: Carry,
     owner: RoleName,
 ) -> LineId:
-    """Bring in a budget line, whatever its fund has; returns its number.
+    """Import a budget line, regardless of its fund's balance; returns its number.
 
     *Rule*: a line that is overspent grows to what was spent.
     """

@@ -59,7 +59,7 @@ def compute_commitment(genesis_hash: Hash32, proposal: int, member: int, choice:
 
 @method(ID, 5, Owner("account"), gas=300, pause_seconds_max=0, zh="对{proposal}投{choice}票")
 def vote(ctx: Context, account: Address, proposal: ProposalId, choice: VoteChoice) -> Uint63:
-    """Vote; returns the weight, with what it carries."""
+    """Cast a vote; returns its weight, including delegated votes."""
     row, policy = find_open(ctx, proposal)
     if row.kind != ProposalKind.PROGRAM:
         fail(VotingError.NOT_ALLOWED, "voting.kind", ProposalKind.PROGRAM, row.kind)
@@ -79,7 +79,7 @@ def commit(
     proposal: ProposalId,
     commitment: Annotated[Hash, "of chain, proposal, member, choice and salt"],
 ) -> Uint63:
-    """Leave a sealed ballot; returns the weight, with what it carries."""
+    """Cast a sealed ballot; returns its weight, including delegated votes."""
     row, policy = find_open(ctx, proposal)
     if not policy.sealed:
         fail(VotingError.NOT_SEALED, "voting.sealed", None, proposal)
@@ -97,7 +97,7 @@ def reveal(
     choice: VoteChoice,
     salt: Annotated[bytes, Data("salt", SALT_BYTES_MIN, 64)],
 ) -> Uint63:
-    """Open a sealed ballot after the vote; returns the weight that counts."""
+    """Reveal a sealed ballot after the vote; returns the weight that is counted."""
     view, now = ctx.view, int(ctx.environment.time)
     row, policy = get_proposal(view, proposal), get_frozen(view, proposal)
     if row.state != ProposalState.OPEN or now >= closing_time(row, policy):

@@ -42,7 +42,7 @@ CALENDAR: Final = Table(ID, 26, "calendar", (), Calendar)
 
 @method(ID, 22, GOV, gas=20, zh="设定表决不在哪些日子截止")
 def set_calendar(ctx: Context, calendar: Inline[Calendar]) -> bool:
-    """Name the days on which no vote ends, in place of the present ones."""
+    """Set the days on which no vote may end, replacing the current calendar."""
     for days in (calendar.weekdays, calendar.holidays):
         if tuple(sorted(set(days))) != days:
             fail(VotingError.POLICY, "voting.days_ascend")

@@ -93,7 +93,7 @@ def set_retention(
     type_: ProposalType,
     retention_bp: Annotated[BasisPoints, "of members and of each class; 0: nobody leaves"],
 ) -> bool:
-    """Set how many may leave over decisions of a type without making them fail.
+    """Set how many members may leave over a decision of a proposal type before it fails.
 
     Rules: 1. the type has a time lock. 2. a proposal of this very type neither raises nor removes the limit.
     """

@@ -129,7 +129,7 @@ def open_election(view: View, number: int, terms: ElectionTerms) -> None:
 
 @method(ID, 14, Owner("account"), gas=60, zh="参选{proposal}")
 def stand(ctx: Context, account: Address, proposal: ProposalId) -> CandidateId:
-    """Stand for an election whose vote has not started; returns the number of the candidate."""
+    """Stand in an election before voting starts; returns the candidate number."""
     view = ctx.view
     row, election = get_proposal(view, proposal), get_election(view, proposal)
     if row.state != ProposalState.OPEN or ctx.environment.time >= row.starts:
@@ -149,7 +149,7 @@ def stand(ctx: Context, account: Address, proposal: ProposalId) -> CandidateId:
 
 @method(ID, 15, Owner("account"), gas=40, pause_seconds_max=0, zh="放弃参选{proposal}")
 def stand_down(ctx: Context, account: Address, proposal: ProposalId) -> bool:
-    """Stand for election no more."""
+    """Withdraw as a candidate from an election."""
     view = ctx.view
     row = get_proposal(view, proposal)
     if row.state != ProposalState.OPEN or ctx.environment.time >= row.ends:
@@ -169,7 +169,7 @@ def rank(
     proposal: ProposalId,
     ranking: Annotated[Ranking, "candidates, the best first"],
 ) -> Uint63:
-    """Cast a paper in an election; returns how many papers say the same."""
+    """Cast a ranked ballot in an election; returns how many ballots have the same ranking."""
     view = ctx.view
     row, policy = find_open(ctx, proposal)
     ranking = read_paper(get_election(view, proposal), ranking)

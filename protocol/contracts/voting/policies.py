@@ -56,7 +56,7 @@ class PolicySet(EventRecord):
 
 @method(ID, 1, GOV, gas=100, pause_seconds_max=0, zh="设定{type}的表决规则，名称为{name}")
 def set_policy(ctx: Context, type_: ProposalType, terms: Inline[PolicyTerms]) -> Uint32:
-    """Set what it takes to decide a type of proposals; returns the version.
+    """Set the voting policy of a proposal type; returns the policy's version.
 
     Rules: 1. methods of voting itself may be called by no program, but those that set its rules. 2. who
         votes by shares decides on a class of shares and nothing else. 3. a sealed vote does not end early;
@@ -91,7 +91,7 @@ def set_ballot(
     ballot: Annotated[int, Integer("ballot", BallotKind.NAMED, BallotKind.SECRET), BallotKind],
     clerks: Annotated[RoleName, "the office whose holders may be clerks of secret ballots"],
 ) -> bool:
-    """Say whether the ballots of a type are secret, for proposals that are made from now on."""
+    """Set whether the ballots of a proposal type are secret, for future proposals."""
     view, key = ctx.view, SECRECIES.key(type_)
     policy = get_policy(view, type_)
     if ballot == BallotKind.NAMED:

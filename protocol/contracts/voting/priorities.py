@@ -81,7 +81,7 @@ def spread(
     proposal: ProposalId,
     spread: Annotated[Allocations, "n votes cost n * n credits"],
 ) -> Uint63:
-    """Spread one's credits over options; returns what is left of them."""
+    """Allocate one's own credits to options; returns the credits remaining."""
     view = ctx.view
     row, policy = find_open(ctx, proposal)
     terms = PRIORITIES.need(

@@ -148,7 +148,7 @@ def propose(
     document: TextHash,
     program: ProposedProgram,
 ) -> ProposalId:
-    """Propose something; returns its number.
+    """Submit a proposal; returns its number.
 
     Rules: 1. by an active member with few open proposals. 2. the program calls only what the type may, for
         the co-op and nobody else; holders of a class of shares decide on that class. 3. what was refused
@@ -169,7 +169,7 @@ def call_hearing(
     program: ProposedProgram,
     hearing: Annotated[Time, "inside the discussion, with the notice of the type"],
 ) -> ProposalId:
-    """Propose something about somebody who gets a hearing first; returns its number.
+    """Submit a proposal about a person who is first given a hearing; returns its number.
 
     Rules: 1. those of `propose`. 2. the type asks for a hearing, and gets a document and a time inside the
         discussion, with the notice that it gives.
@@ -192,7 +192,7 @@ def call_election(
     document: TextHash,
     terms: Inline[ElectionTerms],
 ) -> ProposalId:
-    """Propose that members elect who holds an office; returns its number.
+    """Propose an election in which members fill a role; returns the proposal number.
 
     Rules: 1. those of `propose`. 2. the type may give offices, a member has one vote, nothing is sealed, and
         one reading decides.
@@ -237,8 +237,8 @@ def call_priorities(
 
 @method(ID, 17, Signed(), gas=200, zh="按{proposal}的选票，递补{candidate}空出的名额")
 def countback(ctx: Context, proposal: ProposalId, candidate: CandidateId) -> CandidateId | None:
-    """Fill the seat of an elected candidate who has left the office; returns the successor, nil while it is
-    counted. For anybody.
+    """Fill the seat of an elected candidate who has left the role; returns the successor, or nil while the
+    count is in progress. Open to all.
 
     Returns: None while it is counted; the chain goes on with it. What it goes on with and cannot end, as the
         seat is taken again or nobody is left for it, it does not try again.
@@ -361,7 +361,7 @@ def _take_deposit(ctx: Context, number: int, account: Address, policy: Policy) -
 
 @method(ID, 3, Owner("account"), gas=40, zh="联名提议表决{proposal}")
 def sponsor(ctx: Context, account: Address, proposal: ProposalId) -> Uint32:
-    """Sign for a proposal; returns how many have signed.
+    """Sign the petition for a proposal; returns the number of signatures.
 
     A petition is this: a text and signatures, and with enough of them a proposal that is discussed by itself.
     Who is a member on that day decides on it, as signing may take long.
@@ -407,7 +407,7 @@ def _open(ctx: Context, number: int, proposal: Proposal, policy: Policy) -> None
 
 @method(ID, 4, Owner("account"), gas=40, pause_seconds_max=0, zh="撤回{proposal}")
 def withdraw(ctx: Context, account: Address, proposal: ProposalId) -> bool:
-    """Take back a proposal whose vote has not started."""
+    """Withdraw a proposal before voting starts."""
     view, now = ctx.view, ctx.environment.time
     row = get_proposal(view, proposal)
     if find_by_account(view, account) != row.proposer:
@@ -423,7 +423,7 @@ def withdraw(ctx: Context, account: Address, proposal: ProposalId) -> bool:
 
 @method(ID, 7, Signed(), gas=60, pause_seconds_max=0, zh="结束{proposal}的表决并计票")
 def close(ctx: Context, proposal: ProposalId) -> State:
-    """Decide a vote that is over; returns the state. For anybody.
+    """Determine the outcome of a vote that has ended; returns the state. Open to all.
 
     Rules: 1. a roll is finished first, a run at a time. 2. a draft whose time is over lapses.
     """
@@ -473,8 +473,7 @@ def _wait(ctx: Context, proposal: Proposal, instruction: Value, due: int) -> int
 
 @method(ID, 10, Owner("account"), gas=100, pause_seconds_max=0, zh="要求叫停{proposal}")
 def veto(ctx: Context, account: Address, proposal: ProposalId) -> bool:
-    """Object to what has passed and not run, by an office or as a member; returns whether it is
-    stopped."""
+    """Object to a passed proposal not yet run, as officer or member; returns whether it is vetoed."""
     row, policy = get_proposal(ctx.view, proposal), get_frozen(ctx.view, proposal)
     is_stopped = object_to(ctx, account, proposal, row, policy)
     if is_stopped:
@@ -491,7 +490,7 @@ def veto(ctx: Context, account: Address, proposal: ProposalId) -> bool:
     zh="因反对{proposal}而退社，退回全部可用股金",
 )
 def leave(ctx: Context, account: Address, proposal: ProposalId) -> State:
-    """Leave over what has passed against one's vote, with all free shares; returns the proposal's state."""
+    """Leave with all unpledged shares over a passed proposal one voted against; returns its state."""
     member, raw = begin_leaving(ctx, account, proposal)
     if raw:
         outcome = _run_as_coop(ctx, proposal, raw)
@@ -544,7 +543,7 @@ def _give_deposit_back(ctx: Context, number: int, *, is_lost: bool) -> None:
 
 @method(ID, 9, Signed(), gas=100, zh="执行{proposal}")
 def execute(ctx: Context, proposal: ProposalId) -> State:
-    """Run what has passed, when its time has come; returns the state. For anybody."""
+    """Execute a passed proposal once it is due; returns the state. Open to all."""
     row, policy = get_proposal(ctx.view, proposal), get_frozen(ctx.view, proposal)
     now = ctx.environment.time
     if row.state not in (ProposalState.PASSED, ProposalState.COUNTING) or now < row.ready:

@@ -107,7 +107,7 @@ def query_policy(ctx: QueryContext, type_: ProposalType) -> Policy | None:
 
 @query(ID)
 def query_policies(ctx: QueryContext) -> Annotated[tuple[PolicySummary, ...], AtMost(TYPES_MAX)]:
-    """List the types of proposals."""
+    """List the proposal types."""
     return tuple([PolicySummary(type_, row.name) for (type_,), row in POLICIES.page_rows(ctx.view)])
 
 
@@ -124,20 +124,20 @@ def query_by_state(
     state: State,
     after: Annotated[Uint32, "number of the last one seen; 0: from the first"],
 ) -> Page[ProposalSummary]:
-    """List proposals in a state."""
+    """List the proposals in a given state."""
     page = PROPOSALS.page(ctx.view, BY_STATE, state, after=(after,) if after else ())
     return tuple(ProposalSummary(number, row.title, row.ends) for (number,), row in page)
 
 
 @query(ID)
 def query_program(ctx: QueryContext, proposal: ProposalId) -> ProgramBytes | None:
-    """Return what would run."""
+    """Return the program that a proposal would run."""
     return load_program(ctx.view, PROGRAMS, proposal) or None
 
 
 @query(ID)
 def query_tally(ctx: QueryContext, proposal: ProposalId) -> TallyAnswer | None:
-    """Return what was cast, and how many yes are missing."""
+    """Return the votes cast, and how many more yes votes are needed."""
     row = PROPOSALS.get(ctx.view, PROPOSALS.key(proposal))
     if row is None:
         return None
@@ -155,7 +155,7 @@ def query_ballot(ctx: QueryContext, proposal: ProposalId, member: MemberId) -> B
 
 @query(ID)
 def query_may_vote(ctx: QueryContext, proposal: ProposalId, member: MemberId) -> bool:
-    """Return whether a member may vote on it."""
+    """Return whether a member may vote on a proposal."""
     row = PROPOSALS.get(ctx.view, PROPOSALS.key(proposal))
     if row is None:
         return False
@@ -164,7 +164,7 @@ def query_may_vote(ctx: QueryContext, proposal: ProposalId, member: MemberId) ->
 
 @query(ID)
 def query_delegate(ctx: QueryContext, member: MemberId, type_: ProposalType) -> MemberId | None:
-    """Return who votes for a member."""
+    """Return the delegate who votes for a member."""
     return weights.find_delegate(ctx.view, member, type_, HEIGHT_LAST)
 
 
@@ -172,13 +172,13 @@ def query_delegate(ctx: QueryContext, member: MemberId, type_: ProposalType) -> 
 def query_delegators(
     ctx: QueryContext, member: MemberId, type_: ProposalType
 ) -> Annotated[tuple[MemberId, ...], AtMost(DELEGATORS_MAX)]:
-    """List for whom a member votes."""
+    """List the members who have delegated their vote to a member."""
     return tuple(weights.list_delegators(ctx.view, member, type_, HEIGHT_LAST))
 
 
 @query(ID)
 def query_election(ctx: QueryContext, proposal: ProposalId) -> Election | None:
-    """Return which office an election fills."""
+    """Return the role that an election fills."""
     return elections.find_election(ctx.view, proposal)
 
 
@@ -186,14 +186,14 @@ def query_election(ctx: QueryContext, proposal: ProposalId) -> Election | None:
 def query_candidates(
     ctx: QueryContext, proposal: ProposalId
 ) -> Annotated[tuple[CandidateAnswer, ...], AtMost(CANDIDATES_MAX)]:
-    """List who stands for election."""
+    """List the candidates in an election."""
     page = elections.CANDIDATES.page_rows(ctx.view, proposal)
     return tuple([CandidateAnswer(candidate, row) for (_, candidate), row in page])
 
 
 @query(ID)
 def query_count(ctx: QueryContext, proposal: ProposalId) -> CountAnswer | None:
-    """Show the last count of an election, stage by stage, as far as it has come; nil: none has begun."""
+    """Return an election's latest count so far, stage by stage; nil if no count has begun."""
     row = counting.COUNTS.get(ctx.view, counting.COUNTS.key(proposal))
     if row is None:
         return None
@@ -206,19 +206,19 @@ def query_count(ctx: QueryContext, proposal: ProposalId) -> CountAnswer | None:
 
 @query(ID)
 def query_leaving(ctx: QueryContext, proposal: ProposalId) -> Leaving | None:
-    """Return how many may leave over a proposal, and how many have."""
+    """Return how many members may leave over a proposal, and how many have left."""
     return dissent.LEAVING.get(ctx.view, dissent.LEAVING.key(proposal))
 
 
 @query(ID)
 def query_hearing(ctx: QueryContext, proposal: ProposalId) -> Time | None:
-    """Return when somebody is heard."""
+    """Return the time of a proposal's hearing."""
     return hearings.find_hearing(ctx.view, proposal)
 
 
 @query(ID)
 def query_objections(ctx: QueryContext, proposal: ProposalId) -> ObjectionsAnswer:
-    """Return how many members object to what has passed."""
+    """Return how many members object to a passed proposal."""
     view, row = ctx.view, PROPOSALS.get(ctx.view, PROPOSALS.key(proposal))
     if row is None:
         return ObjectionsAnswer(members=0, needed=0)
@@ -230,7 +230,7 @@ def query_objections(ctx: QueryContext, proposal: ProposalId) -> ObjectionsAnswe
 def query_ranking(
     ctx: QueryContext, proposal: ProposalId
 ) -> Annotated[tuple[OptionAnswer, ...], AtMost(priorities.OPTIONS_MAX)]:
-    """List options, the most wanted first."""
+    """List the options, most popular first."""
     found = [
         OptionAnswer(option, row) for (_, option), row in priorities.OPTIONS.page_rows(ctx.view, proposal)
     ]

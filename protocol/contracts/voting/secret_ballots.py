@@ -75,7 +75,7 @@ def be_clerk(
     proposal: ProposalId,
     modulus: Annotated[s.Number, "of an RSA key of 2,048 bits with the exponent 65537, made for this vote"],
 ) -> s.ClerkId:
-    """Be a clerk of a secret vote, while no token is asked for; returns the clerk's number."""
+    """Become a clerk of a secret vote, before any token is requested; returns the clerk's number."""
     view = ctx.view
     row, poll = get_proposal(view, proposal), s.get_poll(view, proposal)
     if not row.is_undecided or poll.askers or poll.ballots:
@@ -100,7 +100,7 @@ def ask_token(
     proposal: ProposalId,
     blinded: Annotated[s.OfEachClerk, "the ballot, blinded for the key of each clerk"],
 ) -> Uint32:
-    """Ask once for the token of a secret ballot; returns how many have asked."""
+    """Request a secret ballot token, once only; returns how many members have requested one."""
     view, now = ctx.view, int(ctx.environment.time)
     row, poll = get_proposal(view, proposal), s.get_poll(view, proposal)
     check_open(row, now)
@@ -129,7 +129,7 @@ def sign_tokens(
     proposal: ProposalId,
     signatures: Annotated[tuple[TokenNumber, ...], AtMost(SIGNATURES_MAX, 1)],
 ) -> Uint32:
-    """Sign, as a clerk, tokens that wait; returns how many."""
+    """Sign pending tokens, as a clerk; returns how many were signed."""
     view = ctx.view
     clerks = s.get_poll(view, proposal).clerks
     check_open(get_proposal(view, proposal), ctx.environment.time)
@@ -156,7 +156,7 @@ def cast_secret(
     proposal: ProposalId,
     ballots: Annotated[tuple[s.SecretBallot, ...], AtMost(SIGNATURES_MAX, 1), "in the order of their tokens"],
 ) -> Uint32:
-    """Cast secret ballots, for anybody; returns how many were new. A token that is known is passed over."""
+    """Cast secret ballots, skipping tokens already used; returns how many were new. Open to all."""
     view, genesis_hash = ctx.view, ctx.environment.genesis_hash
     row, poll = get_proposal(view, proposal), s.get_poll(view, proposal)
     check_open(row, ctx.environment.time)
@@ -206,13 +206,13 @@ def check_ballot(view: View, genesis_hash: Hash32, number: int, poll: s.Poll, ba
 
 @query(ID)
 def query_secrecy(ctx: QueryContext, type_: ProposalType) -> s.Secrecy | None:
-    """Return who are the clerks of a type; nil: its ballots name their voters."""
+    """Return the clerks of a proposal type; nil if its ballots are not secret."""
     return s.find_secrecy(ctx.view, type_)
 
 
 @query(ID)
 def query_poll(ctx: QueryContext, proposal: ProposalId) -> s.Poll | None:
-    """Return the clerks of a secret vote, and how many have asked and cast; nil: it is not secret."""
+    """Return a secret vote's clerks and its request and ballot counts; nil if it is not secret."""
     return s.find_poll(ctx.view, proposal)
 
 
@@ -220,7 +220,7 @@ def query_poll(ctx: QueryContext, proposal: ProposalId) -> s.Poll | None:
 def query_unsigned(
     ctx: QueryContext, proposal: ProposalId, clerk: s.ClerkId
 ) -> Annotated[tuple[TokenNumber, ...], AtMost(SIGNATURES_MAX)]:
-    """List the first blinded tokens that wait for a clerk."""
+    """List the first blinded tokens awaiting a clerk's signature."""
     page = s.UNSIGNED.page_rows(ctx.view, proposal, clerk)[:SIGNATURES_MAX]
     return tuple([TokenNumber(member, row.number) for (*_, member), row in page])
 
@@ -229,7 +229,7 @@ def query_unsigned(
 def query_token(
     ctx: QueryContext, proposal: ProposalId, member: MemberId
 ) -> Annotated[tuple[s.Number, ...], AtMost(s.CLERKS_MAX)] | None:
-    """List the blind signatures that a member has so far, by clerk; nil: he has not asked."""
+    """List a member's blind signatures so far, by clerk; nil if no token has been requested."""
     if s.ASKERS.get(ctx.view, s.ASKERS.key(proposal, member)) is None:
         return None
     return tuple([row.number for _, row in s.SIGNATURES.scan(ctx.view, proposal, member)])

@@ -22,25 +22,28 @@ class SecretError(ContractError):
 
     # fmt: off
     SECRET = (2226, Retry.CHANGE,
-        ("Ballots of this proposal are secret.", "Ask for a token: coop vote secret NUMBER CHOICE"),
+        ("This proposal uses secret ballots.", "Request a ballot token: coop vote secret NUMBER CHOICE"),
         ("这项提案是无记名投票。", "请先领票：coop vote secret 编号 选择"))
     NOT_SECRET = (2227, Retry.CHANGE,
-        ("Ballots of this proposal are not secret.", "See how it is voted on: coop vote show NUMBER"),
+        ("This proposal does not use secret ballots.", "Check how to vote on it: coop vote show NUMBER"),
         ("这项提案不是无记名投票。", "请查看投票方式：coop vote show 编号"))
     CLERK = (2228, Retry.CHANGE,
-        ("A clerk is missing, or this account cannot be one.",
-         "Let up to five holders of the office type, ahead of the vote: coop vote clerk NUMBER"),
+        ("There is no clerk yet, or this account cannot be one.",
+         "Before the vote, ask up to five holders of the role to run: coop vote clerk NUMBER"),
         ("还没有监票人，或这个账户不能担任。",
          "请担任这个职务的人（最多五位）在投票前输入：coop vote clerk 编号"))
     TOKENS_ENDED = (2229, Retry.NEVER,
-        ("Tokens are no longer given.", "Nothing: none is given in the last 24 hours of a vote."),
+        ("Ballot tokens are no longer being issued.",
+         "No ballot tokens are issued in the last 24 hours of a vote."),
         ("领票已经截止。", "领票比投票早 24 小时截止。"))
     TOKEN = (2230, Retry.CHANGE,
-        ("The token or a signature on it does not hold.", "Use the machine on which it was asked for."),
+        ("The ballot token, or a signature on it, is not valid.",
+         "Use the device on which the token was requested."),
         ("这张票或票上的签名无效。", "请在领票的那台设备上办理。"))
     NOT_FOR_SECRET = (2231, Retry.CHANGE,
-        ("Secret ballots do not fit this type of proposals.",
-         "Take one with one vote a member, two days of voting, one reading, and no right to leave."),
+        ("Secret ballots cannot be used with this proposal type.",
+         "Choose a type with one vote per member, at least two days of voting, a single reading, and no "
+         "right to leave."),
         ("这类提案不能用无记名投票。", "请选一人一票、投票至少两天、只表决一次、不能因反对而退社的种类。"))
     # fmt: on
 

@@ -104,7 +104,7 @@ def is_eligible(view: View, policy: Policy, proposal: Proposal, number: int) -> 
 
 @method(ID, 11, Owner("account"), gas=40, zh="委托{to}代投今后的{type}")
 def delegate(ctx: Context, account: Address, type_: ProposalType, to: Address) -> MemberId:
-    """Let another member vote on proposals of a type that are made from now on; returns who it is."""
+    """Delegate one's vote on future proposals of a type to another member; returns the delegate."""
     view = ctx.view
     get_policy(view, type_)
     member, _ = get_by_account(view, account)
@@ -122,7 +122,7 @@ def delegate(ctx: Context, account: Address, type_: ProposalType, to: Address) -
 
 @method(ID, 12, Owner("account"), gas=40, pause_seconds_max=0, zh="收回对{type}的代投委托")
 def undelegate(ctx: Context, account: Address, type_: ProposalType) -> bool:
-    """Vote oneself again on proposals that are made from now on."""
+    """End a delegation, so as to vote in person on future proposals."""
     member, _ = get_by_account(ctx.view, account)
     if find_delegate(ctx.view, member, type_, HEIGHT_LAST) is None:
         fail(VotingError.NOT_DELEGATED, "voting.delegation", None, type_)

@@ -171,7 +171,7 @@ class Moved(EventRecord):
 
 @method(ID, 1, Owner("issuer"), gas=300)
 def open_(ctx: Ctx, issuer: Address, terms: Inline[Terms], mandate: bool) -> BondId:
-    """Propose a bond of your organisation to the board; with a mandate the chain collects what you owe."""
+    """Propose your organisation's bond to the board; with a mandate, payments are collected for you."""
     ctx.need_member(issuer)
     standing = ctx.standing(issuer)
     require(standing is not None and standing.kind == MemberKind.ORGANISATION, Error.ISSUER)
@@ -184,7 +184,7 @@ def open_(ctx: Ctx, issuer: Address, terms: Inline[Terms], mandate: bool) -> Bon
 
 @method(ID, 2, VOTE, gas=300)
 def open_for_coop(ctx: Ctx, terms: Inline[Terms]) -> BondId:
-    """Let the co-op borrow by a bond; its coupons are a cost of their year."""
+    """Issue a bond for the co-op; its coupons are an expense of the year they fall in."""
     bond = _open(ctx, Bond(ctx.address, terms, State.OPEN, by_coop=True))
     allowed = _bound_interest(ctx, terms)
     ctx.allow_interest(terms.asset, allowed)
@@ -221,7 +221,7 @@ def _bound_interest(ctx: Ctx, terms: Terms) -> int:
 
 @method(ID, 3, Role(BOARD), VOTE, gas=100)
 def approve(ctx: Ctx, bond: BondId) -> bool:
-    """Let members ask for the units of a bond that an organisation has proposed."""
+    """Approve a bond that an organisation has proposed, so that members can subscribe to it."""
     known = _need(ctx, bond, State.PROPOSED)
     require(ctx.actor != known.issuer, Error.OWN_BOND)
     ctx.save(BONDS, bond, _turn(ctx, bond, known, State.OPEN))
@@ -230,7 +230,7 @@ def approve(ctx: Ctx, bond: BondId) -> bool:
 
 @method(ID, 4, Owner("member"), gas=200)
 def ask(ctx: Ctx, member: Address, bond: BondId, units: SomeUnits) -> bool:
-    """Ask for units and pay for them; what is not allotted comes back."""
+    """Subscribe and pay for units; payment for units that are not allotted is refunded."""
     ctx.need_member(member)
     known = _need(ctx, bond, State.OPEN)
     require(ctx.time < known.terms.closes, Error.STATE)
@@ -246,7 +246,7 @@ def ask(ctx: Ctx, member: Address, bond: BondId, units: SomeUnits) -> bool:
 
 @method(ID, 5, CHAIN, gas=20_000, pause=0)
 def issue(ctx: Ctx, bond: BondId) -> Units:
-    """Allot whole units, pay the issuer and give the rest back; returns the units, 0 if it fails."""
+    """Allot whole units, pay the issuer and refund the rest; returns the units, or 0 if it fails."""
     known = ctx.need(BONDS, Error.NO_BOND, bond)
     terms, asked = known.terms, _list_holders(ctx, bond)
     units = min(known.units, terms.most) if known.units >= terms.least else 0
@@ -271,7 +271,7 @@ def issue(ctx: Ctx, bond: BondId) -> Units:
 
 @method(ID, 6, CHAIN, gas=20_000, pause=0)
 def coupon(ctx: Ctx, bond: BondId) -> InBond:
-    """Write what each holder is due for the period that ends today, and collect it; returns the sum."""
+    """Record and collect each holder's coupon for the period ending today; returns the total."""
     known = ctx.need(BONDS, Error.NO_BOND, bond)
     total, holders = _next_coupon(known), _list_holders(ctx, bond)
     shares = split(total, tuple([one.units for _, one in holders]))
@@ -281,7 +281,7 @@ def coupon(ctx: Ctx, bond: BondId) -> InBond:
 
 @method(ID, 7, CHAIN, gas=20_000, pause=0)
 def redeem(ctx: Ctx, bond: BondId) -> InBond:
-    """Turn the units into what each holder is due for them, and collect it; returns the sum."""
+    """Record and collect the principal due to each holder for their units; returns the total."""
     known = ctx.need(BONDS, Error.NO_BOND, bond)
     holders = _list_holders(ctx, bond)
     for member, _ in holders:
@@ -329,7 +329,7 @@ def _note_funded(ctx: Ctx, bond: int, known: Bond) -> Bond:
 
 @method(ID, 8, Owner("payer"), gas=300, pause=0)
 def fund(ctx: Ctx, payer: Address, bond: BondId) -> InBond:
-    """Pay all that the issuer owes, also for him; or, as the issuer, the next payment ahead. Returns it."""
+    """Pay all of an issuer's arrears or, as the issuer, prepay the next payment; returns the amount."""
     known = _need(ctx, bond, State.ISSUED, State.LATE)
     amount = known.owed or _next_payment(known) - known.ahead
     require(known.owed > 0 or (amount > 0 and payer == known.issuer), Error.NOT_OWED)
@@ -344,7 +344,7 @@ def fund(ctx: Ctx, payer: Address, bond: BondId) -> InBond:
 
 @method(ID, 9, CHAIN, gas=2_000, pause=0)
 def pay(ctx: Ctx, bond: BondId, after: DueKey | None) -> Uint16:
-    """Try a late issuer's mandate again, and pay the next 200 dues; returns how many could be paid."""
+    """Retry an overdue issuer's mandate and make the next 200 payments; returns how many succeeded."""
     known = ctx.need(BONDS, Error.NO_BOND, bond)
     is_retry = known.state == State.LATE and after is None
     return _pay_out(ctx, bond, _collect(ctx, bond, known) if is_retry else known, after)
@@ -379,7 +379,7 @@ def _pay_out(ctx: Ctx, bond: int, known: Bond, after: DueKey | None) -> int:
 
 @method(ID, 10, Signed(), gas=200, pause=0)
 def claim(ctx: Ctx, bond: BondId, member: Address) -> InBond:
-    """Pay somebody the dues that his account could not take before; returns their sum. For anybody."""
+    """Pay a holder what their account could not receive before; returns the total. Open to anyone."""
     known = before = ctx.need(BONDS, Error.NO_BOND, bond)
     dues = [one for one in ctx.found(DUES, DUE_TO, member, bond, limit=PAGE) if one[0][1] <= known.funded]
     require(len(dues) > 0, Error.NOTHING_DUE)
@@ -434,14 +434,14 @@ def _turn(ctx: Ctx, bond: int, known: Bond, state: int) -> Bond:
 
 @method(ID, 11, Owner("member"), gas=200)
 def send(ctx: Ctx, member: Address, bond: BondId, to: Address, units: SomeUnits) -> Units:
-    """Give units to another member; returns how many you still have."""
+    """Transfer units to another member; returns how many you still hold."""
     _move(ctx, bond, member, to, units)
     return _units(ctx, bond, member)
 
 
 @method(ID, 12, Owner("member"), gas=100, pause=0)
 def offer(ctx: Ctx, member: Address, bond: BondId, units: Units, price: Price) -> bool:
-    """Offer units at a price, in place of your earlier offer; 0 units take that back."""
+    """Offer units at a price, replacing your earlier offer; offering 0 units withdraws it."""
     _need(ctx, bond, State.ISSUED, State.LATE)
     require(units <= _units(ctx, bond, member), Error.UNITS, _units(ctx, bond, member), units)
     _offer(ctx, bond, member, Offer(units, price))
@@ -450,7 +450,7 @@ def offer(ctx: Ctx, member: Address, bond: BondId, units: Units, price: Price) -
 
 @method(ID, 13, Owner("member"), gas=300)
 def buy(ctx: Ctx, member: Address, bond: BondId, seller: Address, units: SomeUnits, price: Price) -> InBond:
-    """Buy units that are offered; returns what they cost."""
+    """Buy units that are on offer; returns their cost."""
     known, offered = _need(ctx, bond), ctx.need(OFFERS, Error.NO_OFFER, bond, seller)
     require(price == offered.price, Error.PRICE, offered.price, price, asset=known.terms.asset)
     require(units <= offered.units, Error.UNITS, offered.units, units)
@@ -551,20 +551,20 @@ def _answer(ctx: QueryCtx, bond: int, known: Bond) -> BondAnswer:
 
 @query(ID, reads=MEMBERS)
 def query_bond(ctx: QueryCtx, bond: BondId) -> BondAnswer | None:
-    """Return a bond, with what its issuer owes in all his bonds, and the cheapest offers."""
+    """Return a bond, with what its issuer owes across all its bonds, and the cheapest offers."""
     known = ctx.get(BONDS, bond)
     return None if known is None else _answer(ctx, bond, known)
 
 
 @query(ID, reads=MEMBERS, pages=PAGE)
 def query_bonds(ctx: QueryCtx, after: After[BondId]) -> Page[BondAnswer]:
-    """List the bonds, the newest first."""
+    """List the bonds, newest first."""
     return tuple([_answer(ctx, bond, known) for (bond,), known in ctx.found(BONDS, NEWEST, after=after)])
 
 
 @query(ID, reads=OWN("member"))
 def query_holding(ctx: QueryCtx, bond: BondId, member: Address) -> HoldingAnswer | None:
-    """Return the units of a member in a bond, and what is due to him and not paid."""
+    """Return a member's units in a bond, and any unpaid amount due to the member."""
     due = sum([one.amount for _, one in ctx.found(DUES, DUE_TO, member, bond, limit=ROUNDS)])
     units = _units(ctx, bond, member)
     return HoldingAnswer(bond, units, due, ctx.get(OFFERS, bond, member)) if units or due else None

@@ -234,7 +234,7 @@ class Settled(EventRecord):
 
 @method(ID, 1, VOTE, gas=200)
 def connect(ctx: Ctx, title: Title, chain: Chain, epoch: Epoch, asset: AssetId, most: Sum) -> PeerId:
-    """Trust another co-op for payments in one currency; returns its number. It must decide the same."""
+    """Connect to a co-op for payments in one currency; it must do the same. Returns its number."""
     is_new = all(one.asset != asset for _, one in ctx.found(PEERS, BY_CHAIN, chain))
     require(is_new and chain != ctx.chain, Error.CONNECTED)
     peer = ctx.add(PEERS, Peer(title, chain, epoch, asset, most, opened=ctx.time, heard=ctx.time))
@@ -245,7 +245,7 @@ def connect(ctx: Ctx, title: Title, chain: Chain, epoch: Epoch, asset: AssetId, 
 
 @method(ID, 2, VOTE, gas=200)
 def fill(ctx: Ctx, peer: PeerId, fund: FundId, amount: Moved) -> AtPeer:
-    """Fill the purse from which a peer's payments are paid here out of a fund; returns what is in it."""
+    """Top up a peer's settlement account from a fund; returns the account's balance."""
     known = ctx.need(PEERS, Error.NO_PEER, peer)
     require(ctx.fund_asset(fund) == known.asset, Error.OTHER_ASSET)
     ctx.from_fund(fund, known.asset, amount, peer, Why.PURSE)
@@ -254,7 +254,7 @@ def fill(ctx: Ctx, peer: PeerId, fund: FundId, amount: Moved) -> AtPeer:
 
 @method(ID, 3, VOTE, gas=200, pause=0)
 def release(ctx: Ctx, peer: PeerId, fund: FundId, amount: Moved) -> AtPeer:
-    """Give money of a peer's purse back to a fund; returns what is left in it."""
+    """Move money from a peer's settlement account back to a fund; returns the remaining balance."""
     known = ctx.need(PEERS, Error.NO_PEER, peer)
     require(ctx.fund_asset(fund) == known.asset, Error.OTHER_ASSET)
     require(amount <= known.purse, Error.SHORT, known.purse, amount, asset=known.asset)
@@ -264,7 +264,7 @@ def release(ctx: Ctx, peer: PeerId, fund: FundId, amount: Moved) -> AtPeer:
 
 @method(ID, 4, VOTE, gas=200, pause=0)
 def trust(ctx: Ctx, peer: PeerId, epoch: Epoch, most: AtPeer) -> Uint16:
-    """Trust a peer anew from an epoch on, with a limit for a day; returns how often that was done."""
+    """Renew trust in a peer from a given epoch, with a daily limit; returns the number of renewals."""
     era = ctx.need(PEERS, Error.NO_PEER, peer).era + 1
     ctx.change(PEERS, peer, epoch=epoch, most=most, state=State.OPEN, era=era, height=0, heard=ctx.time)
     ctx.emit(Changed(peer, State.OPEN))
@@ -273,7 +273,7 @@ def trust(ctx: Ctx, peer: PeerId, epoch: Epoch, most: AtPeer) -> Uint16:
 
 @method(ID, 5, VOTE, gas=200, pause=0)
 def decide(ctx: Ctx, packet: PacketId, is_paid: bool) -> Annotated[Uint8, Outcome]:
-    """Say whether a frozen peer has paid a payment whose time is over; if not, it goes back."""
+    """Decide whether a frozen peer delivered an expired payment; if not, it is refunded."""
     payment = _on_the_way(ctx, packet)
     is_frozen = _find_state(ctx, ctx.need(PEERS, Error.NO_PEER, payment.peer)) == State.FROZEN
     require(is_frozen, Error.NOT_FROZEN)
@@ -286,7 +286,7 @@ def decide(ctx: Ctx, packet: PacketId, is_paid: bool) -> Annotated[Uint8, Outcom
 
 @method(ID, 6, Signed(), gas=200, pause=0)
 def update(ctx: Ctx, peer: PeerId, height: BlockHeight, signed: Inline[SignedHeader]) -> bool:
-    """Show a final header of a peer; returns False when it contradicts another and so freezes the peer."""
+    """Submit a peer's final header; returns False if it conflicts with another, freezing the peer."""
     known = _believed(ctx, peer)
     before = ctx.get(HEADERS, peer, known.era, height)
     final = ctx.certified(known.chain, known.epoch if before is None else before.epoch, signed)
@@ -304,7 +304,7 @@ def update(ctx: Ctx, peer: PeerId, height: BlockHeight, signed: Inline[SignedHea
 
 @method(ID, 7, Signed(), gas=200, pause=0)
 def show_restart(ctx: Ctx, peer: PeerId, last: SignedHeader, later: SignedHeader) -> bool:
-    """Show that people have restarted the chain of a peer, which freezes it; returns False."""
+    """Submit proof that a peer's chain was restarted manually, freezing the peer; returns False."""
     known = _believed(ctx, peer)
     require(ctx.restarted(known.chain, known.epoch, last, later), Error.HEADER)
     return _freeze(ctx, peer)
@@ -331,7 +331,7 @@ def _believed(ctx: Ctx, peer: int) -> Peer:
 
 @method(ID, 8, Owner("member"), gas=200)
 def send(ctx: Ctx, member: Address, peer: PeerId, to: Address, amount: Moved, until: Time) -> PacketId:
-    """Pay somebody in another co-op; what has not arrived by a time comes back. Returns the packet."""
+    """Pay a person in another co-op, with a refund if it misses its deadline; returns the packet."""
     ctx.need_member(member)
     known, earliest, latest = _believed(ctx, peer), ctx.time + WAIT_SECONDS_MIN, ctx.time + WAIT_SECONDS_MAX
     require(earliest <= until <= latest, Error.UNTIL, earliest, latest)
@@ -358,7 +358,7 @@ def _find_room(ctx: QueryCtx, known: Peer) -> tuple[int, int]:
 def deliver(
     ctx: Ctx, peer: PeerId, packet: PacketId, content: Packet, height: BlockHeight, proof: EntryProof
 ) -> AtPeer:
-    """Pay out what a peer's header proves was sent to somebody here; returns the amount. For anybody."""
+    """Deliver an incoming payment proven by a peer's header; returns the amount. Open to anyone."""
     known = _believed(ctx, peer)
     root = ctx.need(HEADERS, Error.NO_HEADER, peer, known.era, height).state_root
     require(content.chain == ctx.chain and ctx.proves(proof, root, PACKETS, (packet,), content), Error.PROOF)
@@ -382,7 +382,7 @@ def prove(
     height: BlockHeight,
     proof: EntryProof,
 ) -> Annotated[Uint8, Outcome]:
-    """Close a payment by a peer's header: it was paid there, or it comes back. For anybody."""
+    """Close a payment as delivered or refunded, as proven by a peer's header. Open to anyone."""
     payment = _on_the_way(ctx, packet)
     header = ctx.need(HEADERS, Error.NO_HEADER, payment.peer, _believed(ctx, payment.peer).era, height)
     received = None if paid is None else Received(paid)
@@ -418,7 +418,7 @@ def settle(
     amount: Moved,
     document: Annotated[Hash, "digest of the bank's slip"],
 ) -> bool:
-    """Confirm a bank transfer of what is owed to a peer; returns whether you were the second, who pays."""
+    """Confirm a bank transfer owed to a peer; returns whether this second confirmation settled it."""
     known, before = ctx.need(PEERS, Error.NO_PEER, peer), ctx.get(SETTLEMENTS, peer, document)
     officer = ctx.actor
     if officer is None or (before is not None and before.is_done):
@@ -483,7 +483,7 @@ def query_peer(ctx: QueryCtx, peer: PeerId) -> PeerAnswer | None:
 
 @query(ID, reads=MEMBERS, pages=PAGE)
 def query_peers(ctx: QueryCtx, after: After[PeerId]) -> Page[PeerAnswer]:
-    """List the peers, the newest first."""
+    """List the peers, newest first."""
     return tuple([_answer(ctx, peer, known) for (peer,), known in ctx.found(PEERS, NEWEST, after=after)])
 
 
@@ -500,21 +500,21 @@ def query_links(ctx: QueryCtx, chain: Chain) -> Page[Link]:
 
 @query(ID, reads=OWN("member"), pages=PAGE)
 def query_payments(ctx: QueryCtx, member: Address, after: After[PacketId]) -> Page[PaymentAnswer]:
-    """List what a member has sent, the newest first."""
+    """List the payments that a member has sent, newest first."""
     page = ctx.found(PAYMENTS, BY_MEMBER, member, after=after)
     return tuple([PaymentAnswer(packet, one) for (packet,), one in page])
 
 
 @query(ID, reads=OWN("member"))
 def query_latest(ctx: QueryCtx, peer: PeerId, member: Address) -> Page[PaymentAnswer]:
-    """List the last five payments of a member to a peer."""
+    """List a member's last five payments to a peer."""
     page = ctx.found(PAYMENTS, TO_PEER, member, peer, limit=PAYMENTS_SHOWN)
     return tuple([PaymentAnswer(packet, one) for (packet,), one in page])
 
 
 @query(ID, reads=TRUSTED, pages=PAGE)
 def query_packets(ctx: QueryCtx, chain: Chain, after: After[PacketId]) -> Page[PacketAnswer]:
-    """List the packets that are on the way to a chain, the oldest first."""
+    """List the packets in transit to a chain, oldest first."""
     page = ctx.found(PACKETS, TO_CHAIN, chain, after=after)
     return tuple([PacketAnswer(packet, one) for (packet,), one in page])
 

@@ -177,14 +177,14 @@ class PartPaid(EventRecord):
 
 @method(ID, 1, Owner("owner"), gas=200)
 def open_(ctx: Ctx, owner: Address, terms: Inline[Terms]) -> CampaignId:
-    """Open a campaign whose money you get; returns its number."""
+    """Open a campaign whose proceeds go to you; returns its number."""
     ctx.need_member(owner)
     return _open(ctx, Campaign(owner, 0, terms))
 
 
 @method(ID, 2, VOTE, gas=200)
 def open_for_coop(ctx: Ctx, fund: FundId, terms: Inline[Terms]) -> CampaignId:
-    """Open a campaign whose money goes to a fund of the co-op; returns its number."""
+    """Open a campaign whose proceeds go to one of the co-op's funds; returns its number."""
     require(ctx.fund_asset(fund) == terms.asset, Error.OTHER_ASSET)
     return _open(ctx, Campaign(None, fund, terms))
 
@@ -204,7 +204,7 @@ def _open(ctx: Ctx, new: Campaign) -> int:
 
 @method(ID, 3, Owner("member"), gas=200)
 def pledge(ctx: Ctx, member: Address, campaign: CampaignId, amount: Given) -> InCampaign:
-    """Pay a pledge, or more of it; returns what is raised, with what the co-op adds."""
+    """Make or increase a pledge; returns the total raised, including the co-op's matched funding."""
     ctx.need_member(member)
     known = _running(ctx, campaign)
     asset, room = known.terms.asset, known.terms.most - known.pledged
@@ -223,7 +223,7 @@ def pledge(ctx: Ctx, member: Address, campaign: CampaignId, amount: Given) -> In
 
 @method(ID, 4, Owner("member"), gas=200, pause=0)
 def withdraw(ctx: Ctx, member: Address, campaign: CampaignId) -> InCampaign:
-    """Take your pledge back while the goal is not reached; returns it."""
+    """Withdraw your pledge before the goal is reached; returns its amount."""
     known = _running(ctx, campaign)
     amount = ctx.need(PLEDGES, Error.NO_PLEDGE, campaign, member).amount
     require(_raised(known) < known.terms.goal, Error.BOUND, known.terms.goal, asset=known.terms.asset)
@@ -236,7 +236,7 @@ def withdraw(ctx: Ctx, member: Address, campaign: CampaignId) -> InCampaign:
 
 @method(ID, 5, VOTE, gas=200)
 def match(ctx: Ctx, campaign: CampaignId, fund: FundId, amount: Given, each: Given) -> InCampaign:
-    """Double the first part of each pledge out of a fund, while an amount lasts; returns what is raised."""
+    """Match the first part of each pledge from a fund, up to a total; returns the total raised."""
     known = _running(ctx, campaign)
     require(known.match == 0, Error.MATCHED)
     require(ctx.fund_asset(fund) == known.terms.asset, Error.OTHER_ASSET)
@@ -275,7 +275,7 @@ def _parts(terms: Terms) -> tuple[Part, ...]:
 
 @method(ID, 6, CHAIN, gas=200, pause=0)
 def close(ctx: Ctx, campaign: CampaignId) -> bool:
-    """End a campaign whose time is over; returns whether it has reached its goal."""
+    """End a campaign whose deadline has passed; returns whether it reached its goal."""
     known = ctx.need(CAMPAIGNS, Error.NO_CAMPAIGN, campaign)
     is_reached = _raised(known) >= known.terms.goal
     unused = known.match - _matched(known) if is_reached else known.match
@@ -291,7 +291,7 @@ def close(ctx: Ctx, campaign: CampaignId) -> bool:
 
 @method(ID, 7, Signed(), gas=200, pause=0)
 def part(ctx: Ctx, campaign: CampaignId) -> InCampaign:
-    """Pay the owner the parts that are due; returns how much he got. For anybody."""
+    """Pay the owner the instalments that are due; returns the amount paid. Open to anyone."""
     known = ctx.need(CAMPAIGNS, Error.NO_CAMPAIGN, campaign)
     require(known.state == State.PAYING, Error.NOT_PAYING)
     due = _due(known, known.parts_paid)
@@ -331,7 +331,7 @@ def _pay_parts(ctx: Ctx, campaign: int, known: Campaign) -> Campaign:
 
 @method(ID, 8, Owner("member"), gas=100, pause=0)
 def object_(ctx: Ctx, member: Address, campaign: CampaignId) -> bool:
-    """Object to the parts that are not paid yet; returns whether that has stopped the campaign."""
+    """Object to the instalments not yet paid; returns whether that stopped the campaign."""
     known = ctx.need(CAMPAIGNS, Error.NO_CAMPAIGN, campaign)
     require(known.state == State.PAYING, Error.NOT_PAYING)
     require(not ctx.need(PLEDGES, Error.NO_PLEDGE, campaign, member).objects, Error.OBJECTED)
@@ -353,7 +353,7 @@ def _end(ctx: Ctx, campaign: int, known: Campaign, state: int) -> None:
 
 @method(ID, 9, CHAIN, gas=20_000, pause=0)
 def repay(ctx: Ctx, campaign: CampaignId, after: After[Address]) -> Uint16:
-    """Pay the next 200 backers of a campaign that failed or was stopped; returns how many could be paid."""
+    """Refund the next 200 backers of a failed or stopped campaign; returns how many were paid."""
     known = ctx.need(CAMPAIGNS, Error.NO_CAMPAIGN, campaign)
     if known.state == State.STOPPED and after is None:
         known = _divide(ctx, campaign, known)
@@ -380,7 +380,7 @@ def _divide(ctx: Ctx, campaign: int, known: Campaign) -> Campaign:
 
 @method(ID, 10, Signed(), gas=200, pause=0)
 def refund(ctx: Ctx, campaign: CampaignId, member: Address) -> InCampaign:
-    """Pay one backer what goes back to him; returns it. For anybody."""
+    """Refund one backer; returns the amount. Open to anyone."""
     known = ctx.need(CAMPAIGNS, Error.NO_CAMPAIGN, campaign)
     one = ctx.need(PLEDGES, Error.NO_PLEDGE, campaign, member)
     require(not one.is_repaid and (known.state == State.FAILED or one.back is not None), Error.NOTHING_BACK)
@@ -430,28 +430,28 @@ def query_campaign(ctx: QueryCtx, campaign: CampaignId) -> CampaignAnswer | None
 
 @query(ID, reads=MEMBERS, pages=PAGE)
 def query_campaigns(ctx: QueryCtx, after: After[CampaignId]) -> Page[CampaignAnswer]:
-    """List the campaigns, the newest first."""
+    """List the campaigns, newest first."""
     page = ctx.found(CAMPAIGNS, NEWEST, after=after)
     return tuple([CampaignAnswer(campaign, known, _raised(known)) for (campaign,), known in page])
 
 
 @query(ID, reads=OWN("member"))
 def query_pledge(ctx: QueryCtx, campaign: CampaignId, member: Address) -> PledgeAnswer | None:
-    """Return the pledge of a member in a campaign."""
+    """Return a member's pledge to a campaign."""
     one = ctx.get(PLEDGES, campaign, member)
     return None if one is None else PledgeAnswer(campaign, one)
 
 
 @query(ID, reads=OWN("member"), pages=PAGE)
 def query_pledges(ctx: QueryCtx, member: Address, after: After[CampaignId]) -> Page[PledgeAnswer]:
-    """List the pledges of a member, the newest campaign first."""
+    """List a member's pledges, newest campaign first."""
     page = ctx.found(PLEDGES, BY_MEMBER, member, after=None if after is None else (after, member))
     return tuple([PledgeAnswer(campaign, one) for (campaign, _), one in page])
 
 
 @query(ID, reads=TRUSTED, pages=PAGE)
 def query_backers(ctx: QueryCtx, campaign: CampaignId, after: After[Address]) -> Page[Backer]:
-    """List the pledges of a campaign."""
+    """List the pledges to a campaign."""
     return tuple([Backer(member, one) for (_, member), one in ctx.list(PLEDGES, campaign, after=after)])
 
 

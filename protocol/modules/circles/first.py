@@ -207,7 +207,7 @@ def join(
     mandate: ByMandate,
     seal: Annotated[Seal | None, "only where lots are drawn"],
 ) -> Uint8:
-    """Take the first free seat and leave the deposit; returns the seat."""
+    """Take the first free seat and pay the deposit; returns the seat."""
     known = _need(ctx, circle, State.FORMING)
     terms, place = known.terms, _find_free(ctx, circle)
     require((seal is not None) == (terms.order == Order.LOT), Error.SEAL)
@@ -252,7 +252,7 @@ def _find_free(ctx: QueryCtx, circle: int) -> int:
 
 @method(ID, 3, Owner("member"), gas=200, pause=0)
 def leave(ctx: Ctx, member: Address, circle: CircleId) -> InCircle:
-    """Give your seat up while seats are still free; returns the deposit, which you get back."""
+    """Give up your seat before the circle is full; returns the deposit, which is refunded."""
     known = _need(ctx, circle, State.FORMING)
     place, seat = _seat(ctx, circle, member)
     ctx.pay(member, known.terms.asset, seat.deposit, circle, Why.PAID_OUT)
@@ -264,7 +264,7 @@ def leave(ctx: Ctx, member: Address, circle: CircleId) -> InCircle:
 
 @method(ID, 4, CHAIN, gas=500, pause=0)
 def lapse(ctx: Ctx, circle: CircleId) -> Uint8:
-    """Give the deposits back when a circle is not full after 90 days; returns how many seats were taken."""
+    """Refund the deposits if a circle is not full after 90 days; returns how many seats were taken."""
     known = _need(ctx, circle, State.FORMING)
     _close(ctx, circle, State.LAPSED)
     return known.taken
@@ -272,7 +272,7 @@ def lapse(ctx: Ctx, circle: CircleId) -> Uint8:
 
 @method(ID, 5, Owner("member"), gas=500, pause=0)
 def reveal(ctx: Ctx, member: Address, circle: CircleId, secret: Secret) -> bool:
-    """Open your secret, from which the lots follow; returns whether it was the last one."""
+    """Reveal your secret, which is used to draw lots; returns whether it was the last one."""
     known = _need(ctx, circle, State.DRAWING)
     place, seat = _seat(ctx, circle, member)
     require(seat.seal == ctx.digest(member, secret), Error.SECRET)
@@ -286,7 +286,7 @@ def reveal(ctx: Ctx, member: Address, circle: CircleId, secret: Secret) -> bool:
 
 @method(ID, 6, CHAIN, gas=1_000, pause=0)
 def draw(ctx: Ctx, circle: CircleId) -> Address:
-    """Draw the order from all secrets; who has not opened his comes last. Returns who is first."""
+    """Draw the order from the secrets; members who did not reveal come last. Returns who is first."""
     known, seats = _need(ctx, circle, State.DRAWING), ctx.list(SEATS, circle)
     drum = ctx.digest(circle, tuple([seat.secret for _, seat in seats]))
     lots = sorted([(seat.secret is None, ctx.digest(drum, place), place) for (_, place), seat in seats])
@@ -324,7 +324,7 @@ def _seat(ctx: Ctx, circle: int, member: Address) -> tuple[int, Seat]:
 
 @method(ID, 7, Owner("member"), gas=200, pause=0)
 def pay(ctx: Ctx, member: Address, circle: CircleId) -> InCircle:
-    """Pay for the round that runs; returns the payment."""
+    """Pay for the current round; returns the payment."""
     known = _need(ctx, circle, State.RUNNING)
     place, seat = _seat(ctx, circle, member)
     require(seat.paid < known.round, Error.PAID, known.next)
@@ -336,7 +336,7 @@ def pay(ctx: Ctx, member: Address, circle: CircleId) -> InCircle:
 
 @method(ID, 8, Owner("member"), gas=200)
 def bid(ctx: Ctx, member: Address, circle: CircleId, amount: InCircle) -> InCircle:
-    """Say how much of the pot you give up to get it in this round; returns what a full pot leaves you."""
+    """Bid part of the pot to receive it in this round; returns what you would get from a full pot."""
     terms = _need(ctx, circle, State.RUNNING).terms
     place, seat = _seat(ctx, circle, member)
     pot = terms.payment * terms.seats
@@ -349,7 +349,7 @@ def bid(ctx: Ctx, member: Address, circle: CircleId, amount: InCircle) -> InCirc
 
 @method(ID, 9, CHAIN, gas=2_000, pause=0)
 def end(ctx: Ctx, circle: CircleId) -> InCircle:
-    """End a round: collect what is missing and pay the pot out; returns what its owner gets."""
+    """End a round: collect missing payments and pay out the pot; returns what its recipient gets."""
     known, seats = _need(ctx, circle, State.RUNNING), ctx.list(SEATS, circle)
     terms = known.terms
     _, _, winner = min([(-seat.bid, seat.turn, place) for (_, place), seat in seats if seat.pot_round == 0])
@@ -433,7 +433,7 @@ def _hold(ctx: Ctx, circle: int, more: int) -> None:
 def make_good(
     ctx: Ctx, member: Address, circle: CircleId, amount: Annotated[int, Money(of="circle", low=1)]
 ) -> InCircle:
-    """Pay what you owe to those whose pots were smaller; returns what you still owe."""
+    """Pay your arrears to the members whose pots fell short; returns what you still owe."""
     asset = ctx.need(CIRCLES, Error.NO_CIRCLE, circle).terms.asset
     place, seat = _seat(ctx, circle, member)
     require(seat.owes > 0, Error.NO_DEBT)
@@ -447,7 +447,7 @@ def make_good(
 
 @method(ID, 14, Owner("member"), gas=200, pause=0)
 def forgive(ctx: Ctx, member: Address, circle: CircleId, debtor: Address) -> InCircle:
-    """Give up what another seat owes you, such as when you had it in cash; returns it."""
+    """Waive what another seat owes you, for example if it was paid in cash; returns the amount."""
     (place, seat), (_, own) = _seat(ctx, circle, debtor), _seat(ctx, circle, member)
     amount = ctx.need(DEBTS, Error.NO_DEBT, circle, place, own.pot_round).amount
     ctx.delete(DEBTS, circle, place, own.pot_round)
@@ -457,7 +457,7 @@ def forgive(ctx: Ctx, member: Address, circle: CircleId, debtor: Address) -> InC
 
 @method(ID, 11, Signed(), gas=200, pause=0)
 def claim(ctx: Ctx, circle: CircleId, member: Address) -> InCircle:
-    """Pay a member what his account could not take earlier; returns it. For anybody."""
+    """Pay a member what their account could not receive before; returns the amount. Open to anyone."""
     asset = ctx.need(CIRCLES, Error.NO_CIRCLE, circle).terms.asset
     place, seat = _seat(ctx, circle, member)
     require(seat.due > 0, Error.NOTHING_DUE)
@@ -478,7 +478,7 @@ def hand_over(
     taker: Annotated[Address, "yourself: take the offer back"],
     price: Annotated[InCircle, "that he pays you for your deposit and your payments"],
 ) -> Uint8:
-    """Offer your seat to another member; returns the seat. Who has had the pot or owes something stays."""
+    """Offer your seat to another member, unless you have had the pot or owe money; returns the seat."""
     _need(ctx, circle, State.RUNNING)
     place, _ = _movable_seat(ctx, circle, member)
     ctx.change(SEATS, circle, place, taker=None if taker == member else taker, price=price)
@@ -545,7 +545,7 @@ def query_circle(ctx: QueryCtx, circle: CircleId) -> CircleAnswer | None:
 
 @query(ID, reads=MEMBERS, pages=PAGE)
 def query_circles(ctx: QueryCtx, after: After[CircleId]) -> Page[CircleAnswer]:
-    """List the circles, the newest first."""
+    """List the circles, newest first."""
     return tuple(
         [_answer(ctx, circle, known) for (circle,), known in ctx.found(CIRCLES, NEWEST, after=after)]
     )
@@ -553,7 +553,7 @@ def query_circles(ctx: QueryCtx, after: After[CircleId]) -> Page[CircleAnswer]:
 
 @query(ID, reads=OWN("member"))
 def query_seat(ctx: QueryCtx, circle: CircleId, member: Address) -> SeatAnswer | None:
-    """Return the seat of a member in a circle."""
+    """Return a member's seat in a circle."""
     found = [
         SeatAnswer(place, circle, seat) for (_, place), seat in ctx.found(SEATS, SEAT_OF, circle, member)
     ]
@@ -562,7 +562,7 @@ def query_seat(ctx: QueryCtx, circle: CircleId, member: Address) -> SeatAnswer |
 
 @query(ID, reads=OWN("member"))
 def query_seats(ctx: QueryCtx, circle: CircleId, member: Address) -> Page[SeatAnswer]:
-    """List all seats of a circle, for a member who has one of them."""
+    """List all the seats in a circle, for a member who holds one of them."""
     seats = ctx.list(SEATS, circle) if ctx.found(SEATS, SEAT_OF, circle, member) else ()
     return tuple([SeatAnswer(place, circle, seat) for (_, place), seat in seats])
 

@@ -180,7 +180,7 @@ def open_(ctx: Ctx, terms: Inline[Terms]) -> CoverId:
 
 @method(ID, 2, Owner("member"), gas=200)
 def give(ctx: Ctx, member: Address, cover: CoverId, amount: Given) -> InCover:
-    """Give money to the pool for good; returns what is in it."""
+    """Donate money to the pool, with no refund; returns the pool's balance."""
     ctx.need_member(member)
     known = _unsettled(ctx, cover)
     ctx.collect(member, known.terms.asset, amount, cover, Why.GIFT)
@@ -189,7 +189,7 @@ def give(ctx: Ctx, member: Address, cover: CoverId, amount: Given) -> InCover:
 
 @method(ID, 3, VOTE, gas=200)
 def fill(ctx: Ctx, cover: CoverId, fund: FundId, amount: Given) -> InCover:
-    """Give money to the pool out of a fund of the co-op; returns what is in it."""
+    """Transfer money to the pool from one of the co-op's funds; returns the pool's balance."""
     known = _unsettled(ctx, cover)
     require(ctx.fund_asset(fund) == known.terms.asset, Error.OTHER_ASSET)
     ctx.from_fund(fund, known.terms.asset, amount, cover, Why.GIFT)
@@ -205,7 +205,7 @@ def _add_to_pool(ctx: Ctx, cover: int, known: Cover, amount: int) -> int:
 def join(
     ctx: Ctx, member: Address, cover: CoverId, units: Annotated[int, Integer("units", 1, 1_000_000)]
 ) -> InCover:
-    """Buy units, which pay by the gauge and not by your field, before the season; returns their cost."""
+    """Buy units before the season; they pay on an index, not your actual loss. Returns their cost."""
     ctx.need_member(member)
     known = ctx.need(COVERS, Error.NO_COVER, cover)
     terms, feed = known.terms, ctx.ask(query_feed, known.terms.feed)
@@ -234,7 +234,7 @@ def _unsettled(ctx: Ctx, cover: int) -> Cover:
 
 @method(ID, 5, CHAIN, gas=500, pause=0)
 def settle(ctx: Ctx, cover: CoverId) -> bool:
-    """Decide what a unit gets, or look at the feed again later; returns whether it is decided."""
+    """Set the payout per unit, or check the feed again later; returns whether it was set."""
     known = _unsettled(ctx, cover)
     terms, last_day = known.terms, known.terms.ends + WAITING_SECONDS
     values = ctx.ask(query_values, terms.feed, terms.ends - 1) if ctx.can_ask(query_values) else ()
@@ -271,7 +271,7 @@ def pay(ctx: Ctx, cover: CoverId, after: After[Address]) -> Uint16:
 
 @method(ID, 7, Signed(), gas=200, pause=0)
 def claim(ctx: Ctx, cover: CoverId, member: Address) -> InCover:
-    """Pay a member whose account could take no money earlier; returns the amount. For anybody."""
+    """Pay a member whose account could not receive money before; returns the amount. Open to anyone."""
     known = ctx.need(COVERS, Error.NO_COVER, cover)
     one = ctx.need(HOLDINGS, Error.NOTHING_DUE, cover, member)
     require(known.each > 0 and not one.is_paid, Error.NOTHING_DUE)
@@ -291,7 +291,7 @@ def _note_paid(ctx: Ctx, cover: int, known: Cover, member: Address, units: int) 
 
 @method(ID, 8, Role(BOARD), VOTE, gas=200)
 def carry(ctx: Ctx, cover: CoverId, to: CoverId) -> InCover:
-    """Move what a settled cover has left to the pool of another season; returns it."""
+    """Move a settled cover's remaining balance to another season's pool; returns the amount."""
     other = _unsettled(ctx, to)
     left = _take_rest(ctx, cover, other.terms.asset)
     ctx.move(other.terms.asset, left, cover, to, Why.LEFT)
@@ -301,7 +301,7 @@ def carry(ctx: Ctx, cover: CoverId, to: CoverId) -> InCover:
 
 @method(ID, 9, VOTE, gas=200, pause=0)
 def release(ctx: Ctx, cover: CoverId, fund: FundId) -> InCover:
-    """Give what a settled cover has left to a fund of the co-op; returns it."""
+    """Move a settled cover's remaining balance to one of the co-op's funds; returns the amount."""
     left = _take_rest(ctx, cover, ctx.fund_asset(fund))
     ctx.to_fund(fund, ctx.fund_asset(fund), left, cover, Why.LEFT)
     return left
@@ -342,13 +342,13 @@ def query_cover(ctx: QueryCtx, cover: CoverId) -> CoverAnswer | None:
 
 @query(ID, reads=MEMBERS, pages=PAGE)
 def query_covers(ctx: QueryCtx, after: After[CoverId]) -> Page[CoverAnswer]:
-    """List the covers, the newest first."""
+    """List the covers, newest first."""
     return tuple([CoverAnswer(cover, known) for (cover,), known in ctx.found(COVERS, NEWEST, after=after)])
 
 
 @query(ID, reads=OWN("member"))
 def query_holding(ctx: QueryCtx, cover: CoverId, member: Address) -> HoldingAnswer | None:
-    """Return the units of a member in a cover."""
+    """Return a member's units in a cover."""
     known, one = ctx.get(COVERS, cover), ctx.get(HOLDINGS, cover, member)
     return None if known is None or one is None else HoldingAnswer(cover, one, one.units * known.each)
 

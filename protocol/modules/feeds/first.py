@@ -154,7 +154,7 @@ def open_(ctx: Ctx, terms: Inline[Terms], reporters: Reporters) -> FeedId:
 
 @method(ID, 2, VOTE, gas=200)
 def appoint(ctx: Ctx, feed: FeedId, reporters: Reporters) -> Uint8:
-    """Name who reports from the next round on; returns how many they are."""
+    """Appoint the reporters from the next round onwards; returns how many there are."""
     known = ctx.need(FEEDS, Error.NO_FEED, feed)
     _check_reporters(known.terms, reporters)
     ctx.change(FEEDS, feed, coming=reporters, reporters=known.reporters if known.next else reporters)
@@ -168,7 +168,7 @@ def _check_reporters(terms: Terms, reporters: tuple[Address, ...]) -> None:
 
 @method(ID, 3, Owner("reporter"), gas=200, pause=0)
 def report(ctx: Ctx, reporter: Address, feed: FeedId, value: Uint48) -> Time:
-    """Say what you have read; returns the end of the round, until which you can correct it."""
+    """Report your reading; returns the end of the round, until which you can correct it."""
     known = ctx.need(FEEDS, Error.NO_FEED, feed)
     if 0 < known.next <= ctx.time:  # The job is late: the round is over all the same.
         ctx.cancel(known.job)
@@ -191,7 +191,7 @@ def _find_round(known: Feed, time: int) -> tuple[int, int]:
 
 @method(ID, 4, CHAIN, gas=200, pause=0)
 def end(ctx: Ctx, feed: FeedId) -> Annotated[Uint8, Outcome]:
-    """End a round; returns whether it has given a value."""
+    """End a round; returns whether it produced a value."""
     known = ctx.need(FEEDS, Error.NO_FEED, feed)
     values = sorted([one.value for _, one in ctx.list(REPORTS, feed, known.round)])
     median = (values[(len(values) - 1) // 2] + values[len(values) // 2]) // 2
@@ -274,20 +274,20 @@ def _list_readings(ctx: QueryCtx, feed: int, number: int) -> tuple[Reading, ...]
 
 @query(ID, reads=PUBLIC)
 def query_feed(ctx: QueryCtx, feed: FeedId) -> FeedAnswer | None:
-    """Return a feed with its value, or that it is stale, and the newest readings."""
+    """Return a feed with its value, or the fact that it is stale, and the latest readings."""
     known = ctx.get(FEEDS, feed)
     return None if known is None else _answer(ctx, feed, known)
 
 
 @query(ID, reads=PUBLIC, pages=PAGE)
 def query_feeds(ctx: QueryCtx, after: After[FeedId]) -> Page[FeedAnswer]:
-    """List the feeds, the newest first."""
+    """List the feeds, newest first."""
     return tuple([_answer(ctx, feed, known) for (feed,), known in ctx.found(FEEDS, NEWEST, after=after)])
 
 
 @query(ID, reads=PUBLIC, pages=VALUES_PAGE)
 def query_values(ctx: QueryCtx, feed: FeedId, after: After[Time]) -> Page[Value]:
-    """List the values all of whose reports came after a time, the oldest first."""
+    """List the values whose reports were all made after a given time, oldest first."""
     return tuple([value for _, value in ctx.list(VALUES, feed, after=after)])
 
 
@@ -295,7 +295,7 @@ def query_values(ctx: QueryCtx, feed: FeedId, after: After[Time]) -> Page[Value]
 def query_reports(
     ctx: QueryCtx, feed: FeedId, round: Annotated[Uint32 | None, "none: the newest one"]
 ) -> Page[Reading]:
-    """List who has reported what in a round."""
+    """List each reporter's reading in a round."""
     known = ctx.get(FEEDS, feed)
     return () if known is None else _list_readings(ctx, feed, round or known.round)
 

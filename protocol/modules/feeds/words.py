@@ -10,13 +10,13 @@ class Error(ContractError):
 
     # fmt: off
     NO_FEED = (104_001, Retry.CHANGE,
-        ("There is no such feed.", "List the feeds, then name one of them."),
+        ("There is no such feed.", "List the feeds and choose one of them."),
         ("没有这个观测项目。", "请列出观测项目后再指定。"))
     REPORTERS = (104_002, Retry.CHANGE,
-        ("The feed needs at least {limit} reporters, each named once.", "Name other reporters."),
+        ("The feed needs at least {limit} reporters, each listed only once.", "Specify different reporters."),
         ("这个观测项目至少要 {limit} 名观测员，不能重复。", "请重新指定观测员。"))
     NOT_REPORTER = (104_003, Retry.NEVER,
-        ("The feed does not name you as a reporter in this round.", "A vote appoints reporters."),
+        ("You are not a reporter for this feed in this round.", "Reporters are appointed by a vote."),
         ("您不是这个观测项目本轮的观测员。", "观测员由社员表决任命。"))
     # fmt: on
 
@@ -24,23 +24,23 @@ class Error(ContractError):
 WORDS: Final = Words(
     title=("Feeds", "观测数据"),
     purpose=(
-        "Named reporters read a gauge or a price; the middle one of their readings counts.",
+        "Appointed reporters submit a measurement or a price; the median of their readings is used.",
         "由指定的观测员报告雨量、价格等数据，以中位数为准。",
     ),
     calls={
         "open": (
-            "Open the feed {title}, in {unit}, read by {reporters}.",
+            "Open the feed {title}, in {unit}, reported by {reporters}.",
             "设立观测项目 {title}，单位 {unit}，观测员：{reporters}。",
         ),
         "appoint": (
-            "Let {reporters} read {feed} from the next round on.",
+            "Appoint {reporters} to report for {feed} from the next round.",
             "从下一轮起，由 {reporters} 观测 {feed}。",
         ),
         "report": ("Report {value} for {feed}.", "报告 {feed} 的读数 {value}。"),
         "end": ("End the round of {feed}.", "结束 {feed} 的本轮观测。"),
     },
     events={
-        "reported": ("{reporter} read {value} for {feed}.", "{reporter} 报告 {feed} 的读数 {value}。"),
+        "reported": ("{reporter} reported {value} for {feed}.", "{reporter} 报告 {feed} 的读数 {value}。"),
         "round_ended": (
             "Round {round} of {feed} has the median {median}: {outcome}.",
             "{feed} 第 {round} 轮的中位数为 {median}：{outcome}。",
@@ -53,7 +53,7 @@ WORDS: Final = Words(
             "现为 {value} {unit}。本轮 {ends} 截止。",
         ),
         "doubtful": (
-            "It is {value} {unit}. The jump to {doubtful} counts only if the next value is near it.",
+            "It is {value} {unit}. The jump to {doubtful} is accepted only if the next value is close to it.",
             "现为 {value} {unit}。读数突变为 {doubtful}，下一轮与之接近才生效。",
         ),
         "stale": (

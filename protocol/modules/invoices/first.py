@@ -189,7 +189,7 @@ class Offered(EventRecord):
 
 @method(ID, 1, Owner("seller"), gas=400)
 def register(ctx: Ctx, seller: Address, bill: Inline[Bill]) -> InvoiceId:
-    """Put an invoice of yours on record for its buyer to accept; returns its number here."""
+    """Register one of your invoices for its buyer to accept; returns its number on the ledger."""
     ctx.need_member(seller)
     require(bill.buyer != seller and ctx.is_member(bill.buyer), Error.BUYER)
     require(ctx.day <= bill.due <= ctx.day + DUE_DAYS_MAX, Error.DUE, ctx.day + DUE_DAYS_MAX, bill.due)
@@ -208,7 +208,7 @@ def register(ctx: Ctx, seller: Address, bill: Inline[Bill]) -> InvoiceId:
 
 @method(ID, 2, Owner("member"), gas=200, pause=0)
 def withdraw(ctx: Ctx, member: Address, invoice: InvoiceId) -> bool:
-    """Take your offer back, or strike out an invoice that is not financed; its buyer may until he accepts."""
+    """Withdraw your offer or an unfinanced invoice; the buyer may also do so before accepting it."""
     known = _need(ctx, invoice, State.REGISTERED, State.ACCEPTED, State.OFFERED)
     is_new = known.state == State.REGISTERED
     require(member == known.seller or (member == known.bill.buyer and is_new), Error.NOT_YOURS)
@@ -230,7 +230,7 @@ def _end_offer(ctx: Ctx, invoice: int, known: Invoice) -> None:
 
 @method(ID, 3, Owner("buyer"), gas=300)
 def accept(ctx: Ctx, buyer: Address, invoice: InvoiceId, mandate: bool) -> bool:
-    """Say that you owe an invoice and will pay it here; with a mandate it is collected on its day."""
+    """Accept an invoice and agree to pay it here; with a mandate, it is collected on its due date."""
     known = _need(ctx, invoice, State.REGISTERED)
     require(buyer == known.bill.buyer, Error.NOT_YOURS)
     ctx.emit(Accepted(invoice, known.seller, known.bill.amount, known.bill.due))
@@ -269,7 +269,7 @@ def _check_fundable(ctx: Ctx, known: Invoice, terms: Terms) -> None:
 
 @method(ID, 5, Owner("funder"), gas=400)
 def buy(ctx: Ctx, funder: Address, invoice: InvoiceId, terms: Inline[Terms]) -> InInvoice:
-    """Advance money on an invoice at the terms that are offered; returns what you have paid."""
+    """Advance money on an invoice on the terms offered; returns the amount you paid."""
     ctx.need_member(funder)
     known = _need(ctx, invoice, State.OFFERED)
     require(funder not in (known.seller, known.bill.buyer), Error.FUNDER)
@@ -281,7 +281,7 @@ def buy(ctx: Ctx, funder: Address, invoice: InvoiceId, terms: Inline[Terms]) -> 
 
 @method(ID, 6, VOTE, gas=400)
 def buy_for_coop(ctx: Ctx, fund: FundId, invoice: InvoiceId, terms: Inline[Terms]) -> InInvoice:
-    """Advance money on an invoice out of a fund, at the terms that are offered; returns what it has paid."""
+    """Advance money on an invoice from a fund, on the terms offered; returns the amount paid."""
     known = _need(ctx, invoice, State.OFFERED)
     ctx.from_fund(fund, known.bill.asset, _agree(ctx, known, terms), invoice, Why.ADVANCE)
     return _finance(ctx, invoice, replace(known, fund=fund), terms)
@@ -326,7 +326,7 @@ def _claim(ctx: Ctx, known: Invoice) -> int:
 
 @method(ID, 7, Owner("buyer"), gas=400, pause=0)
 def pay(ctx: Ctx, buyer: Address, invoice: InvoiceId) -> InInvoice:
-    """Pay an invoice that you have accepted; returns what its seller gets of that."""
+    """Pay an invoice that you have accepted; returns the amount that goes to its seller."""
     known = _need(ctx, invoice, State.ACCEPTED, State.OFFERED, State.FINANCED, State.DEBT, State.TAKEN_BACK)
     require(buyer == known.bill.buyer, Error.NOT_YOURS)
     ctx.collect(buyer, known.bill.asset, known.bill.amount, invoice, Why.PAYMENT)
@@ -345,7 +345,7 @@ def _settle(ctx: Ctx, invoice: int, known: Invoice) -> int:
 
 @method(ID, 8, CHAIN, gas=400, pause=0)
 def collect(ctx: Ctx, invoice: InvoiceId) -> bool:
-    """Try the buyer's mandate, end an offer, take recourse after 45 days; returns whether he has paid."""
+    """Collect by mandate, end an offer or take recourse at 45 days; returns whether the buyer paid."""
     known = ctx.need(INVOICES, Error.NO_INVOICE, invoice)
     bill = known.bill
     if ctx.try_collect(known.buyer_mandate, bill.asset, bill.amount, invoice, Why.PAYMENT):
@@ -368,7 +368,7 @@ def collect(ctx: Ctx, invoice: InvoiceId) -> bool:
 def repay(
     ctx: Ctx, seller: Address, invoice: InvoiceId, amount: Annotated[int, Money(of="invoice", low=1)]
 ) -> InInvoice:
-    """Pay the funder a part of your debt, or all of it; returns what is left."""
+    """Repay all or part of your debt to the funder; returns the amount still owed."""
     known = _need(ctx, invoice, State.DEBT)
     require(seller == known.seller, Error.NOT_YOURS)
     require(amount <= known.debt, Error.ABOVE_DEBT, known.debt, amount, asset=known.bill.asset)
@@ -379,7 +379,7 @@ def repay(
 
 @method(ID, 10, Signed(), VOTE, gas=200, pause=0)
 def forgive(ctx: Ctx, invoice: InvoiceId) -> InInvoice:
-    """Give up the seller's debt, as the funder, or by a vote for a fund; returns it."""
+    """Waive the seller's debt, as the funder or by a vote for a fund; returns the amount."""
     known = _need(ctx, invoice, State.DEBT)
     require(ctx.is_vote if known.funder is None else ctx.actor == known.funder, Error.NOT_YOURS)
     _lower_debt(ctx, invoice, known, known.debt, 0)
@@ -394,7 +394,7 @@ def _lower_debt(ctx: Ctx, invoice: int, known: Invoice, by: int, paid: int) -> N
 
 @method(ID, 11, Signed(), gas=200, pause=0)
 def pass_on(ctx: Ctx, invoice: InvoiceId) -> InInvoice:
-    """Pay funder and seller what their accounts could not take before; returns it. For anybody."""
+    """Pay the funder and seller what they could not receive before; returns the sum. Open to anyone."""
     known = ctx.need(INVOICES, Error.NO_INVOICE, invoice)
     paid = known.held - ctx.save(INVOICES, invoice, _pass_on(ctx, invoice, known)).held
     require(paid > 0, Error.NOTHING_PASSED)
@@ -516,14 +516,14 @@ def _answer(ctx: QueryCtx, invoice: int, known: Invoice, is_party: bool) -> Invo
 
 @query(ID, reads=MEMBERS)
 def query_invoice(ctx: QueryCtx, invoice: InvoiceId) -> InvoiceAnswer | None:
-    """Return the state of an invoice, and its offer."""
+    """Return the status of an invoice, and its offer."""
     known = ctx.get(INVOICES, invoice)
     return None if known is None else _answer(ctx, invoice, known, False)
 
 
 @query(ID, reads=OWN("member"), pages=PAGE)
 def query_invoices(ctx: QueryCtx, member: Address, after: After[InvoiceId]) -> Page[InvoiceAnswer]:
-    """List the invoices of a member and those that are offered to him, the newest first."""
+    """List a member's invoices and those offered to the member, newest first."""
     own = ctx.found(PARTIES, BY_MEMBER, member, after=None if after is None else (after, member))
     numbers = [key[0] for key, _ in own]
     if ctx.is_member(member):
@@ -534,7 +534,7 @@ def query_invoices(ctx: QueryCtx, member: Address, after: After[InvoiceId]) -> P
 
 @query(ID, reads=MEMBERS, pages=PAGE)
 def query_offers(ctx: QueryCtx, after: After[InvoiceId]) -> Page[OfferRow]:
-    """List the invoices that wait for a funder, with how often seller and buyer were late."""
+    """List the invoices awaiting a funder, with how often the seller and buyer have been overdue."""
     page = ctx.found(INVOICES, OFFERED, after=after)
     return tuple(
         [_list_offer(ctx, key[0], one.seller, one.bill, one.terms) for key, one in page if one.terms]
@@ -551,14 +551,14 @@ def _list_offer(ctx: QueryCtx, invoice: int, seller: Address, bill: Bill, terms:
 
 @query(ID, reads=OWN("member"))
 def query_own(ctx: QueryCtx, invoice: InvoiceId, member: Address) -> OwnAnswer | None:
-    """Return all of an invoice to its seller, buyer or funder."""
+    """Return the full details of an invoice to its seller, buyer or funder."""
     known = ctx.get(INVOICES, invoice)
     return None if known is None or ctx.get(PARTIES, invoice, member) is None else OwnAnswer(invoice, known)
 
 
 @query(ID, reads=PUBLIC)
 def query_known(ctx: QueryCtx, identity: Hash) -> bool:
-    """Return whether an invoice is on record here, so that nobody funds it a second time elsewhere."""
+    """Return whether an invoice is registered here, so that it is not funded again elsewhere."""
     return len(ctx.found(INVOICES, BY_IDENTITY, identity, limit=1)) > 0
 
 

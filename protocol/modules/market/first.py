@@ -201,7 +201,7 @@ def place(
     lots: Annotated[int, Integer("lots", 1, 1_000_000)],
     until: Annotated[Time | None, "none: for the next auction alone"],
 ) -> OrderId:
-    """Place an order for all auctions up to a time, and pay in what it needs; returns its number."""
+    """Place and fund an order for all auctions up to a given time; returns its number."""
     ctx.need_member(member)
     known, own = (
         ctx.need(PAIRS, Error.NO_PAIR, pair),
@@ -248,7 +248,7 @@ def _withdraw(terms: Terms, order: Order) -> Order:
 
 @method(ID, 3, Owner("member"), gas=200, pause=0)
 def cancel(ctx: Ctx, member: Address, order: OrderId) -> Lots:
-    """Take an order back, but not in the last five minutes before an auction; returns its open lots."""
+    """Cancel an order, except in the last five minutes before an auction; returns its open lots."""
     one = ctx.need(ORDERS, Error.NO_ORDER, order)
     require(one.member == member and one.lots > 0, Error.NO_ORDER)
     known = ctx.need(PAIRS, Error.NO_PAIR, one.pair)
@@ -306,7 +306,7 @@ def find_fills(orders: Sequence[Order], lots: int) -> list[int]:
 
 @method(ID, 4, CHAIN, gas=50_000, pause=0)
 def auction(ctx: Ctx, pair: PairId) -> Uint48:
-    """Let all orders meet, and end those that last to no further auction; returns the lots."""
+    """Match all orders and end those that expire before the next auction; returns the lots traded."""
     known, book = ctx.need(PAIRS, Error.NO_PAIR, pair), ctx.found(ORDERS, BOOK, pair, limit=PAIR_ORDERS_MAX)
     orders, following, count = [one for _, one in book], _find_auction(known, ctx.time), 0
     price, lots = find_price(orders, known.last)
@@ -334,7 +334,7 @@ def _fill(terms: Terms, one: Order, lots: int, price: int) -> Order:
 
 @method(ID, 5, CHAIN, gas=2_000, pause=0)
 def pay(ctx: Ctx, pair: PairId, after: After[OrderId]) -> Uint16:
-    """Pay the next 100 orders what they are due, and after the last ones wait for the next auction."""
+    """Pay what is due on the next 100 orders; after the last of them, wait for the next auction."""
     known = ctx.need(PAIRS, Error.NO_PAIR, pair)
     page = ctx.found(ORDERS, DUE, pair, after=after, limit=PAID_A_RUN + 1)
     for (order,), one in page[:PAID_A_RUN]:
@@ -351,7 +351,7 @@ def pay(ctx: Ctx, pair: PairId, after: After[OrderId]) -> Uint16:
 
 @method(ID, 6, Signed(), gas=200, pause=0)
 def claim(ctx: Ctx, order: OrderId) -> bool:
-    """Pay what the account of an order's member could not take earlier. For anybody."""
+    """Pay what is due on an order if the member's account could not receive it. Open to anyone."""
     one = ctx.need(ORDERS, Error.NO_ORDER, order)
     known = ctx.need(PAIRS, Error.NO_PAIR, one.pair)
     require(ctx.save(PAIRS, one.pair, _pay_order(ctx, known, order, one)) != known, Error.NOT_PAID)
@@ -401,20 +401,20 @@ def _answer(pair: int, known: Pair) -> PairAnswer:
 
 @query(ID, reads=MEMBERS)
 def query_pair(ctx: QueryCtx, pair: PairId) -> PairAnswer | None:
-    """Return a pair with its last price."""
+    """Return a currency pair with its last price."""
     known = ctx.get(PAIRS, pair)
     return None if known is None else _answer(pair, known)
 
 
 @query(ID, reads=MEMBERS, pages=PAGE)
 def query_pairs(ctx: QueryCtx, after: After[PairId]) -> Page[PairAnswer]:
-    """List the pairs, the newest first."""
+    """List the currency pairs, newest first."""
     return tuple([_answer(pair, known) for (pair,), known in ctx.found(PAIRS, NEWEST, after=after)])
 
 
 @query(ID, reads=OWN("member"))
 def query_orders(ctx: QueryCtx, pair: PairId, member: Address) -> Page[OrderAnswer]:
-    """List the orders of a member in a pair."""
+    """List a member's orders in a currency pair."""
     own = [(order, one) for (order,), one in ctx.found(ORDERS, BY_MEMBER, member) if one.pair == pair]
     return tuple([OrderAnswer(n, o.side, o.limit, o.lots, o.until, o.base_due, o.quote_due) for n, o in own])
 

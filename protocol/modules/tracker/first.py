@@ -204,7 +204,7 @@ class Ordered(EventRecord):
 
 @method(ID, 1, VOTE, gas=300)
 def open_(ctx: Ctx, terms: Inline[Terms], reserve: Annotated[int, Money(of="asset", low=1)]) -> TrackerId:
-    """Offer notes, with a reserve out of a fund; returns the number of the tracker."""
+    """Offer notes, with a reserve taken from a fund; returns the number of the tracker."""
     feed = ctx.ask(query_feed, terms.feed)
     if feed is None:
         fail(Error.NO_VALUE)
@@ -226,7 +226,7 @@ def mint(
     notes: Notes,
     most: Annotated[Given, "that they may cost in all; the rest comes back"],
 ) -> Time:
-    """Order notes at the next value; returns when the feed is looked at."""
+    """Order notes at the next value; returns the time at which the feed is next checked."""
     ctx.need_member(member)
     known = _place(ctx, member, tracker, notes, most)
     room = _find_room(ctx, tracker, known.terms.asset)
@@ -237,7 +237,7 @@ def mint(
 
 @method(ID, 3, Owner("member"), gas=300, pause=0)
 def burn(ctx: Ctx, member: Address, tracker: TrackerId, notes: Notes) -> Time:
-    """Give notes back at the next value; returns when the feed is looked at."""
+    """Redeem notes at the next value; returns the time at which the feed is next checked."""
     known, own = _place(ctx, member, tracker, notes, 0), _holding(ctx, tracker, member).notes
     require(notes <= own, Error.NOTES, own, notes)
     return known.next
@@ -302,7 +302,7 @@ def _find_room(ctx: QueryCtx, tracker: int, asset: int) -> int:
 
 @method(ID, 4, CHAIN, gas=2_000, pause=0)
 def follow(ctx: Ctx, tracker: TrackerId) -> Annotated[Uint8, State]:
-    """Take the next value of the feed and carry out 100 orders that came before it; returns the state."""
+    """Apply the feed's next value and execute 100 orders placed before it; returns the status."""
     known = _running(ctx, tracker)
     feed = ctx.ask(query_feed, known.terms.feed) if ctx.can_ask(query_feed) else None
     values = () if feed is None else ctx.ask(query_values, known.terms.feed, known.seen)
@@ -390,7 +390,7 @@ def _pay_member(ctx: Ctx, tracker: int, known: Tracker, member: Address, own: Ho
 
 @method(ID, 5, VOTE, gas=2_000, pause=0)
 def close(ctx: Ctx, tracker: TrackerId) -> InTracker:
-    """Settle all notes at the last value; returns what each gets."""
+    """Settle all notes at the last value; returns the payout per note."""
     known = _running(ctx, tracker)
     ctx.cancel(known.job)
     return _settle(ctx, tracker, known).price
@@ -408,7 +408,7 @@ def _settle(ctx: Ctx, tracker: int, known: Tracker) -> Tracker:
 
 @method(ID, 6, CHAIN, gas=2_000, pause=0)
 def pay(ctx: Ctx, tracker: TrackerId, after: After[Address]) -> Uint16:
-    """Drop 100 orders of a settled tracker, or else pay its next 200 holders; returns how many were tried."""
+    """Cancel 100 orders of a settled tracker, or else pay 200 holders; returns how many were tried."""
     known = ctx.need(TRACKERS, Error.NO_TRACKER, tracker)
     if known.orders:
         ctx.save(TRACKERS, tracker, _drop_some(ctx, tracker, known, Reason.SETTLED))
@@ -425,7 +425,7 @@ def pay(ctx: Ctx, tracker: TrackerId, after: After[Address]) -> Uint16:
 
 @method(ID, 7, Signed(), gas=200, pause=0)
 def claim(ctx: Ctx, tracker: TrackerId, member: Address) -> InTracker:
-    """Pay a member what his account could not take earlier; returns it. For anybody."""
+    """Pay a member what their account could not receive before; returns the amount. Open to anyone."""
     known = ctx.need(TRACKERS, Error.NO_TRACKER, tracker)
     paid = ctx.save(
         TRACKERS, tracker, _pay_member(ctx, tracker, known, member, _holding(ctx, tracker, member), Why.PAID)
@@ -469,13 +469,13 @@ def query_tracker(ctx: QueryCtx, tracker: TrackerId) -> TrackerAnswer | None:
 
 @query(ID, reads=MEMBERS, pages=PAGE)
 def query_trackers(ctx: QueryCtx, after: After[TrackerId]) -> Page[TrackerAnswer]:
-    """List the trackers, the newest first."""
+    """List the trackers, newest first."""
     return tuple([_answer(ctx, key, known) for (key,), known in ctx.found(TRACKERS, NEWEST, after=after)])
 
 
 @query(ID, reads=OWN("member"))
 def query_holding(ctx: QueryCtx, tracker: TrackerId, member: Address) -> HoldingAnswer | None:
-    """Return the notes of a member, and his order that waits."""
+    """Return a member's notes and pending order."""
     own, order = _holding(ctx, tracker, member), ctx.get(ORDERS, tracker, member)
     notes, most = (0, 0) if order is None else (order.notes, order.most)
     found = HoldingAnswer(tracker, own, notes if most else 0, most, 0 if most else notes)

@@ -10,34 +10,37 @@ class Error(ContractError):
 
     # fmt: off
     NO_TRACKER = (104_601, Retry.CHANGE,
-        ("There are no such notes.", "List the trackers, then name one of them."),
+        ("There are no such notes.", "List the trackers and choose one of them."),
         ("没有这种保值凭证。", "请列出保值凭证后再指定。"))
     OTHER_ASSET = (104_602, Retry.CHANGE,
-        ("The fund is in another currency than the notes.", "Name a fund in the same currency."),
+        ("The fund and the notes are in different currencies.", "Specify a fund in the same currency."),
         ("这项专项资金与凭证的币种不同。", "请指定同一币种的专项资金。"))
     TRACKERS = (104_603, Retry.LATER,
-        ("The co-op has {limit} kinds of notes, and can have no more.", "Close one of them first."),
+        ("The co-op already has {limit} kinds of notes, which is the maximum.", "Close one of them first."),
         ("本社已有 {limit} 种保值凭证，不能再增加。", "请先结清其中一种。"))
     NO_VALUE = (104_604, Retry.LATER,
-        ("The feed is missing, or its value is doubtful or too old.", "Wait for its next value."),
+        ("The feed does not exist, or its value is unconfirmed or too old.", "Wait for its next value."),
         ("没有这个观测项目，或其数值待确认、已过时。", "请等下一个数值。"))
     SETTLED = (104_605, Retry.NEVER,
-        ("These notes are settled.", "Nothing: their holders are paid by themselves."),
+        ("These notes have been settled.", "No action is needed: their holders are paid automatically."),
         ("这种凭证已经结清。", "无需操作：款项会自动付给持有人。"))
     REPORTER = (104_606, Retry.NEVER,
-        ("Who reports a price buys no notes that follow it.", "Choose notes with another feed."),
+        ("A reporter of a price cannot buy notes that track it.", "Choose notes with another feed."),
         ("观测员不能买入按自己的读数计价的凭证。", "请选择按别的观测项目计价的凭证。"))
     WAITING = (104_607, Retry.LATER,
-        ("You have an order that waits for a value.", "Order again once it is done, after {limit:time}."),
+        ("You already have an order waiting for the next value.",
+         "Order again once it has been executed, after {limit:time}."),
         ("您已有一笔申请在等待新的数值。", "请在 {limit:time} 之后、办完那一笔再申请。"))
     SOLD_OUT = (104_608, Retry.CHANGE,
-        ("The reserves of the co-op bear {limit} more notes, not {actual}.", "Buy fewer, or later."),
+        ("The co-op's reserves can back only {limit} more notes, not {actual}.",
+         "Buy fewer notes, or try again later."),
         ("按本社的准备金，只能再售 {limit} 份，本次为 {actual} 份。", "请减少份数，或以后再买。"))
     NOTES = (104_609, Retry.CHANGE,
-        ("You have {limit} notes, not {actual}.", "Give back no more than you have."),
+        ("You have {limit} notes, not {actual}.", "Redeem no more notes than you hold."),
         ("您有 {limit} 份，本次为 {actual} 份。", "兑回的份数请不要超过持有的份数。"))
     NOT_PAID = (104_610, Retry.LATER,
-        ("The member is due nothing, or his account still takes no money.", "Look at both."),
+        ("No payment is due to the member, or the member's account still cannot receive money.",
+         "Check the order and the account."),
         ("这位社员没有待付的款项，或账户仍不能收款。", "请查看其凭证和账户。"))
     # fmt: on
 
@@ -55,23 +58,25 @@ class Why(Movement):
 WORDS: Final = Words(
     title=("Tracker notes", "保值凭证"),
     purpose=(
-        "Members keep the worth of something, such as fuel; the co-op bears the price up to a reserve.",
+        "Members hold notes that track a price, such as fuel; the co-op bears the price risk up to a "
+        "reserve.",
         "社员按燃油等实物的价格保值；涨价由本社在准备金的范围内承担。",
     ),
     calls={
         "open": (
-            "Offer the notes {title}, worth {feed} in minor units, with {reserve} of fund {fund}.",
+            "Offer the notes {title}, priced by {feed} in minor units, with a reserve of {reserve} from fund "
+            "{fund}.",
             "推出保值凭证 {title}，每份按 {feed} 以最小货币单位计价，从专项资金 {fund} 拨准备金 {reserve}。",
         ),
         "mint": (
-            "Buy {notes} notes of {tracker} at the next value, for at most {most} in all.",
+            "Buy {notes} notes of {tracker} at the next value, for at most {most} in total.",
             "按下一个数值买入 {tracker} {notes} 份，合计最多付 {most}。",
         ),
         "burn": (
-            "Give {notes} notes of {tracker} back at the next value.",
+            "Redeem {notes} notes of {tracker} at the next value.",
             "按下一个数值兑回 {tracker} {notes} 份。",
         ),
-        "follow": ("Take the next value for {tracker}.", "按新的数值办理 {tracker}。"),
+        "follow": ("Apply the next value to {tracker}.", "按新的数值办理 {tracker}。"),
         "close": ("Settle {tracker} at the last value.", "按最近的数值结清 {tracker}。"),
         "pay": ("Pay the holders of {tracker}.", "向 {tracker} 的持有人付款。"),
         "claim": ("Pay {member} what is due from {tracker}.", "从 {tracker} 向 {member} 支付应得的款项。"),
@@ -82,29 +87,31 @@ WORDS: Final = Words(
             "{member} 用 {amount} 买入 {tracker} {notes} 份。",
         ),
         "burned": (
-            "{member} gave {notes} notes of {tracker} back for {amount}.",
+            "{member} redeemed {notes} notes of {tracker} for {amount}.",
             "{member} 兑回 {tracker} {notes} 份，得 {amount}。",
         ),
         "dropped": (
-            "The order of {member} for {tracker} was not carried out: {reason}. What it paid in goes back.",
+            "The order from {member} for {tracker} was not executed: {reason}. Any money paid in is "
+            "refunded.",
             "{member} 对 {tracker} 的申请没有办成：{reason}。已付的款项退还。",
         ),
         "ordered": (
-            "The order of {member} for {tracker} waits for the next value, until {next} at least.",
+            "The order from {member} for {tracker} will be executed at the next value, {next} at the "
+            "earliest.",
             "{member} 对 {tracker} 的申请等待下一个数值，最早在 {next} 办理。",
         ),
         "settled": (
-            "{tracker} is settled: a note gets {each}, and the fund {left}.",
+            "{tracker} is settled: each note pays {each}, and {left} returns to the fund.",
             "{tracker} 已结清：每份得 {each}，{left} 退回专项资金。",
         ),
     },
     next={
         "open": (
-            "A note is worth {price}. Orders are carried out at the next value, {next} at the earliest.",
+            "A note is worth {price}. Orders are executed at the next value, {next} at the earliest.",
             "每份现值 {price}。申请按下一个数值办理，最早在 {next}。",
         ),
         "burn only": (
-            "A note is worth {price}. The reserve is short: below 105 % all notes are settled.",
+            "A note is worth {price}. The reserve is low: if cover falls below 105 %, all notes are settled.",
             "每份现值 {price}。准备金不足：低于 105% 时全部结清。",
         ),
     },

@@ -73,14 +73,14 @@ INTERFACE_WORDS: Final = Words(
     ("", ""),
     ("", ""),
     calls={
-        "begin": ("Bring the records up to this version.", "把记录更新到这个版本。"),
+        "begin": ("Migrate the records to this version.", "把记录更新到这个版本。"),
         "set_parameter": ("Set {name} to {value}.", "把 {name} 设为 {value}。"),
     },
     events={
         "charged": ("The balance of {member} goes down by {amount}.", "{member} 的可用余额减少 {amount}。"),
         "mandated": (
-            "{member} lets it collect up to {each} each time and {most} in all "
-            "(mandate {mandate}, end: {until}).",
+            "{member} authorises collections of up to {each} each time and {most} in total (mandate "
+            "{mandate}, end: {until}).",
             "{member} 授权自动扣款：每次最多 {each}，合计最多 {most}（{mandate} 号授权，截止：{until}）。",
         ),
     },

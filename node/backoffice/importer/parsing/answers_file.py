@@ -159,7 +159,7 @@ def _bad_answer(question: Question, answer: object, allowed: list[str]) -> BadIn
         "books.answer",
         Bilingual("The answer cannot be used.", "这个回答不能用。"),
         Bilingual(
-            "{id}: {answer!r} is none of: {allowed}.",
+            "{id}: {answer!r} is not one of: {allowed}.",
             "{id}：{answer!r} 不在可选的回答之中：{allowed}。",
             id=printable(question.id),
             answer=answer,

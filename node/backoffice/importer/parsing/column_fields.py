@@ -210,10 +210,11 @@ class _Candidates:
         shown = f"{column.heading}: {', '.join(show(cell)[:40] for cell in self._samples[at][:3])}".lstrip(
             ": "
         )
-        text = Bilingual("what does this column hold?", "这一列是什么？")
+        text = Bilingual("what does this column contain?", "这一列是什么？")
         if column.heading and self.holds_amounts(at):
             text += Bilingual(
-                " (savings of a product that the co-op lacks: first coopd books product savings NAME)",
+                " (for a savings product that the co-op does not have yet, first run: coopd books product "
+                "savings NAME)",
                 "（如果是本社还没有的存款品种，请先执行：coopd books product savings 名称）",
             )
         finding = Finding(
@@ -224,7 +225,7 @@ class _Candidates:
             {"column": name_cell(at), "heading": column.heading},
         )
         about = (sorted(map(fold, filter(None, self._headings))), fold(column.heading) or at)
-        choices = [Choice(IGNORE, Bilingual("do not read it", "不读取"))]
+        choices = [Choice(IGNORE, Bilingual("ignore this column", "不读取"))]
         choices += [Choice(field, usual) for field, usual in describe_fields().items() if field != IGNORE]
         answer = self._inquiry.ask(finding, choices, about)
         if answer is None:
@@ -238,13 +239,14 @@ class _Candidates:
         at = column.index
         if column.field == OPEN and at in self._answered and kind is not None:
             text = Bilingual(
-                "the answer {field} does not fit this table, or another column has that; change answers.toml",
+                "the answer {field} does not fit this table, or is already used for another column; edit "
+                "answers.toml",
                 "回答 {field} 不适用于这张表，或已有别的列是这个内容，请修改 answers.toml",
                 field=self.meanings[at][0].field,
             )
             self._inquiry.refuse("column.meaning", self._place(at), text, column.heading)
         elif column.field in (OPEN, IGNORE) and self._samples[at] and not self._is_fineract:
-            text = Bilingual("this column is not read", "这一列没有读取")
+            text = Bilingual("this column is ignored", "这一列没有读取")
             self._inquiry.note("column.ignored", self._place(at), text, column.heading)
         return Column(at, column.heading, IGNORE) if column.field == OPEN else column
 

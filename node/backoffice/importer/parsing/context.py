@@ -130,18 +130,20 @@ def find_cut_over(folder: Path, today: date) -> tuple[date, Bilingual]:
     days = set.intersection(*named) if named else set()
     if len(days) == 1 and (remembered is None or min(days) > remembered):
         return min(days), Bilingual(
-            "The cut-over day is {day}, as the files say.", "按文件所写，切换日是 {day}。", day=min(days)
+            "The cut-over day is {day}, according to the files.",
+            "按文件所写，切换日是 {day}。",
+            day=min(days),
         )
     if remembered:
         return remembered, Bilingual(
-            "The cut-over day is {day}, as answers.toml says.",
+            "The cut-over day is {day}, according to answers.toml.",
             "按 answers.toml 所记，切换日是 {day}。",
             day=remembered,
         )
-    why = Bilingual("the files name no day.", "文件中没有写日期。")
+    why = Bilingual("the files contain no date.", "文件中没有写日期。")
     if named:
         why = Bilingual(
-            "the files name {days}.",
+            "the files give these dates: {days}.",
             "文件中写了这些日期：{days}。",
             days=list_some(sorted(set().union(*named))),
         )
@@ -150,7 +152,7 @@ def find_cut_over(folder: Path, today: date) -> tuple[date, Bilingual]:
         Bilingual("The cut-over day is not known.", "不知道切换日是哪一天。"),
         why,
         Bilingual(
-            "name the last day of the old books, as in --cut-over 2026-11-30",
+            "specify the last day of the existing records, as in --cut-over 2026-11-30",
             "请指定旧账的最后一天，例如：--cut-over 2026-11-30",
         ),
     )

@@ -69,7 +69,9 @@ def check_sizes(inquiry: Inquiry, amounts: Amounts, accounts: Sequence[OldAccoun
     """Refuse sums that no account can hold."""
     sums = [*(sum(rows.values()) for rows in amounts.values()), sum(max(one.balance, 0) for one in accounts)]
     if max(sums) > AMOUNT_MAX:
-        text = Bilingual("the amounts make more than the books can hold", "金额之和超出了账本能记的最大金额")
+        text = Bilingual(
+            "the total of the amounts is more than the ledger can hold", "金额之和超出了账本能记的最大金额"
+        )
         inquiry.refuse("books.size", Place(), text)
 
 
@@ -85,7 +87,8 @@ def move_owed(inquiry: Inquiry, amounts: Amounts, accounts: list[OldAccount]) ->
         accounts[kept[0]] = first._replace(balance=first.balance - owed)
         accounts.append(OldAccount(f"{first.code} owed", first.name, Chart.OTHER_CLAIMS, owed))
         text = Bilingual(
-            "{owed} of savings below zero are moved from the savings to the claims, class 1610",
+            "{owed} of overdrawn savings is reclassified from savings to receivables, general ledger account "
+            "1610",
             "负数存款共 {owed}，已从存款转到其他应收款（1610）",
             owed=inquiry.money(owed),
         )
@@ -122,16 +125,18 @@ def compare_controls(inquiry: Inquiry, amounts: Amounts, accounts: Sequence[OldA
 def _is_cash_basis(inquiry: Inquiry, interest: int) -> bool:
     """Ask about interest that loans owe and no account holds; return whether there is nothing to compare."""
     text = Bilingual(
-        "the loans owe {interest} of interest, and no account holds it; when do the books count interest?",
+        "the loans have {interest} of interest due, but no account records it; when did the previous system "
+        "recognise interest?",
         "借款欠息共 {interest}，但没有对应的科目。旧账在什么时候确认利息收入？",
         interest=inquiry.money(interest),
     )
     choices = [
-        Choice("paid", Bilingual("when it is paid; it stays owed", "收到时才确认；欠息照旧保留")),
+        Choice("paid", Bilingual("when it is paid; the interest remains owed", "收到时才确认；欠息照旧保留")),
         Choice(
             "due",
             Bilingual(
-                "when it is due, so an account is missing or has another class",
+                "when it falls due, so an account is missing or is mapped to the wrong general ledger "
+                "account",
                 "到期就确认；那么是少了科目，或归类不对",
             ),
         ),
@@ -145,7 +150,7 @@ def _list_hints(control: Control, amounts: Mapping[str, int]) -> list[Bilingual]
     if exact := [number for number, amount in amounts.items() if amount == difference]:
         hints.append(
             Bilingual(
-                "{who} has exactly that (counted twice?)",
+                "{who} has exactly that amount (counted twice?)",
                 "{who} 正好是这个数（是否算了两次？）",
                 who=list_some(exact),
             )
@@ -155,24 +160,30 @@ def _list_hints(control: Control, amounts: Mapping[str, int]) -> list[Bilingual]
     elif control.rows == 2 * control.books:
         hints.append(
             Bilingual(
-                "the rows make twice as much (in two tables?)", "各行之和正好是两倍（是否两张表都有？）"
+                "the rows total twice as much (listed in two tables?)",
+                "各行之和正好是两倍（是否两张表都有？）",
             )
         )
     elif not control.rows:
         hints.append(
             Bilingual(
-                "a missing file or column, or an account of another class (accounts.toml)",
+                "a missing file or column, or an account mapped to the wrong general ledger account "
+                "(accounts.toml)",
                 "是否少了文件或列，或科目归类不对（accounts.toml）",
             )
         )
     elif not control.accounts:
         hints.append(
-            Bilingual("no account has this class (accounts.toml)", "没有科目归入这一类（accounts.toml）")
+            Bilingual(
+                "no account is mapped to this general ledger account (accounts.toml)",
+                "没有科目归入这一类（accounts.toml）",
+            )
         )
     elif difference % 9 == 0:
         hints.append(
             Bilingual(
-                "two digits that changed places, since 9 divides it", "差额能被 9 整除，是否有两位数字写反"
+                "two transposed digits, since the difference is divisible by 9",
+                "差额能被 9 整除，是否有两位数字写反",
             )
         )
     return hints
@@ -181,7 +192,8 @@ def _list_hints(control: Control, amounts: Mapping[str, int]) -> list[Bilingual]
 def _refuse(inquiry: Inquiry, control: Control, amounts: Mapping[str, int]) -> None:
     money, difference = inquiry.money, control.rows - control.books
     text = Bilingual(
-        "{label}: the rows make {rows}, the books say {books} (accounts {accounts}); difference {difference}",
+        "{label}: the rows total {rows}, but the trial balance shows {books} (accounts {accounts}); "
+        "difference {difference}",
         "{label}：各行之和是 {rows}，账上是 {books}（科目 {accounts}），相差 {difference}",
         label=TOTALS[control.of].label,
         rows=money(control.rows),
@@ -191,7 +203,7 @@ def _refuse(inquiry: Inquiry, control: Control, amounts: Mapping[str, int]) -> N
     )
     if hints := _list_hints(control, amounts):
         text += Bilingual(
-            ". To look at: {hints}", "。请查看：{hints}", hints=join_messages(hints, "; ", "；")
+            ". Possible causes: {hints}", "。请查看：{hints}", hints=join_messages(hints, "; ", "；")
         )
     facts = {"class": control.ledger_class, "accounts": list(control.accounts)}
     inquiry.refuse(
@@ -218,7 +230,7 @@ def compare_funds(
     for name, balance in listed.items() if is_sure else ():
         if balance != books[name]:
             text = Bilingual(
-                "fund {name}: its table says {rows}, the books {books}",
+                "fund {name}: its table shows {rows}, but the trial balance shows {books}",
                 "专项资金“{name}”：表中是 {rows}，账上是 {books}",
                 name=printable(name),
                 rows=money(balance),
@@ -237,7 +249,8 @@ def compare_funds(
             held = books[column.name] if column.name else sum(books[name] for name in books if name)
             if accounts and paid != held:
                 text = Bilingual(
-                    "members paid in {paid}, the fund holds {held}; it is the co-op's, not theirs",
+                    "members paid in {paid} and the fund holds {held}; the fund belongs to the co-op, not to "
+                    "individual members",
                     "社员共交 {paid}，这项资金现有 {held}；它属于本社，不记在个人名下",
                     paid=money(paid),
                     held=money(held),

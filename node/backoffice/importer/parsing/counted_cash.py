@@ -37,8 +37,8 @@ def make_trial_balance(
     }
     surplus, money = -_list_accounts(amounts, suggested)[-1].balance, inquiry.money
     text = Bilingual(
-        "there is no trial balance. With cash of {cash}, {bank} at the bank and funds of {funds}, "
-        "the surplus is {surplus}. Are these the amounts?",
+        "there is no trial balance. With cash of {cash}, {bank} at the bank and funds of {funds}, the "
+        "surplus is {surplus}. Are these amounts correct?",
         "没有科目余额表。按库存现金 {cash}、银行存款 {bank}、专项资金 {funds} 计算，"
         "盈余是 {surplus}。这些金额对吗？",
         cash=money(suggested["cash"]),
@@ -47,13 +47,13 @@ def make_trial_balance(
         surplus=money(surplus),
     )
     finding = Finding("books.missing", place, text, facts={"surplus": surplus})
-    choices = [Choice(CONFIRM, Bilingual("these are the amounts", "就是这些金额"))]
+    choices = [Choice(CONFIRM, Bilingual("these amounts are correct", "就是这些金额"))]
     answer = inquiry.ask(finding, choices, (suggested, surplus, inquiry.given.cut_over), amounts=suggested)
     if not isinstance(answer, dict):
         return []
     accounts = _list_accounts(amounts, answer)
     text = Bilingual(
-        "the trial balance is made from your answer; its surplus is {surplus}",
+        "the trial balance was built from your answer; its surplus is {surplus}",
         "科目余额表按您的回答生成，盈余是 {surplus}",
         surplus=money(-accounts[-1].balance),
     )

@@ -15,8 +15,8 @@ from node.common.i18n.message import Bilingual
 _SHARES: Final = "share capital"
 _FREE: Final = "free balance"
 _NO_PRODUCT: Final = (
-    Choice(_SHARES, Bilingual("no savings, but shares", "不是存款，是股金")),
-    Choice(_FREE, Bilingual("no savings, but a current account", "不是存款，是可用余额")),
+    Choice(_SHARES, Bilingual("shares, not savings", "不是存款，是股金")),
+    Choice(_FREE, Bilingual("a current account, not savings", "不是存款，是可用余额")),
 )
 _WRONG: Final = Choice(
     "wrong", Bilingual("a mistake; it will be corrected in the file", "填错了，要在文件中更正")
@@ -54,7 +54,8 @@ def _add_shares(table: Table, people: Sequence[Person]) -> None:
         elif value_column and value is not None:
             if count is not None and value // par != count:
                 text = Bilingual(
-                    "{count:,} shares of {price} make {value}", "{count:,} 股、每股 {price}，应为 {value}",
+                    "{count:,} shares at {price} each come to {value}",
+                    "{count:,} 股、每股 {price}，应为 {value}",
                     count=count, price=inquiry.money(par), value=inquiry.money(count * par),
                 )  # fmt: skip
                 table.refuse_cell("shares.differ", value_column, at, text)
@@ -66,14 +67,12 @@ def _add_shares(table: Table, people: Sequence[Person]) -> None:
 def _add_capital(table: Table, column: Column, at: int, person: Person, value: int) -> None:
     inquiry, par = table.inquiry, table.inquiry.given.share_par
     if value < 0:
-        table.refuse_cell(
-            "cell.number", column, at, Bilingual("shares cannot be below zero", "股金不能是负数")
-        )
+        table.refuse_cell("cell.number", column, at, Bilingual("shares cannot be negative", "股金不能是负数"))
         table.doubt(column)
         return
     if rest := value % par:
         text = Bilingual(
-            "no whole number of shares of {price}: what are the {rest} that are left?",
+            "not a whole number of shares at {price} each: what is the remaining {rest}?",
             "不是每股 {price} 的整数倍，多出的 {rest} 是什么？",
             price=inquiry.money(par),
             rest=inquiry.money(rest),
@@ -108,7 +107,7 @@ def _add_products(table: Table, people: Sequence[Person]) -> None:
             _add_deposit(table, column, at, people[at], OldDeposit(product or text, amount or 0, interest))
     if interest_column and len(columns) > 1:
         text = Bilingual(
-            "this interest is put with each member's first product", "这些利息记在各社员的第一种存款下"
+            "this interest is assigned to each member's first product", "这些利息记在各社员的第一种存款下"
         )
         table.inquiry.note("product.taken", table.place_heading(interest_column), text)
 
@@ -173,7 +172,7 @@ def _add_entries(table: Table, people: Sequence[Person]) -> None:
 
 def _add_deposit(table: Table, column: Column, at: int, person: Person, deposit: OldDeposit) -> None:
     if deposit.interest < 0:
-        text = Bilingual("interest cannot be below zero", "利息不能是负数")
+        text = Bilingual("interest cannot be negative", "利息不能是负数")
         table.refuse_cell("cell.number", table.find("savings.interest") or column, at, text)
     if deposit.product == _SHARES:
         _add_capital(table, column, at, person, deposit.balance)
@@ -198,7 +197,7 @@ def _add_deposit(table: Table, column: Column, at: int, person: Person, deposit:
 def _ask_sign(table: Table, column: Column, at: int, person: Person, deposit: OldDeposit) -> None:
     inquiry, place = table.inquiry, table.place(column, at)
     shown = inquiry.money(deposit.balance)
-    text = Bilingual("savings below zero: what is it?", "存款余额是负数，这是什么？")
+    text = Bilingual("the savings balance is negative: what does it represent?", "存款余额是负数，这是什么？")
     choices = [Choice("owed", Bilingual("the member owes it to the co-op", "社员欠本社的钱")), _WRONG]
     finding = Finding("balance.sign", place, text, shown, {"value": shown})
     if inquiry.ask(finding, choices, (person.number, deposit.product), value=deposit.balance) == _WRONG.value:

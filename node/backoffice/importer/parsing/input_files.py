@@ -45,7 +45,8 @@ def list_input(folder: Path) -> list[Path]:
             Bilingual("The folder cannot be read.", "无法读取这个文件夹。"),
             SENTENCE_ABOUT(subject=printable(str(folder)), text=as_message(failure.strerror)),
             Bilingual(
-                "put the files into one folder, and name that", "请把文件放进一个文件夹，并指定这个文件夹"
+                "put the files into one folder, and specify that folder",
+                "请把文件放进一个文件夹，并指定这个文件夹",
             ),
         ) from None
 
@@ -62,7 +63,7 @@ def load_sheets(folder: Path, inquiry: Inquiry, head: int | None = None) -> Iter
             inquiry.skip(
                 "folder",
                 Place(name),
-                Bilingual("a folder; its files are not read", "这是文件夹，其中的文件不读取"),
+                Bilingual("this is a folder; the files in it are not read", "这是文件夹，其中的文件不读取"),
             )
             continue
         try:
@@ -81,7 +82,8 @@ def _load(path: Path, name: str, inquiry: Inquiry, head: int | None) -> list[She
         raise Unreadable(
             "file.kind",
             Bilingual(
-                "it has a password, or is an old .xls; open it and save it as .xlsx without a password",
+                "it is password-protected, or is an old .xls file; open it and save it as .xlsx without a "
+                "password",
                 "文件设了密码，或是旧的 .xls，请打开后另存为不带密码的 .xlsx",
             ),
         )
@@ -113,7 +115,7 @@ def _read_bytes(path: Path) -> bytes:
         raise Unreadable(
             "file.size",
             Bilingual(
-                "it has more than {most:,} bytes; split it",
+                "it is larger than {most:,} bytes; split it",
                 "文件超过 {most:,} 字节，请拆开",
                 most=FILE_BYTES_MAX,
             ),
@@ -125,7 +127,7 @@ def _choose_encoding(name: str, data: bytes, inquiry: Inquiry) -> str | None:
     readings = list_encodings(data)
     if len(readings) == 1:
         return next(iter(readings))
-    text = Bilingual("in which encoding do its words read right?", "用哪种编码读出来的文字是对的？")
+    text = Bilingual("which encoding shows the text correctly?", "用哪种编码读出来的文字是对的？")
     choices = [Choice(encoding, shown=words) for encoding, words in readings.items()]
     answer = inquiry.ask(Finding("text.encoding", Place(name), text), choices, data[:200].splitlines()[0])
     return None if answer is None else str(answer)
@@ -135,8 +137,8 @@ def _other_kind() -> Unreadable:
     return Unreadable(
         "file.kind",
         Bilingual(
-            "only .csv, .tsv, .txt and .xlsx are read; open it and choose Save As .xlsx or .csv, "
-            "or take it out of the folder",
+            "only .csv, .tsv, .txt and .xlsx files can be read; open it and save it as .xlsx or .csv, or "
+            "remove it from the folder",
             "只能读取 .csv、.tsv、.txt 和 .xlsx，请打开后另存为 .xlsx 或 .csv，或把它移出文件夹",
         ),
     )

@@ -157,12 +157,10 @@ class Schedules:
                 column = table.find("row.due")
                 assert column, "it makes the kind"
                 table.refuse_cell(
-                    "cell.date", column, at, Bilingual("an instalment needs its day", "缺少应还日期")
+                    "cell.date", column, at, Bilingual("an instalment needs a due date", "缺少应还日期")
                 )
             if row.principal_paid > row.principal or row.interest_paid > row.interest:
-                text = Bilingual(
-                    "more is paid than this instalment asks for", "已还金额超过了这一期的应还金额"
-                )
+                text = Bilingual("the amount paid exceeds this instalment", "已还金额超过了这一期的应还金额")
                 table.inquiry.refuse("loan.rows", table.place(None, at), text, loan=last)
                 table.faulty.add(at)
             if at in table.faulty or table.is_provisional:
@@ -180,7 +178,7 @@ def _read_positive(table: Table, column: Column | None) -> list[int | None]:
     for at, amount in enumerate(amounts):
         if column and amount and amount < 0:
             table.refuse_cell(
-                "cell.number", column, at, Bilingual("this cannot be below zero", "这里不能是负数")
+                "cell.number", column, at, Bilingual("this cannot be negative", "这里不能是负数")
             )
             table.doubt(column)
             amounts[at] = None
@@ -206,7 +204,7 @@ def _read_counts(table: Table) -> tuple[list[int | None], list[Period]]:
     for at, pair in enumerate(texts):
         if column and pair[0].strip("-0") and not known[pair][0]:
             table.refuse_cell(
-                "cell.number", column, at, Bilingual("this is no number of instalments", "这不是期数")
+                "cell.number", column, at, Bilingual("this is not a number of instalments", "这不是期数")
             )
     return [known[pair][0] for pair in texts], [known[pair][1] for pair in texts]
 

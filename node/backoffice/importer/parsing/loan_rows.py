@@ -61,7 +61,7 @@ def refuse_over(line: LoanLine, balance: int) -> None:
     """Record that more is out than was granted."""
     money = line.table.inquiry.money
     text = Bilingual(
-        "{balance} are out, {granted} were granted",
+        "the outstanding principal of {balance} exceeds the {granted} granted",
         "余额 {balance} 超过了借款金额 {granted}",
         balance=money(balance),
         granted=money(line.granted or 0),
@@ -236,7 +236,8 @@ class _Planner:
     def _ask(self, balance: int, total: int, by_terms: list[OldRow] | None) -> object:
         line, money = self._line, self._inquiry.money
         text = Bilingual(
-            "loan {loan}: its terms give another balance than {balance}; which counts?",
+            "loan {loan}: the balance calculated from its terms differs from {balance}; which should be "
+            "used?",
             "借款 {loan}：按条款算出的余额不是 {balance}，以哪个为准？",
             loan=line.number,
             balance=money(balance),
@@ -245,7 +246,8 @@ class _Planner:
             Choice(
                 "balance",
                 Bilingual(
-                    "the file's; the rest is spread over the rows to come", "以文件为准，差额分摊到以后各期"
+                    "the balance in the file; the difference is spread over future instalments",
+                    "以文件为准，差额分摊到以后各期",
                 ),
             )
         ]
@@ -254,16 +256,21 @@ class _Planner:
                 Choice(
                     "terms",
                     Bilingual(
-                        "that of the terms: {sum}", "以条款为准：{sum}", sum=money(sum_principal(by_terms))
+                        "the balance from the terms: {sum}",
+                        "以条款为准：{sum}",
+                        sum=money(sum_principal(by_terms)),
                     ),
                 )
             )
         elif line.start:
             choices.append(
-                Choice("terms", Bilingual("that of the terms, with nothing late", "以条款为准，视为没有逾期"))
+                Choice(
+                    "terms",
+                    Bilingual("the balance from the terms, with nothing overdue", "以条款为准，视为没有逾期"),
+                )
             )
         if balance <= total > self._granted:
-            meant = Bilingual("it holds interest that is not earned yet", "余额中含有还没有产生的利息")
+            meant = Bilingual("the balance includes unearned interest", "余额中含有还没有产生的利息")
             choices.append(Choice(_WITH_INTEREST, meant))
         finding = Finding(
             "loan.balance",

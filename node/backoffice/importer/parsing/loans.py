@@ -39,34 +39,34 @@ _NOT_DUE: Final = "loan.not_due"
 _GRACE: Final = "loan.grace"
 _NOTES: Final = {
     NO_TERMS: Bilingual(
-        "no due day is named: the next one is taken to be a period after the cut-over",
+        "no due date is given: the next one is assumed to be one period after the cut-over day",
         "没有写还款日，按切换日之后一期到期处理",
     ),
     SPREAD: Bilingual(
-        "the balance is spread over the rows that are left, as late as the file says",
+        "the balance is spread over the remaining instalments, with the arrears shown in the file",
         "余额已按文件所写的逾期情况分摊到剩余各期",
     ),
     METHOD_TAKEN: Bilingual(
-        "no method of repayment is named: the one that fits is taken, else equal principal",
+        "no repayment method is given: the one that fits the balance is assumed, otherwise equal principal",
         "没有写还款方式，采用与余额相符的方式，否则按等额本金",
     ),
     _NO_START: Bilingual(
-        "no day of paying out is named: a period before the first open row is taken",
+        "no disbursement date is given: it is assumed to be one period before the first unpaid instalment",
         "没有写放款日，按最早未还一期的前一期计算",
     ),
     _NO_INTEREST: Bilingual(
-        "late, but the file names no interest that is due: none is claimed",
+        "overdue, but the file shows no interest due: none is charged",
         "已逾期，但文件没有写应收利息，按没有欠息处理",
     ),
     _NO_RATE: Bilingual(
-        "no rate is known: the rows to come ask for no interest", "不知道利率，以后各期不计利息"
+        "no interest rate is known: future instalments carry no interest", "不知道利率，以后各期不计利息"
     ),
     _NOT_DUE: Bilingual(
-        "interest is owed though no row is due: it falls due with the next",
+        "interest is owed although no instalment is due: it falls due with the next instalment",
         "有应收利息而没有到期的还款，随下一期到期",
     ),
     _GRACE: Bilingual(
-        "periods of grace are not read: add a schedule of these loans",
+        "grace periods are not imported: add a repayment schedule for these loans",
         "宽限期没有读取，请为这些借款补充还款计划表",
     ),
 }
@@ -144,7 +144,7 @@ class LoanBook:
         """Refuse a row that belongs to no running loan."""
         column = table.find("loan.number")
         if not self._inquiry.has_gaps and not self._inquiry.is_undecided:
-            text = Bilingual("the loan book has no such running loan", "借款台账中没有这笔未还清的借款")
+            text = Bilingual("the loan book has no such outstanding loan", "借款台账中没有这笔未还清的借款")
             self._inquiry.refuse(
                 "loan.unknown", table.place(column, at), text, table.show_cell(column, at) if column else ""
             )
@@ -153,7 +153,7 @@ class LoanBook:
         """Return whether a row has a running loan; list those that are over or have not begun."""
         is_owed = bool(line.principal or line.interest or line.penalty) or line.at in line.table.faulty
         if line.status == "not_paid_out":
-            self._skip(line, "not paid out", Bilingual("not paid out", "还没有放款"))
+            self._skip(line, "not paid out", Bilingual("not disbursed", "还没有放款"))
         elif is_owed or (line.granted and line.principal is None and line.status != "repaid"):
             return True
         elif line.granted:
@@ -229,12 +229,12 @@ class LoanBook:
         if line.start is None or line.table.is_provisional:
             return True
         if line.start > self._today:
-            text = Bilingual("it is paid out after the cut-over day", "放款日晚于切换日")
+            text = Bilingual("it was disbursed after the cut-over day", "放款日晚于切换日")
             refuse_loan(line, "loan.terms", ("loan.start",), text)
             return False
         for name, day in (("end", line.end), ("due", line.due), ("first", line.first)):
             if day and day < line.start:
-                text = Bilingual("it is due before it was paid out", "到期日早于放款日")
+                text = Bilingual("it falls due before it was disbursed", "到期日早于放款日")
                 refuse_loan(line, "loan.terms", (f"loan.{name}",), text)
                 return False
         return True
@@ -249,7 +249,7 @@ class LoanBook:
             return Planned(pay_principal(rows, total - balance, self._today), line.method)
         if total != balance:
             text = Bilingual(
-                "its balance is {balance}, its open instalments make {total}",
+                "its balance is {balance}, but its unpaid instalments total {total}",
                 "余额是 {balance}，未还各期之和是 {total}",
                 balance=money(balance),
                 total=money(total),
@@ -261,7 +261,7 @@ class LoanBook:
             rows and line.start and rows[0].due < line.start and not line.table.is_provisional
         ):
             text = Bilingual(
-                "its schedule begins before it, or has more than {most} rows",
+                "its schedule starts before the disbursement, or has more than {most} instalments",
                 "还款计划早于放款日，或超过 {most} 期",
                 most=ROWS_MAX,
             )
@@ -275,7 +275,8 @@ class LoanBook:
     def _ask_interest(self, line: LoanLine, due: int) -> bool:
         money, place = self._inquiry.money, line.place("loan.interest")
         text = Bilingual(
-            "loan {loan}: the loan book has {owed} of interest due, its instalments {due}; which counts?",
+            "loan {loan}: the loan book shows {owed} of interest due, but its instalments show {due}; which "
+            "should be used?",
             "借款 {loan}：应收利息是 {owed}，而已到期各期的利息是 {due}。以哪个为准？",
             loan=line.number,
             owed=money(line.interest or 0),
@@ -284,7 +285,7 @@ class LoanBook:
         wrong = Choice(
             "wrong", Bilingual("a mistake; it will be corrected in the file", "填错了，要在文件中更正")
         )
-        choices = [Choice("book", Bilingual("the loan book counts", "以台账为准")), wrong]
+        choices = [Choice("book", Bilingual("use the loan book", "以台账为准")), wrong]
         finding = Finding("loan.interest", place, text, facts={"loan": line.number})
         answer = self._inquiry.ask(finding, choices, line.number, value=(line.interest, due))
         if answer == wrong.value:

@@ -201,14 +201,14 @@ class Register:
                 one for one in self.people if not one.card and words & set(_spell(one.name).split())
             ]
             text = Bilingual(
-                "which member is the person of this founding card?", "这张创立卡片的持有人是哪位社员？"
+                "which member does this founder's key card belong to?", "这张创立卡片的持有人是哪位社员？"
             )
-            nobody = Choice(_NONE, Bilingual("no member", "不是社员"))
+            nobody = Choice(_NONE, Bilingual("not a member", "不是社员"))
             finding = Finding("member.card", Place(), text, card, {"name": card})
             person = self._ask_member(finding, candidates[:_CANDIDATES], card, key=card, extra=[nobody])
             if person and person.card:
                 text = Bilingual(
-                    "two cards were given to member {number}",
+                    "two key cards were assigned to member {number}",
                     "两张卡片都指向社员 {number}",
                     number=person.number,
                 )
@@ -229,9 +229,7 @@ class Register:
                 numbers[at] = printable(unicodedata.normalize("NFKC", text))
         if column and padded:
             shown, meant = table.show_cell(column, padded[0]), numbers[padded[0]]
-            text = Bilingual(
-                "zeros at the front were put back: {meant}", "已补回前面的零：{meant}", meant=meant
-            )
+            text = Bilingual("leading zeros were restored: {meant}", "已补回前面的零：{meant}", meant=meant)
             self._inquiry.note(
                 "number.zeros", table.place(column, *padded), text, shown, value=shown, read_as=meant
             )
@@ -274,19 +272,22 @@ class Register:
         why, text = {
             "number": (
                 "one number, two people",
-                Bilingual("one number, two rows: one member or two?", "一个编号有两行：是一位社员还是两位？"),
+                Bilingual(
+                    "two rows have the same member number: one member or two?",
+                    "一个编号有两行：是一位社员还是两位？",
+                ),
             ),
             "national": (
                 "one national number, two numbers",
                 Bilingual(
-                    "one national number, two rows: one member or two?",
+                    "two rows have the same national ID number: one member or two?",
                     "一个身份证号有两行：是一位社员还是两位？",
                 ),
             ),
             "born": (
                 "one name and birthday, two numbers",
                 Bilingual(
-                    "one name and birthday, two rows: one member or two?",
+                    "two rows have the same name and date of birth: one member or two?",
                     "姓名和生日相同的有两行：是一位社员还是两位？",
                 ),
             ),
@@ -297,12 +298,15 @@ class Register:
         )
         choices = [
             Choice(
-                "one", Bilingual("amounts are added, and the first number stays", "金额相加，保留前一个编号")
+                "one",
+                Bilingual(
+                    "the amounts are added together, and the first number is kept", "金额相加，保留前一个编号"
+                ),
             ),
             Choice(
                 "two",
                 Bilingual(
-                    "of two with one number, the later gets the next free one",
+                    "if two share a number, the later one gets the next available number",
                     "编号相同时，后一行改用下一个空号",
                 ),
             ),
@@ -331,10 +335,11 @@ class Register:
             if without and not may_come:
                 given = [row.person.number for row in without]
                 text = Bilingual(
-                    "members without a number: which do they get?", "这些社员没有编号，给什么编号？"
+                    "these members have no number: which numbers should they get?",
+                    "这些社员没有编号，给什么编号？",
                 )
                 meant = Bilingual(
-                    "the next free numbers, from {first} on", "从 {first} 起的空号", first=given[0]
+                    "the next available numbers, starting from {first}", "从 {first} 起的空号", first=given[0]
                 )
                 finding = Finding("member.no_number", table.place(None, *(row.at for row in without)), text)
                 self._inquiry.ask(
@@ -452,7 +457,7 @@ def add_details(table: Table, people: Sequence[Person | None]) -> None:
     national, villages = table.texts(national_column), table.texts(table.find("member.village"))
     if damaged := [at for at, text in enumerate(national) if is_damaged(text)]:
         text = Bilingual(
-            "a spreadsheet lost digits of these numbers; they are left out",
+            "a spreadsheet has dropped digits from these numbers; they are omitted",
             "这些号码的数字已被表格软件截断，不予采用",
         )
         table.inquiry.note("cell.damaged", table.place(national_column, *damaged), text)
@@ -460,7 +465,10 @@ def add_details(table: Table, people: Sequence[Person | None]) -> None:
         day = joined[at]
         if column and day and day > table.inquiry.given.cut_over and not table.is_provisional:
             table.refuse_cell(
-                "cell.date", column, at, Bilingual("this lies after the cut-over day", "这个日期晚于切换日")
+                "cell.date",
+                column,
+                at,
+                Bilingual("this date is after the cut-over day", "这个日期晚于切换日"),
             )
         if person:
             person.joined = person.joined or day
@@ -478,7 +486,7 @@ def _read_standings(table: Table) -> list[OldStanding | None]:
         if text not in known:
             word: object = table.inquiry.vocabulary.find_word("standing", text)
             if not word:
-                question = Bilingual("which standing of a member is this?", "这是哪种社员状态？")
+                question = Bilingual("which membership status is this?", "这是哪种社员状态？")
                 finding = Finding("member.standing", table.place(column, at), question, text, {"value": text})
                 word = table.inquiry.ask(finding, [Choice(one.value) for one in OldStanding], text)
             known[text] = OldStanding(str(word)) if word else None

@@ -45,7 +45,7 @@ def choose_product(
     name = match_name(text, names) or (names[0] if is_alone and len(names) == 1 else None)
     if name is None:
         question = Bilingual(
-            "which product or fund of the co-op is this? (a new product: coopd books product)",
+            "which of the co-op's products or funds is this? (to add a product: coopd books product)",
             "这是本社的哪种产品或专项资金？（新增产品：coopd books product）",
         )
         finding = Finding("product.which", place, question, text, {"value": text})

@@ -115,14 +115,15 @@ class Inquiry:
             return None
         if key not in answers.subjects:
             text = Bilingual(
-                "the answer {answer} was written by hand for this place, whatever stands there",
+                "the answer {answer} was entered by hand, so it applies to this location whatever it "
+                "contains",
                 "回答 {answer} 是手写的，只认位置，不认内容",
                 answer=repr(answer),
             )
             self.note("answer.by_place", question.place, text, question.shown)
         elif answers.subjects[key] != question.subject:
             text = Bilingual(
-                "the answer {answer} was given for another amount, and is used again",
+                "the answer {answer} was given for a different amount, and has been reused",
                 "回答 {answer} 是针对另一个金额给出的，这次沿用",
                 answer=repr(answer),
             )

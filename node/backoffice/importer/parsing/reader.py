@@ -198,14 +198,14 @@ def _list_members(inquiry: Inquiry, register: Register, loans: Sequence[Loan]) -
     people = [one for one in register.people if one.is_listed or one.has_money or one.number in bound]
     if count := len(register.people) - len(people):
         text = Bilingual(
-            "{count:,} who own nothing and are in no register",
+            "people who have no balance and are not in the register: {count:,}",
             "{count:,} 人没有余额，也不在名册中",
             count=count,
         )
         inquiry.skip("owns nothing", Place(), text)
     if count := sum(person.joined is None for person in people):
         text = Bilingual(
-            "{count:,} members have no day of joining: the cut-over day counts",
+            "{count:,} members have no joining date: the cut-over day is used",
             "{count:,} 位社员没有入社日期，按切换日计",
             count=count,
         )
@@ -216,7 +216,8 @@ def _list_members(inquiry: Inquiry, register: Register, loans: Sequence[Loan]) -
 def _check_counts(inquiry: Inquiry, tables: Tables, members: int, loans: int) -> None:
     if members > MEMBERS_MAX or loans > LOANS_MAX:
         text = Bilingual(
-            "one book takes {members:,} members and {loans:,} loans at most; bring the branches one by one",
+            "one import can hold at most {members:,} members and {loans:,} loans; import the branches one at "
+            "a time",
             "一次最多迁入 {members:,} 位社员、{loans:,} 笔借款，请按网点分批迁入",
             members=MEMBERS_MAX,
             loans=LOANS_MAX,
@@ -224,7 +225,7 @@ def _check_counts(inquiry: Inquiry, tables: Tables, members: int, loans: int) ->
         inquiry.refuse("books.size", Place(), text)
     if not tables and not inquiry.has_gaps:
         text = Bilingual(
-            "no table of the cut-over day was found; see the notes, and name the day with --cut-over",
+            "no table was found for the cut-over day; see the notes, and specify the day with --cut-over",
             "没有找到切换日的表格，请看下面的说明，或用 --cut-over 指定日期",
         )
         inquiry.refuse("books.empty", Place(), text)

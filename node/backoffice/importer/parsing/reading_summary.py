@@ -20,7 +20,7 @@ _CHOICES_SHOWN: Final = 8
 _BANDS: Final = (0, 30, 60, 90)
 """Last days of the bands in which late loans are summed."""
 TITLES: Final = {
-    "accounts": Bilingual("Accounts and their classes", "科目及其归类"),
+    "accounts": Bilingual("Accounts and their general ledger accounts", "科目及其归类"),
     "skipped": Bilingual("Skipped", "跳过的内容"),
     "notes": Bilingual("Notes", "说明"),
     "answered": Bilingual("Answered in answers.toml", "已在 answers.toml 中回答"),
@@ -60,7 +60,9 @@ def describe_reading(reading: Reading, language: str = "en", *, private: bool = 
 def name_reading(reading: Reading) -> Bilingual:
     """Say of which day the books are, and in which currency."""
     day, asset = reading.given.cut_over, reading.given.asset
-    return Bilingual("The books of {day}, in {asset}", "截至 {day} 的账目（{asset}）", day=day, asset=asset)
+    return Bilingual(
+        "Existing records as of {day}, in {asset}", "截至 {day} 的账目（{asset}）", day=day, asset=asset
+    )
 
 
 def group_findings(reading: Reading) -> dict[str, Sequence[Finding]]:
@@ -78,8 +80,8 @@ def describe_outcome(reading: Reading) -> Bilingual:
     """Return in a sentence whether books can be made, and what is next."""
     if reading.outcome is Outcome.REFUSED:
         return Bilingual(
-            "The books cannot be made. Problems: {problems:,}; questions: {questions:,}. "
-            "Correct the files, and read them again.",
+            "The opening balances cannot be built. Problems: {problems:,}; questions: {questions:,}. Correct "
+            "the files, and check them again.",
             "还不能生成账目：有 {problems:,} 处错误、{questions:,} 个问题。请更正文件后重新读取。",
             problems=len(reading.problems),
             questions=len(reading.questions),
@@ -91,7 +93,9 @@ def describe_outcome(reading: Reading) -> Bilingual:
             count=len(reading.questions),
         )
     if reading.only:
-        return Bilingual("All was read, without control totals.", "已全部读取，没有核对总数。")
+        return Bilingual(
+            "Everything was read, but control totals were not checked.", "已全部读取，没有核对总数。"
+        )
     return Bilingual(
         "All totals agree. Next: coopd books make FOLDER", "各项总数相符。下一步：coopd books make 文件夹"
     )
@@ -158,11 +162,11 @@ def _split_total(reading: Reading, of: str) -> Counter[str]:
 
 def _name_band(band: int) -> Bilingual:
     if not band:
-        return Bilingual("not late", "未逾期")
+        return Bilingual("not overdue", "未逾期")
     if band == len(_BANDS):
-        return Bilingual("over {days} days late", "逾期 {days} 天以上", days=_BANDS[-1])
+        return Bilingual("over {days} days overdue", "逾期 {days} 天以上", days=_BANDS[-1])
     return Bilingual(
-        "{first} to {last} days late",
+        "{first} to {last} days overdue",
         "逾期 {first} 至 {last} 天",
         first=_BANDS[band - 1] + 1,
         last=_BANDS[band],

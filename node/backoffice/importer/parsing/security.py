@@ -67,7 +67,7 @@ class Security:
                     "member.unknown",
                     column,
                     at,
-                    Bilingual("an amount is guaranteed by nobody", "有担保金额，没有担保人"),
+                    Bilingual("a guaranteed amount has no guarantor", "有担保金额，没有担保人"),
                 )
             amount = amounts[at] if len(named) == 1 else None
             for name in named if loan else ():
@@ -75,7 +75,7 @@ class Security:
                     self._register.admit(name)
                 person = self._register.find(name, "", table, column, at)
                 if loan and person is not None and person is loan.member:
-                    said = Bilingual("nobody can guarantee an own loan", "不能为自己的借款担保")
+                    said = Bilingual("members cannot guarantee their own loans", "不能为自己的借款担保")
                     table.refuse_cell("guarantee.self", column, at, said, loan=loan.line.number)
                 elif loan and person:
                     loan.guarantees[person.number] += amount or 0
@@ -85,7 +85,7 @@ class Security:
                         without.append(at)
         if without:
             said = Bilingual(
-                "guarantors without an amount of their own: nothing is locked",
+                "no amount is given for these guarantors: none of their savings are put on hold",
                 "担保人没有各自的担保金额，不预留存款",
             )
             table.inquiry.note("guarantee.no_amount", table.place(column, *without), said)
@@ -98,7 +98,7 @@ class Security:
         is_sure = self._knows_savings and "savings" not in inquiry.unsure and not inquiry.is_undecided
         if amount < 0:
             table.refuse_cell(
-                "cell.number", column, at, Bilingual("this cannot be below zero", "这里不能是负数")
+                "cell.number", column, at, Bilingual("this cannot be negative", "这里不能是负数")
             )
         elif (
             is_sure
@@ -106,7 +106,7 @@ class Security:
             and not (inquiry.has_gaps and not person.savings)
         ):
             text = Bilingual(
-                "member {number} guarantees {promised} in all, and has {savings} of savings",
+                "member {number} guarantees {promised} in total, but has savings of {savings}",
                 "社员 {number} 共担保 {promised}，而存款只有 {savings}",
                 number=person.number,
                 promised=inquiry.money(self._promised[person]),

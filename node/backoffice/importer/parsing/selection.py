@@ -36,7 +36,7 @@ def select_tables(folder: Path, inquiry: Inquiry, wanted: Sequence[Kind]) -> dic
             inquiry.note(
                 "sheet.hidden",
                 sheet.place(),
-                Bilingual("this sheet is hidden, and was read", "这张工作表是隐藏的，也已读取"),
+                Bilingual("this sheet is hidden, but was read", "这张工作表是隐藏的，也已读取"),
             )
         for layout in layouts:
             if _is_of_the_day(layout, inquiry) and (one := _make_table(layout, inquiry, wanted)):
@@ -54,7 +54,7 @@ def select_tables(folder: Path, inquiry: Inquiry, wanted: Sequence[Kind]) -> dic
 def _leave_out(sheet: Sheet, inquiry: Inquiry) -> None:
     if sum(any(map(is_number, show(row[0]).split()[-1:])) for row in sheet.rows[:100]) > 3:
         text = Bilingual(
-            "it has numbers, but no columns were found; save it with commas or tabs between them",
+            "it contains numbers, but no columns were found; save it with commas or tabs between the columns",
             "其中有数字，但分不出各列，请另存为用逗号或制表符分隔的文件",
         )
         inquiry.refuse("file.kind", sheet.place(), text)
@@ -69,7 +69,7 @@ def _is_of_the_day(layout: Layout, inquiry: Inquiry) -> bool:
     if days and cut_over not in days:
         day: date = min(days, key=lambda one: abs(one - cut_over))
         text = Bilingual(
-            "left out: it is of {day}, the cut-over is {cut_over}",
+            "skipped: it is dated {day}, but the cut-over day is {cut_over}",
             "没有采用：表中的日期是 {day}，切换日是 {cut_over}",
             day=day,
             cut_over=cut_over,
@@ -83,7 +83,9 @@ def _make_table(layout: Layout, inquiry: Inquiry, wanted: Sequence[Kind]) -> tup
     kind, columns = assign_columns(layout, inquiry, wanted)
     if kind is not None and kind not in wanted:
         inquiry.skip(
-            "another kind", sheet.place(), Bilingual("a kind that was not asked for", "这次不读取这类表格")
+            "another kind",
+            sheet.place(),
+            Bilingual("this kind of table was not requested", "这次不读取这类表格"),
         )
         return None
     table = Table(layout, kind or Kind.MEMBERS, columns, inquiry)
@@ -91,7 +93,7 @@ def _make_table(layout: Layout, inquiry: Inquiry, wanted: Sequence[Kind]) -> tup
     if kind is None and not is_open:
         if any(column.field in AMOUNTS and layout.body for column in columns):
             text = Bilingual(
-                "it has amounts, but no column says whose they are; add headings such as Member No",
+                "it contains amounts, but no column shows whose they are; add headings such as Member No",
                 "表中有金额，但看不出是谁的，请加上“社员编号”等表头",
             )
             inquiry.refuse("table.kind", sheet.place(rows=(sheet.numbers[layout.heading],)), text)
@@ -181,9 +183,14 @@ def _choose(rivals: list[Table], inquiry: Inquiry) -> list[Table]:
     ]
     keys = [set(_list_keys(table)) for table in rivals]
     if sum(map(len, keys)) == len(set[str]().union(*keys)):
-        choices.append(Choice(_ALL, Bilingual("all of them: no row is in two", "全部采用：各表的行互不重复")))
+        choices.append(
+            Choice(
+                _ALL, Bilingual("all of them: no row appears in more than one", "全部采用：各表的行互不重复")
+            )
+        )
     text = Bilingual(
-        "several tables of one kind and day: which counts?", "同一天有几张同类的表，以哪一张为准？"
+        "there are several tables of the same kind for the same day: which should be used?",
+        "同一天有几张同类的表，以哪一张为准？",
     )
     shown = "; ".join(islice(_list_differences(*rivals[:2]), _DIFFERENCES_SHOWN))
     finding = Finding(
@@ -199,7 +206,7 @@ def _choose(rivals: list[Table], inquiry: Inquiry) -> list[Table]:
             inquiry.skip(
                 "another table counts",
                 table.sheet.place(),
-                Bilingual("another table counts", "以另一张表为准"),
+                Bilingual("another table is used instead", "以另一张表为准"),
             )
     return [chosen]
 
@@ -233,7 +240,7 @@ def _list_differences(one: Table, other: Table) -> Iterator[str]:
 def _check_currency(table: Table) -> None:
     """Refuse amounts whose heading or row names another currency than that of the books."""
     asset = table.inquiry.given.asset
-    text = Bilingual("this is another currency than {asset}", "币种不是 {asset}", asset=asset)
+    text = Bilingual("this currency is not {asset}", "币种不是 {asset}", asset=asset)
     for column in table.list_columns("currency"):
         for at, code in enumerate(table.texts(column)):
             if not fits_currency(code, asset):

@@ -145,7 +145,8 @@ def _load_own(path: Path, known: Mapping[str, Collection[str]]) -> dict[str, dic
                     "books.words",
                     Bilingual("{name} cannot be used.", "{name} 不能用。", name=path.name),
                     Bilingual(
-                        "{key!r} in {section!r} is no known key with a list of words; sections: {known}.",
+                        "{key!r} in {section!r} is not a known key, or is not a list of words; sections: "
+                        "{known}.",
                         "{section!r} 中的 {key!r} 不是已知的项，或者不是词语列表；可用的小节：{known}。",
                         key=key,
                         section=section,

@@ -126,7 +126,8 @@ class _Sorter:
         filled = [index for index in self._read if index < len(row) and row[index] is not None]
         if self._fields and len(row) > max(self._fields, self._width):
             text = Bilingual(
-                "it has more fields than there are headings; put text with a separator in quotation marks",
+                "it has more fields than there are headings; put quotation marks around text that contains a "
+                "separator",
                 "这一行的字段比表头多，含分隔符的内容请加引号",
             )
             self._inquiry.refuse("row.fields", self._sheet.place(rows=(number,)), text, show_row(row))
@@ -146,7 +147,7 @@ class _Sorter:
         elif (first := self._find_double(row, number)) != number:
             self.sorted.twice[number], table.aside[number] = len(table.rows), row
             text = Bilingual(
-                "the same as row {first}; it counts once", "与第 {first} 行相同，只算一次", first=first
+                "a duplicate of row {first}; it is counted once", "与第 {first} 行相同，只算一次", first=first
             )
             self._inquiry.note("row.twice", self._sheet.place(rows=(number,)), text, same_as=first)
         else:
@@ -174,12 +175,12 @@ class _Sorter:
             return
         number = table.numbers[-1]
         text = Bilingual(
-            "its amounts are the sums of the rows above; what is it?",
+            "its amounts are the totals of the rows above; what is this row?",
             "这一行的金额正好是上面各行之和。这一行是什么？",
         )
         choices = [
             Choice("total", Bilingual("their total", "合计")),
-            Choice("member", Bilingual("a row like the others", "与其他行一样的数据")),
+            Choice("member", Bilingual("an ordinary data row", "与其他行一样的数据")),
         ]
         label = [show(cell) for cell in last if cell is not None and not is_number(cell)]
         finding = Finding("row.total", self._sheet.place(rows=(number,)), text, show_row(last))
@@ -191,7 +192,7 @@ class _Sorter:
         """List the rows that are no data."""
         for why, numbers, text in (
             ("total", self.sorted.totals, Bilingual("a total", "合计行")),
-            ("footer", self._footers, Bilingual("text that is no data", "说明文字，不是数据")),
+            ("footer", self._footers, Bilingual("text that is not data", "说明文字，不是数据")),
             (
                 "remark",
                 [one[0] for one in self.sorted.remarks],
@@ -318,7 +319,7 @@ def _compare_column(table: Table, rows: SortedRows, column: Column, parents: Seq
             table.inquiry.note("sum.differs", row, text, money(total), **facts)
         else:
             text = Bilingual(
-                "the total says {total}, its rows make {rows}",
+                "the stated total is {total}, but its rows add up to {rows}",
                 "合计写的是 {total}，各行之和是 {rows}",
                 total=money(total),
                 rows=money(rest),
@@ -343,14 +344,15 @@ def _compare_across(table: Table, total: Column, candidates: list[list[Column]])
             return
     if best and len(best) == len(totals) > 2:
         text = Bilingual(
-            "in no row is this the sum of those beside it; say in headings.toml what it is, or remove it",
+            "this column is not the total of the adjacent columns in any row; define it in headings.toml, or "
+            "remove it",
             "这一列在哪一行都不是其他各项之和，请在 headings.toml 中说明它是什么，或删去这一列",
         )
         table.inquiry.refuse("sum.differs", table.place_heading(total), text, total.heading)
         return
     for at, found in best or ():
         text = Bilingual(
-            "the amounts beside it make {sum}", "同一行各项之和是 {sum}", sum=table.inquiry.money(found)
+            "the adjacent amounts total {sum}", "同一行各项之和是 {sum}", sum=table.inquiry.money(found)
         )
         table.inquiry.refuse(
             "sum.differs",

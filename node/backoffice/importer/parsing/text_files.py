@@ -76,7 +76,8 @@ def read_text(
         raise Unreadable(
             "file.kind",
             Bilingual(
-                "this is no text, or it is damaged; export it again", "这不是文本，或者已损坏，请重新导出"
+                "this is not a text file, or it is damaged; export it again",
+                "这不是文本，或者已损坏，请重新导出",
             ),
         )
     said = re.match(r"sep=([,;\t|])[\r\n]+", text)  # A line for Excel, which does not count it as a row.
@@ -144,7 +145,7 @@ def _split_checked(text: str, separator: str) -> Iterator[list[str]]:
     raise Unreadable(
         "file.kind",
         Bilingual(
-            "row {row} has a quotation mark that is never closed, or a cell without end; correct it",
+            "row {row} has an unclosed quotation mark, or a cell that is too long; correct it",
             "第 {row} 行的引号没有配对，或有过长的单元格，请更正",
             row=done + 1,
         ),

@@ -118,7 +118,7 @@ def read_budget(table: Table) -> list[OldBudgetLine]:
         lines.append(OldBudgetLine(fund, name, amounts[at] or 0, spent[at] or 0))
         if not 0 <= lines[-1].spent <= lines[-1].amount and at not in table.faulty:
             text = Bilingual(
-                "more is spent than the budget has, or an amount is below zero",
+                "spending exceeds the budget, or an amount is negative",
                 "已用金额超过预算，或金额是负数",
             )
             table.inquiry.refuse("line.over", table.place(table.find("line.spent"), at), text)
@@ -142,7 +142,7 @@ def _read_balances(table: Table) -> list[int]:
     for at, amount in enumerate(table.amounts(balance)):
         if balance and amount is not None and abs(amount) != abs(balances[at]) and at not in table.faulty:
             text = Bilingual(
-                "debit and credit beside it make {sum}",
+                "the adjacent debit and credit net to {sum}",
                 "同一行借贷相抵是 {sum}",
                 sum=table.inquiry.money(balances[at]),
             )
@@ -193,7 +193,7 @@ def _find_sums(table: Table, lines: list[_Line]) -> None:
         if line.balance not in (0, line.sum_below) and "accounts" not in table.inquiry.unsure:
             money = table.inquiry.money
             text = Bilingual(
-                "it says {total}, the accounts below it make {rows}",
+                "it shows {total}, but the accounts below it total {rows}",
                 "这里是 {total}，下级科目之和是 {rows}",
                 total=money(line.balance),
                 rows=money(line.sum_below),
@@ -230,7 +230,7 @@ def _settle_class(table: Table, line: _Line, code: str, ledger_class: int | None
     place = table.place(table.find("account.name") or table.find("account.code"), line.at)
     if ledger_class is None:
         text = Bilingual(
-            "which class has this account of {balance}?",
+            "which general ledger account does this account (balance {balance}) map to?",
             "这个科目（余额 {balance}）属于哪一类？",
             balance=inquiry.money(line.balance),
         )

@@ -29,11 +29,12 @@ from node.common.parsing import straighten
 from protocol.params import AMOUNT_MAX
 
 _MIXED_MARKS: Final = Template(
-    "both point and comma stand for decimals in this column (see {other}); write all alike",
+    "this column uses both a point and a comma as the decimal separator (see {other}); use one format "
+    "throughout",
     "这一列中小数点和逗号混用（对照 {other}），请统一写法",
 )
 _MIXED_ORDERS: Final = Template(
-    "the day stands first in some rows and the month in others (see {other}); write all alike",
+    "the day comes first in some rows and the month in others (see {other}); use one format throughout",
     "这一列有的日在前，有的月在前（对照 {other}），请统一写法",
 )
 _RATE_DECIMALS: Final = 4
@@ -42,7 +43,8 @@ _MONTHLY: Final = re.compile(r"(?i)month|\bp\.? ?m\b|月")
 _SWAP_SIGNS: Final = 3
 """Days up to the 12th, beside texts with later ones, that make it likely that a spreadsheet changed them."""
 _DAMAGED: Final = Bilingual(
-    "an error, a formula without its value, or lost digits; type the value again",
+    "this is an error value, a formula without a result, or a number that has lost digits; enter the value "
+    "again",
     "这里是错误值、没有算出结果的公式，或被表格软件截断的数字，请重新填写",
 )
 _KEYS: Final = ("member.number", "loan.number", "account.code", "guarantor")
@@ -178,7 +180,7 @@ class Table:
                 day: day.replace(month=day.day, day=day.month) for day in known if isinstance(day, date)
             }
         for at in (at for at, cell in enumerate(cells) if cell in chosen and chosen[cell] is None):
-            self.refuse_cell("cell.date", column, at, Bilingual("there is no such day", "没有这个日期"))
+            self.refuse_cell("cell.date", column, at, Bilingual("this is not a valid date", "没有这个日期"))
         return [chosen.get(cell) for cell in cells]
 
     def refuse_cell(self, code: str, column: Column, at: int, text: Bilingual, **facts: object) -> None:
@@ -254,20 +256,21 @@ class Table:
     def _refuse_number(self, column: Column, at: int) -> None:
         given, number = self.inquiry.given, split_number(self.show_cell(column, at))
         is_fraction = isinstance(get_cell(self.rows[at], column.index), float)
-        code, text = "cell.number", Bilingual("this is no number", "这不是数字")
+        code, text = "cell.number", Bilingual("this is not a number", "这不是数字")
         if number and number.currency and not fits_currency(number.currency, given.asset):
-            text = Bilingual("this is another currency than {asset}", "币种不是 {asset}", asset=given.asset)
+            text = Bilingual("this currency is not {asset}", "币种不是 {asset}", asset=given.asset)
         elif (
             number
             and abs(compute_units(number, number.mark, 40) or 0) * 10 ** self._count_decimals(column)
             > AMOUNT_MAX * 10**40
         ):
-            text = Bilingual("this is more than the books can hold", "超出了账本能记的最大金额")
+            text = Bilingual("this is more than the ledger can hold", "超出了账本能记的最大金额")
         elif number or is_fraction:
             code, text = (
                 "number.decimals",
                 Bilingual(
-                    "it has more decimals than can be kept, and nothing is rounded; round it in the file",
+                    "it has too many decimal places, and values are not rounded automatically; round it in "
+                    "the file",
                     "小数位数过多；程序不会四舍五入，请在文件中改好",
                 ),
             )
@@ -295,7 +298,7 @@ class Table:
         assert number is not None, "it was read before"
         decimals, money = self._count_decimals(column), self.inquiry.money
         choices = [Choice(mark, shown=money(compute_units(number, mark, decimals) or 0)) for mark in ".,"]
-        text = Bilingual("which mark stands before the decimals?", "哪个符号是小数点？")
+        text = Bilingual("which character is the decimal separator?", "哪个符号是小数点？")
         facts = {"column": name_cell(column.index), "value": show(sample)}
         answer = self.inquiry.ask(
             Finding("number.mark", place, text, show(sample), facts), choices, self.describe_column(column)
@@ -329,7 +332,7 @@ class Table:
         ):
             return 1
         at = next(at for at, text in enumerate(texts) if known.get(text))
-        text = Bilingual("is this rate in per cent, or a fraction?", "这个利率是百分数，还是小数？")
+        text = Bilingual("is this rate a percentage or a fraction?", "这个利率是百分数，还是小数？")
         choices = [
             Choice("percent", Bilingual("0.12 is 0.12 %", "0.12 就是 0.12%")),
             Choice("fraction", Bilingual("0.12 is 12 %", "0.12 就是 12%")),
@@ -356,7 +359,7 @@ class Table:
         if proofs or sample is None:
             return next(iter(proofs), DAY_FIRST)
         choices = [Choice(order, _say_day(known[sample][order])) for order in (DAY_FIRST, MONTH_FIRST)]
-        text = Bilingual("which day is this?", "这是哪一天？")
+        text = Bilingual("which date is this?", "这是哪一天？")
         facts = {"column": name_cell(column.index), "value": show(sample)}
         finding = Finding("date.order", self._locate(column, cells, sample), text, show(sample), facts)
         answer = self.inquiry.ask(finding, choices, self.describe_column(column))
@@ -381,8 +384,8 @@ class Table:
             Choice("swapped", _say_day(day.replace(month=day.day, day=day.month))),
         ]
         text = Bilingual(
-            "only days up to the 12th became dates in this column, "
-            "so day and month may have changed places; which day is this?",
+            "only days up to the 12th were stored as dates in this column, so day and month may have been "
+            "swapped; which date is this?",
             "这一列只有 12 日以前的才成了日期，月和日可能被对调了。应是哪一天？",
         )
         finding = Finding("date.swapped", self._locate(column, cells, day), text, show(day))

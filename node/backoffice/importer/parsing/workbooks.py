@@ -79,7 +79,7 @@ def read_workbook(file: str, data: bytes, head: int | None = None) -> list[Sheet
         raise Unreadable(
             "file.kind",
             Bilingual(
-                "this is no xlsx workbook, or it is damaged; open it and save it again as .xlsx or .csv",
+                "this is not an xlsx workbook, or it is damaged; open it and save it again as .xlsx or .csv",
                 "这不是 xlsx 工作簿，或者已损坏，请打开后另存为 .xlsx 或 .csv",
             ),
         ) from None
@@ -118,7 +118,8 @@ def _make_parser(start: Callable[[str, Attributes], None]) -> "expat.XMLParserTy
         raise Unreadable(
             "file.kind",
             Bilingual(
-                "its XML declares entities, which no spreadsheet writes; export it again from the old system",
+                "its XML declares entities, which spreadsheets never do; export it again from the previous "
+                "system",
                 "其中的 XML 声明了实体，电子表格不会这样写，请从旧系统重新导出",
             ),
         )

@@ -119,7 +119,7 @@ def _accept(remarks: Remarks, differences: list[Difference], book: OpeningBook) 
         if len({one.holder for one in named}) > 1:
             raise _unclear(
                 Bilingual(
-                    "{typed!r} is a member and a loan; add the item, as in {typed}:{item}.",
+                    "{typed!r} is both a member and a loan; add the item, as in {typed}:{item}.",
                     "{typed!r} 既是社员号又是贷款号；请加上项目，例如 {typed}:{item}。",
                     typed=typed,
                     item=named[-1].item,
@@ -132,7 +132,9 @@ def _accept(remarks: Remarks, differences: list[Difference], book: OpeningBook) 
     by, reason = straighten(printable(remarks.by)), printable(remarks.reason).strip()
     if (remarks.accept or remarks.accept_up_to) and not (by and reason):
         raise _unclear(
-            Bilingual("an acceptance needs --by and --reason.", "认可差异须写明 --by 和 --reason。")
+            Bilingual(
+                "accepting a difference requires --by and --reason.", "认可差异须写明 --by 和 --reason。"
+            )
         )
     return [Acceptance(one, by, reason) for one in chosen]
 
@@ -159,7 +161,8 @@ def _read_same(
         if number not in old.members or number in loaded or on_chain not in new_here:
             raise _unclear(
                 Bilingual(
-                    "{pair!r} is not OLD=NEW with the numbers of a member who is new in both systems.",
+                    "{pair!r} is not of the form OLD=NEW, with the two numbers of a member who is new in "
+                    "both systems.",
                     "{pair!r} 应为“旧编号=新编号”，且两边都是新入社的社员。",
                     pair=pair,
                 )
@@ -179,12 +182,12 @@ def _empty(reading: Reading) -> OperationError:
         "compare.empty",
         NOT_COMPARED,
         Bilingual(
-            "no member and no loan of {day} can be read in the export.",
+            "no members or loans for {day} could be read from the export.",
             "导出文件中读不到 {day} 的社员和贷款。",
             day=reading.given.cut_over,
         ),
         Bilingual(
-            "check folder and --day; the causes are listed by: coopd books read",
+            "check the folder and --day; to list the causes, run: coopd books read",
             "请核对文件夹和 --day。查看原因：coopd books read",
         ),
     )
@@ -195,12 +198,12 @@ def _not_loaded(reading: Reading) -> OperationError:
         "compare.not_loaded",
         NOT_COMPARED,
         Bilingual(
-            "the chain did not have these books at the end of {day}.",
+            "the opening balances had not been fully imported by the end of {day}.",
             "{day} 结束时，旧账还没有导入完。",
             day=reading.given.cut_over,
         ),
         Bilingual(
-            "compare the export of a day since: coopd books load",
+            "reconcile the export of a day after the import, which is done with: coopd books load",
             "请核对导入之后的日子。导入：coopd books load",
         ),
     )

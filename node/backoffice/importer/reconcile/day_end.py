@@ -21,7 +21,7 @@ from protocol.chain.transaction import decode_signed
 from protocol.money import compute_day, date_from_days
 from protocol.vm.view import StateReader
 
-NOT_COMPARED: Final = Bilingual("Nothing was compared.", "没有对账。")
+NOT_COMPARED: Final = Bilingual("Nothing was reconciled.", "没有对账。")
 
 
 def find_today(store: Store) -> date:
@@ -46,13 +46,13 @@ def find_last_height(store: Store, day: date) -> int:
             "compare.day",
             NOT_COMPARED,
             Bilingual(
-                "the newest block of this node is of {today}, before {day}.",
+                "the latest block on this node is dated {today}, which is before {day}.",
                 "本节点最新的区块是 {today} 的，还没有到 {day}。",
                 today=today,
                 day=day,
             ),
             Bilingual(
-                "check the day, and that the node runs: coopd status",
+                "check the date, and that the node is running: coopd status",
                 "请核对日期，并确认节点在运行：coopd status",
             ),
         )
@@ -82,7 +82,7 @@ def open_day_end(store: Store, day: date, scratch: Path) -> Iterator[StateReader
             return
     if store.base():
         raise _not_kept(day)
-    with disk_errors("compare.disk", Bilingual("execute the blocks again", "重新执行区块")):
+    with disk_errors("compare.disk", Bilingual("replay the blocks", "重新执行区块")):
         folder = TemporaryDirectory(prefix="compare-", dir=scratch)
     with folder:
         found_store(Path(folder.name, "store"), store.genesis())
@@ -118,9 +118,9 @@ def _not_kept(day: date) -> OperationError:
         "compare.day",
         NOT_COMPARED,
         Bilingual(
-            "this node began with a snapshot, and no longer has the books of {day}.",
+            "this node started from a snapshot and no longer has the records for {day}.",
             "本节点从快照开始，已经没有 {day} 的账目。",
             day=day,
         ),
-        Bilingual("compare that day at a node that has all blocks", "请在有全部区块的节点上核对这一天"),
+        Bilingual("reconcile that day on a node that has all blocks", "请在有全部区块的节点上核对这一天"),
     )

@@ -27,7 +27,7 @@ SHOWN_LINES_MAX: Final = 200
 _ITEMS: Final = {
     Item.SHARES: Bilingual("shares", "股金"),
     Item.SAVINGS: Bilingual("savings", "存款"),
-    Item.FREE: Bilingual("free balance", "可用余额"),
+    Item.FREE: Bilingual("current account", "可用余额"),
     Item.PRINCIPAL: Bilingual("loan principal", "贷款本金"),
     Item.INTEREST: Bilingual("interest due", "到期利息"),
     Item.PENALTIES: Bilingual("penalties", "罚息"),
@@ -116,7 +116,7 @@ def list_rows(report: Report) -> list[list[Bilingual]]:
             [
                 verbatim(printable(one.number)),
                 verbatim(printable(one.product)) if one.product else _ITEMS[one.item],
-                *(Bilingual("old", "旧账"), verbatim(old), Bilingual("chain", "新账"), verbatim(chain)),
+                *(Bilingual("retired", "旧账"), verbatim(old), Bilingual("chain", "新账"), verbatim(chain)),
                 join_messages((_describe_difference(one, report.decimals), history), "; ", "；"),
             ]
         )
@@ -134,7 +134,7 @@ def describe_head(report: Report) -> Bilingual:
         day=summary.day,
     )
     if not report.lines:
-        return head + Bilingual("no difference", "没有差异")
+        return head + Bilingual("no differences", "没有差异")
     head += Bilingual(
         "differences: {count:,}, open: {open:,}",
         "{count:,} 处差异，{open:,} 处未解决",
@@ -170,7 +170,7 @@ def list_remarks(report: Report, export: Path) -> list[Bilingual]:
     if not report.has_cash:
         said.append(
             Bilingual(
-                "Cash was not compared: the export has no trial balance.",
+                "Cash was not reconciled: the export has no trial balance.",
                 "没有核对现金：导出文件中没有科目余额表。",
             )
         )
@@ -178,26 +178,28 @@ def list_remarks(report: Report, export: Path) -> list[Bilingual]:
     if report.credited_early:
         said.append(
             Bilingual(
-                "Counted with the interest that the chain credits tomorrow: {products}",
+                "Includes the interest that the chain will credit tomorrow: {products}",
                 "已计入新账明天才入账的利息：{products}",
                 products=list_some(report.credited_early),
             )
         )
     if report.is_repeated:
         said.append(
-            Bilingual("This replaces the earlier comparison of the day.", "本次结果已替换这一天先前的结果。")
+            Bilingual(
+                "This replaces the earlier reconciliation of this day.", "本次结果已替换这一天先前的结果。"
+            )
         )
     if not report.is_over:
         said.append(
             Bilingual(
-                "The day is not over: after further entries, compare again.",
+                "The day is not over: reconcile again if further entries are posted.",
                 "这一天还没有结束：如果还有入账，请再核对一次。",
             )
         )
     if report.skipped:
         said.append(
             Bilingual(
-                "Not compared, and not counted: {days}",
+                "Not reconciled, and not counted: {days}",
                 "没有核对、不计天数：{days}",
                 days=list_some(report.skipped),
             )
@@ -211,7 +213,8 @@ def _list_faults(report: Report, export: Path) -> list[Bilingual]:
     if report.faults:
         said.append(
             Bilingual(
-                "The export has faults, so the day is not clean. It was compared as far as it can be read.",
+                "The export has errors, so the day does not count as clean. The readable part was "
+                "reconciled.",
                 "导出文件本身有问题。能读出的部分已经核对；这一天不算账目相符。",
             )
         )
@@ -219,7 +222,11 @@ def _list_faults(report: Report, export: Path) -> list[Bilingual]:
     if any(isinstance(one, Question) for one in report.faults):
         command = f"coopd books answer {shlex.quote(str(export))} --cut-over {report.summary.day}"
         said.append(
-            Bilingual("Answer its questions: {command}", "请回答其中的问题：{command}", command=command)
+            Bilingual(
+                "Answer the questions about the export: {command}",
+                "请回答其中的问题：{command}",
+                command=command,
+            )
         )
     return said
 
@@ -251,18 +258,21 @@ def _describe_total(item: Item, total: Total, decimals: int) -> Bilingual:
 def _describe_verdict(verdict: Verdict) -> Bilingual:
     if verdict.is_ready:
         return Bilingual(
-            "The old system can go: {days} days are compared, the last {clean} without an open difference.",
+            "The previous system can be retired: {days} days have been reconciled, the last {clean} with no "
+            "open differences.",
             "可以停用旧系统：已核对满 {days} 天，最近 {clean} 天没有未解决的差异。",
             days=DAYS_NEEDED,
             clean=CLEAN_DAYS_NEEDED,
         )
     missing = (
-        Bilingual("compared days: {count}", "再核对 {count} 天", count=verdict.days),
-        Bilingual("clean days in a row: {count}", "再连续 {count} 天账目相符", count=verdict.clean_days),
-        Bilingual("a day after the month's end of {day}", "跨过 {day} 的月末", day=verdict.month_end),
+        Bilingual("days to reconcile: {count}", "再核对 {count} 天", count=verdict.days),
+        Bilingual("consecutive clean days: {count}", "再连续 {count} 天账目相符", count=verdict.clean_days),
+        Bilingual("a day after the month end on {day}", "跨过 {day} 的月末", day=verdict.month_end),
         Bilingual("the crediting of interest on {day}", "经过 {day} 的利息入账", day=verdict.crediting),
     )
     listed = join_messages([text for text, value in zip(missing, verdict, strict=True) if value], "; ", "；")
     return Bilingual(
-        "Keep the old system. Still missing: {listed}.", "请继续使用旧系统。还须：{listed}。", listed=listed
+        "Keep the previous system running. Still required: {listed}.",
+        "请继续使用旧系统。还须：{listed}。",
+        listed=listed,
     )

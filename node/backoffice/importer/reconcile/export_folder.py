@@ -33,12 +33,14 @@ def find_export_day(export: Path, typed: str, today: date) -> date:
             "cli.usage",
             NOT_COMPARED,
             Bilingual(
-                "the files name {days}.",
+                "the files give these dates: {days}.",
                 "文件中写了这些日期：{days}。",
                 days=list_some(sorted(set().union(*named))),
             ),
             Bilingual(
-                "name the day of the export: --day {today}", "请指定导出的日期：--day {today}", today=today
+                "specify the date of the export: --day {today}",
+                "请指定导出的日期：--day {today}",
+                today=today,
             ),
         )
     return min(days)

@@ -82,23 +82,23 @@ class RunLog:
 
 
 def _load(path: Path, shape: type[T]) -> T:
-    with disk_errors("compare.disk", Bilingual("read the compared days", "读取对账记录")):
+    with disk_errors("compare.disk", Bilingual("read the reconciliation log", "读取对账记录")):
         data = path.read_bytes()
     try:
         return msgspec.json.decode(data, type=shape)
     except (msgspec.DecodeError, UnicodeDecodeError):
         raise OperationError(
             "compare.damaged",
-            Bilingual("The compared days cannot be read.", "无法读取对账记录。"),
-            Bilingual("{path} was changed.", "{path} 被改动过。", path=path),
+            Bilingual("The reconciliation log cannot be read.", "无法读取对账记录。"),
+            Bilingual("{path} has been modified.", "{path} 被改动过。", path=path),
             Bilingual(
-                "restore it, or delete it and compare that day again",
+                "restore it, or delete it and reconcile that day again",
                 "请恢复这个文件，或删除后重新核对那一天",
             ),
         ) from None
 
 
 def _save(path: Path, data: bytes) -> None:
-    with disk_errors("compare.disk", Bilingual("keep the comparison", "保存对账记录")):
+    with disk_errors("compare.disk", Bilingual("save the reconciliation", "保存对账记录")):
         path.parent.mkdir(mode=0o700, exist_ok=True)
         write_whole(path, data)

@@ -34,10 +34,10 @@ ORDER_BYTES_MAX: Final = 1024 * 1024
 
 _HEADERS: Final = {**HEADERS, "Cache-Control": "no-store"}
 _WRONG_LINK: Final = Failure(
-    Bilingual("This link does not open the books.", "这个网址打不开账目。"),
-    Bilingual("it is not the one that the running command has printed.", "它不是正在运行的命令显示的网址。"),
+    Bilingual("This link does not give access to the import page.", "这个网址打不开账目。"),
+    Bilingual("it is not the link that the running command printed.", "它不是正在运行的命令显示的网址。"),
     Bilingual(
-        "copy the whole link from the terminal of: coopd books page",
+        "copy the whole link from the terminal that is running: coopd books page",
         "请从终端复制完整的网址：coopd books page",
     ),
     "books.link",
@@ -162,14 +162,14 @@ async def _read_body(request: Request, bytes_max: int) -> bytes:
     if size > bytes_max:
         raise OperationError(
             "books.too_large",
-            Bilingual("This is too large.", "内容太大。"),
+            Bilingual("The upload is too large.", "内容太大。"),
             Bilingual(
-                "it has {size:,} bytes; the limit is {most:,}.",
+                "it is {size:,} bytes; the limit is {most:,}.",
                 "有 {size:,} 字节，上限是 {most:,} 字节。",
                 size=size,
                 most=bytes_max,
             ),
-            Bilingual("divide it into several", "请分成几份"),
+            Bilingual("split it into smaller parts", "请分成几份"),
         )
     return b"".join(chunks)
 
@@ -187,7 +187,7 @@ def _convert(decode: Callable[[], T]) -> T:
             "books.request",
             Bilingual("The request cannot be read.", "无法识别这个请求。"),
             as_message(failure),
-            Bilingual("load the page again", "请刷新页面"),
+            Bilingual("reload the page", "请刷新页面"),
         ) from None
 
 

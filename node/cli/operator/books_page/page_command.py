@@ -28,15 +28,16 @@ def page(
     board: Path | None = None,
     gateway: Annotated[tuple[str, ...], Parameter(negative=())] = (),
 ) -> None:
-    """Read, answer, make and load in a browser. The page is served to this machine alone, until Ctrl-C.
+    """Check, resolve, build and load an import in a browser. The page is served only locally, until Ctrl-C.
 
     Args:
-        folder: Of the old books; files that are dropped on the page go there.
+        folder: Directory with the existing records; files dropped on the page are saved there.
         given: What is known ahead of the files.
         registrar: Whose key seals register and codes, and sends the parts.
-        founding: Folder with founding.toml and the cards, on a node that took no part in the founding.
-        board: Folder of the board's keys.
-        gateway: Address of another operator's gateway, for when this node fails; again for each one more.
+        founding: Directory with founding.toml and the key cards, for a node that took no part in the
+            founding.
+        board: Directory of the board's keys.
+        gateway: URL of another operator's gateway, used if this node fails; may be repeated.
     """
     from contextlib import suppress
 
@@ -47,8 +48,8 @@ def page(
     destination = _open_destination(registrar or RegistrarOptions(), founding, board, gateway)
     server = BooksServer(Workbench(folder, given or GivenOptions(), destination))
     text = Bilingual(
-        "Open this link in a browser on this computer, and give it to nobody:\n  {link}\n"
-        "The files stay in {folder}. Ctrl-C ends the page.",
+        "Open this link in a browser on this computer, and do not share it:\n  {link}\nThe files are stored "
+        "in {folder}. Press Ctrl-C to stop serving the page.",
         "请在这台电脑的浏览器里打开网址，不要发给别人：\n  {link}\n文件保存在 {folder}。按 Ctrl-C 结束。",
         link=server.link,
         folder=folder,

@@ -103,13 +103,13 @@ async def _measure(net: LocalNet, leader: LocalNode, how: str, calls: Any, turns
             raise OperationError(
                 "load.stalled",
                 Bilingual(
-                    "The chain stood still after {name}: {how}.",
+                    "The chain stalled after a fault on {name}: {how}.",
                     "{name} 之后账本停住了：{how}。",
                     name=leader.name,
                     how=how,
                 ),
                 Bilingual(
-                    "no block in {seconds:.0f} s.",
+                    "no block was produced in {seconds:.0f} s.",
                     "{seconds:.0f} 秒内没有区块。",
                     seconds=ROUND_TIMEOUT_SECONDS,
                 ),
@@ -176,8 +176,8 @@ def _leader(net: LocalNet) -> tuple[LocalNode, int]:
     if not net.wait(look):
         raise OperationError(
             "load.stalled",
-            Bilingual("Nobody leads.", "没有领导者。"),
-            Bilingual("no single leader, or no proposer, in time.", "未及时有唯一的领导者或提议者。"),
+            Bilingual("There is no leader.", "没有领导者。"),
+            Bilingual("no single leader or proposer emerged in time.", "未及时有唯一的领导者或提议者。"),
             SEE_LOCALNET_STATUS,
         )
     return found[0], turns

@@ -72,12 +72,11 @@ class LoadReport(msgspec.Struct, rename="camel"):
         """Write the report for people."""
         lines: list[str] = [
             Bilingual(
-                "committed {it.committed:,} transfers in {it.seconds:.1f} s: {it.tps:,.0f} a second, "
-                "{nodes} nodes, {engine}\n"
-                "submit to certified: p50 {it.p50_ms:,.0f} ms, p99 {it.p99_ms:,.0f} ms\n"
-                "blocks {it.blocks:,}, {it.txs_per_block:,.0f} transfers each; refused {it.refused:,}, "
-                "not committed in time {it.lost:,}\n"
-                "           us a transfer  gateway us     MiB  gateway MiB",
+                "committed {it.committed:,} transfers in {it.seconds:.1f} s: {it.tps:,.0f} per second, "
+                "{nodes} nodes, {engine}\nsubmit to certified: p50 {it.p50_ms:,.0f} ms, p99 {it.p99_ms:,.0f} "
+                "ms\nblocks {it.blocks:,}, {it.txs_per_block:,.0f} transfers each; refused {it.refused:,}, "
+                "not committed in time {it.lost:,}\n         us per transfer  gateway us     MiB  gateway "
+                "MiB",
                 "{it.seconds:.1f} 秒内入账 {it.committed:,} 笔转账：每秒 {it.tps:,.0f} 笔，"
                 "{nodes} 个节点，{engine}\n"
                 "从提交到确认：p50 {it.p50_ms:,.0f} ms，p99 {it.p99_ms:,.0f} ms\n"
@@ -102,7 +101,7 @@ class LoadReport(msgspec.Struct, rename="camel"):
         if "tx.no_quota" in self.refusals:
             # The new quota counts some blocks later; a day's gas lets the members make them.
             more = f"coopd params set {QUOTA.name} {QUOTA.high} && coopd localnet advance 1d"
-            lines.append(Bilingual("for a longer load: ", "如需测更久：") + more)
+            lines.append(Bilingual("for a longer load test: ", "如需测更久：") + more)
         return join_messages(lines, "\n", "\n")
 
 
@@ -141,7 +140,7 @@ def run_load(
     count = int((tps or FASTEST_TPS) * seconds)
     note(
         Bilingual(
-            "signing {count:,} transfers of {members:,} members",
+            "signing {count:,} transfers for {members:,} members",
             "正在为 {members:,} 位社员的 {count:,} 笔转账签名",
             count=count,
             members=members,
@@ -172,7 +171,7 @@ def need_members(net: LocalNet) -> int:
                 "transfers need many payers, each with a free quota.", "转账需要许多付款人，各有免费额度。"
             ),
             Bilingual(
-                "coopd localnet clean, then: coopd localnet up --load-members 2000",
+                "run coopd localnet clean, then: coopd localnet up --load-members 2000",
                 "请执行 coopd localnet clean，然后：coopd localnet up --load-members 2000",
             ),
         )

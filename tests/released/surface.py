@@ -1,26 +1,49 @@
-"""Write down, or check, what others write programs against: RPC, contracts, commands, settings, Python.
+"""Record or check the names that other people's programs and files depend on.
 
     python -m tests.released.surface write FILE    write today's names as JSON
     python -m tests.released.surface check FILE    list what is gone or changed since; exit 1 if anything
 
-What may change freely: additions, texts, gas. What may not: a name, number, key layout, field or argument
-that is gone, renamed or of another type, or an argument that was optional and is now required.
+Additions, texts and gas may change freely. A name, number, key layout, field or argument may not disappear or
+change its type, an optional argument may not become required, and a positional one may not move.
+
+The modules imported here are not released themselves. When one of them moves, this file follows it.
 """
 
 import importlib
 import inspect
 import json
+import re
 import sys
+from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
+from cyclopts import App
+
+from node.backoffice.founding import sections
+from node.backoffice.terms.all_forms import SECTIONS
+from node.backoffice.terms.context import KINDS
+from node.backoffice.terms.templates import list_templates
+from node.cli.coop import app as coop
+from node.cli.main import app as coopd
+from node.common.config import Config
+from node.common.error_catalog import ENTRIES
+from node.common.failure import Exit
+from node.common.plugins.loading import GROUP
+from node.gateway.methods.table import build_methods
+from node.gateway.openrpc import describe
+from node.gateway.pages import PATHS
+from node.plugins import kit
+from protocol.builtins import BUILTINS, REGISTRY
+from protocol.plugin import v1, v2
+
+ROOT = Path(__file__).parents[2]
+
 
 def contracts() -> dict[str, Any]:
-    from protocol.builtins import BUILTINS
-
     found: dict[str, Any] = {}
-    for contract in BUILTINS:
-        path = f"contract {contract.name}"
+    for contract in (*BUILTINS, *REGISTRY.newer):
+        path = f"contract {contract.name}" + (f" version {contract.version}" if contract.version > 1 else "")
         found[path] = contract.id
         for method in contract.methods:
             found[f"{path} method {method.name}"] = [
@@ -49,10 +72,6 @@ def contracts() -> dict[str, Any]:
 
 
 def openrpc() -> dict[str, Any]:
-    from node.gateway.methods.table import build_methods
-    from node.gateway.openrpc import describe
-    from protocol.builtins import REGISTRY
-
     document = describe(build_methods(REGISTRY))
     found: dict[str, Any] = {}
     for method in document["methods"]:
@@ -63,45 +82,96 @@ def openrpc() -> dict[str, Any]:
     return found
 
 
-def commands() -> dict[str, Any]:
-    from node.cli.coop import app as coop
-    from node.cli.main import app as coopd
+def routes() -> dict[str, Any]:
+    source = "".join(file.read_text(encoding="utf-8") for file in (ROOT / "node" / "gateway").rglob("*.py"))
+    found = [f"GET {path}" for path in PATHS]
+    for path, verb in re.findall(r'\bRoute\(\s*"([^"]+)",[^\[]*methods=\["(\w+)"', source):
+        found.append(f"{verb} {path}")
+    found += [f"WebSocket {path}" for path in re.findall(r'WebSocketRoute\(\s*"([^"]+)"', source)]
+    return {f"http {route}": None for route in found}
 
+
+def list_arguments(function: Callable[..., Any]) -> list[Any]:
+    """List each parameter as its name, its kind and whether it has a default."""
+    try:
+        parameters = inspect.signature(function).parameters.values()
+    except (TypeError, ValueError):
+        return []
+    return [[p.name, p.kind.name, p.default is not inspect.Parameter.empty] for p in parameters]
+
+
+def find_commands(app: App, path: str) -> dict[str, Any]:
+    """Find every command below an app, including hidden ones, aliases and those registered by import path."""
     found: dict[str, Any] = {}
+    if app.default_command is not None:
+        found[f"command {path}"] = list_arguments(app.default_command)
+    for name in list(app):
+        if not name.startswith("-"):
+            found |= find_commands(app[name], f"{path} {name}")
+    return found
 
-    def walk(app: Any, path: str) -> None:
-        default = getattr(app, "default_command", None)
-        if default is not None:
-            found[f"command {path}"] = [
-                [p.name, p.kind.name, p.default is not inspect.Parameter.empty]
-                for p in inspect.signature(default).parameters.values()
-            ]
-        for name in list(app):
-            if not name.startswith("-"):
-                walk(app[name], f"{path} {name}")
 
-    walk(coop, "coop")
-    walk(coopd, "coopd")
+def commands() -> dict[str, Any]:
+    found: dict[str, Any] = {f"exit code {code.name}": code.value for code in Exit}
+    for program, app in (("coop", coop), ("coopd", coopd)):
+        found |= find_commands(app, program)
+        for name, kind, _ in list_arguments(app.meta.default_command):
+            if kind == "KEYWORD_ONLY":
+                found[f"option {program} {name}"] = None
     return found
 
 
 def errors() -> dict[str, Any]:
-    from node.common import error_catalog
-
-    known = next(v for v in vars(error_catalog).values() if isinstance(v, dict) and "rpc.internal" in v)
-    return {f"error {slug}": entry.number for slug, entry in known.items()}
+    return {f"error {entry.slug}": entry.number for entry in ENTRIES}
 
 
 def settings() -> dict[str, Any]:
-    from node.common.config import Config
+    return {f"setting {name}": None for name in Config.__dataclass_fields__}
 
-    return {f"setting {name}": None for name in getattr(Config, "__dataclass_fields__", {})}
+
+def files() -> dict[str, Any]:
+    """List the keys of founding.toml and of the files that describe products, offices and types of votes."""
+    found: dict[str, Any] = {f"founding kind {kind}": None for kind in KINDS}
+    founding = {form.name: form for form in (sections.TOP, *sections.OWN)} | sections.TABLES | sections.LISTS
+    for what, forms in (("founding", founding), ("terms", SECTIONS)):
+        for section, form in forms.items():
+            found |= {f"{what} key {section}.{key.name}".replace(" .", " "): None for key in form.keys}
+    for form in SECTIONS.values():
+        found |= {f"terms template {form.name} {name}": None for name in list_templates(form.name)}
+    return found
+
+
+def monitoring() -> dict[str, Any]:
+    """List the alerts, and the metrics with their type and labels, from the generated reference page."""
+    page = (ROOT / "docs" / "reference" / "monitoring.md").read_text(encoding="utf-8")
+    found: dict[str, Any] = {f"alert {name}": None for name in re.findall(r"(?m)^\| (Coopd\w+) \|", page)}
+    for name, kind, labels in re.findall(r"(?m)^\| `(coopd_\w+)` \| (\w+) \|([^|]*)\|", page):
+        found[f"metric {name}"] = [kind, re.findall(r"\w+", labels)]
+    return found
+
+
+CONSTRUCTED = ("Coop", "Table", "Lookup", "Purse", "Object", "Words")
+"""The classes that plugins construct, so their arguments are released."""
+CALLED = ("Ctx", "QueryCtx", "Coop")
+"""The classes whose public members are released."""
 
 
 def plugins() -> dict[str, Any]:
-    from protocol.plugin import v1
-
-    return {f"plugin v1 {name}": None for name in v1.__all__}
+    """List what docs/plugins.md tells authors to import: both interfaces and the test kit."""
+    found: dict[str, Any] = {"plugin entry point group": GROUP}
+    for version, module in (("v1", v1), ("v2", v2)):
+        found |= {f"plugin {version} {name}": None for name in module.__all__}
+    for module in (v2, kit):
+        for name in module.__all__:
+            value, path = getattr(module, name), f"python {module.__name__}.{name}"
+            if inspect.isfunction(value) or name in CONSTRUCTED:
+                found[path] = list_arguments(value)
+            elif module is kit:
+                found[path] = None
+            for key, member in inspect.getmembers(value) if name in CALLED else ():
+                if not key.startswith("_"):
+                    found[f"{path}.{key}"] = list_arguments(member) if inspect.isfunction(member) else None
+    return found
 
 
 OPEN = (
@@ -133,54 +203,57 @@ OPEN = (
     "node.wallet.derivation",
     "node.wallet.keystore",
 )
-"""What Python programs of others may import: money maths, elections, proofs, transactions, keys."""
+"""The modules that 798e143 offered to Python programs. Later releases add no names from them."""
 
 
-def python() -> dict[str, Any]:
-    found: dict[str, Any] = {}
-    for name in OPEN:
-        module = importlib.import_module(name)
-        for key, value in vars(module).items():
-            if key.startswith("_") or getattr(value, "__module__", None) != name or not callable(value):
-                continue
-            try:
-                parameters = inspect.signature(value).parameters.values()
-            except (TypeError, ValueError):
-                parameters = ()
-            found[f"python {name}.{key}"] = [
-                [p.name, p.kind.name, p.default is not inspect.Parameter.empty] for p in parameters
-            ]
-    return found
+def open_modules() -> dict[str, Any]:
+    return {
+        f"python {name}.{key}": list_arguments(value)
+        for name in OPEN
+        for key, value in vars(importlib.import_module(name)).items()
+        if not key.startswith("_") and getattr(value, "__module__", None) == name and callable(value)
+    }
 
 
 def surface() -> dict[str, Any]:
-    return {**contracts(), **openrpc(), **commands(), **errors(), **settings(), **plugins(), **python()}
+    """Return what a release made today would promise."""
+    parts = (contracts, openrpc, routes, commands, errors, settings, files, monitoring, plugins)
+    return {name: form for part in parts for name, form in part().items()}
 
 
-def has_required(kind: str, argument: list[Any]) -> bool:
+def is_required(kind: str, argument: list[Any]) -> bool:
     """Return whether a caller must give this argument."""
     if kind == "rpc":
         return bool(argument[1])
     _, form, has_default = argument
-    return not has_default and form != "VAR_POSITIONAL"
+    return not has_default and not form.startswith("VAR_")
+
+
+def list_positional(kind: str, form: list[Any]) -> list[str]:
+    """List the arguments that a caller may give by position, in order."""
+    return [argument[0] for argument in form if kind == "rpc" or argument[1].startswith("POSITIONAL")]
 
 
 def is_kept(name: str, old: Any, new: Any) -> bool:
-    """Return whether who used the old form can go on: no argument is gone, none more must be given."""
+    """Return whether calls of the old form still work: no argument is gone, moved or newly required."""
     kind = name.split()[0]
     if kind not in ("rpc", "command", "python") or not isinstance(old, list) or not isinstance(new, list):
         return bool(old == new)
-    before, now = ({argument[0]: argument for argument in form} for form in (old, new))
-    return before.keys() <= now.keys() and all(
-        key in before and has_required(kind, before[key])
-        for key, argument in now.items()
-        if has_required(kind, argument)
+    names_before, names_now = ({argument[0] for argument in form} for form in (old, new))
+    required_before, required_now = (
+        {argument[0] for argument in form if is_required(kind, argument)} for form in (old, new)
+    )
+    positional = list_positional(kind, old)
+    return (
+        names_before <= names_now
+        and required_now <= required_before
+        and list_positional(kind, new)[: len(positional)] == positional
     )
 
 
 def find_lost(released: dict[str, Any]) -> list[str]:
     """List the names of a release that are gone or changed, one line each."""
-    today = json.loads(json.dumps(surface()))
+    today = json.loads(json.dumps(surface() | open_modules()))
     return [
         f"{name}: {json.dumps(old)} -> {json.dumps(today.get(name, 'gone'))}"
         for name, old in released.items()

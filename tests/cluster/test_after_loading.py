@@ -43,6 +43,6 @@ def test_letters_compare_and_seal(tmp_path):
             "--home", str(node.home), "books", "seal", str(node.folder), "--as", "wema", environ={}
         )
         typist.answer("[y/N]", "y")
-        key = re.search(r"Archive key: (\S+)", typist.read_until("Enter keeps them"))[1]
+        key = re.search(r"Archive key: (\S+)", typist.read_until("Enter to keep them"))[1]
         typist.answer(": ", key)
         assert typist.wait() == 0 and not workbook.exists(), typist.seen

@@ -122,7 +122,7 @@ def refuse_the_culprit(net: LocalNet) -> None:
         home=Path(net.node("n1").home),
         check=False,
     )
-    assert refused.returncode and "Evidence stands against a validator" in refused.stderr, refused.stderr
+    assert refused.returncode and "There is evidence against a validator" in refused.stderr, refused.stderr
 
 
 def the_council_lifts_it(net: LocalNet) -> None:
@@ -131,5 +131,5 @@ def the_council_lifts_it(net: LocalNet) -> None:
     coopd("validator", "lift", CULPRIT, "--yes", home=home)
     nobody = coopd("validator", "lift", CULPRIT, "--yes", home=home, check=False)
     assert nobody.returncode and "registry.not_suspended" in nobody.stderr
-    assert "lifted at" in coopd("validator", "evidence", home=home).stdout
+    assert "reinstated at" in coopd("validator", "evidence", home=home).stdout
     coopd("consensus", "migrate", "propose", "--engine", "bft", "--yes", home=home)

@@ -53,7 +53,7 @@ def test_a_second_cluster_moves_to_other_ports_and_the_chain_goes_on_after_a_sto
     ).stdout
     second = LocalNet.open(home)
     try:
-        assert second.state.base_port != net.state.base_port and "were busy" in shown
+        assert second.state.base_port != net.state.base_port and "were in use, so the cluster uses" in shown
         assert second.wait(lambda nodes: all(node is not None and node.height >= 1 for node in nodes))
         height = min(node.status().height for node in second.state.nodes)
         coopd("localnet", "down", home=home)

@@ -69,21 +69,21 @@ def sit(founder: Typist) -> list[str]:
     founder.answer("producers' co-op [2]: ", "7")
     assert "1 to 5" in founder.answer("producers' co-op [2]: ", "")
     founder.answer("Currency (three letters): ", "kes")
-    founder.answer("Digits after the point [2]: ", "")
+    founder.answer("Decimal places [2]: ", "")
     founder.answer("Time zone [Africa/Nairobi]: ", "")
     founder.answer("Price of one share, KES [500]: ", "250.000,00")
     assert "250000.00" in founder.answer("Price of one share, KES [500]: ", "")
-    founder.answer("Who are you (one word)", "wema")
-    founder.answer("until there are others): ", PASSPHRASE)
-    founder.answer("The same once more: ", PASSPHRASE)
-    summary = founder.answer("Found it like this? [y/N] ", "y")
+    founder.answer("Your name (one word)", "wema")
+    founder.answer("until others join the board): ", PASSPHRASE)
+    founder.answer("Repeat the passphrase: ", PASSPHRASE)
+    summary = founder.answer("Found the co-op with these settings? [y/N] ", "y")
     assert "wema alone is the board" in summary and "SACCO, from " in summary
-    shown = founder.answer("two of them are asked for: ", "")
+    shown = founder.answer("two of them: ", "")
     words = [word for _, word in sorted((int(n), w) for n, w in re.findall(r"(\d+) ([a-z]+)", shown))]
     assert len(words) == 12
-    founder.answer("Word 3 of them: ", "wrong")
-    assert "another word" in founder.answer("Word 3 of them: ", words[2])
-    founder.answer("Word 9 of them: ", words[8])
+    founder.answer("Word number 3: ", "wrong")
+    assert "another word" in founder.answer("Word number 3: ", words[2])
+    founder.answer("Word number 9: ", words[8])
     return words
 
 
@@ -145,6 +145,6 @@ def test_a_founder_takes_members_in_and_they_pay_save_and_borrow(
         assert "state open" in member("omari", "propose", "advisory", "A well")
         assert "4,000" in coopd("params", "set", "ready_blocks", "4000", "--yes", home=home).stdout
         refused = coopd("found", "--again", *answers, home=home, check=False)
-        assert refused.returncode == 1 and "its node runs" in refused.stdout
+        assert refused.returncode == 1 and "its node is running" in refused.stdout
     refused = coopd("found", *answers, home=home, check=False)
     assert "found.exists" in refused.stdout and re.search(r"with \d+ blocks", refused.stdout)

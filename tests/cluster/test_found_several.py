@@ -47,13 +47,13 @@ def test_three_machines_found_a_chain_and_begin_with_a_quorum(
         assert refused.returncode == 1 and not (tmp_path / name / "genesis.bin").exists()
         coopd("found", "accept", copy, "--number", number, home=tmp_path / name)
     copy = str(shutil.copytree(secretary, tmp_path / "sent to wema"))
-    assert "You are wema of the board" in coop("found", "check", copy, home=tmp_path / "wema").stdout
+    assert "You are board member wema" in coop("found", "check", copy, home=tmp_path / "wema").stdout
     coop("found", "accept", copy, "--number", number, home=tmp_path / "wema")
 
     with ExitStack() as nodes:
         nodes.enter_context(running(tmp_path / "north", is_alone=False))
         shown = coopd("status", home=tmp_path / "north").stdout
-        assert "waits for market (not seen yet)" in shown and "waits for school (not seen yet)" in shown
+        assert "waiting for market (not seen yet)" in shown and "waiting for school (not seen yet)" in shown
         nodes.enter_context(running(tmp_path / "market"))
         wait_until(lambda: has_blocks(tmp_path / "north"), "block 1 with a quorum")
         url = f"http://127.0.0.1:{base + 51}"

@@ -78,7 +78,7 @@ def a_price_doubles(people):
     people.read("ada", "tracker close fuel --dry-run", 'Settle tracker 1 "fuel"')
     people.refused("ivo", "tracker mint fuel 52 500", "tracker.sold_out")
     with people.gaining(ivo=-24_240, jun=-16_160):
-        people.do("ivo", "tracker mint fuel 30 250", "waits for the next value")
+        people.do("ivo", "tracker mint fuel 30 250", "will be executed at the next value")
         people.do("jun", "tracker mint fuel 20 170", zh=True)
         people.read("jun", "tracker show fuel", "buying  20")
         people.advance("1m")  # Orders meet the value whose reports come in a later second.
@@ -148,7 +148,7 @@ def test_five_years_of_coupons_one_of_them_missed_and_made_good(people, tmp_path
     people.do("nia", "pay eve 30000")
     with people.gaining(ada=0, kai=102_000):
         people.advance("2048-01-12")
-    people.read("ada", "bonds show roof", "Late since", "415.89 CNY", "30,415.89 CNY")
+    people.read("ada", "bonds show roof", "Overdue since", "415.89 CNY", "30,415.89 CNY")
     people.refused("ada", "bonds claim roof", "bonds.nothing_due")
     people.refused("nia", f"bonds open second 1 1 1 1% 6 +9d +99d @{paper}", "bonds.issuer_late")
     people.do("ada", "bonds send roof cy 200", zh=True)

@@ -40,7 +40,7 @@ def test_a_lone_founder_rehearses_and_brings_the_books(tmp_path):
         assert "期初账已生成" in books("make", folder, "--lang", "zh")
         tried = json.loads(books("load", folder, "--dry-run", "--json"))
         assert find_state(node.chain, node.book).stage is Stage.NOT_BEGUN
-        assert "The books are in" in books("load", folder)
+        assert "The records have been imported" in books("load", folder)
         assert json.loads(books("load", folder, "--json"))["state"] == "finished"
         classes = node.chain.call("treasury_report", asset=1)["value"]["classes"]
         assert {str(row["class"]): int(row["balance"]) for row in classes} == tried["balances"]

@@ -85,13 +85,13 @@ AT_THE_LIMIT = "ada: shares buy 106"
 ONE_UNIT_BEYOND = ["ada: cash out till 0.01 slip-1", "till: cash confirm 1"]
 LIMIT = Told("dan", r"E7 .* 20.00 %, too high", "E7.*20.00%.*偏高", recurs=True)
 PAYMENT = Told("fay", "Payment 1 .* waits", "1 号付款.*等您审批", recurs=True)
-PENDING = Told("fay", "Program 1 waits", "待签事项 1 等您签名", recurs=True)
+PENDING = Told("fay", "Program 1 is awaiting", "待签事项 1 等您签名", recurs=True)
 FINDING = Told("fay", "Answer finding 1", "答复 1 号审计问题", recurs=True)
-APPLICATION = Told("ivo", "Loan 1 waits", "1 号贷款等您审批", recurs=True)
+APPLICATION = Told("ivo", "Loan 1 is awaiting", "1 号贷款等您审批", recurs=True)
 VOTE = Told("bo", 'Vote on "Roof"', "“Roof”等您投票")
-QUORUM = Told("bo", 'Quorum missing for "Roof"', "“Roof”的投票人数还不够")
+QUORUM = Told("bo", 'Quorum not reached for "Roof"', "“Roof”的投票人数还不够")
 OWED = Told("ada", "Loan 2: .* due since", "2 号贷款：应还", recurs=True)
-PAID = ("surplus of 2060 is paid", "2060 年的盈余已经发放")
+PAID = ("surplus of 2060 has been paid", "2060 年的盈余已经发放")
 OFFICE = ("office supervisors of member 19 ends", "19 号社员的职务（supervisors）")
 PLAN = 'year = 2060\n[[line]]\nname = "Dividend"\npoints = "shares 1, month end"\npool = "50.00"\n'
 
@@ -135,14 +135,17 @@ ROWS = (
             "coopd: localnet advance 5d",
         ],
         [
-            Told("ops", "of treasury is in quarantine", "treasury 的 .* 号定时任务因出错停用"),
+            Told("ops", "of treasury is quarantined", "treasury 的 .* 号定时任务因出错停用"),
             Told("cy", "Standing order .* has failed", "自动转账因出错停用"),
         ],
     ),
-    (["coopd: localnet kill n3"], [Told("ops", "node of n3 is missing", "连不上 n3 的节点", recurs=True)]),
+    (
+        ["coopd: localnet kill n3"],
+        [Told("ops", "node of n3 is unreachable", "连不上 n3 的节点", recurs=True)],
+    ),
     (
         ["coopd: localnet restart n3", "coopd: localnet advance 2060-08-07T12:00 --steps 1"],
-        [Told("cy", "your notice can be used", "通知的钱.*起可取")],
+        [Told("cy", "the amount you gave notice for is available", "通知的钱.*起可取")],
     ),
     (
         ["coopd: localnet advance 2060-08-12T12:00 --steps 1"],
@@ -151,7 +154,7 @@ ROWS = (
     (["coopd: localnet advance 2060-08-15T12:00 --steps 1"], [OWED]),
     (
         ["coopd: localnet advance 2060-08-16T12:00"],
-        [OWED, Told("bo", "which you guarantee, is late", "您担保的 2 号贷款", recurs=True)],
+        [OWED, Told("bo", "which you guarantee, is overdue", "您担保的 2 号贷款", recurs=True)],
     ),
     (
         [
@@ -163,7 +166,11 @@ ROWS = (
             *(f"{who}: vote 2 yes" for who in NAMES[:5]),
             "coopd: localnet advance 2061-01-20T12:00 --steps 4",
         ],
-        [Told("bo", *PAID), Told("tao", *PAID), Told("tao", "of the surplus waits for you", "盈余等您领取")],
+        [
+            Told("bo", *PAID),
+            Told("tao", *PAID),
+            Told("tao", "of the surplus is waiting for you to collect", "盈余等您领取"),
+        ],
     ),
     (["coopd: localnet advance 2061-07-08T12:00 --steps 1"], [Told("bo", "the term ends", "定期于.*到期")]),
     (["coopd: localnet advance 2061-12-20T12:00 --steps 1"], [Told("sol", *OFFICE), Told("dan", *OFFICE)]),

@@ -184,7 +184,7 @@ def test_the_report_tells_what_is_overdue_and_verifies_without_a_network(village
     shutil.copytree(village.wallet, offline)
     (offline / "connection.json").unlink()
     verified = coop("--lang", language, "verify", "report", str(report), home=offline).stdout
-    assert {"en": "is what the books say", "zh": "与账本相符"}[language] in verified
+    assert {"en": "agrees with the books", "zh": "与账本相符"}[language] in verified
     report.write_text(page.replace(">1,250.00<", ">1,350.00<"))
     mark = re.search(r'"(D\d+)-0">1,250.00<', page)[1]
     refused = coop("--lang", language, "verify", "report", str(report), home=offline, check=False)
@@ -211,9 +211,9 @@ def test_a_reader_reads_his_scope_and_days_members_see_it_and_the_log_goes_on_re
         village.advance("11m")
         return json.loads(village.operate("--json audit log", "n1"))[-1]["isOnRecord"]
 
-    wait_until(is_on_record, "the node puts its log on record")
+    wait_until(is_on_record, "the node puts its log recorded on the ledger")
     last = village.operate(f"{said} audit log", "n1").splitlines()[-1]
-    assert last.endswith({"en": "  on record", "zh": "已登记"}[language])
+    assert last.endswith({"en": "  recorded on the ledger", "zh": "已登记"}[language])
 
 
 @in_both_languages

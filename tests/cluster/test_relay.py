@@ -258,7 +258,10 @@ def test_the_worked_example_with_the_co_ops_cut_apart_and_the_relay_killed_at_ea
     steps = here.kill_relay_at_each_step(valley, tmp_path / "steps")
     assert "other tx_submitAndWait deliver 1" in steps and "own tx_submitAndWait prove 1" in steps
     here.relay_until(valley, ["done", "on_the_way"])
-    assert "The purse there has less than 200.00 CNY." in capsys.readouterr().err
+    assert (
+        "The bridge module's account at the other co-op holds less than 200.00 CNY."
+        in capsys.readouterr().err
+    )
 
     valley.door.is_cut = True
     for one in coops:
@@ -356,8 +359,8 @@ def test_a_member_pays_into_another_village_by_commands_while_the_relay_runs(tmp
 
         here.refused("ivo", "bridge send valley jun 300 +10d", "bridge.until")
         with here.gaining(ivo=-30_000), valley.gaining(jun=30_000):
-            here.do("ivo", "bridge send valley jun 300 +2h", "on the way")
-            wait_for("payment 1: done")
+            here.do("ivo", "bridge send valley jun 300 +2h", "in transit")
+            wait_for("payment 1: completed")
         valley.read("jun", "statement --limit 1", "arrived")
 
         with here.gaining(ivo=0):
@@ -368,8 +371,8 @@ def test_a_member_pays_into_another_village_by_commands_while_the_relay_runs(tmp
             assert "settle" not in here.do("ivo", "bridge show valley")
             valley.advance("1d")
             doors[valley].is_cut = False
-            wait_for("payment 2: given back")
-        assert log.read_text().count("the relay tries again") == 1
+            wait_for("payment 2: refunded")
+        assert log.read_text().count("the relay will retry") == 1
         here.read("ivo", "bridge payments", "back", "done")
         for command in ("release valley running 1", "decide 2 --is-paid", f"trust valley 0x{'1' * 64} 9"):
             here.read("ada", f"bridge {command} --dry-run", "You propose")
@@ -377,7 +380,11 @@ def test_a_member_pays_into_another_village_by_commands_while_the_relay_runs(tmp
         (slip := tmp_path / "slip.pdf").write_bytes(b"300.00 to the valley")
         here.read("eve", "bridge show valley", "coop bridge settle 1")
         with here.gaining(till=30_000):
-            here.do("eve", f"bridge settle valley till 300 @{slip}", "waits for a second treasurer")
+            here.do(
+                "eve",
+                f"bridge settle valley till 300 @{slip}",
+                "is awaiting confirmation by a second treasurer",
+            )
             here.do("fay", f"bridge settle valley till 300 @{slip}", zh=True)
         relay.send_signal(signal.SIGINT)
         relay.wait(PATIENCE_SECONDS)

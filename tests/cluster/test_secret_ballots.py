@@ -107,7 +107,7 @@ def test_chain_and_logs_of_a_node_join_none_of_200_ballots_to_its_asker(village,
     ballots = [hand_in(village, moduli, one) for one in kept]  # In the order of asking: the worst case.
     assert read_files(home, "*.log").count(b"\n") - logged < VOTERS, "no line for each"
     village.advance("1h")
-    wait_until(lambda: not list(home.glob("ballots/*")), "the ballots are cast")
+    wait_until(lambda: not list(home.glob("ballots/*")), "the ballots have been cast")
     settle(village)
 
     secrets = [one for ballot in ballots for one in (ballot.token, *ballot.signatures)]

@@ -41,7 +41,7 @@ def test_https_with_a_certificate_that_is_renewed(tmp_path):
         old = ssl.create_default_context(cafile=certificate)
         certificate.write_text("half written")
         assert (
-            "certificate of the gateway cannot be used" in coopd("check", home=node.home, check=False).stdout
+            "The gateway's certificate cannot be used" in coopd("check", home=node.home, check=False).stdout
         )
         node.process.send_signal(signal.SIGHUP)
         node.wait_for("settings.refused")

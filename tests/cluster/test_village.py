@@ -46,7 +46,7 @@ def test_all_nodes_agree_what_time_it_is(village: LocalNet) -> None:
     coop("--as", "ada", "--yes", "pay", "bo", "25", home=village.member_home)
     for status in wait_equal(village):
         assert status.time_ms >= began_ms + 30 * DAY_MS
-        assert any("the clock was moved" in warning for warning in status.warnings)
+        assert any("the clock has been moved" in warning for warning in status.warnings)
     coop("--as", "ada", "--yes", "savings", "open", "1", "10000", home=village.member_home)
     client = RpcClient(village.state.nodes[0].url)
     net = LocalNet.open(village.home)

@@ -114,9 +114,9 @@ def work_off_the_checklist(operators: Operators) -> None:
         ("attested statement of the year's last day or later: 1", "对账单证明的银行账户：1 个"),
         ("not posted: no. 5 coop treasury book list", "记账申请：5 号 coop treasury book list"),
         ("no cost of it: no. 1", "付款申请：1 号"),
-        ("Findings that are open: no. 1", "尚未了结的审计发现：1 号"),
-        ("Equipment of 600.00 was not written down", "固定资产 600.00 本年度未计提折旧"),
-        ("7.00 are not clear yet", "还有 7.00 待查"),
+        ("Open audit findings: no. 1", "尚未了结的审计发现：1 号"),
+        ("Equipment of 600.00 was not depreciated during", "固定资产 600.00 本年度未计提折旧"),
+        ("7.00 is still in suspense", "还有 7.00 待查"),
         ("Next: coopd year close 2046", "下一步：coopd year close 2046"),
     ):
         assert operators.pick(*line) in said, said
@@ -151,7 +151,9 @@ def plan_twice(operators: Operators, folder: Path) -> None:
     )
     assert operators.pick(*crossed).replace(" ", "") in said.replace(" ", ""), said
     operators.wait_confirmed(1)
-    named = operators.pick("n2 has computed another list for plan 1", "n2 算出的 1 号分配方案清单")
+    named = operators.pick(
+        "n2 has calculated a different allocation for distribution plan 1", "n2 算出的 1 号分配方案清单"
+    )
     wait_until(lambda: named in operators.coopd("status", "n3"), "the warning")
     operators.coop(PLAIN, "year propose 1 --kept-days 365")
     assert "coop vote show 1" in operators.coopd("year", "n1")
@@ -166,7 +168,7 @@ def plan_twice(operators: Operators, folder: Path) -> None:
     operators.coop(PLAIN, "year propose 2 --kept-days 365")
     said = operators.coop(PLAIN, "year")
     for line in (
-        ("Computed alike by n1, n3;", "n1、n3 算出的清单相同"),
+        ("The same allocation was computed by n1, n3;", "n1、n3 算出的清单相同"),
         ("n2 computed", "n2 算出的清单不同"),
     ):
         assert operators.pick(*line) in said, said
@@ -240,7 +242,10 @@ def check_payment(operators: Operators, parts: dict[int, dict], before: dict[int
 
 def claim(operators: Operators, waits: int) -> None:
     said = operators.coop(IS_FROZEN, "year")
-    assert operators.pick(f"{write_money(waits)} wait for you", f"还有 {write_money(waits)} 等您领取") in said
+    assert (
+        operators.pick(f"{write_money(waits)} is waiting for you", f"还有 {write_money(waits)} 等您领取")
+        in said
+    )
     assert "frozen" in operators.coop(IS_FROZEN, "year claim", code=1)
     account = json.dumps(
         {"owner": write_address(IS_FROZEN), "class": Chart.FREE_BALANCE, "asset": ASSET, "sub": 0}
@@ -264,7 +269,7 @@ def test_a_year_is_closed_planned_and_paid(language: str, tmp_path: Path) -> Non
         for member, place in ((SAVES, "savings 2"), (HAS_CLOSED, "savings 3"), (IS_FULL, f"shares {FEW}")):
             operators.coop(member, f"year into {place}")
         operators.coop(HAS_CLOSED, "savings close 3")
-        assert operators.pick("into your free balance", "转入您的可用余额") in operators.coop(
+        assert operators.pick("into your current account", "转入您的可用余额") in operators.coop(
             HAS_CLOSED, "year"
         )
         wait_until(lambda: find_part(operators, PLAIN, "n2"), "the list that n2 makes of its peers' rows")

@@ -113,7 +113,7 @@ def test_the_first_year_is_closed_planned_voted_and_paid(tmp_path: Path) -> None
         coop, plan = Founded(several, clocks), tmp_path / "plan.toml"
         plan.write_text(PLAN.replace("CASHIER", live_december(coop)))
         coop.go_to("2027-01-11")
-        assert "is over, and not closed. Result: 1,000.00 KES" in coop.coopd("year")
+        assert "has ended but is not closed. Result: 1,000.00 KES" in coop.coopd("year")
         assert "尚无年末或此后对账单证明的银行账户：1 个" in coop.coopd("year --lang zh", node=2)
         coop.by_two_keys("year close 2026", 2, *BOARD)
         assert "Dividend 70.00, Refund 600.00; 330.00 stay." in coop.coopd(f"year try {plan}", node=2)
@@ -127,11 +127,14 @@ def test_the_first_year_is_closed_planned_voted_and_paid(tmp_path: Path) -> None
         for who, (paid, kept) in GETS.items():
             said = coop.coop(who, "year")
             assert f"{paid} KES come into your free balance, and {kept} KES are kept" in said, said
-            assert "Computed alike by n1, n2, n3; checked here" in said and "but for" not in said
+            assert (
+                "The same allocation was computed by n1, n2, n3; checked here" in said
+                and "but for" not in said
+            )
             assert f"{paid} KES 将转入您的可用余额，另有 {kept} KES" in coop.coop(who, "--lang zh year")
             coop.coop(who, "vote 1 yes")
         coop.go_to("2027-01-19")
-        assert "passed; it is paid from" in coop.coop("ada", "year")
+        assert "passed; it will be paid from" in coop.coop("ada", "year")
         coop.go_to("2027-01-22")
         wait_until(lambda: coop.ask("surplus_paidParts", plan=1), "the payment")
         coop.settle()

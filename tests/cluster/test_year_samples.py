@@ -61,7 +61,7 @@ def vote_and_pay(operators: Operators, voter: int, rows: list[list[int]]) -> Non
     """Bring plan 1 from its previews to its slips."""
     operators.coop(voter, "year propose 1 --kept-days 365")
     operators.settle()
-    check_shown(operators, rows, "If members say yes, {paid} CNY come", "如果表决通过，{paid} CNY 将转入")
+    check_shown(operators, rows, "If the members approve, {paid} CNY come", "如果表决通过，{paid} CNY 将转入")
     operators.pass_votes(voter, 1)
     operators.advance(48)
     wait_until(lambda: operators.read(PLANS, 1).state == PlanState.PAID, "the payment")
@@ -71,7 +71,7 @@ def vote_and_pay(operators: Operators, voter: int, rows: list[list[int]]) -> Non
 
 def close(operators: Operators, year: int, result: int) -> None:
     amount = f"{write_money(result)} CNY"
-    closed = operators.pick(f"with a result of {amount}", f"已结账，盈余 {amount}")
+    closed = operators.pick(f"with a net result of {amount}", f"已结账，盈余 {amount}")
     assert closed in operators.as_board(f"year close {year}")
     operators.settle()
 
@@ -199,7 +199,7 @@ def test_each_is_paid_as_chosen_or_else(tmp_path: Path) -> None:
                 assert {c: [h.count, h.instalment] for c, h in held.items() if h} == expect["shares"][str(n)]
         for one in operators.in_each_language():
             for member, amount in expect["waits"]:
-                waits = one.pick("{} wait for you", "还有 {} 等您领取").format(write_money(amount))
+                waits = one.pick("{} is waiting for you", "还有 {} 等您领取").format(write_money(amount))
                 assert waits in one.coop(member, "year")
 
 
@@ -247,7 +247,7 @@ def check_verdict(operators: Operators, file: Path, expected: dict) -> None:
             unit = {"CAP": 10_000, "CASH": 100}.get(error)
             written = [f"{n / unit:g}{one.pick(' %', '%')}" if unit else write_money(n) for n in bounds]
             assert all(word in said for word in (f"surplus.{error.lower()}", *written)), said
-            assert one.pick("Nothing was planned.", "没有制定方案。") in said
+            assert one.pick("No distribution plan was created.", "没有制定方案。") in said
         else:
             assert one.pick(" stay.", "未分配") in said
     if not error:
@@ -286,7 +286,9 @@ def test_rules_hold_to_the_unit_and_years_from_july_close_in_order(tmp_path: Pat
     with hand_over(chain, (1,), "zh") as operators:
         for one in operators.in_each_language():
             said = one.as_board(f"year close {first + 2}", code=1)
-            assert "year.not_next" in said and one.pick("years close in their order", "须按顺序结账") in said
+            assert (
+                "year.not_next" in said and one.pick("years must be closed in order", "须按顺序结账") in said
+            )
         for year, (result, plans) in enumerate(years, first):
             if result:
                 close(operators, year, result)

@@ -79,7 +79,7 @@ def test_the_commands_of_the_readme_install_it_and_make_blocks(machine: Machine)
         "coopd localnet down\n"
     )
     assert done.returncode == 0, done.stdout + done.stderr
-    assert "The receipt is valid. No node was trusted for this." in done.stdout
+    assert "The receipt is valid. This was verified without trusting any node." in done.stdout
     assert f"serves the page {load_page().digest} of" in done.stdout, (
         "a release has all files of the checkout"
     )

@@ -28,8 +28,8 @@ def test_three_lines_of_a_refusal_in_both_languages() -> None:
     english = failure_of_rpc(rpc_error("ledger.funds", limit="12.00 CNY", actual="15.00 CNY"), "en")
     assert render_failure(english, "en") == (
         "There is not enough money.\n"
-        "  Why: The account can give 12.00 CNY, you asked for 15.00 CNY.\n"
-        "  Do:  Use a smaller amount, or pay in first. See: coop me\n"
+        "  Why: The available balance is 12.00 CNY; you asked for 15.00 CNY.\n"
+        "  Do:  Use a smaller amount, or make a deposit first. See: coop me\n"
         "  E1210 ledger.funds   nothing was changed\n"
     )
     chinese = failure_of_rpc(rpc_error("ledger.funds", "zh", limit="12.00 元", actual="15.00 元"), "zh")
@@ -43,12 +43,12 @@ def test_three_lines_of_a_refusal_in_both_languages() -> None:
 
 def test_several_reasons_stand_below_each_other_each_in_its_language() -> None:
     reasons = (
-        Bilingual("loan 1 is paid.", "1 号贷款已还清。"),
+        Bilingual("loan 1 has been repaid.", "1 号贷款已还清。"),
         Bilingual("no amount was given.", "没有给出金额。"),
     )
     failure = Failure(NOTHING_SIGNED, join_messages(reasons, "\n", "\n"), NAME_ONE, "cli.usage")
     english, chinese = (render_failure(failure, language).splitlines()[1:3] for language in ("en", "zh"))
-    assert english == ["  Why: loan 1 is paid.", "       no amount was given."]
+    assert english == ["  Why: loan 1 has been repaid.", "       no amount was given."]
     assert chinese == ["  原因：1 号贷款已还清。", "       没有给出金额。"]
 
 

@@ -139,7 +139,8 @@ def test_a_call_with_too_few_or_unknown_words_says_what_it_takes(words: Words) -
     with pytest.raises(Failure) as refused:
         words.read_call("assets.transfer", ["bo"], ADA)
     assert (
-        "takes 4 arguments, 1 were typed" in refused.value.why and "TO ASSET AMOUNT MEMO" in refused.value.do
+        "takes 4 arguments, but 1 were given" in refused.value.why
+        and "TO ASSET AMOUNT MEMO" in refused.value.do
     )
     for name in ("assets.steal", "thieves.transfer", "assets"):
         with pytest.raises(Failure):

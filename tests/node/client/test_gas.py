@@ -101,7 +101,7 @@ def test_a_sponsor_pays_and_the_member_keeps_the_quota(
     session.sponsor = "bo"
     with pytest.raises(Failure) as refused:
         act(open_actor(), pay("ada"))
-    assert refused.value.label == "gas.no_sponsor" and "pays for no gas of ada" in refused.value.why
+    assert refused.value.label == "gas.no_sponsor" and "does not sponsor gas for ada" in refused.value.why
 
 
 @pytest.mark.parametrize("used", [1_000, 70_000, 99_999, 100_000])

@@ -51,11 +51,25 @@ def test_a_new_key_takes_the_place_of_the_old_one_of_an_operator() -> None:
 @pytest.mark.parametrize(
     ("answer", "engine", "add", "remove", "label", "number"),
     [
-        (world(), "bft", (), (), "registry.too_few", "at least 4; this change has 3: n1, n2, n3"),
-        (world(), "raft", (), ("n1", "n2", "n3"), "registry.too_few", "at least 1; this change has 0"),
+        (
+            world(),
+            "bft",
+            (),
+            (),
+            "registry.too_few",
+            "at least 4 are required; this change has 3: n1, n2, n3",
+        ),
+        (
+            world(),
+            "raft",
+            (),
+            ("n1", "n2", "n3"),
+            "registry.too_few",
+            "at least 1 are required; this change has 0",
+        ),
         (world(), "bft", ("n4",), (), "registry.no_operator", "who is ready: n1, n2, n3"),
-        (world(), "raft", (), ("n9",), "registry.no_operator", "who certifies now: n1, n2, n3"),
-        (world(said("n1", "ab" * 33)), "raft", ("abababab",), (), "registry.twice", "n1 certifies already"),
+        (world(), "raft", (), ("n9",), "registry.no_operator", "who is a current validator: n1, n2, n3"),
+        (world(said("n1", "ab" * 33)), "raft", ("abababab",), (), "registry.twice", "n1 is already"),
         (world(said("n4", "aa" * 33), said("n4", "bb" * 33)), "bft", ("n4",), (), "registry.which", "2 are"),
         (
             world(said("n4", left=0, height=3)),
@@ -71,7 +85,8 @@ def test_a_new_key_takes_the_place_of_the_old_one_of_an_operator() -> None:
             (),
             (),
             "registry.change_pending",
-            "one change at a time; that to BFT seals at block 1,204, in 2 blocks",
+            "one change can be scheduled at a time; the change to BFT has its seal at block 1,204, in 2 "
+            "blocks",
         ),
     ],
 )
@@ -94,7 +109,8 @@ def test_who_stays_must_be_ready_too() -> None:
     with pytest.raises(Failure) as refused:
         choose_validators(answer, "bft", ("n4",), ())
     assert (
-        refused.value.what == "Nothing was decided: n2 is not ready." and "never said so" in refused.value.why
+        refused.value.what == "Nothing was decided: n2 is not ready."
+        and "has never done so" in refused.value.why
     )
 
 

@@ -29,11 +29,11 @@ def test_the_payment_without_an_answer_is_the_one_that_is_sent_again(typed: Vill
     typed.ok("--as bo -y pay ada 1")
     assert ref in typed.ok("--as ada me") and ref not in typed.ok("--as bo tx resend")
     text = typed.ok("tx resend")
-    assert f"{ref} was done once" in text and "4.00 CNY" in text and " cy" in text
+    assert f"{ref} was processed once" in text and "4.00 CNY" in text and " cy" in text
     assert typed.daemon.submitted[-1] == typed.daemon.submitted[1] and typed.balance("cy") == before + 700
-    assert "Nothing waits" in typed.ok("--as ada tx resend")
+    assert "Nothing is pending" in typed.ok("--as ada tx resend")
     typed.advance(3_600)
-    assert "was done once" in typed.ok(f"--as ada tx resend {ref}")
+    assert "was processed once" in typed.ok(f"--as ada tx resend {ref}")
     assert "Warning" not in typed.ok(PAY)
 
 
@@ -48,9 +48,9 @@ def test_the_payment_without_an_answer_is_the_one_that_is_sent_again(typed: Vill
 )
 def test_a_script_is_warned_of_an_equal_one(typed: Village, first: str, second: str) -> None:
     ref = time_out(typed, f"--as ada -y {first}")
-    assert "is still open" in typed(f"--as ada {second}").text
+    assert "is still pending" in typed(f"--as ada {second}").text
     typed.commit_what_waits()
-    warning = f"was done. This is a second one. For the first: coop tx resend {ref}"
+    warning = f"was completed. This is a second one. For the first: coop tx resend {ref}"
     assert warning in typed.ok(f"--as ada -y --quiet {second}")
 
 
@@ -69,7 +69,7 @@ def test_an_answer_that_a_proxy_lost_is_found_after_the_expiry(typed: Village, l
     assert code == 4 and "the outcome is unknown" in text
     typed.is_lost = lambda method: False
     typed.advance(3_600)
-    assert "was done once" in typed.ok("tx resend") and len(typed.daemon.submitted) == 1
+    assert "was processed once" in typed.ok("tx resend") and len(typed.daemon.submitted) == 1
     assert "valid" in typed.ok("verify receipt")
 
 
@@ -105,7 +105,7 @@ def test_what_cannot_be_saved_is_not_sent_and_an_interrupt_loses_nothing(typed: 
 
 def test_a_trial_runs_when_the_newest_block_is_hours_old(typed: Village) -> None:
     typed.idle_seconds = 7_200
-    assert "would be applied" in typed.ok("--as ada shares buy 1 --dry-run")
+    assert "would succeed" in typed.ok("--as ada shares buy 1 --dry-run")
 
 
 def test_after_a_stop_the_expiry_counts_from_the_clock_of_the_node(

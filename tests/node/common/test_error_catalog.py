@@ -114,7 +114,7 @@ def test_standard_numbers_are_those_of_json_rpc() -> None:
 
 def test_a_missing_parameter_never_loses_the_message() -> None:
     entry = by_slug("ledger.funds")
-    assert fill(entry, "en", {"limit": 5}).why == "The account can give 5, you asked for -."
+    assert fill(entry, "en", {"limit": 5}).why == "The available balance is 5; you asked for -."
 
 
 def test_an_unknown_slug_is_an_internal_error() -> None:

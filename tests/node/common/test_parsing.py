@@ -80,8 +80,8 @@ def test_a_time_is_the_co_ops_unless_it_names_a_zone(text: str) -> None:
     [
         ("01/04/2040", "can mean 2040-04-01 or 2040-01-04"),
         ("2041-02-29", "no day 29"),
-        ("1.4.40", "four digits"),
-        ("4月1日", "four digits"),
+        ("1.4.40", "four-digit year"),
+        ("4月1日", "four-digit year"),
         ("4.13.2040", "no month 13"),
         ("1 Foo 2040", "no month foo"),
         ("", "not a date"),
@@ -110,11 +110,11 @@ def test_one_amount_in_many_forms(text: str) -> None:
             "not an amount such",
             ["", "-5", "+5", "1e3", "1_000", "٥", "2²", "1,2345", "0,500", ".5", "5.", "1 2"],
         ),
-        ("is '1234.50' meant", ["1234,50", "1.234,50", "1 234,50 CNY"]),
+        ("did you mean '1234.50'", ["1234,50", "1.234,50", "1 234,50 CNY"]),
         ("above zero", ["0", "0.00"]),
-        ("3 decimals", ["1.005", "1.000"]),
+        ("3 decimal places", ["1.005", "1.000"]),
         ("another currency", ["25EUR", "$25", "¥25EUR"]),
-        ("more than the books", ["9" * 20, "9" * 5_000, "1" + ",000" * 1_500]),
+        ("more than the ledger", ["9" * 20, "9" * 5_000, "1" + ",000" * 1_500]),
     ],
 )
 def test_a_refused_amount_names_its_cause(cause: str, texts: list[str]) -> None:
@@ -138,7 +138,7 @@ def test_names() -> None:
     assert "can mean" in refusal(find_name, "BO", ["bo", "Bo"])
     assert read_name(" Zoe\u0301\u3000Li ") == "Zoé Li"
     assert "empty" in refusal(read_name, " \u200b")
-    assert "cannot be shown" in refusal(read_name, "a\x1b")
+    assert "cannot be displayed" in refusal(read_name, "a\x1b")
 
 
 @pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16", "utf-16-le", "utf-16-be", "utf-32"])
@@ -151,13 +151,13 @@ def test_files_in_any_form_of_unicode(encoding: str, tmp_path: Path) -> None:
 @pytest.mark.parametrize(
     ("data", "cause"),
     [
-        (b'{\n"a": "x",\n}', "line 2 has a comma"),
+        (b'{\n"a": "x",\n}', "line 2 has an extra comma"),
         (b'{\n// mine\n"a": "x"}', "line 2, column 1"),
         (b"", "line 1"),
         (b"```json\n{}\n```", "line 1"),
-        (b'{"a": "x", "a": "y"}', "'a' stands in it twice"),
+        (b'{"a": "x", "a": "y"}', "'a' appears in it twice"),
         (b"[]", "something else"),
-        ('{\n"阿波": "x"}'.encode("gbk"), "line 2 has a sign"),
+        ('{\n"阿波": "x"}'.encode("gbk"), "line 2 contains a character"),
     ],
 )
 def test_a_refused_file_names_its_cause(data: bytes, cause: str, tmp_path: Path) -> None:

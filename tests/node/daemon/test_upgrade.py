@@ -104,8 +104,8 @@ async def test_an_operator_reads_who_has_to_upgrade(tmp_path: Path) -> None:
         await net.kill(0)
         await net.start(0, Hello(OURS.newest + 1, OURS.newest + 1, "99.0.0"))
         one = net.nodes[1].ipc._handlers.status
-        await net.until(lambda: any(warning.startswith("no link to n0") for warning in one().warnings))
-        [text] = [warning for warning in one().warnings if warning.startswith("no link to n0")]
+        await net.until(lambda: any(warning.startswith("no connection to n0") for warning in one().warnings))
+        [text] = [warning for warning in one().warnings if warning.startswith("no connection to n0")]
         assert (
             "coopd 99.0.0" in text and f"coopd {OURS.program}" in text and text.endswith("upgrade this node")
         )

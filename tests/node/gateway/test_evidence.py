@@ -16,7 +16,7 @@ def show(gateway: Any, evidence: Any) -> Any:
 def test_evidence_is_taken_and_seen_on_the_chain(gateway: Any) -> None:
     calm = gateway.call("chain_getEvidence")
     assert (calm["items"], calm["suspended"]) == ([], [])
-    assert evidence_lines(calm) == ["No validator is convicted of anything, up to block 3."]
+    assert evidence_lines(calm) == ["No validator has been convicted of misbehaviour, up to block 3."]
     evidence = gateway.chain.double_vote(1)
     taken = show(gateway, evidence)
     assert taken["hash"] == "0x" + evidence.compute_hash().hex() and taken["kind"] == "duplicate_vote"
@@ -38,11 +38,11 @@ def test_evidence_is_taken_and_seen_on_the_chain(gateway: Any) -> None:
     raw = gateway.call("registry_convictions")["value"]
     assert [one["operator"] for one in raw] == [validator.operator]
     header, line, last = evidence_lines(gateway.call("chain_getEvidence"))
-    assert "deed" in header and "duplicate vote" in line and "suspended, still validates" in line
+    assert "deed" in header and "duplicate vote" in line and "suspended, still a validator" in line
     assert last.endswith(f": {validator.operator}")
     gateway.chain.commit(gateway.chain.sign_as_board(registry.lift(validator.operator)))
     lifted = gateway.call("chain_getEvidence")
-    assert lifted["suspended"] == [] and "lifted at 5" in evidence_lines(lifted)[1]
+    assert lifted["suspended"] == [] and "reinstated at 5" in evidence_lines(lifted)[1]
 
 
 def test_who_follows_evidence_hears_of_it_and_of_nothing_else(gateway: Any) -> None:

@@ -107,7 +107,7 @@ def test_a_second_process_may_not_write(tmp_path: Path) -> None:
     done = subprocess.run(
         [sys.executable, "-c", script, str(tmp_path / "chain")], check=False, capture_output=True, text=True
     )
-    assert done.returncode == 1 and "Another process works" in done.stderr
+    assert done.returncode == 1 and "Another process is using" in done.stderr
     env.close()
 
 

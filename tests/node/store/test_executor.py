@@ -167,7 +167,7 @@ def test_a_state_that_is_not_the_heads_stops_the_start(
 ) -> None:
     head = chain.store.head()
     monkeypatch.setattr("node.store.store.Store.head", lambda _: replace(head, state_root=OTHER))
-    with pytest.raises(OperationError, match="root is not that of the block"):
+    with pytest.raises(OperationError, match="root does not match the root in the block"):
         Executor(chain.store)
 
 

@@ -164,7 +164,7 @@ def test_a_public_key_of_another_secret_is_found(keyring: Keyring, path: Path) -
     mine, other = keyring.create("bo", "p").public_key, keyring.create("ada", "p").public_key
     text = (path / "bo.json").read_text()
     (path / "bo.json").write_text(text.replace(mine.hex(), other.hex()))
-    with pytest.raises(OperationError, match="not that of its secret key"):
+    with pytest.raises(OperationError, match="not match its secret key"):
         keyring.load("bo", "p")
 
 
@@ -191,7 +191,7 @@ def test_a_pipe_or_a_folder_in_the_place_of_a_key_is_refused(keyring: Keyring, p
     keyring.create("bo", None)
     os.mkfifo(path / "pipe.json", 0o600)
     (path / "folder.json").mkdir(0o700)
-    with pytest.raises(OperationError, match="no regular file"):
+    with pytest.raises(OperationError, match="not a regular file"):
         keyring.load("pipe", None)
     with pytest.raises(OperationError) as refused:
         keyring.load("folder", None)

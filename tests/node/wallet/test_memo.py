@@ -68,7 +68,7 @@ def test_a_changed_byte_is_never_read() -> None:
 def test_a_memo_is_not_read_at_another_payment() -> None:
     memo = sealed("hi", ADA, BO)
     for payer, payee in ((PAYEE, PAYER), (PAYER, PAYER)):
-        with pytest.raises(OperationError, match="another payment"):
+        with pytest.raises(OperationError, match="a different payment"):
             opened(memo, BO, payer, payee)
 
 

@@ -120,7 +120,7 @@ def test_saft_takes_the_company_and_the_table_of_a_coop(chain, tmp_path):
     assert validate(text) == "- validates\n" and "Berg &amp; &lt;Dal&gt;" in text and ">3200<" in text
     assert validate(text.replace("<AccountType>GL", "<AccountType>XY")) != "- validates\n"
     for wrong, said in (
-        ('[company]\ncountry = "PT"\n', "class 1020 has no standard account"),
+        ('[company]\ncountry = "PT"\n', "general ledger account 1020 is not mapped to a standard account"),
         ('[company]\ncountry = "Norway"\n', "line 2"),
         ('[accounts]\n4090 = "3200"\n', "line 2"),
         ("company = 1\n", "line 1"),

@@ -119,7 +119,11 @@ def test_a_balance_sheet_balances_and_has_the_result(chain, day):
     [
         ('year = 2026\n[income]\n4090 = "1,300.00"\n', "export.budget_record", "by the end of 2026"),
         ("year = 2025\n[income]\n", "export.budget", "line 1: write year = 2026"),
-        ('year = 2026\n[income]\n5020 = "1"\n', "export.budget", "line 3: name a class of income"),
+        (
+            'year = 2026\n[income]\n5020 = "1"\n',
+            "export.budget",
+            "line 3: specify a general ledger account for income",
+        ),
         ("year = 2026\n[income]\n4010 = true\n", "export.budget", "in quotes"),
         ('year = 2026\n[income]\n4010 = "1.234"\n', "export.budget", "line 3"),
         ("year = 2026\n[cost]\n", "export.budget", "line 2"),
@@ -195,7 +199,7 @@ def test_a_statement_is_that_of_one_account(chain):
     ("form", "report", "options", "said"),
     [
         ("csv", "profit", {}, "no report 'profit'"),
-        ("ofx", "results", {}, "no form 'ofx'"),
+        ("ofx", "results", {}, "no format 'ofx'"),
         ("csv", "tax", {"plan": 1}, "--plan is for --report plan alone"),
         ("csv", "tax", {"currency": "EUR"}, "no currency 'EUR'"),
     ],

@@ -25,7 +25,7 @@ def test_the_list_gets_shorter_and_the_steps_follow_each_other(unclosed, load, t
     unclosed.book(2190, 2110, 7, year=2026)
     standing = load()
     assert [one.kind for one in standing.missing] == ["statements", "bookings", "depreciation", "suspense"]
-    assert "Equipment of 600.00 was not written down" in standing.describe()
+    assert "Equipment of 600.00 was not depreciated during" in standing.describe()
     assert standing.tell_next() == "Next: coopd year close 2026"
     unclosed.do(SHOP, "assets.attest", address_of(SHOP), ASSET, 0, bytes(32), unclosed.now)
     unclosed.do(CLERK, "treasury.reject_booking", 5)
@@ -49,7 +49,7 @@ def test_the_list_gets_shorter_and_the_steps_follow_each_other(unclosed, load, t
 
 def test_only_the_next_year_is_closed(unclosed, load):
     unclosed.go_to("2028-02-01")
-    for year, why in ((2025, "up to 2025 are closed"), (2027, "2026 is next"), (2028, "not over")):
+    for year, why in ((2025, "up to 2025 are already closed"), (2027, "2026 is next"), (2028, "not over")):
         with pytest.raises(Failure) as raised:
             load(year)
         assert why in raised.value.why
@@ -66,7 +66,8 @@ def test_a_statement_is_compared_with_the_books_of_its_time(unclosed, load, term
     unclosed.own(SHOP, "assets.settle", address_of(TILL), ASSET, 5_000, b"first")
     assert attest(6_000) == ["differs"]
     assert (
-        f"{write_address(SHOP)} had 60.00 on 2027-02-10 by its statement, and 50.00 by" in load().describe()
+        f"{write_address(SHOP)} had a statement balance of 60.00 on 2027-02-10, but a book balance of 50.00"
+        in load().describe()
     )
     assert attest(6_000) == ["short"]
     assert attest(6_999) == ["short", "differs"]

@@ -16,7 +16,7 @@ def test_a_finding_from_raising_to_closing(village, tmp_path):
     (village.home.path / "findings").rename(tmp_path / "elsewhere")  # each has a machine of their own
     assert village.json("--as eve audit show 1")["words"] == {"text": FOUND, "answer": None}
     assert "\x1b" not in village.ok("--as eve audit show 1")
-    assert "not sealed for you" in village.ok("--as sol audit show 1")
+    assert "not encrypted for you" in village.ok("--as sol audit show 1")
     for who in ("sol", "dan"):
         village.ok(f"--as {who} -y memo publish")
     village.ok("--as eve audit share 1")
@@ -77,4 +77,4 @@ def test_members_engage_and_accept_by_vote(village):
 def test_members_can_propose_the_office_and_the_type_of_votes(village):
     office = village.ok("--as ada -y propose --new office --like supervisors --name overseers --dry-run")
     vote = village.ok("--as ada -y propose --new vote --like audit --name checks --dry-run")
-    assert 'like "supervisors"' in office and 'like "audit"' in vote and "would be applied" in vote
+    assert 'like "supervisors"' in office and 'like "audit"' in vote and "would succeed" in vote

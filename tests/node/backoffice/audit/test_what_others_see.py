@@ -109,7 +109,7 @@ def test_a_payment_to_fifty_shows_each_the_own_row(village):
         ]
     assert village.json(f"--as bo verify receipt {paid}")["legs"] == [{"asset": 1, "amount": "7001"}]
     assert village.json(f"--as bo memo read {paid}") == {"memos": ["wage of bo"]}
-    assert "your part alone" in village.ok(f"--as bo explain {paid}")
+    assert "only your part" in village.ok(f"--as bo explain {paid}")
     assert "70.01" in village.ok("--as bo statement --verify")
     assert "committed" in village.ok(f"--as bo tx show {paid}")
 

@@ -96,10 +96,10 @@ def test_all_faults_are_named_at_once_with_file_and_line(tmp_path: Path) -> None
     def line(text: str) -> str:
         return f"founding.toml, line {next(n for n, one in enumerate(lines, 1) if one.startswith(text))}"
 
-    assert found["found.threshold", line("threshold")] == "6 of 3 can never be reached"
-    assert found["found.engine", line("engine")] == "bft needs 4 operators, here are 3"
-    assert found["found.key", line("decimal")] == "currency.decimal is not known here"
-    assert found["found.begins", line("begins")].startswith("2030-12-01T06:00:00+03:00 lies ahead")
+    assert found["found.threshold", line("threshold")] == "6 out of 3 can never be reached"
+    assert found["found.engine", line("engine")] == "bft needs at least 4 operators, but the file lists 3"
+    assert found["found.key", line("decimal")] == "currency.decimal is not a known key here"
+    assert found["found.begins", line("begins")].startswith("2030-12-01T06:00:00+03:00 is in the future")
     assert (
         found["found.missing_card", line("members = [")] == "board member lulu: cards/ has no lulu.board.toml"
     )
@@ -113,7 +113,7 @@ def test_what_a_contract_refuses_is_named_by_its_product(tmp_path: Path) -> None
     folder = make_folder(tmp_path / "f")
     change(folder / "founding.toml", "instalments = [1, 48]", "instalments = [60, 48]")
     ((slug, place, why),) = refuse(folder)
-    assert slug == "found.program" and "line" in place and "loan Normal Loan: the contract refuses it" in why
+    assert slug == "found.program" and "line" in place and "loan Normal Loan: the contract rejects it" in why
 
 
 def test_an_amount_that_reads_in_two_ways_is_refused(tmp_path: Path) -> None:

@@ -63,7 +63,7 @@ def test_letters_go_by_village_or_number_and_not_to_the_dead_or_holders_of_cards
         ("Shares: 5", "2,500.00 KES"),
         ("Regular <i>", "12,400.00 KES"),
         ("Regular <i>: interest not yet credited", "3.10 KES"),
-        ("Loan LN2025/003: principal that you owe", "75,000.00 KES"),
+        ("Loan LN2025/003: outstanding principal", "75,000.00 KES"),
         ("Loan LN2025/003: interest due", "410.95 KES"),
     ]
 

@@ -126,17 +126,17 @@ def test_the_same_books_give_the_same_book_and_changed_ones_the_same_codes(chain
     assert chain.make(folder, books) == first == read_book(folder, chain.genesis)
 
     changed = balance_books([invent_member(1, shares=6), invent_member(2, name="Somebody Else")])
-    assert "letters are printed" in refusal("books.in_use", chain.make, folder, changed).why
+    assert "letters already printed" in refusal("books.in_use", chain.make, folder, changed).why
     assert read_book(folder, chain.genesis) == first
     second = chain.make(folder, changed, again=True)
     now = open_codes(folder, chain.genesis, vault)
     assert now["M-0001"] == codes["M-0001"] and now["M-0002"].code != codes["M-0002"].code
     assert set(vault.commitments()) == set(second.register), (
-        "who is no member any more is not in the register"
+        "who is not a member any more is not in the register"
     )
 
     write_decision(folder, chain.genesis, "opening.begin")
-    assert "asked to decide" in refusal("books.in_use", chain.make, folder, books).why
+    assert "asked to approve" in refusal("books.in_use", chain.make, folder, books).why
     chain.begin(second)
     refusal("books.begun", chain.make, folder, books, again=True)
     load_book(chain, second, chain.registrar)

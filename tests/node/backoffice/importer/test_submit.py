@@ -92,7 +92,7 @@ def test_a_trial_names_the_row_that_the_chain_would_refuse(chain, tmp_path, row,
     )
     book = chain.make(tmp_path / "books", books)
     error = refusal("books.refused", try_book, chain, book, chain.registrar.address)
-    assert error.what == f"The chain refuses {row}."
+    assert error.what == f"The chain rejected {row}."
     chain.begin(book)
     assert "part 1 of 1" in refusal("books.refused", load_book, chain, book, chain.registrar).what
 

@@ -33,16 +33,18 @@ def hand_over(post: Post, name: str = "ada", wish: Wish | None = None, **other: 
 
 def test_an_address_is_in_no_file_and_off_deletes_it(post: Post) -> None:
     village, sent = post.village, len(post.village.daemon.submitted)
-    assert "Letters go to ada@members.test" in village.ok("--as ada notify on mail ada@members.test")
+    assert "Notifications are sent to ada@members.test" in village.ok(
+        "--as ada notify on mail ada@members.test"
+    )
     assert village.json("--as ada notify show")["contact"]["address"] == "ada@members.test"
-    assert "holds no address" in village.ok("--as bo notify show") and len(village.daemon.submitted) == sent
+    assert "has no address" in village.ok("--as bo notify show") and len(village.daemon.submitted) == sent
     (box,) = post.book.db.execute("SELECT box FROM contacts WHERE box NOT NULL").fetchone()
 
     def find(wanted: bytes) -> list[str]:
         return [path.name for path in post.home.rglob("*") if path.is_file() and wanted in path.read_bytes()]
 
     assert find(b"members.test") == [] and find(box) == ["book.sqlite"]
-    assert "holds no address" in village.ok("--as ada notify off") and find(box) == []
+    assert "has no address" in village.ok("--as ada notify off") and find(box) == []
 
 
 def test_a_registrar_hands_over_for_all_who_have_not_decided_themselves(post: Post) -> None:
@@ -65,7 +67,7 @@ def test_a_registrar_hands_over_for_all_who_have_not_decided_themselves(post: Po
     assert "auth.role" in post.village("--as dan -y notify hand-over agreed.csv").text
     for bad, why in (
         ("2;c@x.test;mail", "twice"),
-        ("4;c@;mail", "no address"),
+        ("4;c@;mail", "not a valid address"),
         ("4;c@x.test;fax", "channel"),
     ):
         Path("agreed.csv").write_text(rows + bad, newline="")

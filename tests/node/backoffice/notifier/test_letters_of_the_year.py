@@ -99,7 +99,7 @@ def test_a_finding_is_told_to_its_owner_and_an_overdue_one_to_the_board(post: Po
         (name, "overdue"): 1 for name in ("ada", "dan", "eve")
     }
     post.village.daemon.commit(chain.act("eve", audit.answer(demo_address("eve"), 1, HASH)))
-    assert count_rows(pass_days(post, 1), "is answered") == {("ada", "is answered"): 1}
+    assert count_rows(pass_days(post, 1), "has been answered") == {("ada", "has been answered"): 1}
 
 
 @pytest.mark.slow
@@ -113,7 +113,7 @@ def test_a_job_in_quarantine_is_told_to_its_owner_and_that_of_a_contract_to_oper
         key, job = next((key, job) for key, job in sched.JOBS.scan(view) if job.owner == SAVINGS)
         sched.JOBS.put(view, key, replace(job, state=sched.JobState.QUARANTINED))
         (shared,) = list_shared(Moment(view, LATEST, job.due, 0, lambda *_: ""), (), ())
-    assert "of savings is in quarantine" in shared.matter.text and shared.accounts == {OPERATORS}
+    assert "of savings is quarantined" in shared.matter.text and shared.accounts == {OPERATORS}
 
 
 @pytest.mark.slow
@@ -137,7 +137,7 @@ def test_a_surplus_that_is_paid_and_a_claim_that_waits(
             post.subscribe("m1", "m2")
             assert post.work() == []
             pay(chain, file, number)
-            paid, waits = "surplus of 2040 is paid", "2.50 CNY of the surplus waits"
+            paid, waits = "surplus of 2040 has been paid", "2.50 CNY of the surplus is waiting"
             assert count_rows(pass_days(post, 1), paid, waits) == {
                 ("m1", paid): 1,
                 ("m2", paid): 1,

@@ -47,7 +47,7 @@ def test_borrower_guarantor_and_saver_are_told_each_thing_once(post: Post) -> No
     post.act("bo loan guarantee 1 1 300", "ada loan decide 1", "ada loan accept 1")
     post.act("cy savings open 2 500", "cy savings notice 3 200")
     assert post.work(22 * DAY) == []
-    near, due, late, notice = "next instalment", "due since", "you guarantee", "notice can be used"
+    near, due, late, notice = "next instalment", "due since", "you guarantee", "notice for is available"
     assert count_rows(pass_days(post, 12), near, due, late, notice) == {
         ("ada", near): 1,
         ("ada", due): 2,
@@ -63,12 +63,12 @@ def test_a_vote_is_told_to_those_who_have_not_voted(post: Post) -> None:
     post.act("bo propose Recall Dan 'members.revoke_role dan board' --text @why --hearing +60h")
     mails = post.work(3 * DAY)
     post.act("bo vote seal 1 yes")
-    rows = count_rows(mails + pass_days(post, 7), "Vote on", "Quorum missing", "Open your")
+    rows = count_rows(mails + pass_days(post, 7), "Vote on", "Quorum not reached", "Reveal your")
     assert rows == {
         ("ada", "Vote on"): 2,
-        ("ada", "Quorum missing"): 1,
+        ("ada", "Quorum not reached"): 1,
         ("bo", "Vote on"): 1,
-        ("bo", "Open your"): 1,
+        ("bo", "Reveal your"): 1,
     }
 
 
@@ -84,8 +84,8 @@ def test_work_is_told_at_once_and_then_in_one_letter_a_day(post: Post) -> None:
         "dan multisig propose board 'registry.pause assets transfer 1d'",
         "ada loan apply 1 600 12 480000 shed",
     )
-    rows = count_rows(post.work(), "Program 1", "Loan 1 waits")
-    assert rows == {("eve", "Program 1"): 1, ("fay", "Program 1"): 1, ("ivo", "Loan 1 waits"): 1}
+    rows = count_rows(post.work(), "Program 1", "Loan 1 is awaiting")
+    assert rows == {("eve", "Program 1"): 1, ("fay", "Program 1"): 1, ("ivo", "Loan 1 is awaiting"): 1}
     post.act("eve multisig approve 1", "ivo loan reject 1")
     ((to, text),) = pass_days(post, 1)
     assert to == "fay" and "Payment 1" in text and "Program 1" in text
@@ -171,7 +171,7 @@ def test_the_rate_holds_across_starts_and_a_dry_run_changes_nothing(post: Post) 
     post.subscribe("ada", "bo", "cy")
     post.act("ada propose budget Courses 'treasury.transfer 1 2 5'")
     post.village.advance(4 * DAY)
-    assert "Letters that wait: 3." in type_coopd(post.home, "notify", "--dry-run").text
+    assert "Pending notifications: 3." in type_coopd(post.home, "notify", "--dry-run").text
     assert "notify.running" in type_coopd(post.home, "notify", "--once").text
     post.start("letters_a_minute = 2")
     assert [len(post.work(seconds)) for seconds in (0, 29, 1)] == [1, 0, 1]

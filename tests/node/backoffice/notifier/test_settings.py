@@ -37,7 +37,10 @@ def home(tmp_path: Path) -> Path:
         ('webhook = "https://sms.example"', "table"),
         ('webhook = { url = "https://sms.example" }', "'webhook.secret_file': it is missing"),
         ('webhook = { url = "http://sms.example", secret_file = "secret" }', "https"),
-        ('webhook = { url = "https://sms.example:x", secret_file = "secret" }', "like https"),
+        (
+            'webhook = { url = "https://sms.example:x", secret_file = "secret" }',
+            "must be a URL such as https",
+        ),
         ('webhook = { url = "https://sms.example", secret_file = "short" }', "at least 16"),
         ('webhook = { url = "https://sms.example", secret_file = "open" }', "chmod 600"),
         ('webhook = { url = "https://sms.example", secret_file = "none" }', "No such file"),
@@ -77,12 +80,16 @@ def test_letters_go_by_tls_or_not_at_all(home: Path, monkeypatch: pytest.MonkeyP
     with serve_mail(tls_context=tls, require_starttls=True, auth_required=True, authenticator=check) as box:
         assert "SMTP 535" in send(mail.format("localhost", box.port, "short"))
         assert "TLS: IP address mismatch" in send(mail.format("127.0.0.1", box.port, "secret"))
-        assert "took the letter" in send(mail.format("localhost", box.port, "secret")) and len(box.mails) == 1
+        assert (
+            "accepted the notification" in send(mail.format("localhost", box.port, "secret"))
+            and len(box.mails) == 1
+        )
     with serve_mail() as box:
         assert "STARTTLS" in send(mail.format("localhost", box.port, "secret")) and not box.mails
     with serve_hook(tls) as hook:
         webhook = f'[webhook]\nurl = "https://localhost:{hook.server_port}"\nsecret_file = "secret"\n'
         assert "TLS: self" in send(webhook, "+1")
         assert (
-            "took the letter" in send(webhook + 'ca_file = "certificate.pem"', "+1") and len(hook.posts) == 1
+            "accepted the notification" in send(webhook + 'ca_file = "certificate.pem"', "+1")
+            and len(hook.posts) == 1
         )

@@ -60,7 +60,7 @@ def test_a_vote_calls_those_who_have_not_voted(village: Village) -> None:
     quorum = int(village.gateway.call("gov_getTally", proposal=1)["quorum"])
     assert f"{quorum - 1} more must vote: coop vote show 1" in village.ok("--as ada due")
     village.advance(DAY)
-    assert stages(village, "ada")["vote"] == "ends soon" and stages(village, "bo") == {"ballot": ""}
+    assert stages(village, "ada")["vote"] == "expires soon" and stages(village, "bo") == {"ballot": ""}
     village.advance(2 * DAY)
     assert stages(village, "ada") == {} and stages(village, "bo") == {"ballot": "open"}
 
@@ -86,7 +86,7 @@ def test_operators_learn_of_a_missing_node(village: Village, monkeypatch: pytest
 
     assert ask() == []
     monkeypatch.setattr(village.daemon, "ask", answer)
-    assert ask() == ["The node of n2 is missing"] and stages(village, "ada") == {}
+    assert ask() == ["The node of n2 is unreachable"] and stages(village, "ada") == {}
 
 
 def test_one_call_lists_for_200_accounts(village: Village) -> None:

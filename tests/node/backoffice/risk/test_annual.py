@@ -117,7 +117,7 @@ def test_it_verifies_without_a_network_also_as_an_editor_saved_it(write, capsys,
     report.write_bytes(report.read_text().replace("\n", "\r\n").encode("utf-8-sig"))
     verify_report(report)
     said = capsys.readouterr().out
-    assert "The report of 2026 is what the books say" in said and "marked †: G2, G3\n" in said
+    assert "The report for 2026 agrees with the books" in said and "marked †: G2, G3\n" in said
 
 
 def test_each_number_with_one_digit_changed_is_named(village, write):
@@ -139,7 +139,7 @@ def test_each_number_with_one_digit_changed_is_named(village, write):
     report.write_text(page.replace(">5,500.00<", ">5,400.00<").replace(">355.00<", ">356.00<"))
     with pytest.raises(Failure) as refused:
         verify_report(report)
-    assert refused.value.what == "Number B6 is not what the books say."
+    assert refused.value.what == "Figure B6 does not agree with the books."
     assert refused.value.why == "Running the co-op · 2026: the page has 356.00, the books have 355.00."
 
 
@@ -157,7 +157,7 @@ def test_each_number_with_one_digit_changed_is_named(village, write):
 def test_what_would_show_another_number_is_refused(write, old, new):
     report = write()
     report.write_text(report.read_text().replace(old, new))
-    with pytest.raises(Failure, match="not the one that the books give") as refused:
+    with pytest.raises(Failure, match="not match the one generated from the books") as refused:
         verify_report(report)
     assert refused.value.why.isprintable()
 
@@ -170,7 +170,7 @@ def test_proofs_that_were_changed_or_are_of_other_books_are_refused(write, tmp_p
         )
 
     for change, words in (
-        (change_value, "not that of the books"),
+        (change_value, "not match the ledger"),
         (lambda proofs: replace(proofs, records=proofs.records[1:]), "is missing"),
         (lambda proofs: replace(proofs, certificate=proofs.certificate[:-4] + "0000"), "certificate"),
     ):
@@ -181,7 +181,7 @@ def test_proofs_that_were_changed_or_are_of_other_books_are_refused(write, tmp_p
     report, other = write(), Village(tmp_path / "other", "2025-01-07")
     other.store.close()
     member.home.pin(Connection("http://127.0.0.1:1"), other.genesis, replace=True)
-    with pytest.raises(Rejected, match="another chain"):
+    with pytest.raises(Rejected, match="a different chain"):
         verify_report(report)
 
 
@@ -199,7 +199,7 @@ def test_planned_income_stands_beside_what_came_and_is_proven(village, write, tm
         report,
         lambda one: replace(one, basis=replace(one.basis, budget=replace(one.basis.budget, content=humbler))),
     )
-    with pytest.raises(OperationError, match="not a file that was put on record"):
+    with pytest.raises(OperationError, match="not been recorded on the ledger"):
         verify_report(report)
     for size, words in ((BUDGET_BYTES_MAX, "put on record"), (BUDGET_BYTES_MAX + 1, "more than")):
         budget.write_bytes(BUDGET.ljust(size))

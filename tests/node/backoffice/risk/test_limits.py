@@ -228,7 +228,7 @@ def test_a_node_that_began_with_a_snapshot_says_what_it_lacks(years, tmp_path):
         }
         assert watch.alarms["A1"] == Alarm("above", 500, books.last_day, is_older=True)
         assert len(list_ageing(PastLoans(books, 1, watcher.loans.catch_up(books)), books.last_day)) == 1
-        with pytest.raises(NoJournal, match="began with a snapshot on 2027-01-03"):
+        with pytest.raises(NoJournal, match="started from a snapshot on 2027-01-03"):
             watcher.look(books, books.last_day - 1)
     store.close()
 
@@ -246,7 +246,7 @@ def test_loans_of_old_books_are_late_from_the_first_day_and_unknown_before(tmp_p
                 and sum(PastLoans(books, 1, today).go_back(day).owed.values()) == facts.balances[1110]
             )
             assert watcher.look(books, books.last_day).alarms["A1"].since == day
-            with pytest.raises(NoJournal, match="loans came from old books"):
+            with pytest.raises(NoJournal, match="the loans were imported from the previous system"):
                 watcher.look(books, day - 1)
 
 

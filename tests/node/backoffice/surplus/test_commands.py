@@ -110,12 +110,14 @@ def test_a_refusal_names_the_rule_and_the_line_of_the_file(try_plan) -> None:
 
 
 def test_a_member_sees_the_own_part_from_the_vote_to_the_slip(village: Village, try_plan) -> None:
-    assert "No plan" in village.ok("--as ada year")
+    assert "No distribution plan" in village.ok("--as ada year")
     file = make_plan(village, try_plan())
     assert "--kept-days" in village("-y --as bo year propose 1").text
     village.ok("-y --as bo year propose 1 --kept-days 1826")
     village.ok("-y --as ada year into shares 1")
-    assert "class 1, or your free balance if you may hold no more" in village.ok("--as ada year")
+    assert "class 1, or your current account if you have reached the holding limit" in village.ok(
+        "--as ada year"
+    )
     village.ok("-y --as ada year into savings 1")
     village.advance(DAY + 1)
     for who in ("ada", "bo", "cy", "dan", "eve"):
@@ -123,7 +125,9 @@ def test_a_member_sees_the_own_part_from_the_vote_to_the_slip(village: Village, 
         assert village.json(f"--as {who} year")["uncheckedLines"] == []
     shown = village.ok("--as ada year")
     assert (
-        "coop vote 1 yes|no" in shown and "If members say yes, 44.9" in shown and "savings account 1" in shown
+        "coop vote 1 yes|no" in shown
+        and "If the members approve, 44.9" in shown
+        and "savings account 1" in shown
     )
     assert "如果表决通过" in village.ok("--lang zh --as bo year")
     expected, before = (
@@ -135,7 +139,7 @@ def test_a_member_sees_the_own_part_from_the_vote_to_the_slip(village: Village, 
     pay(village.chain, file, 1)
     assert village.balance("bo") - before == expected
     assert "Paid on 2041-02-" in village.ok("--as ada year --year 2040")
-    assert "decided on this plan already" in village("-y --as bo year propose 1").text
+    assert "decided on this distribution plan" in village("-y --as bo year propose 1").text
     assert "surplus.nothing" in village("-y --as bo year claim").text
 
 
@@ -159,7 +163,7 @@ def test_a_row_that_the_gateway_changed_is_found(village: Village, try_plan, mon
     make_plan(village, try_plan())
     monkeypatch.setattr(surplus_part.OwnRow, "of", partial(surplus_part.OwnRow.of, tax=0))
     code, text = village("--as ada year")
-    assert code and "not the list that operators confirmed" in text
+    assert code and "not the allocation that the operators confirmed" in text
 
 
 def test_a_member_reads_no_records_of_another(village: Village) -> None:

@@ -174,7 +174,7 @@ async def test_a_node_with_another_row_is_named_and_mends_its_list(planned: Plan
         plan, said = read_plan(net)
         assert (plan.state, plan.summary) == (PlanState.CONFIRMED, planned.payout.summary)
         assert said == (["n1", "n3"], ["n2"])
-        named = "n2 has computed another list for plan 1"
+        named = "n2 has calculated a different allocation for distribution plan 1"
         for node in net.nodes.values():
             await net.until(lambda node=node: any(named in text for text in node.handlers.status().warnings))
         await net.until(lambda: load_summary(net, 1) == plan.summary)

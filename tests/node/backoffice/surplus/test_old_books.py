@@ -59,7 +59,7 @@ def test_the_checklist_names_old_books_until_they_are_finished(tmp_path: Path) -
         assert not tell()
         chain.begin(book)
         *parts, _ = list_steps(book, 1)
-        assert f"being brought in, 0 of {len(parts)} parts" in tell()
+        assert f"being imported (0 of {len(parts)} parts" in tell()
         assert chain.do(parts[0], gas=TX_GAS_MAX).is_ok
         assert chain.do(stop.instruction(1), key=chain.sitting.board).is_ok
         assert f"stopped after 1 of {len(parts)} parts" in tell()

@@ -68,5 +68,5 @@ def test_what_never_changes_is_refused_by_its_key() -> None:
 
 
 def test_what_is_not_there_cannot_change() -> None:
-    with pytest.raises(BadTerms, match="the name of a loan product of this co-op"):
+    with pytest.raises(BadTerms, match="the name of an existing loan product of this co-op"):
         decide(LOAN, {"changes": "Old Loan"}, SACCO)

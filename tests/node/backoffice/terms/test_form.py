@@ -59,7 +59,7 @@ def test_all_problems_are_named_at_once_with_their_lines() -> None:
     found = [(problem.where, problem.key, problem.right) for problem in refused.value.problems]
     assert found == [
         ("fees.toml, line 2", "rat", "no such key; did you mean rate?"),
-        ("fees.toml, line 3", "most", '"250000.00": as it stands it can be read in two ways'),
+        ("fees.toml, line 3", "most", '"250000.00": as written, the amount is ambiguous'),
         ("fees.toml, line 5", "rate", '"4 %"'),
         ("fees.toml, line 6", "loss_fund", "one of: Education"),
     ]
@@ -81,7 +81,7 @@ def test_a_number_without_a_name_is_written_as_it_is_and_never_as_nothing() -> N
 @pytest.mark.parametrize(
     ("table", "right"),
     [
-        ({"name": "x" * 65}, "a text of at most 64 bytes"),
+        ({"name": "x" * 65}, "text of at most 64 bytes"),
         ({"collateral": ["paper"] * 9}, "a list of 0 to 8"),
         ({"instalments": [1, 481]}, "1 to 480"),
         ({"rate": "1,001 %"}, "0 % to 1,000 %"),

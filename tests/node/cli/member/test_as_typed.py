@@ -63,7 +63,7 @@ def test_a_name_never_leads_to_somebody_else_unnoticed(typed: Village) -> None:
 def test_a_long_memo_and_an_unreadable_amount_are_refused_before_signing(typed: Village) -> None:
     for line in ("pay bo 5", "order create bo 5 +1d", "request 5"):
         code, text = typed(f"--as ada -y {line} --memo {'x' * (MEMO_BYTES_MAX + 1)}")
-        assert code == 2 and "at most 256 bytes, yours has 257" in text
+        assert code == 2 and "at most 256 bytes; yours has 257" in text
     assert typed("--as ada -y pay bo abc").code == 2 and not typed.daemon.submitted
     typed.ok(f"--as ada -y pay bo 5 --memo {'x' * MEMO_BYTES_MAX}")
 
@@ -85,7 +85,7 @@ def test_a_newcomer_is_told_the_next_step(typed: Village) -> None:
         text = typed(f"--as mia -y {line}").text
         assert "has not opened your account" in text and address in text
     for line in ("savings show", "loan show", "shares list"):
-        assert "no member yet" in typed(f"--as mia {line}").text
+        assert "not a member yet" in typed(f"--as mia {line}").text
 
 
 def test_one_set_of_words(typed: Village) -> None:

@@ -77,7 +77,7 @@ def test_kept_shown_and_erased(gateway: Caller, tmp_path: Path, capsys: pytest.C
     assert len(open_vault().commitments()) == 1
     erase("nia")
     assert open_vault().commitments() == () and "docs.erased" in capsys.readouterr().out
-    with pytest.raises(OperationError, match="no such papers"):
+    with pytest.raises(OperationError, match="no such ID documents"):
         show("nia", tmp_path / "again.txt")
 
 
@@ -112,7 +112,7 @@ def test_registrars_share_a_pepper(
     tag()
     assert capsys.readouterr().out == made
     monkeypatch.setattr("node.cli.member.kyc.read_secret", lambda prompt: "xyz")
-    with pytest.raises(OperationError, match="no pepper"):
+    with pytest.raises(OperationError, match="not an ID hashing secret"):
         pepper(take=True)
 
 

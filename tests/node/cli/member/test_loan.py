@@ -53,23 +53,23 @@ def test_a_member_sees_what_becomes_of_an_application(chain: SmallChain, capsys:
     for command in (loan.prepay, loan.order, lambda number: loan.schedule(number, form="ics")):
         with pytest.raises(Failure) as refused:
             command(1)
-        assert refused.value.why == "loan 1 was not paid out."
+        assert refused.value.why == "loan 1 has not been disbursed."
         with pytest.raises(BadInput):
             command(-1)
     chain.commit_later((OFFER_DAYS + 2) * DAY)
     loan.show(loan=1)
     assert capsys.readouterr().out == "loan 1   600.00 CNY in 12 instalments   lapsed\n"
     loan.show()
-    assert capsys.readouterr().out == "nothing is borrowed\n"
+    assert capsys.readouterr().out == "no loans\n"
     session.home.keyring.recover("stranger", demo_phrase("stranger"), None)
     session.acts_as = "stranger"
     loan.show()
-    assert capsys.readouterr().out == "no loans yet: you are no member yet\n"
+    assert capsys.readouterr().out == "no loans yet: you are not a member yet\n"
 
 
 def test_an_officer_gives_a_payment_its_value_date(chain: SmallChain, capsys: Output) -> None:
     loan.accept(1)
-    assert "Borrow 600.00 CNY as loan 1, get 594.00 CNY after the fee" in capsys.readouterr().err
+    assert "Borrow 600.00 CNY as loan 1, receive 594.00 CNY after the fee" in capsys.readouterr().err
     chain.commit_later(40 * DAY)
     loan.repay(1, "53.31")
     loan.show()

@@ -139,4 +139,4 @@ def test_only_a_saved_transaction_is_sent_again(tmp_path: Path) -> None:
     assert nothing.returncode == Exit.USAGE and "cli.no_receipt" in nothing.stderr
     (tmp_path / "other.json").write_text("{}")
     other = coop(tmp_path, "tx", "resend", str(tmp_path / "other.json"))
-    assert other.returncode == Exit.REFUSED and "not a receipt file" in other.stderr
+    assert other.returncode == Exit.REFUSED and "not a coop receipt file" in other.stderr

@@ -102,7 +102,7 @@ def test_an_amount_is_read_and_shown_in_the_currency_of_its_object(coop: Village
     assert "takes 50 HRS more, not 51 HRS" in coop("--as bo -y call campaigns pledge hedge 51").text
     assert coop("--as bo -y campaigns pledge hedge 1.50").code == 2
     assert "40 HRS" in coop.ok("--as bo query campaigns campaign hedge")
-    assert "cannot be told" in coop("--as bo -y campaigns pledge 999 1").text
+    assert "cannot be determined" in coop("--as bo -y campaigns pledge 999 1").text
 
 
 def test_a_title_that_two_have_is_never_guessed_on_whatever_page_they_stand(coop: Village) -> None:
@@ -126,7 +126,7 @@ def test_a_member_reads_what_he_pays_risks_and_allows_ahead_of_his_signature(coo
         for said in (
             "goes down by 40.00 CNY",
             "lose 220.00 CNY",
-            "20.00 CNY each time and 240.00 CNY in all",
+            "20.00 CNY each time and 240.00 CNY in total",
         ):
             assert said in english
         assert "每次最多 20.00 CNY，合计最多 240.00 CNY" in chinese
@@ -191,7 +191,7 @@ def test_the_co_ops_among_the_contacts_are_asked_ahead_of_an_advance(coop: Villa
 
     monkeypatch.setattr(RpcClient, "_request", carry)
     assert "your own co-op" in coop("contacts add valley http://localhost:1").text
-    assert "cannot be a person and a co-op" in coop("contacts add bo http://localhost:2").text
+    assert "cannot be both a person and a co-op" in coop("contacts add bo http://localhost:2").text
     coop.ok("contacts add valley http://localhost:2")
     assert coop.json("contacts ls")["valley"] == "http://localhost:2"
     for number in ("re-7", "re-8"):
@@ -201,9 +201,9 @@ def test_the_co_ops_among_the_contacts_are_asked_ahead_of_an_advance(coop: Villa
     for line in ("invoices buy", "call invoices buy", "invoices buy-for-coop running"):
         assert "invoice.known_elsewhere" in coop(f"--as cy -y {line} re-7 10 5").text
     assert len(coop.daemon.submitted) == sent
-    assert "valley does not know this invoice" in coop.ok("--as cy -y invoices buy re-8 10 5")
+    assert "valley has no record of this invoice" in coop.ok("--as cy -y invoices buy re-8 10 5")
     valley.is_lost = lambda method: True
-    assert "Warning: valley does not say" in read_and_decline(coop, "--as cy invoices buy re-7 10 5")
+    assert "Warning: valley did not say" in read_and_decline(coop, "--as cy invoices buy re-7 10 5")
     coop.ok("contacts rm valley")
     coop.ok("--as cy -y invoices buy re-7 10 5")
     assert set(heard) == {None}, "another co-op is not told who asks"
@@ -246,8 +246,8 @@ def test_every_module_is_listed_and_described_in_both_languages(coop: Village) -
 @pytest.mark.parametrize(
     ("line", "said"),
     [
-        ("campaigns pledge", "it takes 2 arguments, 0 were typed"),
-        ("campaigns open a 1 1 +1d --parts", "lacks its value"),
+        ("campaigns pledge", "it takes 2 arguments, but 0 were given"),
+        ("campaigns open a 1 1 +1d --parts", "is missing its value"),
         ("campaigns open a 1 1 +1d --parts 50", "parts cannot be '50'"),
         (f"campaigns open {'a' * 81} 1 1 +1d", "at most 80 bytes"),
         ("campaigns close 1", "has no command close"),

@@ -31,7 +31,7 @@ def test_an_order_in_quarantine_is_shown_and_runs_again(
         for seconds in (2, *JOB_RETRY_SECONDS):
             chain.commit_later(seconds)
         list_orders()
-        assert "in quarantine   8 runs" in capsys.readouterr().out
+        assert "quarantined   8 runs" in capsys.readouterr().out
         retry_order(1)
         list_orders()
         assert "waits   8 runs" in capsys.readouterr().out
@@ -43,7 +43,7 @@ def list_grants(typed: Village) -> list[int]:
 
 def test_an_order_that_is_refused_or_tried_leaves_no_grant(typed: Village) -> None:
     for rest, why in (
-        ("2039-01-01", "is past"),
+        ("2039-01-01", "is in the past"),
         ("2141-01-01", "too far ahead"),
         ("2041-02-30", "no day 30"),
         ("01/04/2041", "can mean"),

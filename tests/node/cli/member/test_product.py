@@ -85,7 +85,7 @@ def test_members_see_by_name_what_a_proposal_changes(coop: Coop) -> None:
     coop("propose", "--change", "thirty days", "--rate", "3.5 %")
     coop("propose", "--new", "loan", "--like", "small loan", "--name", "Roof", "--most", "2000")
     shown = [coop("vote", "show", str(number)) for number in (1, 2, 3)]
-    assert "Type of votes: bylaw, changed\n    quorum             40 % instead of 30 %" in shown[0]
+    assert "Proposal type: bylaw, changed\n    quorum             40 % instead of 30 %" in shown[0]
     assert "thirty days, changed\n    rate               3.5 % instead of 3 %" in shown[1]
     assert "Savings product: thirty days: rate 3.5 %" in shown[1]
     assert 'Roof, like "small loan"\n    most               2,000.00 instead of 10,000.00' in shown[2]
@@ -110,7 +110,7 @@ def test_whoever_decides_reads_what_takes_the_place_of_what(coop: Coop) -> None:
 
 def test_a_setting_is_compared_with_what_is_set_now(coop: Coop) -> None:
     said = coop("propose", "--new", "payments", "--one-up-to", "300", "--dry-run", who="gus")
-    assert said.startswith("Approvals of payments, changed\n  one_up_to          300.00 instead of 200.00")
+    assert said.startswith("Payment approvals, changed\n  one_up_to          300.00 instead of 200.00")
 
 
 def test_what_is_decided_is_said_in_chinese(coop: Coop, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -123,13 +123,13 @@ def test_what_is_decided_is_said_in_chinese(coop: Coop, monkeypatch: pytest.Monk
 @pytest.mark.parametrize(
     ("words", "why"),
     [
-        (("--change", "thirty days", "--notice", "20 days"), "notice: it never changes"),
+        (("--change", "thirty days", "--notice", "20 days"), "notice: this value cannot be changed"),
         (("--change", "5", "--rate", "4 %"), "savings 5, vote 5"),
-        (("--change", "thirty days"), "nothing in it differs"),
+        (("--change", "thirty days"), "it does not differ"),
         (("--new", "lown"), "there is nothing called lown"),
-        (("--rate", "4 %"), "it is not said to what --rate belongs"),
-        (("--new", "loan", "--change", "small loan"), "both new and a change"),
-        (("a", "b", "treasury.approve 1", "--new", "loan"), "calls were typed"),
+        (("--rate", "4 %"), "you did not specify which item --rate applies to"),
+        (("--new", "loan", "--change", "small loan"), "both a new item and a change"),
+        (("a", "b", "treasury.approve 1", "--new", "loan"), "calls cannot be combined with items that are"),
         ((), "it has no type, or no title"),
     ],
 )

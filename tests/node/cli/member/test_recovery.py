@@ -35,7 +35,7 @@ def test_two_of_the_board_recover_and_the_owner_sees_and_stops_it(typed: Village
     assert "coop recover confirm" in typed.ok("--as dan -y recover start cy cynew")
     assert "coop recover stop" in typed.ok("--as cy me")
     typed.ok("--as cy -y recover stop")
-    assert "No recovery waits" in typed.ok("--as cy recover show")
+    assert "No recovery is pending" in typed.ok("--as cy recover show")
     typed.ok("--as dan -y call recovery attest cy cynew -")
     typed.ok("--as eve -y recover confirm cy")
     typed.advance(DELAY_SECONDS)

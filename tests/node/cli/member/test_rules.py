@@ -49,13 +49,13 @@ def test_members_read_what_changes(
     assert sorted(one[language] for call in changes for one in call) == sorted(wanted)
     with pytest.raises(Failure) as refused:
         rules.propose()
-    assert refused.value.why == "proposal 1 asks for the same."
+    assert refused.value.why == "proposal 1 already proposes the same."
 
 
 @pytest.mark.parametrize("chain", [(demo_genesis.NEWEST, True)], indirect=True)
 def test_a_new_chain_has_nothing_to_decide(chain: SmallChain, capsys: pytest.CaptureFixture[str]) -> None:
     rules.show()
-    assert "runs the newest rules" in capsys.readouterr().out
+    assert "is running the latest contract versions" in capsys.readouterr().out
     with pytest.raises(Failure, match="Nothing was proposed"):
         rules.propose()
 

@@ -11,14 +11,14 @@ from tests.node.cli.member.typing_member import Village
 
 def test_who_is_no_member_has_no_savings_yet(typed: Village) -> None:
     typed.ok("key new mia --plain")
-    assert typed.ok("--as mia savings show") == "no savings yet: you are no member yet\n"
+    assert typed.ok("--as mia savings show") == "no savings yet: you are not a member yet\n"
     assert typed.json("--as mia savings show") == []
-    assert "mia is no member yet" in typed("--as mia shares list").text
+    assert "mia is not a member yet" in typed("--as mia shares list").text
 
 
 def test_a_term_deposit_shows_its_own_rate(typed: Village) -> None:
     typed.ok("--as ada -y savings open 3 5000")
-    assert "4.00 % a year, until it ends" in typed.ok("--as ada savings show")
+    assert "4.00 % a year, fixed until maturity" in typed.ok("--as ada savings show")
 
 
 def test_an_order_reads_dates_as_typed_and_leaves_nothing_when_it_is_not_made(typed: Village) -> None:

@@ -31,7 +31,7 @@ def test_a_sealed_yes_is_never_called_an_abstention(voting: Village) -> None:
     shown = voting.ok("--as ada vote show 1 --prove")
     assert "sealed, 2 ballots of 50, not counted yet" in shown and "more yes" not in shown
     right = voting.ok("--as ada vote may 1")
-    assert "has sealed a ballot" in right and "until 2040-01-12 08:00" in voting.ok("vote list")
+    assert "has cast a sealed ballot" in right and "until 2040-01-12 08:00" in voting.ok("vote list")
     voting.advance(7 * DAY)
     assert "abstain" not in sealed + shown + right + voting.ok(f"--as bo explain {receipt['ref']}")
     calendar = Path(receipt["calendar"]).read_bytes().decode()
@@ -42,13 +42,13 @@ def test_a_sealed_yes_is_never_called_an_abstention(voting: Village) -> None:
 def test_any_command_of_that_day_opens_what_is_left_once(voting: Village) -> None:
     for who, choice in (("ada", "yes"), ("bo", "no")):
         voting.ok(f"--as {who} -y vote seal 1 {choice}")
-    assert "Opened" not in voting.ok("--as ada me")
+    assert "Revealed" not in voting.ok("--as ada me")
     voting.advance(7 * DAY)
     for flag in ("--dry-run", "--dry-run=true", "--dry_run"):
         voting.ok(f"--as ada pay bo 1 {flag}")
     assert count_yes(voting) == 0
     assert voting.json("--as cy me")["name"] == "cy"
-    assert "yes 1, no 1, not opened or blank 0 of 50" in voting.ok("vote show 1")
+    assert "yes 1, no 1, not revealed or blank 0 of 50" in voting.ok("vote show 1")
     sent = len(voting.daemon.submitted)
     assert voting.json("--as ada -y vote open 1")["ok"] and len(voting.daemon.submitted) == sent
 
@@ -58,7 +58,7 @@ def test_a_ballot_is_opened_by_the_key_that_the_account_has_now(voting: Village)
     voting.ok("key new fresh --plain")
     voting.ok("--as ada -y key rotate fresh")
     voting.advance(7 * DAY)
-    assert "Opened the sealed ballot of fresh" in voting.ok("--as fresh me") and count_yes(voting) == 1
+    assert "Revealed the sealed ballot of fresh" in voting.ok("--as fresh me") and count_yes(voting) == 1
 
 
 def test_a_key_with_a_passphrase_is_reminded_and_a_missed_day_is_told_once(
@@ -70,7 +70,7 @@ def test_a_key_with_a_passphrase_is_reminded_and_a_missed_day_is_told_once(
     voting.advance(7 * DAY)
     assert "before 2040-01-12 08:00: coop --as fay vote open 1" in voting.ok("vote list")
     voting.advance(DAY)
-    assert "did not open the ballot of fay" in voting.ok("vote list")
+    assert "did not reveal the ballot of fay" in voting.ok("vote list")
     assert "fay" not in voting.ok("vote list") and count_yes(voting) == 0
 
 
@@ -81,6 +81,6 @@ def test_what_keeps_a_ballot_shut_fails_no_command_and_loses_no_ballot(voting: V
     (voting.home.path / REMINDERS / "a.json").write_text("{")
     voting.advance(7 * DAY)
     voting.is_lost = lambda method: True
-    assert voting.ok("key show").count("A sealed ballot waits") == 2
+    assert voting.ok("key show").count("A sealed ballot is waiting to be revealed") == 2
     voting.is_lost = lambda method: False
     assert "Opened" in voting.ok("key show") and count_yes(voting) == 1

@@ -89,10 +89,10 @@ def test_an_election_from_the_clerks_keys_to_the_count(village: Village) -> None
         village.ok(f"-y --as {line}")
     assert "voting.voted" in village("--as ada -y vote secret 1 bo").text
     assert "Tokens signed: 3" in village.ok("--as eve -y vote clerk 1")
-    assert "1 of 2 clerks have signed; tokens wait for fay" in village("--as ada vote secret 1").text
-    assert "wait for your signature" in village.ok("--as fay due")
+    assert "1 of 2 clerks have signed; tokens are waiting for fay" in village("--as ada vote secret 1").text
+    assert "are awaiting your signature" in village.ok("--as fay due")
     village.ok("--as fay -y vote clerk 1")
-    assert "hand it in before" in village.ok("--as ada due") and "could note" in village.ok(
+    assert "do so before" in village.ok("--as ada due") and "could log" in village.ok(
         "--as ada vote secret 1"
     )
     village.home.pin(
@@ -223,5 +223,5 @@ def test_a_bylaw_makes_a_type_secret(typed: Village) -> None:
             typed.advance(days * DAY)
     Path("why").write_text("Dan missed every meeting.")
     typed.ok(RECALL)
-    assert "secret: coop vote secret 3 CHOICE" in typed.ok("vote show 3")
+    assert "secret ballot: coop vote secret 3 CHOICE" in typed.ok("vote show 3")
     assert "named" in typed.ok("--as ada propose --change 'ballot recall' --ballot named --dry-run")

@@ -30,7 +30,7 @@ def test_a_draft_is_said_whatever_the_flags_and_its_comments_never(typed: Villag
     [
         ("# nothing\n", "this one has 0"),
         ("shares.buy 1 1\n" * (PROGRAM_INSTRUCTIONS_MAX + 1), f"has {PROGRAM_INSTRUCTIONS_MAX + 1}"),
-        ("\ndocs.register @draft advice 0", "line 2: a draft names no file"),
+        ("\ndocs.register @draft advice 0", "line 2: a draft cannot refer to your files"),
         ("shares.buy 1 1\nshares.sell 1", "line 2: shares has no method"),
         ("shares.buy 1 1\n".ljust(DRAFT_BYTES_MAX + 1), "draft"),
         ("shares.buy 1 1\nassets.transfer bo cy CNY 25 -", "More signatures"),

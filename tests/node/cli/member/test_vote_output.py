@@ -6,7 +6,7 @@ DAY = 86_400
 
 
 def test_a_proposal_names_funds_and_per_cent_and_is_listed(typed: Village) -> None:
-    assert typed.ok("vote list") == "nothing is put to the vote\n"
+    assert typed.ok("vote list") == "there are no proposals to vote on\n"
     typed.ok("--as ada -y propose budget courses 'treasury.transfer 1 2 500'")
     typed.ok("--as ada -y propose products rates 'savings.set_rates 1 [20000,25125]'")
     shown = typed.ok("vote show 1")
@@ -23,7 +23,7 @@ def test_a_paper_of_an_election_is_no_yes(typed: Village) -> None:
     typed.ok("--as bo -y vote stand 1")
     typed.advance(7 * DAY)
     said = typed.ok("--as ada -y vote rank 1 bo") + typed.ok("vote show 1") + typed.ok("--as ada vote may 1")
-    assert "proposal 1: bo" in said and "papers 1 of 50" in said and "has cast a paper" in said
+    assert "proposal 1: bo" in said and "papers 1 of 50" in said and "has cast a ranked ballot" in said
     assert " yes" not in said
 
 

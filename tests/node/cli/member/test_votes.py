@@ -42,7 +42,7 @@ def test_what_no_proposal_can_be_is_said_with_the_word_that_does_not_fit(
         with pytest.raises(Failure) as refused:
             put()
         assert refused.value.what == "Nothing was proposed."
-        assert f"what stands for {why} is not" in refused.value.why
+        assert f"the value given for {why} is not" in refused.value.why
 
 
 def test_what_a_type_lacks_is_said_by_the_chain(
@@ -58,7 +58,7 @@ def test_what_a_type_lacks_is_said_by_the_chain(
         for put in puts:
             with pytest.raises(Failure) as refused:
                 put()
-            assert "There is no such type" in refused.value.what
+            assert "There is no such proposal type" in refused.value.what
 
 
 def test_a_sealed_ballot_opens_when_a_later_one_never_reached_the_chain(

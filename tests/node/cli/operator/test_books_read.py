@@ -51,7 +51,11 @@ def test_questions_are_asked_at_a_terminal(coopd, tmp_path):
     os.close(keyboard)
     os.close(terminal)
     assert done.returncode == 0 and "All totals agree" in done.stdout
-    for said in ("cut-over day is 2026-11-30, as the files say", "surplus is 19,375.00", "'yes' is none of"):
+    for said in (
+        "cut-over day is 2026-11-30, according to the files",
+        "surplus is 19,375.00",
+        "'yes' is not one of",
+    ):
         assert said in done.stderr
     assert "cut_over = 2026-11-30" in (sample.folder / "answers.toml").read_text()
 

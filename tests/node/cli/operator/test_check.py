@@ -112,7 +112,7 @@ def test_a_node_that_others_cannot_reach_is_found(node: Checked, monkeypatch: py
     node.set(peers=(stranger,))
     found = node.look()
     assert found["ports"] == [FINE, WARNING] and found["peers"] == [WARNING]
-    assert found["chain"] == [WARNING, FINE], "of one founder there is no address"
+    assert found["chain"] == [WARNING, FINE], "of one founder there is not a valid address"
 
 
 @pytest.mark.parametrize(("less", "levels"), [(0, [FINE]), (1, [WARNING, WARNING, FINE])])

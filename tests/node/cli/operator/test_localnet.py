@@ -41,12 +41,12 @@ def test_what_is_no_time_is_refused(text: str) -> None:
     assert refused.value.code is Exit.USAGE
 
 
-@pytest.mark.parametrize(("text", "why"), [("2001-02-03", "there already"), ("soon", "neither a span")])
+@pytest.mark.parametrize(("text", "why"), [("2001-02-03", "there already"), ("soon", "neither a duration")])
 def test_a_cluster_is_not_founded_in_the_past(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, text: str, why: str
 ) -> None:
     monkeypatch.setenv("COOPD_LOCALNET", str(tmp_path / "ln"))
     with pytest.raises(Failure) as refused:
         up(founded=text)
-    assert (refused.value.what, refused.value.code) == ("No cluster was made.", Exit.USAGE)
+    assert (refused.value.what, refused.value.code) == ("No cluster was created.", Exit.USAGE)
     assert why in refused.value.why and not (tmp_path / "ln").exists()

@@ -15,7 +15,7 @@ def test_every_parameter_is_shown_with_bounds_and_what_is_decided(spare_gateway:
     gateway, chain = spare_gateway, spare_gateway.chain
     rows = gateway.call("registry_parameters")["value"]
     assert [row["name"] for row in rows] == [parameter.name for parameter in PARAMETERS]
-    assert "fixed since the founding" in format_row(find_row(rows, RAFT_RETURN.name))
+    assert "fixed at genesis" in format_row(find_row(rows, RAFT_RETURN.name))
     decided = chain.commit(
         chain.sign_as_board(registry.set_parameter("ready_blocks", value=500, from_height=0))
     )

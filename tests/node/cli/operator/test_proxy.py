@@ -40,7 +40,7 @@ def test_a_host_name_is_written_as_browsers_send_it(typed: str, host: str | None
     if host is not None:
         assert read_host_name(typed) == host
     else:
-        with pytest.raises(Failure, match="No configuration was made"):
+        with pytest.raises(Failure, match="No configuration was generated"):
             read_host_name(typed)
 
 
@@ -53,11 +53,11 @@ def test_what_the_node_still_needs_is_said(home: Path, capsys: pytest.CaptureFix
     assert "gateway_open = true" in shown.err
     (home / "coopd.toml").write_text('gateway_names = ["books.example.coop"]\ngateway_open = true')
     proxy("caddy", name="books.example.coop")
-    assert "lets members in" in capsys.readouterr().err
+    assert "allows members to connect through" in capsys.readouterr().err
 
 
 def test_a_certificate_has_its_key(capsys: pytest.CaptureFixture[str]) -> None:
-    with pytest.raises(Failure, match="No configuration was made"):
+    with pytest.raises(Failure, match="No configuration was generated"):
         proxy("nginx", name="books.example.coop", certificate=Path("c.pem"))
     proxy("nginx", name="books.example.coop", certificate=Path("c.pem"), certificate_key=Path("c.key"))
     text = capsys.readouterr().out

@@ -157,7 +157,7 @@ def test_who_voted_above_the_newest_block_is_warned(chain: SmallChain, tmp_path:
     signer.sign_at(Place(SignKind.ACK, EpochNumber(0), Height(3), View(1)), Hash32(b"\1" * 32))
     signer.close()
     [voted, advice] = find_promises(config, chain.store)
-    assert "voted at height 3" in voted and "above may be final" in advice
+    assert "voted at height 3" in voted and "may already be final" in advice
     block = chain.build(chain.pay("ada", "bo", 3))
     promise = RaftSafety(EpochNumber(0), block.height, View(1), 0, View(1), block)
     chain.store.save_safety(promise.encode())
@@ -181,11 +181,11 @@ def test_a_client_refuses_until_its_owner_accepts(chain: SmallChain) -> None:
     with pytest.raises(Failure, match="restarted"):
         epochs.follow([seal])
     epochs.accept_restart("0x" + restart.record.compute_hash().hex())
-    assert epochs.explain_trust(0) == ["No node was trusted for this."]
+    assert epochs.explain_trust(0) == ["This was verified without trusting any node."]
     epochs.follow([seal])
     number = restart.record.number
-    assert epochs.explain_trust(number - 1) == ["No node was trusted for this."]
+    assert epochs.explain_trust(number - 1) == ["This was verified without trusting any node."]
     text = "\n".join(epochs.explain_trust(number))
-    assert "No node was trusted" not in text and "above block 2" in text
+    assert "without trusting any node" not in text and "above block 2" in text
     assert restart.record.compute_hash().hex() in text
     assert EpochChain.restore(chain.genesis, epochs.remember()).records[-1] == restart.record

@@ -40,7 +40,7 @@ def test_one_node_that_is_down_keeps_no_other_from_saying_it(
     monkeypatch.setattr(validator, "say_ready", say)
     with pytest.raises(Failure) as refused:
         validator_ready()
-    assert capsys.readouterr().out == "n1 is ready, since block 7\nn3 is ready, since block 7\n"
+    assert capsys.readouterr().out == "n1 is ready as of block 7\nn3 is ready as of block 7\n"
     told = render_failure(refused.value, "en")
     assert told.startswith("Not ready: n2.\n") and "nothing was changed" not in told
 

@@ -62,7 +62,7 @@ def test_an_installed_plugin_is_loaded_when_it_is_named(site: Path) -> None:
 def test_what_is_not_there_or_of_another_version(site: Path) -> None:
     assert refusal("coop-nothing==1.0").slug == "plugin.missing"
     assert refusal("coop-rosca==1.0.0").slug == "plugin.version"
-    assert refusal("coop-rosca").slug == "plugin.version", "a plugin is always named with its version"
+    assert refusal("coop-rosca").slug == "plugin.version", "a plugin must always be listed with its version"
     assert refusal("").slug == "plugin.missing"
     assert refusal("trio==" + find_version("trio")).slug == "plugin.malformed", "it is no plugin"
 
@@ -114,7 +114,7 @@ def test_what_breaks_a_rule_is_not_even_run(tmp_path: Path, monkeypatch: pytest.
 @pytest.mark.parametrize(
     ("text", "why"),
     [
-        ("CONTRACT = 1\n", "is no contract"),
+        ("CONTRACT = 1\n", "is not a contract"),
         ("OTHER = 1\n", "cannot be loaded"),
         ("X = Y\n", "cannot be loaded"),
     ],

@@ -203,7 +203,7 @@ def test_a_guard_that_was_set_back_is_found_by_the_chain(chain: SmallChain, guar
     life.signer.close()
     guard.write_bytes(old)
     again = Life(chain, guard, chain.secret(0))
-    assert "set back" in again.permission.why and again.permission.is_holding
+    assert "rolled back" in again.permission.why and again.permission.is_holding
 
 
 @pytest.mark.parametrize(("known", "held"), [(None, True), (4, True), (5, False)])

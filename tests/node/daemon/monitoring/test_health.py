@@ -82,7 +82,7 @@ async def test_a_validator_without_signing_record_or_key_is_not_ready(tmp_path: 
         await net.until(lambda: Seen(net, 1).kinds == {"not_signing"})
         seen = Seen(net, 1)
         assert not seen.is_ready and seen.samples["signing",] == 0 and seen.samples["quorum",] == 1
-        assert "no signing record" in seen.text
+        assert "no signing state" in seen.text
         await net.kill(1)
         shutil.rmtree(net.configs[1].keys_path)
         Keyring(net.configs[1].keys_path).create(CONSENSUS_KEY, None)
@@ -107,7 +107,7 @@ async def test_nodes_that_lost_their_books_are_not_ready(tmp_path: Path) -> None
             pytest.fail("a node without its books called itself ready")
         # Two votes make a block: on a busy machine the third node may never have cast one.
         voters = [seen for index in range(3) if "below_signing_record" in (seen := Seen(net, index)).kinds]
-        assert len(voters) >= 2 and all("lost the record of it" in seen.text for seen in voters)
+        assert len(voters) >= 2 and all("lost the record of that vote, so it" in seen.text for seen in voters)
 
 
 @pytest.mark.parametrize("engine", list(EngineKind))
@@ -120,7 +120,11 @@ async def test_a_missing_quorum_is_seen(tmp_path: Path, engine: EngineKind) -> N
             await net.kill(index)
         await net.until(lambda: "no_quorum" in Seen(net, 0).kinds)
         seen = Seen(net, 0)
-        assert not seen.is_ready and seen.samples["quorum",] == 0 and "the chain cannot go on" in seen.text
+        assert (
+            not seen.is_ready
+            and seen.samples["quorum",] == 0
+            and "the chain cannot make progress" in seen.text
+        )
 
 
 async def test_an_old_backup_is_seen_and_ends_nothing(tmp_path: Path) -> None:

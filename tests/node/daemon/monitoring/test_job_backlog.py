@@ -58,7 +58,7 @@ def test_what_is_late_is_warned_of_at_the_limit_and_not_below(
     backlog.look()
     assert backlog.late == 2 and len(backlog.warnings) == (seconds == LATE_SECONDS)
     for warning in backlog.warnings:
-        assert warning.startswith(f"2 jobs of the chain are late, the oldest by {seconds} s")
+        assert warning.startswith(f"2 scheduled jobs are overdue, the oldest by {seconds} s")
     monkeypatch.setattr("node.daemon.monitoring.job_backlog.JOBS_PER_BLOCK_MAX", 2)
     backlog.look()
     assert all("2 or more jobs" in warning for warning in backlog.warnings)

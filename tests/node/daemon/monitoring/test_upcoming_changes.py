@@ -46,7 +46,7 @@ def test_a_version_that_is_missing_is_named_before_it_begins(
     upcoming.look()
     [warning] = upcoming.warnings
     first = chain.executor.head.height + UPGRADE_DELAY_BLOCKS
-    assert f"contract {assets.id} runs in version 9 (package coop-assets==9) from block {first:,}" in warning
+    assert f"contract {assets.id} runs version 9 (package coop-assets==9) from block {first:,}" in warning
     assert [one["event"] for one in logged] == ["not_ready"]
     chain.commit(chain.sign_as_board(registry.cancel_upgrade(assets.id)))
     upcoming.look()
@@ -81,8 +81,8 @@ def test_a_key_that_is_not_here_is_missed_in_this_epoch_and_in_the_next(
         one.look()
     assert not here.warnings and not spare.warnings
     key = chain.operators[0].consensus_key.public_key.hex()[:16]
-    assert f"epoch 0 names consensus key {key}" in away.warnings[0]
+    assert f"epoch 0 specifies consensus key {key}" in away.warnings[0]
     chain.commit(*[chain.say_ready(index) for index in range(4)])
     chain.commit(chain.decide(EngineKind.BFT, 0, 1, 2, 3))
     spare.look()
-    assert "epoch 1 names consensus key" in spare.warnings[0]
+    assert "epoch 1 specifies consensus key" in spare.warnings[0]

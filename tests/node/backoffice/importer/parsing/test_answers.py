@@ -76,7 +76,7 @@ def test_the_cut_over_day_is_the_one_of_the_files_and_is_remembered(folder):
         folder.read(**{name: title + MEMBERS for name, title in titles.items()})
         return find_cut_over(folder.path, date(2026, 12, 1))[0]
 
-    with pytest.raises(OperationError, match="name no day"):
+    with pytest.raises(OperationError, match="contain no date"):
         find(a="Register")
     assert find(a="Period: 1 Jan 2026 - 3 Nov 2026", b="as at 03/11/2026") == date(2026, 11, 3)
     with pytest.raises(OperationError, match="2026-11-03, 2026-11-13"):

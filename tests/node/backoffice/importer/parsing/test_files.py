@@ -32,8 +32,8 @@ def rewrite(path, change):
         ("scan.csv", b"%PDF-1.7", "Save As"),
         ("locked.xlsx", b"\xd0\xcf\x11\xe0", "password"),
         ("empty.xlsx", b"", "damaged"),
-        ("binary.csv", b"No,Name\n1,Ada\0 and some more text that is long\n", "no text"),
-        ("quote.csv", b'No,Name\n1,"Ada\n2,Bo\n', "row 2 has a quotation mark"),
+        ("binary.csv", b"No,Name\n1,Ada\0 and some more text that is long\n", "not a text"),
+        ("quote.csv", b'No,Name\n1,"Ada\n2,Bo\n', "row 2 has an unclosed quotation mark"),
         ("fixed.txt", b"1 Ada 10.00\n2 Bo 5.00\n3 Cy 1.00\n4 Di 2.00\n", "no columns"),
     ],
 )
@@ -58,7 +58,7 @@ def test_our_own_files_and_litter_are_no_input(folder):
     (folder.path / "old").mkdir()
     (folder.path / "readme.txt").write_text("These are our books, as promised.\n")
     reading = folder.read("members", members=MEMBERS)
-    assert (is_open(reading), found(reading.skipped)) == ([], ["folder", "no table"])
+    assert (is_open(reading), found(reading.skipped)) == ([], ["folder", "not a table"])
 
 
 def test_a_pipe_is_not_waited_for(folder):

@@ -95,7 +95,7 @@ def test_the_log_keeps_a_day_once_and_writes_no_formula(tmp_path):
     rows = list(csv.DictReader(log.csv_path.read_text("utf-8-sig").splitlines()))
     assert [(row["result"], row["accepted"]) for row in rows] == [
         ("clean", "1"),
-        ("not compared", ""),
+        ("not reconciled", ""),
         ("clean", "1"),
     ]
     assert (rows[0]["bank_old"], rows[0]["bank_chain"], rows[0]["accepted_by"]) == (
@@ -104,7 +104,7 @@ def test_the_log_keeps_a_day_once_and_writes_no_formula(tmp_path):
         "'=omari: rounding",
     )
     (tmp_path / "parallel" / f"{FIRST}.json").write_text("{")
-    with pytest.raises(OperationError, match="was changed"):
+    with pytest.raises(OperationError, match="was modified"):
         list(log.walk_days())
 
 

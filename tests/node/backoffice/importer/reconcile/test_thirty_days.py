@@ -223,7 +223,7 @@ def test_each_planted_difference_is_found_on_its_day_and_none_is_invented(both):
     )
     report = both.compare(dec(32), "--accept m-0003 --by omari --reason '=two days late'")
     assert report["ready"] and report["repeated"] and both.compare(dec(32))["ready"]
-    for language, verdict in (("en", "The old system can go"), ("zh", "可以停用旧系统")):
+    for language, verdict in (("en", "The previous system can be retired"), ("zh", "可以停用旧系统")):
         ran = both.office.coopd(f"--lang {language} books compare books --export exports/{dec(32)}")
         assert ran.code == 0 and verdict in ran.text and "omari" in ran.text and "0.22" in ran.text
 

@@ -26,7 +26,7 @@ def need_axe():
 
 
 def taste(device, **wanted):
-    device.call("me words dom", "(m, wanted) => (m.keep(wanted), m.applyTaste().then(m.redraw))", wanted)
+    device.call("me i18n dom", "(m, wanted) => (m.keep(wanted), m.applyTaste().then(m.redraw))", wanted)
 
 
 def look_at(device, name, languages=("zh", "en"), sights=SIGHTS):

@@ -60,7 +60,7 @@ def test_no_screen_is_left_out():
         "welcome",
         "claim",
         "link",
-        "desk",
+        "teller",
     }
 
 
@@ -104,7 +104,7 @@ def test_a_mutual_fund_reads_its_own_words(lively, phone):
     device = phone().open(lively.page)
     taste(device, lang="zh")
     assert device.call("me", "({ me }) => me.coop.chineseWords") == "licensed"
-    assert [device.call("me words", read, name) for name in ("licensed", "mutual")] == [
+    assert [device.call("me i18n", read, name) for name in ("licensed", "mutual")] == [
         "贷款：利息",
         "借款：利息",
     ]

@@ -13,7 +13,7 @@ import { Refused, ask, call } from './rpc.js';
 import { meet, signIn } from './session.js';
 import { sha256 } from './sha256.js';
 import { weave } from './weave.js';
-import { date, t } from './words.js';
+import { date, t } from './i18n.js';
 
 const LIFE_SECONDS = 480;
 const GAS_SPARE = 10_000;

@@ -8,7 +8,7 @@ import { keep, me } from './me.js';
 import { card, hint } from './parts.js';
 import { Refused } from './rpc.js';
 import { sha256 } from './sha256.js';
-import { date, t } from './words.js';
+import { date, t } from './i18n.js';
 
 export const candidateName = ({ member }) => t('memberNumber', { n: member });
 

@@ -5,7 +5,7 @@ import { checkNumber } from './keys.js';
 import { me } from './me.js';
 import { price } from './money.js';
 import { tagged } from './sha256.js';
-import { date, hasWords, t, who } from './words.js';
+import { date, hasWords, t, who } from './i18n.js';
 
 /** All that the page signs: contract, method, arguments. A test holds it against the contracts. */
 export const METHODS = {

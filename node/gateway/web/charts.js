@@ -2,7 +2,7 @@
 import { h } from './dom.js';
 import { amount } from './money.js';
 import { table } from './parts.js';
-import { date, t } from './words.js';
+import { date, t } from './i18n.js';
 
 const WIDTH = 640;
 const BASE = 170;

@@ -3,7 +3,7 @@ import { h, redraw, reload } from './dom.js';
 import { visit } from './me.js';
 import { amount, parseAmount } from './money.js';
 import { Refused } from './rpc.js';
-import { t } from './words.js';
+import { t } from './i18n.js';
 
 /** What was typed or chosen on this screen, by the name of its field: no renewal loses it. */
 export const draft = {};

@@ -6,7 +6,7 @@ import { DEVICE, PASSKEY, checkNumber, makeKey } from './keys.js';
 import { keep, me, name } from './me.js';
 import { hint } from './parts.js';
 import { leave, meet, signIn } from './session.js';
-import { applyTaste, t } from './words.js';
+import { applyTaste, t } from './i18n.js';
 
 export const taste = (key, options) =>
   choice(t(key), options, me[key], (value) => {

@@ -2,7 +2,7 @@
 import { closeSheet, currentTask } from './controls.js';
 import { h, show } from './dom.js';
 import { icon } from './parts.js';
-import { t } from './words.js';
+import { t } from './i18n.js';
 
 let drawnSheet;
 

@@ -2,7 +2,7 @@
 import { button, closeSheet, openSheet } from './controls.js';
 import { h } from './dom.js';
 import { Refused } from './rpc.js';
-import { t } from './words.js';
+import { t } from './i18n.js';
 
 async function scan() {
   const reader = new BarcodeDetector({ formats: ['qr_code'] });

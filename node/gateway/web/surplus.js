@@ -4,7 +4,7 @@ import { me, visit } from './me.js';
 import { amount, price, total } from './money.js';
 import { card, hint, row, rows } from './parts.js';
 import { ask } from './rpc.js';
-import { dateOfDay, percent, t } from './words.js';
+import { dateOfDay, percent, t } from './i18n.js';
 
 /** An executed proposal has lost its program: beside it stands the newest plan, if that is declared. */
 export async function loadPart({ calls, type, state }) {

@@ -3,7 +3,7 @@ import { button } from '../controls.js';
 import { h } from '../dom.js';
 import { price } from '../money.js';
 import { card, facts, hint } from '../parts.js';
-import { t } from '../words.js';
+import { t } from '../i18n.js';
 import { begin, count, landing, progress, taskView } from './command.js';
 
 const command = (text) => h('code', text);

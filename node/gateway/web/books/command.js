@@ -4,7 +4,7 @@ import { refusal } from '../controls.js';
 import { h, reload } from '../dom.js';
 import { keep, me } from '../me.js';
 import { Refused } from '../rpc.js';
-import { t } from '../words.js';
+import { t } from '../i18n.js';
 
 /** The last answer; the first item to show of each long list; the task whose end is waited for. */
 export const known = { state: null, starts: {}, begun: null };

@@ -3,7 +3,7 @@ import { attempt, button, closeSheet, draft, form, openSheet } from '../controls
 import { h, redraw } from '../dom.js';
 import { card, columns, hint, icon, row, rows } from '../parts.js';
 import { Refused } from '../rpc.js';
-import { t } from '../words.js';
+import { t } from '../i18n.js';
 import { begin, count, known, order, progress, taskView } from './command.js';
 import { sentence } from './findings.js';
 

@@ -2,7 +2,7 @@
 import { button } from '../controls.js';
 import { h } from '../dom.js';
 import { hint } from '../parts.js';
-import { t } from '../words.js';
+import { t } from '../i18n.js';
 import { count, fetchState, known } from './command.js';
 
 /** The command words its findings to follow a colon. */

@@ -8,7 +8,7 @@ import { drawPage, skipButton } from '../frame.js';
 import { hint } from '../parts.js';
 import { Refused } from '../rpc.js';
 import { weave } from '../weave.js';
-import { applyTaste, t } from '../words.js';
+import { applyTaste, t } from '../i18n.js';
 import * as zh from '../zh.js';
 import { bookView } from './book.js';
 import { fetchState, known } from './command.js';

@@ -4,7 +4,7 @@ import { amountField, draft, form, input, write } from '../controls.js';
 import { h } from '../dom.js';
 import { amount, parseAmount } from '../money.js';
 import { Refused } from '../rpc.js';
-import { t } from '../words.js';
+import { t } from '../i18n.js';
 import { begin } from './command.js';
 import { describe, pager, sentence } from './findings.js';
 

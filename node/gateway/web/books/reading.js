@@ -1,7 +1,7 @@
 // The second step: what was read. Problems and questions first, then the totals against the trial balance.
 import { h } from '../dom.js';
 import { card, facts, hint, sum, table } from '../parts.js';
-import { t } from '../words.js';
+import { t } from '../i18n.js';
 import { count, landing } from './command.js';
 import { finding, pager, sentence, titleOf } from './findings.js';
 import { questionsView } from './questions.js';

@@ -9,9 +9,9 @@ import { me } from '../me.js';
 import { amount, currency, parseAmount, parseDecimal, symbol } from '../money.js';
 import { hint } from '../parts.js';
 import { sha256 } from '../sha256.js';
-import { DAY, t, who } from '../words.js';
+import { DAY, t, who } from '../i18n.js';
 import { PPM, SPAN_SECONDS_MAX, assetOf, camel, fill, nameObject, numberOf, sayCall, sayEvents } from './values.js';
-import { capital, word } from './words.js';
+import { capital, word } from './texts.js';
 
 const DIGEST_BYTES = 32;
 

@@ -10,7 +10,7 @@ import { card, columns, facts, hint, row, rows } from '../parts.js';
 import { ask, call } from '../rpc.js';
 import { begin, learnMethods, listOpen, purpose } from './forms.js';
 import { camel, flatten, listFacts, nameObject, numberOf, say, scopeOf, show } from './values.js';
-import { capital, word } from './words.js';
+import { capital, word } from './texts.js';
 
 const TRIAL_GAS = 100_000;
 const TRIAL_SECONDS = 480;

@@ -4,8 +4,8 @@ import { formatAddress, parseAddress } from '../address.js';
 import { unhex } from '../codec.js';
 import { me } from '../me.js';
 import { currency, price } from '../money.js';
-import { date, dateOfDay, percent, who } from '../words.js';
-import { capital, pick, word } from './words.js';
+import { date, dateOfDay, percent, who } from '../i18n.js';
+import { capital, pick, word } from './texts.js';
 
 export const PPM = { 'basis points': 100, ppm: 1 };
 /** Seconds above this are a time since 1970. */

@@ -4,7 +4,7 @@ import { download, h } from '../dom.js';
 import { me } from '../me.js';
 import { card, heading, movement, rows } from '../parts.js';
 import { call } from '../rpc.js';
-import { t } from '../words.js';
+import { t } from '../i18n.js';
 
 export const load = ([before]) =>
   call('member_getActivity', { address: me.address, asset: me.asset, limit: 20, before: Number(before) || undefined });

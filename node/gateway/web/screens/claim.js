@@ -13,7 +13,7 @@ import { Refused, call } from '../rpc.js';
 import { obstacle } from '../session.js';
 import { sha256 } from '../sha256.js';
 import { weave } from '../weave.js';
-import { DAY, t } from '../words.js';
+import { DAY, t } from '../i18n.js';
 
 const GAS = 40_000;
 const LIFE_SECONDS = DAY - 3_600;

@@ -7,7 +7,7 @@ import { keep, me } from '../me.js';
 import { card, hint } from '../parts.js';
 import { qrPicture } from '../qr.js';
 import { obstacle } from '../session.js';
-import { t } from '../words.js';
+import { t } from '../i18n.js';
 
 export const enter = ([address]) => write('address', address);
 

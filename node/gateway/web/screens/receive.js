@@ -6,7 +6,7 @@ import { amount, currency, parseAmount } from '../money.js';
 import { card, columns, heading, hint, movement, rows } from '../parts.js';
 import { qrPicture } from '../qr.js';
 import { call } from '../rpc.js';
-import { t } from '../words.js';
+import { t } from '../i18n.js';
 
 export const load = () => call('member_getActivity', { address: me.address, asset: me.asset, limit: 4 });
 

@@ -3,7 +3,7 @@ import { h } from '../dom.js';
 import { me } from '../me.js';
 import { card, columns, heading, hint, table } from '../parts.js';
 import { call } from '../rpc.js';
-import { t } from '../words.js';
+import { t } from '../i18n.js';
 
 const YEARS = 6;
 const STYLES = { total: 'b', warning: 'b.wrong' };

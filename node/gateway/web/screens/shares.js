@@ -5,7 +5,7 @@ import { h } from '../dom.js';
 import { inCurrency, me } from '../me.js';
 import { card, columns, facts, figure, heading, hint, row, rows, sum } from '../parts.js';
 import { ask } from '../rpc.js';
-import { dateOfDay, t } from '../words.js';
+import { dateOfDay, t } from '../i18n.js';
 
 export function load() {
   const { member } = me;

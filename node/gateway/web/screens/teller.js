@@ -10,7 +10,7 @@ import { me } from '../me.js';
 import { price } from '../money.js';
 import { card, facts, hint, sum } from '../parts.js';
 import { Refused, ask, call } from '../rpc.js';
-import { counter, date, percent, t, today, who } from '../words.js';
+import { counter, date, percent, t, today, who } from '../i18n.js';
 
 const PERSON = 1;
 const PAPERS_DAYS = 3 * 366;

@@ -9,9 +9,9 @@ import { h, reload } from '../dom.js';
 import { keep, me } from '../me.js';
 import { hint } from '../parts.js';
 import { Refused, ask } from '../rpc.js';
-import { DAY, date, t } from '../words.js';
+import { DAY, date, t } from '../i18n.js';
 import { KEY_BYTES, SALT_BYTES, blind, encodeMessage, keyBytes, unblind } from './blind_rsa.js';
-import { word } from './words.js';
+import { word } from './texts.js';
 
 const MARKS_MAX = 32;
 const TOKENS_END_SECONDS = DAY;

@@ -1,5 +1,5 @@
 // The words of a secret ballot. Lines of a refusal say what happened, why, and what to do.
-import { speak } from '../modules/words.js';
+import { speak } from '../modules/texts.js';
 
 export const word = speak({
   again: ['Hand it in again; it counts once', '重新提交（只计一票）'],

@@ -2,11 +2,13 @@
 
 import json
 import os
+import socket
 import subprocess
 import threading
 import time
 from collections.abc import Callable
 from contextlib import closing, suppress
+from functools import cache
 from pathlib import Path
 from typing import Any
 
@@ -23,12 +25,22 @@ from tests.warm_start import get_command
 
 
 def own_port() -> int:
-    """Return where a cluster's ports begin, in the thousand that this worker has to itself.
+    """Return where a cluster's ports begin, in the thousand that this process has to itself."""
+    return find_ports(claim_ports()[0], NODES_MAX)
 
-    All lie below 32,768: from there on the kernel gives ports to outgoing connections, at any moment.
+
+@cache
+def claim_ports() -> tuple[int, socket.socket]:
+    """Claim a thousand ports against all other test processes, for as long as the returned socket is open.
+
+    All are below 32,768: from there on the kernel gives ports to outgoing connections, at any moment.
     """
-    worker = int(os.environ.get("PYTEST_XDIST_WORKER", "gw0").removeprefix("gw"))
-    return find_ports(10_000 + worker % 22 * 1_000, NODES_MAX)
+    claim = socket.socket(socket.AF_UNIX)
+    for first in range(10_000, 32_000, 1_000):
+        with suppress(OSError):
+            claim.bind(f"\0coopd-test-ports-{first}")
+            return first, claim
+    raise AssertionError("more than 22 test processes run clusters at once")
 
 
 def coopd(*arguments: str, home: Path, check: bool = True) -> subprocess.CompletedProcess[str]:

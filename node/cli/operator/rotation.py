@@ -169,15 +169,11 @@ def validator_ls() -> None:
 
 def _say_state(key: "OwnKey", *, is_running: bool, is_coming: bool) -> Bilingual:
     if is_running:
-        state = Bilingual("signing", "正在签名")
+        state = Bilingual("signs", "正在签名")
     elif is_coming:
-        state = Bilingual("will sign after the seal", "交接后签名")
+        state = Bilingual("signs after the seal", "交接后签名")
     else:
-        state = (
-            Bilingual("waiting for a new epoch", "等待换届")
-            if key.is_fresh
-            else Bilingual("retired", "已停用")
-        )
+        state = Bilingual("waits for an epoch", "等待换届") if key.is_fresh else Bilingual("old", "已停用")
     if key.may_sign:
         return state
     return state + Bilingual(", but has no signing state, so it cannot sign", "，但没有签名记录：不会签名")

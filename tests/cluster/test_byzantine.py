@@ -77,7 +77,7 @@ def test_the_chain_goes_on_with_one_of_four_against_it(bft_net: LocalNet, mode: 
     if mode == "equivocate":
         assert {item["kind"] for item in items} & {"duplicate_vote", "duplicate_proposal"}
         table = run("node", "validator", "evidence", "--home", honest[0].home).stdout
-        assert "duplicate" in table and f"until the council lifts it: {CULPRIT}" in table
+        assert "duplicate" in table and f"until reinstated by the board: {CULPRIT}" in table
         refuse_the_culprit(net)
     faults.kill(net.node(CULPRIT))
     net.restart(net.node(CULPRIT))

@@ -39,7 +39,7 @@ def check_register(village, folder):
     assert village.coop("ren", "papers", "share", "till", copy)["entries"] == 1
     assert refusal(office, "--as", "ada", "papers", "take", copy) == "E0226 papers.copy"
     village.coop("till", "papers", "take", copy)
-    assert "name: Nia <b>   papers: ID card 2345678" in shown()
+    assert "name: Nia <b>   ID documents: ID card 2345678" in shown()
     assert not [file for file in office.rglob("*") if file.is_file() and b"ID card" in file.read_bytes()]
     coop("--as", "ren", "--yes", "papers", "erase", "51", home=office)
     village.coop("ren", "papers", "share", "till", folder / "later")

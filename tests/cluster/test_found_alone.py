@@ -77,12 +77,12 @@ def sit(founder: Typist) -> list[str]:
     founder.answer("until others join the board): ", PASSPHRASE)
     founder.answer("Repeat the passphrase: ", PASSPHRASE)
     summary = founder.answer("Found the co-op with these settings? [y/N] ", "y")
-    assert "wema alone is the board" in summary and "SACCO, from " in summary
+    assert "wema is the only board member" in summary and "SACCO, from " in summary
     shown = founder.answer("two of them: ", "")
     words = [word for _, word in sorted((int(n), w) for n, w in re.findall(r"(\d+) ([a-z]+)", shown))]
     assert len(words) == 12
     founder.answer("Word number 3: ", "wrong")
-    assert "another word" in founder.answer("Word number 3: ", words[2])
+    assert "That word does not match" in founder.answer("Word number 3: ", words[2])
     founder.answer("Word number 9: ", words[8])
     return words
 

@@ -38,7 +38,7 @@ def village(guide: Path, tmp_path: Path) -> Iterator[LocalNet]:
 def bare(text: str) -> str:
     """Take out what follows from freshly drawn keys, such as the order of validators, and the last height."""
     text = re.sub(
-        r"check number \d+|genesis \w+\.\.\.|n\d +consensus key \w+|\b1 to \d+(?=\n| of)|\d+ blocks",
+        r"verification code \d+|genesis \w+\.\.\.|n\d +consensus key \w+|\b1 to \d+(?=\n| of)|\d+ blocks",
         "...",
         text,
     )

@@ -10,7 +10,7 @@ from tests.cluster.village_people import People, run_people
 pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 
 REPORTERS = ("mei", "nils", "oya", "pia")
-GAUGE = "ays by the gauge, not by your field"
+GAUGE = "ays on a measured index, not on your actual loss"
 
 
 @pytest.fixture
@@ -47,7 +47,7 @@ def test_a_dry_season_a_price_that_doubles_overnight_and_an_auction(people):
 
 
 def a_dry_season(people):
-    people.do("ada", "cover give maize 50", "has 250.00 CNY")
+    people.do("ada", "cover give maize 50", "now holds 250.00 CNY")
     page = people.read("ivo", "cover show maize", "below 40 mm it pays", "coop cover join 1 UNITS")
     assert page.index(GAUGE) < page.index('"maize"')
     people.do("ivo", "cover join maize 3", "for 30.00 CNY")
@@ -64,7 +64,7 @@ def a_dry_season(people):
     people.read("ivo", "statement --limit 1", "cover 1: paid out")
     people.refused("ivo", "cover claim maize", "cover.nothing_due")
     people.do("dan", "cover open beans 10 100 40 rain 40 +300d +330d")
-    people.do("dan", "cover carry maize beans", '"beans" got 0.00 CNY')
+    people.do("dan", "cover carry maize beans", '"beans" received 0.00 CNY')
     people.read("ada", "cover release maize running --dry-run", '"running"')
     people.read("ada", "feeds appoint rain mei,oya,qiu --dry-run", "qiu")
 

@@ -31,7 +31,7 @@ def test_a_lone_founder_rehearses_and_brings_the_books(tmp_path):
         assert "terms.refused" in books("product", "savings", "Regular Savings", "--rate", "much", code=2)
         for name in ("Regular Savings", "Holiday Savings"):
             books("product", "savings", name, "--rate", "4 %")
-        assert "has regular savings already" in books(
+        assert "already has a product named regular savings" in books(
             "product", "savings", "regular savings", "--rate", "1 %", code=2
         )
         write_answers(folder, {f"member.card {FOUNDER}": "M-0014"})

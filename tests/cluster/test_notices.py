@@ -84,7 +84,7 @@ AT_THE_LIMIT = "ada: shares buy 106"
 """Shares are then 60,600.00 of 303,000.00: a fifth."""
 ONE_UNIT_BEYOND = ["ada: cash out till 0.01 slip-1", "till: cash confirm 1"]
 LIMIT = Told("dan", r"E7 .* 20.00 %, too high", "E7.*20.00%.*偏高", recurs=True)
-PAYMENT = Told("fay", "Payment 1 .* waits", "1 号付款.*等您审批", recurs=True)
+PAYMENT = Told("fay", "Payment 1 .* is awaiting", "1 号付款.*等您审批", recurs=True)
 PENDING = Told("fay", "Program 1 is awaiting", "待签事项 1 等您签名", recurs=True)
 FINDING = Told("fay", "Answer finding 1", "答复 1 号审计问题", recurs=True)
 APPLICATION = Told("ivo", "Loan 1 is awaiting", "1 号贷款等您审批", recurs=True)
@@ -92,7 +92,7 @@ VOTE = Told("bo", 'Vote on "Roof"', "“Roof”等您投票")
 QUORUM = Told("bo", 'Quorum not reached for "Roof"', "“Roof”的投票人数还不够")
 OWED = Told("ada", "Loan 2: .* due since", "2 号贷款：应还", recurs=True)
 PAID = ("surplus of 2060 has been paid", "2060 年的盈余已经发放")
-OFFICE = ("office supervisors of member 19 ends", "19 号社员的职务（supervisors）")
+OFFICE = ("role supervisors of member 19 ends", "19 号社员的职务（supervisors）")
 PLAN = 'year = 2060\n[[line]]\nname = "Dividend"\npoints = "shares 1, month end"\npool = "50.00"\n'
 
 ROWS = (

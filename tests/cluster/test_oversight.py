@@ -211,7 +211,7 @@ def test_a_reader_reads_his_scope_and_days_members_see_it_and_the_log_goes_on_re
         village.advance("11m")
         return json.loads(village.operate("--json audit log", "n1"))[-1]["isOnRecord"]
 
-    wait_until(is_on_record, "the node puts its log recorded on the ledger")
+    wait_until(is_on_record, "the node records its log on the ledger")
     last = village.operate(f"{said} audit log", "n1").splitlines()[-1]
     assert last.endswith({"en": "  recorded on the ledger", "zh": "已登记"}[language])
 

@@ -132,7 +132,7 @@ def test_a_validator_that_lost_its_disk_comes_back_by_one_command(net: LocalNet,
     status = lost.status()
     assert status is not None
     if with_guard:
-        assert status.role == "observer" and "does not sign" in " ".join(status.warnings)
+        assert status.role == "observer" and "is not signing" in " ".join(status.warnings)
         assert not signed_by(net, "n3", at.height + 2), "a key whose record is lost signed"
     else:
         assert status.role in ("follower", "leader") and not any("sign" in line for line in status.warnings)

@@ -359,7 +359,7 @@ def test_a_member_pays_into_another_village_by_commands_while_the_relay_runs(tmp
 
         here.refused("ivo", "bridge send valley jun 300 +10d", "bridge.until")
         with here.gaining(ivo=-30_000), valley.gaining(jun=30_000):
-            here.do("ivo", "bridge send valley jun 300 +2h", "in transit")
+            here.do("ivo", "bridge send valley jun 300 +2h", "on the way")
             wait_for("payment 1: completed")
         valley.read("jun", "statement --limit 1", "arrived")
 

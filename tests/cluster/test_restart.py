@@ -98,10 +98,17 @@ def test_the_chain_goes_on_with_who_is_left(net: LocalNet, tmp_path: Path) -> No
         refused = coop(*refused_command, home=members, check=False)
         assert refused.returncode and record_hash in refused.stderr
     proved = coop("verify", "chain", "--accept-restart", record_hash, home=members).stdout
-    assert f"above block {end:,}" in proved and record_hash in proved and "No node was" not in proved
+    assert (
+        f"above block {end:,}" in proved
+        and record_hash in proved
+        and "without trusting any node" not in proved
+    )
     after = pay(net)
     assert after[1] > end >= before[1]
-    for paid, rests_on in (before, "no node was trusted"), (after, f"above block {end:,}"):
+    for paid, rests_on in (
+        (before, "This was verified without trusting any node"),
+        (after, f"above block {end:,}"),
+    ):
         checked = coop("verify", "receipt", paid[0], home=members).stdout
         assert "The receipt is valid" in checked and rests_on in checked
 

@@ -124,7 +124,7 @@ def test_a_node_that_lost_what_it_signed_comes_back_with_a_fresh_key(net: LocalN
     coopd("localnet", "restart", "n1", home=net.home)
     net = LocalNet.open(net.home)
     wait_until(
-        lambda: any("does not sign" in text for text in getattr(net.node("n1").status(), "warnings", ())),
+        lambda: any("is not signing" in text for text in getattr(net.node("n1").status(), "warnings", ())),
         "it says that it does not sign",
     )
     said = rotate(net, "n1")

@@ -111,11 +111,11 @@ def live_year(chain: YearChain) -> int:
 def work_off_the_checklist(operators: Operators) -> None:
     said = operators.coopd("year", "n3")
     for line in (
-        ("attested statement of the year's last day or later: 1", "对账单证明的银行账户：1 个"),
-        ("not posted: no. 5 coop treasury book list", "记账申请：5 号 coop treasury book list"),
-        ("no cost of it: no. 1", "付款申请：1 号"),
+        ("attested statement dated on or after the last day of the year: 1", "对账单证明的银行账户：1 个"),
+        ("not been posted: no. 5 coop treasury book list", "记账申请：5 号 coop treasury book list"),
+        ("not yet counted as its expenses: no. 1", "付款申请：1 号"),
         ("Open audit findings: no. 1", "尚未了结的审计发现：1 号"),
-        ("Equipment of 600.00 was not depreciated during", "固定资产 600.00 本年度未计提折旧"),
+        ("Equipment of 600.00 was not depreciated", "固定资产 600.00 本年度未计提折旧"),
         ("7.00 is still in suspense", "还有 7.00 待查"),
         ("Next: coopd year close 2046", "下一步：coopd year close 2046"),
     ):
@@ -146,7 +146,7 @@ def plan_twice(operators: Operators, folder: Path) -> None:
     whole, less = write_plan(folder / "whole.toml", POOL), write_plan(folder / "less.toml", POOL - 1)
     said = operators.as_board(f"year plan {whole}")
     crossed = (
-        "E8 beyond its limit of 10.00 %: from 14.08 % to 0.00 %",
+        "the limit of 10.00 % on E8, which would go from 14.08 % to 0.00 %",
         "E8 将越过限值 10.00%：从 14.08% 变为 0.00%",
     )
     assert operators.pick(*crossed).replace(" ", "") in said.replace(" ", ""), said
@@ -159,7 +159,7 @@ def plan_twice(operators: Operators, folder: Path) -> None:
     assert "coop vote show 1" in operators.coopd("year", "n1")
 
     operators.coop(CLERK, "call treasury appropriate 1 0.01 false")
-    too_large = operators.pick("gives away more than there is", "超过提取公积金后的可分配盈余")
+    too_large = operators.pick("allocates more than is left", "超过提取公积金后的可分配盈余")
     assert too_large in operators.coop(PLAIN, "year") and too_large in operators.coopd("year", "n1")
     assert too_large in operators.coop(PLAIN, "year propose 1 --kept-days 365", code=1)
     operators.as_board(f"year plan {less}", SAVES, Exit.MORE_SIGNATURES)
@@ -283,5 +283,5 @@ def test_a_year_is_closed_planned_and_paid(language: str, tmp_path: Path) -> Non
         assert (after[2050], after[3050]) == (0, 0)
         assert sum(after.get(n, 0) - before.get(n, 0) for n in (2010, 2020, 2090, 3010, 3020)) == RESULT - 1
         silent = operators.coopd("year silent --years 1", "n1")
-        assert silent.startswith(operators.pick("member silent since", "社员号 最后办理日"))
+        assert silent.startswith(operators.pick("member dormant since", "社员号 最后办理日"))
         assert silent.endswith(f" {HAS_NO_KEY} 2046-01-01 1.10 CNY 0.00 CNY") and f" {PLAIN} 20" not in silent

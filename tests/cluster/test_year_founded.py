@@ -113,10 +113,12 @@ def test_the_first_year_is_closed_planned_voted_and_paid(tmp_path: Path) -> None
         coop, plan = Founded(several, clocks), tmp_path / "plan.toml"
         plan.write_text(PLAN.replace("CASHIER", live_december(coop)))
         coop.go_to("2027-01-11")
-        assert "has ended but is not closed. Result: 1,000.00 KES" in coop.coopd("year")
+        assert "has ended but is not closed. Net result: 1,000.00 KES" in coop.coopd("year")
         assert "尚无年末或此后对账单证明的银行账户：1 个" in coop.coopd("year --lang zh", node=2)
         coop.by_two_keys("year close 2026", 2, *BOARD)
-        assert "Dividend 70.00, Refund 600.00; 330.00 stay." in coop.coopd(f"year try {plan}", node=2)
+        assert "Dividend 70.00, Refund 600.00; 330.00 is carried forward." in coop.coopd(
+            f"year try {plan}", node=2
+        )
         assert "未分配 330.00" in coop.by_two_keys(f"year plan {plan} --lang zh", 3, *reversed(BOARD))
         wait_until(lambda: len(coop.ask("surplus_confirmations", plan=1)) == 3, "three lists")
         coop.settle()
@@ -126,10 +128,12 @@ def test_the_first_year_is_closed_planned_voted_and_paid(tmp_path: Path) -> None
         coop.go_to("2027-01-13")
         for who, (paid, kept) in GETS.items():
             said = coop.coop(who, "year")
-            assert f"{paid} KES come into your free balance, and {kept} KES are kept" in said, said
+            assert (
+                f"{paid} KES will be paid into your current account, and {kept} KES will be retained" in said
+            ), said
             assert (
                 "The same allocation was computed by n1, n2, n3; checked here" in said
-                and "but for" not in said
+                and "except for" not in said
             )
             assert f"{paid} KES 将转入您的可用余额，另有 {kept} KES" in coop.coop(who, "--lang zh year")
             coop.coop(who, "vote 1 yes")
@@ -140,7 +144,7 @@ def test_the_first_year_is_closed_planned_voted_and_paid(tmp_path: Path) -> None
         coop.settle()
 
         for number, (who, (paid, kept)) in enumerate(GETS.items(), 1):
-            assert f"{kept} KES kept as shares, is {paid} KES." in coop.coop(who, "year")
+            assert f"{kept} KES retained as shares, is {paid} KES." in coop.coop(who, "year")
             assert f"转为股金 {kept} KES，实付 {paid} KES。" in coop.coop(who, "--lang zh year")
             free = 20_000 - 500 * SHARES[who] - 50 * number + float(paid)
             assert f"{free:,.2f} KES" in coop.coop(who, "me")

@@ -61,7 +61,9 @@ def vote_and_pay(operators: Operators, voter: int, rows: list[list[int]]) -> Non
     """Bring plan 1 from its previews to its slips."""
     operators.coop(voter, "year propose 1 --kept-days 365")
     operators.settle()
-    check_shown(operators, rows, "If the members approve, {paid} CNY come", "如果表决通过，{paid} CNY 将转入")
+    check_shown(
+        operators, rows, "If the members approve, {paid} CNY will be paid", "如果表决通过，{paid} CNY 将转入"
+    )
     operators.pass_votes(voter, 1)
     operators.advance(48)
     wait_until(lambda: operators.read(PLANS, 1).state == PlanState.PAID, "the payment")
@@ -78,7 +80,7 @@ def close(operators: Operators, year: int, result: int) -> None:
 
 def check_result(operators: Operators, result: int) -> None:
     for one in operators.in_each_language():
-        assert f"{one.pick('Result: ', '盈余：')}{write_money(result)} CNY" in one.coopd("year", "n3")
+        assert f"{one.pick('Net result: ', '盈余：')}{write_money(result)} CNY" in one.coopd("year", "n3")
 
 
 @pytest.mark.parametrize(
@@ -95,7 +97,7 @@ def test_an_example_goes_from_the_closing_to_the_slip(case: dict, language: str,
         left = write_money(expect["steps"]["left"])
         for one in operators.in_each_language():
             said = one.coopd(f"year try {plan}", "n1")
-            assert one.pick(f"; {left} stay.", f"未分配 {left}。") in said
+            assert one.pick(f"; {left} is carried forward.", f"未分配 {left}。") in said
             for line in expect["lines"]:
                 assert " ".join(write_money(line[name]) for name in ROW_NAMES[3:]) in said, said
         operators.as_board(f"year plan {plan}")
@@ -249,7 +251,7 @@ def check_verdict(operators: Operators, file: Path, expected: dict) -> None:
             assert all(word in said for word in (f"surplus.{error.lower()}", *written)), said
             assert one.pick("No distribution plan was created.", "没有制定方案。") in said
         else:
-            assert one.pick(" stay.", "未分配") in said
+            assert one.pick(" is carried forward.", "未分配") in said
     if not error:
         number = json.loads(operators.as_board(f"year plan {file} --json"))["plan"]
         operators.wait_confirmed(number)

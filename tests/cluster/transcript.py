@@ -30,7 +30,7 @@ _VARIABLE = (
     (r"0x[0-9a-f]{8}\.\.\.", "0x..."),
     (r"\b[0-9a-f]{64}\b", "FINGERPRINT"),
     (r"(?<=block )[0-9,]+|(?<=height )[0-9,]+", "N"),
-    (r"\b[0-9,]+(?= gas)|\b[0-9,]+(?= ms)|\b[0-9,]+(?= movements)", "N"),
+    (r"\b[0-9,]+(?= gas)|\b[0-9,]+(?= ms)|\b[0-9,]+(?= entries written)", "N"),
     (r"(?<=20[0-9]{2}-[0-9]{2}-[0-9]{2} )[0-9]{2}:[0-9]{2}", "HOUR"),
     (r"[0-9]+ of 3 operators.*", "OPERATORS"),
     (r"/[^ ]*/receipts/[0-9a-f]+\.json", "RECEIPT"),

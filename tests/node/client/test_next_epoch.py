@@ -69,7 +69,14 @@ def test_a_new_key_takes_the_place_of_the_old_one_of_an_operator() -> None:
         ),
         (world(), "bft", ("n4",), (), "registry.no_operator", "who is ready: n1, n2, n3"),
         (world(), "raft", (), ("n9",), "registry.no_operator", "who is a current validator: n1, n2, n3"),
-        (world(said("n1", "ab" * 33)), "raft", ("abababab",), (), "registry.twice", "n1 is already"),
+        (
+            world(said("n1", "ab" * 33)),
+            "raft",
+            ("abababab",),
+            (),
+            "registry.twice",
+            "n1 is already a validator",
+        ),
         (world(said("n4", "aa" * 33), said("n4", "bb" * 33)), "bft", ("n4",), (), "registry.which", "2 are"),
         (
             world(said("n4", left=0, height=3)),
@@ -77,7 +84,7 @@ def test_a_new_key_takes_the_place_of_the_old_one_of_an_operator() -> None:
             ("n4",),
             (),
             "registry.not_ready",
-            "at most 1,000 blocks before; n4 said so at block 3, the chain is at 150",
+            "within the last 1,000 blocks; n4 last did so at block 3, and the chain is at block 150",
         ),
         (
             world(pending={"protocol": "bft", "sealHeight": 1204, "blocksLeft": 2, "secondsLeft": 0}),

@@ -113,7 +113,7 @@ def test_one_amount_in_many_forms(text: str) -> None:
         ("did you mean '1234.50'", ["1234,50", "1.234,50", "1 234,50 CNY"]),
         ("above zero", ["0", "0.00"]),
         ("3 decimal places", ["1.005", "1.000"]),
-        ("another currency", ["25EUR", "$25", "¥25EUR"]),
+        ("a currency other than", ["25EUR", "$25", "¥25EUR"]),
         ("more than the ledger", ["9" * 20, "9" * 5_000, "1" + ",000" * 1_500]),
     ],
 )

@@ -49,7 +49,11 @@ def test_the_list_gets_shorter_and_the_steps_follow_each_other(unclosed, load, t
 
 def test_only_the_next_year_is_closed(unclosed, load):
     unclosed.go_to("2028-02-01")
-    for year, why in ((2025, "up to 2025 are already closed"), (2027, "2026 is next"), (2028, "not over")):
+    for year, why in (
+        (2025, "up to 2025 are already closed"),
+        (2027, "2026 is next"),
+        (2028, "has not ended"),
+    ):
         with pytest.raises(Failure) as raised:
             load(year)
         assert why in raised.value.why

@@ -32,7 +32,7 @@ def test_a_pack_has_the_quarter_as_far_as_the_engagement_opens_it(village, node)
     def pack(engagement, until):
         return village.coopd(f"{node} audit pack {engagement} --until {until} --out pack.bin")
 
-    assert "no view key" in pack(1, "2040-06-30")[1]
+    assert "has not published a view key" in pack(1, "2040-06-30")[1]
     village.ok("--as audit -y memo publish")
     assert all(
         "pack.refused" in pack(*asked)[1]

@@ -56,7 +56,7 @@ def test_an_exchanged_card_is_seen_by_the_one_it_was_to_replace(folder: Path) ->
     make(folder)
     for name, keys in (("lulu", LULU), ("north", NORTH)):
         slug, why = refuse(folder, keys)
-        assert slug == "found.not_yours" and why.startswith(f"{name} is in it with another key than yours")
+        assert slug == "found.not_yours" and why.startswith(f"it lists {name} with a key that is not yours")
 
 
 def test_a_changed_byte_is_seen_by_everybody(folder: Path) -> None:

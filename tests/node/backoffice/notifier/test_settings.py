@@ -29,8 +29,8 @@ def home(tmp_path: Path) -> Path:
 @pytest.mark.parametrize(
     ("line", "why"),
     [
-        ('quite = "20:00-07:00"', "none of gateway"),
-        ('quiet = "20:00-24:30"', "like 20:00-07:00"),
+        ('quite = "20:00-07:00"', "must be one of gateway"),
+        ('quiet = "20:00-24:30"', "such as 20:00-07:00"),
         (f"letters_a_minute = {LETTERS_A_MINUTE_MAX + 1}", "6,000"),
         ('gateway = "http://other.example"', "https"),
         ('operator = "+8613800000000"', "no address"),

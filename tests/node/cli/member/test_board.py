@@ -23,7 +23,7 @@ def test_the_board_reads_chinese(typed_at_node: Village) -> None:
 def test_keys_that_could_never_sign_make_no_account(typed: Village) -> None:
     for keys in ("3 ada bo", "0 ada", "1", "2 ada ada", "1 nobody"):
         code, text = typed(f"multisig new club {keys}")
-        assert code and "fault of the program" not in text and "club" not in typed.home.contacts()
+        assert code and "internal error" not in text and "club" not in typed.home.contacts()
     assert "2 of 2 keys" in typed.ok("multisig new club 2 ada bo")
 
 

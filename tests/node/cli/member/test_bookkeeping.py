@@ -40,4 +40,4 @@ def test_what_cannot_be_booked_is_refused_in_words(typed: Village) -> None:
         ("5020 2110 5 --year 1999", "booking_year"),
     ):
         code, text = typed(f"--as eve -y treasury book {line}")
-        assert code and said in text and "fault of the program" not in text, text
+        assert code and said in text and "internal error" not in text, text

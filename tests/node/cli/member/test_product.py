@@ -147,7 +147,7 @@ def test_a_file_is_refused_with_all_its_problems_and_lines(coop: Coop, tmp_path:
     assert [line.split(": ")[:3] for line in refused.value.why.split("\n")] == [
         ["fees.toml, line 3", "loan Fees", "rat"],
         ["fees.toml, line 8", "loan", "rate"],
-        ["fees.toml, line 5", "offfices", "a section of"],
+        ["fees.toml, line 5", "offfices", "one of these sections"],
     ]
 
 

@@ -44,7 +44,7 @@ def test_two_of_the_board_recover_and_the_owner_sees_and_stops_it(typed: Village
 
 
 def test_a_key_with_an_account_of_its_own_keeps_it(typed: Village) -> None:
-    assert "in use already" in typed("--as cy -y key rotate bo").text
+    assert "already in use" in typed("--as cy -y key rotate bo").text
     typed.ok("--as dan -y recover start cy bo")
     assert typed.json("--as bo me")["address"] == typed.address("bo")
 

@@ -26,7 +26,7 @@ def count_yes(village: Village) -> int:
 
 def test_a_sealed_yes_is_never_called_an_abstention(voting: Village) -> None:
     sealed = voting.ok("--as ada -y vote seal 1 Yes")
-    assert "member 1, sealed" in sealed and "from 2040-01-11 08:00 to 2040-01-12 08:00" in sealed
+    assert "member 1, sealed" in sealed and "between 2040-01-11 08:00 and 2040-01-12 08:00" in sealed
     receipt = voting.json("--as bo -y vote seal 1 赞成")
     shown = voting.ok("--as ada vote show 1 --prove")
     assert "sealed, 2 ballots of 50, not counted yet" in shown and "more yes" not in shown

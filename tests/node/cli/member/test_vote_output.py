@@ -23,7 +23,9 @@ def test_a_paper_of_an_election_is_no_yes(typed: Village) -> None:
     typed.ok("--as bo -y vote stand 1")
     typed.advance(7 * DAY)
     said = typed.ok("--as ada -y vote rank 1 bo") + typed.ok("vote show 1") + typed.ok("--as ada vote may 1")
-    assert "proposal 1: bo" in said and "papers 1 of 50" in said and "has cast a ranked ballot" in said
+    assert (
+        "proposal 1: bo" in said and "ranked ballots 1 of 50" in said and "has cast a ranked ballot" in said
+    )
     assert " yes" not in said
 
 

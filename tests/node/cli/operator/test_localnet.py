@@ -41,7 +41,9 @@ def test_what_is_no_time_is_refused(text: str) -> None:
     assert refused.value.code is Exit.USAGE
 
 
-@pytest.mark.parametrize(("text", "why"), [("2001-02-03", "there already"), ("soon", "neither a duration")])
+@pytest.mark.parametrize(
+    ("text", "why"), [("2001-02-03", "the cluster's time is already"), ("soon", "neither a duration")]
+)
 def test_a_cluster_is_not_founded_in_the_past(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, text: str, why: str
 ) -> None:

@@ -110,7 +110,7 @@ def test_ratios_are_per_cent_and_a_code_is_a_sentence(words: Words) -> None:
     session.terminal = Terminal()
     said = describe_call(make_call("shares.set_terms", 1, 5, 500, 30, 1_000, 0, 80_000), words)
     assert "yearly cap 10.00 %" in said and "dividend cap 8.00 %" in said
-    assert say_code(2005) == "The lines would be allotted more than the fund has (code 2005)"
+    assert say_code(2005) == "The budget lines would be allotted more than the fund holds (code 2005)"
 
 
 def test_the_cap_of_a_new_currency_is_of_that_currency(words: Words) -> None:

@@ -74,7 +74,7 @@ def test_a_key_goes_when_the_grace_is_over_and_not_before(leaver: Town) -> None:
     leaver.pass_until(seal_ms + GRACE_MS - 1)
     assert leaver.held == [leaver.first, fresh]
     leaver.pass_until(seal_ms + GRACE_MS)
-    assert leaver.held == [fresh], "which waiting for a new epoch and is kept"
+    assert leaver.held == [fresh], "which waits for an epoch and is kept"
     assert not leaver.config.guard_path.exists()
 
 

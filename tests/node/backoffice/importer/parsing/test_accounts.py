@@ -66,7 +66,7 @@ def test_a_difference_comes_with_what_to_look_at(folder):
         return folder.read(members=MEMBERS, balance=balance).problems[0].text
 
     assert "M3 has exactly that" in hint(7000)
-    assert "changed places" in hint(3700.5)
+    assert "two transposed digits" in hint(3700.5)
 
 
 def test_debits_must_be_credits(folder):

@@ -26,10 +26,10 @@ def rewrite(path, change):
 @pytest.mark.parametrize(
     ("name", "data", "cause"),
     [
-        ("old.xls", b"x", "Save As"),
-        ("open.ods", b"PK", "Save As"),
-        ("scan.pdf", b"%PDF", "Save As"),
-        ("scan.csv", b"%PDF-1.7", "Save As"),
+        ("old.xls", b"x", "save it as"),
+        ("open.ods", b"PK", "save it as"),
+        ("scan.pdf", b"%PDF", "save it as"),
+        ("scan.csv", b"%PDF-1.7", "save it as"),
         ("locked.xlsx", b"\xd0\xcf\x11\xe0", "password"),
         ("empty.xlsx", b"", "damaged"),
         ("binary.csv", b"No,Name\n1,Ada\0 and some more text that is long\n", "not a text"),

@@ -132,7 +132,7 @@ class Side:
     def read_epochs(self) -> None:
         """Fetch the seals that are new."""
         for _ in range(SEAL_PAGES):
-            page = _ask(self.client, _Seals, "chain_getEpochs", first=len(self.records))
+            page = _call(self.client, _Seals, "chain_getEpochs", first=len(self.records))
             for seal in page.seals:
                 record = read_epoch(codec.decode(from_hex(seal.record), EPOCH_BYTES_MAX))
                 self.seals.append(self._to_final(seal.header, seal.certificate))
@@ -143,7 +143,7 @@ class Side:
     def list_links(self, other: "Side") -> list[_Link]:
         """List how far this chain has followed the other one, for each currency; none without the module."""
         try:
-            return _ask(self.client, _Links, "bridge_links", chain=to_hex(other.chain)).value
+            return _call(self.client, _Links, "bridge_links", chain=to_hex(other.chain)).value
         except Failure as failure:
             if slug_of(failure) != "tx.unknown_method":
                 raise
@@ -151,7 +151,7 @@ class Side:
 
     def fetch(self, table: Table[R], *key: int | bytes) -> tuple[R | None, bytes, Certified]:
         """Return a record or that there is none, its proof, and the newest header, under which it stands."""
-        found = _ask(self.client, _Proof, "proof_get", key=to_hex(table.table.key(*key)))
+        found = _call(self.client, _Proof, "proof_get", key=to_hex(table.table.key(*key)))
         proof = codec.encode((from_hex(found.page), tuple(map(from_hex, found.siblings))))
         record = None
         if found.value is not None:
@@ -176,7 +176,7 @@ class Side:
         """
         gas = GAS + GAS_A_BYTE * len(final.signed.certificate)
         tx = build_transaction(self.genesis, self.actor, calls, gas, read_clock(self.client, self.genesis))
-        fee = _ask(self.client, _FeeAnswer, "auth_fee").value  # It is charged only above what is free.
+        fee = _call(self.client, _FeeAnswer, "auth_fee").value  # It is charged only above what is free.
         tx = replace(tx, gas_price=fee.price if fee else 0)
         try:
             trial = self.client.call(
@@ -225,7 +225,7 @@ class Relay:
         client = _OtherGateway(self._url, None, self._terminal.language)
         try:
             if self._there is None:
-                genesis = decode_genesis(from_hex(_ask(client, _Raw, "chain_getGenesis").raw))
+                genesis = decode_genesis(from_hex(_call(client, _Raw, "chain_getGenesis").raw))
                 self._there = Side(client, genesis, self._key)
             client.close()
             # A client signs in once, and such a proof does not last: each round has its own.
@@ -331,7 +331,7 @@ def _update(peer: int, final: Certified) -> Value:
     return bridge.update.instruction(peer, final.header.height, final.signed)
 
 
-def _ask(client: RpcClient, form: type[T], method: str, **params: Any) -> T:
+def _call(client: RpcClient, form: type[T], method: str, **params: Any) -> T:
     return _convert(client, client.call(method, **params), form)
 
 

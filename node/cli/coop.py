@@ -31,17 +31,17 @@ PLUGINS = "COOP_PLUGINS"
 COMMANDS = {
     "apply": "membership:apply_for_membership",
     "attest": "membership:attest_member",
-    "audit": "auditing:audit_app",
+    "audit": "audit:audit_app",
     "call": "calls:call_contract",
-    "call-election": "proposing:call_election",
-    "call-priorities": "proposing:call_priorities",
+    "call-election": "proposals:call_election",
+    "call-priorities": "proposals:call_priorities",
     "cash": "cash:cash_app",
     "claim": "activate:claim_account",
-    "connect": "connecting:connect",
+    "connect": "connection:connect",
     "contacts": "keys:contacts_app",
     "credit": "credit:credit_app",
     "data": "own_data:export_data",
-    "delegate": "proposing:delegate",
+    "delegate": "proposals:delegate",
     "desk": "teller:desk_app",
     "device": "devices:device_app",
     "docs": "documents:docs_app",
@@ -59,14 +59,14 @@ COMMANDS = {
     "memo": "memos:memo_app",
     "modules": "module_votes:list_modules",
     "multisig": "board:multisig_app",
-    "nodes": "connecting:show_nodes",
+    "nodes": "connection:show_nodes",
     "notify": "notices:notify_app",
     "order": "cash:order_app",
     "papers": "kyc:papers_app",
     "pay": "pay:pay",
-    "petition": "proposing:petition_app",
+    "petition": "proposals:petition_app",
     "product": "product:product_app",
-    "propose": "proposing:propose",
+    "propose": "proposals:propose",
     "query": "calls:query_contract",
     "recover": "recovery:recover_app",
     "request": "pay:request_payment",
@@ -77,7 +77,7 @@ COMMANDS = {
     "statement": "statements:show_statement",
     "treasury": "board:treasury_app",
     "tx": "transactions:tx_app",
-    "undelegate": "proposing:undelegate",
+    "undelegate": "proposals:undelegate",
     "verify": "verify:verify_app",
     "vote": "votes:vote_app",
     "year": "year:year_app",
@@ -125,14 +125,14 @@ def launch(
         sponsor: Sponsor who pays for the gas: contact or address of an account that has granted you gas.
     """
     from node.cli.member.member_session import session
-    from node.client.profile import MemberHome
+    from node.client.profile import Profile
     from node.client.verify.fork import Fork
 
     global _terminal
     session.terminal = _terminal = Terminal(
         json=json, quiet=quiet, yes=yes, language=lang or default_language()
     )
-    session.home = MemberHome(home)
+    session.home = Profile(home)
     session.rpc, session.acts_as, session.sponsor = rpc, acts_as, sponsor
     tokens = _respell(tokens)
     session.account, session.command = account, _compute_digest(tokens)
@@ -165,7 +165,7 @@ def _run(tokens: tuple[str, ...]) -> Any:
     is_excused = tokens[:2] == ("vote", "open") or {"--dry-run", "--help"} & options
     if is_excused or not any((session.home.path / REMINDERS).glob("*.json")):
         return _dispatch(tokens)
-    from node.cli.member.sealed import open_due_ballots
+    from node.cli.member.sealed_ballots import open_due_ballots
 
     if tokens and tokens[0] in (
         "connect",
@@ -191,7 +191,7 @@ def _dispatch(tokens: tuple[str, ...]) -> Any:
     return app(tokens, **QUIET)
 
 
-def _keep_help(words: list[str]) -> list[str]:
+def _forward_help(words: list[str]) -> list[str]:
     """Let `--help` after the name of a module reach it as `help`: cyclopts would answer it first."""
     first = next(
         (w for last, w in pairwise(["", *words]) if not w.startswith("-") and last not in _VALUED), ""
@@ -218,7 +218,7 @@ def main() -> None:
         app.register_install_completion_command(help="Complete commands and options in this shell.")
         _add_summaries()
     choose_language(sys.argv[1:])
-    run_command(lambda: _terminal, lambda: app.meta(_keep_help(sys.argv[1:]), **QUIET))
+    run_command(lambda: _terminal, lambda: app.meta(_forward_help(sys.argv[1:]), **QUIET))
 
 
 def _add_summaries() -> None:

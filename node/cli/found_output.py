@@ -7,7 +7,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any, Final
 
 from node.backoffice.founding.problems import FoundingRefused
-from node.cli.prompts import Unclear, ask
+from node.cli.prompts import Unclear, prompt_for
 from node.cli.terminal import Terminal
 from node.common.error_catalog import label_of
 from node.common.failure import Failure
@@ -67,7 +67,7 @@ def accept(
             raise Unclear(Bilingual("a 40-digit number", "40 位数字"))
         return text
 
-    typed = ask(terminal, "--number", say(terminal.language, "ask_number"), read, number)
+    typed = prompt_for(terminal, "--number", say(terminal.language, "ask_number"), read, number)
     try:
         secret = load(checked.own[0].key)
         return accept_number(folder, checked, typed, secret, datetime.now(UTC).date().isoformat())

@@ -11,12 +11,12 @@ from cyclopts import App, Parameter
 from node.cli.chinese.help_page import choose_help
 from node.cli.operator.audit_commands import audit_app
 from node.cli.operator.backup import backup_app
-from node.cli.operator.books_commands import books_app
 from node.cli.operator.check import check
 from node.cli.operator.consensus import consensus_app
 from node.cli.operator.contract import contract_app
 from node.cli.operator.export_command import export
 from node.cli.operator.found import found_app
+from node.cli.operator.import_commands import books_app
 from node.cli.operator.indicators import watch
 from node.cli.operator.init import init, make_token
 from node.cli.operator.keys import keys_seal, keys_show, keys_unseal

@@ -16,7 +16,7 @@ class Unclear(ValueError):
     """An answer cannot be read; the message says what would be right."""
 
 
-def ask(
+def prompt_for(
     terminal: Terminal,
     option: str,
     question: str,

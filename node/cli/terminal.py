@@ -19,7 +19,7 @@ from node.common.failure import Exit, Failure, failure_of_error, failure_of_reje
 from node.common.i18n.message import Bilingual
 from node.common.i18n.shared_messages import NO_KEY_SAVED, NOTHING_SIGNED, SENTENCE, SENTENCE_ABOUT
 from node.common.i18n.translation import as_message, translate
-from node.common.parsing import straighten
+from node.common.parsing import normalise
 from protocol.errors import Rejected
 
 if TYPE_CHECKING:
@@ -92,7 +92,7 @@ class Terminal:
         how = "输入“是”确认，直接回车取消：" if self.language == "zh" else " [y/N] "
         sys.stderr.write(self.translate(question) + how)
         sys.stderr.flush()
-        if straighten(sys.stdin.readline()).lower().rstrip(".") not in ("y", "yes", "是", "是的", "确认"):
+        if normalise(sys.stdin.readline()).lower().rstrip(".") not in ("y", "yes", "是", "是的", "确认"):
             raise Failure(
                 NOTHING_SIGNED,
                 Bilingual("you answered no.", "您没有确认，所以没有签名。"),

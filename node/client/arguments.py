@@ -22,7 +22,7 @@ from node.client.json_values import AMOUNT_NAMES, camel, from_hex, kind_value
 from node.client.known_contracts import get_contract
 from node.client.lookups import find_currency
 from node.client.plugin_enums import find_plugin_words
-from node.client.profile import MemberHome
+from node.client.profile import Profile
 from node.client.rpc import RpcClient
 from node.client.transactions import Asset
 from node.common.amounts import format_amount
@@ -34,11 +34,11 @@ from node.common.parsing import (
     digest_file,
     find_name,
     fold_name,
-    read_amount,
-    read_date,
-    read_moment,
+    normalise,
+    parse_amount,
+    parse_date,
+    parse_moment,
     read_number,
-    straighten,
 )
 from protocol import codec
 from protocol.codec import Value
@@ -82,8 +82,8 @@ class NoMember(Failure, ValueError):
     """Somebody has not applied for membership."""
 
 
-class Words:
-    """Read arguments as they are typed.
+class CallParser:
+    """Parse the arguments of calls as they are typed.
 
     Args:
         now: time of the chain, Unix seconds, from which `+3d` counts.
@@ -93,7 +93,7 @@ class Words:
         usual_asset: is meant where none is named; without it, the first one of the chain.
     """
 
-    def __init__(self, client: RpcClient, home: MemberHome, now: int, utc_offset_seconds: int) -> None:
+    def __init__(self, client: RpcClient, home: Profile, now: int, utc_offset_seconds: int) -> None:
         self.client = client
         self.home = home
         self.now = now
@@ -105,7 +105,7 @@ class Words:
 
     # --- calls
 
-    def read_call(self, name: str, texts: list[str], owner: Address | None, actor: Value = 0) -> Value:
+    def parse_call(self, name: str, texts: list[str], owner: Address | None, actor: Value = 0) -> Value:
         """Read one call.
 
         Args:
@@ -155,12 +155,12 @@ class Words:
             known[field.name] = owner if text is None else self.read(field, text, {"asset": asset, **known})
         return tuple(known.values())
 
-    def read_program(self, text: str, owner: Address | None, actor: Value = 0) -> bytes:
+    def parse_program(self, text: str, owner: Address | None, actor: Value = 0) -> bytes:
         """Read calls, separated by `;`, as the bytes of a stored program that pins what it calls."""
         calls = []
         for part in text.split(";"):
             name, *texts = split_call(part)
-            calls.append(self.read_call(name, texts, owner, actor))
+            calls.append(self.parse_call(name, texts, owner, actor))
         return pin_program(tuple(calls))
 
     # --- values
@@ -203,13 +203,13 @@ class Words:
 
                 if text.startswith("0x"):
                     return from_hex(text)
-                return b"" if text == NOTHING else self.read_program(text, None, NO_ACTOR)
+                return b"" if text == NOTHING else self.parse_program(text, None, NO_ACTOR)
             case Data(name="hash"):
-                return bytes(32) if text == NOTHING else read_digest(text)
+                return bytes(32) if text == NOTHING else parse_digest(text)
             case Data(name="public key"):
                 return from_hex(text) if text.startswith("0x") else self.home.find_public_key(text)
             case Data(name="memo") if not text.startswith("0x"):
-                return read_memo(text)
+                return parse_memo(text)
             case Data():
                 return from_hex(text) if text.startswith("0x") else text.encode()
             case Many() | Fields():
@@ -226,8 +226,8 @@ class Words:
             asset = self.asset(known.get("asset"))
             if field.name == "cap" and isinstance(decimals := known.get("decimals"), int):
                 asset = Asset(0, str(known.get("symbol", "")), decimals)  # The call creates it.
-            return read_amount(text, asset.decimals, asset.symbol, may_be_zero=True)
-        text = straighten(text)
+            return parse_amount(text, asset.decimals, asset.symbol, may_be_zero=True)
+        text = normalise(text)
         is_date = kind.name == "seconds" and re.fullmatch("20[2-9][0-9][01][0-9][0-3][0-9]", text)
         if re.fullmatch("[0-9][0-9,]*", text) and not (is_date and _is_day(text)):
             return read_number(text, name=field.name)
@@ -255,12 +255,12 @@ class Words:
 
     def seconds(self, text: str) -> int:
         """Read a span such as 3d, a time from now on such as +3d, or a date of the co-op's calendar."""
-        span = _SPAN.fullmatch(straighten(text).replace("D", "d").replace("H", "h").replace("W", "w"))
+        span = _SPAN.fullmatch(normalise(text).replace("D", "d").replace("H", "h").replace("W", "w"))
         if span:
             return int(span[2]) * UNIT_SECONDS[_CHINESE_UNITS.get(span[3], span[3])] + (
                 self.now if span[1] else 0
             )
-        return read_moment(text, self._offset_seconds, self.now)
+        return parse_moment(text, self._offset_seconds, self.now)
 
     def last_second(self, text: str) -> int:
         """Read an end as `seconds` does; a day without a time belongs to it whole."""
@@ -272,10 +272,10 @@ class Words:
         Raises:
             NoMember: whoever it is has not applied.
         """
-        if re.fullmatch("[0-9]+", straighten(who)):
+        if re.fullmatch("[0-9]+", normalise(who)):
             return read_number(who)
         address = self.home.find_address(who)
-        found = self.client.call("members_byAccount", account=self.home.write_address(address))["value"]
+        found = self.client.call("members_byAccount", account=self.home.format_address(address))["value"]
         if found is None:
             name = self.home.name_of(address)
             why = Bilingual("{name} is not a member yet.", "{name} 还不是社员。", name=name)
@@ -311,7 +311,7 @@ class Words:
         self._all_assets()
         return self._height
 
-    def show_amount(self, minor: int, asset_number: Value = None) -> str:
+    def format_amount(self, minor: int, asset_number: Value = None) -> str:
         """Write an amount with its currency."""
         asset = self.asset(asset_number)
         is_yuan = is_chinese() and asset.symbol == "CNY" and len(self._assets) == 1
@@ -324,14 +324,14 @@ class Words:
             Failure: there is no such asset.
         """
         for asset in self._all_assets().values():
-            if straighten(symbol).upper() in ("", asset.symbol):
+            if normalise(symbol).upper() in ("", asset.symbol):
                 return asset
         raise _refused(
             Bilingual("there is no currency {symbol}", "没有币种 {symbol}", symbol=symbol[:20]),
             Bilingual("see: coop query assets assets 0", "请看：coop query assets assets 0"),
         )
 
-    def show_time(self, seconds: int) -> str:
+    def format_time(self, seconds: int) -> str:
         """Write a time as the co-op's calendar and clocks show it."""
         try:
             at = datetime.datetime.fromtimestamp(seconds, self.zone)
@@ -352,13 +352,13 @@ class Words:
 def _is_day(text: str) -> bool:
     """Return whether a text names a day, and no time of it."""
     try:
-        read_date(text, datetime.date.today())
+        parse_date(text, datetime.date.today())
     except BadInput:
         return False
     return True
 
 
-def read_memo(text: str) -> bytes:
+def parse_memo(text: str) -> bytes:
     """Return the bytes of a memo.
 
     Raises:
@@ -390,7 +390,7 @@ def pin_program(calls: tuple[Value, ...]) -> bytes:
     used: list[int] = sorted({call.contract.id for call in map(name_call, calls) if call})
     versions = {number: session.contracts().by_id[number].version for number in used}
     if any(number in versions for number, _ in NEWEST):
-        versions = dict.fromkeys(used, 1) | dict(session.ask_versions())
+        versions = dict.fromkeys(used, 1) | dict(session.fetch_versions())
     return codec.encode((tuple([(number, versions[number]) for number in used]), calls))
 
 
@@ -409,7 +409,7 @@ def split_call(text: str) -> list[str]:
     )
 
 
-def read_digest(text: str) -> bytes:
+def parse_digest(text: str) -> bytes:
     """Return a digest that is typed as 0x-hex, or that of a file, named as @FILE."""
     return digest_file(Path(text[1:])) if text.startswith("@") else from_hex(text)
 

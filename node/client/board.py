@@ -44,7 +44,7 @@ APPROVAL_SECONDS: Final = 7 * 86_400
 """How long a proposed call waits for the other keys."""
 
 
-class Account(msgspec.Struct, frozen=True):
+class BoardAccount(msgspec.Struct, frozen=True):
     """What `account.json` says: so many of these keys decide."""
 
     threshold: int
@@ -52,8 +52,8 @@ class Account(msgspec.Struct, frozen=True):
 
 
 @dataclass(frozen=True, slots=True)
-class Council:
-    """The account that decides by so many of its `size` keys, and those of them that are here, by name.
+class BoardSigner:
+    """The board's account, which needs a threshold of its `size` keys, and the keys held here, by name.
 
     Args:
         account: where the policy is not the one from which the address was made.
@@ -77,7 +77,7 @@ class Council:
         return len(self.names) >= self.threshold
 
 
-def load_council(home: Path) -> Council:
+def load_council(home: Path) -> BoardSigner:
     """Read the folder of a council's keys: no more of them than decide.
 
     Raises:
@@ -115,7 +115,7 @@ def load_council(home: Path) -> Council:
     return council
 
 
-def read_council(home: Path) -> Council:
+def read_council(home: Path) -> BoardSigner:
     """Read the folder of a council's keys, however few of them are here.
 
     Raises:
@@ -123,7 +123,7 @@ def read_council(home: Path) -> Council:
     """
     path = home / "account.json"
     try:
-        account = read_json_file(path, Account)
+        account = read_json_file(path, BoardAccount)
         keys = tuple(bytes.fromhex(key) for key in account.keys)
     except ValueError:
         raise Failure(
@@ -142,13 +142,13 @@ def read_council(home: Path) -> Council:
     ring = Keyring(home / "keys")
     names = tuple(name for name in ring.names() if ring.entry(name).public_key in keys)
     policy: Value = (account.threshold, tuple((LeafTag.KEY, key, 1) for key in keys))
-    return Council(policy, account.threshold, len(keys), ring, names)
+    return BoardSigner(policy, account.threshold, len(keys), ring, names)
 
 
 def send_as_council(
     client: RpcClient,
     genesis: Genesis,
-    council: Council,
+    council: BoardSigner,
     call: Value,
 ) -> dict[str, Any]:
     """Sign a call with as many keys as decide, send it, and return the receipt.
@@ -158,10 +158,10 @@ def send_as_council(
     Raises:
         Failure: refused, or the outcome is unknown.
     """
-    known = _ask_account(client, genesis, council.address)
+    known = _fetch_account(client, genesis, council.address)
     is_revealed = known is not None and known["policy"] is not None
     if not council.is_complete:
-        program = codec.encode(((_ask_pin(client, call),), (call,)))
+        program = codec.encode(((_fetch_pin(client, call),), (call,)))
         _propose_to_others(client, genesis, council, program, is_revealed=is_revealed)
 
     def sign(tx: Transaction) -> SignedTransaction:
@@ -174,7 +174,7 @@ def send_as_council(
     return send_call(client, genesis, council.address, call, sign)
 
 
-def _ask_pin(client: RpcClient, call: Value) -> tuple[int, int]:
+def _fetch_pin(client: RpcClient, call: Value) -> tuple[int, int]:
     """Return the contract of a call, and the version of it that the chain runs."""
     assert type(call) is tuple and type(call[0]) is int, "an instruction"
     versions = {
@@ -184,7 +184,7 @@ def _ask_pin(client: RpcClient, call: Value) -> tuple[int, int]:
 
 
 def _propose_to_others(
-    client: RpcClient, genesis: Genesis, council: Council, program: bytes, *, is_revealed: bool
+    client: RpcClient, genesis: Genesis, council: BoardSigner, program: bytes, *, is_revealed: bool
 ) -> NoReturn:
     """Propose a program with one of the keys that are here, and end the command: the others decide."""
 
@@ -218,10 +218,10 @@ def _propose_to_others(
     raise SystemExit(Exit.MORE_SIGNATURES)
 
 
-def _find_proposer(client: RpcClient, genesis: Genesis, council: Council) -> str:
+def _find_proposer(client: RpcClient, genesis: Genesis, council: BoardSigner) -> str:
     """Return the first key whose owner has an account: the chain asks who proposes."""
     for name in council.names:
-        if _ask_account(client, genesis, address_of_key(council.ring.entry(name).public_key)) is not None:
+        if _fetch_account(client, genesis, address_of_key(council.ring.entry(name).public_key)) is not None:
             return name
     raise Failure(
         Bilingual("Nothing was signed: more keys are needed.", "没有签名：还需要更多密钥。"),
@@ -242,7 +242,7 @@ def _find_proposer(client: RpcClient, genesis: Genesis, council: Council) -> str
     )
 
 
-def _ask_account(client: RpcClient, genesis: Genesis, address: Address) -> Any:
+def _fetch_account(client: RpcClient, genesis: Genesis, address: Address) -> Any:
     hrp = choose_hrp(genesis.is_dev)
     return client.call("auth_account", address=format_address(address, hrp))["value"]
 

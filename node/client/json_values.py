@@ -137,7 +137,7 @@ def _read(kind: Kind, given: Any, hrp: str, name: str) -> Value:
                 )
             return int(given)
         case Data(name="address") if isinstance(given, str) and not given.startswith("0x"):
-            return read_address(given, hrp)
+            return parse_network_address(given, hrp)
         case Data() if isinstance(given, str):
             return from_hex(given, name)
         case Anything() if isinstance(given, str) and given.startswith("0x"):
@@ -193,7 +193,7 @@ def kind_schema(kind: Kind, *, in_words: bool = False) -> dict[str, Any]:
             }
 
 
-def read_address(text: str, hrp: str) -> Address:
+def parse_network_address(text: str, hrp: str) -> Address:
     """Read an address of this network.
 
     Raises:

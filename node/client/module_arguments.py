@@ -6,15 +6,15 @@ from collections.abc import Mapping, Sequence
 from typing import Final
 
 from node.cli.member.member_session import say, session
-from node.client.arguments import NOTHING, Words, explain_kind
+from node.client.arguments import NOTHING, CallParser, explain_kind
 from node.client.describe.module_context import list_objects, open_speaker
-from node.client.describe.module_formatter import AMOUNTS, PERCENT_DIGITS, Wording
+from node.client.describe.module_formatter import AMOUNTS, PERCENT_DIGITS, ModuleTexts
 from node.client.describe.schema import Given, Scope, find_object, is_optional, leave_out, list_actions
 from node.common.failure import Exit, Failure
 from node.common.i18n.message import Bilingual, verbatim
 from node.common.i18n.shared_messages import SENTENCE
-from node.common.journal.memo_text import show_line
-from node.common.parsing import BadInput, fold_name, read_amount, straighten
+from node.common.journal.memo_text import format_line
+from node.common.parsing import BadInput, fold_name, normalise, parse_amount
 from protocol.codec import Value
 from protocol.money import compute_day
 from protocol.plugin.v2 import Module, Number
@@ -34,7 +34,7 @@ class ArgumentReader:
         method: that is called; of several objects with one title, the one that is open to it is meant.
     """
 
-    def __init__(self, module: Module, words: Words, method: Method | None = None) -> None:
+    def __init__(self, module: Module, words: CallParser, method: Method | None = None) -> None:
         self.module, self.words, self.method = module, words, method
         self.speaker = open_speaker(module, words)
 
@@ -103,12 +103,12 @@ class ArgumentReader:
             case Integer(name=name) if name in AMOUNTS:
                 return self.words.read(field, text, {"asset": self._find_asset(field, scope)})
             case Integer(name=name) if name in PERCENT_DIGITS:
-                number = straighten(text).removesuffix("%").strip()
-                return read_amount(number, PERCENT_DIGITS[name], may_be_zero=True)
+                number = normalise(text).removesuffix("%").strip()
+                return parse_amount(number, PERCENT_DIGITS[name], may_be_zero=True)
             case Integer(name="day"):
                 offset = session.home.chain().genesis.utc_offset_seconds
                 return compute_day(Seconds(self.words.seconds(text)), offset)
-            case Integer(name="fund") if not straighten(text).isdecimal():
+            case Integer(name="fund") if not normalise(text).isdecimal():
                 funds = self.words.client.call("treasury_funds", after=0)["value"]
                 return _choose(self.speaker.name("fund"), text, {one["fund"]: one["name"] for one in funds})
         return self.words.read(field, text, {})
@@ -131,7 +131,7 @@ class ArgumentReader:
 
     def _find_object(self, name: str, text: str) -> int | None:
         """Return the object of a number; else the one with this title, which may be digits too."""
-        digits, found = straighten(text), find_object(self.module, name)
+        digits, found = normalise(text), find_object(self.module, name)
         number = int(digits) if re.fullmatch("[0-9]{1,10}", digits) else None
         if found is None or (number and Number(name).holds(number) and self.speaker.find(name, number)):
             return number
@@ -177,12 +177,12 @@ def _choose(called: str, text: str, titles: dict[int, str]) -> int:
             "no {called} is called {text!r}", "没有叫 {text!r} 的{called}", called=called, text=text[:80]
         )
     )
-    offered = ", ".join(f'{n} "{show_line(titles[n])}"' for n in [*(fitting or titles)][:OFFERED_MAX])
+    offered = ", ".join(f'{n} "{format_line(titles[n])}"' for n in [*(fitting or titles)][:OFFERED_MAX])
     how = Bilingual("enter the number of one of these: {offered}", "请改填编号：{offered}", offered=offered)
     raise refuse(why, how if offered else Bilingual("wait until there is one", "现在一个也没有"))
 
 
-def explain_argument(wording: Wording, kind: Kind) -> str:
+def explain_argument(wording: ModuleTexts, kind: Kind) -> str:
     """Say how a value of a kind is typed."""
     match kind := bare(kind):
         case Many(kind=inner, high=high):

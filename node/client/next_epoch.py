@@ -165,7 +165,7 @@ def list_taken_over(taken: list[int], *, is_return: bool) -> list[Failure]:
     ]
 
 
-def say_left(pending: dict[str, Any]) -> Bilingual:
+def describe_remaining(pending: dict[str, Any]) -> Bilingual:
     """Say how far the seal of a decided change is."""
     parts = [unit(count=pending[name]) for name, unit in LEFT.items() if pending[name]]
     return Bilingual(
@@ -262,7 +262,7 @@ def _change_pending(pending: dict[str, Any]) -> Failure:
             "规则：一次一个变更；改为 {protocol} 者在区块 {seal_height:,} 交接，{pending}。",
             protocol=pending["protocol"].upper(),
             seal_height=pending["sealHeight"],
-            pending=say_left(pending),
+            pending=describe_remaining(pending),
         ),
         Bilingual(
             "wait for it, or cancel it: coopd consensus migrate cancel",

@@ -14,7 +14,7 @@ from typing import Final
 import msgspec
 
 from node.client.instructions import list_calls, name_call
-from node.client.profile import MemberHome
+from node.client.profile import Profile
 from node.client.rpc import NOT_YOURS, RpcClient
 from node.common.errors import disk_errors
 from node.common.failure import Failure, slug_of
@@ -52,7 +52,7 @@ class Record(msgspec.Struct, frozen=True):
     is_told: bool = False
 
 
-class Standing(StrEnum):
+class TxStatus(StrEnum):
     """What a node says of a transaction; only an open one can still change."""
 
     OPEN = "open"
@@ -83,7 +83,7 @@ class Unanswered:
         other = [_summarise(call, is_retyped) for call in calls]
         return (self.signed.tx.actors, own) == (actors, other)
 
-    def ask_standing(self, client: RpcClient) -> Standing:
+    def fetch_status(self, client: RpcClient) -> TxStatus:
         """Ask what has become of it.
 
         Raises:
@@ -94,21 +94,21 @@ class Unanswered:
             is_late = (
                 client.call("chain_getHeader", block="latest")["time"] // 1_000 > self.signed.tx.valid_until
             )
-            if status := _ask_final_status(client, self.ref):
+            if status := _fetch_final_status(client, self.ref):
                 return status
             # A node that began with a later snapshot has not seen the blocks that could hold it.
             client.call("chain_getHeader", block=self.record.height + 1)
         except Failure as failure:
             if slug_of(failure) not in ("chain.pruned", "chain.height_unavailable"):
                 raise
-            return Standing.OPEN
-        return Standing.EXPIRED if is_late else Standing.OPEN
+            return TxStatus.OPEN
+        return TxStatus.EXPIRED if is_late else TxStatus.OPEN
 
 
 class Outbox:
     """Open the outbox of a member's folder, for the chain that is pinned."""
 
-    def __init__(self, home: MemberHome) -> None:
+    def __init__(self, home: Profile) -> None:
         self._home = home
         self._genesis_hash = home.chain().genesis.compute_hash()
         self._folder = home.path / FOLDER / self._genesis_hash.hex()[:16]
@@ -175,7 +175,7 @@ def _summarise(call: Value, is_retyped: bool) -> Value:
     return call
 
 
-def _ask_final_status(client: RpcClient, ref: str) -> Standing | None:
+def _fetch_final_status(client: RpcClient, ref: str) -> TxStatus | None:
     try:
         status = client.call("tx_get", id=ref)["status"]
     except Failure as failure:
@@ -183,4 +183,4 @@ def _ask_final_status(client: RpcClient, ref: str) -> Standing | None:
         if slug_of(failure) not in ("tx.unknown", NOT_YOURS):
             raise
         return None
-    return Standing(status) if status in (Standing.COMMITTED, Standing.FAILED) else None
+    return TxStatus(status) if status in (TxStatus.COMMITTED, TxStatus.FAILED) else None

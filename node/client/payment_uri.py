@@ -12,7 +12,7 @@ from typing import Final
 from urllib.parse import unquote
 
 from node.common.i18n.message import Bilingual
-from node.common.journal.memo_text import show_line
+from node.common.journal.memo_text import format_line
 from protocol.addresses import parse_address
 from protocol.codec import is_text
 from protocol.errors import Rejected
@@ -57,7 +57,7 @@ def parse_payment_uri(text: str) -> PaymentUri:
         parse_address(address)
     except Rejected as rejected:
         raise BadPaymentUri(rejected.detail) from None
-    values = _read_query(query)
+    values = _parse_query(query)
     amount, expires = values.get("amount"), values.get("exp")
     if amount is not None and not _AMOUNT.fullmatch(amount):
         raise BadPaymentUri("amount is a decimal number")
@@ -73,7 +73,7 @@ def parse_payment_uri(text: str) -> PaymentUri:
     )
 
 
-def _read_query(query: str) -> dict[str, str]:
+def _parse_query(query: str) -> dict[str, str]:
     values: dict[str, str] = {}
     for pair in query.split("&") if query else ():
         name, separator, raw = pair.partition("=")
@@ -88,7 +88,7 @@ def _read_query(query: str) -> dict[str, str]:
         except UnicodeDecodeError:
             raise BadPaymentUri(Bilingual("{name} is not UTF-8", "{name} 不是 UTF-8", name=name)) from None
         # The payer reads it before signing: beyond the rule of the chain, nothing may turn the line around.
-        is_plain = is_text(text, 4 * TEXT_CHARS_MAX) and show_line(text) == text
+        is_plain = is_text(text, 4 * TEXT_CHARS_MAX) and format_line(text) == text
         if not separator or name in values or not 0 < len(text) <= TEXT_CHARS_MAX or not is_plain:
             raise BadPaymentUri(f"{name} is empty, twice there, too long or not printable")
         values[name] = text

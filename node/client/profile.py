@@ -77,8 +77,8 @@ class Chain:
         return " ".join(text[at : at + 4] for at in range(0, 16, 4))
 
 
-class MemberHome:
-    """The folder of one member."""
+class Profile:
+    """The data directory of one member."""
 
     def __init__(self, path: Path | None) -> None:
         self.path = (path or find_wallet()).expanduser().absolute()
@@ -222,7 +222,7 @@ class MemberHome:
         """Replace the other co-ops."""
         self._write(self.path / COOPS_FILE, msgspec.json.format(msgspec.json.encode(gateways)))
 
-    def write_address(self, address: Address) -> str:
+    def format_address(self, address: Address) -> str:
         """Write an address as this chain does."""
         return format_address(address, self.chain().hrp)
 
@@ -242,7 +242,7 @@ class MemberHome:
 
     def save_account(self, name: str, account: Address) -> None:
         """Remember for which account a key signs."""
-        self._write(self._account_file(name), self.write_address(account).encode())
+        self._write(self._account_file(name), self.format_address(account).encode())
         vars(self).pop("_own_keys", None)
 
     def _account_file(self, name: str) -> Path:
@@ -300,7 +300,7 @@ class MemberHome:
 
     def name_of(self, address: Address) -> str:
         """Return what to call an address: the name of a contact or of an own key, or the short form."""
-        text = self.write_address(address)
+        text = self.format_address(address)
         with suppress(BadInput):  # What was done is shown all the same.
             for name, known in self.contacts().items():
                 if known == text and name.strip() and not is_address(name):

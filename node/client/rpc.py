@@ -75,7 +75,7 @@ class RpcClient:
         timeout: float = 35.0,
         sign_in: Callable[[str], str] | None = None,
     ) -> None:
-        address = _read_address(url)
+        address = _parse_address(url)
         kind = http.client.HTTPSConnection if address.is_secure else http.client.HTTPConnection
         self.url = url
         self.find_spare: Callable[[], RpcClient | None] = lambda: None
@@ -230,7 +230,7 @@ def _slug_of(answer: Any) -> str | None:
     return None
 
 
-def _read_address(url: str) -> _Address:
+def _parse_address(url: str) -> _Address:
     """Read what somebody typed as the address of a gateway.
 
     Raises:

@@ -41,12 +41,12 @@ def is_signer(name: str, address: Address, policy: Any) -> bool:
     return address_of_key(key) == address if policy is None else key in list_policy_keys(policy)
 
 
-def ask_is_signer(client: RpcClient, name: str, address: Address) -> bool:
+def query_is_signer(client: RpcClient, name: str, address: Address) -> bool:
     """Ask whether a key of this folder was given an account, whose policy a gateway may keep private."""
     digest = Hash32(crypto.sha256(b"coop: is this a key of " + address))
     proof = {"digest": to_hex(digest), "signature": to_hex(crypto.sign(session.load_key(name), digest))}
     try:
-        client.call(FIND_KEY, address=session.home.write_address(address), **proof)
+        client.call(FIND_KEY, address=session.home.format_address(address), **proof)
     except Failure as failure:
         if slug_of(failure) != WRONG_KEY:
             raise
@@ -56,11 +56,11 @@ def ask_is_signer(client: RpcClient, name: str, address: Address) -> bool:
 
 def is_unused(client: RpcClient, name: str) -> bool:
     """Return whether a key of this folder acts for no account yet."""
-    address = session.home.write_address(session.home.account_of(name))
+    address = session.home.format_address(session.home.account_of(name))
     return not client.call("member_getPayee", address=address)["isOpen"]
 
 
-def note_new_keys(client: RpcClient, calls: tuple[Value, ...]) -> None:
+def record_new_keys(client: RpcClient, calls: tuple[Value, ...]) -> None:
     """Remember the account of each unused key of this folder that a program lets sign for it alone."""
     for call in filter(None, map(name_call, calls)):
         match [call.arguments[name] for name in _SET_KEYS.get(call.name, ())]:
@@ -81,7 +81,7 @@ def _list_sole_keys(argument: Value) -> list[bytes]:
     return []
 
 
-def say_how_to_use() -> str:
+def describe_usage() -> str:
     """Say what somebody types whose key was given an older account."""
     return say(
         "If this key replaces another one: coop key use ACCOUNT", "如果这是换来的新密钥：coop key use 原账号"
@@ -90,10 +90,10 @@ def say_how_to_use() -> str:
 
 def not_opened(address: Address) -> Failure:
     """Return the refusal for somebody whose account does not exist yet."""
-    text = session.home.write_address(address)
+    text = session.home.format_address(address)
     return Failure(
         Bilingual("The co-op has not opened your account yet.", "本社还没有为您开户。"),
-        Bilingual("a new key has no account. ", "新密钥还没有账户。") + say_how_to_use(),
+        Bilingual("a new key has no account. ", "新密钥还没有账户。") + describe_usage(),
         Bilingual("give the registrar or a cashier this address: ", "请把这个账号交给登记员或出纳：") + text,
         label_of_refusal("ledger.no_account"),
     )
@@ -101,7 +101,7 @@ def not_opened(address: Address) -> Failure:
 
 def not_signer(name: str, address: Address) -> Failure:
     """Return the refusal for a key that is none of an account."""
-    account = session.home.write_address(address)
+    account = session.home.format_address(address)
     return Failure(
         Bilingual(
             "The key {name} does not sign for this account.", "密钥 {name} 不能为这个账户签名。", name=name

@@ -11,11 +11,11 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from node.cli.member.member_session import say, session
-from node.client.arguments import Words
+from node.client.arguments import CallParser
 from node.client.gas import TRIAL_GAS_BOUGHT, TRIAL_GAS_MIN, GasTerms
 from node.client.known_contracts import BUILTIN_NAMES
 from node.client.lookups import check_list_length
-from node.client.outbox import Outbox, Record, Standing, Unanswered
+from node.client.outbox import Outbox, Record, TxStatus, Unanswered
 from node.client.rpc import WRONG_KEY, RpcClient
 from node.client.signers import is_signer, not_opened, not_signer
 from node.client.transactions import build_transaction, read_clock, read_time, send, sign_transaction
@@ -36,23 +36,23 @@ if TYPE_CHECKING:
 
 
 @dataclass(frozen=True, slots=True)
-class Actor:
-    """Who acts, where."""
+class Account:
+    """The account that acts, and the chain on which it does."""
 
     name: str
     address: Address
     client: RpcClient
     genesis: Genesis
-    words: Words
+    words: CallParser
 
     @property
     def account(self) -> str:
         """Return the address as it is written."""
-        return session.home.write_address(self.address)
+        return session.home.format_address(self.address)
 
 
-class WordsWithModules(Words):
-    """Reads the calls of modules too, wherever a call is typed: `coop call`, a proposal, a draft."""
+class ModuleCallParser(CallParser):
+    """Parse the calls of modules too, wherever a call is typed: `coop call`, a proposal, a draft."""
 
     def read_arguments(
         self, contract: "Contract", method: "Method", given: list[str | None], owner: Address | None
@@ -67,7 +67,7 @@ class WordsWithModules(Words):
         return super().read_arguments(contract, method, given, owner)
 
 
-def open_actor() -> Actor:
+def open_actor() -> Account:
     """Return who acts in this run.
 
     Raises:
@@ -75,15 +75,15 @@ def open_actor() -> Actor:
     """
     name, address = session.me()
     client, genesis = session.client(), session.home.chain().genesis
-    return Actor(name, address, client, genesis, open_words(client, genesis))
+    return Account(name, address, client, genesis, open_words(client, genesis))
 
 
-def open_words(client: RpcClient, genesis: Genesis) -> Words:
+def open_words(client: RpcClient, genesis: Genesis) -> CallParser:
     """Return what reads and writes names, amounts and times of a chain."""
-    return WordsWithModules(client, session.home, read_time(client, genesis), genesis.utc_offset_seconds)
+    return ModuleCallParser(client, session.home, read_time(client, genesis), genesis.utc_offset_seconds)
 
 
-def try_out(actor: Actor, calls: tuple[Value, ...], terms: GasTerms, gas: int = 0) -> dict[str, Any]:
+def simulate(actor: Account, calls: tuple[Value, ...], terms: GasTerms, gas: int = 0) -> dict[str, Any]:
     """Return the receipt that a program would have.
 
     Raises:
@@ -95,7 +95,7 @@ def try_out(actor: Actor, calls: tuple[Value, ...], terms: GasTerms, gas: int = 
     return trial
 
 
-def simulate_calls(actor: Actor, calls: tuple[Value, ...], terms: GasTerms, gas: int = 0) -> dict[str, Any]:
+def simulate_calls(actor: Account, calls: tuple[Value, ...], terms: GasTerms, gas: int = 0) -> dict[str, Any]:
     """Return the receipt that a program would have, also one that says it failed."""
 
     def simulate(now: int, **at: int) -> Any:
@@ -115,17 +115,17 @@ def simulate_calls(actor: Actor, calls: tuple[Value, ...], terms: GasTerms, gas:
     return trial
 
 
-def warn_of_equal(actor: Actor, actors: tuple[Address, ...], calls: tuple[Value, ...]) -> None:
+def warn_of_equal(actor: Account, actors: tuple[Address, ...], calls: tuple[Value, ...]) -> None:
     """Warn before a program that equals one without an answer."""
     outbox, terminal = Outbox(session.home), session.terminal
     for one in outbox.load(actor.address):
         if one.record.is_told or not one.is_like(actors, calls, session.command):
             continue
-        standing = one.ask_standing(actor.client)
-        if standing in (Standing.EXPIRED, Standing.FAILED):
+        standing = one.fetch_status(actor.client)
+        if standing in (TxStatus.EXPIRED, TxStatus.FAILED):
             outbox.remove(one.signed.id)
             continue
-        is_open, cure = standing is Standing.OPEN, f"coop tx resend {one.ref}"
+        is_open, cure = standing is TxStatus.OPEN, f"coop tx resend {one.ref}"
         why = say("an identical transaction was sent before, and ", "此前已提交过一笔相同的业务，")
         why += say("is still pending.", "还没有结果。") if is_open else say("was completed.", "已经入账。")
         warning = say(
@@ -136,9 +136,9 @@ def warn_of_equal(actor: Actor, actors: tuple[Address, ...], calls: tuple[Value,
         terminal.warn(warning + cure)
 
 
-def sign(actor: Actor, calls: tuple[Value, ...], terms: GasTerms, gas: int) -> SignedTransaction:
+def sign(actor: Account, calls: tuple[Value, ...], terms: GasTerms, gas: int) -> SignedTransaction:
     """Ask, and sign; the life of the transaction begins once the member has answered."""
-    say_fee(terms, gas, actor.words)
+    announce_fee(terms, gas, actor.words)
     session.terminal.confirm(Bilingual("Sign and send?", "确认无误并签名吗？"))
     secret = session.load_key(actor.name)
     built = build_transaction(
@@ -147,13 +147,13 @@ def sign(actor: Actor, calls: tuple[Value, ...], terms: GasTerms, gas: int) -> S
     return sign_transaction(actor.genesis, terms.apply(built, gas), secret)
 
 
-def deliver(actor: Actor, signed: SignedTransaction) -> dict[str, Any]:
+def deliver(actor: Account, signed: SignedTransaction) -> dict[str, Any]:
     """Send what is signed, and prove its receipt; returns and raises as `act` does."""
     receipt, _, file = send_once(actor, signed)
     return {**receipt, "proven": True, "file": str(file)}
 
 
-def send_once(actor: Actor, signed: SignedTransaction) -> "tuple[dict[str, Any], Proven, Path]":
+def send_once(actor: Account, signed: SignedTransaction) -> "tuple[dict[str, Any], Proven, Path]":
     """Save what is signed, send it, and prove its receipt; returns that, what it proves, and its file."""
     record = Record(
         "0x" + signed.raw.hex(), actor.name, actor.account, session.command, actor.words.height(), time.time()
@@ -176,7 +176,7 @@ def send_once(actor: Actor, signed: SignedTransaction) -> "tuple[dict[str, Any],
     return receipt, *settle(actor.words, one, receipt)
 
 
-def settle(words: Words, one: Unanswered, receipt: dict[str, Any]) -> "tuple[Proven, Path]":
+def settle(words: CallParser, one: Unanswered, receipt: dict[str, Any]) -> "tuple[Proven, Path]":
     """Prove and save the receipt that a node has given, and take its transaction out of the outbox.
 
     Raises:
@@ -211,7 +211,7 @@ def settle(words: Words, one: Unanswered, receipt: dict[str, Any]) -> "tuple[Pro
     return proven
 
 
-def _refuse(receipt: dict[str, Any], words: Words) -> Failure:
+def _refuse(receipt: dict[str, Any], words: CallParser) -> Failure:
     from node.client.describe.failures import failure_of  # It loads all contracts, for their errors.
 
     return failure_of(receipt, words)
@@ -227,7 +227,7 @@ def leave_open(failure: Failure, one: Unanswered) -> Failure:
     return Failure(failure.what, failure.why, do, failure.label, Exit.UNKNOWN, is_applied_unknown=True)
 
 
-def find_gas_terms(actor: Actor, *, will_sign: bool = False) -> GasTerms:
+def find_gas_terms(actor: Account, *, will_sign: bool = False) -> GasTerms:
     """Ask what gas costs now, and whether the sponsor who was named pays for it.
 
     Raises:
@@ -246,16 +246,16 @@ def find_gas_terms(actor: Actor, *, will_sign: bool = False) -> GasTerms:
     return GasTerms(0, free) if fee is None else GasTerms(0, free, fee["price"], fee["asset"])
 
 
-def _find_free_gas(actor: Actor, address: Address) -> int:
-    known = actor.client.call("auth_account", address=session.home.write_address(address))
+def _find_free_gas(actor: Account, address: Address) -> int:
+    known = actor.client.call("auth_account", address=session.home.format_address(address))
     return 0 if known["value"] is None else int(known["value"]["freeGas"])
 
 
-def _find_granted_gas(actor: Actor, sponsor: Address) -> int:
+def _find_granted_gas(actor: Account, sponsor: Address) -> int:
     """Return what is left of a sponsor's grant since its newest use; a new period may have begun."""
     hrp = session.home.chain().hrp
-    for number in ask_all(actor.client, "grants_byGrantee", address=format_address(actor.address, hrp)):
-        row = ask(actor.client, "grants_grant", grant=number)
+    for number in query_all(actor.client, "grants_byGrantee", address=format_address(actor.address, hrp)):
+        row = run_query(actor.client, "grants_grant", grant=number)
         if row["grantor"] == format_address(sponsor, hrp) and int(row["gas"]):
             return max(TRIAL_GAS_MIN, int(row["gas"]) - int(row["gasUsed"]))
     raise Failure(
@@ -274,20 +274,20 @@ def _find_granted_gas(actor: Actor, sponsor: Address) -> int:
     )
 
 
-def say_fee(terms: GasTerms, gas_limit: int, words: Words) -> None:
+def announce_fee(terms: GasTerms, gas_limit: int, words: CallParser) -> None:
     """Say before it is signed what the gas of a program costs, when it costs anything."""
     fee = terms.compute_fee(gas_limit)
     if fee:
         said = say(
             "fee       {fee}, for {gas:,} gas above the free quota",
             "手续费 {fee}（超出免费额度的部分）",
-            fee=words.show_amount(fee, terms.asset),
+            fee=words.format_amount(fee, terms.asset),
             gas=gas_limit - terms.free,
         )
         session.terminal.note(said)
 
 
-def ask_unhidden(client: RpcClient, method: str, **params: Any) -> Any:
+def call_unredacted(client: RpcClient, method: str, **params: Any) -> Any:
     """Call a method; where totals of few members are hidden, once more as who acts: an officer sees them."""
     answer = client.call(method, **params)
     if "hidden" in answer:
@@ -297,7 +297,7 @@ def ask_unhidden(client: RpcClient, method: str, **params: Any) -> Any:
     return answer
 
 
-def ask(client: RpcClient, method: str, **params: Any) -> Any:
+def run_query(client: RpcClient, method: str, **params: Any) -> Any:
     """Ask a query; returns its value, or fails when the thing does not exist.
 
     Raises:
@@ -321,7 +321,7 @@ def ask(client: RpcClient, method: str, **params: Any) -> Any:
     return value
 
 
-def ask_all(client: RpcClient, method: str, key: str = "", after: Any = None, **params: Any) -> list[Any]:
+def query_all(client: RpcClient, method: str, key: str = "", after: Any = None, **params: Any) -> list[Any]:
     """List what a query answers, page by page to its end, all from the height of the first page.
 
     Args:
@@ -331,13 +331,13 @@ def ask_all(client: RpcClient, method: str, key: str = "", after: Any = None, **
     Raises:
         Failure: cli.list_too_long; or the node refused.
     """
-    return ask_all_at(client, method, key, after, **params)[1]
+    return query_all_at(client, method, key, after, **params)[1]
 
 
-def ask_all_at(
+def query_all_at(
     client: RpcClient, method: str, key: str = "", after: Any = None, **params: Any
 ) -> tuple[int, list[Any]]:
-    """As `ask_all`, with the height at which all of it holds."""
+    """As `query_all`, with the height at which all of it holds."""
     answer = client.call(method, after=after, **params)
     height, page = int(answer["height"]), answer["value"]
     rows: list[Any] = list(page)

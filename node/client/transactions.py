@@ -13,7 +13,7 @@ from node.client.rpc import RpcClient
 from node.common.failure import Failure
 from node.common.i18n.message import Bilingual
 from node.common.i18n.shared_messages import NONE
-from node.common.parsing import fits_currency, read_amount, straighten
+from node.common.parsing import fits_currency, normalise, parse_amount
 from protocol.chain.genesis import Genesis
 from protocol.chain.transaction import (
     UNORDERED,
@@ -51,7 +51,7 @@ def find_asset(client: RpcClient, symbol: str | None, amount: str = "") -> Asset
     """
     found: list[dict[str, Any]] = client.call("assets_assets", after=0)["value"]
     for item in sorted(found, key=lambda item: not fits_currency(amount, item["symbol"])):
-        if not symbol or item["symbol"] == straighten(symbol).upper():
+        if not symbol or item["symbol"] == normalise(symbol).upper():
             return Asset(int(item["asset"]), str(item["symbol"]), int(item["decimals"]))
     names = ", ".join(str(item["symbol"]) for item in found) or NONE
     raise Failure(
@@ -64,7 +64,7 @@ def find_asset(client: RpcClient, symbol: str | None, amount: str = "") -> Asset
     )
 
 
-def read_typed_amount(client: RpcClient, text: str, symbol: str | None) -> tuple[int, Asset]:
+def parse_typed_amount(client: RpcClient, text: str, symbol: str | None) -> tuple[int, Asset]:
     """Read an amount in display units, with or without its currency.
 
     Raises:
@@ -72,7 +72,7 @@ def read_typed_amount(client: RpcClient, text: str, symbol: str | None) -> tuple
         Failure: no asset has the symbol.
     """
     asset = find_asset(client, symbol, text)
-    return read_amount(text, asset.decimals, asset.symbol), asset
+    return parse_amount(text, asset.decimals, asset.symbol), asset
 
 
 def read_time(client: RpcClient, genesis: Genesis) -> int:

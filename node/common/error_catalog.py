@@ -82,14 +82,14 @@ def fill(entry: Entry, language: str, params: dict[str, object]) -> Text:
         text = entry.zh
         values.update({name: value.zh for name, value in params.items() if isinstance(value, Bilingual)})
         if "detail" in params:
-            values["detail"] = _say_detail(as_message(params["detail"]))
+            values["detail"] = _describe_detail(as_message(params["detail"]))
     why = text.why
     if params.get("limit") in _NONE:
         why = (_ONLY_RULE if params.get("actual") in _NONE else _ONLY_ACTUAL).get(why, why)
     return Text(*(reword(line).format_map(values) for line in (text.what, why, text.fix)))
 
 
-def _say_detail(english: Bilingual) -> str:
+def _describe_detail(english: Bilingual) -> str:
     """Return a detail in Chinese; what a decoder says to programmers is quoted whole."""
     chinese = english.zh
     return f"技术说明的原文是“{english}”" if is_english(chinese) else chinese

@@ -46,7 +46,7 @@ class BadInput(OperationError, ValueError):
         return OperationError(slug, self.what, self.why, self.do)
 
 
-def straighten(text: str) -> str:
+def normalise(text: str) -> str:
     """Return a text with plain digits, letters and signs for full-width ones, and single spaces."""
     return " ".join(text.translate(_PLAIN).split())
 
@@ -76,7 +76,7 @@ _WITH_TIME: Final = (
 )
 
 
-def read_date(text: str, today: datetime.date | None = None) -> datetime.date:
+def parse_date(text: str, today: datetime.date | None = None) -> datetime.date:
     """Read a day: 2040-04-01, 2040-4-1, 2040/04/01, 20400401, 2040年4月1日, 1.4.2040, 1 April 2040.
 
     With points the day stands first. With strokes countries differ: 13/04/2040 is read, 01/04/2040 is not.
@@ -87,7 +87,7 @@ def read_date(text: str, today: datetime.date | None = None) -> datetime.date:
     Raises:
         BadInput: no date, one that can mean two days, or a day that the calendar lacks.
     """
-    plain = straighten(text).lower()
+    plain = normalise(text).lower()
     if today is not None and plain in _DAYS_FROM_TODAY:
         return today + datetime.timedelta(_DAYS_FROM_TODAY[plain])
     if re.fullmatch(r"[0-9]{8}|[0-9]{4}-?w[0-9]{2}-?[0-9]", plain):
@@ -138,7 +138,7 @@ def read_date(text: str, today: datetime.date | None = None) -> datetime.date:
         ) from None
 
 
-def read_moment(text: str, utc_offset_seconds: int, now: int | None = None) -> int:
+def parse_moment(text: str, utc_offset_seconds: int, now: int | None = None) -> int:
     """Read a day, with or without a time such as 9:30, as Unix seconds. A day alone is its beginning.
 
     Args:
@@ -146,17 +146,17 @@ def read_moment(text: str, utc_offset_seconds: int, now: int | None = None) -> i
         now: Unix seconds; with it `today`, `tomorrow` and `yesterday` are days, too.
 
     Raises:
-        BadInput: as `read_date`, or a time that no day has.
+        BadInput: as `parse_date`, or a time that no day has.
     """
     zone = datetime.timezone(datetime.timedelta(seconds=utc_offset_seconds))
     today = None if now is None else datetime.datetime.fromtimestamp(now, zone).date()
-    plain, clock = straighten(text).upper(), "00"
+    plain, clock = normalise(text).upper(), "00"
     if found := re.fullmatch(_WITH_TIME, plain):
         text = found["date"]
         clock = found["hour"].zfill(2) + (found["rest"] or f":{found['minute'] or 0:0>2}").replace(" ", "")
     elif found := re.fullmatch(r"([-0-9]{8,10})[T ]([0-9]{2}[-+0-9:Z]*)", plain):
         text, clock = found.groups()
-    day = read_date(text, today)
+    day = parse_date(text, today)
     try:
         time = datetime.time.fromisoformat(clock)
     except ValueError:
@@ -201,7 +201,7 @@ _AMOUNT: Final = rf"(?P<before>{_UNIT})? ?(?P<number>[0-9](?:[0-9,.' ]*[0-9])?) 
 _DECIMAL_COMMA: Final = r"[0-9]{1,3}([. ][0-9]{3})+,[0-9]+|[0-9]+,[0-9]{1,2}|[0-9]{1,3}(\.[0-9]{3}){2,}"
 
 
-def read_amount(text: str, decimals: int, currency: str = "", *, may_be_zero: bool = False) -> int:
+def parse_amount(text: str, decimals: int, currency: str = "", *, may_be_zero: bool = False) -> int:
     """Read an amount as minor units: 25, 25.5, 1,234.50, 1 234.50, 25CNY, CNY 25, ¥25, 25元, ２５.
 
     Args:
@@ -267,7 +267,7 @@ def read_amount(text: str, decimals: int, currency: str = "", *, may_be_zero: bo
 
 def _match_amount(text: str, currency: str) -> re.Match[str] | None:
     """Find the number and the units around it; a code may have digits, as CO2 has."""
-    plain, code = straighten(text).upper(), currency.upper()
+    plain, code = normalise(text).upper(), currency.upper()
     if re.search("[A-Z]", code) and not code.isalpha():
         before, after = code + " ", " " + code if code[0].isdecimal() else code
         plain = plain.removeprefix(before).removesuffix(after).strip()
@@ -298,7 +298,7 @@ def read_number(text: str | int, least: int = 0, most: int = 2**64 - 1, name: st
     Raises:
         BadInput: it is none, or outside.
     """
-    plain = straighten(str(text))
+    plain = normalise(str(text))
     number = _bounded(plain, most) if re.fullmatch(_WHOLE, plain) else None
     if number is None or number < least:
         typed = f"{name} {_quote(str(text))}".lstrip()
@@ -335,7 +335,7 @@ def _bad_amount(why: Bilingual) -> BadInput:
 # --- names
 
 
-def read_name(text: str) -> str:
+def parse_name(text: str) -> str:
     """Return a name as it is kept: composed, with single spaces and none around it.
 
     Raises:
@@ -357,7 +357,7 @@ def read_name(text: str) -> str:
 
 def fold_name(text: str) -> str:
     """Return what all spellings of a name share, whatever their case, width and spaces."""
-    return unicodedata.normalize("NFKC", straighten(text)).casefold()
+    return unicodedata.normalize("NFKC", normalise(text)).casefold()
 
 
 def find_name(text: str, names: Iterable[str]) -> str | None:

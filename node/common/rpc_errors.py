@@ -82,7 +82,7 @@ def room_left(limit: int | str | bytes | None) -> int | str | bytes | None:
     return max(limit, 0) if isinstance(limit, int) else limit
 
 
-def say_bound(rule: str, value: int | str | bytes | None, say_amount: Callable[[int], str]) -> str | None:
+def format_bound(rule: str, value: int | str | bytes | None, say_amount: Callable[[int], str]) -> str | None:
     """Write the limit of a rule, or what was found instead, if it is a day, an amount or a ratio."""
     if not isinstance(value, int):
         return None

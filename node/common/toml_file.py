@@ -42,7 +42,7 @@ class TomlFile:
         self.name = name
         text = text.replace("\r\n", "\n").replace("\r", "\n")
         self.table = _parse(name, text)
-        self._lines = _find_lines(_straighten(text))
+        self._lines = _find_lines(_normalise(text))
 
     def find_line(self, *path: str | int) -> int | None:
         """Return the line of a key, or of the nearest table around it."""
@@ -79,7 +79,7 @@ def _parse(name: str, text: str) -> dict[str, Any]:
         return tomllib.loads(text, parse_float=str)
     except (ValueError, RecursionError) as failure:
         try:
-            return tomllib.loads(_straighten(text), parse_float=str)
+            return tomllib.loads(_normalise(text), parse_float=str)
         except (ValueError, RecursionError):
             raise OperationError(
                 "terms.toml",
@@ -89,7 +89,7 @@ def _parse(name: str, text: str) -> dict[str, Any]:
             ) from failure
 
 
-def _straighten(text: str) -> str:
+def _normalise(text: str) -> str:
     """Return a text with plain digits, signs and quotation marks where nothing is quoted."""
     parts = _QUOTED.split(text)
     parts[::2] = [unicodedata.normalize("NFKC", part).translate(_QUOTES) for part in parts[::2]]

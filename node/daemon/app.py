@@ -53,14 +53,14 @@ from node.daemon.monitoring.version_announcer import announce_versions
 from node.daemon.net.connection import Keepalive
 from node.daemon.net.links import Links
 from node.daemon.net.observers import BatchBroadcast
-from node.daemon.net.partitions import CuttableTransport
+from node.daemon.net.partitions import PartitionableTransport
 from node.daemon.net.peer_scoring import (
     LATE_BYTES_A_POINT,
     OVER_RATE_POINTS,
     POINTS_A_CPU_SECOND,
     WRONG_BYTES_A_POINT,
     WRONG_POINTS,
-    Offences,
+    PeerScores,
     Rate,
     Repeats,
 )
@@ -149,13 +149,13 @@ class Daemon:
         self.log = get_logger("daemon")
         self.executor = Executor(store)
         self.mempool, self.new_block = Mempool(), Wakeup()
-        roster = _roster(config, self.executor.record, node_key.public_key)
-        self.links = _make_links(config, node_key, roster, self._takes)
-        self.network = CuttableTransport(self.links)
+        peer_set = _peer_set(config, self.executor.record, node_key.public_key)
+        self.links = _make_links(config, node_key, peer_set, self._takes)
+        self.network = PartitionableTransport(self.links)
         self.broadcast = BatchBroadcast(
             store.genesis().name, self.network, self.links.host, _is_batch, self._on_gossip
         )
-        self.broadcast.observe(_has_observers(roster))
+        self.broadcast.observe(_has_observers(peer_set))
         self.intake = self._intake()
         self.evidence = self._evidence()
         self.ballots = BallotBox(config.home / "ballots", self.store, self.executor, node_key)
@@ -177,7 +177,7 @@ class Daemon:
             listener=self,
         )
         self.snapshots = SnapshotSync(
-            config, store, self.network, lambda: self.executor.head.height, self.stop, self._blame
+            config, store, self.network, lambda: self.executor.head.height, self.stop, self._penalise
         )
         self.scrubber = Scrubber(store, self.executor, config.scrub_share_pct)
         self.signatures = Signatures(store, self.driver.peer_messages.votes)
@@ -193,7 +193,7 @@ class Daemon:
         self._list_sender = ListSender(store, self.executor, self.intake, clock, node_key, config.lists_path)
         self.handlers = NodeHandlers(self)
         self.ipc = IpcServer(config.socket_path, self.handlers)
-        self.offences = Offences(FRAME_RATES)
+        self.offences = PeerScores(FRAME_RATES)
         self._repeats = Repeats()
         self._down: set[PeerId] = set()
         self._logged: dict[PeerId, float] = {}
@@ -228,7 +228,7 @@ class Daemon:
             nursery.start_soon(self.permission.watch)
             nursery.start_soon(self._listen)
             nursery.start_soon(self.intake.accept_waiting, self._refuse)
-            nursery.start_soon(manager.keep_told, self._report)
+            nursery.start_soon(manager.report_periodically, self._report)
             if restarted := find_restart(self.store):
                 self.log.warning(
                     "chain.was_restarted", height=restarted.first_height - 1, epoch=restarted.number
@@ -237,9 +237,9 @@ class Daemon:
             task_status.started()
             await self.stopping.wait()
             if self.fetched is None:
-                manager.note_stopping()
+                manager.on_stopping()
             else:
-                manager.note_rebuilding()
+                manager.on_rebuilding()
             await self._hand_over()
             nursery.cancel_scope.cancel()
         self.log.info("node.stopped", height=self.executor.head.height)
@@ -261,7 +261,7 @@ class Daemon:
     def take(self, config: Config) -> None:
         """Go on with other settings: of them, only the peers are looked at again."""
         self.config = config
-        self._meet_roster()
+        self._meet_peer_set()
 
     # --- building the parts
 
@@ -303,7 +303,7 @@ class Daemon:
             self.network,
             self.snapshots.holds_blocks,
             self.restart.note,
-            self._blame,
+            self._penalise,
         )
 
     def _permission(self) -> SigningPermission:
@@ -359,7 +359,7 @@ class Daemon:
     # --- the driver's `Listener`
 
     def on_behind(self, peer: PeerId, height: Height) -> None:
-        self.sync.ask(peer, height)
+        self.sync.on_height_seen(peer, height)
 
     def on_own_key(self, signer: Signer) -> bool:
         return self.permission.take(signer)
@@ -372,10 +372,10 @@ class Daemon:
         self.ipc.publish_committed(block.height)
         self.sync.advance(block)
         self.new_block.wake()
-        self.ballots.note_block()
-        self._tell_lost()
+        self.ballots.on_block()
+        self._report_lost_peers()
         if block.header.is_seal:
-            self._meet_roster()
+            self._meet_peer_set()
 
     # --- peers and background tasks
 
@@ -384,11 +384,11 @@ class Daemon:
         operators.update({peer.node_key.hex(): peer.operator for peer in self.config.peers})
         operators.update({one.node_key.hex(): one.operator for one in self.executor.record.validators})
 
-    def _meet_roster(self) -> None:
+    def _meet_peer_set(self) -> None:
         self._name_peers()
-        roster = _roster(self.config, self.executor.record, PublicKey(self.links.me))
-        self.links.set_roster(roster)
-        self.broadcast.observe(_has_observers(roster))
+        peer_set = _peer_set(self.config, self.executor.record, PublicKey(self.links.me))
+        self.links.update_peer_set(peer_set)
+        self.broadcast.observe(_has_observers(peer_set))
 
     def _report(self) -> Report:
         """Say how this node is to who started it."""
@@ -407,14 +407,14 @@ class Daemon:
                 case PeerUp(peer):
                     self.log.info("peer.up", peer=peer.hex())
                     self._down.discard(peer)
-                    self._tell_lost()
+                    self._report_lost_peers()
                     self.intake.offer_again()
                     self.sync.greet(peer)
                     self.snapshots.greet(peer)
                 case PeerDown(peer, reason):
                     self.log.info("peer.down", peer=peer.hex(), why=reason)
                     self._down.add(peer)
-                    self._tell_lost()
+                    self._report_lost_peers()
                     self.sync.lose(peer)
                     self.snapshots.lose(peer)
                     self.restart.lose(peer)
@@ -426,7 +426,7 @@ class Daemon:
         if not self.offences.allows(peer, kind, now) or not (
             taken_at is None or self.offences.allows(peer, REPEATED, now)
         ):
-            self._blame(peer, OVER_RATE_POINTS)
+            self._penalise(peer, OVER_RATE_POINTS)
             return False
         if taken_at is not None and len(data) > REPEAT_BYTES and now < taken_at + REPEAT_SECONDS:
             return False
@@ -448,24 +448,24 @@ class Daemon:
         else:
             self.links.charge(frame, time.thread_time() - began)
 
-    def _blame(self, peer: PeerId, points: int = WRONG_POINTS) -> None:
+    def _penalise(self, peer: PeerId, points: int = WRONG_POINTS) -> None:
         """Count an offence of a peer; who has too many is cut off for a while."""
         if self.offences.note(peer, points, trio.current_time()):
             seconds = self.offences.get_ban_seconds(peer)
             self.log.error("peer.banned", peer=peer.hex(), seconds=seconds)
             self.links.ban(peer, seconds, "it floods, or sends what is wrong")
             self.intake.batches.drop(peer)
-        self._tell_lost()
+        self._report_lost_peers()
 
-    def _tell_lost(self) -> None:
-        self.driver.note_lost(frozenset(self._down | self.offences.list_suspects(trio.current_time())))
+    def _report_lost_peers(self) -> None:
+        self.driver.on_peers_lost(frozenset(self._down | self.offences.list_suspects(trio.current_time())))
 
     def _refuse(self, peer: PeerId, refusal: Rejected, points: int = WRONG_POINTS) -> None:
         now = trio.current_time()
         if now >= self._logged.get(peer, -math.inf) + REFUSALS_LOG_SECONDS:
             self._logged[peer] = now
             self.log.warning("peer.refused", peer=peer.hex(), why=str(refusal))
-        self._blame(peer, points)
+        self._penalise(peer, points)
 
     def _on_frame(self, peer: PeerId, data: bytes) -> None:
         kind, payload = split(data)
@@ -495,7 +495,7 @@ class Daemon:
     def _on_pending(self) -> None:
         """Notify the block builder and the driver that there is work."""
         self.builder.wake()
-        self.driver.note_work()
+        self.driver.on_work()
 
     def _on_gossip(self, origin: PeerId, data: bytes) -> None:
         try:
@@ -657,8 +657,8 @@ def _weigh(refusal: Rejected, size_bytes: int, cpu_seconds: float) -> int:
     return WRONG_POINTS + size_bytes // WRONG_BYTES_A_POINT + int(POINTS_A_CPU_SECOND * cpu_seconds)
 
 
-def _has_observers(roster: Sequence[PeerEntry]) -> bool:
-    return not all(entry.validator for entry in roster)
+def _has_observers(peer_set: Sequence[PeerEntry]) -> bool:
+    return not all(entry.validator for entry in peer_set)
 
 
 def _is_batch(data: bytes) -> bool:
@@ -666,14 +666,14 @@ def _is_batch(data: bytes) -> bool:
 
 
 def _make_links(
-    config: Config, node_key: SecretKey, roster: Sequence[PeerEntry], takes: Callable[[PeerId, bytes], bool]
+    config: Config, node_key: SecretKey, peer_set: Sequence[PeerEntry], takes: Callable[[PeerId, bytes], bool]
 ) -> Links:
     listen = (Address(config.listen_host, config.listen_port),)
     keepalive = None if config.timers == "local" else WAN_KEEPALIVE
-    return Links(node_key.reveal(), listen, roster, keepalive=keepalive, takes=takes)
+    return Links(node_key.reveal(), listen, peer_set, keepalive=keepalive, takes=takes)
 
 
-def _roster(config: Config, record: EpochRecord, me: PublicKey) -> tuple[PeerEntry, ...]:
+def _peer_set(config: Config, record: EpochRecord, me: PublicKey) -> tuple[PeerEntry, ...]:
     """Join who may certify (chain) with where nodes are (configuration)."""
     validators = {validator.node_key for validator in record.validators}
     places: dict[PublicKey, tuple[Address, ...]] = {

@@ -181,12 +181,12 @@ def find_address(headers: Mapping[str, str], client_host: str) -> str:
     """
     told = headers.get("x-forwarded-for") or headers.get("x-real-ip")
     if told and _is_loopback(client_host):
-        return _read_network(told.rpartition(",")[2].strip()[:64]) or client_host
-    return _read_network(client_host) or client_host
+        return _parse_network(told.rpartition(",")[2].strip()[:64]) or client_host
+    return _parse_network(client_host) or client_host
 
 
 @lru_cache(1_024)
-def _read_network(text: str) -> str | None:
+def _parse_network(text: str) -> str | None:
     """Return an address; of IPv6 the first 64 bits, since one household has all the rest."""
     try:
         address = ip_address(text)
@@ -207,7 +207,7 @@ def name_of(host: str) -> str:
     return name if port == "" or port.isdigit() else ""
 
 
-def read_origin(text: str) -> str:
+def parse_origin(text: str) -> str:
     """Return what an operator typed as a web origin, or as a host name, in the form that browsers send."""
     scheme, _, rest = text.strip().lower().rpartition("://")
     host = rest.partition("/")[0]

@@ -27,7 +27,7 @@ from node.common.log import get_logger, set_up
 from node.common.plugins.loading import install_plugins
 from node.common.process.garbage_collection import calm_collector
 from node.common.process.settings_reload import check_certificate
-from node.gateway.access import LOCAL_NAMES, AccessPolicy, name_of, read_origin
+from node.gateway.access import LOCAL_NAMES, AccessPolicy, name_of, parse_origin
 from node.gateway.daemon_client import DaemonClient
 from node.gateway.dispatch import TRUSTED_LIMITS
 from node.gateway.http_protocol import CONNECTIONS_MAX, BoundedHttp, BoundedSocket
@@ -35,7 +35,7 @@ from node.gateway.methods.table import build_methods
 from node.gateway.metrics_page import Exposition
 from node.gateway.page_files import Site
 from node.gateway.server import KEEP_ALIVE_SECONDS, Web
-from node.gateway.service import News, Service, facts_of
+from node.gateway.service import BlockNotifier, Service, facts_of
 from node.gateway.subscriptions import QUIET_SECONDS
 from node.store.store import Store
 from protocol.builtins import REGISTRY
@@ -98,8 +98,8 @@ def load_access_policy(config: Config) -> AccessPolicy:
                 "请生成：coopd keys token，或将 gateway_host 设为 127.0.0.1",
             ),
         )
-    origins = [read_origin(text) for text in config.gateway_origins]
-    names = {read_origin(text).partition("://")[2] for text in config.gateway_names}
+    origins = [parse_origin(text) for text in config.gateway_origins]
+    names = {parse_origin(text).partition("://")[2] for text in config.gateway_names}
     names = {name_of(name) for name in names} | LOCAL_NAMES | {config.gateway_host.lower()}
     return AccessPolicy(frozenset(names), frozenset(origins), token, config.gateway_open)
 
@@ -123,13 +123,13 @@ def wait_for_store(path: Path) -> Store:
 async def _serve(config: Config, policy: AccessPolicy, store: Store) -> None:
     log = get_logger("gateway")
     choose_vocabulary(config.chinese_words)
-    news = News()
+    block_notifier = BlockNotifier()
     daemon = DaemonClient(config.socket_path, lambda height: service.on_committed(height))
     service = Service(
         store,
         facts_of(store.genesis(), REGISTRY),
         daemon,
-        news,
+        block_notifier,
         _read_site(config),
         config.lists_path,
         home=config.home,
@@ -164,13 +164,13 @@ async def _serve(config: Config, policy: AccessPolicy, store: Store) -> None:
     finally:
         for task in beside:
             task.cancel()
-        service.lookout.close()
+        service.report_worker.close()
     log.info("gateway_stopped")
 
 
 def _read_site(config: Config) -> Site:
-    domain = name_of(read_origin(config.page_domain).partition("://")[2])
-    origins = tuple(map(read_origin, config.page_origins))
+    domain = name_of(parse_origin(config.page_domain).partition("://")[2])
+    origins = tuple(map(parse_origin, config.page_origins))
     return Site(config.gateway_page, config.page_name, config.operator, domain, origins, config.chinese_words)
 
 

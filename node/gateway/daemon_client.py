@@ -81,7 +81,7 @@ class DaemonClient:
                     self._fail_all()
             await asyncio.sleep(RECONNECT_SECONDS)
 
-    async def ask(self, request: Request) -> Answer:
+    async def query(self, request: Request) -> Answer:
         """Ask and wait for the answer.
 
         Raises:
@@ -123,7 +123,7 @@ class DaemonClient:
         Raises:
             DaemonUnreachable: see `sent`.
         """
-        answer = await self.ask(Submit(raws))
+        answer = await self.query(Submit(raws))
         assert isinstance(answer, Submitted)
         return answer.verdicts
 

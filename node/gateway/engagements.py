@@ -14,7 +14,7 @@ from typing import Any, Final, NamedTuple, TypeAlias
 from msgspec.structs import replace as replace_form
 
 from node.backoffice.audit.access_log import Reading
-from node.client.json_values import from_hex, read_address
+from node.client.json_values import from_hex, parse_network_address
 from node.common.journal.postings import decode_posting, format_day
 from node.common.rpc_errors import RpcFailure
 from node.gateway.access import Caller, Trust
@@ -63,14 +63,14 @@ class Need(NamedTuple):
         """Return whether an engagement covers it."""
         if self.scope & ~terms.scope:
             return False
-        first, last = _write_days(terms)
+        first, last = _format_days(terms)
         return self.days is None or (first <= self.days[0] and self.days[1] <= last)
 
 
 _Rule: TypeAlias = Callable[[Call, Parties, Any], Need]
 
 
-def _write_days(terms: Terms) -> tuple[str, str]:
+def _format_days(terms: Terms) -> tuple[str, str]:
     return format_day(min(terms.first_day, _LAST_DAY)), format_day(min(terms.last_day, _LAST_DAY))
 
 
@@ -92,7 +92,7 @@ def _of_state(scope: int, param: str = "", kind: Kind | None = None) -> _Rule:
             return Need(scope, days, parties.of_value(kind, value))
         if param and not isinstance(value, str):
             return Need(scope, _ALWAYS)
-        return Need(scope, days, [read_address(str(value), call.facts.hrp)] if param else ())
+        return Need(scope, days, [parse_network_address(str(value), call.facts.hrp)] if param else ())
 
     return rule
 
@@ -106,7 +106,7 @@ def _of_postings(scope: int, params: Any, whose: Iterable[Address]) -> Need:
 
 
 def _of_statement(call: Call, parties: Parties, params: Any) -> Need:
-    owner = read_address(params.address, call.facts.hrp)
+    owner = parse_network_address(params.address, call.facts.hrp)
     whose = parties.of_account(account_key(owner, params.account_class, params.asset, params.sub))
     contract = next((one.name for one in call.facts.registry.contracts if one.address == owner), "")
     if contract == "treasury" or params.account_class // 1_000 in (4, 5) or params.account_class in CASH:
@@ -247,7 +247,7 @@ def _name_scope(scope: int) -> str:
 
 def _refuse(method: str, need: Need, holding: tuple[int, Terms]) -> RpcFailure:
     number, terms = holding
-    first, last = _write_days(terms)
+    first, last = _format_days(terms)
     days = f" ({' - '.join(sorted(set(need.days)))})" if need.days and need.days != _ALWAYS else ""
     return RpcFailure(
         "reader.outside",

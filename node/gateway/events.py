@@ -17,7 +17,7 @@ from typing import Any, Final, Self, TypeAlias
 
 import msgspec
 
-from node.client.json_values import read_address, to_hex
+from node.client.json_values import parse_network_address, to_hex
 from node.common.i18n.message import Bilingual
 from node.common.rpc_errors import RpcFailure
 from node.gateway.json_text import write_json
@@ -95,16 +95,16 @@ def parse_topic(name: str, wanted: EventFilter | None, facts: ChainFacts) -> Top
         Rejected: BAD_ADDRESS.
     """
     wanted = wanted or EventFilter()
-    address = read_address(wanted.address, facts.hrp) if wanted.address else None
+    address = parse_network_address(wanted.address, facts.hrp) if wanted.address else None
     if name in ("blocks", "txs", "evidence", "migration"):
         return Topic(name, address, wanted)
     kind, _, text = name.partition(":")
     if kind == "account" and text:
-        return Topic("account", read_address(text, facts.hrp), wanted)
+        return Topic("account", parse_network_address(text, facts.hrp), wanted)
     raise RpcFailure("chain.no_topic", topic=name[:64])
 
 
-def read_cursor(text: str) -> Cursor:
+def decode_cursor(text: str) -> Cursor:
     """Read the text of a cursor.
 
     Raises:
@@ -130,7 +130,7 @@ def parse_cursor(text: str | None, head: Height, base: Height) -> Cursor:
     """
     if text is None:
         return Cursor(head, INDEX_MAX)
-    cursor = read_cursor(text)
+    cursor = decode_cursor(text)
     oldest = max(0, head - RETENTION_BLOCKS, base + 1 if base else 0)
     if not oldest <= cursor.height <= head:
         raise RpcFailure("chain.cursor_too_old", asked=text, oldest=f"{oldest}.0")

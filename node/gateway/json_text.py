@@ -84,13 +84,13 @@ def _refuse_constant(name: str) -> NoReturn:
     raise BadJson(Bilingual("{name} is not valid JSON", "{name} 不是 JSON", name=name))
 
 
-def _read_integer(text: str) -> int:
+def _parse_integer(text: str) -> int:
     if len(text) > INTEGER_CHARS_MAX:
         raise BadJson(f"a whole number of more than {INTEGER_CHARS_MAX} characters")
     return int(text)
 
 
-def _read_fraction(text: str) -> float:
+def _parse_fraction(text: str) -> float:
     if len(text) > NUMBER_CHARS_MAX:
         raise BadJson(f"a number of more than {NUMBER_CHARS_MAX} characters")
     value = float(text)
@@ -128,6 +128,6 @@ def _refuse_surrogates(value: Any) -> None:
 _DECODER: Final = json.JSONDecoder(
     object_pairs_hook=_read_object,
     parse_constant=_refuse_constant,
-    parse_int=_read_integer,
-    parse_float=_read_fraction,
+    parse_int=_parse_integer,
+    parse_float=_parse_fraction,
 )

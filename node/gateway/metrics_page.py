@@ -20,7 +20,7 @@ from prometheus_client.core import CounterMetricFamily, GaugeMetricFamily, Metri
 from node.common.config import VERSION
 from node.common.ipc.messages import MICRO, Status
 from node.common.metrics import DAEMON_METRICS, INDICATOR, LIMIT_CROSSED, PREFIX
-from node.gateway.report_worker import Look
+from node.gateway.report_worker import IndicatorSnapshot
 from protocol.finance.provisioning import WHOLE_BP
 from protocol.money import compute_midnight
 
@@ -35,7 +35,7 @@ class Exposition:
         self._registry = CollectorRegistry()
         self._registry.register(self)
         self._status: Status | None = None
-        self._look: Look | None = None
+        self._look: IndicatorSnapshot | None = None
         self._calls: defaultdict[tuple[str, int], int] = defaultdict(int)
         self._seconds = Histogram(
             f"{PREFIX}rpc_seconds", "Time to answer one body.", buckets=_SECONDS, registry=self._registry
@@ -55,7 +55,7 @@ class Exposition:
         """Note how long one body took."""
         self._seconds.observe(seconds)
 
-    def write(self, status: Status | None, look: Look | None = None) -> bytes:
+    def write(self, status: Status | None, look: IndicatorSnapshot | None = None) -> bytes:
         """Write everything; without the status of the daemon its numbers are left out."""
         self._status, self._look = status, look
         return generate_latest(self._registry)
@@ -105,7 +105,7 @@ class Exposition:
             yield family
 
 
-def _collect_indicators(look: Look) -> Iterable[Metric]:
+def _collect_indicators(look: IndicatorSnapshot) -> Iterable[Metric]:
     values, crossed = [
         GaugeMetricFamily(f"{PREFIX}{one.name}", one.doc, labels=list(one.labels))
         for one in (INDICATOR, LIMIT_CROSSED)

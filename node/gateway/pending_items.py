@@ -5,7 +5,7 @@ from dataclasses import dataclass, field
 from itertools import islice
 from typing import Any, Final, NamedTuple
 
-from node.backoffice.reminders.reminder import Shared
+from node.backoffice.reminders.reminder import SharedReminder
 from node.common.rpc_errors import RpcFailure
 from node.wallet.activation import Claim
 from protocol.contracts.lending.records import LOANS, LoanStatus, get_loan
@@ -48,13 +48,13 @@ class Undecided:
 
 
 @dataclass(slots=True)
-class WaitingRoom:
-    """Claims by account, applicants, applications for loans, and what is due for several accounts."""
+class PendingItems:
+    """Pending activations by account, applicants, loan applications, and shared reminders."""
 
     offers: dict[Address, Offer] = field(default_factory=dict)
     applicants: Undecided = field(default_factory=Undecided)
     loans: Undecided = field(default_factory=Undecided)
-    shared: list[Shared] = field(default_factory=list)
+    shared: list[SharedReminder] = field(default_factory=list)
     shared_read_at: object = None
 
     def list_applications(self, view: View) -> list[int]:

@@ -22,7 +22,7 @@ from typing import Any, Final, TypeAlias, TypeVar
 import msgspec
 
 from node.client.describe.schema import list_newest
-from node.client.json_values import camel, from_hex, read_address
+from node.client.json_values import camel, from_hex, parse_network_address
 from node.common.rpc_errors import RpcFailure
 from node.gateway.access import Trust
 from node.gateway.dispatch import Method
@@ -101,7 +101,7 @@ _Owns: TypeAlias = Callable[[Call, Address, Any], bool]
 
 
 def _is_address(call: Call, own: Address, value: Any) -> bool:
-    return isinstance(value, str) and read_address(value, call.facts.hrp) == own
+    return isinstance(value, str) and parse_network_address(value, call.facts.hrp) == own
 
 
 def _is_member(call: Call, own: Address, value: Any) -> bool:
@@ -145,7 +145,7 @@ def _is_reader(call: Call, own: Address, value: Any) -> bool:
 def _signs_for(call: Call, own: Address, value: Any) -> bool:
     if not isinstance(value, str):
         return False
-    account = read_address(value, call.facts.hrp)
+    account = parse_network_address(value, call.facts.hrp)
     with call.view() as view:
         return account == own or is_signer_of(REGISTRY, view, account, own)
 

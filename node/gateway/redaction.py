@@ -14,7 +14,7 @@ from typing import NamedTuple
 
 from msgspec.structs import asdict
 
-from node.common.journal.model import Place, show_ref
+from node.common.journal.model import ExportContext, format_ref
 from node.common.journal.postings import Posting, asset_of, decode_posting
 from node.gateway.schemas import Form, ReceiptForm, event_form, find_job, receipt_form
 from node.gateway.service import Call
@@ -71,13 +71,13 @@ class Leg(NamedTuple):
         assert row is not None
         return row
 
-    def write(self, place: Place, *, with_balances: bool) -> LegForm:
+    def write(self, place: ExportContext, *, with_balances: bool) -> LegForm:
         """Write it."""
         row = self.row
         debit, credit = ("?" if one is None else place.account(one) for one in self.accounts)
         left = [str(one.balance) if one and with_balances else None for one in self]
         return LegForm(
-            debit, credit, asset_of(row.contra), str(row.amount), row.code, show_ref(row.ref), *left
+            debit, credit, asset_of(row.contra), str(row.amount), row.code, format_ref(row.ref), *left
         )
 
 
@@ -198,7 +198,7 @@ def find_own_part(call: Call, viewer: Address | None, receipt: Receipt) -> OwnRe
     known = signers.union({viewer}, *[named for _, named in moved if viewer in named])
     if all(named <= known for _, named in (*moved, *said)):
         return None
-    place = Place(call.facts.genesis.name, call.facts.hrp, 0, {}, receipt.height, 0)
+    place = ExportContext(call.facts.genesis.name, call.facts.hrp, 0, {}, receipt.height, 0)
     return OwnReceipt(
         **asdict(receipt_form(replace(receipt, events=(), results=()), call.facts))
         | {

@@ -25,15 +25,15 @@ T = TypeVar("T")
 
 
 @dataclass(frozen=True, slots=True)
-class Look:
-    """What was seen at a height, by the number and the symbol of each currency."""
+class IndicatorSnapshot:
+    """The indicators at a height, by the number and the symbol of each currency."""
 
     height: int
     utc_offset_seconds: int
     watches: dict[tuple[int, str], Watch]
 
 
-class Lookout:
+class ReportWorker:
     """Read the books for one caller after the other."""
 
     def __init__(self, store: Store, home: Path) -> None:
@@ -42,10 +42,10 @@ class Lookout:
         self._watchers: dict[int, Watcher] = {}
         self._year_ends: dict[tuple[int, int], tuple[Stated, Stated]] = {}
         self._reading: dict[tuple[int, int], Future[tuple[Figures, int]]] = {}
-        self._newest: Look | None = None
-        self._scraping: Future[Look] | None = None
+        self._newest: IndicatorSnapshot | None = None
+        self._scraping: Future[IndicatorSnapshot] | None = None
 
-    async def look(self, day: int | None = None) -> Look:
+    async def look(self, day: int | None = None) -> IndicatorSnapshot:
         """Return the indicators of a day; without one, of the newest block.
 
         Raises:
@@ -53,7 +53,7 @@ class Lookout:
         """
         return await asyncio.wrap_future(self._thread.submit(self._open, partial(self._look, day=day)))
 
-    async def glance(self) -> Look | None:
+    async def latest(self) -> IndicatorSnapshot | None:
         """Return the newest indicators that can be had without a long wait; the look goes on."""
         if self._scraping is None or self._scraping.done():
             self._scraping = self._thread.submit(self._open, self._look)
@@ -103,13 +103,13 @@ class Lookout:
             return None
         return budget
 
-    def _look(self, books: Books, day: int | None = None) -> Look:
+    def _look(self, books: Books, day: int | None = None) -> IndicatorSnapshot:
         if day is None and self._newest is not None and self._newest.height == books.state.height:
             return self._newest
         assets = [(ASSETS.parts(key)[0], row.symbol) for key, row in ASSETS.scan(books.view)]
         asked = books.last_day if day is None else day
         watches = {one: self._find_watcher(one[0]).look(books, asked) for one in assets}
-        look = Look(books.state.height, books.genesis.utc_offset_seconds, watches)
+        look = IndicatorSnapshot(books.state.height, books.genesis.utc_offset_seconds, watches)
         if day is None:
             self._newest = look
         return look

@@ -22,7 +22,7 @@ WORK_BYTES: Final = 8 * 1024
 T = TypeVar("T")
 
 
-class Visit:
+class ActiveRequest:
     """One request, WebSocket or stream; a `places.Holder`.
 
     Attributes:
@@ -83,8 +83,8 @@ class Work:
         visit: None outside a gateway, where it competes with nobody.
     """
 
-    def __init__(self, visit: Visit | None = None) -> None:
-        self.visit = visit or Visit("", Turns(), Places())
+    def __init__(self, visit: ActiveRequest | None = None) -> None:
+        self.visit = visit or ActiveRequest("", Turns(), Places())
         self.share = Share(self.visit.share)
         self.held_bytes = 0
         self._counted_bytes = 0

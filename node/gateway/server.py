@@ -51,9 +51,9 @@ from node.gateway.page_files import load_page
 from node.gateway.pages import PATHS, Pages, takes
 from node.gateway.quotas import Places
 from node.gateway.read_permissions import check_topic
-from node.gateway.request_resources import Visit, Work
+from node.gateway.request_resources import ActiveRequest, Work
 from node.gateway.service import Call, Service
-from node.gateway.sign_in import SCHEME, check_now, check_place, read_proof
+from node.gateway.sign_in import SCHEME, check_now, check_place, parse_proof
 from node.gateway.subscriptions import QUIET_SECONDS, Session, encode_text, follow
 from protocol.addresses import format_tx_id
 from protocol.contracts.auth import is_open
@@ -295,13 +295,15 @@ class Web:
 
         async def stream(send: Send) -> None:
             with Work(visit) as work:
-                telling = self._tell_events(topic, after, caller, work, send)
+                telling = self._stream_events(topic, after, caller, work, send)
                 if not await visit.stay(self.streams, STREAMS_MAX, line.gone, telling):
                     line.give_way()
 
         return _Served(stream)
 
-    async def _tell_events(self, topic: Topic, after: Cursor, caller: Caller, work: Work, send: Send) -> None:
+    async def _stream_events(
+        self, topic: Topic, after: Cursor, caller: Caller, work: Work, send: Send
+    ) -> None:
         async def tell(text: str) -> None:
             await send({"type": "http.response.body", "body": text.encode(), "more_body": True})
 
@@ -334,13 +336,13 @@ class Web:
         if isinstance(caller, Response):
             return caller
         if caller.trust is not Trust.TRUSTED:
-            self._tell_of_token("/metrics", METRICS_CLOSED.do)
+            self._log_token_refusal("/metrics", METRICS_CLOSED.do)
             return _denied(METRICS_CLOSED, _language_of(request))
         return await self._write_metrics(request)
 
     async def _write_metrics(self, request: Request) -> Response:
         try:
-            look = await self._service.lookout.glance()
+            look = await self._service.report_worker.latest()
         except OperationError:  # a damaged store: then the other numbers are needed most
             look = None
         text = self._numbers.write(await self._status(), look)
@@ -377,9 +379,9 @@ class Web:
     def _count_call(self, method: str, code: int) -> None:
         self._numbers.count_call(method, code)
         if code == NOT_YOURS.number and not self._policy.is_open:
-            self._tell_of_token(method, NOT_YOURS.en.fix)
+            self._log_token_refusal(method, NOT_YOURS.en.fix)
 
-    def _tell_of_token(self, asked: str, do: str) -> None:
+    def _log_token_refusal(self, asked: str, do: str) -> None:
         """Log once that a program was refused: nobody may read what such a program says itself."""
         if not self._has_told_of_token:
             self._has_told_of_token = True
@@ -387,7 +389,7 @@ class Web:
 
     async def _status(self) -> Status | None:
         try:
-            answer = await self._service.ask(AskStatus())
+            answer = await self._service.query(AskStatus())
         except (RpcFailure, Rejected):
             return None
         assert isinstance(answer, Status)
@@ -417,17 +419,17 @@ class Web:
         except RpcFailure as failure:
             return _refused(failure, _language_of(connection), 401)
 
-    def _open_visit(self, connection: HTTPConnection, caller: Caller) -> Visit:
+    def _open_visit(self, connection: HTTPConnection, caller: Caller) -> ActiveRequest:
         """Begin a visit in the name of an account, else of an address: anybody can make keys to sign in."""
         if caller.proof is not None:
             with self._service.store.view() as state:
                 if is_open(View(state), caller.proof.address):
-                    return Visit(caller.proof.address.hex(), self._turns, self.memory)
+                    return ActiveRequest(caller.proof.address.hex(), self._turns, self.memory)
         # Of a header that stands twice the last counts, which is the proxy's.
         headers, client = dict(connection.headers.items()), connection.client
         address = find_address(headers, "" if client is None else client.host)
         name = f"token at {address}" if caller.trust is Trust.TRUSTED else address
-        return Visit(name, self._turns, self.memory)
+        return ActiveRequest(name, self._turns, self.memory)
 
     def _sign_in(self, text: str, connection: HTTPConnection) -> Caller:
         """Return the member whose proof this is.
@@ -435,7 +437,7 @@ class Web:
         Raises:
             RpcFailure: signin.*: it does not hold here and now.
         """
-        proof = read_proof(text)
+        proof = parse_proof(text)
         check_place(proof, self._service.facts.genesis_hash, name_of(connection.headers["host"]))
         with self._service.store.view() as state:
             check_now(proof, View(state), int(time.time()))

@@ -17,7 +17,7 @@ from typing import Final
 from node.backoffice.audit.access_log import ReadLog
 from node.backoffice.audit.populations import Holding
 from node.backoffice.audit.sampling import Population
-from node.client.json_values import read_address, to_hex
+from node.client.json_values import parse_network_address, to_hex
 from node.common.i18n.message import Bilingual
 from node.common.i18n.translation import as_message
 from node.common.ipc.messages import Admin, Answer, Request, Verdict
@@ -26,11 +26,11 @@ from node.gateway.access import Caller
 from node.gateway.daemon_client import DaemonClient, DaemonUnreachable
 from node.gateway.notice_relay import Relay
 from node.gateway.page_files import Site
-from node.gateway.pending_items import WaitingRoom
-from node.gateway.report_worker import Lookout
+from node.gateway.pending_items import PendingItems
+from node.gateway.report_worker import ReportWorker
 from node.gateway.request_resources import Work
 from node.store.store import Store
-from node.store.verified_reads import RowDamaged, SoundReader
+from node.store.verified_reads import RowDamaged, VerifiedReader
 from protocol.addresses import choose_hrp, format_address
 from protocol.chain.genesis import Genesis
 from protocol.contracts.members.records import find_by_account
@@ -78,7 +78,7 @@ def facts_of(genesis: Genesis, registry: Registry) -> ChainFacts:
     return ChainFacts(genesis, genesis.compute_hash(), choose_hrp(genesis.is_dev), registry)
 
 
-class News:
+class BlockNotifier:
     """Wake whoever waits for a block."""
 
     def __init__(self) -> None:
@@ -102,7 +102,7 @@ class Service:
         store: Store,
         facts: ChainFacts,
         daemon: DaemonClient,
-        news: News,
+        block_notifier: BlockNotifier,
         site: Site,
         lists: Path | None = None,
         *,
@@ -113,13 +113,13 @@ class Service:
         self.store = store
         self.facts = facts
         self.daemon = daemon
-        self.news = news
+        self.block_notifier = block_notifier
         self.site = site
         self.home = home
         self.read_log = ReadLog(home)
         self.populations: dict[tuple[Population, int, int], list[Holding]] = {}
-        self.waiting = WaitingRoom()
-        self.lookout = Lookout(store, home)
+        self.waiting = PendingItems()
+        self.report_worker = ReportWorker(store, home)
         self.relay = Relay()
         self._submitted: OrderedDict[TxId, bytes] = OrderedDict()
         self._submitted_bytes = 0
@@ -137,7 +137,7 @@ class Service:
         """Fix the height at which a body is answered, and who asked."""
         return Call(self, self.store.head().height, language, caller, work or Work())
 
-    async def ask(self, request: Request) -> Answer:
+    async def query(self, request: Request) -> Answer:
         """Ask the daemon.
 
         Raises:
@@ -145,7 +145,7 @@ class Service:
             Rejected: the daemon refused.
         """
         try:
-            return await self.daemon.ask(request)
+            return await self.daemon.query(request)
         except DaemonUnreachable as failure:
             raise _failure_of_silence(failure) from None
 
@@ -171,7 +171,7 @@ class Service:
     async def _pass_doubt(self, height: int) -> None:
         # A daemon that is down finds it itself: it reads everything again, slowly.
         with suppress(DaemonUnreachable, Rejected):
-            await self.daemon.ask(Admin("check", (str(height),)))
+            await self.daemon.query(Admin("check", (str(height),)))
 
     def remember(self, tx_id: TxId, raw: bytes) -> None:
         """Remember a submitted transaction until newer ones push it out."""
@@ -208,7 +208,7 @@ class Service:
                         if not future.done():
                             future.set_result(None)
         self._receipts_height = height
-        self.news.announce(height)
+        self.block_notifier.announce(height)
 
 
 async def check_verdict(tx_id: TxId, coming: asyncio.Future[Verdict], work: Work) -> None:
@@ -297,7 +297,7 @@ class Call:
         return self.store.oldest_state() if at == "earliest" else self.height_of(at)
 
     @contextmanager
-    def sound(self) -> Iterator[SoundReader]:
+    def sound(self) -> Iterator[VerifiedReader]:
         """Open the chain for reads that are held against hashes; nothing may be awaited meanwhile.
 
         Raises:
@@ -343,7 +343,7 @@ class Call:
             RpcFailure: members.unknown_member.
             Rejected: it is no address of this chain.
         """
-        member = find_by_account(view, read_address(address, self.facts.hrp))
+        member = find_by_account(view, parse_network_address(address, self.facts.hrp))
         if member is None:
             raise RpcFailure("members.unknown_member", rule="members.account", limit="-", actual=address)
         return member

@@ -53,7 +53,7 @@ class Proof:
 
 
 @lru_cache(_PROOFS_KEPT)
-def read_proof(text: str) -> Proof:
+def parse_proof(text: str) -> Proof:
     """Read a proof and check its signature.
 
     Raises:

@@ -23,7 +23,7 @@ from node.gateway.dispatch import Dispatcher, Limits, Method
 from node.gateway.events import SUBSCRIPTIONS_MAX, Cursor, Reading, Topic, parse_cursor, parse_topic
 from node.gateway.methods.subscribe import SOCKET_METHODS, SignInParams, SubscribeParams, UnsubscribeParams
 from node.gateway.read_permissions import check_topic, guard
-from node.gateway.request_resources import Visit, Work
+from node.gateway.request_resources import ActiveRequest, Work
 from node.gateway.service import Call, Service
 
 CALLS_RUNNING_MAX: Final = 64
@@ -55,7 +55,7 @@ async def follow(
         async with queue or nullcontext():
             await work.turn()
             # Take the bell before looking: a block that comes in between rings it.
-            bell = service.news.bell()
+            bell = service.block_notifier.bell()
             call = service.open_call(caller(), work=work)
             try:
                 viewer = check_topic(call, topic)
@@ -94,7 +94,7 @@ class Session:
         on_event: Callable[[], None],
         caller: Caller,
         sign_in: Callable[[str], Caller],
-        visit: Visit | None = None,
+        visit: ActiveRequest | None = None,
         on_bug: Callable[[str, BaseException], None] = lambda name, bug: None,
     ) -> None:
         self._visit = visit

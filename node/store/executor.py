@@ -107,7 +107,7 @@ class Queries:
     state: StateReader
     time: Seconds
 
-    def ask(self, question: Question[R]) -> R:
+    def query(self, question: Question[R]) -> R:
         """Return the answer as its declared type."""
         contract = LATEST.by_id[question.contract].name
         answer = answer_query(self.state, self.time, contract, question.name, question.arguments, None)

@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from typing import Final
 
 from node.common.journal.job_proof import HISTORY_KEY, NO_RUNS, read_stored_history
-from node.store import blocks, derived, history, jobs
+from node.store import blocks, derived_data, history, jobs
 from node.store.environment import Txn
 from node.store.journal import find_journal_faults
 from node.store.snapshot_anchor import load_anchor
@@ -193,7 +193,7 @@ class _Walk:
             self._find(self._view.height, "state: another root than the head's")
             fault = None
         else:
-            fault = derived.find_undo_fault(self._txn, self._view, tree)
+            fault = derived_data.find_undo_fault(self._txn, self._view, tree)
         for what in check(self._view) if check is not None else ():
             self._find(self._view.height, f"state: {what}")
         if fault is not None:
@@ -240,7 +240,7 @@ class _Walk:
 
     def check_derived(self) -> None:
         """Check what no header covers; the index of transactions against the blocks, in any order."""
-        for look in (derived.find_table_faults, derived.find_row_faults):
+        for look in (derived_data.find_table_faults, derived_data.find_row_faults):
             for what in look(self._txn):
                 self._find(self._view.height, what)
         found = sum([_weigh(entry) for entries in history.walk_tx_runs(self._txn) for entry in entries])

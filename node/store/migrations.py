@@ -17,7 +17,7 @@ from node.common.i18n.message import Bilingual
 from node.common.log import get_logger
 from node.store.blocks import load_head
 from node.store.environment import DATA_FILE, DISK_FREE_BYTES_MIN, Environment, free_disk_bytes, locked
-from node.store.previous_database import Former, finish_replacing, replace_store
+from node.store.previous_database import PreviousDatabase, finish_replacing, replace_store
 from node.store.tables import Schema
 
 COPIED_BYTES: Final = 64 << 20
@@ -76,7 +76,7 @@ def _convert(path: Path, steps: Sequence[Step]) -> None:
         height = load_head(txn).height
     env.close()
     sync(draft / DATA_FILE)
-    replace_store(path, draft, Former(height))
+    replace_store(path, draft, PreviousDatabase(height))
     log.warning("store.converted", height=height, seconds=round(time.monotonic() - began, 1))
 
 

@@ -20,8 +20,8 @@ from node.common.files import sync, write_whole
 _RECORD: Final = "passed.json"
 
 
-class Former(msgspec.Struct, frozen=True):
-    """What is known of the database before.
+class PreviousDatabase(msgspec.Struct, frozen=True):
+    """What is known of the previous database.
 
     Args:
         height: the new one has to pass it.
@@ -37,12 +37,12 @@ def former_path(store_path: Path) -> Path:
     return store_path.with_name(store_path.name + ".before")
 
 
-def load_former(store_path: Path) -> Former | None:
+def load_former(store_path: Path) -> PreviousDatabase | None:
     """Read what is known of the database before; None when there is none."""
     return _read_note(former_path(store_path))
 
 
-def set_aside(store_path: Path, former: Former) -> None:
+def set_aside(store_path: Path, former: PreviousDatabase) -> None:
     """Move the database away, so that the node begins anew; there may be none."""
     place = former_path(store_path)
     if store_path.exists() and not place.exists():
@@ -57,7 +57,7 @@ def set_aside(store_path: Path, former: Former) -> None:
     sync(store_path.parent)
 
 
-def replace_store(store_path: Path, draft: Path, former: Former) -> None:
+def replace_store(store_path: Path, draft: Path, former: PreviousDatabase) -> None:
     """Put a database that was made beside it in the place of this one, which is set aside."""
     finish_replacing(store_path)
     _note(draft, former)
@@ -71,7 +71,7 @@ def finish_replacing(store_path: Path) -> None:
     """Go on where a stop interrupted the replacement of a database."""
     following = _next_path(store_path)
     if following.exists():
-        set_aside(store_path, _read_note(following) or Former(0))
+        set_aside(store_path, _read_note(following) or PreviousDatabase(0))
         following.rename(store_path)
         sync(store_path.parent)
 
@@ -89,13 +89,13 @@ def _next_path(store_path: Path) -> Path:
     return store_path.with_name(store_path.name + ".next")
 
 
-def _note(place: Path, former: Former) -> None:
+def _note(place: Path, former: PreviousDatabase) -> None:
     write_whole(place / _RECORD, msgspec.json.encode(former))
 
 
-def _read_note(place: Path) -> Former | None:
+def _read_note(place: Path) -> PreviousDatabase | None:
     try:
-        return msgspec.json.decode((place / _RECORD).read_bytes(), type=Former)
+        return msgspec.json.decode((place / _RECORD).read_bytes(), type=PreviousDatabase)
     except (FileNotFoundError, msgspec.MsgspecError, UnicodeDecodeError):
         return None
 

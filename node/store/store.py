@@ -23,7 +23,7 @@ from node.store.past_state import PastState
 from node.store.records import BlockCommit, Head, JournalRow, TxPlace
 from node.store.state import StateView
 from node.store.tables import BLOCKS, CERTIFICATES, HEADERS, META, SCHEMA, STATE, UNDO
-from node.store.verified_reads import KnownRows, SoundReader
+from node.store.verified_reads import KnownRows, VerifiedReader
 from protocol.chain.block import Header
 from protocol.chain.certificate import Certificate
 from protocol.chain.evidence import Evidence
@@ -283,7 +283,7 @@ class Store:
             return blocks.load_epoch_at(txn, height)
 
     @contextmanager
-    def sound(self) -> Iterator[SoundReader]:
+    def sound(self) -> Iterator[VerifiedReader]:
         """Open the chain at one moment for reads that are verified against hashes.
 
         Raises:
@@ -291,7 +291,7 @@ class Store:
         """
         # The peek opens first, so the reader has every block that an index of the peek names.
         with self._environment.peek() as peek, self._environment.read() as txn:
-            yield SoundReader(txn, peek, self._known)
+            yield VerifiedReader(txn, peek, self._known)
 
     # --- history
 

@@ -115,7 +115,7 @@ class KnownRows:
             self._digests.popitem(last=False)
 
 
-class SoundReader:
+class VerifiedReader:
     """Read at one moment; each method raises `RowDamaged` for what is not as it was committed."""
 
     __slots__ = ("_head", "_known", "_peek", "_txn")

@@ -25,7 +25,7 @@ _SIGNS: Final = "23456789ABCDEFGHJKLMNPQRSTUVWXYZ"
 _CODE_SIGNS: Final = 20
 
 
-def draw_code() -> str:
+def generate_code() -> str:
     """Draw the 100 bits of a code."""
     return "".join([secrets.choice(_SIGNS) for _ in range(_CODE_SIGNS)])
 
@@ -37,7 +37,7 @@ def format_code(chain: str, code: str) -> str:
     return "-".join([signs[at : at + 4] for at in range(0, len(signs), 4)])
 
 
-def read_code(chain: str, typed: str) -> str | None:
+def parse_code(chain: str, typed: str) -> str | None:
     """Read a code as people type it; None after a typing error."""
     signs = "".join(filter(str.isalnum, unicodedata.normalize("NFKC", typed).upper()))
     code = signs[:_CODE_SIGNS]

@@ -86,7 +86,7 @@ def complete_page(named: str, scheme: str = "https") -> str:
 
 def render_letters(letters: Sequence[PrintedLetter], language: str) -> str:
     """Write letters of one co-op as one document, a sheet each. Cost: about 10 ms a letter."""
-    weave = draw_weave(letters[0].genesis_hash)
+    weave = render_weave(letters[0].genesis_hash)
     # Drawn once, and referred to by the other sheets.
     first = weave.replace("<svg", '<svg id="weave"')
     again = '<svg viewBox="0 0 192 16"><use href="#weave"/></svg>'
@@ -139,7 +139,7 @@ def _render_sheet(letter: PrintedLetter, weave: str, language: str) -> str:
     )
 
 
-def draw_weave(genesis_hash: bytes) -> str:
+def render_weave(genesis_hash: bytes) -> str:
     """Draw the band of cloth of a co-op: the twin of `node/gateway/web/weave.js`."""
     shapes, half = [], genesis_hash[:12]
     for at, byte in enumerate(half + half[::-1]):

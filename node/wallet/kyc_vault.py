@@ -51,8 +51,8 @@ _FILE_BYTES_MAX: Final = PAPERS_BYTES_MAX + 4_096
 
 
 @dataclass(frozen=True, slots=True)
-class Papers:
-    """What a registrar has seen of a member.
+class KycRecord:
+    """The ID documents of a member that a registrar has seen.
 
     Args:
         name: of the file that was brought.
@@ -167,7 +167,7 @@ class Vault:
 
     # --- records
 
-    def keep(self, papers: Papers) -> Hash32:
+    def keep(self, papers: KycRecord) -> Hash32:
         """Seal papers under a fresh key; returns their commitment, by which they are found.
 
         Raises:
@@ -190,7 +190,7 @@ class Vault:
             self._write(path, data)
         return papers.compute_commitment()
 
-    def keep_all(self, records: Iterable[Papers]) -> None:
+    def save_all(self, records: Iterable[KycRecord]) -> None:
         """Seal many short records, and wait for the disk once. Repeat it after an interruption.
 
         Raises:
@@ -206,7 +206,7 @@ class Vault:
                     write_unsynced(path, data)
             os.sync()
 
-    def _seal_record(self, papers: Papers) -> tuple[tuple[Path, bytes], ...]:
+    def _seal_record(self, papers: KycRecord) -> tuple[tuple[Path, bytes], ...]:
         found, key = papers.compute_commitment(), secrets.token_bytes(KEY_BYTES)
         head = codec.encode((papers.member, papers.name, papers.salt))
         record = len(head).to_bytes(_LENGTH_BYTES, "big") + head + papers.content
@@ -215,7 +215,7 @@ class Vault:
             (self._path(found, "key"), _seal(self._key, key, found)),
         )
 
-    def open(self, commitment: bytes) -> Papers:
+    def open(self, commitment: bytes) -> KycRecord:
         """Open a record.
 
         Raises:
@@ -227,7 +227,7 @@ class Vault:
         try:
             fields = Reader(codec.decode(record[_LENGTH_BYTES:end], end), "papers", 3)
             member, name = fields.integer(0, UINT32_MAX), fields.text(NAME_BYTES_MAX)
-            papers = Papers(member, name, fields.data_up_to(SALT_BYTES), record[end:])
+            papers = KycRecord(member, name, fields.data_up_to(SALT_BYTES), record[end:])
         except Rejected:
             raise _damaged(Bilingual("its fields cannot be read", "无法读取其字段")) from None
         if papers.compute_commitment() != commitment:

@@ -15,7 +15,7 @@ from cryptography.hazmat.primitives.ciphers.aead import AESGCM
 
 from node.common.errors import OperationError
 from node.common.i18n.message import Bilingual
-from node.wallet.kyc_vault import SALT_BYTES, Papers
+from node.wallet.kyc_vault import SALT_BYTES, KycRecord
 from protocol import crypto
 from protocol.crypto import PUBLIC_KEY_BYTES, Domain, SecretKey
 from protocol.errors import Rejected
@@ -35,10 +35,10 @@ class Entry(NamedTuple):
     name: str
     papers: str
 
-    def make_record(self, member: int = 0, salt: bytes = b"") -> Papers:
+    def make_record(self, member: int = 0, salt: bytes = b"") -> KycRecord:
         """Salt it for the vault; an applicant has no number yet, and gets a fresh salt."""
         content = "\n".join(map(_plain, self)).encode()
-        return Papers(member, ENTRY_FILE, salt or secrets.token_bytes(SALT_BYTES), content)
+        return KycRecord(member, ENTRY_FILE, salt or secrets.token_bytes(SALT_BYTES), content)
 
 
 def read_entry(content: bytes) -> Entry:
@@ -47,7 +47,7 @@ def read_entry(content: bytes) -> Entry:
     return Entry(_plain(name), _plain(papers))
 
 
-def seal_copy(registrar: Address, records: Iterable[Papers], view_key: PublicKey) -> bytes:
+def seal_copy(registrar: Address, records: Iterable[KycRecord], view_key: PublicKey) -> bytes:
     """Seal entries for the holder of a view key."""
     ephemeral = SecretKey(secrets.token_bytes(32))
     head = registrar + ephemeral.public_key

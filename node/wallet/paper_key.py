@@ -11,7 +11,7 @@ from typing import Final
 from cryptography.exceptions import InvalidTag
 from cryptography.hazmat.primitives.ciphers.aead import AESGCM
 
-from node.wallet.activation import draw_code, format_code, read_code
+from node.wallet.activation import format_code, generate_code, parse_code
 from protocol import crypto
 
 NONCE_BYTES: Final = 12
@@ -19,14 +19,14 @@ _PURPOSE: Final = "paper key"
 """Stands for the name of a chain in the check signs; no chain has such a name."""
 
 
-def draw_paper_key() -> str:
+def generate_paper_key() -> str:
     """Draw a key, as it is written down."""
-    return format_code(_PURPOSE, draw_code())
+    return format_code(_PURPOSE, generate_code())
 
 
-def read_paper_key(typed: str) -> str | None:
+def parse_paper_key(typed: str) -> str | None:
     """Return a typed key as it was written down; None after a typing error."""
-    code = read_code(_PURPOSE, typed)
+    code = parse_code(_PURPOSE, typed)
     return None if code is None else format_code(_PURPOSE, code)
 
 

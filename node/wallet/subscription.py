@@ -56,8 +56,8 @@ class Contact(msgspec.Struct, frozen=True):
         )
 
 
-class Wish(msgspec.Struct):
-    """What the box of a request says; `on` has a contact for each account."""
+class SubscriptionRequest(msgspec.Struct):
+    """The encrypted content of a request; `on` has a contact for each account."""
 
     verb: Literal["on", "off", "show"]
     reply_key: bytes
@@ -126,14 +126,14 @@ def decode_request(raw: bytes) -> Request:
     return request
 
 
-def draw_key() -> SecretKey:
+def generate_key() -> SecretKey:
     """Draw a key that opens boxes."""
     return SecretKey(secrets.token_bytes(32))
 
 
 def seal_box(content: object, reader: PublicKey, *bound: str) -> bytes:
     """Seal something for the holder of a key, who must name the same accounts to open it."""
-    ephemeral = draw_key()
+    ephemeral = generate_key()
     sealed = _cipher(ephemeral, reader).encrypt(
         _NONCE, msgspec.json.encode(content), " ".join(bound).encode()
     )

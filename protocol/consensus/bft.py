@@ -64,17 +64,17 @@ from protocol.consensus.epoch_rules import EpochRules
 from protocol.consensus.equivocation import Witness
 from protocol.consensus.inputs import Verdict
 from protocol.consensus.messages import (
-    Beat,
     BftStatus,
     Decided,
     Grant,
-    HandOver,
+    Heartbeat,
     Message,
     Phase,
     PolkaShown,
     Proposal,
     Signed,
     Status,
+    TimeoutNow,
     VoteBundle,
     VoteRequest,
     signer_of,
@@ -227,7 +227,7 @@ class Bft:
                 self._on_bundle(message)
             case Decided():
                 self._on_decided(sender, message)
-            case VoteRequest() | Grant() | Beat() | Status() | HandOver():
+            case VoteRequest() | Grant() | Heartbeat() | Status() | TimeoutNow():
                 pass
             case _:
                 assert_never(message)
@@ -475,7 +475,7 @@ class Bft:
         verdict = self._judge(proposal.block) if is_allowed else Verdict.INVALID
         if verdict is None:
             return False
-        if verdict is Verdict.VALID or (verdict is Verdict.UNWELCOME and proposal.valid_view is not None):
+        if verdict is Verdict.VALID or (verdict is Verdict.NOT_YET and proposal.valid_view is not None):
             self._say_prevote(proposal.block.id, proposal.valid_view)
         else:
             self._say_prevote(None, None)

@@ -189,7 +189,7 @@ class Consensus:
 
     # --- epochs
 
-    def _begin(self, restored: SafetyRecord | None, *, is_crossing: bool = False) -> list[Effect]:
+    def _begin(self, restored: SafetyRecord | None, *, is_new_epoch: bool = False) -> list[Effect]:
         """Open the engine of the epoch at the undecided height, or only follow.
 
         *Rules*: a safety record of an earlier epoch promises nothing here (M4); one that is ahead of the
@@ -222,7 +222,7 @@ class Consensus:
                 raft = self._engine = Raft(
                     self._genesis_hash, self._record, own, self.height, self._block_id, self._timeouts
                 )
-                return raft.start(restored, is_crossing=is_crossing)
+                return raft.start(restored, is_new_epoch=is_new_epoch)
             case EngineKind.BFT:
                 assert restored is None or isinstance(restored, BftSafety), "not a record of this epoch"
                 bft = self._engine = Bft(
@@ -246,7 +246,7 @@ class Consensus:
             self._buffers.clear()
             if event.own is not None:
                 self._own_key, self._is_held = event.own.public_key, event.own.is_held
-            return self._begin(self._restored, is_crossing=True)
+            return self._begin(self._restored, is_new_epoch=True)
         if self._engine is None:
             return self._begin(self._restored) if self._restored is not None else []
         effects = self._engine.advance(self.height, self._block_id)

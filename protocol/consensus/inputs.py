@@ -74,7 +74,7 @@ class Verdict(IntEnum):
 
     VALID = 1
     """It follows every rule, and its roots are those of its execution."""
-    UNWELCOME = 2
+    NOT_YET = 2
     """It is valid, but this node does not want it while it is fresh: its time is ahead of our clock, or it
     leaves out what has waited too long. Others may see that differently, so once a quorum may stand behind
     it, it counts as valid: a matter of taste never stops a height."""

@@ -5,8 +5,8 @@ one byte string, so that its decoder (which knows transactions and may use a cac
 
 Signed kinds: `Proposal`, `Vote`, `VoteRequest`, `Grant`: whatever can move safety, so that every fork
 convicts somebody. What is signed is (genesis hash | canonical array) under a domain of its own, and the array
-holds epoch, height and view, so a signature means one thing only (M5). `Beat`, `Status`, `HandOver` can only
-waste time; they are believed because the link is authenticated. `Decided` carries a certificate.
+holds epoch, height and view, so a signature means one thing only (M5). `Heartbeat`, `Status`, `TimeoutNow`
+can only waste time; they are believed because the link is authenticated. `Decided` carries a certificate.
 
 BFT has kinds of its own from 16 on. None of them is signed: `PolkaShown` and `VoteBundle` hold what others
 signed, so what was lost can come from anybody; `BftStatus` asks for it.
@@ -140,8 +140,8 @@ class Grant:
 
 
 @dataclass(frozen=True, slots=True)
-class Beat:
-    """The leader lives, and where it is.
+class Heartbeat:
+    """The leader is alive, and where it is.
 
     Args:
         counter: of this leader's beats; answers repeat it.
@@ -179,8 +179,8 @@ class Decided:
 
 
 @dataclass(frozen=True, slots=True)
-class HandOver:
-    """The leader of a term asks a follower to campaign at once (Raft thesis 3.10, TimeoutNow)."""
+class TimeoutNow:
+    """The leader of a term asks a follower to campaign at once (Raft thesis 3.10)."""
 
     epoch: EpochNumber
     height: Height
@@ -239,10 +239,10 @@ Message: TypeAlias = (
     | Vote
     | VoteRequest
     | Grant
-    | Beat
+    | Heartbeat
     | Status
     | Decided
-    | HandOver
+    | TimeoutNow
     | PolkaShown
     | BftStatus
     | VoteBundle
@@ -288,7 +288,7 @@ def view_of(message: Message) -> View:
             return message.polka.view
         case VoteRequest() | Grant():
             return message.claim.term
-        case Beat() | Status() | HandOver():
+        case Heartbeat() | Status() | TimeoutNow():
             return message.term
         case Decided() | VoteBundle():
             return View(0)
@@ -401,7 +401,7 @@ def list_signature_checks(
             if message.proposal is not None:
                 parts.append(message.proposal)
             return [check for part in parts for check in list_signature_checks(part, record, genesis_hash)]
-        case Beat() | Status() | HandOver() | BftStatus():
+        case Heartbeat() | Status() | TimeoutNow() | BftStatus():
             return []
         case _:
             assert_never(message)
@@ -463,7 +463,7 @@ def _fields_of(message: Message) -> tuple[Value, ...]:
             return int(MessageKind.VOTE_REQUEST), message.claim.to_value(), message.signature
         case Grant():
             return int(MessageKind.GRANT), message.claim.to_value(), message.voter, message.signature
-        case Beat():
+        case Heartbeat():
             return (
                 int(MessageKind.BEAT),
                 message.epoch,
@@ -483,7 +483,7 @@ def _fields_of(message: Message) -> tuple[Value, ...]:
             )
         case Decided():
             return int(MessageKind.DECIDED), message.block.encode(), message.certificate.to_value()
-        case HandOver():
+        case TimeoutNow():
             return int(MessageKind.HAND_OVER), message.epoch, message.height, message.term
         case PolkaShown():
             block = None if message.block is None else message.block.encode()
@@ -549,7 +549,7 @@ def _read_message(kind: MessageKind, fields: Reader, decode_block: Callable[[byt
         case MessageKind.GRANT:
             return Grant(read_claim(fields.any()), _read_index(fields), Signature(fields.data(64)))
         case MessageKind.BEAT:
-            return Beat(*_read_place(fields), fields.uint(BEAT_COUNTER_BITS), fields.flag())
+            return Heartbeat(*_read_place(fields), fields.uint(BEAT_COUNTER_BITS), fields.flag())
         case MessageKind.STATUS:
             place = _read_place(fields)
             counter = fields.uint(BEAT_COUNTER_BITS)
@@ -558,7 +558,7 @@ def _read_message(kind: MessageKind, fields: Reader, decode_block: Callable[[byt
             block = decode_block(fields.data_up_to(BLOCK_BYTES_MAX))
             return Decided(block, read_certificate(fields.any()))
         case MessageKind.HAND_OVER:
-            return HandOver(*_read_place(fields))
+            return TimeoutNow(*_read_place(fields))
         case MessageKind.POLKA_SHOWN:
             polka = read_polka(fields.any())
             body = fields.any()

@@ -223,7 +223,7 @@ class RaftHeight:
         proposal = self.checking
         if proposal is None or proposal.block.id != block_id:
             return None
-        self.is_unwelcome = verdict is Verdict.UNWELCOME
+        self.is_unwelcome = verdict is Verdict.NOT_YET
         return proposal
 
     def put_away(self) -> None:

@@ -18,7 +18,7 @@ from pathlib import Path
 from tests.bench.measure import read_cpu_seconds
 from tests.cluster.real_cluster import wait_until
 from tests.cluster.several_founders import founded_by_several
-from tests.node.backoffice.importer.invented_books import invent_books, write_files
+from tests.node.backoffice.importer.generated_records import invent_books, write_files
 
 
 @contextmanager

@@ -16,7 +16,7 @@ from node.wallet.subscription import Contact
 from protocol.addresses import HRP_TEST, format_address
 from protocol.types import Address
 from tests.node.backoffice.notifier.conftest import DAY, Post, open_post
-from tests.node.cli.member.typing_member import open_village
+from tests.node.cli.member.member_shell import open_village
 
 
 def measure(post: Post, addresses: int) -> None:

@@ -14,11 +14,11 @@ from node.backoffice.importer.activation_letters import (
     list_letters,
     write_letters,
 )
-from node.backoffice.importer.parsing.result import Reading
-from node.backoffice.importer.reconcile.comparing import Remarks, compare_day
-from node.wallet.paper_key import draw_paper_key
-from tests.node.backoffice.importer.invented_books import CUT_OVER, GIVEN, invent_books
-from tests.node.backoffice.importer.moved_in import local_chain
+from node.backoffice.importer.parsing.result import ParseResult
+from node.backoffice.importer.reconcile.comparison import Remarks, compare_day
+from node.wallet.paper_key import generate_paper_key
+from tests.node.backoffice.importer.generated_records import CUT_OVER, GIVEN, invent_books
+from tests.node.backoffice.importer.imported_coop import local_chain
 
 
 def measure(folder: Path, count: int) -> None:
@@ -27,7 +27,7 @@ def measure(folder: Path, count: int) -> None:
         chain.move_in(folder / "books", books)
         chain.pass_days(1)
         given = replace(GIVEN, cut_over=CUT_OVER + timedelta(1))
-        reading = Reading(given, members=books.members, loans=books.loans, accounts=books.accounts)
+        reading = ParseResult(given, members=books.members, loans=books.loans, accounts=books.accounts)
         began = time.process_time()
         report = compare_day(chain.store, chain.folder, chain.book, reading, Remarks(), folder)
         print(f"{count:,} members: compare {time.process_time() - began:.2f} s, {len(report.lines):,} lines")
@@ -36,7 +36,7 @@ def measure(folder: Path, count: int) -> None:
         sender = Sender(chain.genesis, "Lakeside", "https://pay.example/", "Salma")
         letters = list_letters(chain.book, codes, sender, by_village=True)
         listed = time.process_time()
-        (file,) = write_letters(letters[:LETTERS_A_FILE_MAX], folder / "print", draw_paper_key(), "en")
+        (file,) = write_letters(letters[:LETTERS_A_FILE_MAX], folder / "print", generate_paper_key(), "en")
         print(
             f"  letters: all listed in {listed - began:.2f} s; "
             f"one file in {time.process_time() - listed:.2f} s, {file.stat().st_size:,} bytes"

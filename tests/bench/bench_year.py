@@ -39,7 +39,7 @@ from protocol.vm.view import MemoryState, View
 from tests.bench.measure import read_cpu_seconds
 from tests.cluster.real_cluster import wait_until
 from tests.cluster.year_cluster import NODES, hand_over
-from tests.node.backoffice.surplus.lived_samples import read_terms, write_address
+from tests.node.backoffice.surplus.sample_histories import read_terms, write_address
 from tests.node.backoffice.surplus.year_chain import (
     ASSET,
     SHOP,

@@ -13,7 +13,7 @@ from xml.sax.saxutils import escape
 
 from node.backoffice.importer.parsing.dates import add_months
 from node.backoffice.importer.parsing.sheets import name_cell
-from node.backoffice.importer.source_data import Given
+from node.backoffice.importer.source_data import ImportOptions
 
 SHARE_PRICE = 500
 SYLLABLES = ["ba", "ra", "ka", "mi", "lo", "tu", "ne", "zu", "wa", "di", "sho", "ke", "ru", "pe", "ya", "go"]
@@ -23,7 +23,7 @@ LINKS = "http://schemas.openxmlformats.org/officeDocument/2006/relationships"
 
 def make_given(cut_over):
     products = {"savings_products": ("Regular Savings", "Holiday Savings"), "loan_products": ("Normal Loan",)}
-    return Given(cut_over, "KES", 2, SHARE_PRICE * 100, **products)
+    return ImportOptions(cut_over, "KES", 2, SHARE_PRICE * 100, **products)
 
 
 def make_tables(members, loans, cut_over):

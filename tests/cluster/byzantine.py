@@ -25,7 +25,7 @@ from node.common.config import load
 from node.common.log import set_up
 from node.daemon import app
 from node.daemon.consensus.driver import Driver
-from node.daemon.net.partitions import CuttableTransport
+from node.daemon.net.partitions import PartitionableTransport
 from node.daemon.net.transport import Channel, PeerId
 from node.daemon.net.wire import FrameKind, frame
 from node.daemon.sync import snapshot_sync
@@ -138,7 +138,7 @@ class _Forger(_Liar):
         return frame(FrameKind.EVIDENCE, evidence.encode())
 
 
-class _Mute(CuttableTransport):
+class _Mute(PartitionableTransport):
     """Everything comes in, nothing goes out."""
 
     def send(self, peer: PeerId, channel: Channel, data: bytes) -> bool:
@@ -209,7 +209,7 @@ def main(mode: str, home: str) -> None:
     config = load(Path(home), environ={})
     set_up(config.log_level, config.log_format)
     if mode == "silent":
-        vars(app)["CuttableTransport"] = _Mute
+        vars(app)["PartitionableTransport"] = _Mute
     elif mode == "junk":
         vars(app)["Daemon"] = _Flooder
     elif mode == "snapshot":

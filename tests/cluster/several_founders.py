@@ -8,11 +8,11 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from unittest.mock import patch
 
-from node.backoffice.founding.plan_writer import write_founding
+from node.backoffice.founding.plan_writer import format_founding
 from node.common.config import CONFIG_FILE, NODE_KEY, Peer, load, render
 from node.wallet.keyring import Keyring
 from tests.cluster.real_cluster import coop, coopd, own_port, wait_until
-from tests.node.backoffice.importer.moved_in import (
+from tests.node.backoffice.importer.imported_coop import (
     MORNING_AFTER,
     SAVINGS_RATE,
     FoundedNode,
@@ -97,7 +97,7 @@ def _found(root: Path, nodes: list[FoundedNode], members: int) -> None:
         },
         "savings": [{"like": "book", "name": name, "rate": SAVINGS_RATE} for name in given.savings_products],
     }
-    (folder / "founding.toml").write_text(write_founding(said))
+    (folder / "founding.toml").write_text(format_founding(said))
     for node in nodes:
         node.coopd("found", "card", "--host", "127.0.0.1", *cards)
     for name in (*BOARD, REGISTRAR, CASHIER):

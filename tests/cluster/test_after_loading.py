@@ -8,7 +8,7 @@ import openpyxl
 import pytest
 
 from tests.cluster.typist import Typist
-from tests.node.backoffice.importer.moved_in import moved_node
+from tests.node.backoffice.importer.imported_coop import moved_node
 from tests.node.backoffice.importer.test_activation_letters import open_file
 
 pytestmark = [pytest.mark.cluster, pytest.mark.slow]

@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from node.client.profile import MemberHome
+from node.client.profile import Profile
 from node.client.rpc import RpcClient
 from node.common.config import CONSENSUS_KEY, load
 from node.devtools.localnet import faults
@@ -96,7 +96,7 @@ def a_member_accuses(net: LocalNet) -> None:
     """Let a member show two certified contradictions, as a fork would leave them, to a node."""
     secret = Keyring(load(Path(net.node(CULPRIT).home), environ={}).keys_path).load(CONSENSUS_KEY, None)
     evidence = double_vote_by(secret, net.genesis.compute_hash(), height=3, view=99)
-    MemberHome(net.member_home).save_evidence((evidence,))
+    Profile(net.member_home).save_evidence((evidence,))
     shown = json.loads(coop("verify", "accuse", "--json", home=net.member_home).stdout)
     assert [one["known"] for one in shown] == [False]
     wait_until(

@@ -15,7 +15,7 @@ import pytest
 
 from node.common.errors import OperationError
 from node.common.ipc.messages import AskStatus, Status
-from node.common.ipc.request import ask
+from node.common.ipc.request import send_request
 from node.wallet.keyring import Keyring
 from tests.cluster.real_cluster import coop, coopd, own_port, run
 from tests.cluster.typist import Typist
@@ -30,7 +30,7 @@ START_SECONDS = 300.0
 def read_status(home: Path) -> Status | None:
     """Return how the node of a folder is; None while it does not answer."""
     try:
-        answer = ask(home / "daemon.sock", AskStatus())
+        answer = send_request(home / "daemon.sock", AskStatus())
     except OperationError:
         return None
     assert isinstance(answer, Status)

@@ -11,8 +11,8 @@ from node.backoffice.importer.activation_codes import open_codes
 from node.backoffice.importer.submit import Stage, find_state
 from tests.cluster.real_cluster import wait_until
 from tests.cluster.several_founders import founded_by_several
-from tests.node.backoffice.importer.invented_books import invent_books, write_files
-from tests.node.backoffice.importer.moved_in import FOUNDER, founded_node, write_answers
+from tests.node.backoffice.importer.generated_records import invent_books, write_files
+from tests.node.backoffice.importer.imported_coop import FOUNDER, founded_node, write_answers
 
 pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 

@@ -25,7 +25,7 @@ from protocol.contracts.shares.records import HOLDINGS
 from protocol.contracts.surplus.records import PLANS, PlanState
 from tests.cluster.real_cluster import leader_of, wait_ready, wait_until
 from tests.cluster.year_cluster import LANGUAGES, NODES, Operators, hand_over
-from tests.node.backoffice.surplus.lived_samples import write_address, write_money
+from tests.node.backoffice.surplus.sample_histories import write_address, write_money
 from tests.node.backoffice.surplus.year_chain import (
     ASSET,
     CLERK,

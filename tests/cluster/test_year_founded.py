@@ -17,8 +17,8 @@ from node.common.failure import Exit
 from tests.cluster.real_cluster import wait_until
 from tests.cluster.several_founders import BOARD, CASHIER, REGISTRAR, Several, founded_by_several
 from tests.cluster.year_cluster import check_shown
-from tests.node.backoffice.importer.moved_in import shifted_clock
-from tests.node.cli.member.typing_member import type_command
+from tests.node.backoffice.importer.imported_coop import shifted_clock
+from tests.node.cli.member.member_shell import type_command
 
 pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 

@@ -19,7 +19,7 @@ from protocol.contracts.surplus.records import CLAIMS, PLANS, PlanState
 from protocol.contracts.surplus.rows import KEPT_MAX
 from tests.cluster.real_cluster import wait_until
 from tests.cluster.year_cluster import LANGUAGES, NODES, Operators, hand_over
-from tests.node.backoffice.surplus.lived_samples import (
+from tests.node.backoffice.surplus.sample_histories import (
     KEPT_CLASS,
     ROW_NAMES,
     found,

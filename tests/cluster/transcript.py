@@ -16,7 +16,7 @@ from pathlib import Path
 
 from node.devtools.localnet.cluster import LocalNet
 from tests.cluster.real_cluster import coopd, own_port
-from tests.node.cli.member.typing_member import type_command
+from tests.node.cli.member.member_shell import type_command
 from tests.patience import PATIENCE_SECONDS
 from tests.warm_start import get_command
 

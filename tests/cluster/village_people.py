@@ -13,7 +13,7 @@ from protocol.addresses import HRP_TEST, format_address
 from protocol.contracts.voting import ballots
 from protocol.contracts.voting.records import Vote
 from tests.cluster.real_cluster import coopd, own_port, wait_equal, wait_served, wait_until
-from tests.node.cli.member.typing_member import type_command
+from tests.node.cli.member.member_shell import type_command
 
 UNREADABLE = re.compile(r"[{}]| \?|\d minor units|个最小单位|\b104\d\.\d|None")
 FOUNDED_MS = 2_426_544_000_000

@@ -21,7 +21,7 @@ from node.wallet.keyring import Keyring
 from protocol.vm.view import View
 from tests.cluster.real_cluster import coopd, own_port, wait_served, wait_until
 from tests.node.backoffice.surplus.year_chain import CLERK, SHOP, TILL, YearChain, key_of
-from tests.node.cli.member.typing_member import type_command
+from tests.node.cli.member.member_shell import type_command
 
 NODES = ("n1", "n2", "n3")
 LANGUAGES = ("en", "zh")

@@ -195,10 +195,10 @@ def _messages(block: Block, certificate: Certificate) -> tuple[messages.Message,
         _vote(1),
         messages.VoteRequest(claim, SIGNATURE),
         messages.Grant(claim, 2, SIGNATURE),
-        messages.Beat(*place, 5, True),
+        messages.Heartbeat(*place, 5, True),
         messages.Status(*place, 5, messages.Step.ACCEPTED),
         messages.Decided(block, certificate),
-        messages.HandOver(*place),
+        messages.TimeoutNow(*place),
         *_bft_messages(block, replace(certificate, kind=VoteKind.PREVOTE)),
     )
 

@@ -20,7 +20,7 @@ from typing import Final
 
 from node.common.config import load
 from node.common.log import set_up
-from node.daemon.consensus.signer import Place, Signer, SignKind
+from node.daemon.consensus.signer import Signer, SignKind, SignPosition
 from protocol.types import EpochNumber, Hash32, Height, Signature, View
 
 _CONTEXT: Final = get_context("forkserver")
@@ -48,7 +48,7 @@ class Seat:
 class Signed:
     """A signature that was handed out: its place, and the digest of what it says."""
 
-    place: Place
+    place: SignPosition
     digest: Hash32
 
 
@@ -95,7 +95,7 @@ def read_signed(path: Path) -> list[Signed]:
         words = line.split()
         if len(words) == 6 and words[5] == ".":
             kind, epoch, height, view = map(int, words[:4])
-            place = Place(SignKind(kind), EpochNumber(epoch), Height(height), View(view))
+            place = SignPosition(SignKind(kind), EpochNumber(epoch), Height(height), View(view))
             found.append(Signed(place, Hash32(bytes.fromhex(words[4]))))
     return found
 
@@ -121,7 +121,7 @@ class _RecordingSigner(Signer):
     __slots__ = ()
     record: int = -1
 
-    def sign_at(self, place: Place, digest: Hash32) -> Signature:
+    def sign_at(self, place: SignPosition, digest: Hash32) -> Signature:
         signature = super().sign_at(place, digest)
         line = f"{place.kind:d} {place.epoch} {place.height} {place.view} {digest.hex()} .\n"
         os.write(_RecordingSigner.record, line.encode())

@@ -3,7 +3,7 @@
 import time
 from pathlib import Path
 
-from node.daemon.consensus.signer import Place, SignKind
+from node.daemon.consensus.signer import SignKind, SignPosition
 from protocol.types import EpochNumber, Hash32, Height, View
 from tests.nemesis.child import ClockFile, Signed, list_contradictions, read_signed
 from tests.nemesis.faults import DAY_MS
@@ -12,7 +12,7 @@ ONE, OTHER = Hash32(b"\1" * 32), Hash32(b"\2" * 32)
 
 
 def signed(height: int, view: int, digest: Hash32, kind: SignKind = SignKind.ACK) -> Signed:
-    return Signed(Place(kind, EpochNumber(0), Height(height), View(view)), digest)
+    return Signed(SignPosition(kind, EpochNumber(0), Height(height), View(view)), digest)
 
 
 def test_a_clock_is_wrong_for_whoever_reads_the_file_and_only_as_long_as_it_is_told(tmp_path: Path) -> None:

@@ -9,7 +9,7 @@ import pytest
 import structlog
 from structlog.testing import capture_logs
 
-from tests.node.cli.member.typing_member import Village, open_village
+from tests.node.cli.member.member_shell import Village, open_village
 
 NOON_NS: Final = 1_768_449_600 * 10**9
 """2026-01-15 12:00 where the demo co-operative is."""

@@ -6,7 +6,7 @@ As a program it is `coopd` of that version: python -m tests.released.next_versio
 import pytest
 
 from node.__main__ import main
-from node.store import bootstrap, derived, migrations, store
+from node.store import bootstrap, derived_data, migrations, store
 from node.store.environment import Environment, Txn
 from node.store.migrations import Step
 from node.store.tables import HEADERS, SCHEMA, Schema
@@ -36,7 +36,7 @@ STEP = Step(NEXT, mark_headers)
 def raise_version(monkeypatch: pytest.MonkeyPatch) -> None:
     """Let this process, and those that it forks, be of the next version."""
     monkeypatch.setattr(store, "SCHEMA", NEXT)
-    monkeypatch.setattr(derived, "SCHEMA", NEXT)
+    monkeypatch.setattr(derived_data, "SCHEMA", NEXT)
     monkeypatch.setattr(bootstrap, "convert_store", lambda path: migrations.convert_store(path, (STEP,)))
 
 

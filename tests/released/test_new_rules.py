@@ -15,7 +15,7 @@ from node.devtools.localnet.cluster import LocalNet
 from node.devtools.localnet.demo_coop import NAMES
 from node.devtools.localnet.demo_genesis import demo_address, demo_key
 from node.devtools.localnet.processes import stop_all
-from node.devtools.localnet.time_travel import tell_clock
+from node.devtools.localnet.time_travel import send_clock_offset
 from node.store.bootstrap import found_store
 from protocol import codec
 from protocol.addresses import HRP_TEST, format_address
@@ -44,7 +44,7 @@ def test_members_take_the_new_rules(archive: Path, tmp_path: Path) -> None:
         net.start()
         for node in net.state.nodes:
             wait_until(lambda node=node: node.status() is not None, f"{node.name} answers")
-            tell_clock(net, node)
+            send_clock_offset(net, node)
         for node in net.state.nodes:
             wait_ready(net, node.name)
         with closing(RpcClient(net.node("n1").url)) as client:

@@ -13,7 +13,7 @@ from node.common.config import load
 from node.common.failure import Failure
 from node.devtools.localnet.cluster import LocalNet
 from node.devtools.localnet.demo_genesis import demo_address
-from node.devtools.localnet.time_travel import tell_clock
+from node.devtools.localnet.time_travel import send_clock_offset
 from node.store.bootstrap import found_store, open_store
 from node.store.executor import Executor
 from node.store.integrity import check_store
@@ -113,7 +113,7 @@ def test_the_chain_goes_on(archive: Path, net: LocalNet, monkeypatch: pytest.Mon
     net.start()
     for node in net.state.nodes:
         wait_until(lambda node=node: node.status() is not None, f"{node.name} answers")
-        tell_clock(net, node)
+        send_clock_offset(net, node)
         wait_ready(net, node.name)
     coop("--as", "ada", "--yes", "pay", "bo", "25", home=net.member_home)
     assert min(status.height for status in wait_equal(net)) > stored

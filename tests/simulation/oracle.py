@@ -259,7 +259,7 @@ class Oracle:
         # Once it was welcome its vote may be durable, and is said again after a crash.
         if verdict is Verdict.VALID:
             self._welcome.add((node, block.id))
-        elif verdict is Verdict.UNWELCOME:
+        elif verdict is Verdict.NOT_YET:
             self._unwelcome.add((node, block.id))
 
     def _check_polka(self, vote: Vote, view: int) -> None:

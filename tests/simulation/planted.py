@@ -614,8 +614,8 @@ MUTANTS = (
     Mutant(
         "bft-unwelcome-block-prevoted",
         BFT,
-        "(verdict is Verdict.UNWELCOME and proposal.valid_view is not None)",
-        "verdict is Verdict.UNWELCOME",
+        "(verdict is Verdict.NOT_YET and proposal.valid_view is not None)",
+        "verdict is Verdict.NOT_YET",
         "sim bft 20",
     ),
     Mutant(

@@ -79,14 +79,14 @@ AHEAD = (
     Mutant(
         "nobody-is-called-to-lead",
         RAFT,
-        "is_fresh = is_crossing and restored is None",
+        "is_fresh = is_new_epoch and restored is None",
         "is_fresh = False",
         T_ENGINE + "test_an_epoch_of_raft_has_its_leader_in_one_round_trip",
     ),
     Mutant(
         "bft-unwelcome-block-refused-in-spite-of-its-polka",
         BFT,
-        "(verdict is Verdict.UNWELCOME and proposal.valid_view is not None)",
+        "(verdict is Verdict.NOT_YET and proposal.valid_view is not None)",
         "False",
         T_BFT + "test_unwelcome_block_with_a_polka_is_as_good_as_valid",
     ),

@@ -88,7 +88,7 @@ class CensoredWorld(World):
         due = [VICTIM] if self.watches[node.index][1].list_due(block.height) else []
         is_served = node.index in self.have_it
         if node.index not in self.censors and list_left_out(block, due, lambda _: not is_served):
-            verdict = Verdict.UNWELCOME
+            verdict = Verdict.NOT_YET
             self.unwelcome += 1
         self.oracle.on_checked(node.index, block, verdict)
         self.step(node, BlockChecked(block.id, verdict))
@@ -107,7 +107,7 @@ class CensoredWorld(World):
         said.forget([signed.id for signed in block.transactions])
         is_waiting = self.born is not None and node.index not in self.have_it
         first: Sequence[SignedTransaction] = [VICTIM] if is_waiting else []
-        ids = [signed.id for signed in suspicion.note_block(block, first, self.now_ms / 1_000)]
+        ids = [signed.id for signed in suspicion.on_block(block, first, self.now_ms / 1_000)]
         if self.is_ruled and node.index not in self.censors:
             self._attest(node, ids)
 

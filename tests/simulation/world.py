@@ -412,7 +412,7 @@ class World:
         wish = self.faults.unwelcome
         if wish and verdict is Verdict.VALID and not self.is_calm and self.random.random() < wish:
             self.counts["block unwelcome"] += 1
-            verdict = Verdict.UNWELCOME
+            verdict = Verdict.NOT_YET
             self._push(self.random.randint(*self.faults.build_ms), node, lambda: self._check(node, block))
         self.oracle.on_checked(node.index, block, verdict)
         self.step(node, BlockChecked(block.id, verdict))

@@ -6,7 +6,7 @@ import subprocess
 import sys
 from contextlib import contextmanager
 
-from tests.node.backoffice.importer.moved_in import SAMPLES
+from tests.node.backoffice.importer.imported_coop import SAMPLES
 from tests.patience import PATIENCE_SECONDS
 
 

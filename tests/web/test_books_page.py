@@ -9,9 +9,9 @@ from contextlib import contextmanager
 import pytest
 
 from node.backoffice.importer.submit import Stage, find_state, make_begin
-from node.cli.operator.books_page.page_state import FINDINGS_SHOWN_MAX
+from node.cli.operator.import_page.page_state import FINDINGS_SHOWN_MAX
 from node.client.board import read_council, send_as_council
-from tests.node.backoffice.importer.moved_in import (
+from tests.node.backoffice.importer.imported_coop import (
     SACCO,
     SAMPLES,
     SAVINGS_RATE,

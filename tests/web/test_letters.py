@@ -6,7 +6,7 @@ import re
 import pytest
 
 from node.backoffice.importer.activation_letters import list_letters, write_letters
-from node.wallet.paper_key import draw_paper_key
+from node.wallet.paper_key import generate_paper_key
 from tests.cluster.real_cluster import wait_until
 from tests.node.backoffice.importer.test_activation_letters import SENDER, make_book
 
@@ -15,7 +15,7 @@ pytestmark = pytest.mark.cluster
 
 @pytest.mark.parametrize("language", ["en", "zh"])
 def test_the_key_opens_the_letters_and_each_is_one_page(laptop, tmp_path, language):
-    letters, key, tab = list_letters(*make_book(), SENDER, by_village=False), draw_paper_key(), laptop()
+    letters, key, tab = list_letters(*make_book(), SENDER, by_village=False), generate_paper_key(), laptop()
     (file,) = write_letters(letters, tmp_path, key, language)
     tab.send("Page.navigate", url=file.as_uri())
 
@@ -26,7 +26,7 @@ def test_the_key_opens_the_letters_and_each_is_one_page(laptop, tmp_path, langua
         return tab.run(f"document.querySelectorAll({selector!r}).length")
 
     wait_until(lambda: tab.run("!!document.forms[0]?.onsubmit"), "a form")
-    submit(draw_paper_key())
+    submit(generate_paper_key())
     wait_until(lambda: count("[role=alert]:not([hidden])"), "a refusal")
     submit(key.lower().replace("-", " "))
     wait_until(lambda: count("section") == len(letters), "the letters")

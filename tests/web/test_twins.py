@@ -12,8 +12,8 @@ import pytest
 import segno
 
 from node.client.json_values import to_hex
-from node.wallet.activation import compute_check_number, derive_letter_key, draw_code, format_code
-from node.wallet.activation_letter import draw_weave
+from node.wallet.activation import compute_check_number, derive_letter_key, format_code, generate_code
+from node.wallet.activation_letter import render_weave
 from protocol import codec, crypto
 from protocol.addresses import format_address
 from protocol.chain.restart import make_record
@@ -113,7 +113,7 @@ def test_qr_codes(each, monkeypatch):
 
 
 def test_letters(each):
-    codes = [draw_code() for _ in range(39)]
+    codes = [generate_code() for _ in range(39)]
     keys = [derive_letter_key("a-1", code) for code in codes]
     script = """{
       const { key, sign } = m.letterKey('a-1', m.readCode('a-1', one));
@@ -128,7 +128,7 @@ def test_letters(each):
 
 def test_the_weave_is_that_of_the_letter(each):
     ((chain, drawn),) = each("[m.me.coop.genesisHash, m.weave(1).firstChild.innerHTML]", [0])
-    printed = draw_weave(bytes.fromhex(chain[2:]))
+    printed = render_weave(bytes.fromhex(chain[2:]))
     colours = each(
         "getComputedStyle(document.body).getPropertyValue('--' + one)", re.findall(r'class="(w.)"', drawn)
     )

@@ -7,7 +7,7 @@ from typing import Final, NamedTuple
 
 from node.backoffice.risk.day_balances import Books
 from node.common.i18n.message import Bilingual
-from node.common.journal.model import write_amount
+from node.common.journal.model import format_amount
 from node.common.journal.postings import format_day
 from protocol.addresses import choose_hrp, format_address
 from protocol.contracts.assets.custody import compute_books
@@ -89,8 +89,8 @@ def _compare_statement(books: Books, asset: int, keeper: Address, row: Custodian
             "{who} 保管的银行账户 {day} 的对账单余额为 {attested}，账面为 {booked}",
             who=who,
             day=format_day(day),
-            attested=write_amount(row.attested, decimals),
-            booked=write_amount(booked, decimals),
+            attested=format_amount(row.attested, decimals),
+            booked=format_amount(booked, decimals),
         )
         yield Missing("differs", what, "coopd export csv --report ledger --out FILE")
 
@@ -112,7 +112,7 @@ def _check_old_books(view: View, asset: int, year: int) -> Iterator[Missing]:
             done=book.done,
             parts=book.parts,
         )
-    elif amount := _write_year_end(view, asset, Chart.OPENING_BALANCE, year):
+    elif amount := _format_year_end(view, asset, Chart.OPENING_BALANCE, year):
         what = Bilingual(
             "The import of opening balances is incomplete by {amount} (general ledger account 3990)",
             "旧账还差 {amount} 没有导入（科目 3990）",
@@ -158,7 +158,7 @@ def _check_waiting(view: View, asset: int, year: int) -> Iterator[Missing]:
 
 
 def _check_classes(view: View, asset: int, year: int) -> Iterator[Missing]:
-    find = partial(_write_year_end, view, asset, year=year)
+    find = partial(_format_year_end, view, asset, year=year)
     if (amount := find(GeneralClass.EQUIPMENT)) and not _is_written_down(view, asset, year):
         what = Bilingual(
             "Equipment of {amount} was not depreciated during the year",
@@ -175,10 +175,10 @@ def _check_classes(view: View, asset: int, year: int) -> Iterator[Missing]:
         yield Missing("suspense", what, "coopd export csv --report ledger --out FILE")
 
 
-def _write_year_end(view: View, asset: int, account_class: int, year: int) -> str:
+def _format_year_end(view: View, asset: int, account_class: int, year: int) -> str:
     """Write the balance of a class at the end of a year; nothing for 0."""
     balance = find_year_end(view, asset, account_class, year)
-    return write_amount(abs(balance), get_asset(view, asset).decimals) if balance else ""
+    return format_amount(abs(balance), get_asset(view, asset).decimals) if balance else ""
 
 
 def _is_written_down(view: View, asset: int, year: int) -> bool:

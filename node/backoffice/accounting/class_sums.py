@@ -74,7 +74,7 @@ def tabulate_trial_balance(source: Source) -> Table:
     return Table(say("Trial balance", "试算平衡表"), _COLUMNS, rows)
 
 
-def write_beancount(source: Source) -> str:
+def format_beancount(source: Source) -> str:
     """Write the trial balance as two transactions, and a `balance` of each class that the reader checks."""
     place, rows = source.place, load_trial_balance(source)
     first, last = format_day(min(source.first_day, source.last_day)), format_day(source.last_day)

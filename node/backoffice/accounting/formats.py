@@ -32,7 +32,7 @@ def _write_table(tabulate: Callable[[Source], Table], form: str, source: Source)
 
     counted, say = replace(table, rows=walk_rows()), source.place.say
     if form == "csv":
-        return Written(csv.write_table(counted), count)
+        return Written(csv.format_table(counted), count)
     from node.client.exports import xlsx  # openpyxl takes longer to load than most reports to write
 
     about: list[tuple[str, Cell]] = [(say("currency", "币种"), source.place.asset(source.asset).symbol)]
@@ -55,7 +55,7 @@ def _tabulate_statement(source: Source) -> Table:
 
 def _write_beancount(source: Source) -> Written:
     journal, place = journals.load_journal(source), journals.name_owners(source)
-    text = beancount.write_journal(journal.moves, place, journal.openings, journal.closings, source.days)
+    text = beancount.format_journal(journal.moves, place, journal.openings, journal.closings, source.days)
     return Written(text, len(journal.moves))
 
 
@@ -70,15 +70,15 @@ def _write_trial_balance(write: Callable[[Source], str], source: Source) -> Writ
 
 _OF_ALL_POSTINGS: Final[dict[str, Writer]] = {
     "beancount": _write_beancount,
-    "saft": lambda source: Written(*saft.write_saft(source, journals.load_journal(source).moves)),
+    "saft": lambda source: Written(*saft.format_saft(source, journals.load_journal(source).moves)),
 }
 REPORTS: Final[dict[str, dict[str, Writer]]] = {
     "journal": _as_tables(_tabulate_journal) | _OF_ALL_POSTINGS,
     "ledger": _as_tables(journals.tabulate_ledger) | _OF_ALL_POSTINGS,
     "trial-balance": {
         **_as_tables(class_sums.tabulate_trial_balance),
-        "beancount": partial(_write_trial_balance, class_sums.write_beancount),
-        "saft": partial(_write_trial_balance, lambda source: saft.write_saft(source)[0]),
+        "beancount": partial(_write_trial_balance, class_sums.format_beancount),
+        "saft": partial(_write_trial_balance, lambda source: saft.format_saft(source)[0]),
     },
     "results": _as_tables(year_results.tabulate_results),
     "balance-sheet": _as_tables(year_results.tabulate_balance_sheet),

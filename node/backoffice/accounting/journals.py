@@ -15,12 +15,12 @@ from typing import Final
 
 from node.backoffice.accounting.source import Source, date_of, refuse
 from node.client.exports.class_names import name_class
-from node.client.exports.descriptions import describe, name_party, tell_memo
+from node.client.exports.descriptions import describe, describe_memo, name_party
 from node.client.exports.remarks import add_remarks
 from node.client.exports.report_table import Cell, Table, make_columns
 from node.common.errors import OperationError
 from node.common.i18n.message import Bilingual
-from node.common.journal.model import AccountExport, Place, show_ref
+from node.common.journal.model import AccountExport, ExportContext, format_ref
 from node.common.journal.postings import Posting, format_day, read_record
 from node.store.journal import by_place, find_first_whole_day, read_receipt, walk_moves
 from protocol.addresses import parse_address
@@ -95,7 +95,7 @@ def _add_remarks(source: Source, postings: Iterable[Posting]) -> list[Posting]:
     return list(add_remarks(postings, partial(read_receipt, source.peek)))
 
 
-def name_owners(source: Source) -> Place:
+def name_owners(source: Source) -> ExportContext:
     """Return the place at which members go by number, and by name if names are asked for."""
     view, place, find_name = source.books.view, source.place, source.options.find_name
 
@@ -131,7 +131,7 @@ def tabulate_ledger(source: Source) -> Table:
             balance += debited
             sides = [source.figure(side) if side > 0 else None for side in (debited, -debited)]
             when = (date_of(source.books.day_of(move.time)), move.height)
-            words = (show_ref(move.ref), tell_memo(move, place))
+            words = (format_ref(move.ref), describe_memo(move, place))
             yield (
                 *head,
                 *when,

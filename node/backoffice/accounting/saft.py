@@ -89,7 +89,7 @@ def _wrong(file: TomlFile, wanted: Bilingual, *path: str) -> OperationError:
     return refuse("export.settings", why, CORRECT_THE_LINE)
 
 
-def write_saft(source: Source, moves: Sequence[Posting] = ()) -> tuple[str, int]:
+def format_saft(source: Source, moves: Sequence[Posting] = ()) -> tuple[str, int]:
     """Write the trial balance of the days and these movements; returns the file and its transactions.
 
     Raises:
@@ -155,7 +155,7 @@ def _add_account(source: Source, ledger: ET.Element, row: ClassRow, settings: Se
         add(
             account,
             f"{end}{'Credit' if balance < 0 else 'Debit'}Balance",
-            _write_amount(source, abs(balance)),
+            _format_amount(source, abs(balance)),
         )
 
 
@@ -163,7 +163,7 @@ def _walk_entries(source: Source, moves: Sequence[Posting]) -> Iterator[str]:
     """Write each transaction by itself: a tree of all would take ten times the memory of the file."""
     if not moves:
         return
-    total = _write_amount(source, sum(move.amount for move in moves))
+    total = _format_amount(source, sum(move.amount for move in moves))
     yield f"<GeneralLedgerEntries>\n<NumberOfEntries>{len(moves)}</NumberOfEntries>\n"
     yield f"<TotalDebit>{total}</TotalDebit>\n<TotalCredit>{total}</TotalCredit>\n"
     yield "<Journal>\n<JournalID>GL</JournalID>\n<Description>Journal</Description>\n<Type>GL</Type>\n"
@@ -183,12 +183,12 @@ def _walk_entries(source: Source, moves: Sequence[Posting]) -> Iterator[str]:
             add(line, "RecordID", str(number))
             add(line, "AccountID", str(class_of(account)))
             add(line, "Description", words)
-            add(line, f"{side}Amount/Amount", _write_amount(source, move.amount))
+            add(line, f"{side}Amount/Amount", _format_amount(source, move.amount))
         yield _write(entry)
     yield "</Journal>\n</GeneralLedgerEntries>\n"
 
 
-def _write_amount(source: Source, minor: int) -> str:
+def _format_amount(source: Source, minor: int) -> str:
     figure = source.figure(minor)
     if figure.decimals > DECIMALS_MAX or minor >= 10**DIGITS_MAX:
         raise refuse(

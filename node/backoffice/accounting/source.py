@@ -13,7 +13,7 @@ from node.client.exports.report_table import Figure
 from node.common.errors import OperationError
 from node.common.i18n.message import Bilingual
 from node.common.i18n.translation import Say
-from node.common.journal.model import Asset, Days, Place
+from node.common.journal.model import Asset, Days, ExportContext
 from node.common.journal.postings import Posting, format_day, read_record
 from node.store.environment import Peek
 from node.store.store import Store
@@ -54,7 +54,7 @@ class Source:
 
     books: Books
     peek: Peek
-    place: Place
+    place: ExportContext
     days: Days
     options: Options
 
@@ -135,7 +135,7 @@ def open_source(
     with store.journal_walk() as (peek, state):
         books = Books(store, state)
         genesis, rows = books.genesis, ASSETS.scan(books.view)
-        place = Place(
+        place = ExportContext(
             genesis.name,
             choose_hrp(genesis.is_dev),
             genesis.utc_offset_seconds,

@@ -31,7 +31,7 @@ from protocol.vm.view import View
 
 
 @dataclass(frozen=True, slots=True)
-class Standing:
+class YearEndStatus:
     """A business year.
 
     Args:
@@ -102,7 +102,7 @@ class Standing:
             )
         return "\n".join(lines)
 
-    def tell_next(self) -> str:
+    def describe_next_step(self) -> str:
         """Say what comes next."""
         if not self.is_over:
             return say(
@@ -145,7 +145,7 @@ class Standing:
         return say(*words, n=number, paid=plan.parts_paid, parts=plan.summary.parts if plan.summary else 0)
 
 
-def load_standing(config: Config, currency: str, to_close: int | None = None) -> Standing:
+def load_standing(config: Config, currency: str, to_close: int | None = None) -> YearEndStatus:
     """Read a year that is to be closed; without one that which needs work next, else the running one.
 
     Raises:
@@ -180,7 +180,7 @@ def load_standing(config: Config, currency: str, to_close: int | None = None) ->
         results, asset = list_results(view, source.asset, year, year), place.asset(source.asset)
         is_closed, result = answer.closed_with is not None, sum_leading(results, 4) - sum_leading(results, 5)
         plan = _find_plan(view, source.asset, year)
-        return Standing(
+        return YearEndStatus(
             source.asset,
             year,
             answer.first_day,

@@ -13,7 +13,7 @@ from typing import Annotated, Final, Literal, NamedTuple
 from msgspec import Meta, Struct
 
 from node.backoffice.annual_report.figures import Basis, read_figures
-from node.backoffice.annual_report.render import Sheet, make_sheet, write_html
+from node.backoffice.annual_report.render import Sheet, make_sheet, render_html
 from node.common.i18n.message import Bilingual
 from node.common.i18n.vocabulary import choose_vocabulary
 from protocol.chain.block import Header
@@ -79,7 +79,7 @@ def find_proofs_file(report: Path) -> Path:
     return report.with_suffix(".proofs")
 
 
-def write_report(proofs: Proofs, genesis: Genesis, header: Header) -> tuple[Sheet, str]:
+def render_report(proofs: Proofs, genesis: Genesis, header: Header) -> tuple[Sheet, str]:
     """Check the records against a header that is known to be final, and write the report that they give.
 
     From then on the process speaks the Chinese words of the report.
@@ -101,7 +101,7 @@ def write_report(proofs: Proofs, genesis: Genesis, header: Header) -> tuple[Shee
     choose_vocabulary(proofs.chinese_words)
     figures = read_figures(get, proofs.basis, genesis, header.time_ms // 1_000)
     sheet = make_sheet(figures, header.height, proofs.language)
-    return sheet, write_html(sheet, proofs.name, header.genesis_hash, proofs.language)
+    return sheet, render_html(sheet, proofs.name, header.genesis_hash, proofs.language)
 
 
 def find_difference(shown: str, sheet: Sheet, proven: str) -> WrongNumber | WrongLine | None:

@@ -13,7 +13,7 @@ from node.backoffice.annual_report.sections import STATED, list_sections
 from node.common.i18n.dates import say_day
 from node.common.i18n.message import Bilingual
 from node.common.i18n.translation import Say, speak
-from node.wallet.activation_letter import draw_weave
+from node.wallet.activation_letter import render_weave
 from protocol.money import compute_day
 
 _DOCUMENT: Final = """\
@@ -127,8 +127,8 @@ def make_sheet(figures: Figures, height: int, language: str) -> Sheet:
     period = say(
         "From {first} to {last}. What we own and owe is as of the last day. Amounts are in {currency}.",
         "{first}至{last}。资产和负债是最后一天的数。金额单位：{currency}。",
-        first=_write_day(figures.first_day, say),
-        last=_write_day(figures.last_day, say),
+        first=_format_day(figures.first_day, say),
+        last=_format_day(figures.last_day, say),
         currency="元" if (language, figures.currency) == ("zh", "CNY") else figures.currency,
     )
     draft = say(
@@ -140,7 +140,7 @@ def make_sheet(figures: Figures, height: int, language: str) -> Sheet:
     return Sheet(year.number, title, period, "" if year.is_closed else draft, sections, notes)
 
 
-def _write_day(day: int, say: Say) -> str:
+def _format_day(day: int, say: Say) -> str:
     words = say_day(day)
     return say(words, words.zh)
 
@@ -155,7 +155,7 @@ def _list_notes(figures: Figures, height: int, say: Say, *, is_any_stated: bool)
             "预算和审计的情况截至这一天。",
             chain=genesis.name,
             hash=genesis.compute_hash().hex()[:16],
-            day=_write_day(compute_day(figures.time, genesis.utc_offset_seconds), say),
+            day=_format_day(compute_day(figures.time, genesis.utc_offset_seconds), say),
             height=height,
         ),
         say(
@@ -172,46 +172,46 @@ def _list_notes(figures: Figures, height: int, say: Say, *, is_any_stated: bool)
     return [source, check, stated] if is_any_stated else [source, check]
 
 
-def write_html(sheet: Sheet, name: str, genesis_hash: bytes, language: str) -> str:
+def render_html(sheet: Sheet, name: str, genesis_hash: bytes, language: str) -> str:
     """Write a sheet under the name of the co-op. Each row is one line."""
     short, *others = sheet.sections
     return _DOCUMENT.format(
         language=language,
         name=escape(name),
         title=escape(sheet.title),
-        weave=draw_weave(genesis_hash).replace("<svg", '<svg preserveAspectRatio="xMidYMid slice"'),
+        weave=render_weave(genesis_hash).replace("<svg", '<svg preserveAspectRatio="xMidYMid slice"'),
         period=escape(sheet.period),
         draft=f'<p class="warning">{escape(sheet.draft)}</p>' if sheet.draft else "",
-        short="\n".join(_write_tile(row, short.heads[1]) for row in short.rows),
-        sections="\n".join(map(_write_section, others)),
+        short="\n".join(_format_tile(row, short.heads[1]) for row in short.rows),
+        sections="\n".join(map(_format_section, others)),
         notes="\n".join(f"<p>{escape(note)}</p>" for note in sheet.notes),
     )
 
 
-def _write_cell(tag: str, row: SheetRow, column: int) -> str:
+def _format_cell(tag: str, row: SheetRow, column: int) -> str:
     return f'<{tag} id="{row.mark}-{column}">{escape(row.cells[column])}</{tag}>'
 
 
-def _write_tile(row: SheetRow, year_before: str) -> str:
-    now, before = _write_cell("b", row, 0), _write_cell("span", row, 1)
+def _format_tile(row: SheetRow, year_before: str) -> str:
+    now, before = _format_cell("b", row, 0), _format_cell("span", row, 1)
     below = f"<small>{escape(row.note)}</small><small>{escape(year_before)}: {before}</small>"
     return f"<p><i>{row.mark}</i>{escape(row.label)}{now}{below}</p>"
 
 
-def _write_section(section: SheetSection) -> str:
+def _format_section(section: SheetSection) -> str:
     whole = "whole" if len(section.rows) <= _WHOLE_ROWS else ""
     lines = [f'<section class="{whole}"><h2>{escape(section.title)}</h2>']
     if section.rows:
         heads = "".join(f"<th>{escape(head)}</th>" for head in section.heads)
         lines.append(f'<table><thead><tr><td colspan="2"></td>{heads}</tr></thead><tbody>')
-        lines += [_write_row(row) for row in section.rows]
+        lines += [_format_row(row) for row in section.rows]
         lines.append("</tbody></table>")
     if section.text:
         lines.append(f"<p>{escape(section.text)}</p>")
     return "\n".join([*lines, "</section>"])
 
 
-def _write_row(row: SheetRow) -> str:
+def _format_row(row: SheetRow) -> str:
     note = f"<small>{escape(row.note)}</small>" if row.note else ""
-    cells = "".join(_write_cell("td", row, column) for column in range(len(row.cells)))
+    cells = "".join(_format_cell("td", row, column) for column in range(len(row.cells)))
     return f'<tr class="{row.style}"><td><i>{row.mark}</i></td><th>{escape(row.label)}{note}</th>{cells}</tr>'

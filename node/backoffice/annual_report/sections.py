@@ -8,7 +8,7 @@ from node.backoffice.disclosure import FEWER
 from node.backoffice.risk.indicators import Ratio
 from node.common.i18n.message import Bilingual, join_messages, verbatim
 from node.common.i18n.percent import PPM, write_percent
-from node.common.journal.model import write_amount
+from node.common.journal.model import format_amount
 from node.common.journal.postings import format_day
 from protocol.contracts.audit.records import Finding, FindingState, Weight
 from protocol.contracts.ledger.chart import Chart
@@ -129,19 +129,19 @@ def list_sections(figures: Figures) -> list[Section]:
     """List the sections; the first has the four numbers that are shown large."""
     report = _Report(figures)
     return [
-        report.tell_in_short(),
-        report.tell_earned(),
-        report.tell_shared(),
-        report.tell_budget(),
-        report.tell_owned(),
-        report.tell_owed(),
-        report.tell_late(),
-        report.tell_decisions(),
-        report.tell_findings(),
+        report.describe_summary(),
+        report.describe_income(),
+        report.describe_distribution(),
+        report.describe_budget(),
+        report.describe_assets(),
+        report.describe_liabilities(),
+        report.describe_arrears(),
+        report.describe_decisions(),
+        report.describe_findings(),
     ]
 
 
-def _write_members(year: Year) -> str | None:
+def _format_members(year: Year) -> str | None:
     return None if year.members is None else f"{year.members:,}"
 
 
@@ -179,7 +179,7 @@ class _Report:
 
     def _write(self, value: int | str | None) -> str:
         if isinstance(value, int):
-            return write_amount(value, self._figures.decimals, is_grouped=True)
+            return format_amount(value, self._figures.decimals, is_grouped=True)
         return NOTHING if value is None else value
 
     def _row(self, label: str, value: _Value, note: str = "", style: str = "") -> Row:
@@ -208,10 +208,10 @@ class _Report:
             if any(sums) or label is total:
                 yield Row(label, tuple(map(self._write, sums)), style="total" if label is total else "")
 
-    def _write_day(self, time: int) -> str:
+    def _format_day(self, time: int) -> str:
         return format_day(compute_day(time, self._figures.genesis.utc_offset_seconds))
 
-    def tell_in_short(self) -> Section:
+    def describe_summary(self) -> Section:
         """Four numbers."""
         to_members = -sum(self._year.closing.get(one, 0) for one in _OWED_TO_MEMBERS)
         owed = Bilingual("{sum} of it to members", "其中社员的钱 {sum}", sum=self._write(to_members))
@@ -232,13 +232,13 @@ class _Report:
             self._row(Bilingual("The co-op owes", "本社负债合计"), lambda year: -_sum_closing(year, 2), owed),
             self._row(
                 members + _STATED if is_stated else members,
-                _write_members,
+                _format_members,
                 Bilingual("active, on the last day", "年末人数"),
             ),
         ]
         return Section(Bilingual("The year in short", "一年概况"), self._years, rows)
 
-    def tell_earned(self) -> Section:
+    def describe_income(self) -> Section:
         """Income and cost."""
         rows = [
             *self._rows_by_class(
@@ -262,7 +262,7 @@ class _Report:
             Bilingual("What did we earn?", "我们赚了多少？"), self._years, rows, loss if is_loss else ""
         )
 
-    def tell_shared(self) -> Section:
+    def describe_distribution(self) -> Section:
         """The way of the surplus."""
         title = Bilingual("Who got it?", "盈余分给了谁？")
         text = (
@@ -326,7 +326,7 @@ class _Report:
             ),
         ]
 
-    def tell_owned(self) -> Section:
+    def describe_assets(self) -> Section:
         """The assets."""
         rows = self._rows_by_class(
             _ASSETS,
@@ -338,7 +338,7 @@ class _Report:
         )
         return Section(Bilingual("What do we own?", "本社有多少资产？"), self._years, list(rows))
 
-    def tell_owed(self) -> Section:
+    def describe_liabilities(self) -> Section:
         """Debts, and what is left when they are paid."""
 
         def credited(*digits: int) -> list[dict[int, int] | None]:
@@ -350,7 +350,7 @@ class _Report:
 
         def cover(year: Year) -> str | None:
             bp = Ratio(_sum_closing(year, 1), -_sum_closing(year, 2)).bp
-            return None if bp is None else write_amount(bp, 2, is_grouped=True)
+            return None if bp is None else format_amount(bp, 2, is_grouped=True)
 
         rows = [
             *self._rows_by_class(
@@ -371,7 +371,7 @@ class _Report:
             Bilingual("What do we owe, and what is ours?", "本社欠多少，剩多少？"), self._years, rows
         )
 
-    def tell_late(self) -> Section:
+    def describe_arrears(self) -> Section:
         """Late loans beside the allowance."""
         title = Bilingual("Who pays late, and what is set aside?", "逾期多少，准备了多少？")
         if not any(year and year.closing.get(Chart.LOANS) for year in self._figures.years):
@@ -405,7 +405,7 @@ class _Report:
         few = Bilingual("What fewer than 5 members owe is not told.", "不足 5 位社员的欠款不公布。")
         return Section(title, self._years, rows, few if any(FEWER in row.cells for row in rows) else "")
 
-    def tell_budget(self) -> Section:
+    def describe_budget(self) -> Section:
         """Planned income, and the lines of the budget."""
         title, planned = (
             Bilingual("What did we plan, and what came?", "计划多少，实际多少？"),
@@ -452,7 +452,7 @@ class _Report:
         totals = tuple(map(self._write, (planned, spent, spent_before)))
         return [*rows, Row(Bilingual("All spending by budget", "预算支出合计"), totals, style="total")]
 
-    def tell_decisions(self) -> Section:
+    def describe_decisions(self) -> Section:
         """The votes that ended in the year."""
         title, rows = Bilingual("What did we decide?", "我们决定了什么？"), []
         for proposal, tally in self._figures.decisions:
@@ -461,17 +461,17 @@ class _Report:
             is_counted = not is_yes_or_no and proposal.state == ProposalState.EXECUTED
             outcome = Bilingual("counted", "已计票") if is_counted else _OUTCOMES[proposal.state]
             rows.append(
-                Row(proposal.title, votes, verbatim(f"{self._write_day(proposal.ends)} · ") + outcome)
+                Row(proposal.title, votes, verbatim(f"{self._format_day(proposal.ends)} · ") + outcome)
             )
         heads = (Bilingual("yes", "赞成"), Bilingual("no", "反对"))
         return Section(
             title, heads, rows, "" if rows else Bilingual("No vote ended in the year.", "本年没有表决。")
         )
 
-    def tell_findings(self) -> Section:
+    def describe_findings(self) -> Section:
         """Findings as they stand on the day of the report."""
         objections = self._figures.objections
-        rows = [self._tell_finding(*one) for one in self._figures.findings.items()]
+        rows = [self._describe_finding(*one) for one in self._figures.findings.items()]
         if objections:
             label = Bilingual("Members' objections, all years", "社员对本人账目的异议，历年合计")
             rows.append(Row(label, (f"{len(objections):,}",)))
@@ -487,14 +487,14 @@ class _Report:
         )
         return Section(title, ("",), rows, where if self._figures.findings else none)
 
-    def _tell_finding(self, number: int, finding: Finding) -> Row:
+    def _describe_finding(self, number: int, finding: Finding) -> Row:
         is_overdue = finding.is_overdue(self._figures.time)
         note = Bilingual(
             "raised {raised}; {owner} to answer by {due}",
             "{raised} 提出，{owner}应在 {due} 前答复",
-            raised=self._write_day(finding.raised),
+            raised=self._format_day(finding.raised),
             owner=verbatim(finding.owner, _OFFICES.get(finding.owner, f"{finding.owner} ")),
-            due=self._write_day(finding.due),
+            due=self._format_day(finding.due),
         )
         return Row(
             Bilingual(

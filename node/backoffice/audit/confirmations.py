@@ -27,8 +27,8 @@ _STYLE: Final = (
 )
 
 
-class Letter(msgspec.Struct, rename="camel"):
-    """A letter, and what became of it.
+class ConfirmationRequest(msgspec.Struct, rename="camel"):
+    """A balance confirmation request, and its outcome.
 
     Args:
         amounts: as they are printed, by population.
@@ -47,22 +47,22 @@ class Letter(msgspec.Struct, rename="camel"):
         return is_silent and now - self.written[0] >= SECOND_LETTER_SECONDS
 
 
-class LetterList(msgspec.Struct, rename="camel"):
+class ConfirmationList(msgspec.Struct, rename="camel"):
     """The letters of one sample and day."""
 
     engagement: int
     commitment: str
     day: str
-    letters: list[Letter]
+    letters: list[ConfirmationRequest]
 
-    def write_code(self, letter: Letter) -> str:
+    def format_code(self, letter: ConfirmationRequest) -> str:
         """Write the code of one of them."""
         return ReplyCode(self.engagement, letter.member, letter.number).write()
 
 
 def render_letters(
-    book: LetterList,
-    letters: Sequence[Letter],
+    book: ConfirmationList,
+    letters: Sequence[ConfirmationRequest],
     names: Mapping[int, str],
     sender: tuple[str, str],
     language: str,
@@ -75,7 +75,7 @@ def render_letters(
     say, (coop, contact) = speak(language), sender
     sheets = []
     for letter in letters:
-        code = book.write_code(letter)
+        code = book.format_code(letter)
         heading = ("Balance confirmation request", "对账函")
         if len(letter.written) > 1:
             heading = ("Balance confirmation request (reminder)", "对账函（第二次）")

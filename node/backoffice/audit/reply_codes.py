@@ -10,7 +10,7 @@ from typing import Final, NamedTuple, Self
 
 from node.common.errors import OperationError
 from node.common.i18n.message import Bilingual
-from node.common.parsing import straighten
+from node.common.parsing import normalise
 
 _LETTERS: Final = 10**10
 _CODE: Final = re.compile(r"([0-9]{1,9})[- ]([0-9]{4})[- ]?([0-9]{4})[- ]?([0-9]{2})([0-9]{2})")
@@ -35,7 +35,7 @@ class ReplyCode(NamedTuple):
         Raises:
             OperationError: letter.code.
         """
-        if found := _CODE.fullmatch(straighten(text)):
+        if found := _CODE.fullmatch(normalise(text)):
             code = cls(int(found[1]), member, int(found[2] + found[3] + found[4]))
             if code.engagement and code._compute_check() == int(found[5]):
                 return code

@@ -60,12 +60,12 @@ def compute_seed(secret: bytes, next_block: bytes) -> bytes:
     return sha256(b"coopd audit sample" + secret + next_block)
 
 
-def draw_by_number(seed: bytes, rows: Iterable[int], size: int) -> list[int]:
+def sample_by_number(seed: bytes, rows: Iterable[int], size: int) -> list[int]:
     """Draw so many rows, each as likely as any other; ascending."""
     return sorted(heapq.nsmallest(size, rows, key=lambda row: sha256(seed + row.to_bytes(4, "big"))))
 
 
-def draw_by_amount(seed: bytes, amounts: Mapping[int, int], size: int) -> ByAmount:
+def sample_by_amount(seed: bytes, amounts: Mapping[int, int], size: int) -> ByAmount:
     """Draw so many units of money, so that a row of a step or more is always in the sample."""
     total = sum(amounts.values())
     step = max(total // size, 1)

@@ -33,7 +33,7 @@ class Answers:
     chain: str
 
     def say(self, now: datetime) -> dict[str, Any]:
-        """Return them as `write_founding` takes them; the chain begins in this minute."""
+        """Return them as `format_founding` takes them; the chain begins in this minute."""
         return {
             "kind": self.kind,
             "name": self.name,

@@ -81,7 +81,7 @@ def is_host(text: str) -> bool:
     return _HOST.fullmatch(text) is not None
 
 
-def write_card(card: Card, secrets: Sequence[SecretKey]) -> str:
+def format_card(card: Card, secrets: Sequence[SecretKey]) -> str:
     """Sign a card with its keys, and write it as TOML."""
     assert tuple([secret.public_key for secret in secrets]) == card.keys
     lines = [f"form = {FORM}", f'name = "{card.name}"', f'purpose = "{card.purpose}"']

@@ -103,7 +103,7 @@ def accept_number(folder: Path, checked: Checked, typed: str, secret: SecretKey,
     return path
 
 
-def keep_folder(folder: Path, founding: Founding, target: Path) -> None:
+def save_folder(folder: Path, founding: Founding, target: Path) -> None:
     """Copy what a founding was made from, so that a node knows its people when old books come."""
     names = [FOUNDING_FILE, *filter(None, [founding.plan.bylaws])]
     with disk_errors("found.disk", Bilingual("write {name}", "写入 {name}", name=target)):

@@ -41,7 +41,7 @@ def find_usual(kind: str, section: str = "") -> dict[str, Any]:
     return found.get(section, {}) if section else found
 
 
-def write_founding(said: dict[str, Any]) -> str:
+def format_founding(said: dict[str, Any]) -> str:
     """Write a founding file.
 
     Args:
@@ -57,20 +57,20 @@ def write_founding(said: dict[str, Any]) -> str:
     (price,) = Money().read(shares["price"], Coop(kind, (currency,), 0))
     assert type(price) is int
     coop = Coop(kind, (currency,), price, find_address=lambda name: Address(bytes(20)))
-    parts = [HEADER, _write_own(sections.TOP, {"form": sections.FORM, **said}, coop)]
-    parts += [_write_own(section, said.get(section.name, {}), coop) for section in sections.OWN]
+    parts = [HEADER, _format_own(sections.TOP, {"form": sections.FORM, **said}, coop)]
+    parts += [_format_own(section, said.get(section.name, {}), coop) for section in sections.OWN]
     offices = said.get(sections.OFFICES, {})
     parts.append("\n".join([f"[{sections.OFFICES}]", *[f"{n} = {_format(offices[n])}" for n in offices], ""]))
     for name, form in sections.TABLES.items():
         table = shares if name == "shares" else said.get(name, {})
-        parts.append(_write_terms(form, table, coop, f"[{name}]"))
+        parts.append(_format_terms(form, table, coop, f"[{name}]"))
     for name, form in sections.LISTS.items():
         tables = said.get(name) or [{LIKE: template} for template in list_usual(form.name, kind)]
-        parts += [_write_terms(form, table, coop, f"[[{name}]]") for table in tables]
+        parts += [_format_terms(form, table, coop, f"[[{name}]]") for table in tables]
     return "\n".join(parts)
 
 
-def _write_own(section: Form, said: dict[str, Any], coop: Coop) -> str:
+def _format_own(section: Form, said: dict[str, Any], coop: Coop) -> str:
     values = {**find_usual(coop.kind, section.name), **said}
     lines = [f"[{section.name}]"] if section.name else []
     for key in section.keys:
@@ -79,7 +79,7 @@ def _write_own(section: Form, said: dict[str, Any], coop: Coop) -> str:
     return "\n".join(lines) + "\n"
 
 
-def _write_terms(form: Form, said: dict[str, Any], coop: Coop, header: str) -> str:
+def _format_terms(form: Form, said: dict[str, Any], coop: Coop, header: str) -> str:
     """Write a table that a contract knows, without currency and cashier: they stand elsewhere."""
     who = {"cashier": "any"} if form is CASHIER else {}
     table = write_terms(form, read_terms(form, {**said, **who}, coop).arguments, coop)

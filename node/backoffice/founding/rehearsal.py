@@ -58,7 +58,7 @@ def read_earlier(folder: Path) -> Earlier | None:
     return Earlier(answers, plan.board.members[0], terms)
 
 
-def note_product(folder: Path, table: str) -> None:
+def record_product(folder: Path, table: str) -> None:
     """Add the table of a new product to a founding folder, for the next rehearsal."""
     path = folder / ADDED_FILE
     with disk_errors("found.disk", Bilingual("save the file", "保存文件")):

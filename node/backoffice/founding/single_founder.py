@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import Any, Final
 
 from node.backoffice.founding.answers import Answers
-from node.backoffice.founding.cards import BOARD, OFFICER, OPERATOR, Card, write_card
+from node.backoffice.founding.cards import BOARD, OFFICER, OPERATOR, Card, format_card
 from node.backoffice.founding.ceremony import SUMMARY_FILE
 from node.backoffice.founding.genesis import (
     CARDS_FOLDER,
@@ -22,7 +22,7 @@ from node.backoffice.founding.genesis import (
     make_document,
 )
 from node.backoffice.founding.plan import read_plan
-from node.backoffice.founding.plan_writer import write_founding
+from node.backoffice.founding.plan_writer import format_founding
 from node.backoffice.founding.programs import People
 from node.backoffice.founding.sections import ANYBODY
 from node.backoffice.terms.templates import list_usual
@@ -38,7 +38,7 @@ OFFICES: Final = ("cashier", "custodian", "registrar", "desk", "treasurer", "cre
 
 
 @dataclass(frozen=True, slots=True)
-class Sitting:
+class FoundingSetup:
     """A co-op that is ready to be written to disk.
 
     Args:
@@ -63,7 +63,7 @@ def prepare(
     *,
     trial: bool,
     terms: Mapping[str, Any] | None = None,
-) -> Sitting:
+) -> FoundingSetup:
     """Make the founding document; nothing is written.
 
     Args:
@@ -84,15 +84,17 @@ def prepare(
         (Card(who, BOARD, board.public_key, made), (board,)),
         (Card(who, OFFICER, own.public_key, made), (own,)),
     )
-    text = write_founding({**_say(answers, who, now, trial=trial), **(terms or {})})
+    text = format_founding({**_say(answers, who, now, trial=trial), **(terms or {})})
     faults: list[Any] = []
     plan = read_plan(TomlFile(FOUNDING_FILE, text), faults)
     people = People({(card.purpose, card.name): card for card, _ in brought})
     founding = make_document(plan, people, int(now.timestamp() * 1_000), faults)
-    return Sitting(founding, text, {c.file_name: write_card(c, keys) for c, keys in brought}, own, board)
+    return FoundingSetup(
+        founding, text, {c.file_name: format_card(c, keys) for c, keys in brought}, own, board
+    )
 
 
-def write_folder(folder: Path, sitting: Sitting, summary: str) -> None:
+def write_folder(folder: Path, sitting: FoundingSetup, summary: str) -> None:
     """Write the founding folder, as a ceremony of several would leave it."""
     cards = folder / CARDS_FOLDER
     cards.mkdir(mode=0o700, parents=True, exist_ok=True)

@@ -5,7 +5,7 @@ from typing import Any
 from node.backoffice.founding import sections
 from node.backoffice.founding.genesis import Founding
 from node.backoffice.founding.plan import Plan
-from node.backoffice.founding.plan_writer import write_founding
+from node.backoffice.founding.plan_writer import format_founding
 from node.backoffice.founding.sections import VERSIONS
 from node.backoffice.founding.texts import KINDS, say
 from node.backoffice.terms.form import Terms, write_terms
@@ -31,7 +31,7 @@ def describe_founding(founding: Founding, language: str) -> list[str]:
     plan = founding.plan
     table = plan.file.table
     shares, cash = table["shares"], table["cashiers"]
-    lines = [say(language, "begins", plan.name, _show_time(plan, language), _show_place(plan))]
+    lines = [say(language, "begins", plan.name, _format_time(plan, language), _format_place(plan))]
     lines += [say(language, "trial")] if plan.trial else []
     lines += [_describe_operators(founding, language), _describe_board(plan, language)]
     counts = [f"{shares[name]:,}" for name in ("least", "most")]
@@ -42,7 +42,7 @@ def describe_founding(founding: Founding, language: str) -> list[str]:
     for terms in founding.products:
         if terms.form is SAVINGS:
             written = write_terms(SAVINGS, terms.arguments, plan.coop)
-            lines.append(say(language, "savings", written["name"], _show_rate(written["rate"], language)))
+            lines.append(say(language, "savings", written["name"], _format_rate(written["rate"], language)))
         elif terms.form is LOAN:
             lines.append(_describe_loan(plan, terms, language))
     limits = [cash[name] for name in ("most_cash", "most_in_a_day", "second_person_above")]
@@ -58,7 +58,7 @@ def list_unusual(plan: Plan) -> list[tuple[str, str, str]]:
     """
     found = []
     usual_file = TomlFile(
-        "", write_founding({**_select_asked(plan), "shares": {"price": plan.file.table["shares"]["price"]}})
+        "", format_founding({**_select_asked(plan), "shares": {"price": plan.file.table["shares"]["price"]}})
     )
     for section in (*[one.name for one in sections.OWN], *sections.TABLES):
         usual = usual_file.table[section]
@@ -115,13 +115,13 @@ def _describe_loan(plan: Plan, terms: Terms, language: str) -> str:
     return say(language, "loan", shown[0], count, product.name, *shown[1:])
 
 
-def _show_rate(rate: Any, language: str) -> str:
+def _format_rate(rate: Any, language: str) -> str:
     """Write a rate, or the first and the last one of those that follow the balance."""
     ends = [rate] if isinstance(rate, str) else [*rate.values()][:: max(len(rate) - 1, 1)]
     return " – ".join(ends) if language != "zh" else "至".join(ends).replace(" ", "")
 
 
-def _show_time(plan: Plan, language: str) -> str:
+def _format_time(plan: Plan, language: str) -> str:
     begins = plan.begins
     if language == "zh":
         return f"{begins.year}年{begins.month}月{begins.day}日 {begins:%H:%M}"
@@ -129,5 +129,5 @@ def _show_time(plan: Plan, language: str) -> str:
     return f"{begins.day} {months.split()[begins.month - 1]} {begins.year}, {begins:%H:%M}"
 
 
-def _show_place(plan: Plan) -> str:
+def _format_place(plan: Plan) -> str:
     return plan.calendar.zone.rpartition("/")[2].replace("_", " ")

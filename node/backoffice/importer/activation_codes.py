@@ -10,11 +10,11 @@ from typing import Final
 
 import msgspec
 
-from node.backoffice.importer.opening_book import find_opening_folder
+from node.backoffice.importer.opening_balances import find_opening_folder
 from node.common.errors import disk_errors
 from node.common.files import wipe, write_over, write_whole
 from node.common.i18n.message import Bilingual
-from node.wallet.activation import draw_code
+from node.wallet.activation import generate_code
 from node.wallet.kyc_vault import SALT_BYTES, Vault
 from protocol.chain.genesis import Genesis
 
@@ -35,11 +35,11 @@ class Addressee(msgspec.Struct, frozen=True, array_like=True):
     salt: bytes
 
 
-def draw_addressee(name: str, village: str, *, has_card: bool, before: Addressee | None) -> Addressee:
+def generate_addressee(name: str, village: str, *, has_card: bool, before: Addressee | None) -> Addressee:
     """Draw code and salt, unless an earlier book had them for this member: a letter may be printed."""
     if before is None or before.name != name:
         before = Addressee(name, village, "", secrets.token_bytes(SALT_BYTES))
-    return Addressee(name, village, "" if has_card else before.code or draw_code(), before.salt)
+    return Addressee(name, village, "" if has_card else before.code or generate_code(), before.salt)
 
 
 def has_codes(folder: Path, genesis: Genesis) -> bool:

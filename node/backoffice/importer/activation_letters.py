@@ -7,7 +7,7 @@ from pathlib import Path
 from typing import Final, NamedTuple
 
 from node.backoffice.importer.activation_codes import Addressee
-from node.backoffice.importer.opening_book import MovedLoan, MovedMember, OpeningBook
+from node.backoffice.importer.opening_balances import MovedLoan, MovedMember, OpeningBook
 from node.backoffice.importer.source_data import OldStanding
 from node.common.amounts import format_amount
 from node.common.errors import disk_errors

@@ -7,10 +7,10 @@ from typing import Final, TypeVar
 from node.backoffice.founding.cards import OPERATOR
 from node.backoffice.founding.genesis import FOUNDING_FILE, Founding, make_founding
 from node.backoffice.founding.problems import FoundingRefused
-from node.backoffice.importer.activation_codes import draw_addressee, has_codes, open_codes, seal_codes
-from node.backoffice.importer.chain_facts import CoopFacts, ask_facts, refuse_chain
+from node.backoffice.importer.activation_codes import generate_addressee, has_codes, open_codes, seal_codes
+from node.backoffice.importer.chain_facts import CoopFacts, fetch_facts, refuse_chain
 from node.backoffice.importer.import_calls import Conversion, Founders, Office, refuse_books
-from node.backoffice.importer.opening_book import (
+from node.backoffice.importer.opening_balances import (
     OpeningBook,
     has_book,
     is_printed,
@@ -20,13 +20,13 @@ from node.backoffice.importer.opening_book import (
     write_book,
 )
 from node.backoffice.importer.ports import Chain, Progress, Registrar, Step, ignore_progress, name_address
-from node.backoffice.importer.source_data import Given, OldBooks
+from node.backoffice.importer.source_data import ImportOptions, SourceData
 from node.backoffice.importer.submit import Stage, check_cut_over, find_state
 from node.client.json_values import to_hex
 from node.common.amounts import format_amount
 from node.common.errors import OperationError
 from node.common.i18n.message import Bilingual
-from node.wallet.activation import derive_letter_key, draw_code
+from node.wallet.activation import derive_letter_key, generate_code
 from protocol.addresses import parse_address
 from protocol.contracts.auth import REGISTRAR
 
@@ -37,7 +37,7 @@ _NOT_MADE: Final = Bilingual("The opening balances were not built.", "没有生�
 
 def make_book(
     folder: Path,
-    books: OldBooks,
+    books: SourceData,
     chain: Chain,
     registrar: Registrar,
     *,
@@ -60,14 +60,14 @@ def make_book(
     before = read_book(folder, genesis) if has_book(folder, genesis) else None
     if before is not None and find_state(chain, before).stage is not Stage.NOT_BEGUN:
         raise _begun(folder)
-    founders, facts = _read_founders(chain, founding), ask_facts(chain, books.given.asset)
+    founders, facts = _read_founders(chain, founding), fetch_facts(chain, books.given.asset)
     _check_given(books.given, facts)
     check_cut_over(chain, books.given.cut_over)
     _check_office(chain, registrar)
     check_may_draw(chain, registrar)
     earlier = open_codes(folder, genesis, vault) if has_codes(folder, genesis) else {}
     addressees = {
-        one.number: draw_addressee(
+        one.number: generate_addressee(
             one.name, one.village, has_card=bool(one.card), before=earlier.get(one.number)
         )
         for one in books.members
@@ -82,7 +82,7 @@ def make_book(
             vault.erase(commitment)
     # The book comes last: where there is one, its codes and its register are on the disk.
     seal_codes(folder, genesis, vault, addressees)
-    vault.keep_all(_count(conversion.register, progress))
+    vault.save_all(_count(conversion.register, progress))
     write_book(folder, genesis, book)
     return book
 
@@ -93,7 +93,7 @@ def check_may_draw(chain: Chain, registrar: Registrar) -> None:
     Raises:
         OperationError: desk.draws_code, or claim.no_desk when nobody could complete a claim.
     """
-    key = derive_letter_key(chain.genesis.name, draw_code()).public_key
+    key = derive_letter_key(chain.genesis.name, generate_code()).public_key
     officers = [parse_address(one)[1] for one in chain.call("claim_prepare", key=to_hex(key))["officers"]]
     if registrar.address in officers and len(officers) > 1:
         raise OperationError(
@@ -176,7 +176,7 @@ def _read_founding(chain: Chain, folder: Path) -> Founding:
     return founding
 
 
-def _check_given(given: Given, facts: CoopFacts) -> None:
+def _check_given(given: ImportOptions, facts: CoopFacts) -> None:
     decimals = facts.currency.decimals
     if (given.decimals, given.share_par) != (decimals, facts.share_par):
         why = Bilingual(

@@ -49,7 +49,7 @@ class CoopFacts:
         return Coop(KINDS[1], (self.currency,), self.share_par, self.funds)
 
 
-def ask_facts(chain: Chain, symbol: str | None = None) -> CoopFacts:
+def fetch_facts(chain: Chain, symbol: str | None = None) -> CoopFacts:
     """Ask a chain about a currency; without a symbol, about its first one.
 
     Raises:
@@ -65,7 +65,7 @@ def ask_facts(chain: Chain, symbol: str | None = None) -> CoopFacts:
                 "请先启用新规则：coopd contract newer",
             ),
         )
-    assets = [row for row in _ask_pages(chain, "assets_assets", "asset") if symbol in (None, row["symbol"])]
+    assets = [row for row in _fetch_pages(chain, "assets_assets", "asset") if symbol in (None, row["symbol"])]
     if not assets:
         raise refuse_chain(
             Bilingual("it has no currency {symbol}.", "它没有币种 {symbol}。", symbol=symbol or "-"),
@@ -76,7 +76,7 @@ def ask_facts(chain: Chain, symbol: str | None = None) -> CoopFacts:
     def own(rows: list[Any]) -> list[Any]:
         return [row for row in rows if int(row["asset"]) == currency.number]
 
-    classes = [row for row in own(_ask_pages(chain, "shares_classes", "class")) if row["membership"]]
+    classes = [row for row in own(_fetch_pages(chain, "shares_classes", "class")) if row["membership"]]
     loans = sorted(own(chain.call("lending_products")["value"]), key=lambda row: row["isOpen"])
     custodians = [row["custodian"] for row in chain.call("assets_custodians", asset=currency.number)["value"]]
     cashiers = chain.call("assets_getCashiers", asset=currency.number)["items"]
@@ -87,7 +87,7 @@ def ask_facts(chain: Chain, symbol: str | None = None) -> CoopFacts:
         {row["name"]: _read_savings(row) for row in own(chain.call("savings_products")["value"])},
         {row["name"]: int(row["product"]) for row in loans},  # An open one hides a closed one of its name.
         {row["name"]: min(filter(None, (row["enforceDays"], row["chargeOffDays"]))) for row in loans},
-        {row["name"]: int(row["fund"]) for row in own(_ask_pages(chain, "treasury_funds", "fund"))},
+        {row["name"]: int(row["fund"]) for row in own(_fetch_pages(chain, "treasury_funds", "fund"))},
         tuple([parse_address(one)[1] for one in custodians]),
         tuple([parse_address(one)[1] for one in cashiers]),
         opening.Newest(**chain.call("opening_newest")["value"]),
@@ -110,7 +110,7 @@ def _read_savings(row: dict[str, Any]) -> SavingsProduct:
     return SavingsProduct(int(row["product"]), int(row["termDays"]) if is_term else 0)
 
 
-def _ask_pages(chain: Chain, query: str, key: str) -> list[Any]:
+def _fetch_pages(chain: Chain, query: str, key: str) -> list[Any]:
     rows = page = chain.call(query, after=0)["value"]
     while len(page) == QUERY_ITEMS_MAX:
         page = chain.call(query, after=page[-1][key])["value"]

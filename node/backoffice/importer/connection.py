@@ -19,7 +19,7 @@ from protocol.vm.view import MemoryState
 
 if TYPE_CHECKING:
     from node.backoffice.importer.ports import Registrar
-    from node.cli.operator.target_node import Place
+    from node.cli.operator.target_node import TargetNode
     from protocol.crypto import SecretKey
     from protocol.types import Address
 
@@ -41,7 +41,7 @@ class RegistrarOptions:
 class Gateways:
     """A chain behind several gateways: when one fails, the next one gets this call and the later ones."""
 
-    def __init__(self, place: "Place", clients: Sequence[RpcClient]) -> None:
+    def __init__(self, place: "TargetNode", clients: Sequence[RpcClient]) -> None:
         self.genesis = place.genesis
         self._config = place.configs[0]
         self._clients = list(clients)
@@ -52,11 +52,11 @@ class Gateways:
         Raises:
             OperationError: a gateway refuses, or none answers.
         """
-        return self._ask(lambda client: client.call(method, **params))
+        return self._query(lambda client: client.call(method, **params))
 
     def read_clock(self) -> int:
         """Return the time from which a transaction's life counts, Unix seconds."""
-        return int(self._ask(lambda client: read_clock(client, self.genesis)))
+        return int(self._query(lambda client: read_clock(client, self.genesis)))
 
     def copy_state(self) -> tuple[Height, MemoryState]:
         """Return the newest height of this machine's node, and a copy of the state after it."""
@@ -72,7 +72,7 @@ class Gateways:
         self.call("node_getStatus")
         return self._clients[0]
 
-    def _ask(self, ask: Callable[[RpcClient], Any]) -> Any:
+    def _query(self, ask: Callable[[RpcClient], Any]) -> Any:
         failures: list[Failure] = []
         while len(failures) < len(self._clients):
             try:
@@ -85,7 +85,7 @@ class Gateways:
         raise _error_of(failures[0])
 
 
-def open_chain(place: "Place", urls: Sequence[str] = ()) -> Gateways:
+def open_chain(place: "TargetNode", urls: Sequence[str] = ()) -> Gateways:
     """Return the chain of a node, behind its own gateway and those of other operators.
 
     These answer public methods alone, which is all that sending the parts takes.
@@ -96,7 +96,7 @@ def open_chain(place: "Place", urls: Sequence[str] = ()) -> Gateways:
     return Gateways(place, [*map(client_of, place.configs), *others])
 
 
-def open_registrar(place: "Place", options: RegistrarOptions) -> "Registrar":
+def open_registrar(place: "TargetNode", options: RegistrarOptions) -> "Registrar":
     """Open the key of who brings the books, and the vault that `coop papers` has for it.
 
     Raises:
@@ -111,7 +111,7 @@ def open_registrar(place: "Place", options: RegistrarOptions) -> "Registrar":
 
 
 def open_wallet_key(
-    place: "Place", folder: Path | None, key: str | None
+    place: "TargetNode", folder: Path | None, key: str | None
 ) -> "tuple[Path, Address, SecretKey]":
     """Open a key of a folder of `coop`; returns the folder, the key's account, and the key.
 

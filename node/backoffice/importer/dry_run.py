@@ -6,7 +6,7 @@ A part that fails on the chain leaves its book halfway, so every book is tried b
 from collections.abc import Mapping
 from typing import Any, Final, NamedTuple
 
-from node.backoffice.importer.opening_book import OpeningBook
+from node.backoffice.importer.opening_balances import OpeningBook
 from node.backoffice.importer.ports import Chain, Progress, Step, ignore_progress
 from node.backoffice.importer.submit import (
     Stage,

@@ -7,10 +7,9 @@ from datetime import date, timedelta
 from typing import Final, NamedTuple, TypeVar
 
 from node.backoffice.importer.activation_codes import Addressee
-from node.backoffice.importer.book_parts import TakeOver, cut_parts
 from node.backoffice.importer.chain_facts import CoopFacts
-from node.backoffice.importer.numbering import is_kept, keep_numbers
-from node.backoffice.importer.opening_book import (
+from node.backoffice.importer.numbering import assign_numbers, is_kept
+from node.backoffice.importer.opening_balances import (
     MovedAccount,
     MovedDeposit,
     MovedLoan,
@@ -19,19 +18,20 @@ from node.backoffice.importer.opening_book import (
     OpeningBook,
     count_days,
 )
+from node.backoffice.importer.opening_parts import TakeOver, cut_parts
 from node.backoffice.importer.source_data import (
     OldAccount,
-    OldBooks,
     OldDeposit,
     OldLoan,
     OldMember,
     OldStanding,
+    SourceData,
 )
 from node.common.amounts import format_amount
 from node.common.errors import OperationError
 from node.common.i18n.message import Bilingual, Template, join_messages
 from node.wallet.activation import derive_letter_key, letter_policy
-from node.wallet.kyc_vault import Papers, Vault, plain_number, shape_name
+from node.wallet.kyc_vault import KycRecord, Vault, plain_number, shape_name
 from node.wallet.member_register import Entry
 from protocol import crypto
 from protocol.contracts.assets import take_over as assets
@@ -167,14 +167,14 @@ class Conversion:
 
     def __init__(
         self,
-        books: OldBooks,
+        books: SourceData,
         chain: str,
         facts: CoopFacts,
         founders: Founders,
         addressees: Mapping[str, Addressee],
         vault: Vault,
     ) -> None:
-        self.register: list[Papers] = []
+        self.register: list[KycRecord] = []
         self._books, self._chain, self._facts = books, chain, facts
         self._founders, self._addressees = founders, addressees
         self._compute_tag = vault.make_tagger()
@@ -220,7 +220,7 @@ class Conversion:
     def _convert(self, on_member: Callable[[int], None]) -> Iterator[TakeOver]:
         books, newest = self._books, self._facts.newest
         old_numbers = [member.number for member in books.members]
-        numbers = keep_numbers(old_numbers, newest.member, newest.member + NUMBERS_AHEAD_MAX)
+        numbers = assign_numbers(old_numbers, newest.member, newest.member + NUMBERS_AHEAD_MAX)
         bound = {loan.member for loan in books.loans}
         bound |= {guarantee.guarantor for loan in books.loans for guarantee in loan.guarantees}
         for done, (member, number) in enumerate(zip(books.members, numbers, strict=True), 1):
@@ -420,7 +420,7 @@ class Conversion:
         """Keep the descriptions in the vault: they can name people and places."""
         for at, piece in enumerate(loan.collateral):
             salt = crypto.sha256(self._addressees[loan.member].salt + f"{loan.number} {at}".encode())
-            self.register.append(Papers(member, COLLATERAL_FILE, salt, piece.description.encode()))
+            self.register.append(KycRecord(member, COLLATERAL_FILE, salt, piece.description.encode()))
             yield OldCollateral(self.register[-1].compute_commitment(), piece.value)
 
     # --- the trial balance
@@ -447,7 +447,7 @@ class Conversion:
         self._totals[Chart.LOSS_ALLOWANCE] = sum([one.balance for one in self._list(Chart.LOSS_ALLOWANCE)])
         for ledger_class in GENERAL_CLASSES:
             accounts = self._list(ledger_class)
-            subs = keep_numbers([one.code for one in accounts], 0, UINT32_MAX)
+            subs = assign_numbers([one.code for one in accounts], 0, UINT32_MAX)
             balances: Counter[int] = Counter()
             for account, own_sub in zip(accounts, subs, strict=True):
                 sub = 0 if ledger_class == GeneralClass.SURPLUS else own_sub

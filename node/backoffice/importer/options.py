@@ -12,8 +12,8 @@ from node.common.i18n.message import Bilingual, verbatim
 
 if TYPE_CHECKING:
     from node.backoffice.importer.parsing.context import Known
-    from node.backoffice.importer.source_data import Given
-    from node.cli.operator.target_node import Place
+    from node.backoffice.importer.source_data import ImportOptions
+    from node.cli.operator.target_node import TargetNode
 
 Names = Annotated[tuple[str, ...], Parameter(negative=())]
 
@@ -46,7 +46,7 @@ class GivenOptions:
     given: Path | None = None
 
 
-def find_given(folder: Path, options: GivenOptions) -> "Given":
+def find_given(folder: Path, options: GivenOptions) -> "ImportOptions":
     """Return what is known ahead of the files of a folder; say where the cut-over day is from.
 
     Raises:
@@ -58,11 +58,11 @@ def find_given(folder: Path, options: GivenOptions) -> "Given":
     from node.backoffice.founding.locale_defaults import usual_decimals
     from node.backoffice.importer.parsing.answers_file import list_answered_cards
     from node.backoffice.importer.parsing.context import Known, find_cut_over, load_known
-    from node.backoffice.importer.source_data import Given
-    from node.common.parsing import read_amount, read_date, read_number
+    from node.backoffice.importer.source_data import ImportOptions
+    from node.common.parsing import parse_amount, parse_date, read_number
     from protocol.params import ASSET_DECIMALS_MAX
 
-    day = None if options.cut_over is None else read_date(options.cut_over)
+    day = None if options.cut_over is None else parse_date(options.cut_over)
     asset = options.currency.strip().upper() if options.currency else None
     decimals = (
         None
@@ -70,14 +70,14 @@ def find_given(folder: Path, options: GivenOptions) -> "Given":
         else read_number(options.decimals, 0, ASSET_DECIMALS_MAX, "--decimals")
     )
     said = Known(day, asset, decimals, None, options.savings, options.loans, options.funds, options.cards)
-    known = said.over(load_known(options.given) if options.given else _ask_co_op(asset))
+    known = said.over(load_known(options.given) if options.given else _fetch_coop(asset))
     if known.asset is None:
         raise _not_given(verbatim("--currency"))
     decimals = usual_decimals(known.asset) if known.decimals is None else known.decimals
     par = (
         known.share_par
         if options.share_price is None
-        else read_amount(options.share_price, decimals, known.asset)
+        else parse_amount(options.share_price, decimals, known.asset)
     )
     if par is None:
         raise _not_given(verbatim("--share-price"))
@@ -85,7 +85,7 @@ def find_given(folder: Path, options: GivenOptions) -> "Given":
         day, source = find_cut_over(folder, date.today())
         session.terminal.note(session.terminal.translate(source))
     cards = known.cards or list_answered_cards(folder)
-    return Given(
+    return ImportOptions(
         day,
         known.asset,
         decimals,
@@ -105,7 +105,7 @@ def find_only(options: GivenOptions) -> str | None:
     return load_known(options.given).only if options.given else None
 
 
-def _ask_co_op(asset: str | None) -> "Known":
+def _fetch_coop(asset: str | None) -> "Known":
     """Return what the co-op of this node has in a currency: as its chain says, else as it was founded."""
     from dataclasses import replace
 
@@ -123,7 +123,7 @@ def _ask_co_op(asset: str | None) -> "Known":
     if not place.configs[0].genesis_path.exists():
         return Known()
     try:
-        known = _ask_chain(place, asset)
+        known = _fetch_from_chain(place, asset)
     except OperationError:
         known = read_genesis(place.genesis)
         if asset not in (None, known.asset):
@@ -137,13 +137,13 @@ def _ask_co_op(asset: str | None) -> "Known":
     return replace(known, cards=tuple(sorted(names)))
 
 
-def _ask_chain(place: "Place", asset: str | None) -> "Known":
-    from node.backoffice.importer.chain_facts import ask_facts
+def _fetch_from_chain(place: "TargetNode", asset: str | None) -> "Known":
+    from node.backoffice.importer.chain_facts import fetch_facts
     from node.backoffice.importer.connection import open_chain
     from node.backoffice.importer.parsing.context import Known, make_terms
 
     chain = open_chain(place)
-    facts = ask_facts(chain, asset)
+    facts = fetch_facts(chain, asset)
     products = [
         row for row in chain.call("lending_products")["value"] if int(row["product"]) in facts.loans.values()
     ]

@@ -28,8 +28,8 @@ class ProductTerms(NamedTuple):
 
 
 @dataclass(frozen=True, slots=True)
-class Given:
-    """What is known ahead of the files: the cut-over day, and what the co-op was founded with."""
+class ImportOptions:
+    """What is known before the files are read: the cut-over day, and what the co-op was founded with."""
 
     cut_over: date
     asset: str
@@ -167,10 +167,10 @@ class OldBudgetLine(NamedTuple):
 
 
 @dataclass(frozen=True, slots=True)
-class OldBooks:
-    """Books in which the rows sum to the accounts."""
+class SourceData:
+    """Existing records in which the entries sum to the general ledger accounts."""
 
-    given: Given
+    given: ImportOptions
     members: tuple[OldMember, ...]
     loans: tuple[OldLoan, ...]
     accounts: tuple[OldAccount, ...]

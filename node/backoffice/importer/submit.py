@@ -13,7 +13,7 @@ from typing import Final, NamedTuple
 
 import msgspec
 
-from node.backoffice.importer.opening_book import OpeningBook, count_days
+from node.backoffice.importer.opening_balances import OpeningBook, count_days
 from node.backoffice.importer.ports import Chain, Progress, Registrar, Step, ignore_progress
 from node.client.json_values import from_hex, kind_json, to_hex
 from node.common.error_catalog import fill
@@ -201,7 +201,7 @@ class _Sender:
         """Send the steps from one on; returns False when one ran out of turn, or twice."""
         under_way: deque[str] = deque()
         for step in range(first, len(self._steps)):
-            self._note_done(step)
+            self._record_done(step)
             until = Seconds(self._chain.read_clock() + EXPIRY_SECONDS)
             for ahead in range(step + len(under_way), min(step + PARTS_UNDER_WAY, len(self._steps))):
                 under_way.append(self._sign(ahead, until))
@@ -215,7 +215,7 @@ class _Sender:
                 raise refuse_step(name_step(step, len(self._steps) - 1), receipt)
         return True
 
-    def _note_done(self, parts: int) -> None:
+    def _record_done(self, parts: int) -> None:
         if parts > self._done:
             self._done, self.moved_at = parts, time.monotonic()
             self._progress(Step.PARTS, parts, len(self._steps) - 1)

@@ -13,27 +13,27 @@ from datetime import date
 from pathlib import Path
 from typing import NamedTuple
 
-from node.backoffice.importer.book_summary import Holding, count_holdings
 from node.backoffice.importer.build import make_book
 from node.backoffice.importer.connection import Gateways
 from node.backoffice.importer.dry_run import try_book
-from node.backoffice.importer.opening_book import OpeningBook, has_book, is_proposed, read_book
+from node.backoffice.importer.opening_balances import OpeningBook, has_book, is_proposed, read_book
+from node.backoffice.importer.opening_summary import Holding, count_holdings
 from node.backoffice.importer.options import GivenOptions, find_given
 from node.backoffice.importer.parsing.answers_file import load_answers, read_answer, save_answers
 from node.backoffice.importer.parsing.reader import read_books
-from node.backoffice.importer.parsing.reading_summary import TotalLine, list_totals
-from node.backoffice.importer.parsing.result import Reading
+from node.backoffice.importer.parsing.result import ParseResult
+from node.backoffice.importer.parsing.result_summary import TotalLine, list_totals
 from node.backoffice.importer.ports import Registrar, Step
 from node.backoffice.importer.submit import BookState, Stage, find_state, load_book, make_begin
 from node.backoffice.importer.uploads import Upload, list_uploads, remove_upload, save_upload
-from node.cli.operator.books_load import Proposal, write_proposal
+from node.cli.operator.import_load import Proposal, write_proposal
 from node.cli.terminal import failure_of_bug
-from node.client.board import Council, send_as_council
+from node.client.board import BoardSigner, send_as_council
 from node.client.json_values import to_hex
 from node.common.errors import OperationError
 from node.common.failure import Failure, failure_of_error
 from node.common.i18n.message import Bilingual
-from node.common.parsing import read_date
+from node.common.parsing import parse_date
 
 
 @dataclass(frozen=True, slots=True)
@@ -46,7 +46,7 @@ class Destination:
 
     chain: Gateways
     registrar: Registrar
-    board: Council | None
+    board: BoardSigner | None
     founding: Path | None
     name: str
     chinese_words: str
@@ -65,7 +65,7 @@ class Read(NamedTuple):
     """A reading, the files as they were then, and what takes too long to work out at each look."""
 
     files: tuple[Upload, ...]
-    reading: Reading
+    reading: ParseResult
     totals: list[TotalLine]
 
 
@@ -95,7 +95,7 @@ class Workbench:
         self.task: Task | None = None
         self.failure: tuple[str, Failure] | None = None
         self.book_state = BookState(Stage.NOT_BEGUN, 0, 0)
-        self.decision: Council | Proposal | None = None
+        self.decision: BoardSigner | Proposal | None = None
         self._options = options
         self._busy = threading.Lock()
         self._last_read: Read | None = None
@@ -114,7 +114,7 @@ class Workbench:
     def find_cut_over(self) -> date | None:
         """Return the day that was given, on the command line or on the page."""
         typed = self._options.cut_over
-        return read_date(typed) if typed else load_answers(self.folder).cut_over
+        return parse_date(typed) if typed else load_answers(self.folder).cut_over
 
     def find_reading(self) -> Read | None:
         """Return the last reading, unless a file or an answer has changed since."""
@@ -126,7 +126,7 @@ class Workbench:
         made = self._made
         return made if made and (self.is_begun or made.files == list_uploads(self.folder)) else None
 
-    def ask_chain(self) -> None:
+    def fetch_progress(self) -> None:
         """Learn how far the chain has the book, unless a task is at work."""
         with self._busy:
             if self._made and self.book_state.stage is not Stage.FINISHED and self.task is None:
@@ -145,7 +145,7 @@ class Workbench:
     def read(self, cut_over: str) -> None:
         """Keep the day with the answers, and begin to read."""
         with self._alone(changes_files=True):
-            if (day := read_date(cut_over)) != load_answers(self.folder).cut_over:
+            if (day := parse_date(cut_over)) != load_answers(self.folder).cut_over:
                 save_answers(self.folder, [], day)
             self._options = replace(self._options, cut_over=day.isoformat())
             self._start("read", self._read)
@@ -200,7 +200,7 @@ class Workbench:
             made = self.find_book()
             if made is None or root != made.root:
                 raise _outdated()
-            board = self.decision if as_board and isinstance(self.decision, Council) else None
+            board = self.decision if as_board and isinstance(self.decision, BoardSigner) else None
             name = "load" if board or self.book_state.stage is Stage.BEGUN else "try"
             self._start(name, lambda: self._load(made.book, board))
 
@@ -214,7 +214,7 @@ class Workbench:
     def _keep(self, book: OpeningBook, files: tuple[Upload, ...] | None) -> None:
         self._made, self.decision = Made(files, book, to_hex(book.compute_root()), count_holdings(book)), None
 
-    def _load(self, book: OpeningBook, board: Council | None) -> None:
+    def _load(self, book: OpeningBook, board: BoardSigner | None) -> None:
         to = self._need_destination()
         chain = to.chain
         if find_state(chain, book).stage in (Stage.NOT_BEGUN, Stage.STOPPED):

@@ -18,7 +18,7 @@ from email.utils import formatdate
 from typing import Final
 
 from node.backoffice.notifier.settings import MailServer, NotifySettings, Webhook
-from node.backoffice.notifier.templates import Letter, say_footer
+from node.backoffice.notifier.templates import Notification, format_footer
 
 ANSWER_SECONDS: Final = 15
 """How long a server may be silent."""
@@ -29,7 +29,7 @@ class Undelivered(Exception):
     """A letter was not taken. Its text has no words of the server, which may repeat the address."""
 
 
-def deliver(settings: NotifySettings, letter: Letter, before_handing_over: Callable[[], None]) -> None:
+def deliver(settings: NotifySettings, letter: Notification, before_handing_over: Callable[[], None]) -> None:
     """Send a letter by the channel of its reader.
 
     Raises:
@@ -52,13 +52,13 @@ def deliver(settings: NotifySettings, letter: Letter, before_handing_over: Calla
         raise Undelivered(getattr(failure, "strerror", None) or type(failure).__name__) from None
 
 
-def _send_mail(server: MailServer, letter: Letter, before_handing_over: Callable[[], None]) -> None:
+def _send_mail(server: MailServer, letter: Notification, before_handing_over: Callable[[], None]) -> None:
     domain = server.sender.rpartition("@")[2]
     message = EmailMessage(SMTP)
     message["From"], message["To"], message["Subject"] = server.sender, letter.to.address, letter.subject
     message["Date"], message["Message-ID"] = formatdate(usegmt=True), f"<{letter.id}@{domain}>"
     message["Auto-Submitted"] = "auto-generated"
-    message.set_content(f"{letter.text}\n\n{say_footer(letter.to.language)}", cte="quoted-printable")
+    message.set_content(f"{letter.text}\n\n{format_footer(letter.to.language)}", cte="quoted-printable")
     is_implicit = server.tls is not None and server.port == _IMPLICIT_TLS_PORT
     smtp = (
         smtplib.SMTP_SSL(server.host, server.port, domain, timeout=ANSWER_SECONDS, context=server.tls)
@@ -84,7 +84,7 @@ def _check_reply(code: int, text: bytes) -> None:
         raise smtplib.SMTPResponseException(code, text)
 
 
-def _post(hook: Webhook, letter: Letter, before_handing_over: Callable[[], None]) -> None:
+def _post(hook: Webhook, letter: Notification, before_handing_over: Callable[[], None]) -> None:
     fields = {"id": letter.id, "time": int(time.time()), "to": letter.to.address, "text": letter.text}
     body = json.dumps({**fields, "language": letter.to.language}, ensure_ascii=False).encode()
     signature = hmac.new(hook.secret, body, "sha256").hexdigest()

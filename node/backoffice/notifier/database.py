@@ -17,7 +17,7 @@ from node.common.errors import OperationError, disk_errors
 from node.common.files import write_new
 from node.common.i18n.message import Bilingual
 from node.common.i18n.shared_messages import SENTENCE_ABOUT
-from node.wallet.subscription import Contact, Holding, draw_key, open_box, seal_box
+from node.wallet.subscription import Contact, Holding, generate_key, open_box, seal_box
 from protocol.crypto import SecretKey
 from protocol.errors import Rejected
 from protocol.money import SECONDS_PER_DAY
@@ -156,7 +156,7 @@ class NoticeBook:
         found = [self.find_subscriber(account) for (account,) in self.db.execute(query, (limit,)).fetchall()]
         return [one for one in found if one is not None]
 
-    def note_list(self, account: str, ranks: dict[str, Rank], now: int) -> None:
+    def record_reminders(self, account: str, ranks: dict[str, Rank], now: int) -> None:
         """Take the matters that an account has now: new ones wait, and those that are gone wait no more."""
         rows = self.db.execute("SELECT name, state, time FROM matters WHERE account = ?", (account,))
         gone = [
@@ -189,7 +189,7 @@ class NoticeBook:
         query = "UPDATE matters SET state = ? WHERE account = ? AND name = ?"
         self.db.executemany(query, [(state, account, name) for name in names])
 
-    def note_failure(self, account: str, names: Iterable[str], why: str, now: int) -> None:
+    def record_failure(self, account: str, names: Iterable[str], why: str, now: int) -> None:
         """Let matters wait for their next try, or give them up; one that went along early loses no try."""
         for name in names:
             where = " WHERE account = ? AND name = ?"
@@ -231,10 +231,10 @@ def open_notice_book(folder: Path, *, is_copy: bool = False) -> Iterator[NoticeB
                     _claim(folder, stack)
                     if not path.exists():
                         with suppress(FileExistsError):
-                            write_new(key_path, draw_key().reveal())
+                            write_new(key_path, generate_key().reveal())
                         write_new(path, b"")
                 has_book = path.exists()
-                key = _load_key(key_path) if has_book else draw_key()
+                key = _load_key(key_path) if has_book else generate_key()
             db = stack.enter_context(closing(sqlite3.connect(":memory:" if is_copy else path)))
             if is_copy and has_book:
                 with closing(sqlite3.connect(path)) as kept:

@@ -12,12 +12,12 @@ from typing import Any, Final, Protocol
 from node.backoffice.notifier.channels import Undelivered
 from node.backoffice.notifier.database import NoticeBook, Rank, Staleness, State, Subscriber
 from node.backoffice.notifier.settings import NotifySettings
-from node.backoffice.notifier.templates import Letter, Sender, write_letter
+from node.backoffice.notifier.templates import Notification, Sender, write_letter
 from node.backoffice.reminders.reminder import ACCOUNTS_MAX, OPERATORS
 from node.client.json_values import from_hex, to_hex
 from node.common.i18n.vocabulary import choose_vocabulary
 from node.common.log import get_logger
-from node.wallet.subscription import Reply, Wish, open_box, seal_box
+from node.wallet.subscription import Reply, SubscriptionRequest, open_box, seal_box
 from protocol import crypto
 from protocol.addresses import format_address
 from protocol.types import PublicKey
@@ -47,7 +47,7 @@ class Notifier:
         settings: NotifySettings,
         book: NoticeBook,
         gateway: Gateway,
-        deliver: Callable[[Letter, Callable[[], None]], None],
+        deliver: Callable[[Notification, Callable[[], None]], None],
     ) -> None:
         self._settings, self._book, self._gateway, self._deliver = settings, book, gateway, deliver
         self._log = get_logger("notify")
@@ -81,13 +81,13 @@ class Notifier:
         self._last_rank = Rank.URGENT if is_quiet or not setup["isLive"] else max(Rank)
         changed = [account for account, stamp in changes["few"].items() if self._few.get(account) != stamp]
         with self._book.db:
-            self._keep_operator(format_address(OPERATORS, setup["hrp"]))
+            self._save_operator(format_address(OPERATORS, setup["hrp"]))
             if changes["accounts"] is None or changes["many"] != self._many:
                 self._book.mark_all()
             self._book.mark([*changed, *(changes["accounts"] or ())], Staleness.CHANGED)
         self._height, self._few, self._many = changes["height"], changes["few"], changes["many"]
 
-    def _keep_operator(self, account: str) -> None:
+    def _save_operator(self, account: str) -> None:
         kept = self._book.find_subscriber(account)
         if (kept and kept.contact) != self._settings.operator:
             self._book.put_contact(account, self._settings.operator, 0, 0, by_registrar=False)
@@ -111,7 +111,7 @@ class Notifier:
         with self._book.db:
             for one, items in zip(subscribers, lists, strict=True):
                 ranks = {name: _rank(item) for name, item in items.items()}
-                self._book.note_list(one.account, ranks, self._sender.now)
+                self._book.record_reminders(one.account, ranks, self._sender.now)
         return lists
 
     # --- letters
@@ -150,7 +150,7 @@ class Notifier:
             self._deliver(letter, write_down)
         except Undelivered as failure:
             with book.db:
-                book.note_failure(account, names, str(failure), now)
+                book.record_failure(account, names, str(failure), now)
             self._log.warning("letter_failed", letter=letter_id, channel=letter.to.channel, why=str(failure))
             return False
         write_down(State.TOLD)
@@ -169,7 +169,9 @@ class Notifier:
     def _answer(self, request: dict[str, Any]) -> bytes:
         """Return the sealed answer to a request; an empty one to what no `coop` would ask."""
         signer, accounts = request["signer"], request["accounts"]
-        wish = open_box(from_hex(request["box"], "box"), Wish, self._book.key, signer, *accounts)
+        wish = open_box(
+            from_hex(request["box"], "box"), SubscriptionRequest, self._book.key, signer, *accounts
+        )
         if wish is None or not crypto.is_public_key(wish.reply_key):
             return b""
         usable = [one for one in wish.contacts if one.is_valid and one.channel in self._settings.channels]
@@ -183,7 +185,7 @@ class Notifier:
             return b""
         return seal_box(reply, PublicKey(wish.reply_key), signer)
 
-    def _serve_member(self, request: dict[str, Any], wish: Wish) -> Reply:
+    def _serve_member(self, request: dict[str, Any], wish: SubscriptionRequest) -> Reply:
         book, account, (key_version,) = self._book, request["signer"], request["keyVersions"]
         if wish.verb != "show":
             if request["time"] < (book.find_own_word(account) or 0):
@@ -194,7 +196,7 @@ class Notifier:
                 book.put_contact(account, contact, request["time"], key_version, by_registrar=False)
         return Reply(book.describe(account))
 
-    def _serve_registrar(self, request: dict[str, Any], wish: Wish) -> Reply:
+    def _serve_registrar(self, request: dict[str, Any], wish: SubscriptionRequest) -> Reply:
         book, kept = self._book, []
         given = list(zip(request["accounts"], wish.contacts, request["keyVersions"], strict=True))
         for account, _, key_version in given:

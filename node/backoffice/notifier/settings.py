@@ -12,7 +12,7 @@ from node.common.config import is_loopback
 from node.common.errors import OperationError
 from node.common.i18n.message import Bilingual
 from node.common.i18n.shared_messages import CORRECT_THE_LINE, SENTENCE_ABOUT
-from node.common.parsing import BadInput, read_number, read_passphrase_text, straighten
+from node.common.parsing import BadInput, normalise, read_number, read_passphrase_text
 from node.common.toml_file import TomlFile, read_toml_file
 from node.wallet.subscription import Channel, Contact
 
@@ -210,7 +210,7 @@ def _read_webhook(table: _Table) -> Webhook:
 
 
 def _read_quiet(top: _Table) -> tuple[int, int]:
-    found = re.fullmatch(rf"{_CLOCK} *[-\u2013\u2014~] *{_CLOCK}", straighten(top.text("quiet", "0:00-0:00")))
+    found = re.fullmatch(rf"{_CLOCK} *[-\u2013\u2014~] *{_CLOCK}", normalise(top.text("quiet", "0:00-0:00")))
     if found is None:
         top.refuse("quiet", Bilingual("it must be a range such as 20:00-07:00", "须形如 20:00-07:00"))
     first_hour, first_minute, end_hour, end_minute = map(int, found.groups())

@@ -6,13 +6,13 @@ from typing import Any, NamedTuple
 from node.common.i18n.dates import say_day
 from node.common.i18n.message import Bilingual
 from node.common.i18n.translation import translate
-from node.common.journal.memo_text import show_line
+from node.common.journal.memo_text import format_line
 from node.wallet.subscription import Contact
 from protocol.money import compute_day
 
 
-class Letter(NamedTuple):
-    """A letter; `id` stays the same when it is tried again."""
+class Notification(NamedTuple):
+    """A notification; `id` stays the same when delivery is retried."""
 
     id: str
     to: Contact
@@ -28,9 +28,11 @@ class Sender(NamedTuple):
     utc_offset_seconds: int
 
 
-def write_letter(letter_id: str, to: Contact, items: Sequence[dict[str, Any]], sender: Sender) -> Letter:
+def write_letter(
+    letter_id: str, to: Contact, items: Sequence[dict[str, Any]], sender: Sender
+) -> Notification:
     """Write one letter about some items of `member_getDue`."""
-    name, soonest = show_line(sender.name), min(item["time"] for item in items)
+    name, soonest = format_line(sender.name), min(item["time"] for item in items)
     if any(item["isUrgent"] for item in items):
         subject = Bilingual(
             "Something at {name} needs your attention now", "{name} 有件事请您马上查看", name=name
@@ -45,16 +47,16 @@ def write_letter(letter_id: str, to: Contact, items: Sequence[dict[str, Any]], s
     colon = "：" if to.language == "zh" else ": "
     lines = [colon.join(filter(None, (item["text"], item["command"]))) for item in items if to.has_detail]
     said = translate(subject, to.language)
-    return Letter(letter_id, to, said, "\n".join([f"{said}{colon}coop due", *lines]))
+    return Notification(letter_id, to, said, "\n".join([f"{said}{colon}coop due", *lines]))
 
 
-def write_test(letter_id: str, to: Contact) -> Letter:
+def write_test(letter_id: str, to: Contact) -> Notification:
     """Write the letter by which an operator sees that letters arrive."""
     said = translate(Bilingual("A test of coopd notify", "coopd notify 的测试信"), to.language)
-    return Letter(letter_id, to, said, said)
+    return Notification(letter_id, to, said, said)
 
 
-def say_footer(language: str) -> str:
+def format_footer(language: str) -> str:
     """Return what stands below each mail."""
     footer = Bilingual(
         "We never ask for a key or a recovery phrase. To stop these notifications: coop notify off",

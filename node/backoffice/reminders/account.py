@@ -3,7 +3,7 @@
 from collections.abc import Iterable, Iterator
 from typing import Final, NamedTuple
 
-from node.backoffice.reminders.reminder import Matter, Moment
+from node.backoffice.reminders.reminder import Reminder, StateAtTime
 from node.common.i18n.dates import say_day
 from node.common.i18n.message import Bilingual, Template
 from protocol.contracts import auth, recovery, sched
@@ -41,7 +41,7 @@ class Owner(NamedTuple):
     key_version: int | None = None
 
 
-def list_own(at: Moment, owner: Owner) -> list[Matter]:
+def list_own(at: StateAtTime, owner: Owner) -> list[Reminder]:
     """List the matters of an account. Cost: its own rows."""
     return [matter for source in _SOURCES for matter in source(at, owner)]
 
@@ -73,24 +73,24 @@ def get_key_version(view: View, account: Address) -> int:
     return 0 if row is None else row.policy_version
 
 
-def _list_key_changes(at: Moment, owner: Owner) -> Iterator[Matter]:
+def _list_key_changes(at: StateAtTime, owner: Owner) -> Iterator[Reminder]:
     if row := recovery.RECOVERIES.get(at.view, recovery.RECOVERIES.key(owner.account)):
         text = Bilingual(
             "Another key takes over this account on {time}. If you did not ask for it",
             "这个账户将于 {time} 改用新密钥。如果不是您本人的意思，请马上输入",
-            time=at.say_time(row.ready_at),
+            time=at.format_time(row.ready_at),
         )
-        yield Matter("recovery", str(row.job), "begun", text, "coop recover stop", row.ready_at, True)
+        yield Reminder("recovery", str(row.job), "begun", text, "coop recover stop", row.ready_at, True)
     version = get_key_version(at.view, owner.account)
     if owner.key_version is not None and version > owner.key_version:
         text = Bilingual(
             "The keys of this account were changed. If that was not you, tell a teller at once",
             "这个账户的密钥已经更换。如果不是您本人办的，请马上告诉柜台",
         )
-        yield Matter("key", str(version), "changed", text, is_urgent=True)
+        yield Reminder("key", str(version), "changed", text, is_urgent=True)
 
 
-def _list_instalments(at: Moment, owner: Owner) -> Iterator[Matter]:
+def _list_instalments(at: StateAtTime, owner: Owner) -> Iterator[Reminder]:
     """List of each running loan what is due now, and its next instalment if nothing is or that is near."""
     if owner.member is None:
         return
@@ -114,37 +114,39 @@ def _list_instalments(at: Moment, owner: Owner) -> Iterator[Matter]:
                 "Loan {loan}: next instalment {sum} on {day}",
                 "{loan} 号贷款：下一期 {sum}，{day} 到期",
                 loan=number,
-                sum=at.show_amount(coming.owed, product.asset),
+                sum=at.format_amount(coming.owed, product.asset),
                 day=say_day(coming.due_day),
             )
             subject, time = f"{number}.{coming.due_day}", at.begin_of(coming.due_day)
             facts = _name_loan(number, coming.owed, coming.due_day)
-            yield Matter("instalment", subject, "near" if is_near else "", text, time=time, facts=facts)
+            yield Reminder("instalment", subject, "near" if is_near else "", text, time=time, facts=facts)
 
 
-def _make_due(at: Moment, number: int, asset: int, due: int, unpaid_days: list[int], notices: int) -> Matter:
+def _make_due(
+    at: StateAtTime, number: int, asset: int, due: int, unpaid_days: list[int], notices: int
+) -> Reminder:
     """Return what a loan is owed now: told on the day of each instalment, and with each notice."""
     oldest = unpaid_days[0]
     text = Bilingual(
         "Loan {loan}: {sum} due since {day}",
         "{loan} 号贷款：应还 {sum}，{day} 已到期",
         loan=number,
-        sum=at.show_amount(due, asset),
+        sum=at.format_amount(due, asset),
         day=say_day(oldest),
     )
     command = Bilingual("coop loan repay {loan} AMOUNT", "coop loan repay {loan} 金额", loan=number)
     facts = _name_loan(number, due, oldest)
     newest = max([day for day in unpaid_days if day <= at.today], default=oldest)
     if notices:
-        return Matter("late", f"{number}.{newest}", f"notice {notices}", text, command, facts=facts)
-    return Matter("instalment", f"{number}.{newest}", "due", text, command, facts=facts)
+        return Reminder("late", f"{number}.{newest}", f"notice {notices}", text, command, facts=facts)
+    return Reminder("instalment", f"{number}.{newest}", "due", text, command, facts=facts)
 
 
 def _name_loan(number: int, minor: int, day: int) -> dict[str, int | str]:
     return {"loan": number, "amount": str(minor), "day": str(say_day(day))}
 
 
-def _list_guarantees(at: Moment, owner: Owner) -> Iterator[Matter]:
+def _list_guarantees(at: StateAtTime, owner: Owner) -> Iterator[Reminder]:
     for number, guarantee in () if owner.member is None else list_given(at.view, owner.member):
         stored = lending.STATES.get(at.view, lending.STATES.key(number))
         if not (guarantee.is_active and stored and stored.state.notices):
@@ -157,10 +159,10 @@ def _list_guarantees(at: Moment, owner: Owner) -> Iterator[Matter]:
                 member=guarantee.borrower,
             )
             subject, stage = f"{number}.{stored.state.unpaid_n}", f"notice {stored.state.notices}"
-            yield Matter("guarantee", subject, stage, text, facts={"loan": number})
+            yield Reminder("guarantee", subject, stage, text, facts={"loan": number})
 
 
-def _list_savings(at: Moment, owner: Owner) -> Iterator[Matter]:
+def _list_savings(at: StateAtTime, owner: Owner) -> Iterator[Reminder]:
     if owner.member is None:
         return
     for _, number in savings.ACCOUNTS.scan_index(at.view, savings.BY_MEMBER, owner.member):
@@ -170,7 +172,7 @@ def _list_savings(at: Moment, owner: Owner) -> Iterator[Matter]:
         for kind, day, words in (("term", account.matures, _TERM_ENDS), ("notice", notice_day, _NOTICE_ENDS)):
             if abs(day - at.today) <= SAVINGS_DAYS:
                 text, time = words(n=number, day=say_day(day)), at.begin_of(day)
-                yield Matter(kind, f"{number}.{day}", "near", text, time=time, facts={"account": number})
+                yield Reminder(kind, f"{number}.{day}", "near", text, time=time, facts={"account": number})
 
 
 def list_quarantined(view: View, owner: Address) -> Iterator[tuple[int, sched.Job]]:
@@ -180,22 +182,22 @@ def list_quarantined(view: View, owner: Address) -> Iterator[tuple[int, sched.Jo
             yield number, job
 
 
-def _list_orders(at: Moment, owner: Owner) -> Iterator[Matter]:
+def _list_orders(at: StateAtTime, owner: Owner) -> Iterator[Reminder]:
     for number, job in list_quarantined(at.view, owner.account):
         text = Bilingual("Standing order {n} has failed and stopped", "{n} 号自动转账因出错停用", n=number)
         command = f"coop order retry {number}"
-        yield Matter("order", f"{number}.{job.runs}", "stopped", text, command, facts={"job": number})
+        yield Reminder("order", f"{number}.{job.runs}", "stopped", text, command, facts={"job": number})
 
 
-def _list_claims(at: Moment, owner: Owner) -> Iterator[Matter]:
+def _list_claims(at: StateAtTime, owner: Owner) -> Iterator[Reminder]:
     for key, claim in surplus.CLAIMS.scan(at.view, owner.account):
         _, asset, plan = surplus.CLAIMS.parts(key)
         text = Bilingual(
             "{sum} of the surplus is waiting for you to collect",
             "有 {sum} 盈余等您领取",
-            sum=at.show_amount(claim.amount, asset),
+            sum=at.format_amount(claim.amount, asset),
         )
-        yield Matter("claim", str(plan), "waits", text, "coop year claim", facts={"plan": plan})
+        yield Reminder("claim", str(plan), "waits", text, "coop year claim", facts={"plan": plan})
 
 
 _SOURCES: Final = (

@@ -4,12 +4,12 @@ from collections.abc import Iterable, Iterator, Mapping
 from typing import Final
 
 from node.backoffice.reminders.account import Owner, list_quarantined
-from node.backoffice.reminders.reminder import OPERATORS, Matter, Moment, Shared
+from node.backoffice.reminders.reminder import OPERATORS, Reminder, SharedReminder, StateAtTime
 from node.backoffice.reminders.votes import list_votes
-from node.backoffice.risk.descriptions import write_alarm
+from node.backoffice.risk.descriptions import describe_alarm
 from node.backoffice.risk.limits import Watch
 from node.common.i18n.message import Bilingual
-from node.common.journal.memo_text import show_line
+from node.common.journal.memo_text import format_line
 from protocol.contracts import auth, policies, sched
 from protocol.contracts.audit import records as audit
 from protocol.contracts.lending.decisions import is_for_members
@@ -31,7 +31,9 @@ SURPLUS_DAYS: Final = 30
 """So long after its declaration a surplus that is paid is listed."""
 
 
-def list_shared(at: Moment, applications: Iterable[int], missing_operators: Iterable[str]) -> list[Shared]:
+def list_shared(
+    at: StateAtTime, applications: Iterable[int], missing_operators: Iterable[str]
+) -> list[SharedReminder]:
     """List the shared matters. Cost: what is open, whatever the number of members.
 
     Args:
@@ -45,15 +47,15 @@ def list_shared(at: Moment, applications: Iterable[int], missing_operators: Iter
     ]
 
 
-def list_limits(at: Moment, watches: Mapping[int, Watch]) -> list[Shared]:
+def list_limits(at: StateAtTime, watches: Mapping[int, Watch]) -> list[SharedReminder]:
     """List for the board the limits that are crossed, from the indicators of each asset: told once a week."""
     return [
-        Shared(
-            Matter(
+        SharedReminder(
+            Reminder(
                 "limit",
                 f"{asset}.{name}.{alarm.since}",
                 f"week {(at.today - alarm.since) // 7}",
-                write_alarm(watch, name).without_stop(),
+                describe_alarm(watch, name).without_stop(),
                 facts={"indicator": name},
             ),
             at.list_holders(BOARD),
@@ -63,7 +65,7 @@ def list_limits(at: Moment, watches: Mapping[int, Watch]) -> list[Shared]:
     ]
 
 
-def select_shared(view: View, shared: Iterable[Shared], owner: Owner) -> list[Matter]:
+def select_shared(view: View, shared: Iterable[SharedReminder], owner: Owner) -> list[Reminder]:
     """Return those of the shared matters that concern an account."""
     return [
         matter
@@ -94,14 +96,14 @@ def may_decide(view: View, officer: Address, loan: Loan) -> bool:
 
 
 def _make_work(
-    at: Moment, kind: str, number: int, text: Bilingual, command: str, officers: Iterable[Address]
-) -> Shared:
+    at: StateAtTime, kind: str, number: int, text: Bilingual, command: str, officers: Iterable[Address]
+) -> SharedReminder:
     """Return work that waits: its stage is the day, so it is told at once, and then once a day."""
-    matter = Matter(kind, str(number), f"day {at.today}", text, command, facts={kind: number})
-    return Shared(matter, frozenset(officers))
+    matter = Reminder(kind, str(number), f"day {at.today}", text, command, facts={kind: number})
+    return SharedReminder(matter, frozenset(officers))
 
 
-def _list_payments(at: Moment) -> Iterator[Shared]:
+def _list_payments(at: StateAtTime) -> Iterator[SharedReminder]:
     view, table = at.view, treasury.PAYMENTS
     for _, number in table.scan_index(view, treasury.OPEN_PAYMENTS, treasury.PaymentState.REQUESTED):
         payment = table.get(view, table.key(number))
@@ -111,7 +113,7 @@ def _list_payments(at: Moment) -> Iterator[Shared]:
             "Payment {n} of {sum} is awaiting your approval",
             "{n} 号付款（{sum}）等您审批",
             n=number,
-            sum=at.show_amount(payment.amount, asset),
+            sum=at.format_amount(payment.amount, asset),
         )
         officers = [
             one for one in at.officers if one not in payment.approvals and may_approve(view, one, payment)
@@ -119,7 +121,7 @@ def _list_payments(at: Moment) -> Iterator[Shared]:
         yield _make_work(at, "payment", number, text, f"coop treasury approve {number}", officers)
 
 
-def _list_applications(at: Moment, numbers: Iterable[int]) -> Iterator[Shared]:
+def _list_applications(at: StateAtTime, numbers: Iterable[int]) -> Iterator[SharedReminder]:
     view = at.view
     for number in numbers:
         loan = get_loan(view, number)
@@ -132,7 +134,7 @@ def _list_applications(at: Moment, numbers: Iterable[int]) -> Iterator[Shared]:
         yield _make_work(at, "loan", number, text, f"coop loan approve {number}", officers)
 
 
-def _list_pending(at: Moment) -> Iterator[Shared]:
+def _list_pending(at: StateAtTime) -> Iterator[SharedReminder]:
     view, table = at.view, multisig.PENDINGS
     for _, number in table.scan_index(view, multisig.BY_ACCOUNT):
         pending = table.get(view, table.key(number))
@@ -148,7 +150,7 @@ def _list_pending(at: Moment) -> Iterator[Shared]:
             yield _make_work(at, "pending", number, text, command, signers - set(pending.approvals))
 
 
-def _list_signers(at: Moment, policy: policies.Policy) -> Iterator[Address]:
+def _list_signers(at: StateAtTime, policy: policies.Policy) -> Iterator[Address]:
     for leaf in policy.leaves:
         match leaf:
             case policies.KeyLeaf():
@@ -161,17 +163,17 @@ def _list_signers(at: Moment, policy: policies.Policy) -> Iterator[Address]:
                 yield from _list_signers(at, leaf)
 
 
-def _list_findings(at: Moment) -> Iterator[Shared]:
+def _list_findings(at: StateAtTime) -> Iterator[SharedReminder]:
     """List an open finding for its owner, an answered one for who raised it, an overdue one for all."""
     for *_, number in audit.FINDINGS.scan_index(at.view, audit.UNSETTLED):
         finding = audit.FINDINGS.get(at.view, audit.FINDINGS.key(number))
         assert finding is not None, "the index names it"
-        command, day = f"coop audit show {number}", at.say_day_of(finding.due)
+        command, day = f"coop audit show {number}", at.format_day_of(finding.due)
         if finding.state == audit.FindingState.ANSWERED:
             text = Bilingual("Finding {n} has been answered", "{n} 号审计问题已有答复", n=number)
             stage = f"answered {finding.changed}"
-            matter = Matter("finding", str(number), stage, text, command, facts={"finding": number})
-            yield Shared(matter, frozenset({finding.raised_by}))
+            matter = Reminder("finding", str(number), stage, text, command, facts={"finding": number})
+            yield SharedReminder(matter, frozenset({finding.raised_by}))
         elif finding.is_overdue(at.now):
             text = Bilingual(
                 "Finding {n} has been overdue since {day}",
@@ -188,7 +190,7 @@ def _list_findings(at: Moment) -> Iterator[Shared]:
             yield _make_work(at, "finding", number, text, command, at.list_holders(finding.owner))
 
 
-def _list_offices(at: Moment) -> Iterator[Shared]:
+def _list_offices(at: StateAtTime) -> Iterator[SharedReminder]:
     for key, office in OFFICES.scan(at.view):
         if office.in_effect and at.now < office.term_end <= at.now + OFFICE_SECONDS:
             holder, role = OFFICES.parts(key)
@@ -197,16 +199,16 @@ def _list_offices(at: Moment) -> Iterator[Shared]:
             text = Bilingual(
                 "The role {role}{whose} ends on {day}",
                 "{whose}职务（{role}）于 {day} 到期",
-                role=show_line(role),
+                role=format_line(role),
                 whose=Bilingual(" of member {n}", "{n} 号社员的", n=member) if member else "",
-                day=at.say_day_of(office.term_end),
+                day=at.format_day_of(office.term_end),
             )
             subject = f"{holder.hex()}.{role}.{office.term_end}"
-            matter = Matter("office", subject, "near", text, time=office.term_end, facts={"role": role})
-            yield Shared(matter, at.list_holders(BOARD) | {Address(holder)})
+            matter = Reminder("office", subject, "near", text, time=office.term_end, facts={"role": role})
+            yield SharedReminder(matter, at.list_holders(BOARD) | {Address(holder)})
 
 
-def _list_paid(at: Moment) -> Iterator[Shared]:
+def _list_paid(at: StateAtTime) -> Iterator[SharedReminder]:
     for _, declaration in surplus.DECLARATIONS.scan(at.view):
         plan = surplus.get_plan(at.view, declaration.plan)
         if plan.state == surplus.PlanState.PAID and at.today <= plan.declared_day + SURPLUS_DAYS:
@@ -216,11 +218,11 @@ def _list_paid(at: Moment) -> Iterator[Shared]:
                 year=plan.terms.year,
             )
             time, facts = at.begin_of(plan.declared_day), {"plan": declaration.plan}
-            matter = Matter("surplus", str(declaration.plan), "paid", text, "coop year", time, facts=facts)
-            yield Shared(matter, concerns=lambda view, member: True)
+            matter = Reminder("surplus", str(declaration.plan), "paid", text, "coop year", time, facts=facts)
+            yield SharedReminder(matter, concerns=lambda view, member: True)
 
 
-def _list_jobs(at: Moment) -> Iterator[Shared]:
+def _list_jobs(at: StateAtTime) -> Iterator[SharedReminder]:
     for contract in at.registry.by_id.values():
         for number, job in list_quarantined(at.view, contract.address):
             text = Bilingual(
@@ -230,15 +232,15 @@ def _list_jobs(at: Moment) -> Iterator[Shared]:
                 contract=contract.name,
             )
             command = f"coop query sched job {number}"
-            matter = Matter("job", f"{number}.{job.runs}", "stopped", text, command, facts={"job": number})
-            yield Shared(matter, at.list_holders(sched.SCHEDULER) | {OPERATORS})
+            matter = Reminder("job", f"{number}.{job.runs}", "stopped", text, command, facts={"job": number})
+            yield SharedReminder(matter, at.list_holders(sched.SCHEDULER) | {OPERATORS})
 
 
-def _list_missing(at: Moment, operators: Iterable[str]) -> Iterator[Shared]:
+def _list_missing(at: StateAtTime, operators: Iterable[str]) -> Iterator[SharedReminder]:
     for name in operators:
-        text = Bilingual("The node of {name} is unreachable", "连不上 {name} 的节点", name=show_line(name))
-        matter = Matter("operator", name, f"day {at.today}", text, "coopd status", is_urgent=True)
-        yield Shared(matter, frozenset({OPERATORS}))
+        text = Bilingual("The node of {name} is unreachable", "连不上 {name} 的节点", name=format_line(name))
+        matter = Reminder("operator", name, f"day {at.today}", text, "coopd status", is_urgent=True)
+        yield SharedReminder(matter, frozenset({OPERATORS}))
 
 
 _SOURCES: Final = (

@@ -20,7 +20,7 @@ OPERATORS: Final = compute_contract_address("registry")
 
 
 @dataclass(frozen=True, slots=True)
-class Matter:
+class Reminder:
     """Something that is due.
 
     Args:
@@ -42,32 +42,32 @@ class Matter:
     facts: Mapping[str, int | str] = field(default_factory=dict)
 
 
-class Shared(NamedTuple):
-    """A matter of several accounts.
+class SharedReminder(NamedTuple):
+    """A reminder for several accounts.
 
     Args:
         accounts: whom it concerns, where they are few.
         concerns: where they are many: whether it concerns the member of a number.
     """
 
-    matter: Matter
+    matter: Reminder
     accounts: frozenset[Address] = frozenset()
     concerns: Callable[[View, int], bool] | None = None
 
 
 @dataclass(frozen=True)
-class Moment:
+class StateAtTime:
     """A state at a time, Unix seconds.
 
     Args:
-        show_amount: writes minor units of an asset.
+        format_amount: writes minor units of an asset.
     """
 
     view: View
     registry: Registry
     now: int
     utc_offset_seconds: int
-    show_amount: Callable[[int, int], str]
+    format_amount: Callable[[int, int], str]
 
     @property
     def today(self) -> int:
@@ -92,10 +92,10 @@ class Moment:
         """Return when a day begins."""
         return compute_midnight(day, self.utc_offset_seconds)
 
-    def say_time(self, seconds: int) -> Bilingual:
+    def format_time(self, seconds: int) -> Bilingual:
         """Write a time as the co-op's clocks show it."""
         return say_time(seconds, self.utc_offset_seconds)
 
-    def say_day_of(self, seconds: int) -> Bilingual:
+    def format_day_of(self, seconds: int) -> Bilingual:
         """Write the day on which a time lies."""
         return say_day(compute_day(seconds, self.utc_offset_seconds))

@@ -3,9 +3,9 @@
 from collections.abc import Iterator
 from typing import Final
 
-from node.backoffice.reminders.reminder import Matter, Moment, Shared
+from node.backoffice.reminders.reminder import Reminder, SharedReminder, StateAtTime
 from node.common.i18n.message import Bilingual
-from node.common.journal.memo_text import show_line
+from node.common.journal.memo_text import format_line
 from protocol.contracts.voting import records as v
 from protocol.contracts.voting import secret_records as secret
 from protocol.contracts.voting.elections import PAPERS
@@ -20,7 +20,7 @@ QUORUM_SECONDS: Final = 3 * SECONDS_PER_DAY
 """So long before its end a vote says that its quorum is missing."""
 
 
-def list_votes(at: Moment) -> Iterator[Shared]:
+def list_votes(at: StateAtTime) -> Iterator[SharedReminder]:
     """List the matters of all open proposals."""
     for _, number in v.PROPOSALS.scan_index(at.view, v.BY_STATE, v.ProposalState.OPEN):
         proposal, policy = v.get_proposal(at.view, number), v.get_frozen(at.view, number)
@@ -35,24 +35,26 @@ def list_votes(at: Moment) -> Iterator[Shared]:
 
 
 def _list_calls_to_vote(
-    at: Moment, number: int, proposal: v.Proposal, policy: v.Policy, until: int
-) -> Iterator[Shared]:
+    at: StateAtTime, number: int, proposal: v.Proposal, policy: v.Policy, until: int
+) -> Iterator[SharedReminder]:
     def has_to_vote(view: View, member: int) -> bool:
         has_voted = any(
             one.get(view, one.key(number, member)) for one in (v.BALLOTS, PAPERS, SPREADS, secret.ASKERS)
         )
         return not has_voted and is_eligible(view, policy, proposal, member)
 
-    title, command = show_line(proposal.title), f"coop vote show {number}"
+    title, command = format_line(proposal.title), f"coop vote show {number}"
     facts: dict[str, int | str] = {"proposal": number, "title": title}
     text = Bilingual(
         'Vote on "{title}" by {until}',
         "“{title}”等您投票，{until} 截止",
         title=title,
-        until=at.say_time(until),
+        until=at.format_time(until),
     )
     stage = "ends soon" if until - at.now <= ENDS_SOON_SECONDS else "begun"
-    yield Shared(Matter("vote", str(number), stage, text, command, until, facts=facts), concerns=has_to_vote)
+    yield SharedReminder(
+        Reminder("vote", str(number), stage, text, command, until, facts=facts), concerns=has_to_vote
+    )
     quorum = v.get_threshold(at.view, policy, proposal).count_quorum(proposal.electorate)
     missing = quorum - v.get_tally(at.view, number).total.cast
     if missing > 0 and until - at.now <= QUORUM_SECONDS:
@@ -62,11 +64,13 @@ def _list_calls_to_vote(
             title=title,
             missing=missing,
         )
-        matter = Matter("quorum", str(number), "missing", text, command, until, facts=facts)
-        yield Shared(matter, concerns=has_to_vote)
+        matter = Reminder("quorum", str(number), "missing", text, command, until, facts=facts)
+        yield SharedReminder(matter, concerns=has_to_vote)
 
 
-def _list_secret_steps(at: Moment, number: int, proposal: v.Proposal, poll: secret.Poll) -> Iterator[Shared]:
+def _list_secret_steps(
+    at: StateAtTime, number: int, proposal: v.Proposal, poll: secret.Poll
+) -> Iterator[SharedReminder]:
     """List the work of clerks, and the ballots that they have signed."""
 
     def is_signed(view: View, member: int) -> bool:
@@ -74,7 +78,7 @@ def _list_secret_steps(at: Moment, number: int, proposal: v.Proposal, poll: secr
         return asker is not None and asker.signed == len(poll.clerks)
 
     title, facts, clerks = (
-        show_line(proposal.title),
+        format_line(proposal.title),
         {"proposal": number},
         [one.account for one in poll.clerks],
     )
@@ -95,20 +99,22 @@ def _list_secret_steps(at: Moment, number: int, proposal: v.Proposal, poll: secr
     is_last_day = at.now >= proposal.ends - secret.TOKENS_END_SECONDS
     stage = "last day" if is_last_day else f"day {at.today}"
     subject = f"{number}.{'tokens' if poll.askers else 'key'}"
-    yield Shared(Matter("clerk", subject, stage, text, f"coop vote clerk {number}", facts=facts), busy)
+    yield SharedReminder(
+        Reminder("clerk", subject, stage, text, f"coop vote clerk {number}", facts=facts), busy
+    )
     text = Bilingual(
         'Your secret ballot on "{title}" is signed. If you have not yet submitted it, do so before {until}',
         "“{title}”的票已签好。还没有投的，请在 {until} 前投出",
         title=title,
-        until=at.say_time(proposal.ends),
+        until=at.format_time(proposal.ends),
     )
     stage, command = "last day" if is_last_day else "signed", f"coop vote secret {number}"
-    yield Shared(
-        Matter("token", str(number), stage, text, command, proposal.ends, facts=facts), concerns=is_signed
+    yield SharedReminder(
+        Reminder("token", str(number), stage, text, command, proposal.ends, facts=facts), concerns=is_signed
     )
 
 
-def _make_opening(at: Moment, number: int, proposal: v.Proposal, policy: v.Policy) -> Shared:
+def _make_opening(at: StateAtTime, number: int, proposal: v.Proposal, policy: v.Policy) -> SharedReminder:
     def has_sealed(view: View, member: int) -> bool:
         return v.SEALED_BALLOTS.get(view, v.SEALED_BALLOTS.key(number, member)) is not None
 
@@ -116,10 +122,10 @@ def _make_opening(at: Moment, number: int, proposal: v.Proposal, policy: v.Polic
     text = Bilingual(
         'Reveal your sealed ballot on "{title}" between {ends} and {until}',
         "“{title}”的密封票须在 {ends} 至 {until} 拆封",
-        title=show_line(proposal.title),
-        ends=at.say_time(proposal.ends),
-        until=at.say_time(until),
+        title=format_line(proposal.title),
+        ends=at.format_time(proposal.ends),
+        until=at.format_time(until),
     )
     stage, command = "open" if proposal.ends <= at.now else "", f"coop vote open {number}"
-    matter = Matter("ballot", str(number), stage, text, command, until, facts={"proposal": number})
-    return Shared(matter, concerns=has_sealed)
+    matter = Reminder("ballot", str(number), stage, text, command, until, facts={"proposal": number})
+    return SharedReminder(matter, concerns=has_sealed)

@@ -15,7 +15,7 @@ from msgspec import Meta, Struct
 from node.common.errors import OperationError
 from node.common.i18n.message import Bilingual
 from node.common.i18n.shared_messages import CORRECT_THE_LINE
-from node.common.parsing import BadInput, decode_text, read_amount, read_file
+from node.common.parsing import BadInput, decode_text, parse_amount, read_file
 from node.common.toml_file import TomlFile
 from protocol.contracts.assets.records import ASSETS
 from protocol.contracts.documents import BY_COMMITMENT, DOCUMENTS
@@ -114,7 +114,7 @@ def _read_line(view: View, asset: int, file: TomlFile, key: str, value: object) 
     if not isinstance(value, str):
         raise _wrong(file, Bilingual("write the amount in quotes", "金额应写在引号里"), "income", key)
     try:
-        return int(key), read_amount(value, currency.decimals, currency.symbol, may_be_zero=True)
+        return int(key), parse_amount(value, currency.decimals, currency.symbol, may_be_zero=True)
     except BadInput as bad:
         raise _wrong(file, bad.why, "income", key) from bad
 

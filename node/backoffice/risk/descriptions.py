@@ -29,7 +29,7 @@ MEANINGS: Final = {
 }
 
 
-def write_value(watch: Watch, name: str, *, is_private: bool = False) -> Bilingual:
+def format_value(watch: Watch, name: str, *, is_private: bool = False) -> Bilingual:
     """Write an indicator; one of few members only in private."""
     ratio = watch.reading.ratios.get(name)
     if ratio is None:
@@ -39,7 +39,7 @@ def write_value(watch: Watch, name: str, *, is_private: bool = False) -> Bilingu
     return Bilingual("none", "无") if ratio.bp is None else write_percent(ratio.bp)
 
 
-def write_limit(limit: Limit) -> Bilingual:
+def format_limit(limit: Limit) -> Bilingual:
     """Write the ends of a limit."""
     low, high = [None if bp is None else write_percent(bp) for bp in limit]
     if low and high:
@@ -49,7 +49,7 @@ def write_limit(limit: Limit) -> Bilingual:
     return Bilingual("at most {high}", "不高于 {high}", high=high) if high else verbatim("")
 
 
-def write_since(watch: Watch, name: str) -> Bilingual:
+def describe_breach(watch: Watch, name: str) -> Bilingual:
     """Write on which side of its limit an indicator is, and since when."""
     alarm = watch.alarms[name]
     day = format_day(alarm.since)
@@ -63,7 +63,7 @@ def write_since(watch: Watch, name: str) -> Bilingual:
     )
 
 
-def write_alarm(watch: Watch, name: str) -> Bilingual:
+def describe_alarm(watch: Watch, name: str) -> Bilingual:
     """Write the sentence for a limit that is crossed."""
     is_told = name not in watch.reading.of_few and watch.reading.ratios[name].bp is not None
     return Bilingual(
@@ -71,7 +71,7 @@ def write_alarm(watch: Watch, name: str) -> Bilingual:
         "{name}（{meaning}）：{value}{since}；限值为{limit}",
         name=name,
         meaning=MEANINGS[name],
-        value=write_value(watch, name) + verbatim(", ", "，") if is_told else "",
-        since=write_since(watch, name),
-        limit=write_limit(watch.limits[name]),
+        value=format_value(watch, name) + verbatim(", ", "，") if is_told else "",
+        since=describe_breach(watch, name),
+        limit=format_limit(watch.limits[name]),
     )

@@ -6,14 +6,14 @@ from typing import TypeAlias
 from node.common.i18n.message import Bilingual, join_messages
 from node.common.i18n.percent import PPM, write_percent
 from node.common.i18n.translation import Say
-from node.common.journal.memo_text import show_line
+from node.common.journal.memo_text import format_line
 from protocol.contracts.surplus.records import Line, Row, Sample, Source, Steps
 
 Money: TypeAlias = Callable[[int], str]
 """Writes minor units."""
 
 
-def tell_row(line: Line, row: Row, all_points: int, days: int, money: Money, say: Say) -> list[str]:
+def format_row(line: Line, row: Row, all_points: int, days: int, money: Money, say: Say) -> list[str]:
     """Return the cells of a row: name, reckoning, amount, what is taken off, what is paid."""
     points, whole = (
         f"{n:,}" if line.points.source == Source.NOTED else money(n) for n in (row.points, all_points)
@@ -32,10 +32,16 @@ def tell_row(line: Line, row: Row, all_points: int, days: int, money: Money, say
         say("tax {amount}", "代扣税 {amount}", amount=money(row.tax)) if row.tax else "",
         say("as shares {amount}", "转为股金 {amount}", amount=money(row.kept)) if row.kept else "",
     ]
-    return [show_line(line.name), reckoning, money(row.gross), ", ".join(filter(None, less)), money(row.paid)]
+    return [
+        format_line(line.name),
+        reckoning,
+        money(row.gross),
+        ", ".join(filter(None, less)),
+        money(row.paid),
+    ]
 
 
-def tell_steps(steps: Steps, lines: Iterable[tuple[str, int]], money: Money) -> Bilingual:
+def describe_steps(steps: Steps, lines: Iterable[tuple[str, int]], money: Money) -> Bilingual:
     """Say in a sentence where the result goes.
 
     Args:
@@ -43,7 +49,7 @@ def tell_steps(steps: Steps, lines: Iterable[tuple[str, int]], money: Money) -> 
     """
     shares = [
         (Bilingual("reserves", "公积金"), sum(share.amount for share in steps.reserves)),
-        *[(show_line(name), amount) for name, amount in lines],
+        *[(format_line(name), amount) for name, amount in lines],
         (Bilingual("funds", "专项资金"), steps.funds),
     ]
     told = [

@@ -10,7 +10,7 @@ from typing import Any, Final
 from node.backoffice.risk.payout_effect import Crossed, list_crossed
 from node.backoffice.surplus.allocation import compute_list
 from node.backoffice.surplus.balances import Year
-from node.backoffice.surplus.describe import Money, tell_row, tell_steps
+from node.backoffice.surplus.describe import Money, describe_steps, format_row
 from node.backoffice.surplus.stored_journal import find_height_before
 from node.backoffice.terms.context import Coop, Currency, Existing
 from node.backoffice.terms.form import BadTerms, describe_problems
@@ -25,9 +25,9 @@ from node.common.i18n.columns import line_up
 from node.common.i18n.message import Bilingual
 from node.common.i18n.percent import BP, PPM, write_percent
 from node.common.i18n.vocabulary import choose_vocabulary
-from node.common.journal.memo_text import show_line
+from node.common.journal.memo_text import format_line
 from node.common.parsing import fold_name
-from node.common.rpc_errors import say_bound
+from node.common.rpc_errors import format_bound
 from node.common.toml_file import KeyPath, TomlFile, read_toml_file
 from node.store.store import Store
 from protocol.addresses import HRP_MAIN, parse_address
@@ -129,7 +129,7 @@ def _refused(failed: CallFailed, money: Money, file: TomlFile, line: int | None 
     """Return what the contract would say, and where in the file."""
     reason = failed.reason
     rule = reason.rule
-    limit, actual = (_say_bound(rule, value, money) for value in (reason.limit, reason.actual))
+    limit, actual = (_describe_bound(rule, value, money) for value in (reason.limit, reason.actual))
     params: dict[str, object] = {"rule": rule, "limit": limit, "actual": actual, "asked": actual}
     said = failure_of_entry(by_code(failed.code), session.terminal.language, params)
     path: KeyPath = ("year",) if rule == "surplus.year" else ()
@@ -140,11 +140,11 @@ def _refused(failed: CallFailed, money: Money, file: TomlFile, line: int | None 
     return Failure(_NOTHING_PLANNED, why, do, said.label)
 
 
-def _say_bound(rule: str, value: int | str | bytes | None, money: Money) -> str:
+def _describe_bound(rule: str, value: int | str | bytes | None, money: Money) -> str:
     if isinstance(value, int) and rule.endswith(("_ppm", "_bp")):
         return write_percent(value, PPM if rule.endswith("_ppm") else BP, decimals=0)
     plain = "-" if value is None else "0x" + value.hex() if isinstance(value, bytes) else str(value)
-    return say_bound(rule, value, money) or plain
+    return format_bound(rule, value, money) or plain
 
 
 def _lacks_rows(year: int) -> Failure:
@@ -186,13 +186,13 @@ def _open_coop(view: View) -> Coop:
         share_price=next((row.par for _, row in CLASSES.scan(view)), 0),
         funds=number(FUNDS),
         share_classes=number(CLASSES),
-        find_address=_read_address,
+        find_address=_parse_address,
         find_existing=find_product,
         list_existing=lambda _: tuple(f"{n} {name}" for name, n in number(PRODUCTS).items()),
     )
 
 
-def _read_address(text: str) -> Address:
+def _parse_address(text: str) -> Address:
     try:
         return parse_address(text)[1]
     except Rejected:
@@ -208,7 +208,7 @@ def describe_trial(trial: Trial) -> str:
         year=terms.year,
     )
     totals = [
-        [show_line(line.name), f"{one.rows:,}", *map(money, (one.gross, one.tax, one.kept, one.paid))]
+        [format_line(line.name), f"{one.rows:,}", *map(money, (one.gross, one.tax, one.kept, one.paid))]
         for line, one in zip(terms.lines, sums, strict=True)
     ]
     amounts = [(line.name, compute_amount(line, one)) for line, one in zip(terms.lines, sums, strict=True)]
@@ -216,21 +216,21 @@ def describe_trial(trial: Trial) -> str:
     examples = [
         [
             say("member {n}", "{n} 号社员", n=row.member),
-            *tell_row(terms.lines[row.line - 1], row, sums[row.line - 1].points, trial.days, money, say),
+            *format_row(terms.lines[row.line - 1], row, sums[row.line - 1].points, trial.days, money, say),
         ]
         for row in trial.payout.rows
         if row.member in chosen
     ]
     parts = (
         line_up([heading.split("|"), *totals], right=range(1, 6)),
-        session.terminal.translate(tell_steps(trial.steps, amounts, money)),
+        session.terminal.translate(describe_steps(trial.steps, amounts, money)),
         line_up(examples, right=(3, 5)),
-        *map(_say_crossed, trial.crossed),
+        *map(_describe_breach, trial.crossed),
     )
     return "\n".join(filter(None, parts))
 
 
-def _say_crossed(one: Crossed) -> str:
+def _describe_breach(one: Crossed) -> str:
     return say(
         "Paying it would breach the limit of {limit} on {name}, which would go from {now} to {then} (coopd "
         "watch).",

@@ -13,8 +13,8 @@ from node.backoffice.surplus import measures
 from node.backoffice.surplus.balances import Year
 from node.cli.member.member_session import session
 from node.client.rows import decode_row
-from node.client.submit import Actor
-from node.client.verify.epochs import read_hex
+from node.client.submit import Account
+from node.client.verify.epochs import parse_hex
 from node.client.verify.statements import check_record_proof, fetch_statement
 from node.common.failure import Failure, failure_of_rejection
 from node.common.i18n.message import Bilingual
@@ -48,7 +48,7 @@ class Checked:
 class _OwnBooks:
     """A member's proven records and statements, fetched as they are needed; a `measures.Journal`."""
 
-    def __init__(self, actor: Actor, part: dict[str, Any]) -> None:
+    def __init__(self, actor: Account, part: dict[str, Any]) -> None:
         self._actor, self._part, self._epochs = actor, part, session.home.epochs()
         self.state = MemoryState()
         self._asset, self._members = int(part["asset"]), [int(one) for one in part["members"]]
@@ -137,7 +137,7 @@ def _make_row(one: Posting) -> measures.Row:
     )
 
 
-def check_part(actor: Actor, part: dict[str, Any]) -> Checked:
+def check_part(actor: Account, part: dict[str, Any]) -> Checked:
     """Check what `surplus_getPart` has answered.
 
     Raises:
@@ -160,9 +160,9 @@ def check_part(actor: Actor, part: dict[str, Any]) -> Checked:
 
 def _check_row(given: dict[str, Any], summary: Summary, members: list[int]) -> Row:
     row = Row(*[int(given[name]) for name in ("member", "line", "points", "gross", "tax", "kept", "paid")])
-    salt, leaf = (read_hex(str(given[name]), 32) for name in ("salt", "leaf"))
+    salt, leaf = (parse_hex(str(given[name]), 32) for name in ("salt", "leaf"))
     path, part_path = (
-        ListProof(tuple(read_hex(step, 32) for step in given[name])) for name in ("path", "partPath")
+        ListProof(tuple(parse_hex(step, 32) for step in given[name])) for name in ("path", "partPath")
     )
     if not (
         row.member in members

@@ -7,9 +7,9 @@ from typing import Any, Final, NamedTuple
 from node.backoffice.terms.all_forms import FORMS
 from node.backoffice.terms.context import Coop, Currency, Existing
 from node.cli.member.member_session import session
-from node.client.arguments import Words, find_method
+from node.client.arguments import CallParser, find_method
 from node.client.json_values import camel, kind_value
-from node.client.submit import ask, ask_all
+from node.client.submit import query_all, run_query
 from node.common.failure import Failure
 from node.common.i18n.message import Bilingual
 from protocol.addresses import format_address
@@ -45,7 +45,7 @@ LISTS: Final = {
 """Forms of which a co-op has several things, each with a name and a number."""
 
 
-def open_coop(words: Words) -> Coop:
+def open_coop(words: CallParser) -> Coop:
     """Return what a table can name in the co-op of this chain."""
 
     @cache
@@ -55,7 +55,7 @@ def open_coop(words: Words) -> Coop:
     def number(form: str) -> dict[str, int]:
         return {str(row["name"]): int(row[LISTS[form].key]) for row in list_rows(form)}
 
-    assets, classes = ask_all(words.client, "assets_assets", "asset", 0), list_rows("shares")
+    assets, classes = query_all(words.client, "assets_assets", "asset", 0), list_rows("shares")
     return Coop(
         KIND,
         tuple([Currency(int(row["asset"]), str(row["symbol"]), int(row["decimals"])) for row in assets]),
@@ -71,16 +71,16 @@ def open_coop(words: Words) -> Coop:
     )
 
 
-def list_existing(form: str, words: Words) -> list[Row]:
+def list_existing(form: str, words: CallParser) -> list[Row]:
     """List what the co-op has of a form, as the chain answers it."""
     listed = LISTS[form]
     if listed.is_paged:
-        return ask_all(words.client, listed.query, listed.key, 0 if form == "fund" else None)
+        return query_all(words.client, listed.query, listed.key, 0 if form == "fund" else None)
     rows: list[Row] = words.client.call(listed.query)["value"]
     return rows
 
 
-def _find_existing(form: str, wanted: str, rows: list[Row], words: Words) -> Existing | None:
+def _find_existing(form: str, wanted: str, rows: list[Row], words: CallParser) -> Existing | None:
     """Return what the co-op has of a form by name or number; None: nothing of that name."""
     if form in LISTS:
         key = LISTS[form].key
@@ -95,12 +95,12 @@ def _find_existing(form: str, wanted: str, rows: list[Row], words: Words) -> Exi
     return None if found is None else _read(form, 0, "" if FORMS[form].known_by == "" else wanted, found)
 
 
-def _find_rest(form: str, row: Row, words: Words) -> Row:
+def _find_rest(form: str, row: Row, words: CallParser) -> Row:
     """Return what the list of a form does not say."""
     if form == "savings":
-        return {"rates": ask(words.client, "savings_rates", product=row["product"])[0]["rates"]}
+        return {"rates": run_query(words.client, "savings_rates", product=row["product"])[0]["rates"]}
     if form == "vote":
-        rest: Row = ask(words.client, "voting_policy", type=row["type"])
+        rest: Row = run_query(words.client, "voting_policy", type=row["type"])
         return rest
     return {}
 
@@ -112,25 +112,25 @@ def _read(form: str, number: int, name: str, row: Row) -> Existing:
     return Existing(number, name, tuple(values))
 
 
-def _ask_office(words: Words, name: str) -> Row | None:
+def _fetch_office(words: CallParser, name: str) -> Row | None:
     row = words.client.call("members_role", role=name)["value"]
     return None if row is None else {**row, "role": name}
 
 
-def _ask_cashier(words: Words, name: str) -> Row | None:
+def _fetch_cashier(words: CallParser, name: str) -> Row | None:
     asset, hrp = words.asset().number, session.home.chain().hrp
     cashier = format_address(session.home.find_address(name), hrp)
     row = words.client.call("assets_cashier", cashier=cashier, asset=asset)["value"]
     return None if row is None else {**row, "cashier": cashier, "asset": asset}
 
 
-def _ask_payments(words: Words, _: str) -> Row | None:
+def _fetch_payments(words: CallParser, _: str) -> Row | None:
     asset = words.asset().number
     row = words.client.call("treasury_tiers", asset=asset)["value"]
     return None if row is None else {**row, "asset": asset}
 
 
-def _ask_ballot(words: Words, name: str) -> Row | None:
+def _fetch_ballot(words: CallParser, name: str) -> Row | None:
     found = _find_existing("vote", name, list_existing("vote", words), words)
     if found is None:
         return None
@@ -139,11 +139,11 @@ def _ask_ballot(words: Words, name: str) -> Row | None:
     return {"type": found.number, "ballot": int(kind), "clerks": row["clerks"] if row else ""}
 
 
-_SINGLE: Final[dict[str, Callable[[Words, str], Row | None]]] = {
-    "office": _ask_office,
-    "ballot": _ask_ballot,
-    "cashier": _ask_cashier,
-    "payments": _ask_payments,
+_SINGLE: Final[dict[str, Callable[[CallParser, str], Row | None]]] = {
+    "office": _fetch_office,
+    "ballot": _fetch_ballot,
+    "cashier": _fetch_cashier,
+    "payments": _fetch_payments,
     "admission": lambda words, _: words.client.call("members_rules")["value"],
     "security": lambda words, _: words.client.call("security_limits")["value"],
 }
@@ -161,5 +161,5 @@ def _find_address(name: str) -> Address:
 
 def _name_address(address: Address) -> str:
     """Return a contact's name, or the whole address, which can be read again."""
-    text = session.home.write_address(address)
+    text = session.home.format_address(address)
     return next((name for name, known in session.home.contacts().items() if known == text), text)

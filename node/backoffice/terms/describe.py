@@ -7,9 +7,9 @@ from node.backoffice.terms.all_forms import FORMS
 from node.backoffice.terms.current_terms import open_coop
 from node.backoffice.terms.decision import Decision, recognise
 from node.backoffice.terms.form import Form, Terms
-from node.backoffice.terms.toml_writer import show_value
+from node.backoffice.terms.toml_writer import describe_value
 from node.cli.member.member_session import say, session
-from node.client.arguments import Words
+from node.client.arguments import CallParser
 from node.client.describe.calls import describe_call
 from node.client.describe.module_proposals import explain_adoption
 from node.client.describe.values import quote
@@ -18,7 +18,7 @@ from node.client.lookups import find_title
 from node.common.i18n.message import Bilingual
 from node.common.i18n.rule_changes import explain_upgrade, format_changes
 from node.common.i18n.shared_messages import ABOUT
-from node.common.journal.memo_text import show_line
+from node.common.journal.memo_text import format_line
 from protocol.codec import Value
 from protocol.vm.kinds import Fields
 
@@ -28,16 +28,16 @@ KEYS_SHORT: Final = 7
 """A call with more values is described by those in which it differs from what it is like."""
 
 
-def describe_program(raw: bytes, words: Words) -> list[str]:
+def describe_program(raw: bytes, words: CallParser) -> list[str]:
     """Write what a stored program does: of a decision with many values those that differ, else the call."""
     lines, name_type = [], partial(find_title, words.client, "proposal type")
     for call in list_calls(raw):
         changes = format_changes(explain_upgrade(call) or explain_adoption(call, name_type), say)
         lines += changes or _describe_named(call, words) or [describe_call(call, words)]
-    return [f"  {show_line(line)}" for line in lines]
+    return [f"  {format_line(line)}" for line in lines]
 
 
-def _describe_named(call: Value, words: Words) -> list[str]:
+def _describe_named(call: Value, words: CallParser) -> list[str]:
     """Write a call as the decision that it makes; nothing when it has few values, or no form."""
     if (found := name_call(call)) is None:
         return []
@@ -62,7 +62,7 @@ def describe_decision(decision: Decision) -> list[str]:
     like = say(", based on {like}", "（参照 {like}）", like=quote(decision.like))
     lines = [title + (say(", changed", "（改动）") if is_change else like)]
     for key, value, usual in decision.differences:
-        lines.append(f"  {key.name:<18} " + _label(_show_change(value, usual), key.doc))
+        lines.append(f"  {key.name:<18} " + _label(_format_change(value, usual), key.doc))
     if is_change and decision.form.closed_by:
         lines.append(
             "  "
@@ -85,17 +85,17 @@ def _name(form: Form, name: str) -> str:
     return _label(title[0].upper() + title[1:], name).rstrip(":： ")
 
 
-def _show_change(value: Any, usual: Any) -> str:
+def _format_change(value: Any, usual: Any) -> str:
     """Write a value and what it was; of a list what comes and goes."""
     if usual is None:
-        return show_value(value) or say("none", "无")
+        return describe_value(value) or say("none", "无")
     if isinstance(value, list) and isinstance(usual, list) and set(value) != set(usual):
         parts = (
             (say("with ", "增加 "), [item for item in value if item not in usual]),
             (say("without ", "去掉 "), [item for item in usual if item not in value]),
         )
-        return "; ".join([text + show_value(items) for text, items in parts if items])
-    now, was = [show_value(one) or say("none", "无") for one in (value, usual)]
+        return "; ".join([text + describe_value(items) for text, items in parts if items])
+    now, was = [describe_value(one) or say("none", "无") for one in (value, usual)]
     return say("{now} instead of {was}", "{now}（原为 {was}）", now=now, was=was)
 
 
@@ -110,7 +110,8 @@ def title_of(decisions: list[Decision]) -> str:
         titles.append(_title(decision))
         if decision.changed is not None:
             values = [
-                f"{key.name.replace('_', ' ')} {show_value(value)}" for key, value, _ in decision.differences
+                f"{key.name.replace('_', ' ')} {describe_value(value)}"
+                for key, value, _ in decision.differences
             ]
             titles[-1] = _label(titles[-1], ", ".join(values))
     return "; ".join(titles).encode()[:TITLE_BYTES].decode(errors="ignore")

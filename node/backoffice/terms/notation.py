@@ -14,7 +14,7 @@ from node.common.amounts import format_amount
 from node.common.i18n.message import Bilingual, join_messages
 from node.common.i18n.percent import BP, write_percent
 from node.common.i18n.shared_messages import A_TEXT, ONE_OF
-from node.common.parsing import BadInput, fold_name, read_amount, respell_amount, straighten
+from node.common.parsing import BadInput, fold_name, normalise, parse_amount, respell_amount
 from protocol.codec import Value
 from protocol.elections.decision import DENOMINATOR_MAX, WHOLE_BP, Part
 from protocol.types import Address
@@ -59,7 +59,7 @@ def read_text(written: Any) -> str:
     """Return a text or a number as it was typed, with plain digits and signs."""
     if isinstance(written, bool) or not isinstance(written, str | int):
         raise Unreadable(A_TEXT)
-    return straighten(str(written))
+    return normalise(str(written))
 
 
 @dataclass(frozen=True, slots=True)
@@ -128,7 +128,7 @@ class Money:
                 )
             )
         try:
-            return (read_amount(text, currency.decimals, currency.symbol, may_be_zero=True),)
+            return (parse_amount(text, currency.decimals, currency.symbol, may_be_zero=True),)
         except BadInput:
             digits = (
                 Bilingual(

@@ -24,8 +24,8 @@ from node.backoffice.terms.form import (
     locate_nothing,
 )
 from node.cli.member.member_session import session
-from node.client.arguments import Words, pin_program
-from node.client.submit import ask
+from node.client.arguments import CallParser, pin_program
+from node.client.submit import run_query
 from node.common.failure import Exit, Failure
 from node.common.i18n.message import Bilingual, join_messages
 from node.common.i18n.shared_messages import NAME_ONE, SENTENCE, SENTENCE_ABOUT
@@ -114,7 +114,7 @@ def find_named(text: str, coop: Coop) -> tuple[Form, Existing]:
     )
 
 
-def read_shown(words: Words, asked: Asked, program: str) -> list[Decision]:
+def read_shown(words: CallParser, asked: Asked, program: str) -> list[Decision]:
     """Read what shall be decided by name, and show it in words.
 
     Args:
@@ -137,7 +137,7 @@ def read_shown(words: Words, asked: Asked, program: str) -> list[Decision]:
     return decisions
 
 
-def read_decisions(words: Words, asked: Asked) -> list[Decision]:
+def read_decisions(words: CallParser, asked: Asked) -> list[Decision]:
     """Read what shall be decided.
 
     Raises:
@@ -235,7 +235,7 @@ def make_program(decisions: list[Decision], actor: Value) -> bytes:
     return pin_program(tuple([step.make_call(actor) for found in decisions for step in found.steps]))
 
 
-def find_type(words: Words, kind: str) -> int:
+def find_type(words: CallParser, kind: str) -> int:
     """Return the number of a type of proposals that is typed by name or number."""
     if kind.strip().isdecimal():
         return read_number(kind)
@@ -251,7 +251,7 @@ def find_type(words: Words, kind: str) -> int:
     )
 
 
-def find_vote(words: Words, decisions: list[Decision]) -> str:
+def find_vote(words: CallParser, decisions: list[Decision]) -> str:
     """Return the number of the first type of votes that can decide all of it.
 
     Raises:
@@ -261,10 +261,10 @@ def find_vote(words: Words, decisions: list[Decision]) -> str:
     return find_vote_for(words, {(step.contract.id, step.method.id): step.name for step in steps})
 
 
-def find_vote_for(words: Words, needed: Mapping[tuple[int, int], str]) -> str:
+def find_vote_for(words: CallParser, needed: Mapping[tuple[int, int], str]) -> str:
     """Do as `find_vote` for the names of some (contract, method)."""
     for row in words.client.call("voting_policies")["value"]:
-        methods = ask(words.client, "voting_policy", type=row["type"])["methods"]
+        methods = run_query(words.client, "voting_policy", type=row["type"])["methods"]
         if needed.keys() <= {(one["contract"], one["method"]) for one in methods}:
             return str(row["type"])
     names = ", ".join(sorted(needed.values()))
@@ -278,13 +278,13 @@ def find_vote_for(words: Words, needed: Mapping[tuple[int, int], str]) -> str:
     )
 
 
-def check_account(words: Words, account: Address, decisions: list[Decision]) -> None:
+def check_account(words: CallParser, account: Address, decisions: list[Decision]) -> None:
     """Check that an account may decide, before its signers are asked.
 
     Raises:
         Failure: only members can, or holders of an office that the account does not have.
     """
-    address = session.home.write_address(account)
+    address = session.home.format_address(account)
     held = set(words.client.call("auth_roles", address=address)["value"])
     for step in [step for found in decisions for step in found.steps]:
         offices = {known.name for known in step.method.capabilities if isinstance(known, Role)}

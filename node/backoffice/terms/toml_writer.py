@@ -57,7 +57,7 @@ def format_value(value: Any) -> str:
             return '"' + "".join(map(_escape, str(value))) + '"'
 
 
-def show_value(value: Any) -> str:
+def describe_value(value: Any) -> str:
     """Write a value as a sentence has it, without quotation marks."""
     match value:
         case bool():
@@ -67,9 +67,9 @@ def show_value(value: Any) -> str:
         case [int(least), int(most)]:
             return f"{least:,} to {most:,}"
         case list():
-            return ", ".join(map(show_value, value))
+            return ", ".join(map(describe_value, value))
         case dict():
-            return ", ".join(f"from {begins}: {show_value(counts)}" for begins, counts in value.items())
+            return ", ".join(f"from {begins}: {describe_value(counts)}" for begins, counts in value.items())
         case _:
             return str(value)
 

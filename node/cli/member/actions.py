@@ -7,10 +7,10 @@ from collections.abc import Callable
 from typing import Any, Final
 
 from node.cli.member.member_session import is_chinese, say, session
-from node.client.arguments import Words
+from node.client.arguments import CallParser
 from node.client.instructions import list_calls
-from node.client.signers import note_new_keys
-from node.client.submit import Actor, deliver, find_gas_terms, open_actor, sign, try_out, warn_of_equal
+from node.client.signers import record_new_keys
+from node.client.submit import Account, deliver, find_gas_terms, open_actor, sign, simulate, warn_of_equal
 from node.common.i18n.message import Bilingual
 from node.common.i18n.sentences import join
 from protocol.chain.transaction import Transaction
@@ -21,7 +21,7 @@ BOOKS: Final = "ledger"
 
 
 def act(
-    actor: Actor,
+    actor: Account,
     calls: tuple[Value, ...],
     *,
     dry_run: bool = False,
@@ -40,23 +40,23 @@ def act(
     terms = find_gas_terms(actor, will_sign=not dry_run)
     if not dry_run:
         warn_of_equal(actor, (actor.address,), calls)
-    trial = try_out(actor, calls, terms)
+    trial = simulate(actor, calls, terms)
     if any(event["contract"] == "invoices" for event in trial["events"]):
         from node.cli.member.invoice_funding import check_funding
 
         check_funding(actor, calls)
-    if said := said or _say_program(actor, calls, trial):
+    if said := said or _describe_program(actor, calls, trial):
         session.terminal.note(said)
     if dry_run:
         return {**trial, "proven": False}
     signed = sign(actor, calls, terms, terms.choose_limit(int(trial["gas"])))
     if keep is not None:
         keep()
-    note_new_keys(actor.client, calls)
+    record_new_keys(actor.client, calls)
     return deliver(actor, signed)
 
 
-def _say_program(actor: Actor, calls: tuple[Value, ...], trial: dict[str, Any]) -> str:
+def _describe_program(actor: Account, calls: tuple[Value, ...], trial: dict[str, Any]) -> str:
     """Say what is about to be signed; in English to somebody who will be asked."""
     from node.client.describe.calls import describe_call, describe_sums
 
@@ -75,13 +75,13 @@ def act_and_show(
 ) -> dict[str, Any]:
     """Read calls as they are typed, run them as one program, and show what happened."""
     actor = open_actor()
-    program = tuple([actor.words.read_call(name, texts, actor.address) for name, texts in calls])
+    program = tuple([actor.words.parse_call(name, texts, actor.address) for name, texts in calls])
     receipt = act(actor, program, dry_run=dry_run, keep=keep, said=said)
     show_receipt(receipt, actor.words)
     return receipt
 
 
-def describe_calls(tx: Transaction, words: Words) -> list[str]:
+def describe_calls(tx: Transaction, words: CallParser) -> list[str]:
     """Write the calls of a transaction, one a line."""
     from node.client.describe.calls import describe_call
 
@@ -92,12 +92,12 @@ def describe_calls(tx: Transaction, words: Words) -> list[str]:
     ]
 
 
-def show_receipt(receipt: dict[str, Any], words: Words) -> None:
+def show_receipt(receipt: dict[str, Any], words: CallParser) -> None:
     """Show what a program has done, or would do."""
     session.terminal.show(receipt, lambda: "\n".join(describe_receipt(receipt, words)))
 
 
-def describe_receipt(receipt: dict[str, Any], words: Words) -> list[str]:
+def describe_receipt(receipt: dict[str, Any], words: CallParser) -> list[str]:
     """Say in words what a program has done, or would do: its events, then where it stands."""
     from node.client.describe.calls import describe_event
 

@@ -22,7 +22,7 @@ from node.wallet.activation import (
     compute_check_number,
     derive_letter_key,
     letter_policy,
-    read_code,
+    parse_code,
 )
 from protocol.chain.transaction import (
     SignedTransaction,
@@ -40,8 +40,8 @@ CLAIM_GAS: Final = 40_000
 CLAIM_SECONDS: Final = EXPIRY_SECONDS_MAX - 3_600
 
 
-class Letter(NamedTuple):
-    """The key of a letter, with what `claim_prepare` says of its account."""
+class ActivationLetter(NamedTuple):
+    """The key of an activation letter, with what `claim_prepare` returns for its account."""
 
     secret: SecretKey
     account: Address
@@ -69,7 +69,7 @@ class Letter(NamedTuple):
         return replace(tx, actors=actors, payer=own)
 
 
-def open_letter(typed: str, member: int | None) -> Letter:
+def open_letter(typed: str, member: int | None) -> ActivationLetter:
     """Read a code, or ask for it, and find its account.
 
     Raises:
@@ -77,7 +77,7 @@ def open_letter(typed: str, member: int | None) -> Letter:
     """
     home = session.home
     chain = home.chain().genesis.name
-    code = read_code(chain, typed or read_secret(Bilingual("activation code", "信上的开户码")))
+    code = parse_code(chain, typed or read_secret(Bilingual("activation code", "信上的开户码")))
     if code is None:
         raise Failure(
             Bilingual("This activation code has a typing error.", "开户码输入有误。"),
@@ -93,7 +93,9 @@ def open_letter(typed: str, member: int | None) -> Letter:
     found = session.client().call("claim_prepare", key=to_hex(secret.public_key), member=member)
     officers = list(map(home.find_address, found["officers"]))
     account = home.find_address(found["address"])
-    return Letter(secret, account, found["sequence"], found["reveals"], officers, found.get("member"))
+    return ActivationLetter(
+        secret, account, found["sequence"], found["reveals"], officers, found.get("member")
+    )
 
 
 def claim_account(

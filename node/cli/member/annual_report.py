@@ -4,7 +4,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from node.cli.member.member_session import say, session
-from node.client.verify.epochs import Seal, read_proof
+from node.client.verify.epochs import Seal, parse_proof
 from node.common.config import VERSION
 from node.common.failure import Failure
 from node.common.i18n.message import Bilingual, verbatim
@@ -27,13 +27,13 @@ def verify_report(report: Path, /, *, proofs: Path | None = None, accept_raft: b
 
     shown = read_text_file(report, files.FILE_BYTES_MAX)
     given = read_json_file(proofs or files.find_proofs_file(report), files.Proofs, files.FILE_BYTES_MAX)
-    home, final = session.home, read_proof(given.header, given.certificate)
+    home, final = session.home, parse_proof(given.header, given.certificate)
     epochs = home.epochs()
     epochs.follow([Seal(*seal) for seal in given.seals])
     if accept_raft:
         epochs.accept_raft()
     record = epochs.check(final).record
-    sheet, proven = files.write_report(given, home.chain().genesis, final.header)
+    sheet, proven = files.render_report(given, home.chain().genesis, final.header)
     if difference := files.find_difference(shown, sheet, proven):
         raise _refuse(difference, given.program)
     home.save_epochs(epochs)

@@ -10,21 +10,21 @@ from node.backoffice.terms.describe import describe_program
 from node.backoffice.terms.proposals import Asked, Values, check_account, make_program, read_shown
 from node.cli.member.actions import act, act_and_show, show_receipt
 from node.cli.member.bookkeeping import book_app
-from node.cli.member.calls import show_answer
+from node.cli.member.calls import format_answer
 from node.cli.member.keys import add_contact
 from node.cli.member.member_session import say, session
-from node.client.arguments import NOTHING, Words
-from node.client.board import Account
+from node.client.arguments import NOTHING, CallParser
+from node.client.board import BoardAccount
 from node.client.instructions import list_calls
-from node.client.submit import ask, ask_all, open_actor, open_words
+from node.client.submit import open_actor, open_words, query_all, run_query
 from node.common.amounts import format_amount
 from node.common.failure import Exit, Failure
 from node.common.files import write_whole
 from node.common.i18n.columns import pad
 from node.common.i18n.message import Bilingual
 from node.common.i18n.shared_messages import NOTHING_PROPOSED
-from node.common.journal.memo_text import show_line
-from node.common.parsing import find_name, read_json_file, read_name
+from node.common.journal.memo_text import format_line
+from node.common.parsing import find_name, parse_name, read_json_file
 from protocol import crypto
 from protocol.builtins import REGISTRY
 from protocol.codec import Value
@@ -93,19 +93,19 @@ def pay(payment: int, /, *, dry_run: bool = False) -> None:
 def show(payment: int, /) -> None:
     """Show the status of a payment."""
     client, words = _open()
-    row = ask(client, "treasury_payment", payment=payment)
-    line = ask(client, "treasury_line", line=row["line"])
-    fund = ask(client, "treasury_fund", fund=line["fund"])
+    row = run_query(client, "treasury_payment", payment=payment)
+    line = run_query(client, "treasury_line", line=row["line"])
+    fund = run_query(client, "treasury_fund", fund=line["fund"])
     names = [session.home.name_of(session.home.find_address(a)) for a in row["approvals"]]
     payee = session.home.name_of(session.home.find_address(row["payee"]))
     text = say(
         "payment {payment}: {amount} to {payee} from {line}: {state}",
         "{payment} 号付款：从“{line}”付给 {payee} {amount}，{state}",
         payment=payment,
-        amount=words.show_amount(int(row["amount"]), fund["asset"]),
+        amount=words.format_amount(int(row["amount"]), fund["asset"]),
         payee=payee,
-        line=show_line(line["name"]),
-        state=say(*STATES[row["state"]], due=words.show_time(row["due"])),
+        line=format_line(line["name"]),
+        state=say(*STATES[row["state"]], due=words.format_time(row["due"])),
     )
     if names:
         text += say("; approved by ", "；审批人：") + say(", ", "、").join(names)
@@ -116,22 +116,24 @@ def show(payment: int, /) -> None:
 def budget(fund: int = 1, /) -> None:
     """Show a fund's budget lines, with the amounts budgeted, spent and committed."""
     client, words = _open()
-    found = ask(client, "treasury_fund", fund=fund)
+    found = run_query(client, "treasury_fund", fund=fund)
     asset = words.asset(found["asset"])
-    rows = ask_all(client, "treasury_budget", "line", fund=fund)
+    rows = query_all(client, "treasury_budget", "line", fund=fund)
 
     def money(amount: str | int) -> str:
         return f"{format_amount(int(amount), asset.decimals):>12}"
 
     lines = [
-        show_line(found["name"]) + say(": ", "：") + words.show_amount(int(found["balance"]), asset.number)
+        format_line(found["name"])
+        + say(": ", "：")
+        + words.format_amount(int(found["balance"]), asset.number)
     ]
     headings = "".join([pad(say(*heading), 12, is_right=True) for heading in BUDGET])
     lines.append(f"  {pad(say('line', '预算项目'), 18)}{headings}")
     for row in rows:
         left = int(row["amount"]) - int(row["spent"]) - int(row["committed"])
         amounts = (row["amount"], row["spent"], row["committed"], left)
-        lines.append(f"  {row['line']} {pad(show_line(row['name']), 16)}{''.join(map(money, amounts))}")
+        lines.append(f"  {row['line']} {pad(format_line(row['name']), 16)}{''.join(map(money, amounts))}")
     session.terminal.show(rows, "\n".join(lines))
 
 
@@ -140,10 +142,10 @@ def report(*, currency: str = "") -> None:
     """Show the balance sheet and the income statement."""
     client, words = _open()
     asset = words.find_asset(currency)
-    found = ask(client, "treasury_report", asset=asset.number)
+    found = run_query(client, "treasury_report", asset=asset.number)
     lines = [
         pad(say(name, chinese), 12)
-        + pad(words.show_amount(int(found[name]), asset.number), 24, is_right=True)
+        + pad(words.format_amount(int(found[name]), asset.number), 24, is_right=True)
         for name, chinese in REPORT.items()
     ]
     lines.append(
@@ -163,8 +165,8 @@ def new_account(name: str, threshold: int, /, *keys: str) -> None:
         threshold: Number of keys that must sign.
         keys: Names of keys on this machine, or public keys in hex.
     """
-    name, publics = read_name(name), [session.home.find_public_key(key).hex() for key in keys]
-    address = session.home.write_address(compute_address(_policy_of(threshold, publics)))
+    name, publics = parse_name(name), [session.home.find_public_key(key).hex() for key in keys]
+    address = session.home.format_address(compute_address(_policy_of(threshold, publics)))
     account = {"threshold": threshold, "keys": publics}
     name = add_contact(name, session.home.find_address(address))
     write_whole(_account_file(name), msgspec.json.encode(account))
@@ -244,18 +246,18 @@ def propose(
             Exit.USAGE,
         )
     else:
-        raw = actor.words.read_program(program, address)
+        raw = actor.words.parse_program(program, address)
     if address == actor.address:  # One key alone is the account, as of who has founded a co-op by himself.
         show_receipt(act(actor, list_calls(raw), dry_run=dry_run), actor.words)
         return
     calls = [("multisig.propose", [account, "0x" + raw.hex(), expires])]
     file, written = (
         _account_file(find_name(account, session.home.contacts()) or account),
-        session.home.write_address(address),
+        session.home.format_address(address),
     )
     known = actor.client.call("auth_account", address=written)["value"] if file.exists() else None
     if known is not None and known["policy"] is None:
-        saved = read_json_file(file, Account)
+        saved = read_json_file(file, BoardAccount)
         leaves = [[0, "0x" + key, 1] for key in saved.keys]
         calls.insert(
             0, ("multisig.reveal", [account, msgspec.json.encode([saved.threshold, leaves]).decode()])
@@ -275,9 +277,9 @@ def approve_pending(number: int, /, *, dry_run: bool = False) -> None:
 def show_pending(number: int, /) -> None:
     """Show a program that is awaiting approval."""
     client, words = _open()
-    row = ask(client, "multisig_pending", pending=number)
+    row = run_query(client, "multisig_pending", pending=number)
     kind = next(q for q in REGISTRY.by_name["multisig"].queries if q.name == "pending").result
-    lines = show_answer(kind, row, words)
+    lines = format_answer(kind, row, words)
     if row["state"] == PendingState.OPEN:
         lines += _read_pending(number)[0]
     session.terminal.show(row, "\n".join(lines))
@@ -293,8 +295,8 @@ def cancel(number: int, /, *, dry_run: bool = False) -> None:
 def list_pending(account: str, /) -> None:
     """List the programs awaiting approval by an account's signers."""
     client, _ = _open()
-    address = session.home.write_address(session.home.find_address(account))
-    found = ask_all(client, "multisig_open", account=address)
+    address = session.home.format_address(session.home.find_address(account))
+    found = query_all(client, "multisig_open", account=address)
     lines = [say("program {number}", "待签事项 {number}", number=number) for number in found]
     session.terminal.show(found, "\n".join(lines) or say("nothing is pending", "没有待签事项"))
 
@@ -302,12 +304,12 @@ def list_pending(account: str, /) -> None:
 def _read_pending(number: int) -> tuple[list[str], bytes]:
     """Return what waits, in words, and its digest, computed here: that is what one approves."""
     client, words = _open()
-    raw = bytes.fromhex(str(ask(client, "multisig_program", pending=number))[2:])
+    raw = bytes.fromhex(str(run_query(client, "multisig_program", pending=number))[2:])
     digest = crypto.sha256(raw)
     heading = say("program {number}:", "待签事项 {number}：", number=number)
     return [heading, *describe_program(raw, words)], digest
 
 
-def _open() -> tuple[Any, Words]:
+def _open() -> tuple[Any, CallParser]:
     client = session.client()
     return client, open_words(client, session.home.chain().genesis)

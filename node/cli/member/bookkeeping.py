@@ -7,14 +7,14 @@ from cyclopts import App
 
 from node.cli.member.actions import act, show_receipt
 from node.cli.member.member_session import say, session
-from node.client.arguments import NOTHING, Words
+from node.client.arguments import NOTHING, CallParser
 from node.client.describe.calls import describe_call
 from node.client.json_values import kind_value
-from node.client.submit import ask_all, open_actor, open_words
+from node.client.submit import open_actor, open_words, query_all
 from node.common.failure import Exit, Failure
 from node.common.i18n.message import Bilingual
 from node.common.i18n.shared_messages import NOTHING_SIGNED
-from node.common.parsing import read_amount, straighten
+from node.common.parsing import normalise, parse_amount
 from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.treasury import bookings
 from protocol.contracts.treasury.general import GENERAL_CLASSES
@@ -58,9 +58,9 @@ def book(
     asset = words.find_asset(currency)
     entry = bookings.Entry(
         asset.number,
-        _read_side(debit),
-        _read_side(credit),
-        read_amount(amount, asset.decimals, asset.symbol),
+        _parse_side(debit),
+        _parse_side(credit),
+        parse_amount(amount, asset.decimals, asset.symbol),
         document=words.read(fields["document"], voucher, {}),  # type: ignore[arg-type]
         year=words.read(fields["year"], str(year), {}),  # type: ignore[arg-type]
     )
@@ -92,15 +92,15 @@ def reject(booking: int, /, *, dry_run: bool = False) -> None:
 
 def _decide(method: str, booking: int, *, dry_run: bool) -> None:
     actor = open_actor()
-    call = actor.words.read_call(method, [str(booking)], actor.address)
+    call = actor.words.parse_call(method, [str(booking)], actor.address)
     for row in _list_waiting(actor.words):
         if row["booking"] == booking:
             session.terminal.note(_describe(row, actor.words))
     show_receipt(act(actor, (call,), dry_run=dry_run), actor.words)
 
 
-def _read_side(text: str) -> bookings.Side:
-    found = _ACCOUNT.fullmatch(straighten(text))
+def _parse_side(text: str) -> bookings.Side:
+    found = _ACCOUNT.fullmatch(normalise(text))
     if found is None:
         return bookings.Side(Chart.FREE_BALANCE, holder=session.home.find_address(text))
     account_class, sub = int(found[1]), int(found[2] or 0)
@@ -123,11 +123,11 @@ def _read_side(text: str) -> bookings.Side:
     return bookings.Side(account_class, sub)
 
 
-def _list_waiting(words: Words) -> list[Any]:
-    return ask_all(words.client, "treasury_bookings", "booking")
+def _list_waiting(words: CallParser) -> list[Any]:
+    return query_all(words.client, "treasury_bookings", "booking")
 
 
-def _describe(row: dict[str, Any], words: Words) -> str:
+def _describe(row: dict[str, Any], words: CallParser) -> str:
     """Write a booking as it was asked for, and how far it has come."""
     plain = kind_value(shape_of(bookings.BookingAnswer).kind, row, session.home.chain().hrp, "booking")
     record = from_value(bookings.BookingAnswer, plain).record
@@ -141,5 +141,5 @@ def _describe(row: dict[str, Any], words: Words) -> str:
         names=names,
     )
     if record.state == PaymentState.APPROVED:
-        text += say("; pending until {due}", "；{due} 入账", due=words.show_time(record.due))
+        text += say("; pending until {due}", "；{due} 入账", due=words.format_time(record.due))
     return text

@@ -7,14 +7,14 @@ from cyclopts import Parameter
 from node.backoffice.disclosure import FEWER
 from node.cli.member.actions import act, show_receipt
 from node.cli.member.member_session import say, session
-from node.cli.member.module_pages import write_rows
-from node.client.arguments import Words, explain_kind, find_contract, find_method
-from node.client.describe.calls import say_method, say_purpose
+from node.cli.member.module_pages import format_rows
+from node.client.arguments import CallParser, explain_kind, find_contract, find_method
+from node.client.describe.calls import describe_method, describe_purpose
 from node.client.describe.schema import name_rows, name_values
-from node.client.describe.values import show_field, show_value
+from node.client.describe.values import format_field, format_value
 from node.client.json_values import camel, kind_json, kind_value
 from node.client.module_arguments import ArgumentReader
-from node.client.submit import ask_unhidden, open_actor, open_words
+from node.client.submit import call_unredacted, open_actor, open_words
 from node.common.failure import Exit, Failure
 from node.common.i18n.message import Bilingual
 from node.common.i18n.shared_messages import NAME_ONE
@@ -60,7 +60,7 @@ def call_contract(
                 "cli.nothing",
             )
         owner = session.home.find_address(given["grantor"])
-    program = actor.words.read_call(
+    program = actor.words.parse_call(
         f"{contract}.{method}", list(arguments), owner, (0, grant) if grant else 0
     )
     show_receipt(act(actor, (program,), dry_run=dry_run), actor.words)
@@ -92,7 +92,7 @@ def query_contract(
     if len(texts) != len(found.arguments):
         raise _too_many(found, contract)
     if isinstance(module := find_contract(contract), Module):
-        _ask_module(ArgumentReader(module, words), found, texts, at)
+        _query_module(ArgumentReader(module, words), found, texts, at)
         return
     for field, text in zip(found.arguments, texts, strict=True):
         known[field.name] = words.read(field, text, known)
@@ -101,26 +101,28 @@ def query_contract(
     }
     if at is not None:
         params["at"] = at
-    answer = ask_unhidden(client, f"{contract}_{camel(found.name)}", **params)
+    answer = call_unredacted(client, f"{contract}_{camel(found.name)}", **params)
     asset = known.get("asset")
     if "hidden" in answer:
         why = Bilingual(
             "Figures that cover {few} members are not shown.", "涉及{few}社员的数字没有显示。", few=FEWER
         )
         session.terminal.note(session.terminal.translate(why))
-    session.terminal.show(answer, lambda: "\n".join(show_answer(found.result, answer["value"], words, asset)))
+    session.terminal.show(
+        answer, lambda: "\n".join(format_answer(found.result, answer["value"], words, asset))
+    )
 
 
-def _ask_module(reader: ArgumentReader, query: Query, texts: list[str], at: int | None) -> None:
+def _query_module(reader: ArgumentReader, query: Query, texts: list[str], at: int | None) -> None:
     fields, hrp = query.arguments, session.home.chain().hrp
     values = reader.read_in_order(fields, texts)
     params = kind_json(Fields(fields), values, hrp)
     answer = reader.words.client.call(f"{reader.module.name}_{camel(query.name)}", **params, at=at)
     rows = name_rows(query, kind_value(query.result, answer["value"], hrp, query.name))
-    session.terminal.show(answer, lambda: write_rows(reader.speaker, rows, name_values(fields, values)))
+    session.terminal.show(answer, lambda: format_rows(reader.speaker, rows, name_values(fields, values)))
 
 
-def show_answer(kind: Kind, value: Any, words: Words, asset: Value = None) -> list[str]:
+def format_answer(kind: Kind, value: Any, words: CallParser, asset: Value = None) -> list[str]:
     """Write what a query answers, one record a block of lines."""
     if isinstance(kind, Maybe):
         kind = kind.kind
@@ -130,24 +132,24 @@ def show_answer(kind: Kind, value: Any, words: Words, asset: Value = None) -> li
         case Many(kind=Fields() as inner):
             return [" | ".join(_record(inner, item, words, asset)) for item in value] or [say("none", "没有")]
         case Many(kind=inner):
-            return [show_value(inner, item, words, asset) for item in value] or [say("none", "没有")]
+            return [format_value(inner, item, words, asset) for item in value] or [say("none", "没有")]
         case Fields():
             return _record(kind, value, words, asset)
         case _:
-            return [show_value(kind, value, words, asset)]
+            return [format_value(kind, value, words, asset)]
 
 
-def _record(kind: Fields, value: dict[str, Any], words: Words, asset: Value) -> list[str]:
+def _record(kind: Fields, value: dict[str, Any], words: CallParser, asset: Value) -> list[str]:
     asset = value.get("asset", asset)
     shown = []
     for field in kind.fields:
         inner = field.kind
         if isinstance(inner, Many | Fields):
-            parts = show_answer(inner, value[camel(field.name)], words, asset)
+            parts = format_answer(inner, value[camel(field.name)], words, asset)
             text = (", " if isinstance(inner, Fields) else "; ").join(parts)
             shown.append(f"{field.name.replace('_', ' ')} {text}")
         else:
-            shown.append(show_field(field, value, words, asset))
+            shown.append(format_field(field, value, words, asset))
     return shown
 
 
@@ -195,7 +197,7 @@ def _list_methods(contract: str) -> None:
     rows = [
         {
             "method": method.name,
-            "doc": say_method(found, method),
+            "doc": describe_method(found, method),
             "arguments": [
                 {"name": field.name, "typed": explain_kind(field.kind), "doc": field.doc}
                 for at, field in enumerate(method.arguments)
@@ -229,5 +231,7 @@ def _list_queries(contract: str) -> None:
 
 
 def _list_contracts() -> None:
-    rows = [{"contract": found.name, "doc": say_purpose(found)} for found in session.contracts().contracts]
+    rows = [
+        {"contract": found.name, "doc": describe_purpose(found)} for found in session.contracts().contracts
+    ]
     session.terminal.show(rows, "\n".join(f"{row['contract']:<10} {row['doc']}" for row in rows))

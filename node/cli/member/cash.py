@@ -6,12 +6,12 @@ from cyclopts import App
 
 from node.cli.member.actions import act, act_and_show, describe_receipt
 from node.cli.member.member_session import say, session
-from node.client.arguments import NOTHING, Words, find_method, pin_program
+from node.client.arguments import NOTHING, CallParser, find_method, pin_program
 from node.client.describe.values import name_of
 from node.client.instructions import list_calls
 from node.client.json_values import from_hex
-from node.client.submit import Actor, ask, ask_all, find_gas_terms, open_actor, try_out
-from node.client.transactions import read_typed_amount
+from node.client.submit import Account, find_gas_terms, open_actor, query_all, run_query, simulate
+from node.client.transactions import parse_typed_amount
 from node.common.failure import Exit, Failure, slug_of
 from node.common.i18n.message import Bilingual, Template
 from node.common.parsing import fold_name
@@ -132,8 +132,8 @@ def create_order(
         currency: Currency symbol. Default: the co-op's currency.
         dry_run: Show what would happen, without signing or sending anything.
     """
-    words, unit = open_actor().words, read_unit(every)
-    minor, asset = read_typed_amount(words.client, amount, currency)
+    words, unit = open_actor().words, parse_unit(every)
+    minor, asset = parse_typed_amount(words.client, amount, currency)
     texts = (
         "Pay {amount} to {name} each {en}, first on {day}",
         "自 {day} 起，将{zh}自动付给 {name} {amount}。",
@@ -142,9 +142,9 @@ def create_order(
         texts = ("Pay {amount} to {name} once, on {day}", "将于 {day} 自动付给 {name} {amount}。")
     said = say(
         *texts,
-        amount=words.show_amount(minor, asset.number),
+        amount=words.format_amount(minor, asset.number),
         name=name_of(session.home.find_address(payee)),
-        day=words.show_time(words.seconds(first)),
+        day=words.format_time(words.seconds(first)),
         en=list(UNITS)[unit],
         zh=CHINESE_UNITS[unit],
     )
@@ -175,7 +175,7 @@ def make_order(
     """
     actor = open_actor()
     words = actor.words
-    unit = read_unit(every)
+    unit = parse_unit(every)
     contract, method = find_method(name)
     known: dict[str, Any] = {} if asset is None else {"asset": asset}
     for field, text in zip(method.arguments[1:], texts, strict=True):
@@ -197,7 +197,7 @@ def make_order(
 
 
 def place_order(
-    actor: Actor,
+    actor: Account,
     payment: tuple[int, int, list[Value]],
     caps: tuple[grants.Cap, ...],
     payees: tuple[Address, ...],
@@ -228,7 +228,7 @@ def place_order(
     )
     for tries_left in reversed(range(ORDER_TRIES)):
         # The job names its grant by number, so the program asserts that it gets the number of the trial.
-        grant = int(try_out(actor, (granting,), find_gas_terms(actor))["results"][0])
+        grant = int(simulate(actor, (granting,), find_gas_terms(actor))["results"][0])
         program = pin_program(((contract, method, (0, grant), (me, *values)),))
         job = sched.create.instruction(me, program, NO_PARAMETERS, first, unit, 1, ends, per_period, JOB_GAS)
         is_that_grant = (0, 0, int(Operator.EQ), (TAG_RESULT, 0), grant, 0)
@@ -243,7 +243,7 @@ def place_order(
     )
 
 
-def _check_times(words: Words, first: int, ends: int) -> None:
+def _check_times(words: CallParser, first: int, ends: int) -> None:
     latest = words.now + JOB_AHEAD_SECONDS_MAX
     if first <= words.now:
         why = Template("{first} is in the past: it is now {now}.", "{first} 已经过去，现在是 {now}。")
@@ -259,14 +259,14 @@ def _check_times(words: Words, first: int, ends: int) -> None:
     times = {"first": first, "now": words.now, "latest": latest, "ends": ends}
     raise Failure(
         Bilingual("No standing order was created.", "没有设立自动转账。"),
-        why(**{name: words.show_time(time) for name, time in times.items()}),
+        why(**{name: words.format_time(time) for name, time in times.items()}),
         Bilingual("enter another date", "请换一个日期"),
         "cli.bad_date",
         Exit.USAGE,
     )
 
 
-def read_unit(every: str) -> int:
+def parse_unit(every: str) -> int:
     """Read how often an order runs."""
     every = fold_name(every)
     for unit, word in enumerate(CHINESE_UNITS):
@@ -293,14 +293,14 @@ def list_orders() -> None:
     actor = open_actor()
     account = actor.account
     rows = [
-        ask(actor.client, "sched_job", job=job)
-        for job in ask_all(actor.client, "sched_byOwner", owner=account)
+        run_query(actor.client, "sched_job", job=job)
+        for job in query_all(actor.client, "sched_byOwner", owner=account)
     ]
     lines = [
         say(
             "order {job}   next {time}   {word}   {runs} runs",
             "{job} 号自动转账   下次 {time}   {word}   已执行 {runs} 次",
-            time=actor.words.show_time(row["due"]),
+            time=actor.words.format_time(row["due"]),
             word=say(*STATES.get(row["state"], ("-", "-"))),
             **row,
         )
@@ -316,18 +316,20 @@ def cancel_order(order: int, /, *, dry_run: bool = False) -> None:
     act_and_show([("sched.cancel", [str(order)]), *calls], dry_run=dry_run)
 
 
-def _list_own_grants(actor: Actor, order: int) -> list[int]:
+def _list_own_grants(actor: Account, order: int) -> list[int]:
     """List the grants to oneself that an order uses, and no other order."""
     client = actor.client
-    used: dict[int, set[int]] = {job: set() for job in ask_all(client, "sched_byOwner", owner=actor.account)}
+    used: dict[int, set[int]] = {
+        job: set() for job in query_all(client, "sched_byOwner", owner=actor.account)
+    }
     for job, numbers in used.items():
-        for call in list_calls(from_hex(ask(client, "sched_program", job=job))):
+        for call in list_calls(from_hex(run_query(client, "sched_program", job=job))):
             match call:
                 case (_, _, (_, int(grant)), _):
                     numbers.add(grant)
     alone = used.pop(order, set()).difference(*used.values())
     given, held = (
-        ask_all(client, f"grants_by{side}", address=actor.account) for side in ("Grantor", "Grantee")
+        query_all(client, f"grants_by{side}", address=actor.account) for side in ("Grantor", "Grantee")
     )
     return sorted(alone.intersection(given, held))
 

@@ -9,7 +9,7 @@ from cyclopts import App
 
 from node.cli.member.actions import act_and_show
 from node.cli.member.member_session import say, session
-from node.client.describe.values import show_percent
+from node.client.describe.values import format_percent
 from node.client.submit import open_words
 from node.common.failure import Exit, Failure
 from node.common.i18n.message import Bilingual
@@ -65,24 +65,24 @@ def me() -> None:
     words = open_words(client, chain.genesis)
     asset = words.asset()
     offer = client.call("credit_offer", member=found["member"], asset=asset.number)["value"]
-    lines = [f"{name}   {_show_score(found)}"]
-    lines += [_show_part(part) for part in found["parts"]]
+    lines = [f"{name}   {_format_score(found)}"]
+    lines += [_format_part(part) for part in found["parts"]]
     lines.append(
         say(
             "qualifies for {amount} based on your savings; adds {rate} a year to the rate of a loan",
             "按您的存款可借 {amount}；贷款年利率加 {rate}",
-            amount=words.show_amount(int(offer["amount"])),
-            rate=show_percent(offer["addonPpm"]),
+            amount=words.format_amount(int(offer["amount"])),
+            rate=format_percent(offer["addonPpm"]),
         )
     )
     session.terminal.show({**found, "offer": offer}, "\n".join(lines))
 
 
-def _show_score(found: dict[str, Any]) -> str:
+def _format_score(found: dict[str, Any]) -> str:
     return say("{score:,} of 1,000 points", "信用分 {score:,}，满分 1,000", score=found["score"])
 
 
-def _show_part(part: dict[str, Any]) -> str:
+def _format_part(part: dict[str, Any]) -> str:
     return say("  {points:>4} of {most:>3}  ", "  {points:>4} / {most:>3}  ", **part) + say(
         *PARTS[part["part"]]
     )
@@ -98,9 +98,9 @@ def explain(member: str = "", /) -> None:
     client, chain = session.client(), session.home.chain()
     address = session.home.find_address(member) if member else session.me().address
     found = client.call("member_getCredit", address=format_address(address, chain.hrp))
-    lines = [_show_score(found)]
+    lines = [_format_score(found)]
     for part in found["parts"]:
-        lines += [_show_part(part), f"               {explain_part(part)}"]
+        lines += [_format_part(part), f"               {explain_part(part)}"]
     session.terminal.show(found, "\n".join(lines))
 
 

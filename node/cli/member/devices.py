@@ -10,7 +10,7 @@ from node.cli.member.member_session import say, session
 from node.client.arguments import read_plain
 from node.client.json_values import from_hex, to_hex
 from node.client.signers import not_opened
-from node.client.submit import Actor, open_actor
+from node.client.submit import Account, open_actor
 from node.common.failure import Exit, Failure
 from node.common.i18n.message import Bilingual
 from node.common.i18n.shared_messages import NOTHING_SIGNED
@@ -38,7 +38,7 @@ def find_page(named: str = "") -> str:
 @device_app.command
 def link() -> None:
     """Print the URL at which a browser can create a key for your account."""
-    url = f"{find_page()}#link/{session.home.write_address(session.me().address)}"
+    url = f"{find_page()}#link/{session.home.format_address(session.me().address)}"
     session.terminal.show({"link": url}, url)
 
 
@@ -113,7 +113,7 @@ def remove(check: str, /, *, dry_run: bool = False) -> None:
     _set_leaves(actor, kept, said, dry_run)
 
 
-def list_leaves(actor: Actor) -> list[Any]:
+def list_leaves(actor: Account) -> list[Any]:
     """List the leaves of the account's policy, of which each is enough alone."""
     account = actor.client.call("auth_account", address=actor.account)["value"]
     if account is None:
@@ -130,7 +130,7 @@ def list_leaves(actor: Actor) -> list[Any]:
     return list(map(read_plain, leaves))
 
 
-def _set_leaves(actor: Actor, leaves: list[Any], said: str, dry_run: bool) -> None:
+def _set_leaves(actor: Account, leaves: list[Any], said: str, dry_run: bool) -> None:
     call = auth.set_policy.instruction(actor.address, (1, tuple(leaves)))
     show_receipt(act(actor, (call,), said=said, dry_run=dry_run), actor.words)
 

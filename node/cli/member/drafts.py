@@ -15,11 +15,11 @@ from node.cli.member.member_session import say, session
 from node.client.arguments import split_call
 from node.client.describe.calls import describe_call, describe_sums
 from node.client.lookups import try_asking
-from node.client.submit import Actor, find_gas_terms, open_actor, try_out
+from node.client.submit import Account, find_gas_terms, open_actor, simulate
 from node.common.failure import Exit, Failure
 from node.common.i18n.message import Bilingual
 from node.common.i18n.shared_messages import NOTHING_SIGNED, SENTENCE
-from node.common.journal.memo_text import show_line
+from node.common.journal.memo_text import format_line
 from node.common.parsing import decode_text, read_file
 from protocol.codec import Value
 from protocol.params import PROGRAM_INSTRUCTIONS_MAX
@@ -60,10 +60,10 @@ def sign_draft(file: Path, /) -> None:
     show_receipt(_act(actor, calls, _describe(actor, calls, digest), dry_run=False), actor.words)
 
 
-def _act(actor: Actor, calls: tuple[Value, ...], said: str, *, dry_run: bool) -> dict[str, Any]:
+def _act(actor: Account, calls: tuple[Value, ...], said: str, *, dry_run: bool) -> dict[str, Any]:
     """Say the calls whatever the flags are, and also when the trial fails: the member has not typed them."""
     session.terminal.warn(said)
-    events = [] if dry_run else try_out(actor, calls, find_gas_terms(actor))["events"]
+    events = [] if dry_run else simulate(actor, calls, find_gas_terms(actor))["events"]
     lines = [
         *describe_sums(events, actor.words),
         say("Either all of these succeed, or none does.", "以上各项一起办理。"),
@@ -71,7 +71,7 @@ def _act(actor: Actor, calls: tuple[Value, ...], said: str, *, dry_run: bool) ->
     return act(actor, calls, dry_run=dry_run, said="\n".join(lines))
 
 
-def _read_draft(actor: Actor, file: Path) -> tuple[tuple[Value, ...], str]:
+def _read_draft(actor: Account, file: Path) -> tuple[tuple[Value, ...], str]:
     """Return the calls of a draft, and the digest of its file.
 
     Raises:
@@ -91,29 +91,29 @@ def _read_draft(actor: Actor, file: Path) -> tuple[tuple[Value, ...], str]:
     calls = []
     for number, line in lines:
         try:
-            calls.append(_read_call(actor, line))
+            calls.append(_parse_call(actor, line))
         except Failure as bad:
             why = Bilingual("line {number}: ", "第 {number} 行：", number=number) + bad.why
             raise Failure(bad.what, why, bad.do, bad.label, bad.code) from None
     return tuple(calls), "0x" + hashlib.sha256(raw).hexdigest()
 
 
-def _read_call(actor: Actor, line: str) -> Value:
+def _parse_call(actor: Account, line: str) -> Value:
     if "@" in line:
         raise _refused(
             Bilingual("a draft cannot refer to your files, so it cannot use @", "草稿不能用 @ 读取您的文件")
         )
     name, *texts = split_call(line)
-    return actor.words.read_call(name, texts, actor.address)
+    return actor.words.parse_call(name, texts, actor.address)
 
 
-def _describe(actor: Actor, calls: tuple[Value, ...], digest: str) -> str:
+def _describe(actor: Account, calls: tuple[Value, ...], digest: str) -> str:
     found = try_asking(actor.client, "docs_find", commitment=digest).get("value")
     origin = say("Draft {digest}", "草稿 {digest}", digest=digest)
     if found:
         who = session.home.name_of(session.home.find_address(found["owner"]))
         origin += say(", recorded on the ledger by {who}", "，由 {who} 登记", who=who)
-    said = [show_line(describe_call(call, actor.words, actor.address)) for call in calls]
+    said = [format_line(describe_call(call, actor.words, actor.address)) for call in calls]
     return "\n".join([origin, *[f"{number:>3}. {line}" for number, line in enumerate(said, 1)]])
 
 

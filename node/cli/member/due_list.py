@@ -4,9 +4,9 @@ from pathlib import Path
 from typing import Any
 
 from node.cli.member.member_session import say, session
-from node.client.submit import Actor, open_actor
+from node.client.submit import Account, open_actor
 from node.common.files import write_whole
-from node.common.journal.memo_text import show_line
+from node.common.journal.memo_text import format_line
 
 
 def show_due() -> None:
@@ -15,20 +15,20 @@ def show_due() -> None:
     file = session.home.path / f"key-version-{actor.account}"
     seen = _load_version(file)
     answer = actor.client.call("member_getDue", address=actor.account, keyVersion=seen)
-    lines = "\n".join(map(write_matter, answer["items"]))
+    lines = "\n".join(map(format_reminder, answer["items"]))
     session.terminal.show(answer["items"], lines or say("Nothing is due.", "没有到期或待办的事。"))
     if answer["keyVersion"] != seen:
         write_whole(file, str(int(answer["keyVersion"])).encode())
 
 
-def ask_due(actor: Actor) -> list[dict[str, Any]]:
+def fetch_reminders(actor: Account) -> list[dict[str, Any]]:
     """Ask what is due."""
     return list(actor.client.call("member_getDue", address=actor.account)["items"])
 
 
-def write_matter(item: dict[str, Any]) -> str:
+def format_reminder(item: dict[str, Any]) -> str:
     """Write a matter as one line, with its command last."""
-    return show_line(say(": ", "：").join(filter(None, (item["text"], item["command"]))))
+    return format_line(say(": ", "：").join(filter(None, (item["text"], item["command"]))))
 
 
 def _load_version(file: Path) -> int:

@@ -10,20 +10,20 @@ from contextlib import suppress
 from typing import Any, Final
 
 from node.cli.member.member_session import is_chinese, say, session
-from node.client.arguments import Words
+from node.client.arguments import CallParser
 from node.client.describe.calls import describe_event, describe_told_call
-from node.client.describe.error_values import say_bounds
-from node.client.describe.failures import show_bound
+from node.client.describe.error_values import format_bounds
+from node.client.describe.failures import describe_bound
 from node.client.describe.module_context import NodeBooks
-from node.client.describe.values import name_of, show_role
+from node.client.describe.values import format_role, name_of
 from node.client.exports.descriptions import CODES
 from node.client.json_values import from_hex
 from node.client.submit import open_words
 from node.common.error_catalog import by_code, fill
 from node.common.i18n.columns import pad
 from node.common.i18n.message import Bilingual
-from node.common.journal.memo_text import show_line
-from node.common.parsing import straighten
+from node.common.journal.memo_text import format_line
+from node.common.parsing import normalise
 from node.common.rpc_errors import room_left
 from protocol.addresses import parse_address
 from protocol.contracts.ledger.chart import Chart
@@ -39,7 +39,7 @@ def explain_transaction(tx_id: str, /) -> None:
         tx_id: Transaction ID: tx1... or 0x...
     """
     client = session.client()
-    told = client.call("audit_explain", id=straighten(tx_id).lower())
+    told = client.call("audit_explain", id=normalise(tx_id).lower())
     if not session.home.is_connected():  # With --rpc alone there are no names and no calendar.
         session.terminal.show(told, json.dumps(told, indent=2))
         return
@@ -48,7 +48,7 @@ def explain_transaction(tx_id: str, /) -> None:
     )
 
 
-def describe(told: dict[str, Any], words: Words) -> Iterator[str]:
+def describe(told: dict[str, Any], words: CallParser) -> Iterator[str]:
     """Write an explanation, one line a fact."""
     if told["kind"] == "job":
         yield say("run of job {job} {ref}", "{job} 号定时任务 {ref}", **told)
@@ -81,19 +81,21 @@ def describe(told: dict[str, Any], words: Words) -> Iterator[str]:
     if keys:
         yield _line("signed by", "签名人", comma.join(keys))
     if told["memo"]:
-        yield _line("memo", "附言", show_line(told["memo"]))
+        yield _line("memo", "附言", format_line(told["memo"]))
     for number, call in enumerate(told["calls"]):
         yield _line(f"call {number}", f"事项 {number}", describe_told_call(call, words))
         yield from _describe_rule(call)
     yield from _describe_result(told, words)
     for leg in told["legs"]:
         yield _line(
-            "moved", "记账", words.show_amount(int(leg["amount"]), leg["asset"]) + _say_code(leg["code"])
+            "moved",
+            "记账",
+            words.format_amount(int(leg["amount"]), leg["asset"]) + _describe_code(leg["code"]),
         )
         for side, chinese in (("debit", "借方"), ("credit", "贷方")):
             text, balance = _name_account(leg[side]), leg[f"{side}Balance"]
             if balance is not None:
-                text += say(", new balance ", "，之后余额 ") + words.show_amount(int(balance), leg["asset"])
+                text += say(", new balance ", "，之后余额 ") + words.format_amount(int(balance), leg["asset"])
             yield _line(f"  {side}", f"  {chinese}", text)
     for event in told["events"]:
         yield _line("said", "记录", describe_event(event, words, told["time"] // 1_000))
@@ -109,11 +111,11 @@ def _describe_rule(call: dict[str, Any]) -> Iterator[str]:
     if call["version"] is not None:
         yield _line("  version", "  规则版本", str(call["version"]))
     if call["needs"]:
-        yield _line("  needs", "  需要", say(" or ", "，或").join(map(_say_authority, call["needs"])))
-    yield _line("  authority", "  依据", _say_authority(call["authority"]))
+        yield _line("  needs", "  需要", say(" or ", "，或").join(map(_describe_authority, call["needs"])))
+    yield _line("  authority", "  依据", _describe_authority(call["authority"]))
 
 
-def _say_authority(text: str | None) -> str:
+def _describe_authority(text: str | None) -> str:
     """Say a capability as `audit_explain` names it."""
     if text is None:
         return say("cannot be determined", "无法确定")
@@ -122,19 +124,19 @@ def _say_authority(text: str | None) -> str:
     if not is_chinese():
         return text
     kind, _, name = text.partition(" ")
-    return {"owner": "本人签名", "role": f"{show_role(name)}的职权", "system": f"本社办理（{name}）"}.get(
+    return {"owner": "本人签名", "role": f"{format_role(name)}的职权", "system": f"本社办理（{name}）"}.get(
         kind, "任何账户的签名"
     )
 
 
-def _describe_result(told: dict[str, Any], words: Words) -> Iterator[str]:
+def _describe_result(told: dict[str, Any], words: CallParser) -> Iterator[str]:
     failure = told["failure"]
     if failure is None:
         yield _line("result", "结果", say("applied, {gas:,} gas", "已入账，计算量 {gas:,}", **told))
         return
     rule = failure["rule"] or "-"
-    limit = show_bound(rule, room_left(_read_bound(failure["limit"])), words)
-    actual = show_bound(rule, _read_bound(failure["actual"]), words)
+    limit = describe_bound(rule, room_left(_read_bound(failure["limit"])), words)
+    actual = describe_bound(rule, _read_bound(failure["actual"]), words)
     params = {
         **failure,
         "rule": rule,
@@ -144,7 +146,7 @@ def _describe_result(told: dict[str, Any], words: Words) -> Iterator[str]:
         "asked": actual,
     }
     reason = Reason(rule, _read_bound(failure["limit"]), _read_bound(failure["actual"]))
-    params |= say_bounds(failure["code"], reason, NodeBooks(words), session.terminal.language)
+    params |= format_bounds(failure["code"], reason, NodeBooks(words), session.terminal.language)
     text = fill(by_code(failure["code"]), session.terminal.language, params)
     place = (
         ""
@@ -172,7 +174,7 @@ def _name(address: str) -> str:
     return name_of(parse_address(address)[1])
 
 
-def _say_code(code: int) -> str:
+def _describe_code(code: int) -> str:
     """Say what a movement was, where its code alone tells it; the call names the loan or the account."""
     english, chinese = CODES.get(code, ("", ""))
     return say(f", {english}", f"，{chinese}") if english and "{" not in english else ""

@@ -7,17 +7,17 @@ from typing import Any, Final, Literal
 from node.backoffice.audit.finding_text import read_words, salt_words
 from node.cli.member.actions import act, show_receipt
 from node.cli.member.member_session import say, session
-from node.client.arguments import Words
+from node.client.arguments import CallParser
 from node.client.decrypt import try_envelope
-from node.client.describe.values import name_of, show_choice, show_role
+from node.client.describe.values import format_choice, format_role, name_of
 from node.client.json_values import from_hex, to_hex
-from node.client.submit import Actor, ask_all, open_actor
+from node.client.submit import Account, open_actor, query_all
 from node.common.errors import disk_errors
 from node.common.failure import Failure
 from node.common.files import write_whole
 from node.common.i18n.columns import line_up
 from node.common.i18n.message import Bilingual
-from node.common.journal.memo_text import show_line
+from node.common.journal.memo_text import format_line
 from node.common.parsing import read_number
 from node.wallet.envelopes import seal_envelope
 from node.wallet.memo import derive_view_key
@@ -58,7 +58,7 @@ def raise_finding(
     call = methods.raise_.instruction(
         actor.address, engagement, getattr(Weight, weight.upper()), role, ends, sha256(salted)
     )
-    receipt = _say_sealed(actor, call, salted, dry_run)
+    receipt = _send_encrypted(actor, call, salted, dry_run)
     if not dry_run:
         _hand_out(actor, int(receipt["results"][0]))
 
@@ -72,7 +72,7 @@ def answer_finding(finding: int, text: str, /, *, dry_run: bool = False) -> None
         dry_run: Show what would happen, without signing or sending anything.
     """
     actor, salted, number = open_actor(), salt_words(text), _read_finding(finding)
-    _say_sealed(actor, methods.answer.instruction(actor.address, number, sha256(salted)), salted, dry_run)
+    _send_encrypted(actor, methods.answer.instruction(actor.address, number, sha256(salted)), salted, dry_run)
     if not dry_run:
         _hand_out(actor, number)
 
@@ -125,7 +125,7 @@ def show_finding(finding: int, /) -> None:
         if row[part] is not None:
             lines += [
                 say(*label) + say(":", "："),
-                *["  " + show_line(one) for one in (said[part] or missing).splitlines()],
+                *["  " + format_line(one) for one in (said[part] or missing).splitlines()],
             ]
     session.terminal.show({**row, "words": said}, "\n".join(lines))
 
@@ -154,7 +154,7 @@ COMMANDS: Final = (
 """Each is typed by the first word of its name."""
 
 
-def walk_findings(actor: Actor) -> Iterator[dict[str, Any]]:
+def walk_findings(actor: Account) -> Iterator[dict[str, Any]]:
     """Walk the findings that concern who acts."""
     after = 0
     while after is not None:
@@ -167,10 +167,10 @@ def _read_finding(number: int) -> int:
     return read_number(number, 1, UINT32_MAX, "FINDING")
 
 
-def _list_engagements(actor: Actor) -> list[int]:
+def _list_engagements(actor: Account) -> list[int]:
     return [
         row["engagement"]
-        for row in ask_all(actor.client, "audit_engagements", "engagement")
+        for row in query_all(actor.client, "audit_engagements", "engagement")
         if row["terms"]["reader"] == actor.account
         and not row["ended"]
         and row["terms"]["until"] >= actor.words.now
@@ -183,18 +183,18 @@ def _settle(finding: int, state: int, dry_run: bool) -> None:
     show_receipt(act(actor, (call,), dry_run=dry_run), actor.words)
 
 
-def _describe(row: dict[str, Any], words: Words) -> tuple[str, ...]:
+def _describe(row: dict[str, Any], words: CallParser) -> tuple[str, ...]:
     return (
         str(row["finding"]),
-        show_choice("weight", row["weight"]),
+        format_choice("weight", row["weight"]),
         say("by {who}", "{who} 提出", who=name_of(parse_address(row["raisedBy"])[1])),
         say(
             "for {owner} to answer by {due}",
             "{owner}须在 {due} 前答复",
-            owner=show_role(row["owner"]),
-            due=words.show_time(row["due"]),
+            owner=format_role(row["owner"]),
+            due=words.format_time(row["due"]),
         ),
-        say("OVERDUE", "已超期") if row["isOverdue"] else show_choice("finding state", row["state"]),
+        say("OVERDUE", "已超期") if row["isOverdue"] else format_choice("finding state", row["state"]),
     )
 
 
@@ -202,7 +202,7 @@ def _find_copy(digest: str) -> Path:
     return session.home.path / "findings" / f"{from_hex(digest).hex()}.sealed"
 
 
-def _say_sealed(actor: Actor, call: Value, salted: bytes, dry_run: bool) -> dict[str, Any]:
+def _send_encrypted(actor: Account, call: Value, salted: bytes, dry_run: bool) -> dict[str, Any]:
     """Send a call that has the digest of words; they are kept here first, so no lost answer loses them."""
 
     def keep() -> None:
@@ -216,18 +216,18 @@ def _say_sealed(actor: Actor, call: Value, salted: bytes, dry_run: bool) -> dict
     return receipt
 
 
-def _fetch(actor: Actor, finding: int) -> tuple[dict[str, Any], dict[str, bytes]]:
+def _fetch(actor: Account, finding: int) -> tuple[dict[str, Any], dict[str, bytes]]:
     """Return a finding, and the salted words that who acts can open, by their digests."""
     params = {"address": actor.account, "finding": finding}
     found = actor.client.call("audit_getFinding", **params)
-    answers = [answer for _, answer in session.ask_each_node("audit_getFinding", **params)]
+    answers = [answer for _, answer in session.query_each_node("audit_getFinding", **params)]
     envelopes = [from_hex(one) for answer in answers for one in answer["envelopes"]]
     copies = [_find_copy(digest) for part in _PARTS if (digest := found["finding"][part])]
     envelopes += [copy.read_bytes() for copy in copies if copy.exists()]
     return found, {to_hex(sha256(salted)): salted for salted in map(try_envelope, envelopes) if salted}
 
 
-def _hand_out(actor: Actor, finding: int) -> int:
+def _hand_out(actor: Account, finding: int) -> int:
     """Seal the words that who acts has for all who must know; returns how many envelopes that were."""
     count, again = 0, f"coop audit share {finding}"
     try:
@@ -249,7 +249,7 @@ def _hand_out(actor: Actor, finding: int) -> int:
                     "to": one["address"],
                     "digest": digest,
                 }
-                count += bool(session.ask_each_node("audit_putEnvelope", **params, envelope=envelope))
+                count += bool(session.query_each_node("audit_putEnvelope", **params, envelope=envelope))
     except Failure as failure:
         if session.has_sent:
             failure.do = (

@@ -35,7 +35,7 @@ def card(
         name: Your name, as one word. Default: the name of your key.
         out: Directory to write the key card to.
     """
-    from node.backoffice.founding.cards import Card, is_name, write_card
+    from node.backoffice.founding.cards import Card, format_card, is_name
     from node.backoffice.founding.texts import say
 
     key, _ = session.me()
@@ -56,7 +56,7 @@ def card(
     written = Card(name or key, purpose, secret.public_key, made)
     file = out / written.file_name
     with disk_errors("found.disk", Bilingual("write {file}", "写入 {file}", file=file)):
-        write_whole(file, write_card(written, (secret,)).encode())
+        write_whole(file, format_card(written, (secret,)).encode())
     terminal = session.terminal
     terminal.show({"file": str(file), "name": written.name}, say(terminal.language, "card", file))
 

@@ -11,7 +11,7 @@ from node.client.failover import LOOK_SECONDS
 from node.client.instructions import name_call
 from node.client.json_values import to_hex
 from node.client.rpc import RpcClient
-from node.client.submit import Actor
+from node.client.submit import Account
 from node.common.failure import Failure
 from node.common.i18n.message import Bilingual
 from node.common.i18n.shared_messages import NOTHING_SIGNED
@@ -21,7 +21,7 @@ from protocol.plugin.v2 import Module
 _FUNDING: Final = ("invoices.buy", "invoices.buy_for_coop")
 
 
-def check_funding(actor: Actor, calls: tuple[Value, ...]) -> None:
+def check_funding(actor: Account, calls: tuple[Value, ...]) -> None:
     """Show the offer of each invoice that the calls advance money on.
 
     Raises:
@@ -35,10 +35,10 @@ def check_funding(actor: Actor, calls: tuple[Value, ...]) -> None:
         for offer in [row for row in rows if "identity" in row]:
             told = (kind.title, kind.state, kind.next, "identity")
             session.terminal.note("\n".join(list_lines(open_speaker(module, actor.words), offer, told)))
-            _ask_other_coops(offer["identity"].value)
+            _query_other_coops(offer["identity"].value)
 
 
-def _ask_other_coops(identity: Value) -> None:
+def _query_other_coops(identity: Value) -> None:
     """Ask as a stranger: they get the digest, and neither a token nor a proof of who asks."""
     assert isinstance(identity, bytes), "it has been read as a digest"
     terminal, coops = session.terminal, session.home.other_coops()
@@ -50,7 +50,7 @@ def _ask_other_coops(identity: Value) -> None:
         terminal.note(hint)
     for name, url in sorted(coops.items()):
         with closing(RpcClient(url, timeout=LOOK_SECONDS)) as client:
-            is_known = _ask(client, identity)
+            is_known = _query_gateway(client, identity)
         if is_known:
             raise Failure(
                 NOTHING_SIGNED,
@@ -75,7 +75,7 @@ def _ask_other_coops(identity: Value) -> None:
             )
 
 
-def _ask(client: RpcClient, identity: bytes) -> bool | None:
+def _query_gateway(client: RpcClient, identity: bytes) -> bool | None:
     """Return None when the gateway is away, has no invoices, or answers neither yes nor no."""
     try:
         answer = client.call("invoices_known", identity=to_hex(identity))

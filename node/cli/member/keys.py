@@ -13,14 +13,14 @@ from node.client.failover import look_at
 from node.client.json_values import to_hex
 from node.client.profile import is_address
 from node.client.rpc import WRONG_KEY, RpcClient
-from node.client.signers import ask_is_signer, is_unused, not_signer
+from node.client.signers import is_unused, not_signer, query_is_signer
 from node.client.submit import open_actor
 from node.common.errors import OperationError
 from node.common.failure import Exit, Failure, slug_of
 from node.common.i18n.columns import pad
 from node.common.i18n.message import Bilingual
 from node.common.i18n.shared_messages import NOTHING_SIGNED
-from node.common.parsing import find_name, read_name, straighten
+from node.common.parsing import find_name, normalise, parse_name
 from node.wallet.activation import compute_check_number
 from node.wallet.derivation import BOARD_KEY_INDEX
 from protocol.addresses import format_address
@@ -121,7 +121,7 @@ def key_use(account: str, /) -> None:
     home = session.home
     name, address = home.pick_key(session.acts_as), home.find_address(account)
     is_own = address == address_of_key(home.keyring.entry(name).public_key)
-    if not is_own and not ask_is_signer(session.client(), name, address):
+    if not is_own and not query_is_signer(session.client(), name, address):
         raise not_signer(name, address)
     use_account(name, address)
 
@@ -129,7 +129,7 @@ def key_use(account: str, /) -> None:
 def use_account(name: str, address: Address, *, dry_run: bool = False) -> None:
     """Remember that a key signs for an account, and say so."""
     home = session.home
-    shown = {"name": name, "address": home.write_address(address), "before": _address_text(name)}
+    shown = {"name": name, "address": home.format_address(address), "before": _address_text(name)}
     if not dry_run:
         home.save_account(name, address)
         home.prefer_key(name)
@@ -200,11 +200,11 @@ def contacts_add(name: str, address: str, /, *, replace: bool = False) -> None:
             invoices.
         replace: Replace the address that is currently saved under this name.
     """
-    if straighten(address).lower().startswith(("http://", "https://")):
-        _add_coop(read_name(name), straighten(address), replace=replace)
+    if normalise(address).lower().startswith(("http://", "https://")):
+        _add_coop(parse_name(name), normalise(address), replace=replace)
         return
     found = session.home.find_address(address)
-    name, text = add_contact(name, found, replace=replace), session.home.write_address(found)
+    name, text = add_contact(name, found, replace=replace), session.home.format_address(found)
     session.terminal.show({"name": name, "address": text}, f"{name}   {text}")
 
 
@@ -214,13 +214,13 @@ def add_contact(name: str, address: Address, *, replace: bool = False) -> str:
     Raises:
         Failure: it cannot be a name, or is somebody else's.
     """
-    home, name = session.home, read_name(name)
+    home, name = session.home, parse_name(name)
     if is_address(name) or name.lower().startswith("coop:"):
         why = Bilingual("an address cannot be a name.", "不能用账号当名字。")
         raise _not_saved(
             why, Bilingual("for example: coop contacts add bo ADDRESS", "例如：coop contacts add 阿波 账号")
         )
-    text, contacts = home.write_address(address), home.contacts()
+    text, contacts = home.format_address(address), home.contacts()
     known = find_name(name, [*contacts, *home.keyring.names()])
     if known is not None:
         name, before = known, contacts[known] if known in contacts else _address_text(known)

@@ -17,12 +17,12 @@ from cyclopts import App
 
 from node.cli.member.actions import act_and_show
 from node.cli.member.member_session import say, session
-from node.cli.member.memos import ask_view_key
-from node.cli.member.national_number import ask_national_number
-from node.client.arguments import Words
+from node.cli.member.memos import fetch_view_key
+from node.cli.member.national_id import prompt_national_id
+from node.client.arguments import CallParser
 from node.client.json_values import from_hex
 from node.client.rpc import RpcClient
-from node.client.submit import ask, ask_all, open_words
+from node.client.submit import open_words, query_all, run_query
 from node.common.errors import OperationError, disk_errors
 from node.common.failure import Failure
 from node.common.files import write_new, write_over
@@ -32,7 +32,7 @@ from node.common.i18n.translation import as_message
 from node.common.parsing import read_json_file
 from node.wallet.envelopes import seal_envelope
 from node.wallet.home import find_vault
-from node.wallet.kyc_vault import Papers, Vault, shape_name
+from node.wallet.kyc_vault import KycRecord, Vault, shape_name
 from node.wallet.member_register import ENTRY_FILE, Entry, open_copy, read_entry, seal_copy
 from node.wallet.memo import derive_view_key
 from protocol.crypto import SecretKey
@@ -94,7 +94,7 @@ def keep(member: str, file: Path, /, *, salt: str, keep_until: str, dry_run: boo
             Bilingual("check the path", "请检查路径"),
             "papers.file",
         ) from None
-    papers = Papers(found["member"], shape_name(file.name), _read_salt(salt), content)
+    papers = KycRecord(found["member"], shape_name(file.name), _parse_salt(salt), content)
     commitment = papers.compute_commitment()
     if "0x" + commitment.hex() != found["kycCommit"]:
         raise Failure(
@@ -166,7 +166,8 @@ def list_papers() -> None:
             size=len(papers.content),
         )
         lines.append(
-            line + (say(", kept until {day}", "，保存到 {day}", day=words.show_time(until)) if until else "")
+            line
+            + (say(", kept until {day}", "，保存到 {day}", day=words.format_time(until)) if until else "")
         )
     session.terminal.show(rows, "\n".join(lines) or say("the vault is empty", "还没有保存证件"))
 
@@ -247,11 +248,11 @@ def tell(member: str, file: Path, /) -> None:
     """
     client, address, vault = session.client(), session.home.find_address(member), open_vault()
     key = _need_view_key(member, address)
-    number = client.call("member_getPayee", address=session.home.write_address(address))["member"]
-    own = session.home.write_address(session.me().address)
+    number = client.call("member_getPayee", address=session.home.format_address(address))["member"]
+    own = session.home.format_address(session.me().address)
     kept = {
         row["commitment"]: row["keepUntil"]
-        for row in ask_all(client, "docs_byOwner", "document", 0, owner=own)
+        for row in query_all(client, "docs_byOwner", "document", 0, owner=own)
     }
     papers = [
         {
@@ -299,7 +300,7 @@ def take(file: Path, /) -> None:
 @papers_app.command
 def tag() -> None:
     """Ask for a national ID number and show its ID hash; the same number always gives the same hash."""
-    made = "0x" + open_vault().compute_tag(ask_national_number()).hex()
+    made = "0x" + open_vault().compute_tag(prompt_national_id()).hex()
     session.terminal.show({"tag": made}, made)
 
 
@@ -326,7 +327,7 @@ def pepper(*, take: bool = False) -> None:
 
 
 def _need_view_key(who: str, address: Address) -> PublicKey:
-    if (key := ask_view_key(session.client(), address)) is None:
+    if (key := fetch_view_key(session.client(), address)) is None:
         raise Failure(
             Bilingual("The ID documents were not written.", "没有写出证件。"),
             Bilingual("{who} has not published a view key.", "{who} 尚未公布查看密钥。", who=who),
@@ -340,11 +341,11 @@ def _check_may_know_names(who: str) -> None:
     """Refuse a reader whose engagement does not open names."""
     from protocol.contracts.audit.records import ID, Scope
 
-    if ID not in dict(session.ask_versions()):
+    if ID not in dict(session.fetch_versions()):
         return
-    client, address = session.client(), session.home.write_address(session.home.find_address(who))
+    client, address = session.client(), session.home.format_address(session.home.find_address(who))
     now = open_words(client, session.home.chain().genesis).now
-    terms = [row["terms"] for row in ask_all(client, "audit_engagements", "engagement") if not row["ended"]]
+    terms = [row["terms"] for row in query_all(client, "audit_engagements", "engagement") if not row["ended"]]
     scopes = [one["scope"] for one in terms if one["reader"] == address and one["until"] >= now]
     if scopes and not any(scope & Scope.NAMES for scope in scopes):
         raise Failure(
@@ -379,10 +380,10 @@ def _load_secret() -> SecretKey:
     return session.load_key(name)
 
 
-def _find_member(who: str) -> tuple[Words, dict[str, Any]]:
+def _find_member(who: str) -> tuple[CallParser, dict[str, Any]]:
     client, chain = session.client(), session.home.chain()
     words = open_words(client, chain.genesis)
-    found: dict[str, Any] = ask(client, "members_member", member=words.member(who))
+    found: dict[str, Any] = run_query(client, "members_member", member=words.member(who))
     return words, found
 
 
@@ -391,7 +392,7 @@ def _find_document(client: RpcClient, commitment: Hash32) -> dict[str, Any] | No
     return found
 
 
-def _read_salt(text: str) -> bytes:
+def _parse_salt(text: str) -> bytes:
     try:
         if text.startswith("@"):
             return bytes.fromhex(read_json_file(Path(text[1:]), dict[str, str])["salt"])

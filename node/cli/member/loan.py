@@ -10,21 +10,21 @@ from typing import Any, Literal
 
 from cyclopts import App
 
-from node.cli.exporting import save_export
+from node.cli.export_options import save_export
 from node.cli.member import loan_output as told
 from node.cli.member.actions import act, act_and_show, show_receipt
 from node.cli.member.cash import place_order
 from node.cli.member.member_session import say, session
 from node.cli.terminal import in_language
-from node.client.arguments import NoMember, Words, find_method
-from node.client.describe.values import show_day
-from node.client.exports.schedule import Schedule, parse_rows, write_csv, write_icalendar
+from node.client.arguments import CallParser, NoMember, find_method
+from node.client.describe.values import format_day
+from node.client.exports.schedule import Schedule, format_csv, format_icalendar, parse_rows
 from node.client.rpc import RpcClient
-from node.client.submit import ask, ask_all, ask_unhidden, open_actor, open_words
+from node.client.submit import call_unredacted, open_actor, open_words, query_all, run_query
 from node.common.failure import Exit, Failure
 from node.common.i18n.message import Bilingual
 from node.common.i18n.shared_messages import NOTHING_SIGNED
-from node.common.parsing import read_amount, read_date, read_number
+from node.common.parsing import parse_amount, parse_date, read_number
 from protocol.codec import Value
 from protocol.contracts.grants import Cap
 from protocol.contracts.lending import repayments
@@ -48,7 +48,7 @@ def products() -> None:
     """List the loan products."""
     client, words = _open()
     rows = client.call("lending_products")["value"]
-    lines = [told.show_product(row, _money(words, row["asset"])) for row in rows]
+    lines = [told.format_product(row, _money(words, row["asset"])) for row in rows]
     session.terminal.show(rows, "\n".join(lines) or say("there are no loan products yet", "还没有贷款品种"))
 
 
@@ -63,23 +63,25 @@ def quote(product: int, amount: str, rows: int, /, *, income: str = "") -> None:
         income: Your annual income; if given, the decision that an application would receive is also shown.
     """
     client, words = _open()
-    kept = ask(client, "lending_product", product=read_number(product, PRODUCT.low, PRODUCT.high, "PRODUCT"))
+    kept = run_query(
+        client, "lending_product", product=read_number(product, PRODUCT.low, PRODUCT.high, "PRODUCT")
+    )
     asset = words.usual_asset = words.asset(kept["asset"])
-    principal = read_amount(amount, asset.decimals, asset.symbol)
+    principal = parse_amount(amount, asset.decimals, asset.symbol)
     read_number(rows, kept["rowsMin"], kept["rowsMax"], "ROWS")
     asked: dict[str, Any] = {"product": product, "principal": str(principal), "rows": rows}
     if income:
-        asked["address"] = session.home.write_address(session.me().address)
-        asked["income"] = str(read_amount(income, asset.decimals, asset.symbol, may_be_zero=True))
+        asked["address"] = session.home.format_address(session.me().address)
+        asked["income"] = str(parse_amount(income, asset.decimals, asset.symbol, may_be_zero=True))
     found = client.call("loan_quote", **asked)
-    lines = told.show_quote(kept["name"], principal, found, _money(words))
+    lines = told.format_quote(kept["name"], principal, found, _money(words))
     if found["decision"] is not None:
-        lines += [f"  {line}" for line in _show_decision(found["decision"], words)]
+        lines += [f"  {line}" for line in _format_decision(found["decision"], words)]
     session.terminal.show(found, "\n".join(lines))
 
 
-def _show_decision(found: dict[str, Any], words: Words) -> Iterator[str]:
-    from node.client.describe.failures import show_bound  # It loads all contracts.
+def _format_decision(found: dict[str, Any], words: CallParser) -> Iterator[str]:
+    from node.client.describe.failures import describe_bound  # It loads all contracts.
 
     yield say(*told.OUTCOMES[found["outcome"]])
     if found["rule"] is not None:
@@ -87,7 +89,7 @@ def _show_decision(found: dict[str, Any], words: Words) -> Iterator[str]:
             "Rule {rule}: the limit is {limit}, here it is {actual}.",
             "规定为 {limit}，本次为 {actual}（{rule}）。",
             rule=found["rule"],
-            **{name: show_bound(found["rule"], found[name], words) for name in ("limit", "actual")},
+            **{name: describe_bound(found["rule"], found[name], words) for name in ("limit", "actual")},
         )
     yield say(
         "your score of {score:,} and your savings qualify you for {amount}",
@@ -112,7 +114,7 @@ def apply_for(
         dry_run: Show what would happen, without signing or sending anything.
     """
     actor = open_actor()
-    asked = actor.words.read_call(
+    asked = actor.words.parse_call(
         "lending.apply", [str(product), amount, str(rows), income, purpose], actor.address
     )
     contract, method = find_method("lending.decide")
@@ -156,7 +158,7 @@ def decide(loan: int, /, *, dry_run: bool = False) -> None:
 def accept(loan: int, /, *, dry_run: bool = False) -> None:
     """Accept today's exact terms, which are shown before you sign, and receive the loan."""
     client, words = _open()
-    kept, _ = _ask_loan(words, loan)
+    kept, _ = _fetch_loan(words, loan)
     offer, money = client.call("lending_offer", loan=loan, day=_today(words))["value"], _money(words)
     head = say(
         "Borrow {amount} as loan {loan}, receive {net} after the fee, and repay in {count}:",
@@ -164,12 +166,12 @@ def accept(loan: int, /, *, dry_run: bool = False) -> None:
         loan=loan,
         amount=money(kept["principal"]),
         net=money(int(kept["principal"]) - int(offer["fee"])),
-        count=told.show_count(kept["rows"]),
+        count=told.format_count(kept["rows"]),
     )
     lines = [
         head,
-        *told.show_instalments(offer["rows"], money),
-        *told.show_cost(offer, offer["annualPpm"], money),
+        *told.format_instalments(offer["rows"], money),
+        *told.format_cost(offer, offer["annualPpm"], money),
     ]
     terms = [str(loan), offer["termsHash"], str(offer["annualPpm"] or 0)]
     act_and_show([("lending.accept", terms)], dry_run=dry_run, said="\n".join(lines))
@@ -186,7 +188,7 @@ def show(member: str = "", /, *, loan: int = 0) -> None:
     client, words = _open()
     numbers = [read_number(loan, 0, LOAN.high, "--loan")]
     if not loan:
-        who = member or session.home.write_address(session.me().address)
+        who = member or session.home.format_address(session.me().address)
         try:
             rows = client.call("lending_loans", member=words.member(who))["value"]
         except NoMember:
@@ -198,7 +200,7 @@ def show(member: str = "", /, *, loan: int = 0) -> None:
             return
         numbers = [row["loan"] for row in rows]
     found = [client.call("loan_get", loan=number)["loan"] for number in numbers]
-    lines = [line for one in found for line in told.show_loan(one, _money(words, one["asset"]))]
+    lines = [line for one in found for line in told.format_loan(one, _money(words, one["asset"]))]
     session.terminal.show(found, "\n".join(lines) or say("no loans", "没有贷款"))
 
 
@@ -212,11 +214,11 @@ def schedule(loan: int, /, *, form: Literal["text", "csv", "ics"] = "text", file
         file: File for the csv or ics output. Default: standard output.
     """
     client, words = _open()
-    kept, product = _ask_loan(words, loan)
+    kept, product = _fetch_loan(words, loan)
     answer, asset = client.call("lending_rows", loan=loan), words.asset()
     rows = parse_rows(answer["value"])
     if form == "text":
-        lines = [told.show_row(number, row, _money(words)) for number, row in enumerate(rows, 1)]
+        lines = [told.format_row(number, row, _money(words)) for number, row in enumerate(rows, 1)]
         session.terminal.show(answer["value"], "\n".join(lines) or say("not disbursed yet", "还没有放款"))
         return
     if form == "ics" and not rows:
@@ -226,12 +228,14 @@ def schedule(loan: int, /, *, form: Literal["text", "csv", "ics"] = "text", file
         product["rowsMax"] if kept["reschedules"] else 0,
     )
     made = Schedule(chain, loan, asset.symbol, asset.decimals, rows, answer["height"], former)
-    text = write_csv(made) if form == "csv" else write_icalendar(made, words.now, say)
+    text = format_csv(made) if form == "csv" else format_icalendar(made, words.now, say)
     if file is None:
         session.terminal.show({"form": form, "text": text}, text)
         return
     save_export(file, text)
-    saved = say("{count} in {file}", "{count}还款已写入 {file}", count=told.show_count(len(rows)), file=file)
+    saved = say(
+        "{count} in {file}", "{count}还款已写入 {file}", count=told.format_count(len(rows)), file=file
+    )
     session.terminal.show({"form": form, "file": str(file)}, saved)
 
 
@@ -260,14 +264,14 @@ def order(loan: int, /, *, most: str = "", until: str = "", dry_run: bool = Fals
     """
     actor = open_actor()
     client, words = actor.client, actor.words
-    kept, _ = _ask_loan(words, loan)
+    kept, _ = _fetch_loan(words, loan)
     asset = words.asset()
     rows = parse_rows(client.call("lending_rows", loan=loan)["value"])
     waiting = [row.due_day for row in rows if row.paid < row.principal + row.interest]
     if not waiting or kept["status"] != LoanStatus.ACTIVE:
         raise _not_running(loan, kept)
     offset, first_day = actor.genesis.utc_offset_seconds, max(waiting[0], _today(words) + 1)
-    at_most = read_amount(most, asset.decimals, asset.symbol) if most else AMOUNT_MAX
+    at_most = parse_amount(most, asset.decimals, asset.symbol) if most else AMOUNT_MAX
     first = compute_midnight(first_day, offset) + ORDER_SECOND
     last = compute_midnight(max(waiting[-1], first_day) + ORDER_DAYS_AFTER, offset) + ORDER_SECOND
     ends = words.last_second(until) if until else last
@@ -276,10 +280,10 @@ def order(loan: int, /, *, most: str = "", until: str = "", dry_run: bool = Fals
         "Pay the amount due on loan {loan} automatically each day, starting on {day}",
         "自 {day}起，每天将从可用余额自动归还 {loan} 号贷款的到期款。",
         loan=loan,
-        day=show_day(first_day),
+        day=format_day(first_day),
     )
     if most:
-        said += say(", at most {amount} a day", "每天最多 {amount}。", amount=words.show_amount(at_most))
+        said += say(", at most {amount} a day", "每天最多 {amount}。", amount=words.format_amount(at_most))
     payment: tuple[int, int, list[Value]] = (contract.id, method.id, [loan, at_most])
     caps = (Cap(asset.number, per_call=at_most, per_period=AMOUNT_MAX),)
     place_order(
@@ -291,20 +295,20 @@ def order(loan: int, /, *, most: str = "", until: str = "", dry_run: bool = Fals
 def prepay(loan: int, /, *, dry_run: bool = False) -> None:
     """Pay off a loan in full today."""
     actor = open_actor()
-    kept, _ = _ask_loan(actor.words, loan)
+    kept, _ = _fetch_loan(actor.words, loan)
     if kept["status"] != LoanStatus.ACTIVE:
         raise _not_running(loan, kept)
-    payoff = int(ask(actor.client, "lending_state", loan=loan)["payoff"])
+    payoff = int(run_query(actor.client, "lending_state", loan=loan)["payoff"])
     # Only a payment closes a loan that its money in advance has come to cover.
     call = repayments.repay.instruction(actor.address, loan, max(payoff, 1))
     receipt = act(actor, (call,), dry_run=dry_run)
     show_receipt(receipt, actor.words)
-    if not dry_run and (left := int(ask(actor.client, "lending_state", loan=loan)["payoff"])):
+    if not dry_run and (left := int(run_query(actor.client, "lending_state", loan=loan)["payoff"])):
         session.terminal.note(
             say(
                 "A further {left} has accrued in the meantime. To pay that too: coop loan prepay {loan}",
                 "这期间又产生了 {left}。要全部还清，请再输入：coop loan prepay {loan}",
-                left=actor.words.show_amount(left),
+                left=actor.words.format_amount(left),
                 loan=loan,
             )
         )
@@ -354,8 +358,8 @@ def backdate(loan: int, payment: int, date: str, /, *, dry_run: bool = False) ->
     """
     actor = open_actor()
     today = datetime.date.fromordinal(_today(actor.words) + _DAY_ZERO)
-    day = max(read_date(date, today).toordinal() - _DAY_ZERO, 0)
-    if dict(session.ask_versions()).get(ID, 1) == 1:
+    day = max(parse_date(date, today).toordinal() - _DAY_ZERO, 0)
+    if dict(session.fetch_versions()).get(ID, 1) == 1:
         raise Failure(
             NOTHING_SIGNED,
             Bilingual(
@@ -375,7 +379,7 @@ def backdate(loan: int, payment: int, date: str, /, *, dry_run: bool = False) ->
         "{loan} 号贷款的第 {payment} 笔还款将从 {day}起算，利息和罚息随之重算。",
         loan=loan,
         payment=payment,
-        day=show_day(day),
+        day=format_day(day),
     )
     numbers = read_number(loan, LOAN.low, LOAN.high, "LOAN"), read_number(payment, 1, U32.high, "PAYMENT")
     call = repayments.backdate.instruction(*numbers, day)
@@ -398,9 +402,9 @@ def recover(loan: int, amount: str, /, *, dry_run: bool = False) -> None:
 def payments(loan: int, /) -> None:
     """List a loan's repayments, waivers, refunds and recoveries from guarantees and collateral."""
     client, words = _open()
-    _ask_loan(words, loan)
-    rows = ask_all(client, "lending_events", "event", 0, loan=loan)
-    lines = [told.show_payment(row, _money(words)) for row in rows]
+    _fetch_loan(words, loan)
+    rows = query_all(client, "lending_events", "event", 0, loan=loan)
+    lines = [told.format_payment(row, _money(words)) for row in rows]
     session.terminal.show(rows, "\n".join(lines) or say("no payments yet", "还没有还款记录"))
 
 
@@ -448,8 +452,8 @@ def risk(currency: str = "", /) -> None:
     """
     client, words = _open()
     asset = words.find_asset(currency)
-    found = ask_unhidden(client, "loan_getRisk", asset=asset.number)
-    session.terminal.show(found, "\n".join(told.show_risk(found, _money(words, asset.number))))
+    found = call_unredacted(client, "loan_getRisk", asset=asset.number)
+    session.terminal.show(found, "\n".join(told.format_risk(found, _money(words, asset.number))))
 
 
 def _not_running(loan: int, kept: dict[str, Any]) -> Failure:
@@ -469,22 +473,22 @@ def _not_running(loan: int, kept: dict[str, Any]) -> Failure:
     return Failure(what, why, do, "cli.nothing", Exit.USAGE)
 
 
-def _open() -> tuple[RpcClient, Words]:
+def _open() -> tuple[RpcClient, CallParser]:
     client = session.client()
     return client, open_words(client, session.home.chain().genesis)
 
 
-def _ask_loan(words: Words, loan: int) -> tuple[dict[str, Any], dict[str, Any]]:
+def _fetch_loan(words: CallParser, loan: int) -> tuple[dict[str, Any], dict[str, Any]]:
     """Return a loan and its product; its currency is the usual one from then on."""
-    kept = ask(words.client, "lending_loan", loan=read_number(loan, LOAN.low, LOAN.high, "LOAN"))
-    product = ask(words.client, "lending_product", product=kept["product"])
+    kept = run_query(words.client, "lending_loan", loan=read_number(loan, LOAN.low, LOAN.high, "LOAN"))
+    product = run_query(words.client, "lending_product", product=kept["product"])
     words.usual_asset = words.asset(product["asset"])
     return kept, product
 
 
-def _today(words: Words) -> int:
+def _today(words: CallParser) -> int:
     return datetime.datetime.fromtimestamp(words.now, words.zone).toordinal() - _DAY_ZERO
 
 
-def _money(words: Words, asset: int | None = None) -> told.Money:
-    return lambda amount: words.show_amount(int(amount), asset)
+def _money(words: CallParser, asset: int | None = None) -> told.Money:
+    return lambda amount: words.format_amount(int(amount), asset)

@@ -7,10 +7,10 @@ from collections.abc import Callable
 from typing import Any, Final, TypeAlias
 
 from node.cli.member.member_session import say
-from node.client.describe.values import name_of, show_percent
-from node.client.exports.schedule import ScheduleRow, show_date
+from node.client.describe.values import format_percent, name_of
+from node.client.exports.schedule import ScheduleRow, format_date
 from node.common.i18n.columns import pad
-from node.common.journal.memo_text import show_line
+from node.common.journal.memo_text import format_line
 from protocol.addresses import parse_address
 from protocol.contracts.lending.records import EntryKind
 
@@ -59,12 +59,12 @@ OUTCOMES: Final = {
 }
 
 
-def show_count(rows: int) -> str:
+def format_count(rows: int) -> str:
     """Write a number of instalments."""
     return say("1 instalment" if rows == 1 else "{rows} instalments", "{rows} 期", rows=rows)
 
 
-def show_product(one: dict[str, Any], money: Money) -> str:
+def format_product(one: dict[str, Any], money: Money) -> str:
     """Write what can be borrowed in one line."""
     terms = say(
         "{low} to {high}, {least} to {most}, {rate}",
@@ -72,38 +72,38 @@ def show_product(one: dict[str, Any], money: Money) -> str:
         low=money(one["principalMin"]),
         high=money(one["principalMax"]),
         least=one["rowsMin"],
-        most=show_count(one["rowsMax"]),
-        rate=show_percent(one["ratePpm"]),
+        most=format_count(one["rowsMax"]),
+        rate=format_percent(one["ratePpm"]),
     )
     terms += say(", higher depending on credit score", "，按信用分上浮") if one["byScore"] else ""
     terms += "" if one["isOpen"] else say("   closed", "   已停办")
-    return f"{one['product']:>3}  {pad(show_line(one['name']), 20)} {terms}"
+    return f"{one['product']:>3}  {pad(format_line(one['name']), 20)} {terms}"
 
 
-def show_quote(name: str, principal: int, found: dict[str, Any], money: Money) -> list[str]:
+def format_quote(name: str, principal: int, found: dict[str, Any], money: Money) -> list[str]:
     """Write what a loan would cost, and its instalments."""
     head = say(
         "{name}   {amount} in {count} at {rate}",
         "{name}   {amount}，分 {count}，年利率 {rate}",
-        name=show_line(name),
+        name=format_line(name),
         amount=money(principal),
-        count=show_count(len(found["rows"])),
-        rate=show_percent(found["rateFromPpm"]),
+        count=format_count(len(found["rows"])),
+        rate=format_percent(found["rateFromPpm"]),
     )
-    lines = [head, *show_cost(found, found["ratePpm"], money)]
+    lines = [head, *format_cost(found, found["ratePpm"], money)]
     if found["rateFromPpm"] != found["rateToPpm"]:
         lines.append(
             say(
                 "  this is the rate for the best credit score; others pay up to {rate}: add --income to see "
                 "yours",
                 "  以上按最高信用分计算，年利率最高 {rate}。查看您的利率请加：--income",
-                rate=show_percent(found["rateToPpm"]),
+                rate=format_percent(found["rateToPpm"]),
             )
         )
-    return lines + show_instalments(found["rows"], money)
+    return lines + format_instalments(found["rows"], money)
 
 
-def show_cost(terms: dict[str, Any], annual_ppm: int | None, money: Money) -> list[str]:
+def format_cost(terms: dict[str, Any], annual_ppm: int | None, money: Money) -> list[str]:
     """Write interest, fee and the yearly rate of a quote or an offer."""
     interest, fee = sum([int(row["interest"]) for row in terms["rows"]]), int(terms["fee"])
     cost = say(
@@ -115,33 +115,36 @@ def show_cost(terms: dict[str, Any], annual_ppm: int | None, money: Money) -> li
     )
     if annual_ppm is None:
         return [cost]
-    rate = show_percent((annual_ppm + PPM_PER_BP // 2) // PPM_PER_BP * PPM_PER_BP)
+    rate = format_percent((annual_ppm + PPM_PER_BP // 2) // PPM_PER_BP * PPM_PER_BP)
     return [
         cost,
         say("  {rate} a year, including all costs", "  贷款年化利率 {rate}，已含全部费用", rate=rate),
     ]
 
 
-def show_instalments(rows: list[dict[str, Any]], money: Money) -> list[str]:
+def format_instalments(rows: list[dict[str, Any]], money: Money) -> list[str]:
     """Write the instalments of a quote or an offer under their heading."""
     head = f"  {pad(say('due on', '还款日'), 10)}  {pad(say('instalment', '应还本息'), 16, is_right=True)}"
-    return [head, *[_show_dated(r["dueDay"], money(int(r["principal"]) + int(r["interest"]))) for r in rows]]
+    return [
+        head,
+        *[_format_dated(r["dueDay"], money(int(r["principal"]) + int(r["interest"]))) for r in rows],
+    ]
 
 
-def _show_dated(day: int, amount: str) -> str:
-    return f"  {show_date(day)}  {pad(amount, 16, is_right=True)}"
+def _format_dated(day: int, amount: str) -> str:
+    return f"  {format_date(day)}  {pad(amount, 16, is_right=True)}"
 
 
-def show_row(number: int, row: ScheduleRow, money: Money) -> str:
+def format_row(number: int, row: ScheduleRow, money: Money) -> str:
     """Write an instalment of a loan that was paid out."""
     whole = row.principal + row.interest
-    line = f"{number:>3}{_show_dated(row.due_day, money(whole))}"
+    line = f"{number:>3}{_format_dated(row.due_day, money(whole))}"
     if row.paid == whole:
         return line + say("   paid", "   已还")
     return line + (say("   {left} left", "   还差 {left}", left=money(whole - row.paid)) if row.paid else "")
 
 
-def show_loan(one: dict[str, Any], money: Money) -> list[str]:
+def format_loan(one: dict[str, Any], money: Money) -> list[str]:
     """Write how a loan stands."""
     lines = [
         say(
@@ -149,14 +152,14 @@ def show_loan(one: dict[str, Any], money: Money) -> list[str]:
             "{loan} 号贷款   {amount}，分 {count}   {status}",
             loan=one["loan"],
             amount=money(one["principal"]),
-            count=show_count(one["rows"]),
+            count=format_count(one["rows"]),
             status=say(*STATUSES[one["status"]]),
         )
     ]
     if one["owed"] is not None:
         lines.append(say("  owed     ", "  尚未归还 ") + money(one["owed"]))
     elif one["status"] == "active":
-        lines.append(say("  due      ", "  到期应还 ") + money(one["due"]) + _show_late(one))
+        lines.append(say("  due      ", "  到期应还 ") + money(one["due"]) + _format_late(one))
         lines.append(say("  payoff   ", "  今天一次还清，共需 ") + money(one["payoff"]))
     if int(one["advance"]):
         lines.append(say("  advance  ", "  已预先还入 ") + money(one["advance"]))
@@ -165,7 +168,7 @@ def show_loan(one: dict[str, Any], money: Money) -> list[str]:
     return lines
 
 
-def _show_late(one: dict[str, Any]) -> str:
+def _format_late(one: dict[str, Any]) -> str:
     if not one["daysLate"]:
         return ""
     return say(
@@ -179,14 +182,14 @@ def _show_late(one: dict[str, Any]) -> str:
     )
 
 
-def show_payment(row: dict[str, Any], money: Money) -> str:
+def format_payment(row: dict[str, Any], money: Money) -> str:
     """Write what was paid, forgiven, given back or taken."""
     what = say(*_PAYMENTS[row["kind"]], who=name_of(parse_address(row["payer"])[1]))
     what += say("   reversed", "   已撤销") if row["isReversed"] else ""
-    return f"{row['event']:>3}{_show_dated(row['day'], money(row['amount']))}  {what}"
+    return f"{row['event']:>3}{_format_dated(row['day'], money(row['amount']))}  {what}"
 
 
-def show_risk(found: dict[str, Any], money: Money) -> list[str]:
+def format_risk(found: dict[str, Any], money: Money) -> list[str]:
     """Write the portfolio at risk."""
     lines = [
         say(
@@ -195,7 +198,7 @@ def show_risk(found: dict[str, Any], money: Money) -> list[str]:
             loans=found["loans"],
             out=money(found["principal"]),
             aside=money(found["allowance"]),
-            day=show_date(found["asOf"]),
+            day=format_date(found["asOf"]),
         )
     ]
     for line in found["atRisk"]:
@@ -203,7 +206,7 @@ def show_risk(found: dict[str, Any], money: Money) -> list[str]:
         count = say("{loans:>6,} loans", "{loans:>6,} 笔", loans=line["loans"])
         out, part = (
             pad(money(line["principal"]), 18, is_right=True),
-            show_percent(line["partBp"] * PPM_PER_BP),
+            format_percent(line["partBp"] * PPM_PER_BP),
         )
         lines.append(f"  {say(*name, days=line['days'])}  {count}  {out}  {part:>8}")
     if "hidden" in found:

@@ -11,7 +11,7 @@ from node.cli.terminal import Terminal, default_language
 from node.client.failover import Gateways
 from node.client.local_token import find_own_token
 from node.client.lookups import try_asking
-from node.client.profile import Connection, MemberHome
+from node.client.profile import Connection, Profile
 from node.client.rpc import RpcClient
 from node.common.failure import Failure
 from node.common.i18n.translation import speak
@@ -43,7 +43,7 @@ class Session:
 
     def __init__(self) -> None:
         self.terminal = Terminal(language=default_language())
-        self.home = MemberHome(None)
+        self.home = Profile(None)
         self.rpc: str | None = None
         self.acts_as: str | None = None
         self.account: str | None = None
@@ -69,7 +69,7 @@ class Session:
                 learn_vocabulary(self.home.path, setup.get("chineseWords"))
         return self._gateways[connection].client()
 
-    def ask_each_node(self, method: str, **params: Any) -> list[tuple[RpcClient, Any]]:
+    def query_each_node(self, method: str, **params: Any) -> list[tuple[RpcClient, Any]]:
         """Call every known gateway, for what each keeps by itself; one that fails is named in a warning.
 
         Raises:
@@ -165,14 +165,14 @@ class Session:
         if self._contracts is None:
             modules = {module.id: module.version for module in list_newest().values()}
             has_choice = self.has_plugins or len(list_versions()) > len(modules)
-            running = dict(self.ask_versions() if has_choice else ())
+            running = dict(self.fetch_versions() if has_choice else ())
             others = running if self.has_plugins else dict(NEWEST)
             pairs = sorted((others | {n: running.get(n) or newest for n, newest in modules.items()}).items())
             self._contracts = REGISTRY.at(tuple([pair for pair in pairs if REGISTRY.find(*pair) is not None]))
         assert self._contracts is not None, "every version in it was found"
         return self._contracts
 
-    def ask_versions(self) -> list[tuple[int, int]]:
+    def fetch_versions(self) -> list[tuple[int, int]]:
         """Ask which (contract, version) the chain runs besides the first ones of builtins."""
         return [
             (int(one["contract"]), int(one["version"]))

@@ -10,10 +10,10 @@ from cyclopts import App
 from node.cli.member.actions import act_and_show
 from node.cli.member.member_session import say, session
 from node.client.arguments import NOTHING
-from node.client.describe.values import show_role
-from node.client.submit import ask, ask_all, open_actor, open_words
+from node.client.describe.values import format_role
+from node.client.submit import open_actor, open_words, query_all, run_query
 from node.common.files import write_whole
-from node.common.journal.memo_text import show_line
+from node.common.journal.memo_text import format_line
 from node.common.parsing import digest_file
 from protocol import crypto
 from protocol.addresses import format_address
@@ -87,9 +87,9 @@ def attest_member(
     day = (last + offset) // 86_400
     if not tag:
         from node.cli.member.kyc import open_vault
-        from node.cli.member.national_number import ask_national_number
+        from node.cli.member.national_id import prompt_national_id
 
-        tag = "0x" + open_vault().compute_tag(ask_national_number()).hex()
+        tag = "0x" + open_vault().compute_tag(prompt_national_id()).hex()
     act_and_show([("members.attest_kyc", [member, str(level), str(day), evidence, tag])], dry_run=dry_run)
 
 
@@ -102,8 +102,8 @@ def join_co_op(shares: int = 0, /, *, share_class: int = 1, dry_run: bool = Fals
         dry_run: Show what would happen, without signing or sending anything.
     """
     client = session.client()
-    found = ask(client, "shares_class", **{"class": share_class})
-    rules = ask(client, "members_rules")
+    found = run_query(client, "shares_class", **{"class": share_class})
+    rules = run_query(client, "members_rules")
     least = -(-int(rules["shares"]) // int(found["par"]))
     calls: list[tuple[str, list[str]]] = [("members.pay_fee", [])] if int(rules["entryFee"]) else []
     count = shares or max(least, int(found["minimum"]))
@@ -120,11 +120,11 @@ def show_member(who: str = "", /) -> None:
     client, chain = session.client(), session.home.chain()
     words = open_words(client, chain.genesis)
     number = words.member(who or format_address(session.me().address, chain.hrp))
-    member = ask(client, "members_member", member=number)
-    holdings = ask_all(client, "shares_holdings", "class", member=number)
-    offices = ask_all(client, "members_offices", "role", holder=member["account"])
+    member = run_query(client, "members_member", member=number)
+    holdings = query_all(client, "shares_holdings", "class", member=number)
+    offices = query_all(client, "members_offices", "role", holder=member["account"])
     name = session.home.name_of(session.home.find_address(member["account"]))
-    paid, count = words.show_amount(int(member["sharesPaid"])), sum(h["count"] for h in holdings)
+    paid, count = words.format_amount(int(member["sharesPaid"])), sum(h["count"] for h in holdings)
     lines = [
         say("member {n}", "{n} 号社员", n=number) + f"   {name}   {say(*STATUSES[member['status']])}",
         say("  account  {account}", "  账号  {account}", **member),
@@ -132,7 +132,7 @@ def show_member(who: str = "", /) -> None:
     ]
     for office in offices:
         waits = "" if office["inEffect"] else say(" (not in effect yet)", "（还没有生效）")
-        lines.append(say("  role     ", "  职务  ") + show_role(office["role"]) + waits)
+        lines.append(say("  role     ", "  职务  ") + format_role(office["role"]) + waits)
     value = {"member": member, "holdings": holdings, "offices": offices}
     session.terminal.show(value, "\n".join(lines))
 
@@ -168,16 +168,16 @@ def list_shares() -> None:
     words = open_words(client, chain.genesis)
     account = format_address(session.me().address, chain.hrp)
     number = words.member(account)
-    classes = {c["class"]: c for c in ask_all(client, "shares_classes", "class")}
-    rows = ask_all(client, "shares_holdings", "class", member=number)
-    waiting = ask_all(client, "shares_requests", member=number)
+    classes = {c["class"]: c for c in query_all(client, "shares_classes", "class")}
+    rows = query_all(client, "shares_holdings", "class", member=number)
+    waiting = query_all(client, "shares_requests", member=number)
     lines = []
     for row in rows:
         found = classes[row["class"]]
-        worth = words.show_amount(row["count"] * int(found["par"]), found["asset"])
+        worth = words.format_amount(row["count"] * int(found["par"]), found["asset"])
         lines.append(
             say("{count:>6} x ", "{count:>6} 股  ", **row)
-            + f"{show_line(found['name'])}   {worth}"
+            + f"{format_line(found['name'])}   {worth}"
             + (
                 say("   {queued} awaiting redemption", "   {queued} 股等待退股", **row)
                 if row["queued"]

@@ -12,7 +12,7 @@ from node.client.rpc import RpcClient
 from node.client.submit import open_actor
 from node.common.failure import Failure
 from node.common.i18n.message import Bilingual
-from node.common.journal.memo_text import show_line, show_memo
+from node.common.journal.memo_text import format_line, format_memo
 from node.wallet.memo import derive_view_key, is_private, open_memo, seal
 from protocol import crypto
 from protocol.addresses import parse_address
@@ -59,7 +59,7 @@ def read(tx_id: str, /) -> None:
             ),
             "memo.not_for_you",
         )
-    session.terminal.show({"memos": found}, "\n".join(map(show_line, found)))
+    session.terminal.show({"memos": found}, "\n".join(map(format_line, found)))
 
 
 def _list_payments(receipt: dict[str, Any]) -> list[Transferred]:
@@ -82,7 +82,7 @@ def _open(paid: Transferred, name: str) -> str | None:
     if not (memo := paid.memo):
         return None
     if not is_private(memo):
-        return show_memo(memo, "")
+        return format_memo(memo, "")
     views = map(derive_view_key, chain([session.load_key(name)], session.load_other_keys()))
     texts = (open_memo(memo, one, paid.from_, paid.to) for one in views)
     return next((text for text in texts if text is not None), None)
@@ -100,14 +100,14 @@ def seal_for(client: RpcClient, name: str, text: str, payer: Address, payee: Add
     return seal(text, payer, payee, tuple(readers))
 
 
-def ask_view_key(client: RpcClient, owner: Address) -> PublicKey | None:
+def fetch_view_key(client: RpcClient, owner: Address) -> PublicKey | None:
     """Ask for the view key that an account has published."""
-    key = client.call("docs_viewKey", owner=session.home.write_address(owner))["value"]
+    key = client.call("docs_viewKey", owner=session.home.format_address(owner))["value"]
     return None if key is None else PublicKey(from_hex(key))
 
 
 def _find_view_key(client: RpcClient, owner: Address) -> PublicKey:
-    if (key := ask_view_key(client, owner)) is None:
+    if (key := fetch_view_key(client, owner)) is None:
         raise Failure(
             Bilingual("The memo cannot be encrypted.", "附言无法加密。"),
             Bilingual(

@@ -10,10 +10,10 @@ from typing import Final, NamedTuple
 
 from node.cli.member.actions import act, describe_receipt
 from node.cli.member.member_session import say, session
-from node.cli.member.module_pages import list_required, row_json, show_object, show_objects, write_rows
+from node.cli.member.module_pages import format_rows, list_required, row_json, show_object, show_objects
 from node.cli.member.module_votes import check_on, propose_call
 from node.client.describe.module_context import list_rows
-from node.client.describe.module_formatter import Wording
+from node.client.describe.module_formatter import ModuleTexts
 from node.client.describe.schema import (
     AFTER,
     ASSET,
@@ -26,10 +26,10 @@ from node.client.describe.schema import (
     list_newest,
     name_values,
 )
-from node.client.describe.values import show_role
+from node.client.describe.values import format_role
 from node.client.json_values import from_hex
 from node.client.module_arguments import ArgumentReader, explain_argument, refuse
-from node.client.submit import Actor, open_actor
+from node.client.submit import Account, open_actor
 from node.common.i18n.columns import line_up
 from node.common.i18n.message import Bilingual
 from protocol.chain.receipt import decode_receipt
@@ -74,7 +74,7 @@ def run_module(name: str, tokens: Sequence[str]) -> None:
     elif word == "show" and module.objects:
         _show(actor, module, rest)
     elif word in queries:
-        _ask(actor, module, queries[word], rest)
+        _run_query(actor, module, queries[word], rest)
     else:
         why = Bilingual("{name} has no command {word}", "{name} 没有命令 {word}", name=name, word=word[:40])
         raise refuse(why, Bilingual("see: coop {name} help", "请看：coop {name} help", name=name))
@@ -87,7 +87,7 @@ def _list_queries(module: Module) -> dict[str, Query]:
     return {query.name: query for query in module.queries if query.name not in shown}
 
 
-def _call(actor: Actor, module: Module, method: Method, tokens: list[str]) -> None:
+def _call(actor: Account, module: Module, method: Method, tokens: list[str]) -> None:
     switches = (DRY_RUN, PROPOSE) if VOTE in method.capabilities else (DRY_RUN,)
     own = find_own_argument(module, method)
     typed = _split(
@@ -110,13 +110,13 @@ def _call(actor: Actor, module: Module, method: Method, tokens: list[str]) -> No
     session.terminal.show(receipt, "\n".join(lines))
 
 
-def _ask(actor: Actor, module: Module, query: Query, tokens: list[str]) -> None:
+def _run_query(actor: Account, module: Module, query: Query, tokens: list[str]) -> None:
     fields, own = [field for field in query.arguments if field.name != AFTER], _find_reader(query)
     typed = _split(f"{module.name} {query.name}", fields, _list_asked(query), tokens)
     reader = ArgumentReader(module, actor.words)
     values = reader.read_all(fields, typed.texts, _fill_in(actor, fields, own))
     rows, asked = list_rows(actor.words, module, query, *values), name_values(fields, values)
-    session.terminal.show(list(map(row_json, rows)), lambda: write_rows(reader.speaker, rows, asked))
+    session.terminal.show(list(map(row_json, rows)), lambda: format_rows(reader.speaker, rows, asked))
 
 
 def _find_reader(query: Query) -> str:
@@ -128,7 +128,7 @@ def _list_asked(query: Query) -> list[Field]:
     return [field for field in query.arguments if field.name not in known and not is_optional(field.kind)]
 
 
-def _show(actor: Actor, module: Module, tokens: list[str]) -> None:
+def _show(actor: Account, module: Module, tokens: list[str]) -> None:
     """Show an object; where there are several kinds, a word ahead of its title says which."""
     kinds = {kind.name: kind for kind in module.objects}
     kind = kinds[tokens.pop(0)] if len(tokens) > 1 and tokens[0] in kinds else module.objects[0]
@@ -144,7 +144,7 @@ def _show(actor: Actor, module: Module, tokens: list[str]) -> None:
     show_object(actor, module, kind, rows[0])
 
 
-def _fill_in(actor: Actor, fields: Sequence[Field], own: str) -> Scope:
+def _fill_in(actor: Account, fields: Sequence[Field], own: str) -> Scope:
     """Return the arguments that need not be typed: who acts, and the co-op's first currency."""
     usual = {
         field.name: Given(field.kind, actor.words.asset().number) for field in fields if field.name == ASSET
@@ -204,7 +204,7 @@ def _split(
     return typed
 
 
-def list_help(wording: Wording, wanted: str = "") -> list[str]:
+def list_help(wording: ModuleTexts, wanted: str = "") -> list[str]:
     """Return the lines that say all commands of a module, or the arguments of one."""
     module, lines = wording.module, []
 
@@ -226,18 +226,23 @@ def list_help(wording: Wording, wanted: str = "") -> list[str]:
         add(f"show {kind.name}" if at else "show", asked, asked, does)
     for method in list_commands(module):
         fields = [field for at, field in enumerate(method.arguments) if at != method.owner_at]
-        add(method.name, fields, list_required(module, method), wording.purpose(method) + _say_who(method))
+        add(
+            method.name,
+            fields,
+            list_required(module, method),
+            wording.purpose(method) + _describe_who(method),
+        )
     for query in _list_queries(module).values():
         does = wording.pick((query.doc, module.words.queries.get(query.name, query.doc)))
         add(query.name, [field for field in query.arguments if field.name != AFTER], _list_asked(query), does)
     return lines
 
 
-def _say_who(method: Method) -> str:
+def _describe_who(method: Method) -> str:
     if not is_for_signers(method):
         return say(" It is put to the vote.", "须提交社员表决。")
     offices = say(" or ", "或").join(
-        show_role(one.name) for one in method.capabilities if isinstance(one, Role)
+        format_role(one.name) for one in method.capabilities if isinstance(one, Role)
     )
     said = say(" For the {offices}.", "由{offices}办理。", offices=offices) if offices else ""
     return said + (
@@ -247,13 +252,13 @@ def _say_who(method: Method) -> str:
     )
 
 
-def explain_field(wording: Wording, field: Field) -> tuple[str, str, str]:
+def explain_field(wording: ModuleTexts, field: Field) -> tuple[str, str, str]:
     """Return the name of an argument, how it is typed, and what it means."""
     meaning = wording.pick((field.doc, wording.name(field.name)))
     return f"    {field.name.upper()}", explain_argument(wording, field.kind), meaning
 
 
 def _show_help(module: Module, wanted: str) -> None:
-    wording = Wording(module, session.terminal.language)
+    wording = ModuleTexts(module, session.terminal.language)
     lines = list_help(wording, wanted) or [wording.heading(), *list_help(wording)]
     session.terminal.show(lines, "\n".join(lines))

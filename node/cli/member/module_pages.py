@@ -4,7 +4,7 @@ from typing import Any
 
 from node.cli.member.member_session import say, session
 from node.client.describe.module_context import list_objects, list_rows, open_speaker
-from node.client.describe.module_formatter import AMOUNTS, Speaker
+from node.client.describe.module_formatter import AMOUNTS, ModuleFormatter
 from node.client.describe.schema import (
     ASSET,
     MANDATE,
@@ -22,7 +22,7 @@ from node.client.describe.schema import (
 from node.client.gas import GasTerms
 from node.client.json_values import camel, kind_json
 from node.client.lookups import try_asking
-from node.client.submit import Actor, find_gas_terms, simulate_calls
+from node.client.submit import Account, find_gas_terms, simulate_calls
 from node.common.i18n.columns import line_up
 from protocol.codec import Value
 from protocol.errors import Code
@@ -38,7 +38,7 @@ def list_required(module: Module, method: Method) -> list[Field]:
     return [field for field in method.arguments if field.name not in known and not is_optional(field.kind)]
 
 
-def write_rows(speaker: Speaker, rows: list[Scope], asked: Scope) -> str:
+def format_rows(speaker: ModuleFormatter, rows: list[Scope], asked: Scope) -> str:
     """Write what a query has answered to some arguments: one record as lines, several as a table."""
     if not rows:
         return say("none", "没有")
@@ -49,7 +49,7 @@ def write_rows(speaker: Speaker, rows: list[Scope], asked: Scope) -> str:
     return line_up(table if len(rows) > 1 else zip(*table, strict=True))
 
 
-def show_objects(actor: Actor, module: Module) -> None:
+def show_objects(actor: Account, module: Module) -> None:
     """List a module's objects of each kind, the newest first."""
     speaker = open_speaker(module, actor.words)
     found = {kind: list_objects(actor.words, module, kind.listed) for kind in module.objects}
@@ -68,7 +68,7 @@ def show_objects(actor: Actor, module: Module) -> None:
     session.terminal.show(value, "\n".join(lines))
 
 
-def show_object(actor: Actor, module: Module, kind: Object, row: Scope) -> None:
+def show_object(actor: Account, module: Module, kind: Object, row: Scope) -> None:
     """Show the page of an object."""
     speaker = open_speaker(module, actor.words)
     (key, number), *_ = row.items()
@@ -91,11 +91,11 @@ def show_object(actor: Actor, module: Module, kind: Object, row: Scope) -> None:
             say("Yours:", "您的部分："),
             *list_lines(speaker, row | flatten(own), (key, *row.keys() - own.keys())),
         ]
-    mandates = _ask_mandates(actor, [row, *mine])
-    lines += [_say_mandate(actor, one) for one in mandates]
+    mandates = _fetch_mandates(actor, [row, *mine])
+    lines += [_describe_mandate(actor, one) for one in mandates]
     if coming:
         lines.append(say("Next: ", "下一步：") + coming)
-    commands = [(_write_command(module, one, kind, number.value), speaker.purpose(one)) for one in actions]
+    commands = [(_format_command(module, one, kind, number.value), speaker.purpose(one)) for one in actions]
     revoke = say("Revoke the mandate.", "撤销扣款授权。")
     commands += [(f"coop call grants revoke {one['grant']}", revoke) for one in mandates]
     if commands:
@@ -104,33 +104,33 @@ def show_object(actor: Actor, module: Module, kind: Object, row: Scope) -> None:
     session.terminal.show({**value, "actions": [one.name for one in actions]}, "\n".join(filter(None, lines)))
 
 
-def _ask_mandates(actor: Actor, rows: list[Scope]) -> list[dict[str, Any]]:
+def _fetch_mandates(actor: Account, rows: list[Scope]) -> list[dict[str, Any]]:
     """Return the grants that these records name, which the member has given and not taken back."""
     numbers = {value for row in rows for kind, value in row.values() if kind.name == MANDATE and value}
     found = [try_asking(actor.client, "grants_grant", grant=number).get("value") for number in numbers]
     return [one for one in found if one and one["grantor"] == actor.account]
 
 
-def _say_mandate(actor: Actor, grant: dict[str, Any]) -> str:
+def _describe_mandate(actor: Account, grant: dict[str, Any]) -> str:
     (cap,), (spent,) = grant["caps"], grant["spent"]
     each, left = int(cap["perCall"]), int(cap["perPeriod"]) - int(spent)
     return say(
         "Your mandate {grant}: up to {each} each time; {left} may still be collected.",
         "您的 {grant} 号扣款授权：每次最多 {each}，还可以扣 {left}。",
         grant=grant["grant"],
-        each=actor.words.show_amount(each, cap["asset"]),
-        left=actor.words.show_amount(left, cap["asset"]),
+        each=actor.words.format_amount(each, cap["asset"]),
+        left=actor.words.format_amount(left, cap["asset"]),
     )
 
 
-def list_lines(speaker: Speaker, scope: Scope, besides: tuple[str, ...]) -> list[str]:
+def list_lines(speaker: ModuleFormatter, scope: Scope, besides: tuple[str, ...]) -> list[str]:
     """Write the fields that tell something, one a line."""
     facts = list_facts(scope, besides)
     return [line_up([(f"  {speaker.name(name)}", speaker.show(scope[name], scope)) for name in facts])]
 
 
 def _may_do(
-    actor: Actor, terms: GasTerms, module: Module, method: Method, kind: Object, number: Value
+    actor: Account, terms: GasTerms, module: Module, method: Method, kind: Object, number: Value
 ) -> bool:
     """Try a method. Where values are still to be typed, the least ones stand in, and only `NEVER` counts."""
     known = {find_own_argument(module, method): actor.address, find_subject(method, kind.name): number}
@@ -151,7 +151,7 @@ def _make_least(kind: Kind, method: Method) -> Value:
     return bytes(kind.low) if isinstance(kind, Data) and not is_for_anybody(method) else leave_out(kind)
 
 
-def _write_command(module: Module, method: Method, kind: Object, number: Value) -> str:
+def _format_command(module: Module, method: Method, kind: Object, number: Value) -> str:
     subject = find_subject(method, kind.name)
     words = [str(number) if f.name == subject else f.name.upper() for f in list_required(module, method)]
     return " ".join(["coop", module.name, method.name.replace("_", "-"), *words])

@@ -7,12 +7,12 @@ from node.backoffice.terms.proposals import find_type, find_vote_for
 from node.cli.member.actions import act, show_receipt
 from node.cli.member.invoice_funding import check_funding
 from node.cli.member.member_session import say, session
-from node.client.arguments import Words, pin_program
+from node.client.arguments import CallParser, pin_program
 from node.client.describe.module_context import open_speaker
-from node.client.describe.module_formatter import Wording
+from node.client.describe.module_formatter import ModuleTexts
 from node.client.describe.schema import list_newest, name_values
 from node.client.rpc import RpcClient
-from node.client.submit import Actor, open_words
+from node.client.submit import Account, open_words
 from node.common.failure import Failure, slug_of
 from node.common.i18n.message import Bilingual, join_messages
 from node.common.i18n.rule_changes import UPGRADE
@@ -30,7 +30,7 @@ from protocol.vm.program import NO_ACTOR, acted_by, literal
 SWITCHES: Final = ("on", "upgrade", "off")
 
 
-class Standing(NamedTuple):
+class ModuleStatus(NamedTuple):
     """A module in this co-op.
 
     Args:
@@ -46,7 +46,7 @@ class Standing(NamedTuple):
     decided: int | None
 
 
-def ask_standings(client: RpcClient) -> dict[str, Standing]:
+def fetch_module_statuses(client: RpcClient) -> dict[str, ModuleStatus]:
     """Ask how each module of this program stands."""
     # In this order, so that one which begins between two answers is not taken for undecided.
     decided = {row["contract"]: row["version"] for row in client.call("registry_upgrades")["value"]}
@@ -56,22 +56,22 @@ def ask_standings(client: RpcClient) -> dict[str, Standing]:
     found = {}
     for name, module in sorted(list_newest().items()):
         row = rows.get(module.id, {"since": 0, "type": 0})
-        found[name] = Standing(running.get(module.id), row["since"], row["type"], decided.get(module.id))
+        found[name] = ModuleStatus(running.get(module.id), row["since"], row["type"], decided.get(module.id))
     return found
 
 
 def list_modules() -> None:
     """List the modules, such as saving circles and campaigns, with their purpose and whether each is enabled."""
     client, newest = session.client(), list_newest()
-    words, standings = open_words(client, session.home.chain().genesis), ask_standings(client)
+    words, standings = open_words(client, session.home.chain().genesis), fetch_module_statuses(client)
     rows: list[dict[str, Any]] = []
     lines = []
     for name, standing in standings.items():
-        wording = Wording(newest[name], session.terminal.language)
+        wording = ModuleTexts(newest[name], session.terminal.language)
         rows.append({"name": name, "isOn": bool(standing.version), **standing._asdict()})
         rows[-1] |= {"newest": newest[name].version, "purpose": wording.pick(newest[name].words.purpose)}
         lines += [
-            f"{name:<10} {_say_standing(words, newest[name], standing)}",
+            f"{name:<10} {_describe_status(words, newest[name], standing)}",
             f"{'':<10} {wording.heading()}",
         ]
     hint = say(
@@ -82,14 +82,14 @@ def list_modules() -> None:
     session.terminal.show(rows, "\n".join([*lines, hint]))
 
 
-def _say_standing(words: Words, newest: Module, standing: Standing) -> str:
+def _describe_status(words: CallParser, newest: Module, standing: ModuleStatus) -> str:
     said = [
         say("on, version {n}", "已启用，第 {n} 版", n=standing.version)
         if standing.version
         else say("off", "未启用")
     ]
     if standing.since:
-        said.append(say("since {time}", "自 {time} 起", time=words.show_time(standing.since)))
+        said.append(say("since {time}", "自 {time} 起", time=words.format_time(standing.since)))
     if standing.decided:
         said.append(say("version {n} is approved", "第 {n} 版已通过，即将生效", n=standing.decided))
     elif standing.version and standing.version < newest.version:
@@ -103,10 +103,10 @@ def check_on(module: Module, *, may_be_retired: bool) -> bool:
     Raises:
         Failure: module.off.
     """
-    version = dict(session.ask_versions()).get(module.id)
+    version = dict(session.fetch_versions()).get(module.id)
     if version is None or (version == RETIRED and not may_be_retired):
         what = Bilingual("The module {name} is off.", "模块 {name} 没有启用。", name=module.name)
-        if ask_standings(session.client())[module.name].decided:
+        if fetch_module_statuses(session.client())[module.name].decided:
             why = Bilingual(
                 "it has been approved, and is waiting for the operators.", "表决已经通过，正在等运营方确认。"
             )
@@ -124,7 +124,7 @@ def check_on(module: Module, *, may_be_retired: bool) -> bool:
     return version != RETIRED
 
 
-def propose_switch(actor: Actor, switch: str, name: str, called_by: str, *, dry_run: bool) -> None:
+def propose_switch(actor: Account, switch: str, name: str, called_by: str, *, dry_run: bool) -> None:
     """Propose to switch a module on, with those that it needs; to its newest version; or off.
 
     Args:
@@ -133,7 +133,7 @@ def propose_switch(actor: Actor, switch: str, name: str, called_by: str, *, dry_
     Raises:
         Failure: there is no such module, or it stands so already.
     """
-    newest, standings = list_newest(), ask_standings(actor.client)
+    newest, standings = list_newest(), fetch_module_statuses(actor.client)
     if name not in newest:
         why = Bilingual("there is no module {name}", "没有模块 {name}", name=name[:40])
         raise _refused(
@@ -166,7 +166,7 @@ def propose_switch(actor: Actor, switch: str, name: str, called_by: str, *, dry_
 
 
 def _check_switch(
-    switch: str, module: Module, standings: dict[str, Standing], *, is_type_named: bool
+    switch: str, module: Module, standings: dict[str, ModuleStatus], *, is_type_named: bool
 ) -> None:
     own, see = standings[module.name], Bilingual("see: coop modules", "请看：coop modules")
     needing = [
@@ -192,8 +192,8 @@ def _check_switch(
     raise _refused(why, see)
 
 
-def _find_deciding_type(actor: Actor) -> int:
-    if dict(session.ask_versions()).get(adopt.contract, 1) < MODULES_VERSION:
+def _find_deciding_type(actor: Account) -> int:
+    if dict(session.fetch_versions()).get(adopt.contract, 1) < MODULES_VERSION:
         why = Bilingual(
             "the contracts of this co-op do not support modules yet", "本社现行的规则还不支持模块"
         )
@@ -209,19 +209,21 @@ def _find_deciding_type(actor: Actor) -> int:
 
 
 def propose_call(
-    actor: Actor, module: Module, method: Method, values: tuple[Value, ...], *, dry_run: bool
+    actor: Account, module: Module, method: Method, values: tuple[Value, ...], *, dry_run: bool
 ) -> None:
     """Put a call of a module to the vote, by the type that was named for it."""
     calls = ((module.id, method.id, 0, tuple(map(literal, values))),)
     check_funding(actor, calls)
     needed = {(int(module.id), method.id): f"{module.name}.{method.name}"}
-    calling = ask_standings(actor.client)[module.name].calling or int(find_vote_for(actor.words, needed))
+    calling = fetch_module_statuses(actor.client)[module.name].calling or int(
+        find_vote_for(actor.words, needed)
+    )
     speaker = open_speaker(module, actor.words)
     title = speaker.fill(speaker.sentence(method), name_values(method.arguments, values))
     _propose(actor, calling, title, calls, dry_run=dry_run)
 
 
-def _propose(actor: Actor, kind: int, title: str, calls: tuple[Any, ...], *, dry_run: bool) -> None:
+def _propose(actor: Account, kind: int, title: str, calls: tuple[Any, ...], *, dry_run: bool) -> None:
     program = pin_program(tuple([acted_by(NO_ACTOR, call) for call in calls]))
     title = title.encode()[:TITLE_BYTES].decode(errors="ignore")
     paper = "\n".join(describe_program(program, actor.words))

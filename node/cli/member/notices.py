@@ -9,12 +9,12 @@ import msgspec
 from cyclopts import App
 
 from node.cli.member.member_session import is_chinese, say, session
-from node.client.submit import Actor, open_actor
+from node.client.submit import Account, open_actor
 from node.common.failure import Exit, Failure
 from node.common.i18n.message import Bilingual
 from node.common.i18n.shared_messages import SENTENCE, SENTENCE_ABOUT
-from node.common.journal.memo_text import show_line
-from node.common.parsing import BadInput, fold_name, read_file, read_number, straighten
+from node.common.journal.memo_text import format_line
+from node.common.parsing import BadInput, fold_name, normalise, read_file, read_number
 from node.wallet.subscription import (
     CONTACTS_MAX,
     Channel,
@@ -22,8 +22,8 @@ from node.wallet.subscription import (
     Holding,
     Reply,
     Request,
-    Wish,
-    draw_key,
+    SubscriptionRequest,
+    generate_key,
     open_box,
     seal_box,
 )
@@ -48,30 +48,30 @@ def turn_on(channel: Channel, address: str, /, *, detail: bool = False) -> None:
     """
     actor = open_actor()
     contact = _make_contact(channel, address, "zh" if is_chinese() else "en", has_detail=detail)
-    _show(actor, _ask(actor, "on", {actor.account: contact}).holding)
+    _show(actor, _send_request(actor, "on", {actor.account: contact}).holding)
 
 
 @notify_app.command(name="off")
 def turn_off() -> None:
     """Turn off notifications and delete your address from the notifier."""
     actor = open_actor()
-    _show(actor, _ask(actor, "off").holding)
+    _show(actor, _send_request(actor, "off").holding)
 
 
 @notify_app.command(name="show")
 def show_holding() -> None:
     """Show all the data that the notifier holds about you."""
     actor = open_actor()
-    _show(actor, _ask(actor, "show").holding)
+    _show(actor, _send_request(actor, "show").holding)
 
 
-def ask_holding(actor: Actor) -> Any:
+def fetch_holding(actor: Account) -> Any:
     """Ask the notifier, by a signed request, for all that it holds about an account; returns it as JSON.
 
     Raises:
         Failure: notify.no_notifier, notify.no_answer.
     """
-    return msgspec.to_builtins(_ask(actor, "show").holding)
+    return msgspec.to_builtins(_send_request(actor, "show").holding)
 
 
 @notify_app.command(name="hand-over")
@@ -89,7 +89,7 @@ def hand_over(file: Path, /) -> None:
     session.terminal.confirm(question)
     listed, kept = list(contacts.items()), []
     for first in range(0, len(listed), CONTACTS_MAX):
-        kept += _ask(actor, "on", dict(listed[first : first + CONTACTS_MAX])).kept
+        kept += _send_request(actor, "on", dict(listed[first : first + CONTACTS_MAX])).kept
     taken = len(contacts) - len(kept)
     said = say(
         "The notifier accepted {taken:,} addresses; {n:,} members have already made their own choice.",
@@ -112,7 +112,7 @@ def _read_contacts(file: Path) -> dict[int, Contact]:
         raise _bad_row(SENTENCE_ABOUT(subject=file.name, text=bad.text).without_stop()) from None
     head, contacts = list[str](), dict[int, Contact]()
     for line, row in zip(sheet.numbers, sheet.rows, strict=True):
-        cells = [straighten(sheets.show(cell)).strip() for cell in row]
+        cells = [normalise(sheets.show(cell)).strip() for cell in row]
         try:
             if head:
                 _add_contact(contacts, head, cells)
@@ -150,7 +150,7 @@ def _add_contact(contacts: dict[int, Contact], head: list[str], row: list[str]) 
 
 
 def _make_contact(channel: str, address: str, language: str, *, has_detail: bool = False) -> Contact:
-    address = straighten(address).strip()
+    address = normalise(address).strip()
     if channel == "webhook":
         address = address.replace(" ", "")
     try:
@@ -183,15 +183,19 @@ def _bad_row(why: Bilingual) -> Failure:
     )
 
 
-def _ask(
-    actor: Actor, verb: Literal["on", "off", "show"], contacts: dict[str, Contact] | None = None
+def _send_request(
+    actor: Account, verb: Literal["on", "off", "show"], contacts: dict[str, Contact] | None = None
 ) -> Reply:
     """Hand a request to the notifier, and wait for its answer."""
     notifier, given = actor.client.call("notify_getNotifier"), list((contacts or {}).values())
     if any(one.channel not in notifier["channels"] for one in given):
         ways = ", ".join(notifier["channels"])
         raise _bad_row(Bilingual("this notifier sends only by {ways}", "这里只能用 {ways} 发信", ways=ways))
-    secret, reply_key, accounts = session.load_key(actor.name), draw_key(), list(contacts or [actor.account])
+    secret, reply_key, accounts = (
+        session.load_key(actor.name),
+        generate_key(),
+        list(contacts or [actor.account]),
+    )
     key = PublicKey(bytes.fromhex(notifier["key"].removeprefix("0x")))
     request = Request(
         actor.genesis.compute_hash(),
@@ -200,7 +204,7 @@ def _ask(
         secret.public_key,
         int(time.time() * 1_000),
         tuple(map(session.home.find_address, accounts)),
-        seal_box(Wish(verb, reply_key.public_key, given), key, actor.account, *accounts),
+        seal_box(SubscriptionRequest(verb, reply_key.public_key, given), key, actor.account, *accounts),
     )
     digest = actor.client.call("notify_handOver", request="0x" + request.sign(secret).hex())
     for _ in range(ANSWER_POLLS):
@@ -221,19 +225,20 @@ def _ask(
     )
 
 
-def _show(actor: Actor, holding: Holding | None) -> None:
+def _show(actor: Account, holding: Holding | None) -> None:
     holding = holding or Holding()
     if holding.contact is None:
         lines = [say("The notifier has no address for you.", "通知程序没有保存您的地址。")]
     else:
         lines = [
-            say("Notifications are sent to {to}", "通知将发到 {to}", to=show_line(holding.contact.address))
+            say("Notifications are sent to {to}", "通知将发到 {to}", to=format_line(holding.contact.address))
         ]
         if holding.contact.has_detail:
             lines.append(say("They include amounts and titles.", "信中会写明金额和事由。"))
         if holding.is_from_registrar:
             lines.append(say("A registrar provided this address.", "这个地址由登记员代为登记。"))
     lines += [
-        show_line(f"  {actor.words.show_time(at)}  {name}  {state}") for name, state, at in holding.letters
+        format_line(f"  {actor.words.format_time(at)}  {name}  {state}")
+        for name, state, at in holding.letters
     ]
     session.terminal.show(msgspec.to_builtins(holding), "\n".join(lines))

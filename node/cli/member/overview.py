@@ -3,14 +3,14 @@
 from collections.abc import Iterator
 from typing import Any, NamedTuple
 
-from node.cli.member.due_list import ask_due, write_matter
+from node.cli.member.due_list import fetch_reminders, format_reminder
 from node.cli.member.member_session import say, session
 from node.client.outbox import Outbox
-from node.client.signers import is_signer, say_how_to_use
-from node.client.submit import Actor, ask_all_at, open_actor
+from node.client.signers import describe_usage, is_signer
+from node.client.submit import Account, open_actor, query_all_at
 
 
-class Matter(NamedTuple):
+class Reminder(NamedTuple):
     """Something that waits for a member: its fields for programs, and its line."""
 
     fields: dict[str, Any]
@@ -21,7 +21,7 @@ def me() -> None:
     """Show your address and all your holdings, as at a single block height."""
     actor = open_actor()
     client, words = actor.client, actor.words
-    height, balances = ask_all_at(client, "assets_balances", "asset", address=actor.account)
+    height, balances = query_all_at(client, "assets_balances", "asset", address=actor.account)
     member = client.call("members_byAccount", account=actor.account)["value"]
     matters = [*_list_unanswered(actor), *_list_due(actor)]
     shown = {"name": actor.name, "address": actor.account, "height": height, "balances": balances}
@@ -29,26 +29,28 @@ def me() -> None:
     def write() -> Iterator[str]:
         yield say("{name}   {address}   height {height:,}", "{name}   {address}   账页 {height:,}", **shown)
         for row in balances:
-            posted, free = (words.show_amount(int(row[key]), row["asset"]) for key in ("posted", "available"))
+            posted, free = (
+                words.format_amount(int(row[key]), row["asset"]) for key in ("posted", "available")
+            )
             yield f"{posted:>20}" + ("" if posted == free else say("   available ", "   可用余额 ") + free)
         yield from (matter.line for matter in matters)
-        yield from _say_next(actor, member, has_money=any(int(row["posted"]) for row in balances))
+        yield from _describe_next(actor, member, has_money=any(int(row["posted"]) for row in balances))
 
     session.terminal.show({**shown, "waiting": [m.fields for m in matters]}, lambda: "\n  ".join(write()))
 
 
-def _list_unanswered(actor: Actor) -> Iterator[Matter]:
+def _list_unanswered(actor: Account) -> Iterator[Reminder]:
     for one in Outbox(session.home).load(actor.address):
         said = say("Signed, but no receipt yet: ", "已签名，还没有回执：")
-        yield Matter({"kind": "transaction", "id": one.ref}, f"{said}coop tx resend {one.ref}")
+        yield Reminder({"kind": "transaction", "id": one.ref}, f"{said}coop tx resend {one.ref}")
 
 
-def _list_due(actor: Actor) -> Iterator[Matter]:
-    for item in ask_due(actor):
-        yield Matter({"kind": item["kind"], "time": item["time"], **item["facts"]}, write_matter(item))
+def _list_due(actor: Account) -> Iterator[Reminder]:
+    for item in fetch_reminders(actor):
+        yield Reminder({"kind": item["kind"], "time": item["time"], **item["facts"]}, format_reminder(item))
 
 
-def _say_next(actor: Actor, member: dict[str, Any] | None, *, has_money: bool) -> Iterator[str]:
+def _describe_next(actor: Account, member: dict[str, Any] | None, *, has_money: bool) -> Iterator[str]:
     """Say what somebody does next who is no member yet, or whose key is not the account's."""
     account = actor.client.call("auth_account", address=actor.account)["value"]
     if account is not None and not is_signer(actor.name, actor.address, account["policy"]):
@@ -61,7 +63,7 @@ def _say_next(actor: Actor, member: dict[str, Any] | None, *, has_money: bool) -
         )
         yield f"  coop cash in {actor.account} " + say("AMOUNT SLIP", "金额 单据号")
         if account is None:
-            yield say_how_to_use()
+            yield describe_usage()
     elif member is None:
         yield say("You are not a member yet. To join: coop apply", "还不是社员。要入社请执行：coop apply")
     else:

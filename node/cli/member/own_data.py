@@ -6,13 +6,13 @@ from typing import Any, Final
 
 import msgspec
 
-from node.cli.member.auditing import walk_readings
+from node.cli.member.audit import walk_readings
 from node.cli.member.finding_commands import walk_findings
 from node.cli.member.member_session import say, session
-from node.cli.member.notices import ask_holding
+from node.cli.member.notices import fetch_holding
 from node.client.decrypt import open_own_envelope
 from node.client.json_values import from_hex
-from node.client.submit import Actor, ask_all, open_actor
+from node.client.submit import Account, open_actor, query_all
 from node.client.verify.statements import PAGE_ROWS
 from node.common.errors import disk_errors
 from node.common.failure import Failure, slug_of
@@ -58,7 +58,7 @@ def export_data(file: Path, /, *, registrar: Path | None = None) -> None:
     held = registrar and decode_json(
         decode_text(open_own_envelope(registrar), registrar.name), dict, registrar.name
     )
-    has_audit = audit.ID in dict(session.ask_versions())
+    has_audit = audit.ID in dict(session.fetch_versions())
     data = {
         "account": actor.account,
         "notes": {name: say(*note) for name, note in _NOTES.items()},
@@ -68,7 +68,7 @@ def export_data(file: Path, /, *, registrar: Path | None = None) -> None:
         else [],
         "readBy": list(walk_readings()),
         "registrar": held,
-        "notifier": _ask_notifier(actor),
+        "notifier": _query_notifier(actor),
     }
     with disk_errors("export.disk", Bilingual("write the export", "写入导出文件")):
         write_new(file, msgspec.json.format(msgspec.json.encode(data)))
@@ -84,7 +84,7 @@ def export_data(file: Path, /, *, registrar: Path | None = None) -> None:
     session.terminal.show({"file": str(file)}, "\n".join(lines))
 
 
-def _gather_rows(actor: Actor) -> dict[str, Any]:
+def _gather_rows(actor: Account) -> dict[str, Any]:
     client, address = actor.client, actor.account
     member, saved = actor.words.member(address), client.call("savings_get", address=address)["accounts"]
     statements = [
@@ -107,13 +107,13 @@ def _gather_rows(actor: Actor) -> dict[str, Any]:
         "loans": list(_walk_loans(actor, sorted(named))),
         "guarantees": client.call("security_given", member=member)["value"],
         "credit": client.call("member_getCredit", address=address),
-        "documents": ask_all(client, "docs_byOwner", "document", after=0, owner=address),
+        "documents": query_all(client, "docs_byOwner", "document", after=0, owner=address),
         "statements": statements,
         "transactions": list(_walk_transactions(actor)),
     }
 
 
-def _read_statement(actor: Actor, method: str, **params: Any) -> dict[str, Any]:
+def _read_statement(actor: Account, method: str, **params: Any) -> dict[str, Any]:
     """Read all rows of an account that the node has."""
     page = actor.client.call(method, first=(1 << 48) - 1, **params)
     rows, first = [], page["firstRow"]
@@ -129,7 +129,7 @@ def _read_statement(actor: Actor, method: str, **params: Any) -> dict[str, Any]:
     }
 
 
-def _walk_loans(actor: Actor, numbers: list[int]) -> Iterator[dict[str, Any]]:
+def _walk_loans(actor: Account, numbers: list[int]) -> Iterator[dict[str, Any]]:
     for loan in numbers:
         try:
             found = actor.client.call("loan_get", loan=loan)["loan"]
@@ -141,7 +141,7 @@ def _walk_loans(actor: Actor, numbers: list[int]) -> Iterator[dict[str, Any]]:
             yield {**found, "schedule": actor.client.call("lending_rows", loan=loan)["value"]}
 
 
-def _walk_transactions(actor: Actor) -> Iterator[dict[str, Any]]:
+def _walk_transactions(actor: Account) -> Iterator[dict[str, Any]]:
     cursor = None
     while True:
         page = actor.client.call("tx_list", address=actor.account, limit=PAGE_ROWS, cursor=cursor)
@@ -150,10 +150,10 @@ def _walk_transactions(actor: Actor) -> Iterator[dict[str, Any]]:
             return
 
 
-def _ask_notifier(actor: Actor) -> Any:
+def _query_notifier(actor: Account) -> Any:
     """Return what the node's notifier holds; None where there is none."""
     try:
-        return ask_holding(actor)
+        return fetch_holding(actor)
     except Failure as failure:
         if slug_of(failure) == "notify.no_notifier":
             return None

@@ -4,16 +4,16 @@ import time
 from urllib.parse import quote, urlencode
 
 from node.cli.member.member_session import is_chinese, say, session
-from node.client.arguments import read_memo
+from node.client.arguments import parse_memo
 from node.client.payment_uri import BadPaymentUri, PaymentUri, parse_payment_uri
-from node.client.submit import Actor, find_gas_terms, open_actor, send_once, sign, try_out, warn_of_equal
-from node.client.transactions import GAS_LIMIT, Asset, read_typed_amount
+from node.client.submit import Account, find_gas_terms, open_actor, send_once, sign, simulate, warn_of_equal
+from node.client.transactions import GAS_LIMIT, Asset, parse_typed_amount
 from node.common.amounts import format_amount
 from node.common.failure import Exit, Failure
 from node.common.i18n.message import Bilingual
 from node.common.i18n.shared_messages import SENTENCE
 from node.common.i18n.translation import as_message
-from node.common.journal.memo_text import show_line
+from node.common.journal.memo_text import format_line
 from protocol.addresses import format_tx_id
 from protocol.chain.transaction import SignedTransaction
 from protocol.contracts.assets import payments as assets
@@ -44,7 +44,7 @@ def pay(
     """
     expires = None
     if who.strip().lower().startswith("coop:"):  # What is typed counts where the request leaves it open.
-        asked = _read_request(who.strip())
+        asked = _parse_request(who.strip())
         who, amount, expires = asked.address, asked.amount or amount, asked.expires
         memo, currency = asked.memo or memo, asked.currency or currency
     if amount is None:
@@ -55,9 +55,9 @@ def pay(
             "cli.usage",
             Exit.USAGE,
         )
-    note, payee, actor = read_memo(memo), session.home.find_address(who), open_actor()
+    note, payee, actor = parse_memo(memo), session.home.find_address(who), open_actor()
     _check_expiry(expires, actor)
-    minor, asset = read_typed_amount(actor.client, amount, currency)
+    minor, asset = parse_typed_amount(actor.client, amount, currency)
     actor.words.usual_asset = asset
     terminal, terms = session.terminal, find_gas_terms(actor, will_sign=not dry_run)
     terminal.note(_describe_payment(actor, payee, minor, asset, memo))
@@ -67,7 +67,7 @@ def pay(
         note = seal_for(actor.client, actor.name, memo, actor.address, payee, auditor)
     calls = (assets.transfer.instruction(actor.address, payee, asset.number, minor, note or None),)
     if dry_run:
-        trial = try_out(actor, calls, terms, GAS_LIMIT)
+        trial = simulate(actor, calls, terms, GAS_LIMIT)
         said = say(
             "It would succeed, using {gas:,} gas of your free quota. Nothing was signed or sent.",
             "试算可以办理；没有签名，也没有提交。",
@@ -78,7 +78,7 @@ def pay(
     _send_payment(actor, sign(actor, calls, terms, GAS_LIMIT), minor, asset)
 
 
-def _send_payment(actor: Actor, signed: SignedTransaction, minor: int, asset: Asset) -> None:
+def _send_payment(actor: Account, signed: SignedTransaction, minor: int, asset: Asset) -> None:
     began = time.monotonic()
     receipt, proven, file = send_once(actor, signed)
     paid = {
@@ -113,20 +113,20 @@ def request_payment(
     """
     actor, fields = open_actor(), dict[str, str | int]()
     if amount:
-        minor, asset = read_typed_amount(actor.client, amount, currency)
+        minor, asset = parse_typed_amount(actor.client, amount, currency)
         fields = {"amount": format_amount(minor, asset.decimals).replace(",", ""), "cur": asset.symbol}
     elif currency:
         fields["cur"] = actor.words.find_asset(currency).symbol
-    if read_memo(memo):
+    if parse_memo(memo):
         fields["memo"] = " ".join(memo.split())
     if until:
         fields["exp"] = actor.words.last_second(until)
     uri = f"coop:{actor.account}?{urlencode(fields, quote_via=quote)}".removesuffix("?")
-    _check_expiry(_read_request(uri).expires, actor)
+    _check_expiry(_parse_request(uri).expires, actor)
     session.terminal.show({"request": uri}, uri)
 
 
-def _read_request(text: str) -> PaymentUri:
+def _parse_request(text: str) -> PaymentUri:
     try:
         return parse_payment_uri(text)
     except BadPaymentUri as bad:
@@ -139,7 +139,7 @@ def _read_request(text: str) -> PaymentUri:
         ) from None
 
 
-def _check_expiry(expires: int | None, actor: Actor) -> None:
+def _check_expiry(expires: int | None, actor: Account) -> None:
     if expires is not None and expires < actor.words.now:
         raise Failure(
             Bilingual("The payment request has expired.", "付款请求已过期。"),
@@ -149,19 +149,19 @@ def _check_expiry(expires: int | None, actor: Actor) -> None:
         )
 
 
-def _describe_payment(actor: Actor, payee: Address, minor: int, asset: Asset, memo: str) -> str:
+def _describe_payment(actor: Account, payee: Address, minor: int, asset: Asset, memo: str) -> str:
     """Say what is about to be signed: who gets how much, and what for."""
     said = say(
         "Pay {amount} to {name} ({address})",
         "将付给 {name} {amount}（账号 {address}）。",
-        amount=actor.words.show_amount(minor, asset.number),
+        amount=actor.words.format_amount(minor, asset.number),
         name=session.home.name_of(payee),
-        address=session.home.write_address(payee),
+        address=session.home.format_address(payee),
     )
     if memo:
-        said += say(', memo "{memo}"', "附言：{memo}。", memo=show_line(memo))
+        said += say(', memo "{memo}"', "附言：{memo}。", memo=format_line(memo))
     if is_chinese():
         has = actor.client.call("assets_balance", address=actor.account, asset=asset.number)["value"]
         if has and payee != actor.address and (left := int(has["available"]) - minor) >= 0:
-            said += f"付款后可用余额 {actor.words.show_amount(left, asset.number)}。"
+            said += f"付款后可用余额 {actor.words.format_amount(left, asset.number)}。"
     return said

@@ -10,12 +10,12 @@ from node.backoffice.terms.current_terms import LISTS, list_existing, open_coop
 from node.backoffice.terms.form import CHANGES, LIKE, BadTerms, Form, choose_like, read_terms, write_terms
 from node.backoffice.terms.proposals import Values, failure_of_terms, find_form, find_named, read_options
 from node.backoffice.terms.templates import list_templates
-from node.backoffice.terms.toml_writer import format_table, show_value
+from node.backoffice.terms.toml_writer import describe_value, format_table
 from node.cli.member.member_session import say, session
-from node.client.arguments import Words
+from node.client.arguments import CallParser
 from node.client.submit import open_words
 from node.common.i18n.columns import pad
-from node.common.journal.memo_text import show_line
+from node.common.journal.memo_text import format_line
 
 VALUE_COLUMNS: Final = 26
 """Width of the values that are shown."""
@@ -47,7 +47,7 @@ def list_products(form: str = "", /) -> None:
         for row in list_existing(name, words)
     ]
     lines = [
-        f"{row['form']:<8} {row['number']:>3}  {show_line(row['name'])}"
+        f"{row['form']:<8} {row['number']:>3}  {format_line(row['name'])}"
         + ("" if row["isOpen"] else say(", closed", "，已停办"))
         for row in rows
     ]
@@ -91,13 +91,13 @@ def show(form: str, name: str = "", /, *, toml: bool = False) -> None:
         return
     lines = []
     for key in found.keys:
-        first, *more = wrap(show_value(table[key.name]) or say("none", "无"), VALUE_COLUMNS)
+        first, *more = wrap(describe_value(table[key.name]) or say("none", "无"), VALUE_COLUMNS)
         lines.append(f"  {key.name:<18} {pad(first, VALUE_COLUMNS)} {session.terminal.translate(key.doc)}")
         lines += [f"{'':<21}{line}" for line in more]
     title = " ".join(
         filter(None, [session.terminal.translate(found.title), str(existing.number or ""), existing.name])
     )
-    session.terminal.show(table, "\n".join(map(show_line, [title, *lines])))
+    session.terminal.show(table, "\n".join(map(format_line, [title, *lines])))
 
 
 def _print(form: Form, first: dict[str, Any], table: dict[str, Any]) -> None:
@@ -111,5 +111,5 @@ def _print(form: Form, first: dict[str, Any], table: dict[str, Any]) -> None:
     session.terminal.show({**first, **table}, text)
 
 
-def _open_words() -> Words:
+def _open_words() -> CallParser:
     return open_words(session.client(), session.home.chain().genesis)

@@ -3,13 +3,13 @@
 from collections.abc import Sequence
 
 from node.cli.member.member_session import session
-from node.client.submit import Actor
+from node.client.submit import Account
 from node.common.failure import Failure
 from node.common.i18n.message import Bilingual
 from node.common.parsing import read_number
 
 
-def read_ranking(actor: Actor, election: int, candidates: Sequence[str]) -> list[int]:
+def read_ranking(actor: Account, election: int, candidates: Sequence[str]) -> list[int]:
     """Return the numbers under which some members stand.
 
     Raises:
@@ -32,10 +32,10 @@ def read_ranking(actor: Actor, election: int, candidates: Sequence[str]) -> list
     return paper
 
 
-def _number_of(actor: Actor, who: str) -> int | None:
+def _number_of(actor: Account, who: str) -> int | None:
     """Return the number of another member, whose membership a gateway keeps private."""
     if who.strip().isdecimal():
         return read_number(who)
-    address = session.home.write_address(session.home.find_address(who))
+    address = session.home.format_address(session.home.find_address(who))
     number: int | None = actor.client.call("member_getPayee", address=address)["member"]
     return number

@@ -11,8 +11,8 @@ from node.client.arguments import NOTHING
 from node.client.describe.values import name_of
 from node.client.json_values import to_hex
 from node.client.rpc import NOT_YOURS
-from node.client.signers import ask_is_signer, list_policy_keys, not_signer
-from node.client.submit import Actor, ask, ask_all, find_gas_terms, open_actor, try_out
+from node.client.signers import list_policy_keys, not_signer, query_is_signer
+from node.client.submit import Account, find_gas_terms, open_actor, query_all, run_query, simulate
 from node.common.failure import Failure, slug_of
 from node.common.parsing import fold_name
 from node.wallet.activation import compute_check_number
@@ -41,7 +41,7 @@ def guardian(who: str, /, *, board: bool = True, dry_run: bool = False) -> None:
     said = say(
         "From now on your account can be recovered by {who}.",
         "今后能找回您账户的将是：{who}。",
-        who=_say_who(named, board),
+        who=_describe_who(named, board),
     )
     _act(
         actor,
@@ -71,16 +71,16 @@ def start(account: str, key: str, /, *, paper: str = "", dry_run: bool = False) 
         check=compute_check_number(new),
         name=home.name_of(address),
     )
-    call = actor.words.read_call("recovery.start", texts, actor.address)
+    call = actor.words.parse_call("recovery.start", texts, actor.address)
     try:
-        try_out(actor, (call,), find_gas_terms(actor))  # Who the guardian is, the owner alone may read.
+        simulate(actor, (call,), find_gas_terms(actor))  # Who the guardian is, the owner alone may read.
     except Failure as failure:
-        roles = ask_all(actor.client, "auth_roles", address=actor.account)
+        roles = query_all(actor.client, "auth_roles", address=actor.account)
         if slug_of(failure) != "recovery.not_guardian" or BOARD not in roles:
             raise
-        call = actor.words.read_call("recovery.attest", texts, actor.address)
+        call = actor.words.parse_call("recovery.attest", texts, actor.address)
         said += say("\nBefore then, a second board member must run: ", "\n在这之前，须由另一位理事输入：")
-        said += f"coop recover confirm {home.write_address(address)}"
+        said += f"coop recover confirm {home.format_address(address)}"
     _act(actor, call, said, dry_run)
 
 
@@ -95,7 +95,7 @@ def confirm(account: str, /, *, dry_run: bool = False) -> None:
     actor, address = open_actor(), session.home.find_address(account)
     said = say("Confirm that {name} gets a new key.", "将确认为 {name} 更换密钥。", name=name_of(address))
     try:
-        said = f"{_describe(actor, _ask_recovery(actor, address))}\n{said}"
+        said = f"{_describe(actor, _fetch_recovery(actor, address))}\n{said}"
     except Failure as failure:
         if slug_of(failure) != NOT_YOURS:
             raise
@@ -132,7 +132,7 @@ def finish(account: str = "", /, *, dry_run: bool = False) -> None:
     """
     actor = open_actor()
     address = _find_account(actor, account)
-    if ask_is_signer(actor.client, actor.name, address):
+    if query_is_signer(actor.client, actor.name, address):
         return use_account(actor.name, address, dry_run=dry_run)
     if account and actor.client.call("auth_account", address=actor.account)["value"] is None:
         raise not_signer(actor.name, address)
@@ -149,27 +149,27 @@ def show(account: str = "", /) -> None:
     """
     actor = open_actor()
     address = _find_account(actor, account)
-    who = ask(actor.client, "recovery_guardian", account=session.home.write_address(address))
-    named, waiting = who["guardian"] and parse_address(who["guardian"])[1], _ask_recovery(actor, address)
+    who = run_query(actor.client, "recovery_guardian", account=session.home.format_address(address))
+    named, waiting = who["guardian"] and parse_address(who["guardian"])[1], _fetch_recovery(actor, address)
     said = say(
-        "It can be recovered by {who}.", "能找回这个账户的：{who}。", who=_say_who(named, who["board"])
+        "It can be recovered by {who}.", "能找回这个账户的：{who}。", who=_describe_who(named, who["board"])
     )
     session.terminal.show({**who, "recovery": waiting}, f"{said}\n{_describe(actor, waiting)}")
 
 
-def _act(actor: Actor, call: Value, said: str, dry_run: bool) -> None:
+def _act(actor: Account, call: Value, said: str, dry_run: bool) -> None:
     show_receipt(act(actor, (call,), said=said, dry_run=dry_run), actor.words)
 
 
-def _find_account(actor: Actor, who: str) -> Address:
+def _find_account(actor: Account, who: str) -> Address:
     return session.home.find_address(who) if who else actor.address
 
 
-def _ask_recovery(actor: Actor, address: Address) -> Any:
-    return actor.client.call("recovery_recovery", account=session.home.write_address(address))["value"]
+def _fetch_recovery(actor: Account, address: Address) -> Any:
+    return actor.client.call("recovery_recovery", account=session.home.format_address(address))["value"]
 
 
-def _say_who(named: Address | None, board: bool) -> str:
+def _describe_who(named: Address | None, board: bool) -> str:
     names = [say("the guardian ", "恢复联系人 ") + name_of(named)] if named else []
     names += [say("two board members", "两位理事")] if board else []
     nobody = say(
@@ -178,7 +178,7 @@ def _say_who(named: Address | None, board: bool) -> str:
     return say(", or by ", "，或").join(names) or nobody
 
 
-def _describe(actor: Actor, waiting: dict[str, Any] | None) -> str:
+def _describe(actor: Account, waiting: dict[str, Any] | None) -> str:
     if waiting is None:
         return say("No recovery is pending.", "目前没有人在找回。")
     said = say(
@@ -186,6 +186,6 @@ def _describe(actor: Actor, waiting: dict[str, Any] | None) -> str:
         "{name} 已发起找回：校验码为 {check} 的密钥将于 {time} 生效。",
         name=name_of(parse_address(waiting["begunBy"])[1]),
         check=", ".join(map(compute_check_number, list_policy_keys(waiting["policy"]))),
-        time=actor.words.show_time(waiting["readyAt"]),
+        time=actor.words.format_time(waiting["readyAt"]),
     )
     return said if waiting["confirmed"] else said + say(" It is not confirmed yet.", "还须另一位理事确认。")

@@ -9,15 +9,15 @@ from typing import Any
 from cyclopts import App
 
 from node.cli.member.actions import act, describe_receipt
-from node.cli.member.cash import CHINESE_UNITS, UNITS, make_order, read_unit
+from node.cli.member.cash import CHINESE_UNITS, UNITS, make_order, parse_unit
 from node.cli.member.member_session import say, session
 from node.cli.member.statements import show_statement
-from node.client.arguments import Words, find_method
-from node.client.describe.values import show_day, show_percent
-from node.client.submit import Actor, ask, open_actor, open_words
+from node.client.arguments import CallParser, find_method
+from node.client.describe.values import format_day, format_percent
+from node.client.submit import Account, open_actor, open_words, run_query
 from node.common.i18n.columns import pad
-from node.common.journal.memo_text import show_line
-from node.common.parsing import read_amount
+from node.common.journal.memo_text import format_line
+from node.common.parsing import parse_amount
 from protocol.addresses import format_address
 from protocol.contracts.savings.records import ADDRESS_OF, Basis, ProductKind
 
@@ -36,11 +36,11 @@ LOWEST = ("on the lowest balance of the period", "按期内最低余额")
 MARKS = {"locked": ("locked", "锁定"), "waiting": ("waits", "排队"), "notice": ("notice", "通知")}
 
 
-def _run(actor: Actor, name: str, texts: list[str], dry_run: bool) -> dict[str, Any]:
+def _run(actor: Account, name: str, texts: list[str], dry_run: bool) -> dict[str, Any]:
     """Call a method whose first text is an account or a product; a refusal is in the currency of that."""
     words, field = actor.words, find_method(name).method.arguments[1]
     words.usual_asset = words.asset(words.find_currency([field], {field.name: int(texts[0])}))
-    return act(actor, (words.read_call(name, texts, actor.address),), dry_run=dry_run)
+    return act(actor, (words.parse_call(name, texts, actor.address),), dry_run=dry_run)
 
 
 def _act(name: str, texts: list[str], dry_run: bool) -> None:
@@ -62,20 +62,22 @@ def products() -> None:
     for row in rows:
         rates = client.call("savings_rates", product=row["product"])["value"][0]["rates"]
         row["rates"] = rates
-        lines.append(f"{row['product']:>3}  {pad(show_line(row['name']), 20)} {_describe(row, rates, words)}")
+        lines.append(
+            f"{row['product']:>3}  {pad(format_line(row['name']), 20)} {_describe(row, rates, words)}"
+        )
     session.terminal.show(
         rows, "\n".join(lines) or say("there are no loan products yet", "本社还没有开办存款")
     )
 
 
-def _describe(row: dict[str, Any], rates: list[int], words: Words) -> str:
+def _describe(row: dict[str, Any], rates: list[int], words: CallParser) -> str:
     parts = []
     for floor, rate in zip(row["floors"], rates, strict=True):
         above = say(
-            " above {sum}", "（只算超出部分，起点 {sum}）", sum=words.show_amount(int(floor), row["asset"])
+            " above {sum}", "（只算超出部分，起点 {sum}）", sum=words.format_amount(int(floor), row["asset"])
         )
-        parts.append(say("", "年利率 ") + show_percent(rate) + (above if int(floor) else ""))
-    monthly = words.show_amount(int(row["monthly"]), row["asset"])
+        parts.append(say("", "年利率 ") + format_percent(rate) + (above if int(floor) else ""))
+    monthly = words.format_amount(int(row["monthly"]), row["asset"])
     parts.append(say(*KINDS[row["kind"]], **{**row, "monthly": monthly}))
     if row["basis"] == Basis.MINIMUM:
         parts.append(say(*LOWEST))
@@ -112,7 +114,7 @@ def notice(account: int, amount: str, /, *, dry_run: bool = False) -> None:
     actor = open_actor()
     receipt = _run(actor, "savings.give_notice", [str(account), amount], dry_run)
     done = describe_receipt(receipt, actor.words)[-1]
-    said = say("Available from {day}.", "{day}起可取。", day=show_day(receipt["results"][0]))
+    said = say("Available from {day}.", "{day}起可取。", day=format_day(receipt["results"][0]))
     session.terminal.show(receipt, f"{said}\n{done}")
 
 
@@ -155,9 +157,9 @@ def order(
         until: Date of the last payment. Default: no end date.
         dry_run: Show what would happen, without signing or sending anything.
     """
-    words, unit = open_actor().words, read_unit(every)
-    kept = ask(words.client, "savings_account", account=account)
-    asset = words.asset(ask(words.client, "savings_product", product=kept["product"])["asset"])
+    words, unit = open_actor().words, parse_unit(every)
+    kept = run_query(words.client, "savings_account", account=account)
+    asset = words.asset(run_query(words.client, "savings_product", product=kept["product"])["asset"])
     texts = (
         "Save {sum} in account {account} each {en}, first on {day}",
         "自 {day} 起，将{zh}自动向 {account} 号账户存入 {sum}。",
@@ -169,9 +171,9 @@ def order(
         )
     said = say(
         *texts,
-        sum=words.show_amount(read_amount(amount, asset.decimals, asset.symbol), asset.number),
+        sum=words.format_amount(parse_amount(amount, asset.decimals, asset.symbol), asset.number),
         account=account,
-        day=words.show_time(words.seconds(first)),
+        day=words.format_time(words.seconds(first)),
         en=list(UNITS)[unit],
         zh=CHINESE_UNITS[unit],
     )
@@ -210,22 +212,22 @@ def show(member: str = "", /) -> None:
     rows = client.call("savings_accounts", member=number)["value"]
     lines = []
     for row in rows:
-        product = ask(client, "savings_product", product=row["product"])
-        lines += _show_account(row, product, words)
+        product = run_query(client, "savings_product", product=row["product"])
+        lines += _format_account(row, product, words)
         if row["matures"]:
-            lines.append(_say_rate(row["account"], number, words))
+            lines.append(_describe_rate(row["account"], number, words))
     session.terminal.show(rows, "\n".join(lines) or say("no savings", "还没有存款"))
 
 
-def _say_rate(account: int, member: int, words: Words) -> str:
+def _describe_rate(account: int, member: int, words: CallParser) -> str:
     """Say what a term deposit earns, which need not be what its product offers today."""
-    address = ask(words.client, "members_member", member=member)["account"]
+    address = run_query(words.client, "members_member", member=member)["account"]
     own = next(
         one
         for one in words.client.call("savings_get", address=address)["accounts"]
         if one["account"] == account
     )
-    rates = say(", ", "、").join(map(show_percent, own["rates"]))
+    rates = say(", ", "、").join(map(format_percent, own["rates"]))
     if own["isRateFixed"]:
         return say(
             "  rate     {rates} a year, fixed until maturity", "  年利率   {rates}，到期前不变", rates=rates
@@ -235,24 +237,24 @@ def _say_rate(account: int, member: int, words: Words) -> str:
     )
 
 
-def _show_account(row: dict[str, Any], product: dict[str, Any], words: Words) -> list[str]:
+def _format_account(row: dict[str, Any], product: dict[str, Any], words: CallParser) -> list[str]:
     def money(minor: str) -> str:
-        return words.show_amount(int(minor), product["asset"])
+        return words.format_amount(int(minor), product["asset"])
 
     lines = [
         say("account {account}", "{account} 号账户", **row)
-        + f"   {show_line(product['name'])}   {money(row['balance'])}",
+        + f"   {format_line(product['name'])}   {money(row['balance'])}",
         say("  earned   {sum}, not credited yet", "  利息     {sum}，还没有入账", sum=money(row["interest"])),
     ]
     if product["kind"] == ProductKind.REGULAR:
         sums = {"put": money(row["putIn"]), "due": money(product["monthly"])}
         lines.append(say("  month    {put} of {due} deposited", "  本月     已存 {put}，应存 {due}", **sums))
     if row["matures"]:
-        lines.append(say("  matures  ", "  到期     ") + show_day(row["matures"]))
+        lines.append(say("  matures  ", "  到期     ") + format_day(row["matures"]))
     for field, said in MARKS.items():
         if int(row[field]):
             since = (
-                say(" from {day}", "，{day}起可取", day=show_day(row["noticeDay"]))
+                say(" from {day}", "，{day}起可取", day=format_day(row["noticeDay"]))
                 if field == "notice"
                 else ""
             )

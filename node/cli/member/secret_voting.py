@@ -11,14 +11,14 @@ import msgspec
 from node.cli.member.actions import act, show_receipt
 from node.cli.member.member_session import say, session
 from node.cli.member.rankings import read_ranking
-from node.cli.member.sealed import read_choice
+from node.cli.member.sealed_ballots import parse_choice
 from node.cli.member.vote_output import CHOICES
 from node.client.describe.values import name_of
 from node.client.json_values import to_hex
 from node.client.profile import Connection
 from node.client.rows import decode_row
 from node.client.rpc import RpcClient
-from node.client.submit import Actor, open_actor
+from node.client.submit import Account, open_actor
 from node.client.verify.statements import check_record_proof
 from node.common.failure import Exit, Failure, failure_of_entry, failure_of_rejection
 from node.common.files import wipe, write_new
@@ -50,20 +50,20 @@ def vote_secretly(proposal: int, /, *choice: str, dry_run: bool = False) -> None
         dry_run: Show what would happen, without signing or sending anything.
     """
     actor = open_actor()
-    moduli = [int(clerk["modulus"], 16) for clerk in _ask_poll(actor.client, proposal)["clerks"]]
+    moduli = [int(clerk["modulus"], 16) for clerk in _fetch_poll(actor.client, proposal)["clerks"]]
     if not moduli:
         raise _refuse(SecretError.CLERK, "voting.clerks")
     if choice:
-        _ask_token(actor, proposal, choice, moduli, dry_run=dry_run)
+        _request_token(actor, proposal, choice, moduli, dry_run=dry_run)
     else:
         _hand_in(actor, proposal, moduli, dry_run=dry_run)
 
 
-def _ask_token(
-    actor: Actor, proposal: int, choice: tuple[str, ...], moduli: list[int], *, dry_run: bool
+def _request_token(
+    actor: Account, proposal: int, choice: tuple[str, ...], moduli: list[int], *, dry_run: bool
 ) -> None:
     if actor.client.call("voting_election", proposal=proposal)["value"] is None:
-        marks: tuple[int, ...] = (_VOTES[read_choice(" ".join(choice))],)
+        marks: tuple[int, ...] = (_VOTES[parse_choice(" ".join(choice))],)
     else:
         marks = tuple(read_ranking(actor, proposal, choice))
     if len(set(marks)) != len(marks) or len(marks) > MARKS_MAX:  # The chain sees them when it is too late.
@@ -97,7 +97,7 @@ def _ask_token(
     )
 
 
-def _hand_in(actor: Actor, proposal: int, moduli: list[int], *, dry_run: bool) -> None:
+def _hand_in(actor: Account, proposal: int, moduli: list[int], *, dry_run: bool) -> None:
     kept = list(_load_tokens(actor.account, proposal))
     signed = (
         actor.client.call("voting_token", proposal=proposal, member=kept[0].member)["value"] if kept else None
@@ -140,7 +140,7 @@ def _hand_in(actor: Actor, proposal: int, moduli: list[int], *, dry_run: bool) -
 
 def _list_awaited(client: RpcClient, proposal: int) -> Iterator[str]:
     """Name the clerks for whom tokens wait: one who stays silent stops the vote, but not unseen."""
-    for place, clerk in enumerate(_ask_poll(client, proposal)["clerks"]):
+    for place, clerk in enumerate(_fetch_poll(client, proposal)["clerks"]):
         if client.call("voting_unsigned", proposal=proposal, clerk=place)["value"]:
             yield name_of(parse_address(clerk["account"])[1])
 
@@ -174,7 +174,7 @@ def serve_as_clerk(proposal: int, /, *, dry_run: bool = False) -> None:
         dry_run: Show what would happen, without signing or sending anything.
     """
     actor = open_actor()
-    clerks = _ask_poll(actor.client, proposal)["clerks"]
+    clerks = _fetch_poll(actor.client, proposal)["clerks"]
     file = session.home.path / f"clerk-{actor.account}-{proposal}.json"
     place = next((place for place, one in enumerate(clerks) if one["account"] == actor.account), None)
     if actor.client.call("gov_get", proposal=proposal)["state"] not in ("draft", "open"):
@@ -210,7 +210,7 @@ def _write_modulus(key: ClerkKey, file: Path) -> bytes:
     return key.modulus.to_bytes(KEY_BYTES)
 
 
-def _sign_tokens(actor: Actor, proposal: int, place: int, key: ClerkKey, *, dry_run: bool) -> None:
+def _sign_tokens(actor: Account, proposal: int, place: int, key: ClerkKey, *, dry_run: bool) -> None:
     """Sign all that waits. A signature leaves this machine with its trial, so a request is proven first."""
     count = 0
     while waiting := actor.client.call("voting_unsigned", proposal=proposal, clerk=place)["value"]:
@@ -231,7 +231,7 @@ def _sign_tokens(actor: Actor, proposal: int, place: int, key: ClerkKey, *, dry_
     session.terminal.show({"signed": 0 if dry_run else count}, say(*texts, n=count))
 
 
-def _prove_request(actor: Actor, proposal: int, place: int, waiting: dict[str, Any]) -> bytes:
+def _prove_request(actor: Account, proposal: int, place: int, waiting: dict[str, Any]) -> bytes:
     """Return a blinded token as the chain proves it: a node that made one up would get a ballot for it."""
     key = UNSIGNED.key(proposal, place, waiting["member"])
     proof = actor.client.call("gov_proveToken", proposal=proposal, clerk=place, member=waiting["member"])
@@ -252,7 +252,7 @@ def count_secret(proposal: int, /) -> None:
     """
     actor = open_actor()
     client, at = actor.client, actor.client.call("voting_poll", proposal=proposal)["height"]
-    poll = _ask_poll(client, proposal, at=at)
+    poll = _fetch_poll(client, proposal, at=at)
     ballots = dict(_list_ballots(client, proposal, at, poll["ballots"]))
     tally = client.call("voting_tally", proposal=proposal, at=at)["value"]
     election = client.call("voting_election", proposal=proposal, at=at)["value"]
@@ -333,7 +333,7 @@ def _elect(
     return elected
 
 
-def _ask_poll(client: RpcClient, proposal: int, **at: int) -> dict[str, Any]:
+def _fetch_poll(client: RpcClient, proposal: int, **at: int) -> dict[str, Any]:
     poll: dict[str, Any] | None = client.call("voting_poll", proposal=proposal, **at)["value"]
     if poll is None:
         raise _refuse(SecretError.NOT_SECRET, "voting.secret")

@@ -7,7 +7,7 @@ from cyclopts import App
 from node.cli.member.actions import act, show_receipt
 from node.cli.member.member_session import say, session
 from node.client.describe.values import name_of
-from node.client.submit import ask, ask_all, open_actor
+from node.client.submit import open_actor, query_all, run_query
 from node.common.parsing import read_number
 from protocol.addresses import parse_address
 from protocol.contracts import grants
@@ -65,10 +65,10 @@ def list_sponsored() -> None:
     actor = open_actor()
     me = actor.account
     numbers = [
-        *ask_all(actor.client, "grants_byGrantor", address=me),
-        *ask_all(actor.client, "grants_byGrantee", address=me),
+        *query_all(actor.client, "grants_byGrantor", address=me),
+        *query_all(actor.client, "grants_byGrantee", address=me),
     ]
-    rows = [ask(actor.client, "grants_grant", grant=number) for number in dict.fromkeys(numbers)]
+    rows = [run_query(actor.client, "grants_grant", grant=number) for number in dict.fromkeys(numbers)]
     rows = [row for row in rows if int(row["gas"])]
     lines = [
         say(
@@ -81,7 +81,7 @@ def list_sponsored() -> None:
             gas=int(row["gas"]),
         )
         + (
-            say(", until {end}", "，{end} 截止", end=actor.words.show_time(row["expires"]))
+            say(", until {end}", "，{end} 截止", end=actor.words.format_time(row["expires"]))
             if row["expires"]
             else ""
         )
@@ -94,7 +94,7 @@ def list_sponsored() -> None:
 def end(grant: int, /, *, dry_run: bool = False) -> None:
     """End a gas grant, as its grantor or its grantee."""
     actor = open_actor()
-    call = actor.words.read_call("grants.revoke", [str(grant)], actor.address)
+    call = actor.words.parse_call("grants.revoke", [str(grant)], actor.address)
     show_receipt(act(actor, (call,), dry_run=dry_run), actor.words)
 
 

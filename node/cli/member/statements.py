@@ -9,13 +9,13 @@ from functools import cache
 from pathlib import Path
 from typing import Any
 
-from node.cli.exporting import read_days, read_form, save_export
+from node.cli.export_options import parse_days, parse_format, save_export
 from node.cli.member.member_session import say, session
 from node.client.describe.values import name_of
-from node.client.exports.descriptions import describe, is_personal, name_party, tell_memo
+from node.client.exports.descriptions import describe, describe_memo, is_personal, name_party
 from node.client.submit import open_words
 from node.client.transactions import find_asset
-from node.client.verify.epochs import read_hex
+from node.client.verify.epochs import parse_hex
 from node.client.verify.statements import (
     PAGE_ROWS,
     ProvenStatement,
@@ -30,9 +30,9 @@ from node.common.i18n.message import Bilingual
 from node.common.i18n.shared_messages import SENTENCE
 from node.common.i18n.translation import as_message
 from node.common.journal.memo_text import SEALED_PREFIX
-from node.common.journal.model import AccountExport, Asset, Days, Place
+from node.common.journal.model import AccountExport, Asset, Days, ExportContext
 from node.common.journal.postings import Posting, asset_of, decode_posting, format_day, owner_of
-from node.common.parsing import read_number, straighten
+from node.common.parsing import normalise, read_number
 from protocol.addresses import format_address, format_tx_id
 from protocol.contracts.ledger.accounts import AccountName, Side, account_key
 from protocol.contracts.ledger.chart import Chart, PostingCode
@@ -72,7 +72,7 @@ def show_statement(
     postings, older = _fetch_newest(account, place, days, limit)
     session.terminal.show(
         [_row_json(posting, place) for posting in postings],
-        lambda: _show_rows(postings, place) or say("nothing yet", "暂无记录"),
+        lambda: _format_rows(postings, place) or say("nothing yet", "暂无记录"),
     )
     if older and (from_day or limit == PAGE_ROWS):
         session.terminal.note(
@@ -106,8 +106,8 @@ def export_statement(
     """
     from node.client.exports.formats import FORMS
 
-    form = read_form(form, [*FORMS, "xlsx"])
-    write: Callable[[AccountExport, Place], str | bytes]
+    form = parse_format(form, [*FORMS, "xlsx"])
+    write: Callable[[AccountExport, ExportContext], str | bytes]
     if form in FORMS:
         write = FORMS[form]
     elif out is None:
@@ -146,11 +146,11 @@ def export_statement(
 
 def _open_account(
     currency: str, savings: int | None, from_day: str, to_day: str, of: str = ""
-) -> tuple[bytes, Place, Days]:
+) -> tuple[bytes, ExportContext, Days]:
     """Return the account and the days that were asked for, with asset and time as the node tells them."""
     client, chain = session.client(), session.home.chain()
     genesis, now = chain.genesis, open_words(client, chain.genesis).now
-    place = Place(
+    place = ExportContext(
         genesis.name,
         chain.hrp,
         genesis.utc_offset_seconds,
@@ -161,9 +161,9 @@ def _open_account(
         say,
         cache(name_of),
     )
-    days = read_days(from_day, to_day, place.day(now))
+    days = parse_days(from_day, to_day, place.day(now))
     if savings is None:
-        asset = find_asset(client, straighten(currency) or None)
+        asset = find_asset(client, normalise(currency) or None)
         owner = session.home.find_address(of) if of else session.me().address
         account = account_key(owner, Chart.FREE_BALANCE, asset.number)
     else:
@@ -182,7 +182,7 @@ def _name_ends(days: Days) -> dict[str, str]:
     return {end: format_day(day) for end, day in ends.items() if day is not None}
 
 
-def _fetch_newest(account: bytes, place: Place, days: Days, limit: int) -> tuple[list[Posting], int]:
+def _fetch_newest(account: bytes, place: ExportContext, days: Days, limit: int) -> tuple[list[Posting], int]:
     """Return the newest postings of some days on the node's word, and how many it has before them."""
     ask_page = open_pages(session.client(), account, place.hrp)
     stretch = ask_page(first=_BEHIND_ALL_ROWS, **_name_ends(days))
@@ -191,17 +191,19 @@ def _fetch_newest(account: bytes, place: Place, days: Days, limit: int) -> tuple
     rows = ask_page(first=first, limit=last - first + 1, **_name_ends(days))["rows"] if first <= last else []
     postings = [
         replace(
-            decode_posting(account, row["sequence"], read_hex(row["raw"], JOURNAL_ROW_BYTES_MAX)),
-            memo=read_hex(row["memoRaw"], MEMO_BYTES_MAX),
+            decode_posting(account, row["sequence"], parse_hex(row["raw"], JOURNAL_ROW_BYTES_MAX)),
+            memo=parse_hex(row["memoRaw"], MEMO_BYTES_MAX),
             is_reversal=row["isReversal"],
-            receipt_id=read_hex(row["receipt"] or "0x", 32),
+            receipt_id=parse_hex(row["receipt"] or "0x", 32),
         )
         for row in reversed(rows)
     ]
     return postings, first - oldest
 
 
-def _prove(account: bytes, claimed: Place, days: Days) -> tuple[ProvenStatement, AccountExport, Place]:
+def _prove(
+    account: bytes, claimed: ExportContext, days: Days
+) -> tuple[ProvenStatement, AccountExport, ExportContext]:
     """Fetch and check a statement; returns it, its part in some days, and the place that is proven."""
     client, epochs = session.client(), session.home.epochs()
     statement = fetch_statement(client, account, claimed.hrp, epochs)
@@ -220,7 +222,7 @@ def _prove(account: bytes, claimed: Place, days: Days) -> tuple[ProvenStatement,
     return statement, AccountExport(account, before[-1].balance if before else 0, inside, days), place
 
 
-def _show_proven(statement: ProvenStatement, export: AccountExport, place: Place) -> None:
+def _show_proven(statement: ProvenStatement, export: AccountExport, place: ExportContext) -> None:
     asset = statement.asset
     first, last = map(place.day, place.find_period(export.days, export.postings))
     opening, closing = [
@@ -228,7 +230,7 @@ def _show_proven(statement: ProvenStatement, export: AccountExport, place: Place
     ]
     lines = [
         say("opening balance {amount} on {day}", "{day} 期初余额 {amount}", amount=opening, day=first),
-        _show_rows(list(export.postings), place),
+        _format_rows(list(export.postings), place),
         say("closing balance {amount} on {day}", "{day} 期末余额 {amount}", amount=closing, day=last),
         say(
             "All {rows:,} entries of the account are verified against its record at height {height:,} on "
@@ -259,20 +261,22 @@ def _show_proven(statement: ProvenStatement, export: AccountExport, place: Place
     )
 
 
-def _show_rows(postings: list[Posting], place: Place) -> str:
+def _format_rows(postings: list[Posting], place: ExportContext) -> str:
     """Write postings as a table; the memo stands last, so that it moves no figure."""
     rows = []
     for posting in postings:
-        decimals, memo = place.asset(asset_of(posting.account)).decimals, tell_memo(posting, place)
+        decimals, memo = place.asset(asset_of(posting.account)).decimals, describe_memo(posting, place)
         if posting.memo.startswith(SEALED_PREFIX):
             memo += f" coop memo read {format_tx_id(TxId(posting.receipt_id))}"
         when = f"{place.day(posting.time)} {place.clock(posting.time)[:5]}"
         amount = ("+" if posting.signed >= 0 else "") + format_amount(posting.signed, decimals)
-        rows.append((when, amount, _say_what(posting, place), format_amount(posting.balance, decimals), memo))
+        rows.append(
+            (when, amount, _describe_what(posting, place), format_amount(posting.balance, decimals), memo)
+        )
     return line_up(rows, right=(1, 3))
 
 
-def _say_what(posting: Posting, place: Place) -> str:
+def _describe_what(posting: Posting, place: ExportContext) -> str:
     what = describe(posting, place)
     if not is_personal(posting.contra) or not posting.height:
         return what
@@ -293,7 +297,7 @@ def _is_own(account: bytes) -> bool:
         return False
 
 
-def _row_json(posting: Posting, place: Place) -> dict[str, Any]:
+def _row_json(posting: Posting, place: ExportContext) -> dict[str, Any]:
     """Return a row as the query `ledger.statement` has it, with its words."""
     contra = AccountName.from_key(posting.contra)
     return {
@@ -311,5 +315,5 @@ def _row_json(posting: Posting, place: Place) -> dict[str, Any]:
         "balance": str(posting.balance),
         "party": name_party(posting.contra, place),
         "description": describe(posting, place),
-        "memo": tell_memo(posting, place),
+        "memo": describe_memo(posting, place),
     }

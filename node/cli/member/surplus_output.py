@@ -3,23 +3,23 @@
 from functools import partial
 from typing import Any
 
-from node.backoffice.surplus.describe import Money, tell_row, tell_steps
+from node.backoffice.surplus.describe import Money, describe_steps, format_row
 from node.backoffice.surplus.verify import Checked
 from node.cli.member.member_session import say, session
-from node.client.describe.calls import say_code
+from node.client.describe.calls import describe_code
 from node.client.json_values import kind_value
-from node.client.submit import Actor
+from node.client.submit import Account
 from node.common.amounts import format_amount
 from node.common.i18n.columns import line_up
 from node.common.i18n.message import join_messages
-from node.common.journal.memo_text import show_line
+from node.common.journal.memo_text import format_line
 from node.common.journal.postings import format_day
 from protocol.contracts.surplus.allocation import compute_amount
 from protocol.contracts.surplus.records import Plan, PlanState, Row, Steps, Where
 from protocol.vm.records import from_value, replace, shape_of
 
 
-def describe_part(actor: Actor, part: dict[str, Any], checked: Checked) -> str:
+def describe_part(actor: Account, part: dict[str, Any], checked: Checked) -> str:
     """Return all lines of `coop year`."""
     plan, sums, asset = checked.plan, checked.summary.sums, actor.words.asset(checked.plan.terms.asset)
     money, lines = partial(format_amount, decimals=asset.decimals), plan.terms.lines
@@ -27,17 +27,19 @@ def describe_part(actor: Actor, part: dict[str, Any], checked: Checked) -> str:
     rows = [
         replace(row, kept=0, paid=row.paid + row.kept) if part["keptAsMoney"] else row for row in checked.rows
     ]
-    cells = [tell_row(lines[row.line - 1], row, sums[row.line - 1].points, days, money, say) for row in rows]
+    cells = [
+        format_row(lines[row.line - 1], row, sums[row.line - 1].points, days, money, say) for row in rows
+    ]
     steps = from_value(
         Steps, kind_value(shape_of(Steps).kind, part["steps"], session.home.chain().hrp, "steps")
     )
     amounts = [(line.name, compute_amount(line, of_line)) for line, of_line in zip(lines, sums, strict=True)]
     told = (
-        _say_state(actor, part, checked),
-        not part["refusal"] and _say_outcome(part, plan, rows, partial(money, currency=asset.symbol)),
+        _describe_state(actor, part, checked),
+        not part["refusal"] and _describe_outcome(part, plan, rows, partial(money, currency=asset.symbol)),
         *[f"  {line}" for line in line_up(cells, right=(2, 4)).splitlines()],
-        session.terminal.translate(tell_steps(steps, amounts, money)),
-        *_say_checks(part, checked),
+        session.terminal.translate(describe_steps(steps, amounts, money)),
+        *_describe_checks(part, checked),
         int(part["waits"])
         and say(
             "{amount} is waiting for you to collect: coop year claim",
@@ -48,7 +50,7 @@ def describe_part(actor: Actor, part: dict[str, Any], checked: Checked) -> str:
     return "\n".join(line for line in told if line)
 
 
-def _say_state(actor: Actor, part: dict[str, Any], checked: Checked) -> str:
+def _describe_state(actor: Account, part: dict[str, Any], checked: Checked) -> str:
     plan, proposal = checked.plan, part["proposal"]
     if plan.state >= PlanState.DECLARED:
         return say(
@@ -69,7 +71,7 @@ def _say_state(actor: Actor, part: dict[str, Any], checked: Checked) -> str:
         return heading + say(
             "as the books stand, it cannot be paid. {why}",
             "按现在的账目无法发放。{why}",
-            why=say_code(part["refusal"]),
+            why=describe_code(part["refusal"]),
         )
     if proposal is None:
         return heading + say("no vote on it is under way.", "目前没有在表决。")
@@ -78,17 +80,17 @@ def _say_state(actor: Actor, part: dict[str, Any], checked: Checked) -> str:
         return heading + say(
             "passed; it will be paid from {time}.",
             "已通过，{time} 起发放。",
-            time=actor.words.show_time(vote["ready"]),
+            time=actor.words.format_time(vote["ready"]),
         )
     return heading + say(
         "vote until {time}: coop vote {n} yes|no",
         "{time} 截止表决：coop vote {n} yes|no",
-        time=actor.words.show_time(vote["ends"]),
+        time=actor.words.format_time(vote["ends"]),
         n=proposal,
     )
 
 
-def _say_outcome(part: dict[str, Any], plan: Plan, rows: list[Row], money: Money) -> str:
+def _describe_outcome(part: dict[str, Any], plan: Plan, rows: list[Row], money: Money) -> str:
     days = [row["paidDay"] for row in part["rows"]]
     if not rows:
         return say("Nothing is allocated to you.", "这个方案中没有您的份额。")
@@ -133,9 +135,9 @@ def _say_outcome(part: dict[str, Any], plan: Plan, rows: list[Row], money: Money
     )
 
 
-def _say_checks(part: dict[str, Any], checked: Checked) -> list[str]:
+def _describe_checks(part: dict[str, Any], checked: Checked) -> list[str]:
     def join(names: list[str]) -> str:
-        return session.terminal.translate(join_messages(map(show_line, names)))
+        return session.terminal.translate(join_messages(map(format_line, names)))
 
     unchecked = [checked.plan.terms.lines[number - 1].name for number in checked.unchecked]
     but = say(" except for: {names}", "（{names} 除外）", names=join(unchecked)) if unchecked else ""

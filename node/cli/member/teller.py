@@ -8,27 +8,27 @@ from typing import Any, Final
 from cyclopts import App
 
 from node.cli.member.actions import act, act_and_show, describe_calls, describe_receipt, show_receipt
-from node.cli.member.activate import Letter, offer_file, open_letter
+from node.cli.member.activate import ActivationLetter, offer_file, open_letter
 from node.cli.member.devices import find_page
 from node.cli.member.kyc import find_entries, open_vault
 from node.cli.member.member_session import is_chinese, say, session
 from node.client.arguments import NOTHING, split_call
 from node.client.instructions import list_calls
 from node.client.json_values import from_hex, to_hex
-from node.client.submit import Actor, deliver, open_actor, warn_of_equal
-from node.client.transactions import read_clock, read_typed_amount
+from node.client.submit import Account, deliver, open_actor, warn_of_equal
+from node.client.transactions import parse_typed_amount, read_clock
 from node.common.amounts import format_amount
 from node.common.failure import Exit, Failure
 from node.common.files import write_whole
 from node.common.i18n.message import Bilingual
 from node.common.i18n.shared_messages import NAME_A_NEW_FILE, NOTHING_SIGNED, SENTENCE_ABOUT
 from node.common.i18n.translation import as_message
-from node.common.parsing import straighten
+from node.common.parsing import normalise
 from node.wallet.activation import (
     compute_check_number,
     derive_letter_key,
-    draw_code,
     format_code,
+    generate_code,
     letter_policy,
     read_claim,
 )
@@ -184,7 +184,7 @@ def claim(
             "\n".join(map(_describe, items))
             or terminal.translate(Bilingual("No activation requests are pending.", "没有待开通的账户。")),
         )
-    check = straighten(check).replace(" ", "")
+    check = normalise(check).replace(" ", "")
     matching = [one for one in items if one["check"] == check]
     if len(matching) != 1:
         raise _other_device(check)
@@ -236,7 +236,7 @@ def pay(
         member: Member number, if the activation letter replaces a lost one.
         dry_run: Show what would happen, without signing or sending anything.
     """
-    minor, asset = read_typed_amount(session.client(), amount, currency or None)
+    minor, asset = parse_typed_amount(session.client(), amount, currency or None)
     _note(
         Bilingual(
             "The member pays {minor} to {who}.",
@@ -265,7 +265,7 @@ def cash(
     card = _open_card(actor, member)
 
     def make_calls(own: int) -> tuple[Value, ...]:
-        asking = actor.words.read_call(
+        asking = actor.words.parse_call(
             "assets.cash_out", [actor.account, currency, amount, ref], card.account, own
         )
         return asking, (confirm_cash.contract, confirm_cash.id, 1 - own, ((TAG_RESULT, 0),))
@@ -346,7 +346,7 @@ def audit() -> None:
     )
 
 
-def _open_card(actor: Actor, member: int | None) -> Letter:
+def _open_card(actor: Account, member: int | None) -> ActivationLetter:
     """Take the code that a member types, and show the officer whose it is."""
     card = open_letter("", member)
     if actor.address not in card.officers:
@@ -378,13 +378,13 @@ def _serve(calls: list[list[str]], member: int | None, dry_run: bool) -> None:
     card = _open_card(actor, member)
 
     def make_calls(own: int) -> tuple[Value, ...]:
-        return tuple([actor.words.read_call(name, texts, card.account, own) for name, *texts in calls])
+        return tuple([actor.words.parse_call(name, texts, card.account, own) for name, *texts in calls])
 
     _act_for(actor, card, make_calls, dry_run)
 
 
 def _act_for(
-    actor: Actor, card: Letter, make_calls: Callable[[int], tuple[Value, ...]], dry_run: bool
+    actor: Account, card: ActivationLetter, make_calls: Callable[[int], tuple[Value, ...]], dry_run: bool
 ) -> None:
     """Sign with letter and office, and print the slip."""
     tx = card.build(actor.address, make_calls, COUNTER_GAS, read_clock(actor.client, actor.genesis))
@@ -399,7 +399,7 @@ def _act_for(
             "{coop}: counter slip, {time}\nMember {member} ({account}), served by {officer}",
             "{coop} 柜台单据，{time}\n{member} 号社员（{account}），经办人 {officer}",
             coop=coop,
-            time=actor.words.show_time(actor.words.now),
+            time=actor.words.format_time(actor.words.now),
             member=card.member or "-",
             account=_name(card.account),
             officer=actor.name,
@@ -415,7 +415,7 @@ def _act_for(
     session.terminal.show(receipt | {"slip": slip}, "\n".join(slip))
 
 
-def _show_untried(actor: Actor, tx: Transaction) -> None:
+def _show_untried(actor: Account, tx: Transaction) -> None:
     calls = describe_calls(tx, actor.words)
     end = say(
         "Nothing was signed. No dry run was made either: an officer cannot read the member's balances.",
@@ -424,7 +424,7 @@ def _show_untried(actor: Actor, tx: Transaction) -> None:
     session.terminal.show({"calls": calls, "proven": False}, "\n".join([*calls, end]))
 
 
-def _countersign(actor: Actor, half: SignedTransaction) -> dict[str, Any]:
+def _countersign(actor: Account, half: SignedTransaction) -> dict[str, Any]:
     warn_of_equal(actor, half.tx.actors, list_calls(half.tx.program))
     session.terminal.confirm(Bilingual("Sign and send?", "确认无误并签名吗？"))
     secret = session.load_key(actor.name)
@@ -432,7 +432,7 @@ def _countersign(actor: Actor, half: SignedTransaction) -> dict[str, Any]:
     return deliver(actor, assemble(half.tx, actor.genesis.compute_hash(), signatures, half.reveals))
 
 
-def _draw(actor: Actor, name: str, file: Path, page: str) -> tuple[PrintedLetter, PublicKey]:
+def _draw(actor: Account, name: str, file: Path, page: str) -> tuple[PrintedLetter, PublicKey]:
     """Draw a code, unless who draws it could also use it and the co-op has somebody else for the desk."""
     if file.exists() or not file.parent.is_dir():
         raise _not_written(
@@ -442,7 +442,7 @@ def _draw(actor: Actor, name: str, file: Path, page: str) -> tuple[PrintedLetter
                 file=file,
             )
         )
-    chain, code = actor.genesis.name, draw_code()
+    chain, code = actor.genesis.name, generate_code()
     key = derive_letter_key(chain, code).public_key
     officers = actor.client.call("claim_prepare", key=to_hex(key))["officers"]
     if _name(actor.address) in officers and len(officers) > 1:
@@ -488,7 +488,7 @@ def _hand_out(file: Path, printed: PrintedLetter, account: Address) -> None:
 
 
 def _apply(
-    actor: Actor,
+    actor: Account,
     kind: int,
     account: Address,
     entry: Entry,
@@ -510,7 +510,7 @@ def _apply(
     return receipt
 
 
-def _list_claims(actor: Actor) -> list[dict[str, Any]]:
+def _list_claims(actor: Account) -> list[dict[str, Any]]:
     """List the claims that wait, with name and papers where the register on this machine has them."""
     items = actor.client.call("claim_list", officer=_name(actor.address))["items"]
     commitments = [from_hex(item["kycCommit"] or "0x") for item in items]
@@ -520,7 +520,7 @@ def _list_claims(actor: Actor) -> list[dict[str, Any]]:
     ]
 
 
-def _read_holders(actor: Actor, holders: tuple[str, ...], needed: int) -> tuple[list[Address], Value]:
+def _read_holders(actor: Account, holders: tuple[str, ...], needed: int) -> tuple[list[Address], Value]:
     """Return the accounts of a group's key holders, and the policy by which so many of them sign."""
     accounts = [_find_holder(actor, holder) for holder in holders]
     if not 2 <= needed <= len(set(accounts)) == len(accounts):
@@ -545,7 +545,7 @@ def _read_holders(actor: Actor, holders: tuple[str, ...], needed: int) -> tuple[
     return accounts, policy
 
 
-def _find_holder(actor: Actor, holder: str) -> Address:
+def _find_holder(actor: Account, holder: str) -> Address:
     from node.backoffice.founding.cards import read_card
     from node.common.toml_file import read_toml_file
 
@@ -554,7 +554,7 @@ def _find_holder(actor: Actor, holder: str) -> Address:
     return address_of_key(read_card(read_toml_file(Path(holder))).key)
 
 
-def _find_account(actor: Actor, member: int) -> Address:
+def _find_account(actor: Account, member: int) -> Address:
     found = actor.client.call("desk_findMember", officer=_name(actor.address), member=member)
     return session.home.find_address(found["address"])
 
@@ -599,7 +599,7 @@ def _describe_entry(name: str, papers: str) -> str:
 
 
 def _name(address: Address) -> str:
-    return session.home.write_address(address)
+    return session.home.format_address(address)
 
 
 def _contact(address: str) -> str:

@@ -9,9 +9,9 @@ from cyclopts import App
 
 from node.cli.member.actions import describe_calls
 from node.cli.member.member_session import say, session
-from node.client.arguments import Words
+from node.client.arguments import CallParser
 from node.client.json_values import from_hex
-from node.client.outbox import FOLDER, Outbox, Standing, Unanswered
+from node.client.outbox import FOLDER, Outbox, TxStatus, Unanswered
 from node.client.rpc import RpcClient
 from node.client.signers import label_of_refusal
 from node.client.submit import leave_open, open_words, settle
@@ -20,7 +20,7 @@ from node.client.verify.receipts import load_bundle
 from node.common.failure import Exit, Failure
 from node.common.i18n.message import Bilingual
 from node.common.i18n.shared_messages import NOTHING_SENT
-from node.common.parsing import straighten
+from node.common.parsing import normalise
 from protocol.addresses import format_tx_id, parse_tx_id
 from protocol.chain.transaction import SignedTransaction, decode_signed
 from protocol.types import Address, TxId
@@ -35,7 +35,7 @@ _STATUS = {"pending": "等待入账", "committed": "已入账", "failed": "没�
 @tx_app.command(name="show")
 def tx_show(tx_id: str, /) -> None:
     """Show the status of a transaction."""
-    _show_state(session.client().call("tx_get", id=straighten(tx_id).lower()))
+    _show_state(session.client().call("tx_get", id=normalise(tx_id).lower()))
 
 
 @tx_app.command(name="wait")
@@ -47,7 +47,7 @@ def tx_wait(tx_id: str, /, *, seconds: int = 20) -> None:
         seconds: Number of seconds to wait, up to 30.
     """
     wait_ms = 1_000 * min(30, max(1, seconds))
-    state = session.client().call("tx_get", id=straighten(tx_id).lower(), waitMs=wait_ms)
+    state = session.client().call("tx_get", id=normalise(tx_id).lower(), waitMs=wait_ms)
     _show_state(state)
     if state["status"] == "pending":
         raise SystemExit(Exit.UNKNOWN)
@@ -76,7 +76,7 @@ def tx_resend(receipt: str = "", /) -> None:
     Args:
         receipt: Transaction ID or saved receipt. Default: the latest transaction with no result.
     """
-    tx_id, account = _read_id(receipt), None if receipt else _named_account()
+    tx_id, account = _parse_id(receipt), None if receipt else _named_account()
     waiting = [one for one in _load_unanswered(account) if not receipt or one.signed.id == tx_id]
     if waiting:
         signed, found = waiting[0].signed, _resend(waiting[0])
@@ -108,12 +108,12 @@ def _resend(one: Unanswered) -> dict[str, Any]:
         words = _open_words()
         again = say("No result so far: {ref}", "这笔业务此前没有结果：{ref}", ref=one.ref)
         session.terminal.note(f"{again}\n{_describe(one.signed, words)}")
-        standing = one.ask_standing(words.client)
-        if standing is not Standing.EXPIRED:
-            receipt = (send if standing is Standing.OPEN else _fetch_receipt)(words.client, one.signed)
+        standing = one.fetch_status(words.client)
+        if standing is not TxStatus.EXPIRED:
+            receipt = (send if standing is TxStatus.OPEN else _fetch_receipt)(words.client, one.signed)
     except Failure as failure:
         raise leave_open(failure, one) from None  # A refusal of this copy says nothing of the first.
-    if standing is Standing.EXPIRED:
+    if standing is TxStatus.EXPIRED:
         Outbox(session.home).remove(one.signed.id)
         raise Failure(
             Bilingual(
@@ -167,18 +167,18 @@ def _load_answered(named: Path | str, account: Address | None) -> SignedTransact
     )
 
 
-def _read_id(text: str) -> TxId | None:
-    plain = straighten(text).lower()
+def _parse_id(text: str) -> TxId | None:
+    plain = normalise(text).lower()
     if re.fullmatch(r"(0x)?[0-9a-f]{64}", plain):
         return TxId(bytes.fromhex(plain[-64:]))
     return parse_tx_id(plain) if re.fullmatch(r"tx1[0-9a-z]{20,}", plain) else None
 
 
-def _open_words() -> Words:
+def _open_words() -> CallParser:
     return open_words(session.client(), session.home.chain().genesis)
 
 
-def _describe(signed: SignedTransaction, words: Words) -> str:
+def _describe(signed: SignedTransaction, words: CallParser) -> str:
     return "\n".join(f"  {line}" for line in describe_calls(signed.tx, words))
 
 
@@ -196,7 +196,7 @@ def _show_state(state: dict[str, Any]) -> None:
         return f"{line}\n{_describe(decode_signed(raw, genesis_hash), _open_words())}"
 
     session.terminal.show(state, text)
-    if state["status"] in (Standing.COMMITTED, Standing.FAILED):
+    if state["status"] in (TxStatus.COMMITTED, TxStatus.FAILED):
         for one in _load_unanswered(None):
             if one.signed.id == from_hex(state["id"]):
                 Outbox(session.home).mark_told(one)

@@ -99,7 +99,7 @@ def verify_receipt(receipt: str = "", /, *, accept_raft: bool = False) -> None:
     home, epochs = session.home, session.home.epochs()
     path = Path(receipt) if receipt else home.newest_receipt()
     if not path.is_file() and receipt.startswith(("tx1", "0x")):
-        path = home.receipt_file(_read_id(receipt))
+        path = home.receipt_file(_parse_id(receipt))
     if path.is_file():
         proven = verify(load_bundle(path), epochs, accept_raft=accept_raft)
     elif receipt.startswith(("tx1", "0x")):
@@ -109,7 +109,7 @@ def verify_receipt(receipt: str = "", /, *, accept_raft: bool = False) -> None:
             return _verify_own_legs(client, state, epochs)
         raw = "" if state["transaction"] is None else state["transaction"]["raw"]
         _fetch_epochs(client, epochs)
-        proven, path = prove(client, _read_id(receipt), raw, epochs, accept_raft=accept_raft)
+        proven, path = prove(client, _parse_id(receipt), raw, epochs, accept_raft=accept_raft)
     else:
         raise Failure(
             Bilingual("There is no such receipt.", "没有这份回执。"),
@@ -180,9 +180,9 @@ def explain(proven: Proven) -> Iterator[str]:
     if receipt.is_ok:
         yield say("result       applied", "结果      已入账")
     else:
-        from node.client.describe.calls import say_code  # It loads all contracts.
+        from node.client.describe.calls import describe_code  # It loads all contracts.
 
-        yield say("result       failed: ", "结果      没有办成：") + say_code(receipt.code)
+        yield say("result       failed: ", "结果      没有办成：") + describe_code(receipt.code)
 
 
 @verify_app.command(name="accuse")
@@ -266,7 +266,7 @@ def _verify_own_legs(client: RpcClient, state: dict[str, Any], epochs: EpochChai
     )
 
 
-def _read_id(text: str) -> TxId:
+def _parse_id(text: str) -> TxId:
     if text.startswith("tx1"):
         return parse_tx_id(text)
     try:

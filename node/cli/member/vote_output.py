@@ -8,10 +8,10 @@ from collections.abc import Iterator
 from typing import Any, Final
 
 from node.cli.member.member_session import say
-from node.client.arguments import Words
-from node.client.describe.calls import say_code
+from node.client.arguments import CallParser
+from node.client.describe.calls import describe_code
 from node.client.json_values import from_hex
-from node.common.journal.memo_text import show_line
+from node.common.journal.memo_text import format_line
 
 STATES: Final = {
     "draft": ("draft", "征集联名中"),
@@ -48,14 +48,14 @@ def compute_closing(proposal: dict[str, Any]) -> int:
     return int(proposal["ends"] + proposal["policy"]["quiet"])
 
 
-def describe_proposal(proposal: dict[str, Any], words: Words) -> list[str]:
+def describe_proposal(proposal: dict[str, Any], words: CallParser) -> list[str]:
     """Say what a proposal would do, how it stands, and what it still takes."""
     head = say(
         "proposal {number}: {title}: {state}",
         "{number} 号提案“{title}”：{state}",
         number=proposal["proposal"],
-        title=show_line(proposal["title"]),
-        state=say_state(proposal, words.now),
+        title=format_line(proposal["title"]),
+        state=describe_state(proposal, words.now),
     )
     from node.backoffice.terms.describe import describe_program  # It loads all contracts.
 
@@ -63,21 +63,21 @@ def describe_proposal(proposal: dict[str, Any], words: Words) -> list[str]:
     return [head, *program, *[f"  {line}" for line in _describe_standing(proposal, words)]]
 
 
-def say_state(proposal: dict[str, Any], now: int) -> str:
+def describe_state(proposal: dict[str, Any], now: int) -> str:
     """Name the state of a proposal."""
     is_discussed = proposal["state"] == "open" and now < proposal["starts"]
     return say("open", "讨论中") if is_discussed else say(*STATES[proposal["state"]])
 
 
-def _describe_standing(proposal: dict[str, Any], words: Words) -> Iterator[str]:
+def _describe_standing(proposal: dict[str, Any], words: CallParser) -> Iterator[str]:
     number, state, tally = proposal["proposal"], proposal["state"], proposal["tally"]
-    yield say_tally(
+    yield describe_tally(
         proposal, tally, words.now, say(" of {electorate}", "（全体共 {electorate} 票）", **tally)
     )
-    yield from say_times(proposal, words)
+    yield from describe_times(proposal, words)
     if state == "open":
         if time := words.client.call("voting_hearing", proposal=number)["value"]:
-            yield say("hearing at {time}", "申辩时间：{time}", time=words.show_time(time))
+            yield say("hearing at {time}", "申辩时间：{time}", time=words.format_time(time))
         if proposal.get("isSecret"):
             yield say(
                 "secret ballot: coop vote secret {n} CHOICE",
@@ -87,7 +87,7 @@ def _describe_standing(proposal: dict[str, Any], words: Words) -> Iterator[str]:
         if proposal["policy"]["sealed"]:
             yield say("{quorum} must take part", "满 {quorum} 票有效", **tally)
         elif proposal["kind"] == "program":
-            yield _say_missing(tally["missingYes"])
+            yield _describe_missing(tally["missingYes"])
     if state == "passed" and proposal["objectionsNeeded"]:
         yield say(
             "{objections} members object; {objectionsNeeded} are needed to stop it",
@@ -96,17 +96,17 @@ def _describe_standing(proposal: dict[str, Any], words: Words) -> Iterator[str]:
         )
     if proposal["kind"] == "priorities":
         for row in words.client.call("voting_ranking", proposal=number)["value"]:
-            yield f"{row['votes'] // 1_000:>6}.{row['votes'] % 1_000:03}  {show_line(row['name'])}"
+            yield f"{row['votes'] // 1_000:>6}.{row['votes'] % 1_000:03}  {format_line(row['name'])}"
     if proposal["code"]:
         yield say(
             "its program failed {tries} times, most recently: {why}",
             "有 {tries} 次没能执行，最近一次：{why}",
             tries=proposal["tries"],
-            why=say_code(proposal["code"]),
+            why=describe_code(proposal["code"]),
         )
 
 
-def say_tally(proposal: dict[str, Any], tally: dict[str, Any], now: int, of_all: str = "") -> str:
+def describe_tally(proposal: dict[str, Any], tally: dict[str, Any], now: int, of_all: str = "") -> str:
     """Say what was cast; `of_all` follows the figures."""
     if proposal["kind"] != "program":
         texts = "ranked ballots {yes}{of_all}", "已投 {yes} 票{of_all}"
@@ -128,9 +128,9 @@ def say_tally(proposal: dict[str, Any], tally: dict[str, Any], now: int, of_all:
     return say(*texts, of_all=of_all, **tally)
 
 
-def say_times(proposal: dict[str, Any], words: Words) -> Iterator[str]:
+def describe_times(proposal: dict[str, Any], words: CallParser) -> Iterator[str]:
     """Say until when members can do something about a proposal."""
-    times = {key: words.show_time(proposal[key]) for key in ("starts", "ends", "ready")}
+    times = {key: words.format_time(proposal[key]) for key in ("starts", "ends", "ready")}
     if proposal["state"] == "draft":
         yield say(
             "{has} of {needs} have signed; the deadline is {ends}",
@@ -147,11 +147,11 @@ def say_times(proposal: dict[str, Any], words: Words) -> Iterator[str]:
             yield say(
                 "ballots are revealed from then until {closes}",
                 "截止后拆封公开，最晚到 {closes}；不是无记名投票",
-                closes=words.show_time(compute_closing(proposal)),
+                closes=words.format_time(compute_closing(proposal)),
             )
 
 
-def _say_missing(missing: int | None) -> str:
+def _describe_missing(missing: int | None) -> str:
     if missing is None:
         return say("it can no longer pass", "已经不可能通过")
     if missing:
@@ -159,7 +159,7 @@ def _say_missing(missing: int | None) -> str:
     return say("enough yes votes so far", "目前赞成票已够")
 
 
-def say_right(name: str, proposal: int, right: dict[str, Any], ballot: dict[str, Any]) -> str:
+def describe_right(name: str, proposal: int, right: dict[str, Any], ballot: dict[str, Any]) -> str:
     """Say whether a member may vote and has voted, as `gov_getEligibility` and `gov_getVote` answer."""
     known = {"name": name, "proposal": proposal, **right}
     if not right["mayVote"]:

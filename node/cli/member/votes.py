@@ -9,20 +9,27 @@ from cyclopts import App, Parameter
 from node.cli.member.actions import act_and_show
 from node.cli.member.member_session import say, session
 from node.cli.member.rankings import read_ranking
-from node.cli.member.sealed import open_ballot, read_choice, seal
+from node.cli.member.sealed_ballots import open_ballot, parse_choice, seal
 from node.cli.member.secret_voting import count_secret, serve_as_clerk, vote_secretly
-from node.cli.member.vote_output import STATES, describe_proposal, say_right, say_state, say_tally, say_times
-from node.client.arguments import NOTHING, Words
+from node.cli.member.vote_output import (
+    STATES,
+    describe_proposal,
+    describe_right,
+    describe_state,
+    describe_tally,
+    describe_times,
+)
+from node.client.arguments import NOTHING, CallParser
 from node.client.json_values import camel
 from node.client.lookups import check_list_length
 from node.client.rows import decode_row
 from node.client.rpc import RpcClient
-from node.client.submit import ask, open_actor, open_words
+from node.client.submit import open_actor, open_words, run_query
 from node.client.verify.statements import check_record_proof
 from node.common.failure import Exit, Failure, failure_of_rejection
 from node.common.i18n.message import Bilingual, join_messages
 from node.common.i18n.shared_messages import NONE
-from node.common.journal.memo_text import show_line
+from node.common.journal.memo_text import format_line
 from node.common.parsing import find_name, read_number
 from protocol.contracts.voting.records import TALLIES, CastWeights
 from protocol.errors import Code, Rejected
@@ -50,14 +57,14 @@ def list_proposals(*, every: Annotated[bool, Parameter(name="--all")] = False) -
     """
     client = session.client()
     words = open_words(client, session.home.chain().genesis)
-    rows = [row for state in (STATES if every else UNDECIDED) for row in ask_proposals(client, state)]
+    rows = [row for state in (STATES if every else UNDECIDED) for row in fetch_proposals(client, state)]
     rows.sort(key=lambda row: row["proposal"])
 
     def write() -> Iterator[str]:
         for row in rows:
-            yield f"{row['proposal']:>4}  {show_line(row['title'])}   {say_state(row, words.now)}"
+            yield f"{row['proposal']:>4}  {format_line(row['title'])}   {describe_state(row, words.now)}"
             if row["state"] in UNDECIDED:
-                times = say_times(client.call("gov_get", proposal=row["proposal"]), words)
+                times = describe_times(client.call("gov_get", proposal=row["proposal"]), words)
                 yield from (f"      {line}" for line in times)
 
     session.terminal.show(
@@ -65,7 +72,7 @@ def list_proposals(*, every: Annotated[bool, Parameter(name="--all")] = False) -
     )
 
 
-def ask_proposals(client: RpcClient, state: str) -> list[dict[str, Any]]:
+def fetch_proposals(client: RpcClient, state: str) -> list[dict[str, Any]]:
     page = client.call("gov_list", state=state)
     rows: list[dict[str, Any]] = page["items"]
     while page["next"] is not None and page["items"]:
@@ -84,7 +91,7 @@ def cast(proposal: int, choice: str, /, *, dry_run: bool = False) -> None:
         choice: yes, no or abstain.
         dry_run: Show what would happen, without signing or sending anything.
     """
-    act_and_show([("voting.vote", [str(proposal), read_choice(choice)])], dry_run=dry_run)
+    act_and_show([("voting.vote", [str(proposal), parse_choice(choice)])], dry_run=dry_run)
 
 
 @vote_app.command
@@ -97,8 +104,8 @@ def show(proposal: int, /, *, prove: bool = False) -> None:
     """
     client = session.client()
     words = open_words(client, session.home.chain().genesis)
-    row = ask(client, "voting_proposal", proposal=proposal)
-    counts = ask(client, "voting_tally", proposal=proposal)
+    row = run_query(client, "voting_proposal", proposal=proposal)
+    counts = run_query(client, "voting_tally", proposal=proposal)
     found = client.call("gov_get", proposal=proposal)
     lines = describe_proposal(found, words)
     if prove:
@@ -106,7 +113,7 @@ def show(proposal: int, /, *, prove: bool = False) -> None:
     session.terminal.show({"proposal": row, "tally": counts}, "\n".join(lines))
 
 
-def _prove_tally(found: dict[str, Any], words: Words) -> str:
+def _prove_tally(found: dict[str, Any], words: CallParser) -> str:
     """Ask for what was cast with its proof, check that, and say what it proves."""
     proposal = found["proposal"]
     answer = words.client.call("gov_getTally", proposal=proposal, prove=True)
@@ -126,7 +133,7 @@ def _prove_tally(found: dict[str, Any], words: Words) -> str:
         "  verified at block {height:,}: {tally}; signed by {signers}",
         "  已核对第 {height:,} 页账：{tally}；由 {signers} 签名确认",
         height=header.height,
-        tally=say_tally(found, answer, header.time_ms // 1_000),
+        tally=describe_tally(found, answer, header.time_ms // 1_000),
         signers=say(", ", "、").join(signers),
     )
 
@@ -163,13 +170,13 @@ def rank(election: int, /, *candidates: str, dry_run: bool = False) -> None:
         dry_run: Show what would happen, without signing or sending anything.
     """
     paper = read_ranking(open_actor(), election, candidates)
-    said = _say_paper(election, candidates)
+    said = _describe_ranked_ballot(election, candidates)
     act_and_show([("voting.rank", [str(election), str(paper)])], dry_run=dry_run, said=said)
 
 
-def _say_paper(proposal: int, chosen: Iterable[str]) -> str:
+def _describe_ranked_ballot(proposal: int, chosen: Iterable[str]) -> str:
     """Say by name what the call says by number."""
-    names = say(", ", "、").join(map(show_line, chosen))
+    names = say(", ", "、").join(map(format_line, chosen))
     return say(
         "Your ranked ballot on proposal {n}: {names}",
         "将在 {n} 号提案中依次选：{names}。",
@@ -200,7 +207,9 @@ def spread(proposal: int, /, *credits_of: str, dry_run: bool = False) -> None:
             Exit.USAGE,
         )
     spread_over = [{"option": options[name], "credits": read_number(amount)} for name, amount in wanted]
-    said = _say_paper(proposal, [say("{name} {n}", "“{name}”{n} 点", name=name, n=n) for name, n in wanted])
+    said = _describe_ranked_ballot(
+        proposal, [say("{name} {n}", "“{name}”{n} 点", name=name, n=n) for name, n in wanted]
+    )
     act_and_show([("voting.spread", [str(proposal), json.dumps(spread_over)])], dry_run=dry_run, said=said)
 
 
@@ -236,7 +245,7 @@ def may(proposal: int, who: str = NOTHING, /) -> None:
     """
     client = session.client()
     name, account = session.me() if who == NOTHING else (who, session.home.find_address(who))
-    address = session.home.write_address(account)
+    address = session.home.format_address(account)
     right = client.call("gov_getEligibility", proposal=proposal, address=address)
     ballot = client.call("gov_getVote", proposal=proposal, address=address)
-    session.terminal.show({"right": right, "ballot": ballot}, say_right(name, proposal, right, ballot))
+    session.terminal.show({"right": right, "ballot": ballot}, describe_right(name, proposal, right, ballot))

@@ -7,7 +7,7 @@ from cyclopts import App
 
 from node.cli.member.actions import act, act_and_show
 from node.cli.member.member_session import say, session
-from node.client.submit import Actor, ask, open_actor
+from node.client.submit import Account, open_actor, run_query
 from node.common.error_catalog import by_code
 from node.common.failure import Exit, Failure, failure_of_entry
 from node.common.i18n.message import Bilingual
@@ -76,7 +76,7 @@ def propose(plan: int, /, *, kept_days: str = "", dry_run: bool = False) -> None
         dry_run: Show what would happen, without signing or sending anything.
     """
     actor = open_actor()
-    found = ask(actor.client, "surplus_plan", plan=plan)
+    found = run_query(actor.client, "surplus_plan", plan=plan)
     if found["state"] != PlanState.CONFIRMED or found["isOutdated"]:
         raise _not_proposed(found)
     if refusal := actor.client.call("surplus_getPart", address=actor.account, plan=plan)["refusal"]:
@@ -139,9 +139,9 @@ def _make_kept_class(classes: list[dict[str, Any]], plan: dict[str, Any], days: 
     return NewClass(name, int(plan["asset"]), par=1, membership=False, terms=terms)
 
 
-def _put_to_vote(actor: Actor, title: str, calls: tuple[tuple[Value, ...], ...], *, dry_run: bool) -> None:
+def _put_to_vote(actor: Account, title: str, calls: tuple[tuple[Value, ...], ...], *, dry_run: bool) -> None:
     from node.backoffice.terms.proposals import find_vote_for
-    from node.cli.member.proposing import put_forward
+    from node.cli.member.proposals import put_forward
     from node.client.arguments import NOTHING, pin_program
     from node.client.instructions import name_call
 
@@ -224,9 +224,9 @@ def note(measure: str, year: int, file: Path, /, *, decimals: int = 0, dry_run: 
         decimals: Number of decimal places to keep; with 2, 12.5 is recorded as 1,250.
         dry_run: Show what would happen, without signing or sending anything.
     """
-    from node.backoffice.surplus.points_file import read_measure, read_points
+    from node.backoffice.surplus.patronage_file import parse_measure, read_points
 
-    name, year = read_measure(measure), read_number(year, 1970, YEAR_MAX)
+    name, year = parse_measure(measure), read_number(year, 1970, YEAR_MAX)
     points = read_points(file, name, read_number(decimals, 0, _DECIMALS))
     rows, actor = [notes.MemberPoints(*one) for one in sorted(points.items())], open_actor()
     changed = 0

@@ -14,7 +14,7 @@ from node.client.rpc import RpcClient
 from node.client.transactions import read_time, sign_transaction
 from node.common.failure import Failure
 from node.common.i18n.message import Bilingual
-from node.common.parsing import read_date, read_file, read_json_file
+from node.common.parsing import parse_date, read_file, read_json_file
 from node.wallet.home import CONNECTION_FILE, find_wallet
 from node.wallet.sign_in_proof import sign_proof
 from protocol.addresses import choose_hrp, format_address
@@ -43,10 +43,10 @@ class Reader:
         """Return the address as it is written."""
         return format_address(self.address, choose_hrp(self.genesis.is_dev))
 
-    def read_day(self, text: str) -> str:
+    def parse_day(self, text: str) -> str:
         """Read a day as it is typed; returns it as ISO."""
         zone = datetime.timezone(datetime.timedelta(seconds=self.genesis.utc_offset_seconds))
-        return read_date(text, datetime.datetime.fromtimestamp(self.now, zone).date()).isoformat()
+        return parse_date(text, datetime.datetime.fromtimestamp(self.now, zone).date()).isoformat()
 
     def send(self, call: Value) -> dict[str, Any]:
         """Sign and send a call; returns the receipt.

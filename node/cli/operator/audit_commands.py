@@ -47,9 +47,9 @@ def sample(*, out: Path, secret: str = "", currency: str = "", reader: ReaderOpt
         secret: Secret that an auditor has disclosed to you, as 0x-hex.
         currency: Currency symbol, if there are several currencies.
     """
-    from node.cli.operator.audit_samples import draw_sample
+    from node.cli.operator.audit_samples import generate_sample
 
-    draw_sample(reader or ReaderOptions(), out, secret, currency)
+    generate_sample(reader or ReaderOptions(), out, secret, currency)
 
 
 @audit_app.command
@@ -73,7 +73,7 @@ def letters(
         agrees: Number of a member who has confirmed the balances by post.
         differs: Number of a member who has disputed the balances by post; this raises a finding.
     """
-    from node.cli.operator.audit_letters import write_letters
+    from node.cli.operator.audit_confirmations import write_letters
 
     write_letters(reader or ReaderOptions(), sample, contact, day, agrees or [], differs or [])
 

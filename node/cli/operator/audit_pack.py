@@ -10,7 +10,7 @@ from typing import Final
 from node.backoffice.accounting.formats import REPORTS
 from node.backoffice.accounting.source import Options, Source, open_source, refuse
 from node.backoffice.audit.access_log import Reading, ReadLog
-from node.cli.exporting import read_days
+from node.cli.export_options import parse_days
 from node.cli.operator.target_node import find_place
 from node.cli.session import say, session
 from node.common.errors import disk_errors
@@ -50,7 +50,7 @@ def write_pack(engagement: int, until: str, out: Path, currency: str) -> None:
     choose_vocabulary(config.chinese_words)
 
     def read_quarter(today: str) -> Days:
-        last = read_days("", until, today).last or 0
+        last = parse_days("", until, today).last or 0
         year, month, _ = date_from_days(last)
         return Days(days_from_date(year, month - (month - 1) % 3, 1), last)
 

@@ -21,7 +21,7 @@ from node.common.files import write_new, write_whole
 from node.common.i18n.columns import line_up
 from node.common.i18n.message import Bilingual
 from node.common.journal.postings import format_day
-from node.common.parsing import read_file, read_number, straighten
+from node.common.parsing import normalise, read_file, read_number
 from protocol.contracts import documents
 from protocol.money import compute_day
 from protocol.types import Seconds
@@ -72,7 +72,7 @@ def put_seed(options: ReaderOptions, of: Population, size: int, *, by_amount: bo
         compute_day(Seconds(reader.now), reader.genesis.utc_offset_seconds), engagement["terms"]["lastDay"]
     )
     draw = Draw(
-        engagement["engagement"], of, size, by_amount, reader.read_day(day) if day else format_day(last_day)
+        engagement["engagement"], of, size, by_amount, reader.parse_day(day) if day else format_day(last_day)
     )
     # Refused now rather than later, when the secret would stand unused in the list.
     reader.client.call("audit_listHoldings", of=of, day=draw.day, after=(1 << 32) - 1)
@@ -94,7 +94,7 @@ def put_seed(options: ReaderOptions, of: Population, size: int, *, by_amount: bo
     )
 
 
-def draw_sample(options: ReaderOptions, out: Path, told: str, currency: str) -> None:
+def generate_sample(options: ReaderOptions, out: Path, told: str, currency: str) -> None:
     """Draw a sample, write it and show it."""
     reader = open_reader(options)
     secret, found, seeds = _find_seed(reader, told)
@@ -114,8 +114,8 @@ def draw_sample(options: ReaderOptions, out: Path, told: str, currency: str) -> 
     seed = sampling.compute_seed(secret, from_hex(found["nextBlock"]))
     rows = {row["row"]: row for row in reader.list_holdings(draw.of, asset.number, draw.day, found["height"])}
     amounts = {number: int(row["amount"]) for number, row in rows.items()}
-    by_amount = sampling.draw_by_amount(seed, amounts, draw.size) if draw.by_amount else None
-    hits = by_amount.hits if by_amount else dict.fromkeys(sampling.draw_by_number(seed, rows, draw.size), 1)
+    by_amount = sampling.sample_by_amount(seed, amounts, draw.size) if draw.by_amount else None
+    hits = by_amount.hits if by_amount else dict.fromkeys(sampling.sample_by_number(seed, rows, draw.size), 1)
     sample = Sample(
         draw.engagement,
         draw.of,
@@ -167,7 +167,7 @@ def _find_secret(reader: Reader, commitment: bytes) -> Path:
 
 def _find_seed(reader: Reader, told: str) -> tuple[bytes, dict[str, Any], list[dict[str, Any]]]:
     """Return a secret that was told, else the newest own one; its record; and all of its engagement."""
-    digits = re.fullmatch(r"(?:0x)?([0-9a-f]{64})", straighten(told).lower())
+    digits = re.fullmatch(r"(?:0x)?([0-9a-f]{64})", normalise(told).lower())
     for engagement in reversed(reader.list_engagements()):
         seeds = reader.client.call("audit_listSeeds", engagement=engagement["engagement"])
         for found in reversed(seeds):

@@ -145,7 +145,7 @@ def restore(folder: Path, /, *, keys_passphrase: Path | None = None) -> None:
     from node.store.backup.key_backup import read_passphrase_file, restore_keys
     from node.store.backup.restore import make_store, open_backup
     from node.store.environment import locked
-    from node.store.previous_database import Former, replace_store
+    from node.store.previous_database import PreviousDatabase, replace_store
     from node.wallet.keyring import Keyring
 
     config, backup = load(session.home), BackupFolder(folder.expanduser().absolute())
@@ -175,8 +175,10 @@ def restore(folder: Path, /, *, keys_passphrase: Path | None = None) -> None:
     draft = config.store_path.with_name("store.restored")
     height = make_store(backup, genesis, start, draft, _progress(say("executed", "已执行")))
     with locked(config.store_path):
-        replace_store(config.store_path, draft, Former(max(own.height, height), wants_all_blocks=True))
-    following = _say_next(config)
+        replace_store(
+            config.store_path, draft, PreviousDatabase(max(own.height, height), wants_all_blocks=True)
+        )
+    following = _describe_next(config)
     session.terminal.show(
         {"height": height, "home": str(config.home)},
         say(
@@ -188,7 +190,7 @@ def restore(folder: Path, /, *, keys_passphrase: Path | None = None) -> None:
     )
 
 
-def _say_next(config: Config) -> str:
+def _describe_next(config: Config) -> str:
     """Say what follows a restore."""
     following = say(
         "Next: coopd run; the node will fetch newer blocks from its peers.",

@@ -5,8 +5,8 @@ from pathlib import Path
 from typing import Any
 
 from node.backoffice.importer.connection import open_wallet_key
-from node.cli.operator.target_node import BOARD_FILE, Place
-from node.client.board import Council, load_council, read_council, send_as_council, send_call
+from node.cli.operator.target_node import BOARD_FILE, TargetNode
+from node.client.board import BoardSigner, load_council, read_council, send_as_council, send_call
 from node.client.transactions import sign_transaction
 from node.common.parsing import find_name
 from node.store.store import Store
@@ -19,7 +19,7 @@ from protocol.contracts.policies import KeyLeaf, read_policy
 from protocol.vm.view import View
 
 
-def send_as_board(place: Place, wallet: Path | None, key: str | None, call: Value) -> dict[str, Any]:
+def send_as_board(place: TargetNode, wallet: Path | None, key: str | None, call: Value) -> dict[str, Any]:
     """Return the receipt. Where the board's account needs more keys, propose the call to them and exit.
 
     Raises:
@@ -38,7 +38,7 @@ def send_as_board(place: Place, wallet: Path | None, key: str | None, call: Valu
     return send_call(client, genesis, actor, call, lambda tx: sign_transaction(genesis, tx, secret))
 
 
-def _find_council(view: View, ring: Keyring, key: str | None) -> Council | None:
+def _find_council(view: View, ring: Keyring, key: str | None) -> BoardSigner | None:
     """Return an account of several keys that holds the office, if the named key, or any, is one of them."""
     own = [name for name in ring.names() if key is None or name == find_name(key, ring.names())]
     for address, role in (auth.ROLES.parts(row_key) for row_key, _ in auth.ROLES.scan(view)):
@@ -49,5 +49,5 @@ def _find_council(view: View, ring: Keyring, key: str | None) -> Council | None:
         keys = [leaf.key for leaf in policy.leaves if isinstance(leaf, KeyLeaf)]
         names = tuple(name for name in own if ring.entry(name).public_key in keys)[: policy.threshold]
         if names and len(keys) > 1:
-            return Council(kept.policy, policy.threshold, len(policy.leaves), ring, names, address)
+            return BoardSigner(kept.policy, policy.threshold, len(policy.leaves), ring, names, address)
     return None

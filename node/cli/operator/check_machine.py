@@ -484,10 +484,10 @@ def find_mount(path: Path, mountinfo: str) -> Mount:
 
 def _is_running(config: Config) -> bool:
     from node.common.ipc.messages import AskStatus
-    from node.common.ipc.request import ask
+    from node.common.ipc.request import send_request
 
     with suppress(OperationError):
-        ask(config.socket_path, AskStatus())
+        send_request(config.socket_path, AskStatus())
         return True
     return False
 

@@ -51,7 +51,7 @@ def check_public(url: str, home: Path | None) -> list[Finding]:
     Raises:
         Failure: it is none.
     """
-    address = _read_address(url)
+    address = _parse_address(url)
     try:
         found = [*_check_encryption(address), *_check_books(address, home)]
         return [*found, *_check_metrics(address), *_check_events(address)]
@@ -78,7 +78,7 @@ def check_public(url: str, home: Path | None) -> list[Finding]:
         ]
 
 
-def _read_address(url: str) -> Address:
+def _parse_address(url: str) -> Address:
     try:
         parts = urlsplit(url if "://" in url else f"https://{url}")
         if parts.scheme in ("http", "https") and parts.hostname and parts.path in ("", "/"):

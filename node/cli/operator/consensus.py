@@ -14,11 +14,11 @@ from cyclopts import App, Parameter
 from node.cli.session import say, session
 from node.client.next_epoch import (
     choose_validators,
+    describe_remaining,
     list_chosen,
     list_obstacles,
     list_suspended,
     list_taken_over,
-    say_left,
 )
 from node.common.failure import Exit, Failure
 from node.common.i18n.message import Bilingual
@@ -27,7 +27,7 @@ from protocol.chain.validators import EngineKind
 from protocol.types import PublicKey
 
 if TYPE_CHECKING:
-    from node.cli.operator.target_node import Place
+    from node.cli.operator.target_node import TargetNode
     from node.client.rpc import RpcClient
 
 consensus_app = App(
@@ -124,7 +124,7 @@ def migrate_propose(
 
 
 def decide(
-    place: "Place",
+    place: "TargetNode",
     client: "RpcClient",
     answer: dict[str, Any],
     engine: str,
@@ -251,7 +251,7 @@ def migrate_cancel(*, board: Path | None = None) -> None:
             "将取消改用 {engine} 的决定；原定在区块 {seal:,} 交接，{left}",
             engine=pending["protocol"].upper(),
             seal=pending["sealHeight"],
-            left=say_left(pending),
+            left=describe_remaining(pending),
         )
     )
     session.terminal.confirm(SIGN_AS_COUNCIL)
@@ -454,7 +454,7 @@ def _change_lines(answer: dict[str, Any]) -> list[str]:
                 "换届        区块 {seal:,} 之后改用 {engine}，{left}：{names}",
                 engine=pending["protocol"].upper(),
                 seal=pending["sealHeight"],
-                left=say_left(pending),
+                left=describe_remaining(pending),
                 names=names,
             ),
             say("            decided by {who}", "            决定人 {who}", who=pending["decidedBy"]),

@@ -8,7 +8,7 @@ from typing import Final
 
 from node.backoffice.accounting.formats import REPORTS, Writer, Written
 from node.backoffice.accounting.source import Options, open_source, refuse
-from node.cli.exporting import read_days, read_form, save_export
+from node.cli.export_options import parse_days, parse_format, save_export
 from node.cli.session import say, session
 from node.common.i18n.message import Bilingual
 from node.common.i18n.translation import speak
@@ -54,7 +54,7 @@ def export_books(
         lines.append(
             say("This node has the books from {day} onwards.", "本节点的账簿从 {day} 起完整。", day=first_day)
         )
-    if read_form(form, REPORTS[_read_report(report)]) == "saft" and options.settings is None:
+    if parse_format(form, REPORTS[_parse_report(report)]) == "saft" and options.settings is None:
         lines.append(
             say(
                 "The file uses Norway's standard accounts, and has no registration number or contact details "
@@ -76,12 +76,12 @@ def write_books(
     options: Options = _NO_OPTIONS,
 ) -> Written:
     """Write a report in a form; without a name the journal."""
-    write, days = _find_writer(form, _read_report(report), options), partial(read_days, from_day, to_day)
+    write, days = _find_writer(form, _parse_report(report), options), partial(parse_days, from_day, to_day)
     with open_source(store, speak(session.terminal.language), days, options) as source:
         return write(source)
 
 
-def _read_report(text: str) -> str:
+def _parse_report(text: str) -> str:
     name = "-".join(fold_name(text).replace("_", " ").split()).removeprefix("general-") or JOURNAL
     if name not in REPORTS:
         raise _misused(
@@ -92,7 +92,7 @@ def _read_report(text: str) -> str:
 
 
 def _find_writer(typed: str, report: str, options: Options) -> Writer:
-    form = read_form(typed, REPORTS[report])
+    form = parse_format(typed, REPORTS[report])
     needed = {name: f"--report {one}" for name, one in _OPTIONS_OF_ONE.items() if one != report}
     for name, what in (needed if form == "saft" else needed | {"settings": "saf-t"}).items():
         if getattr(options, name):

@@ -10,14 +10,14 @@ import msgspec
 
 from node.backoffice.founding.problems import FoundingRefused
 from node.backoffice.founding.rehearsal import name_rehearsal, read_earlier
-from node.backoffice.founding.single_founder import Sitting, prepare, write_folder
+from node.backoffice.founding.single_founder import FoundingSetup, prepare, write_folder
 from node.backoffice.founding.summary import describe_founding
 from node.backoffice.founding.texts import say
 from node.cli.found_output import failure_of_founding
-from node.cli.operator.found_questions import Said, ask_co_op, ask_who
-from node.cli.operator.init import draw_node_keys, make_node_folder
+from node.cli.operator.found_questions import Said, prompt_coop, prompt_founders
+from node.cli.operator.init import generate_node_keys, make_node_folder
 from node.cli.operator.target_node import BOARD_FILE, own_secrets
-from node.cli.prompts import Unclear, ask
+from node.cli.prompts import Unclear, prompt_for
 from node.cli.session import session
 from node.common.config import CONFIG_FILE, Config
 from node.common.errors import OperationError
@@ -64,15 +64,15 @@ def found(config: Config, said: Said, keys: Keys, *, trial: bool, again: bool, r
     except FoundingRefused as refused:
         raise failure_of_founding(refused) from None
     if earlier is None:
-        answers, who, terms = ask_co_op(said), ask_who(keys.who), {}
+        answers, who, terms = prompt_coop(said), prompt_founders(keys.who), {}
     else:
-        answers, who, terms = earlier.answers, ask_who(keys.who or earlier.who), earlier.terms
+        answers, who, terms = earlier.answers, prompt_founders(keys.who or earlier.who), earlier.terms
     if rehearsal:
         answers = replace(answers, chain=name_rehearsal(said.chain or answers.chain))
     passphrase = None if keys.plain else _read_passphrase(keys.passphrase_file)
     phrase = new_phrase(Language.CHINESE if terminal.language == "zh" else Language.ENGLISH)
     is_made = (config.home / CONFIG_FILE).exists() and not again
-    node_keys = own_secrets(config) if is_made else draw_node_keys()
+    node_keys = own_secrets(config) if is_made else generate_node_keys()
     try:
         sitting = prepare(answers, who, config, node_keys, phrase, trial=trial or rehearsal, terms=terms)
     except FoundingRefused as refused:
@@ -98,7 +98,7 @@ def found(config: Config, said: Said, keys: Keys, *, trial: bool, again: bool, r
 def _check_free(config: Config, *, again: bool) -> None:
     """Check that no chain is lost here."""
     from node.common.ipc.messages import AskStatus
-    from node.common.ipc.request import ask as ask_daemon
+    from node.common.ipc.request import send_request as ask_daemon
 
     if not config.genesis_path.exists():
         return
@@ -201,13 +201,13 @@ def _show_phrase(phrase: Phrase) -> None:
             if unicodedata.normalize("NFKD", text).lower() != word:
                 raise Unclear(say(language, "not_that_word"))
 
-        ask(session.terminal, "", say(language, "ask_word", place), read, None)
+        prompt_for(session.terminal, "", say(language, "ask_word", place), read, None)
 
 
 # --- files
 
 
-def _write(config: Config, who: str, sitting: Sitting, summary: str, passphrase: str | None) -> None:
+def _write(config: Config, who: str, sitting: FoundingSetup, summary: str, passphrase: str | None) -> None:
     """Write all that belongs to the chain; the founding document last, since with it the folder has one."""
     wallet = config.home / FOUNDER_FOLDER
     if wallet.exists():
@@ -228,7 +228,7 @@ def _write(config: Config, who: str, sitting: Sitting, summary: str, passphrase:
     write_whole(config.genesis_path, genesis)
 
 
-def _show_founded(config: Config, sitting: Sitting) -> None:
+def _show_founded(config: Config, sitting: FoundingSetup) -> None:
     language, founding = session.terminal.language, sitting.founding
     wallet = config.home / FOUNDER_FOLDER
     lines = [

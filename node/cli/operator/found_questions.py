@@ -21,7 +21,7 @@ from node.backoffice.founding.plan_writer import find_usual
 from node.backoffice.founding.texts import say
 from node.backoffice.terms.context import KINDS, Coop, Currency
 from node.backoffice.terms.notation import Money, Unreadable
-from node.cli.prompts import Unclear, ask
+from node.cli.prompts import Unclear, prompt_for
 from node.cli.session import session
 from node.common.i18n.message import Bilingual
 from node.common.i18n.translation import as_message
@@ -46,43 +46,45 @@ class Said(NamedTuple):
     chain: str | None
 
 
-def ask_co_op(said: Said) -> Answers:
+def prompt_coop(said: Said) -> Answers:
     """Ask about the co-op what the options have not said."""
     terminal = session.terminal
 
     def put(
         option: str, question: str, read: Callable[[str], T], given: str | None, usual: str = "", *more: str
     ) -> T:
-        return ask(terminal, f"--{option}", say(terminal.language, question, *more), read, given, usual)
+        return prompt_for(
+            terminal, f"--{option}", say(terminal.language, question, *more), read, given, usual
+        )
 
-    name = put("name", "ask_name", _read_name, said.name)
-    kind = put("kind", "ask_kind", _read_kind, said.kind, str(KIND_USUAL))
-    symbol = put("currency", "ask_currency", _read_symbol, said.currency, guess_currency())
-    decimals = put("decimals", "ask_decimals", _read_decimals, said.decimals, str(usual_decimals(symbol)))
-    zone = put("zone", "ask_zone", _read_zone, said.zone, guess_zone())
+    name = put("name", "ask_name", _parse_name, said.name)
+    kind = put("kind", "ask_kind", _parse_kind, said.kind, str(KIND_USUAL))
+    symbol = put("currency", "ask_currency", _parse_symbol, said.currency, guess_currency())
+    decimals = put("decimals", "ask_decimals", _parse_decimals, said.decimals, str(usual_decimals(symbol)))
+    zone = put("zone", "ask_zone", _parse_zone, said.zone, guess_zone())
     offsets = list_offsets(zone, datetime.now().year)
     ahead = offsets[0]
     if len(offsets) > 1 or said.offset is not None:
-        ahead = put("offset", "ask_offset", _read_offset, said.offset, _show_offset(offsets[0]))
+        ahead = put("offset", "ask_offset", _parse_offset, said.offset, _format_offset(offsets[0]))
     usual = str(find_usual(kind)["price"])
     price = put("share-price", "ask_price", _price_reader(symbol, decimals), said.share_price, usual, symbol)
     chain = said.chain or suggest_chain(name, kind)
     return Answers(name, kind, symbol, decimals, zone.key, ahead, price, chain)
 
 
-def ask_who(given: str | None) -> str:
+def prompt_founders(given: str | None) -> str:
     """Ask who founds, in one word."""
     terminal = session.terminal
-    return ask(terminal, "--who", say(terminal.language, "ask_who"), _read_who, given, _guess_who())
+    return prompt_for(terminal, "--who", say(terminal.language, "ask_who"), _parse_who, given, _guess_who())
 
 
-def _read_name(text: str) -> str:
+def _parse_name(text: str) -> str:
     if not text:
         raise Unclear(Bilingual("a name", "一个名称"))
     return text
 
 
-def _read_kind(text: str) -> str:
+def _parse_kind(text: str) -> str:
     plain = unicodedata.normalize("NFKC", text).lower()
     if plain in KINDS:
         return plain
@@ -98,28 +100,28 @@ def _read_kind(text: str) -> str:
     return KINDS[int(plain) - 1]
 
 
-def _read_symbol(text: str) -> str:
+def _parse_symbol(text: str) -> str:
     symbol = unicodedata.normalize("NFKC", text).upper()
     if not re.fullmatch("[A-Z]{3}", symbol):
         raise Unclear(Bilingual("three letters, such as KES", "三个字母，例如 CNY"))
     return symbol
 
 
-def _read_decimals(text: str) -> int:
+def _parse_decimals(text: str) -> int:
     plain = unicodedata.normalize("NFKC", text)
     if plain not in [str(number) for number in range(ASSET_DECIMALS_MAX + 1)]:
         raise Unclear(Bilingual("0 to {most}", "0 至 {most}", most=ASSET_DECIMALS_MAX))
     return int(plain)
 
 
-def _read_zone(text: str) -> ZoneInfo:
+def _parse_zone(text: str) -> ZoneInfo:
     zone = find_zone(text.strip().replace(" ", "_"))
     if zone is None:
         raise Unclear(Bilingual("a time zone such as Africa/Nairobi", "一个时区，例如 Asia/Shanghai"))
     return zone
 
 
-def _read_offset(text: str) -> timedelta:
+def _parse_offset(text: str) -> timedelta:
     found = _OFFSET.fullmatch(unicodedata.normalize("NFKC", text))
     ahead = None if found is None else timedelta(hours=int(found[2]), minutes=int(found[3] or 0))
     if found is None or ahead is None or ahead > timedelta(hours=14):
@@ -127,7 +129,7 @@ def _read_offset(text: str) -> timedelta:
     return -ahead if found[1] == "-" else ahead
 
 
-def _show_offset(ahead: timedelta) -> str:
+def _format_offset(ahead: timedelta) -> str:
     minutes = int(ahead.total_seconds()) // 60
     return f"{'-' if minutes < 0 else ''}{abs(minutes) // 60}" + (
         f":{abs(minutes) % 60:02d}" if minutes % 60 else ""
@@ -149,7 +151,7 @@ def _price_reader(symbol: str, decimals: int) -> Callable[[str], str]:
     return read
 
 
-def _read_who(text: str) -> str:
+def _parse_who(text: str) -> str:
     plain = unicodedata.normalize("NFKC", text).lower()
     if not is_name(plain):
         raise Unclear(

@@ -7,8 +7,8 @@ from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
 
-from node.backoffice.founding.cards import OPERATOR, Card, is_host, is_name, write_card
-from node.backoffice.founding.ceremony import SUMMARY_FILE, Checked, keep_folder
+from node.backoffice.founding.cards import OPERATOR, Card, format_card, is_host, is_name
+from node.backoffice.founding.ceremony import SUMMARY_FILE, Checked, save_folder
 from node.backoffice.founding.genesis import (
     CARDS_FOLDER,
     FOUNDING_FILE,
@@ -16,14 +16,14 @@ from node.backoffice.founding.genesis import (
     Founding,
     make_founding,
 )
-from node.backoffice.founding.plan_writer import find_lost, write_founding
+from node.backoffice.founding.plan_writer import find_lost, format_founding
 from node.backoffice.founding.problems import Fault, FoundingRefused
 from node.backoffice.founding.summary import describe_founding
 from node.backoffice.founding.texts import say
 from node.backoffice.terms.form import BadTerms, describe_problems
 from node.cli.found_output import accept, check, failure_of_founding, show_founding
 from node.cli.operator.found_alone import FOUNDING_FOLDER
-from node.cli.operator.found_questions import Said, ask_co_op
+from node.cli.operator.found_questions import Said, prompt_coop
 from node.cli.operator.target_node import own_secrets
 from node.cli.session import session
 from node.common.config import CONFIG_FILE, CONSENSUS_KEY, NODE_KEY, Config, Peer, is_loopback, render
@@ -59,7 +59,7 @@ def begin(
             done = "filled"
     else:
         known = {
-            **ask_co_op(said).say(datetime.now(UTC)),
+            **prompt_coop(said).say(datetime.now(UTC)),
             "board": {"threshold": threshold or len(board) // 2 + 1, "members": list(board)},
             "operators": {"validators": list(operators)},
             "offices": {"cashier": [], "custodian": [], "registrar": [], "desk": []},
@@ -85,7 +85,7 @@ def _place_fee(known: dict[str, Any]) -> dict[str, Any]:
 def _fill_up(known: dict[str, Any]) -> str:
     """Write a founding file with what is there; nothing of it may be lost."""
     try:
-        text = write_founding(known)
+        text = format_founding(known)
     except BadTerms as bad:
         why = describe_problems(bad.problems)
         raise Failure(NOTHING_WRITTEN, why, Bilingual("correct it", "请更正"), "found.value") from None
@@ -159,7 +159,7 @@ def write_operator_card(config: Config, name: str, host: str, port: int, out: Pa
     card = Card(name, OPERATOR, node.public_key, made, consensus.public_key, host, port)
     file = out / card.file_name
     with disk_errors("found.disk", Bilingual("write {file}", "写入 {file}", file=file)):
-        write_whole(file, write_card(card, (node, consensus)).encode())
+        write_whole(file, format_card(card, (node, consensus)).encode())
     terminal = session.terminal
     terminal.show({"file": str(file), "name": name}, say(terminal.language, "card", file))
 
@@ -248,7 +248,7 @@ def accept_as_operator(config: Config, folder: Path, number: str | None) -> None
             "found.exists",
         )
     slip = accept(terminal, folder, checked, number, lambda _: own_secrets(config)[NODE_KEY])
-    keep_folder(folder, checked.founding, config.home / FOUNDING_FOLDER)
+    save_folder(folder, checked.founding, config.home / FOUNDING_FOLDER)
     settings = render(_add_peers(config, checked))
     with disk_errors("found.disk", Bilingual("write the settings", "写入设置")):
         write_whole(config.home / CONFIG_FILE, settings.encode())

@@ -11,7 +11,7 @@ import msgspec
 
 from node.backoffice.disclosure import FEWER, compute_year_numbers, is_few, load_year_secret
 from node.backoffice.risk.day_balances import Books
-from node.backoffice.risk.descriptions import MEANINGS, write_limit, write_since, write_value
+from node.backoffice.risk.descriptions import MEANINGS, describe_breach, format_limit, format_value
 from node.backoffice.risk.exposures import AGES, Total, compare_terms, list_ageing, list_due
 from node.backoffice.risk.history import list_insiders
 from node.backoffice.risk.indicators import (
@@ -32,7 +32,7 @@ from node.common.i18n.columns import line_up
 from node.common.i18n.message import Bilingual
 from node.common.i18n.percent import write_percent
 from node.common.journal.postings import format_day
-from node.common.parsing import BadInput, read_date
+from node.common.parsing import BadInput, parse_date
 from node.gateway.methods.oversight import list_alarms, list_indicators
 from node.store.store import Store
 from protocol.contracts.assets.records import ASSETS
@@ -53,7 +53,7 @@ def show_watch(config: Config, typed_day: str, *, is_private: bool) -> None:
     try:
         with store.view() as state:
             books = Books(store, state)
-            day, parts = _read_day(books, typed_day), []
+            day, parts = _parse_day(books, typed_day), []
             for key, row in ASSETS.scan(books.view):
                 watcher = Watcher(ASSETS.parts(key)[0])
                 watch, today = watcher.look(books, day), watcher.loans.catch_up(books)
@@ -64,11 +64,11 @@ def show_watch(config: Config, typed_day: str, *, is_private: bool) -> None:
     session.terminal.show([one for one, _ in parts], "\n\n".join(text for _, text in parts))
 
 
-def _read_day(books: Books, text: str) -> int:
+def _parse_day(books: Books, text: str) -> int:
     if not text:
         return books.last_day
     today = max(books.last_day, books.day_of(int(time.time())))
-    date = read_date(text, datetime.date(*date_from_days(today)))
+    date = parse_date(text, datetime.date(*date_from_days(today)))
     day = days_from_date(date.year, date.month, date.day)
     founded = books.find_day(0)
     if not founded <= day <= today:
@@ -112,9 +112,9 @@ class _Tables:
             (
                 name,
                 words(meaning),
-                words(write_value(watch, name, is_private=self.is_private)),
-                words(write_limit(watch.limits.get(name, Limit()))),
-                words(write_since(watch, name)) if name in watch.alarms else "",
+                words(format_value(watch, name, is_private=self.is_private)),
+                words(format_limit(watch.limits.get(name, Limit()))),
+                words(describe_breach(watch, name)) if name in watch.alarms else "",
             )
             for name, meaning in MEANINGS.items()
         ]
@@ -132,7 +132,7 @@ class _Tables:
             "indicators": msgspec.to_builtins(indicators),
             "alarms": msgspec.to_builtins(list_alarms(self.asset, self.currency, watch, language)),
         }
-        return value, _write_table(head, (), rows, right=(2,))
+        return value, _format_table(head, (), rows, right=(2,))
 
     def _large(self, portfolio: Portfolio) -> Part:
         capital = compute_capital(self.watch.reading.facts.balances)
@@ -141,7 +141,7 @@ class _Tables:
         large = list_large(portfolio.owed, capital, limit_bp)
         name = self._name_members() if large else str
         listed = [(name(member), debt, Ratio(debt, capital).bp) for member, debt in large]
-        rows = [(who, self._write(debt), _show_ratio(bp)) for who, debt, bp in listed]
+        rows = [(who, self._write(debt), _format_ratio(bp)) for who, debt, bp in listed]
         title = say(
             "Members who owe more than {limit} of capital",
             "贷款超过资本 {limit} 的社员",
@@ -150,7 +150,7 @@ class _Tables:
         who = say("member", "社员号") if self.is_private else say("annual pseudonym", "年度编号")
         head = (who, say("outstanding", "贷款余额"), say("of capital", "占资本"))
         value = [{"member": who, "owes": str(debt), "bp": bp} for who, debt, bp in listed]
-        return {"large": value}, _write_table(title, head, rows, right=(1, 2))
+        return {"large": value}, _format_table(title, head, rows, right=(1, 2))
 
     def _name_members(self) -> Callable[[int], str]:
         if self.is_private:
@@ -181,7 +181,7 @@ class _Tables:
                 name,
                 f"{one.members:,}",
                 self._write(one.principal),
-                _show_ratio(Ratio(one.rate_ppm, 10**6).bp),
+                _format_ratio(Ratio(one.rate_ppm, 10**6).bp),
                 str(one.rows),
             ]
             for name, one in groups.items()
@@ -190,7 +190,7 @@ class _Tables:
             {"members": one.members, "owe": str(one.principal), "ratePpm": one.rate_ppm, "rows": one.rows}
             for one in (inside, others)
         ]
-        return {"insiders": value}, _write_table(title, head, rows, right=range(1, 5))
+        return {"insiders": value}, _format_table(title, head, rows, right=range(1, 5))
 
     def _due(self, today: Portfolio) -> Part:
         cash, due = (
@@ -219,7 +219,7 @@ class _Tables:
             }
             for one in due
         ]
-        return {"cash": str(cash), "due": value}, _write_table(title, head, rows, right=(1, 2))
+        return {"cash": str(cash), "due": value}, _format_table(title, head, rows, right=(1, 2))
 
     def _ageing(self, past: PastLoans) -> Part:
         ageing, products = list_ageing(past, self.watch.day), list_products(self.books.view, self.asset)
@@ -237,7 +237,7 @@ class _Tables:
             for one in ageing
         ]
         title = say("Loans by days overdue", "贷款按逾期天数")
-        return {"ages": AGES, "late": value}, _write_table(title, head, rows, right=range(2, len(head)))
+        return {"ages": AGES, "late": value}, _format_table(title, head, rows, right=range(2, len(head)))
 
     def _write(self, amount: int) -> str:
         return format_amount(amount, self.decimals)
@@ -249,10 +249,12 @@ class _Tables:
         return None if total.is_of_few and not self.is_private else str(total.amount)
 
 
-def _show_ratio(bp: int | None) -> str:
+def _format_ratio(bp: int | None) -> str:
     return "" if bp is None else session.terminal.translate(write_percent(bp))
 
 
-def _write_table(title: str, head: Sequence[str], rows: Sequence[Sequence[str]], right: Iterable[int]) -> str:
+def _format_table(
+    title: str, head: Sequence[str], rows: Sequence[Sequence[str]], right: Iterable[int]
+) -> str:
     lines = line_up([*([head] if head else []), *rows], tuple(right)).splitlines()
     return "\n  ".join([title, *lines]) if rows else ""

@@ -73,7 +73,7 @@ def make_node_folder(config: Config, drawn: "Mapping[str, SecretKey] | None" = N
     passphrase = read_kept_passphrase(config)
     config.home.mkdir(mode=0o700, parents=True, exist_ok=True)
     ring = Keyring(config.keys_path)
-    keys = drawn or draw_node_keys()
+    keys = drawn or generate_node_keys()
     entries = [ring.save(name, keys[name], passphrase) for name in (NODE_KEY, CONSENSUS_KEY)]
     Signer.create(config.guard_path, entries[1].public_key)
     make_token(config)
@@ -81,7 +81,7 @@ def make_node_folder(config: Config, drawn: "Mapping[str, SecretKey] | None" = N
     return {entry.name: entry.public_key.hex() for entry in entries}
 
 
-def draw_node_keys() -> "dict[str, SecretKey]":
+def generate_node_keys() -> "dict[str, SecretKey]":
     """Draw the two secret keys of a node."""
     from protocol.crypto import SecretKey
 

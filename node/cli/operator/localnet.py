@@ -91,7 +91,7 @@ def up(
     if is_new:
         engine = EngineKind.BFT if bft else EngineKind.RAFT
         count = nodes or (BFT_VALIDATORS_MIN if bft else RAFT_NODES)
-        begin = _read_founding_ms(founded)
+        begin = _parse_founding_ms(founded)
         net = LocalNet.create(
             home, count, port, load_members, spare=spare, engine=engine, scenario=scenario, founded_ms=begin
         )
@@ -118,7 +118,7 @@ def up(
 def status() -> None:
     """Show the status of each node, one per line."""
     rows = [_row(node) for node in _open().state.nodes]
-    session.terminal.show(rows, "\n".join(map(_say_row, rows)))
+    session.terminal.show(rows, "\n".join(map(_describe_row, rows)))
 
 
 @localnet_app.command
@@ -161,7 +161,7 @@ def restart(node: str, /, *, gateway: bool = True) -> None:
     """
     from node.devtools.localnet.cluster import is_free
     from node.devtools.localnet.processes import stop_all
-    from node.devtools.localnet.time_travel import tell_clock
+    from node.devtools.localnet.time_travel import send_clock_offset
 
     net = _open()
     found = net.node(node)
@@ -171,7 +171,7 @@ def restart(node: str, /, *, gateway: bool = True) -> None:
         net.wait(lambda _: not is_free(found.gateway_port))
     if net.state.ahead_ms:
         net.wait(lambda _: found.status(0.5) is not None)
-        tell_clock(net, found)
+        send_clock_offset(net, found)
     session.terminal.show(
         {"node": node, "restarted": True}, say("{node} is restarting", "{node} 正在重新启动", node=node)
     )
@@ -195,7 +195,7 @@ def advance(what: str, /, *, steps: int = 0) -> None:
     net = _open()
     offset = net.genesis.utc_offset_seconds
     now_ms = compute_now_ms(net)
-    target_ms = read_time_ms(what, now_ms, offset)
+    target_ms = parse_time_ms(what, now_ms, offset)
     if target_ms < now_ms:
         raise Failure(
             NOT_MOVED,
@@ -232,7 +232,7 @@ def advance(what: str, /, *, steps: int = 0) -> None:
     )
 
 
-def read_time_ms(text: str, now_ms: int, utc_offset_seconds: int, refusal: Bilingual = NOT_MOVED) -> int:
+def parse_time_ms(text: str, now_ms: int, utc_offset_seconds: int, refusal: Bilingual = NOT_MOVED) -> int:
     """Read a span of time from now on, or a date of the co-op's calendar; returns Unix milliseconds.
 
     Args:
@@ -241,14 +241,14 @@ def read_time_ms(text: str, now_ms: int, utc_offset_seconds: int, refusal: Bilin
     Raises:
         Failure: it is neither.
     """
-    from node.common.parsing import BadInput, read_moment, straighten
+    from node.common.parsing import BadInput, normalise, parse_moment
 
-    text = straighten(text)
+    text = normalise(text)
     number, unit = text[:-1], {"s": 1, "m": 60, "h": 3_600, "d": 86_400, "w": 7 * 86_400}.get(text[-1:])
     if unit is not None and number.isascii() and number.isdecimal() and len(number) <= 9:
         return now_ms + int(number) * unit * 1_000
     try:
-        return read_moment(text, utc_offset_seconds, now_ms // 1_000) * 1_000
+        return parse_moment(text, utc_offset_seconds, now_ms // 1_000) * 1_000
     except BadInput:
         raise Failure(
             refusal,
@@ -263,7 +263,7 @@ def read_time_ms(text: str, now_ms: int, utc_offset_seconds: int, refusal: Bilin
         ) from None
 
 
-def _read_founding_ms(text: str) -> int:
+def _parse_founding_ms(text: str) -> int:
     """Read when a cluster is to be founded; returns Unix milliseconds, or 0, which is now, for nothing.
 
     A node starts with the time of this machine, and block times never go back: no chain begins in the past.
@@ -276,7 +276,7 @@ def _read_founding_ms(text: str) -> int:
     if not text:
         return 0
     now_ms = time.time_ns() // 1_000_000
-    founded_ms = read_time_ms(text, now_ms, UTC_OFFSET_SECONDS, NO_CLUSTER_MADE)
+    founded_ms = parse_time_ms(text, now_ms, UTC_OFFSET_SECONDS, NO_CLUSTER_MADE)
     if founded_ms < now_ms:
         raise Failure(
             NO_CLUSTER_MADE,
@@ -386,7 +386,7 @@ def _row(node: Any) -> dict[str, Any]:
     }
 
 
-def _say_row(row: dict[str, Any]) -> str:
+def _describe_row(row: dict[str, Any]) -> str:
     first = "proposer" if row["protocol"] == "bft" else "leader"
     return say(
         "{name:<4} {state} height {height:>8,}   {engine:<4} epoch {epoch}   {role} {first} {leader:<4} "

@@ -14,7 +14,7 @@ from node.common.i18n.shared_messages import SENTENCE
 
 if TYPE_CHECKING:
     from node.backoffice.notifier.settings import NotifySettings
-    from node.backoffice.notifier.templates import Letter
+    from node.backoffice.notifier.templates import Notification
     from node.client.rpc import RpcClient
 
 PAUSE_SECONDS: Final = 2
@@ -74,7 +74,7 @@ def _show_waiting(settings: "NotifySettings") -> None:
 
     letters: list[dict[str, str]] = []
 
-    def collect(letter: "Letter", _: Callable[[], None]) -> None:
+    def collect(letter: "Notification", _: Callable[[], None]) -> None:
         letters.append({"channel": letter.to.channel, "subject": letter.subject})
 
     unbounded = replace(settings, quiet=(0, 0), letters_a_minute=sys.maxsize)

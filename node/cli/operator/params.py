@@ -19,7 +19,7 @@ params_app = App(name="params", help="Show and change the chain's parameters.")
 @params_app.command(name="ls")
 def params_ls() -> None:
     """List all parameters."""
-    rows = _ask()
+    rows = _fetch_parameters()
     session.terminal.show(rows, lambda: "\n".join(format_row(row) for row in rows))
 
 
@@ -30,7 +30,7 @@ def params_show(name: str, /) -> None:
     Args:
         name: Parameter name, as shown by `coopd params ls`.
     """
-    row = find_row(_ask(), name)
+    row = find_row(_fetch_parameters(), name)
     session.terminal.show(row, lambda: format_row(row))
 
 
@@ -50,7 +50,7 @@ def params_set(name: str, value: int, /, *, from_height: int = 0, board: Path | 
 
     place = find_place()
     client = place.client()
-    row = find_row(_ask(), name)
+    row = find_row(_fetch_parameters(), name)
     council = load_council(board or place.board)
     session.terminal.note(
         say(
@@ -80,7 +80,7 @@ def params_set(name: str, value: int, /, *, from_height: int = 0, board: Path | 
     )
 
 
-def _ask() -> list[dict[str, Any]]:
+def _fetch_parameters() -> list[dict[str, Any]]:
     from node.cli.operator.target_node import find_place
 
     answer = find_place().client().call("registry_parameters")

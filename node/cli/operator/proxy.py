@@ -127,13 +127,13 @@ def proxy(
             "cli.usage",
             Exit.USAGE,
         )
-    config, host = load(session.home), read_host_name(name)
+    config, host = load(session.home), parse_host_name(name)
     text = render_proxy(server, config, host, certificate, certificate_key)
     session.terminal.note(_missing_settings(config, host))
     session.terminal.show({"config": text}, text)
 
 
-def read_host_name(text: str) -> str:
+def parse_host_name(text: str) -> str:
     """Return a typed host name as browsers send it: in lower case, and names in other scripts in ASCII.
 
     Raises:

@@ -54,7 +54,7 @@ def rejoin(*, from_snapshot: bool = False, accept_loss: bool = False) -> None:
 
     config = load(session.home)
     load_genesis(config.genesis_path)
-    own, answers = find_own(config), _ask(config)
+    own, answers = find_own(config), _query_peers(config)
     for answer in answers:
         session.terminal.note(_line(answer))
     lowest = find_first_block(own, answers, from_snapshot=from_snapshot, accept_loss=accept_loss)
@@ -120,10 +120,10 @@ def _find_signed_height(config: Config) -> Height:
     return Height(max(0, voted - 1))
 
 
-def _ask(config: Config) -> "tuple[PeerAnswer, ...]":
+def _query_peers(config: Config) -> "tuple[PeerAnswer, ...]":
     import trio
 
-    from node.daemon.sync.peer_heights import ask_peers
+    from node.daemon.sync.peer_heights import query_peers
     from node.wallet.keyring import Keyring
 
     node_key = Keyring(config.keys_path).load(NODE_KEY, read_passphrase(config))
@@ -135,12 +135,12 @@ def _ask(config: Config) -> "tuple[PeerAnswer, ...]":
                 count=len(config.peers),
             )
         )
-    return trio.run(ask_peers, config, node_key)
+    return trio.run(query_peers, config, node_key)
 
 
 def _begin_anew(config: Config, own: Own, *, wants_all_blocks: bool) -> None:
     from node.store.environment import locked
-    from node.store.previous_database import Former, former_path, set_aside
+    from node.store.previous_database import PreviousDatabase, former_path, set_aside
 
     if own.is_there:
         kept = former_path(config.store_path)
@@ -154,7 +154,7 @@ def _begin_anew(config: Config, own: Own, *, wants_all_blocks: bool) -> None:
             )
         )
     with locked(config.store_path):
-        set_aside(config.store_path, Former(own.height, wants_all_blocks))
+        set_aside(config.store_path, PreviousDatabase(own.height, wants_all_blocks))
     if not config.guard_path.exists():
         session.terminal.note(
             say(

@@ -13,14 +13,14 @@ from typing import TYPE_CHECKING, Annotated, Any, Final
 from cyclopts import Parameter
 
 from node.cli.operator.consensus import decide
-from node.cli.operator.validator import say_ready
+from node.cli.operator.validator import report_ready
 from node.cli.session import say, session
 from node.client.next_epoch import list_chosen, list_obstacles, list_suspended
 from node.common.failure import Exit, Failure
 from node.common.i18n.message import Bilingual
 
 if TYPE_CHECKING:
-    from node.cli.operator.target_node import Place
+    from node.cli.operator.target_node import TargetNode
     from node.client.rpc import RpcClient
     from node.common.config import Config
     from node.daemon.consensus.consensus_keys import OwnKey
@@ -60,7 +60,7 @@ def validator_rotate(
     if answer["pending"] is not None:
         raise list_obstacles(answer, engine, [])[0]
     made = [(config, _take_fresh(config, answer)) for config in rotating]
-    said = [say_ready(config, key) for config, key in made]
+    said = [report_ready(config, key) for config, key in made]
     others = _renew_others(place, answer, rotating)
     answer = _migration_at(client, max(one["height"] for one in (*said, *others)))
     removed = tuple(names[_node_key(config)]["operator"] for config in rotating)
@@ -104,7 +104,7 @@ def validator_rotate(
     session.terminal.show(shown, "\n".join(lines))
 
 
-def _choose_rotating(place: "Place", node: tuple[str, ...], names: dict[str, Any]) -> list["Config"]:
+def _choose_rotating(place: "TargetNode", node: tuple[str, ...], names: dict[str, Any]) -> list["Config"]:
     """Return the validators here that get a fresh key.
 
     Raises:
@@ -148,7 +148,7 @@ def validator_ls() -> None:
     for config in place.configs:
         for key in own_keys(config).list():
             name = "0x" + key.public_key.hex()
-            state = _say_state(key, is_running=name in running, is_coming=name in coming)
+            state = _describe_state(key, is_running=name in running, is_coming=name in coming)
             own.append({"operator": config.operator, "consensusKey": name, "state": state})
     shown = {"epoch": answer["epoch"], "pending": pending, "own": own}
     lines = [
@@ -167,7 +167,7 @@ def validator_ls() -> None:
     session.terminal.show(shown, "\n".join(lines))
 
 
-def _say_state(key: "OwnKey", *, is_running: bool, is_coming: bool) -> Bilingual:
+def _describe_state(key: "OwnKey", *, is_running: bool, is_coming: bool) -> Bilingual:
     if is_running:
         state = Bilingual("signs", "正在签名")
     elif is_coming:
@@ -199,7 +199,9 @@ def _migration_at(client: "RpcClient", height: int) -> dict[str, Any]:
         time.sleep(ASK_SECONDS)
 
 
-def _renew_others(place: "Place", answer: dict[str, Any], rotating: list["Config"]) -> list[dict[str, Any]]:
+def _renew_others(
+    place: "TargetNode", answer: dict[str, Any], rotating: list["Config"]
+) -> list[dict[str, Any]]:
     """Let the other validators whose nodes are here say that they are ready, unless they did not long ago."""
     running = {one["nodeKey"]: one["consensusKey"] for one in answer["epoch"]["validators"]}
     left = {one["consensusKey"]: one["blocksLeft"] for one in answer["ready"]}
@@ -207,7 +209,7 @@ def _renew_others(place: "Place", answer: dict[str, Any], rotating: list["Config
     for config in place.configs:
         key = running.get(_node_key(config))
         if key is not None and config not in rotating and left.get(key, 0) < READY_LEFT_MIN:
-            found.append(say_ready(config))
+            found.append(report_ready(config))
     return found
 
 

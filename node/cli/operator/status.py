@@ -20,16 +20,16 @@ _ALARMS_SECONDS: Final = 3
 
 def status() -> None:
     """Show this node's status and the software that the other nodes run."""
-    answer = ask_status()
+    answer = fetch_status()
     try:
-        nodes = ask_network().nodes
+        nodes = fetch_network().nodes
     except Failure:
         nodes = ()
-    alarms = _ask_alarms()
+    alarms = _fetch_alarms()
     lines = [
         status_text(answer),
-        *([_write_programs(nodes)] if len(nodes) > 1 else []),
-        *_write_alarms(alarms),
+        *([_format_programs(nodes)] if len(nodes) > 1 else []),
+        *_format_alarms(alarms),
     ]
     session.terminal.show(
         {**status_json(answer), "nodes": [node_json(node) for node in nodes], "limits_crossed": alarms},
@@ -43,7 +43,7 @@ def health() -> None:
     A validator is ready when it signs blocks and sees a quorum; any other node is ready when it follows the
     chain.
     """
-    answer = ask_status()
+    answer = fetch_status()
     ready, not_ready = say("ready", "就绪"), say("not ready: ", "未就绪：")
     session.terminal.show(
         {"ready": answer.ready, "warnings": list(answer.warnings)},
@@ -53,31 +53,31 @@ def health() -> None:
         raise SystemExit(Exit.REFUSED)
 
 
-def ask_status() -> "Status":
+def fetch_status() -> "Status":
     """Ask the node on this machine how it is.
 
     Raises:
         OperationError: ipc.unreachable.
     """
     from node.common.ipc.messages import AskStatus, Status
-    from node.common.ipc.request import ask
+    from node.common.ipc.request import send_request
 
-    answer = ask(load(session.home).socket_path, AskStatus())
+    answer = send_request(load(session.home).socket_path, AskStatus())
     assert isinstance(answer, Status)
     return answer
 
 
-def ask_network() -> "Network":
+def fetch_network() -> "Network":
     """Ask the node on this machine what it knows of the others; to be called when it has answered before.
 
     Raises:
         Failure: it is of an older release.
     """
     from node.common.ipc.messages import AskNetwork, Network
-    from node.common.ipc.request import ask
+    from node.common.ipc.request import send_request
 
     try:
-        answer = ask(load(session.home).socket_path, AskNetwork())
+        answer = send_request(load(session.home).socket_path, AskNetwork())
     except (OperationError, Rejected):
         raise Failure(
             Bilingual("The node did not report on the other nodes.", "本节点没有告知其他节点的情况。"),
@@ -96,7 +96,7 @@ def ask_network() -> "Network":
     return answer
 
 
-def _ask_alarms() -> list[dict[str, Any]] | None:
+def _fetch_alarms() -> list[dict[str, Any]] | None:
     """Ask the gateway which limits of the books are crossed; None when it does not say so soon."""
     from node.cli.operator.target_node import client_of
 
@@ -108,7 +108,7 @@ def _ask_alarms() -> list[dict[str, Any]] | None:
         return None
 
 
-def _write_alarms(alarms: list[dict[str, Any]] | None) -> list[str]:
+def _format_alarms(alarms: list[dict[str, Any]] | None) -> list[str]:
     if alarms is None:
         return [
             say(
@@ -141,7 +141,7 @@ def node_json(node: "NodeState") -> dict[str, Any]:
     }
 
 
-def _write_programs(nodes: "Sequence[NodeState]") -> str:
+def _format_programs(nodes: "Sequence[NodeState]") -> str:
     """Write which program each other node runs; one of the first release does not tell."""
     return say("nodes: ", "其他节点：") + ", ".join(
         f"{node.operator or node.node_key.hex()[:12]} "

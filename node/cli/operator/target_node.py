@@ -27,7 +27,7 @@ BOARD_FILE = "account.json"
 
 
 @dataclass(frozen=True, slots=True)
-class Place:
+class TargetNode:
     """A node, or the nodes of a local cluster.
 
     Args:
@@ -89,7 +89,7 @@ class _OwnGateway(RpcClient):
     )
 
 
-def find_place() -> Place:
+def find_place() -> TargetNode:
     """Find what --home means, or what there is without it.
 
     Raises:
@@ -101,12 +101,12 @@ def find_place() -> Place:
     if (home / CONFIG_FILE).exists():
         founder = home / FOUNDER_FOLDER
         has_board = (founder / BOARD_FILE).exists()
-        return Place((load(home),), founder if has_board else home.parent / BOARD_FOLDER)
+        return TargetNode((load(home),), founder if has_board else home.parent / BOARD_FOLDER)
     from node.devtools.localnet.cluster import STATE_FILE, LocalNet
 
     if (cluster / STATE_FILE).exists():
         net = LocalNet.open(cluster)
-        return Place(tuple(load(Path(n.home), environ={}) for n in net.state.nodes), net.board_home)
+        return TargetNode(tuple(load(Path(n.home), environ={}) for n in net.state.nodes), net.board_home)
     raise Failure(
         Bilingual("There is no node here.", "这里没有节点。"),
         Bilingual(

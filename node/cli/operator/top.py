@@ -12,7 +12,7 @@ from contextlib import contextmanager
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from node.cli.operator.node_roles import ROLES
-from node.cli.operator.status import ask_network, ask_status, list_warnings, node_json, status_json
+from node.cli.operator.status import fetch_network, fetch_status, list_warnings, node_json, status_json
 from node.cli.session import session
 from node.common.errors import OperationError
 from node.common.failure import Failure
@@ -63,7 +63,7 @@ CHINESE: Final = {
 }
 
 
-class Picture(NamedTuple):
+class NetworkStatus(NamedTuple):
     """What a node said of itself and of the network at one moment."""
 
     status: "Status"
@@ -89,17 +89,17 @@ def top(*, once: bool = False) -> None:
     _watch(Console(highlight=False), picture)
 
 
-def take_picture() -> Picture:
+def take_picture() -> NetworkStatus:
     """Ask the node on this machine.
 
     Raises:
         OperationError: ipc.unreachable.
         Failure: the node is of an older release.
     """
-    return Picture(ask_status(), ask_network(), time.time_ns() // 1_000_000)
+    return NetworkStatus(fetch_status(), fetch_network(), time.time_ns() // 1_000_000)
 
 
-def picture_json(picture: Picture) -> dict[str, Any]:
+def picture_json(picture: NetworkStatus) -> dict[str, Any]:
     """Return what `coopd top --json` prints."""
     return {
         "status": status_json(picture.status),
@@ -139,7 +139,7 @@ def mark_blocks(operator: str, blocks: "Sequence[BlockState]") -> str:
     )
 
 
-def draw(picture: Picture, width: int, language: str) -> "RenderableType":
+def draw(picture: NetworkStatus, width: int, language: str) -> "RenderableType":
     """Draw a picture for a terminal of so many columns."""
     from rich.console import Group
     from rich.table import Table
@@ -196,7 +196,7 @@ def _number(height: int) -> str:
     return f"{height:,}" if height else "-"
 
 
-def _watch(console: Any, picture: Picture) -> None:
+def _watch(console: Any, picture: NetworkStatus) -> None:
     """Draw anew each second until somebody types q."""
     from rich.console import Group
     from rich.live import Live

@@ -53,7 +53,7 @@ def validator_ready(*, node: Annotated[tuple[str, ...], Parameter(negative=())] 
     for config in configs:
         if not node or config.operator in node:
             try:
-                said.append(say_ready(config))
+                said.append(report_ready(config))
             except (Failure, OperationError) as refusal:
                 refused.append((config.operator, refusal))
     if said:
@@ -183,7 +183,7 @@ def evidence_lines(answer: dict[str, Any]) -> list[str]:
     return lines
 
 
-def say_ready(config: "Config", key: "OwnKey | None" = None) -> dict[str, Any]:
+def report_ready(config: "Config", key: "OwnKey | None" = None) -> dict[str, Any]:
     """Say that a node could take part in a next epoch, under the key that it signs with, or under another.
 
     Raises:

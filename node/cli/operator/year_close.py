@@ -19,7 +19,9 @@ def show_year(*, currency: str = "") -> None:
     from node.cli.operator.target_node import find_place
 
     standing = load_standing(find_place().configs[0], currency)
-    session.terminal.show(standing.to_json(), lambda: f"{standing.describe()}\n{standing.tell_next()}")
+    session.terminal.show(
+        standing.to_json(), lambda: f"{standing.describe()}\n{standing.describe_next_step()}"
+    )
 
 
 def close(

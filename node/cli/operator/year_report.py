@@ -60,7 +60,7 @@ def write_annual_report(
     """
     import msgspec
 
-    from node.backoffice.annual_report.proofs import find_proofs_file, write_report
+    from node.backoffice.annual_report.proofs import find_proofs_file, render_report
     from node.backoffice.risk.day_balances import Books
     from node.store.store import Store
 
@@ -80,7 +80,7 @@ def write_annual_report(
     assert header is not None, "a year has ended, so there is a block"
     if proofs.basis.has_few_savers and not is_private:
         raise _refuse_few_savers()
-    sheet, html = write_report(proofs, books.genesis, header)
+    sheet, html = render_report(proofs, books.genesis, header)
     beside = find_proofs_file(out)
     with disk_errors("export.disk", Bilingual("write the report", "写入报告")):
         beside.write_bytes(msgspec.json.encode(proofs))

@@ -11,17 +11,17 @@ from dataclasses import dataclass, replace
 from typing import Any, Final
 
 from node.cli.member.member_session import is_chinese, say, session
-from node.client.arguments import Words
+from node.client.arguments import CallParser
 from node.client.describe.values import (
     SPAN_SECONDS_MAX,
     find_word,
+    format_day,
+    format_field,
+    format_percent,
+    format_role,
+    format_value,
     name_of,
     quote,
-    show_day,
-    show_field,
-    show_percent,
-    show_role,
-    show_value,
 )
 from node.client.instructions import list_calls, name_call, unwrap
 from node.client.json_values import camel, from_hex, kind_json, kind_value, plain_json
@@ -30,7 +30,7 @@ from node.client.lookups import find_title, try_asking
 from node.common.amounts import format_amount
 from node.common.i18n.sentences import fill_gaps, join, list_gaps, load_table
 from node.common.i18n.vocabulary import reword
-from node.common.journal.memo_text import show_line
+from node.common.journal.memo_text import format_line
 from protocol.addresses import parse_address
 from protocol.codec import Value
 from protocol.contracts.policies import LeafTag
@@ -78,7 +78,7 @@ class _Piped:
     reference: Any
 
 
-def describe_call(call: Value, words: Words, signer: Address | None = None, depth: int = 0) -> str:
+def describe_call(call: Value, words: CallParser, signer: Address | None = None, depth: int = 0) -> str:
     """Write a call on one line; what is not known here is written as plain values.
 
     Args:
@@ -87,7 +87,7 @@ def describe_call(call: Value, words: Words, signer: Address | None = None, dept
     """
     match call:
         case (0, _, _, terms):
-            return _say_condition(plain_json(terms))
+            return _describe_condition(plain_json(terms))
         case (int(contract_id), int(method_id), _, tuple(arguments)):
             if (found := name_call(call)) is None:
                 return f"{contract_id}.{method_id} {plain_json(arguments)}"
@@ -104,10 +104,10 @@ def describe_call(call: Value, words: Words, signer: Address | None = None, dept
     return _describe(contract, method, values, words, signer, depth)
 
 
-def describe_told_call(call: dict[str, Any], words: Words) -> str:
+def describe_told_call(call: dict[str, Any], words: CallParser) -> str:
     """Write a call that JSON-RPC has told by name."""
     if (call["contract"], call["method"]) == ("kernel", "assert"):
-        return _say_condition(call["arguments"])
+        return _describe_condition(call["arguments"])
     contract, given = get_contract(call["contract"]), call["arguments"]
     method = (
         next((m for m in contract.methods if camel(m.name) == call["method"]), None) if contract else None
@@ -124,7 +124,7 @@ def describe_told_call(call: dict[str, Any], words: Words) -> str:
     return _describe(contract, method, values, words, None, 0)
 
 
-def _say_condition(terms: Any) -> str:
+def _describe_condition(terms: Any) -> str:
     return say("kernel.assert {terms}", "核对一项条件：{terms}。", terms=terms)
 
 
@@ -132,11 +132,11 @@ def _describe(
     contract: Contract,
     method: Method,
     values: dict[str, Any],
-    words: Words,
+    words: CallParser,
     signer: Address | None,
     depth: int,
 ) -> str:
-    if spoken := _say_in_module(contract.name, method, values, words, signer):
+    if spoken := _describe_in_module(contract.name, method, values, words, signer):
         return spoken
     record = _Record(values, words, words.find_currency(method.arguments, values), depth)
     sentence = _find_sentence(method)
@@ -154,8 +154,12 @@ def _describe(
     return f"{said}。{record.list_fields(rest)}。" if rest else f"{said}。"
 
 
-def _say_in_module(
-    name: str, what: Method | EventType, values: dict[str, Any], words: Words, signer: Address | None = None
+def _describe_in_module(
+    name: str,
+    what: Method | EventType,
+    values: dict[str, Any],
+    words: CallParser,
+    signer: Address | None = None,
 ) -> str | None:
     """Say a call or an event in its module's words; None for a builtin, or when a value is not known."""
     if name in BUILTIN_NAMES.values():
@@ -174,7 +178,7 @@ def _say_in_module(
     return speaker.call(what, plain, signer) if isinstance(what, Method) else speaker.event(what, plain)
 
 
-def describe_event(event: dict[str, Any], words: Words, time: int | None = None) -> str:
+def describe_event(event: dict[str, Any], words: CallParser, time: int | None = None) -> str:
     """Write an event on one line, with names for addresses and amounts as people read them.
 
     Args:
@@ -183,7 +187,7 @@ def describe_event(event: dict[str, Any], words: Words, time: int | None = None)
     declared, values = _find_event(event), event["fields"]
     if declared is None or not isinstance(values, dict):
         return f"{event['contract']}.{event['event']} {values}"
-    if spoken := _say_in_module(event["contract"], declared, values, words):
+    if spoken := _describe_in_module(event["contract"], declared, values, words):
         return spoken
     name = f"{event['contract']}.{declared.name}"
     if name == "voting.cast" and (ballot := _describe_ballot(values, words, time or words.now)):
@@ -193,7 +197,7 @@ def describe_event(event: dict[str, Any], words: Words, time: int | None = None)
         sentence = _find_case(name, values) or sentence
         return _Record(values, words, asset).fill(sentence, declared.fields).removesuffix("。") + "。"
     shown = [
-        show_field(f, values, words, asset) for f in declared.fields if values[camel(f.name)] is not None
+        format_field(f, values, words, asset) for f in declared.fields if values[camel(f.name)] is not None
     ]
     return f"{name}: {', '.join(shown)}"
 
@@ -210,7 +214,7 @@ def _find_case(event: str, values: dict[str, Any]) -> str | None:
     return None
 
 
-def _describe_ballot(cast: dict[str, Any], words: Words, time: int) -> str | None:
+def _describe_ballot(cast: dict[str, Any], words: CallParser, time: int) -> str | None:
     """Write what is no choice: the contract books a sealed ballot as abstain, and a ranking as yes."""
     proposal = (
         {} if cast["choice"] == Vote.NO else try_asking(words.client, "gov_get", proposal=cast["proposal"])
@@ -235,18 +239,18 @@ def _describe_ballot(cast: dict[str, Any], words: Words, time: int) -> str | Non
     return None
 
 
-def describe_sums(events: list[dict[str, Any]], words: Words) -> Iterator[str]:
+def describe_sums(events: list[dict[str, Any]], words: CallParser) -> Iterator[str]:
     """Say from a trial what the call does not: what is paid for shares, what follows in a module."""
     for event in events:
         if (declared := _find_event(event)) is None:
             continue
-        if spoken := _say_in_module(event["contract"], declared, event["fields"], words):
+        if spoken := _describe_in_module(event["contract"], declared, event["fields"], words):
             yield say("Expected result: ", "（试算）") + spoken
         elif found := _SUMS.get((event["contract"], event["event"])):
             key, english, chinese = found
             if minor := int(event["fields"][key]):
                 asset = words.find_currency(declared.fields, event["fields"])
-                yield say(english, chinese, sum=words.show_amount(minor, asset))
+                yield say(english, chinese, sum=words.format_amount(minor, asset))
 
 
 def _find_event(event: dict[str, Any]) -> EventType | None:
@@ -254,7 +258,7 @@ def _find_event(event: dict[str, Any]) -> EventType | None:
     return next((e for e in contract.events if camel(e.name) == event["event"]), None) if contract else None
 
 
-def say_code(code: int) -> str:
+def describe_code(code: int) -> str:
     """Return the sentence for the code of a failure, with its number."""
     from node.common.error_catalog import by_code, fill
 
@@ -262,7 +266,7 @@ def say_code(code: int) -> str:
     return say("{what} (code {code})", "{what}（{code}）", what=what.rstrip(".。"), code=code)
 
 
-def say_method(contract: Contract, method: Method) -> str:
+def describe_method(contract: Contract, method: Method) -> str:
     """Say what a method does: its text, or its Chinese sentence with the names of the arguments."""
     from node.client.describe.module_context import find_wording
 
@@ -272,7 +276,7 @@ def say_method(contract: Contract, method: Method) -> str:
     return fill_gaps(sentence, {gap: gap.upper() for gap in list_gaps(sentence)}) if sentence else method.doc
 
 
-def say_purpose(contract: Contract) -> str:
+def describe_purpose(contract: Contract) -> str:
     """Say what a contract is for; the text of a builtin's later version says only what changes."""
     from protocol.builtins import FIRST_VERSIONS
 
@@ -289,7 +293,7 @@ class _Record:
     """The values of one call or event, as JSON-RPC writes them, and the asset that its amounts are of."""
 
     values: dict[str, Any]
-    words: Words
+    words: CallParser
     asset: int | None
     depth: int = 0
 
@@ -298,7 +302,7 @@ class _Record:
         gaps = list_gaps(sentence)
         shown = {field.name: self._show(field) for field in fields if field.name in gaps}
         if "code" in shown:
-            shown["code"] = say_code(self.values["code"])
+            shown["code"] = describe_code(self.values["code"])
         return fill_gaps(sentence, shown)
 
     def list_fields(self, fields: Sequence[Field]) -> str:
@@ -323,28 +327,28 @@ class _Record:
                 inside = replace(self, values=value, asset=value.get("asset", self.asset))
                 return say("({fields})", "（{fields}）", fields=inside.list_fields(fields))
             case Integer(), str() if field.name == "cap" and {"symbol", "decimals"} <= self.values.keys():
-                return format_amount(int(value), self.values["decimals"], show_line(self.values["symbol"]))
+                return format_amount(int(value), self.values["decimals"], format_line(self.values["symbol"]))
             case Integer() as integer, int():
-                said = find_word(field, self.values) or self._show_number(field.name, integer.name, value)
+                said = find_word(field, self.values) or self._format_number(field.name, integer.name, value)
             case Data(name=name), str() if name.startswith("program"):
-                said = self._show_program(from_hex(value))
+                said = self._format_program(from_hex(value))
             case Data(name="public key"), str():
                 said = value  # Whole: another key with the same beginning is quickly made.
             case Text(name=name), str() if is_chinese():
-                said = show_role(value) if name == "role" else quote(value)
+                said = format_role(value) if name == "role" else quote(value)
             case _, list() if kind.name == "policy" and is_chinese():
-                said = _say_policy(value)
+                said = _describe_policy(value)
             case _:
                 said = None
-        return said or show_value(kind, value, self.words, self.asset)
+        return said or format_value(kind, value, self.words, self.asset)
 
-    def _show_number(self, name: str, kind: str, number: int) -> str | None:
+    def _format_number(self, name: str, kind: str, number: int) -> str | None:
         if name.endswith("_bp"):
-            return show_percent(number * _PPM_PER_BP)
+            return format_percent(number * _PPM_PER_BP)
         if name.endswith("_ppm") or "ppm" in kind:
-            return show_percent(number)
+            return format_percent(number)
         if name in _DAY_FIELDS and kind == "u32":
-            return show_day(number) if number else say("-", "无")
+            return format_day(number) if number else say("-", "无")
         if (name, number) == ("year", 0):
             return say("this one", "本年")
         if name in ("year", "class") and kind != "share class":
@@ -363,7 +367,7 @@ class _Record:
             None if called is None else fill_gaps(called, {"": str(number)}) + (quote(title) if title else "")
         )
 
-    def _show_program(self, raw: bytes) -> str | None:
+    def _format_program(self, raw: bytes) -> str | None:
         if not raw:
             return say("-", "无")
         try:
@@ -378,19 +382,19 @@ def _name_field(field: Field) -> str:
     return field.name.removesuffix("_bp").removesuffix("_ppm").replace("_", " ")
 
 
-def _say_policy(tree: Any) -> str:
+def _describe_policy(tree: Any) -> str:
     """Say who signs by a policy, or by one of its leaves; see `contracts/policies.py`."""
     match tree:
         case [1, [[LeafTag.KEY, str(key), 1]]]:
-            return f"只认密钥 {show_line(key)}"
+            return f"只认密钥 {format_line(key)}"
         case [int(threshold), list(leaves)]:
-            return f"签名满 {threshold} 份有效（{'、'.join(map(_say_policy, leaves))}）"
+            return f"签名满 {threshold} 份有效（{'、'.join(map(_describe_policy, leaves))}）"
         case [LeafTag.KEY, str(key), int(weight)]:
-            return f"密钥 {show_line(key)} 算 {weight} 份"
+            return f"密钥 {format_line(key)} 算 {weight} 份"
         case [LeafTag.ACCOUNT, str(address), int(weight)] if re.fullmatch("0x[0-9a-f]{40}", address):
             return join(name_of(Address(from_hex(address))), f"算 {weight} 份")
         case [LeafTag.ROLE, str(role), int(weight)]:
-            return f"{show_role(role)}算 {weight} 份"
+            return f"{format_role(role)}算 {weight} 份"
         case [LeafTag.TREE, threshold, leaves, int(weight)]:
-            return f"{_say_policy([threshold, leaves])}算 {weight} 份"
+            return f"{_describe_policy([threshold, leaves])}算 {weight} 份"
     return repr(tree)

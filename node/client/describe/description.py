@@ -3,7 +3,7 @@
 from collections.abc import Iterable
 from typing import Any
 
-from node.client.describe.module_formatter import AMOUNTS, Wording
+from node.client.describe.module_formatter import AMOUNTS, ModuleTexts
 from node.client.describe.schema import (
     find_own_argument,
     is_for_anybody,
@@ -20,7 +20,7 @@ from protocol.vm.kinds import HASH, Data, Field, Fields, Flag, Integer, Kind, Ma
 
 def describe_module(module: Module, language: str, running: Iterable[Module]) -> dict[str, Any]:
     """Describe a module; `objects` has its own ones, then those of the running modules that it needs."""
-    wording = Wording(module, language)
+    wording = ModuleTexts(module, language)
     keepers = [module, *[one for one in running if one.name in module.needs]]
     codes = [error.code for error in module.errors]
     return {
@@ -30,7 +30,7 @@ def describe_module(module: Module, language: str, running: Iterable[Module]) ->
         "title": wording.pick(module.words.title),
         "purpose": wording.pick(module.words.purpose),
         "objects": [
-            _describe_object(Wording(one, language), kind) for one in keepers for kind in one.objects
+            _describe_object(ModuleTexts(one, language), kind) for one in keepers for kind in one.objects
         ],
         "methods": [_describe_method(wording, one) for one in list_commands(module) if _is_for_page(one)],
         "events": {
@@ -63,7 +63,7 @@ def _can_be_typed(kind: Kind) -> bool:
     return isinstance(kind, Integer | Text | Flag)
 
 
-def _describe_object(wording: Wording, kind: Object) -> dict[str, Any]:
+def _describe_object(wording: ModuleTexts, kind: Object) -> dict[str, Any]:
     fields, module = list_answer_fields(kind.one), wording.module
     state = next((field.kind for field in fields if field.name == kind.state), None)
     states: dict[Any, str] = dict(state.words) if isinstance(state, Named) else {None: ""}
@@ -86,7 +86,7 @@ def _describe_object(wording: Wording, kind: Object) -> dict[str, Any]:
     }
 
 
-def _describe_query(wording: Wording, query: Query) -> dict[str, Any]:
+def _describe_query(wording: ModuleTexts, query: Query) -> dict[str, Any]:
     return {
         "name": query.name,
         "arguments": [field.name for field in query.arguments],
@@ -95,7 +95,7 @@ def _describe_query(wording: Wording, query: Query) -> dict[str, Any]:
     }
 
 
-def _describe_method(wording: Wording, method: Method) -> dict[str, Any]:
+def _describe_method(wording: ModuleTexts, method: Method) -> dict[str, Any]:
     offices = [one.name for one in method.capabilities if isinstance(one, Role)]
     return {
         "name": method.name,
@@ -107,13 +107,13 @@ def _describe_method(wording: Wording, method: Method) -> dict[str, Any]:
     }
 
 
-def _describe_fields(wording: Wording, fields: Iterable[Field]) -> list[dict[str, Any]]:
+def _describe_fields(wording: ModuleTexts, fields: Iterable[Field]) -> list[dict[str, Any]]:
     return [
         {"name": f.name, "label": wording.name(f.name), **_describe_kind(wording, f.kind)} for f in fields
     ]
 
 
-def _describe_kind(wording: Wording, kind: Kind) -> dict[str, Any]:
+def _describe_kind(wording: ModuleTexts, kind: Kind) -> dict[str, Any]:
     """Describe a kind by its `form`; bounds of numbers are text, since JSON has none that large."""
     match kind:
         case Maybe(kind=inner):
@@ -138,7 +138,7 @@ def _describe_kind(wording: Wording, kind: Kind) -> dict[str, Any]:
     return {"form": "flag" if isinstance(kind, Flag) else "other"}
 
 
-def _name_form(wording: Wording, kind: Integer) -> dict[str, Any]:
+def _name_form(wording: ModuleTexts, kind: Integer) -> dict[str, Any]:
     if kind.name in AMOUNTS:
         of, asset = (kind.of, kind.asset) if isinstance(kind, Money) else ("asset", "")
         return {"form": "money", "of": of, "asset": asset}

@@ -11,7 +11,7 @@ from protocol.plugin.v2 import ContractError
 from protocol.plugin.v2.failing import find_asset
 
 
-def say_bounds(code: int, reason: Reason, books: Books, language: str) -> dict[str, str]:
+def format_bounds(code: int, reason: Reason, books: Books, language: str) -> dict[str, str]:
     """Return what the message of a code shows as money, a time or a day; nothing for a code of the core."""
     errors = [one.code for module in list_versions() for one in module.errors if one.code == code]
     lines = errors[-1].en if errors and isinstance(errors[-1], ContractError) else ()
@@ -20,9 +20,9 @@ def say_bounds(code: int, reason: Reason, books: Books, language: str) -> dict[s
     for name, value in (("limit", reason.limit), ("actual", reason.actual)):
         match forms.get(name), value:
             case "money", int():
-                said[name] = books.show_money(value, find_asset(reason.rule))
+                said[name] = books.format_money(value, find_asset(reason.rule))
             case "time", int():
-                said[name] = books.show_time(value)
+                said[name] = books.format_time(value)
             case "day", int():
                 said[name] = translate(say_day(value), language)
             case "", int():

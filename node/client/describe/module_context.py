@@ -1,8 +1,8 @@
 """What a command of `coop` knows of the co-op when it speaks of a module, and the queries that it asks."""
 
 from node.cli.member.member_session import say, session
-from node.client.arguments import Words
-from node.client.describe.module_formatter import Speaker, Wording
+from node.client.arguments import CallParser
+from node.client.describe.module_formatter import ModuleFormatter, ModuleTexts
 from node.client.describe.schema import AFTER, Scope, name_rows
 from node.client.describe.values import name_of
 from node.client.json_values import camel, kind_json, kind_value
@@ -19,34 +19,34 @@ from protocol.vm.kinds import Many
 class NodeBooks:
     """Believes the node, so a title is always shown beside its number."""
 
-    def __init__(self, words: Words) -> None:
+    def __init__(self, words: CallParser) -> None:
         self.words = words
         self._answers: dict[tuple[int, str, tuple[Value, ...]], Value] = {}
 
-    def ask(self, module: Module, query: Query, *arguments: Value) -> Value:
+    def query(self, module: Module, query: Query, *arguments: Value) -> Value:
         """Answer a query once; None when it is refused, since what was done must be told all the same."""
         key = module.id, query.name, arguments
         if key not in self._answers:
             try:
-                self._answers[key] = ask_module(self.words, module, query, *arguments)
+                self._answers[key] = query_module(self.words, module, query, *arguments)
             except Failure:
                 self._answers[key] = None
         return self._answers[key]
 
-    def show_money(self, minor: int, asset: int | None) -> str:
+    def format_money(self, minor: int, asset: int | None) -> str:
         """Write an amount; one of an unknown currency is not taken for the usual one."""
         if asset is None and self.words.has_currencies():
             return say("{n:,} minor units", "{n:,} 个最小单位", n=minor)
-        return self.words.show_amount(minor, asset)
+        return self.words.format_amount(minor, asset)
 
-    def show_asset(self, asset: int) -> str:
+    def format_asset(self, asset: int) -> str:
         """Write the symbol of a currency."""
         found = self.words.asset(asset)
         return found.symbol if found.number == asset else str(asset)
 
-    def show_time(self, seconds: int) -> str:
+    def format_time(self, seconds: int) -> str:
         """Write a time by the co-op's calendar."""
-        return self.words.show_time(seconds)
+        return self.words.format_time(seconds)
 
     def name_person(self, address: Address) -> str:
         """Return a contact's name, or the short form of the address."""
@@ -57,18 +57,18 @@ class NodeBooks:
         return find_title(self.words.client, "fund", fund)
 
 
-def find_wording(contract: str) -> Wording | None:
+def find_wording(contract: str) -> ModuleTexts | None:
     """Return the words of a contract that is a module, in the member's language."""
     found = get_contract(contract)
-    return Wording(found, session.terminal.language) if isinstance(found, Module) else None
+    return ModuleTexts(found, session.terminal.language) if isinstance(found, Module) else None
 
 
-def open_speaker(module: Module, words: Words) -> Speaker:
+def open_speaker(module: Module, words: CallParser) -> ModuleFormatter:
     """Return what speaks of a module in the member's language."""
-    return Speaker(module, session.terminal.language, NodeBooks(words))
+    return ModuleFormatter(module, session.terminal.language, NodeBooks(words))
 
 
-def ask_module(words: Words, module: Module, query: Query, *arguments: Value) -> Value:
+def query_module(words: CallParser, module: Module, query: Query, *arguments: Value) -> Value:
     """Return the plain answer of a query.
 
     Raises:
@@ -81,24 +81,24 @@ def ask_module(words: Words, module: Module, query: Query, *arguments: Value) ->
     return kind_value(query.result, answer, hrp, query.name)
 
 
-def list_rows(words: Words, module: Module, query: Query, *arguments: Value) -> list[Scope]:
+def list_rows(words: CallParser, module: Module, query: Query, *arguments: Value) -> list[Scope]:
     """Return what a query answers as records: none, one, or all of its pages; `after` is not given.
 
     Raises:
         Failure: cli.list_too_long; or the node refused.
     """
     if [field.name for field in query.arguments[-1:]] != [AFTER] or not isinstance(query.result, Many):
-        return name_rows(query, ask_module(words, module, query, *arguments))
-    page = name_rows(query, ask_module(words, module, query, *arguments, None))
+        return name_rows(query, query_module(words, module, query, *arguments))
+    page = name_rows(query, query_module(words, module, query, *arguments, None))
     rows = list(page)
     while len(page) == query.result.high:
         last, *_ = page[-1].values()
-        page = name_rows(query, ask_module(words, module, query, *arguments, last.value))
+        page = name_rows(query, query_module(words, module, query, *arguments, last.value))
         rows += page
         check_list_length(f"{module.name}_{camel(query.name)}", rows)
     return rows
 
 
-def list_objects(words: Words, module: Module, listed: Query) -> list[Scope]:
+def list_objects(words: CallParser, module: Module, listed: Query) -> list[Scope]:
     """List the objects of a kind, the newest first: all, or the member's own where only these are shown."""
     return list_rows(words, module, listed, *[session.me().address for _ in listed.arguments[:-1]])

@@ -10,7 +10,7 @@ from node.common.i18n.dates import say_day
 from node.common.i18n.percent import write_percent
 from node.common.i18n.translation import speak, translate
 from node.common.i18n.vocabulary import reword
-from node.common.journal.memo_text import show_line
+from node.common.journal.memo_text import format_line
 from protocol.codec import Value
 from protocol.money import SECONDS_PER_DAY
 from protocol.plugin.v2 import Module, Money, Number
@@ -29,16 +29,16 @@ _SPANS: Final = ((SECONDS_PER_DAY, "d", "天"), (3_600, "h", "小时"), (60, "mi
 class Books(Protocol):
     """What a command or a gateway knows of the co-op."""
 
-    def ask(self, module: Module, query: Query, *arguments: Value) -> Value:
+    def query(self, module: Module, query: Query, *arguments: Value) -> Value:
         """Answer a query; None when there is nothing, or when the reader may not see it."""
 
-    def show_money(self, minor: int, asset: int | None) -> str:
+    def format_money(self, minor: int, asset: int | None) -> str:
         """Write an amount; its asset is None where that cannot be told."""
 
-    def show_asset(self, asset: int) -> str:
+    def format_asset(self, asset: int) -> str:
         """Write the symbol of a currency."""
 
-    def show_time(self, seconds: int) -> str:
+    def format_time(self, seconds: int) -> str:
         """Write a time by the co-op's calendar."""
 
     def name_person(self, address: Address) -> str:
@@ -49,8 +49,8 @@ class Books(Protocol):
 
 
 @dataclass(frozen=True, slots=True)
-class Wording:
-    """The words of one module, in `en` or `zh`."""
+class ModuleTexts:
+    """The texts of one module, in `en` or `zh`."""
 
     module: Module
     language: str
@@ -85,8 +85,8 @@ class Wording:
 
 
 @dataclass(frozen=True, slots=True)
-class Speaker(Wording):
-    """Says the values, calls and events of one module."""
+class ModuleFormatter(ModuleTexts):
+    """Format the values, calls and events of one module."""
 
     books: Books
 
@@ -142,19 +142,19 @@ class Speaker(Wording):
             case _, bool():
                 return say("yes", "是") if value else say("no", "否")
             case Integer(), int():
-                return self._show_number(kind, value, scope)
+                return self._format_number(kind, value, scope)
             case Data(name="address"), bytes():
                 return self.books.name_person(Address(value))
             case Text(name="unit"), str():
-                return show_line(value)
+                return format_line(value)
             case _, bytes():
                 return "0x" + value.hex()
-        return say('"{text}"', "“{text}”", text=show_line(str(value)))
+        return say('"{text}"', "“{text}”", text=format_line(str(value)))
 
     def find(self, name: str, number: int) -> Scope:
         """Return the fields of an object; none when the reader does not get it."""
         keeper, kind = find_object(self.module, name) or (self.module, None)
-        answer = None if kind is None else self.books.ask(keeper, kind.one, number)
+        answer = None if kind is None else self.books.query(keeper, kind.one, number)
         return {} if kind is None or answer is None else name_values(list_answer_fields(kind.one), answer)
 
     def find_asset(self, money: Kind, scope: Scope) -> int | None:
@@ -169,35 +169,35 @@ class Speaker(Wording):
             return None
         return value if isinstance(value, int) else None
 
-    def _show_number(self, kind: Integer, number: int, scope: Scope) -> str:
+    def _format_number(self, kind: Integer, number: int, scope: Scope) -> str:
         say = speak(self.language)
         if kind.name in AMOUNTS:
-            return self.books.show_money(number, self.find_asset(kind, scope))
+            return self.books.format_money(number, self.find_asset(kind, scope))
         if isinstance(kind, Number):
-            return self._show_object(kind.name, number)
+            return self._format_object(kind.name, number)
         if isinstance(kind, Named) and number in kind.words:
             return self.state(kind.words[number])
         if digits := PERCENT_DIGITS.get(kind.name):
             return translate(write_percent(number, 10**digits), self.language)
         match kind.name:
             case "asset":
-                return self.books.show_asset(number)
+                return self.books.format_asset(number)
             case "seconds" | "day" | "fund" if not number:
                 return say("none", "无")
             case "seconds" if number > _TIMES_FROM:
-                return self.books.show_time(number)
+                return self.books.format_time(number)
             case "seconds":
                 size, *unit = next(span for span in _SPANS if number % span[0] == 0)
                 return f"{number // size:,} {say(*unit)}"
             case "day":
                 return translate(say_day(number), self.language)
-            case "fund" if title := show_line(self.books.name_fund(number)):
+            case "fund" if title := format_line(self.books.name_fund(number)):
                 return say('{n} "{title}"', "{n} 号“{title}”", n=number, title=title)
         return f"{number:,}"
 
-    def _show_object(self, name: str, number: int) -> str:
+    def _format_object(self, name: str, number: int) -> str:
         found = find_object(self.module, name)
-        called = Wording(found[0], self.language).name(name) if found else self.name(name)
+        called = ModuleTexts(found[0], self.language).name(name) if found else self.name(name)
         said = speak(self.language)("{called} {n}", "{n} 号{called}", called=called, n=number)
         title = self.find(name, number).get(found[1].title) if found else None
         if title is None or not isinstance(title.value, str):

@@ -2,7 +2,7 @@
 
 from collections.abc import Callable
 
-from node.client.describe.module_formatter import Wording
+from node.client.describe.module_formatter import ModuleTexts
 from node.client.describe.schema import find_module, list_commands
 from node.common.i18n.rule_changes import Saying
 from node.common.i18n.vocabulary import reword
@@ -66,5 +66,6 @@ def _explain_version(module: Module, calling: str) -> tuple[Saying, ...]:
 
 def _quote(module: Module, method: Method, english: str, chinese: str) -> Saying:
     return Saying(
-        english + Wording(module, "en").purpose(method), chinese + Wording(module, "zh").purpose(method)
+        english + ModuleTexts(module, "en").purpose(method),
+        chinese + ModuleTexts(module, "zh").purpose(method),
     )

@@ -3,14 +3,14 @@
 from typing import Any, Final
 
 from node.cli.member.member_session import is_chinese, say, session
-from node.client.arguments import Words, words_of
+from node.client.arguments import CallParser, words_of
 from node.client.json_values import AMOUNT_NAMES, camel
 from node.client.known_contracts import get_contract, get_method, name_contract
 from node.common.i18n.dates import say_day
 from node.common.i18n.percent import PPM, write_percent
 from node.common.i18n.sentences import load_table
 from node.common.i18n.vocabulary import reword
-from node.common.journal.memo_text import show_line, show_memo
+from node.common.journal.memo_text import format_line, format_memo
 from protocol.addresses import parse_address
 from protocol.codec import Value
 from protocol.types import Address
@@ -21,13 +21,15 @@ SPAN_SECONDS_MAX: Final = 10**9
 """Seconds above this are a time since 1970."""
 
 
-def show_field(field: Field, values: dict[str, Any], words: Words, asset_number: Value) -> str:
+def format_field(field: Field, values: dict[str, Any], words: CallParser, asset_number: Value) -> str:
     """Write a field of a record with its name, and a number by what its schema says that it means.
 
     Args:
         values: the whole record: which contract a method is of stands beside it.
     """
-    value = find_word(field, values) or show_value(field.kind, values[camel(field.name)], words, asset_number)
+    value = find_word(field, values) or format_value(
+        field.kind, values[camel(field.name)], words, asset_number
+    )
     return f"{field.name.replace('_', ' ')} {value}"
 
 
@@ -49,28 +51,28 @@ def find_word(field: Field, values: dict[str, Any]) -> str | None:
     return next((reword(table[key]) for key in keys if key in table), word)
 
 
-def show_value(kind: Kind, value: Any, words: Words, asset_number: Value = None) -> str:
+def format_value(kind: Kind, value: Any, words: CallParser, asset_number: Value = None) -> str:
     """Write a value of JSON-RPC as people read it."""
     kind = bare(kind)
     if value is None:
         return say("-", "无")
     if kind.name in AMOUNT_NAMES:
-        return words.show_amount(int(value), asset_number)
+        return words.format_amount(int(value), asset_number)
     if isinstance(kind, Data) and kind.name == "address":
         return name_of(parse_address(str(value))[1])
     if kind.name == "asset":
         return asset.symbol if (asset := words.asset(value)).number == value else str(value)
     if kind.name == "seconds" and isinstance(value, int) and value > SPAN_SECONDS_MAX:
-        return words.show_time(value)
+        return words.format_time(value)
     if kind.name == "memo":
-        return show_memo(bytes.fromhex(value[2:]), say("(private memo)", "（私密附言）"))
+        return format_memo(bytes.fromhex(value[2:]), say("(private memo)", "（私密附言）"))
     if isinstance(kind, Data):
-        return _shorten(value) if kind.name in DIGESTS else show_bytes(bytes.fromhex(value[2:]))
+        return _shorten(value) if kind.name in DIGESTS else format_bytes(bytes.fromhex(value[2:]))
     if isinstance(value, bool):
         return say("yes", "是") if value else say("no", "否")
     if isinstance(value, int):
         return find_word(Field("value", kind), {"value": value}) or f"{value:,}"
-    return show_line(str(value))
+    return format_line(str(value))
 
 
 def name_of(address: Address) -> str:
@@ -81,7 +83,7 @@ def name_of(address: Address) -> str:
     return say("the contract {name}", "本社（{name}）", name=contract)
 
 
-def show_bytes(raw: bytes) -> str:
+def format_bytes(raw: bytes) -> str:
     """Write bytes as text when that is what they are, else as the beginning of their hex."""
     text = raw.decode(errors="surrogateescape")
     return text if text and text.isprintable() else _shorten("0x" + raw.hex())
@@ -93,25 +95,25 @@ def _shorten(digits: str) -> str:
 
 def quote(text: str) -> str:
     """Write a name or a title in quotation marks."""
-    return say('"{text}"', "“{text}”", text=show_line(text))
+    return say('"{text}"', "“{text}”", text=format_line(text))
 
 
-def show_percent(ppm: int) -> str:
+def format_percent(ppm: int) -> str:
     """Write parts of a million in per cent, with two decimals and all that are needed beyond."""
     return session.terminal.translate(write_percent(ppm, PPM))
 
 
-def show_day(day: int) -> str:
+def format_day(day: int) -> str:
     """Write a day since 1970 as it stands in a sentence."""
     return session.terminal.translate(say_day(day))
 
 
-def show_choice(name: str, word: str) -> str:
+def format_choice(name: str, word: str) -> str:
     """Write the word for a named number of a kind."""
     table = load_table("contracts")["words"] if is_chinese() else {}
     return reword(table.get(f"{name}: {word}") or table.get(word, word))
 
 
-def show_role(role: str) -> str:
+def format_role(role: str) -> str:
     """Write an office; one that the co-op has made up keeps its name."""
-    return load_table("contracts")["roles"].get(role, quote(role)) if is_chinese() else show_line(role)
+    return load_table("contracts")["roles"].get(role, quote(role)) if is_chinese() else format_line(role)

@@ -7,8 +7,8 @@ they are balanced among themselves. Debits are positive, as beancount writes the
 from collections.abc import Iterable, Mapping
 from typing import Final
 
-from node.client.exports.descriptions import name_party, tell_purpose
-from node.common.journal.model import ALL_DAYS, AccountExport, Days, Place, show_ref, write_amount
+from node.client.exports.descriptions import describe_purpose, name_party
+from node.common.journal.model import ALL_DAYS, AccountExport, Days, ExportContext, format_amount, format_ref
 from node.common.journal.postings import Posting, asset_of, format_day
 from protocol.addresses import format_address
 from protocol.contracts.ledger.accounts import AccountName, compute_balance
@@ -17,9 +17,9 @@ from protocol.money import compute_day
 _ROOTS: Final = {1: "Assets", 2: "Liabilities", 3: "Equity", 4: "Income", 5: "Expenses", 9: "Equity"}
 
 
-def write_journal(
+def format_journal(
     postings: Iterable[Posting],
-    place: Place,
+    place: ExportContext,
     openings: Mapping[bytes, int],
     closings: Mapping[bytes, int],
     days: Days = ALL_DAYS,
@@ -48,34 +48,34 @@ def write_journal(
             lines += [f"{start} * {words}", _leg(names[account], minor, account, place)]
             lines += [_leg("Equity:Opening", -minor, account, place), ""]
     for move in moves:
-        party, purpose = name_party(move.contra, place), tell_purpose(move, place)
+        party, purpose = name_party(move.contra, place), describe_purpose(move, place)
         lines += [
             f"{place.day(move.time)} * {quote(party)} {quote(purpose)}",
             f"  height: {move.height}",
             f"  index: {move.index}",
             f"  code: {move.code}",
-            *([f"  reference: {quote(show_ref(move.ref))}"] if move.ref else []),
+            *([f"  reference: {quote(format_ref(move.ref))}"] if move.ref else []),
             _leg(names[move.debit], move.amount, move.debit, place),
             _leg(names[move.credit], -move.amount, move.credit, place),
             "",
         ]
     for account, minor in sorted(closings.items()):
         asset = place.asset(asset_of(account))
-        amount = write_amount(minor, asset.decimals)
+        amount = format_amount(minor, asset.decimals)
         # `~ 0`: without it the reader lets one minor unit pass.
         lines.append(f"{end} balance {names[account]}  {amount} ~ 0 {name_asset(asset_of(account), place)}")
     return "\n".join(lines) + "\n"
 
 
-def write_account(export: AccountExport, place: Place) -> str:
+def format_account(export: AccountExport, place: ExportContext) -> str:
     """Write the postings of one account, with its balances before and after."""
     account = export.account
     sign = compute_balance(account, 1, 0)
     openings, closings = {account: sign * export.opening}, {account: sign * export.closing}
-    return write_journal(export.postings, place, openings, closings, export.days)
+    return format_journal(export.postings, place, openings, closings, export.days)
 
 
-def name_account(account: bytes, place: Place) -> str:
+def name_account(account: bytes, place: ExportContext) -> str:
     """Return the name of an account, as beancount can read it."""
     name = AccountName.from_key(account)
     return f"{name_class_account(name.class_)}:M-{format_address(name.owner, place.hrp)}:S{name.sub}"
@@ -86,7 +86,7 @@ def name_class_account(account_class: int) -> str:
     return f"{_ROOTS[account_class // 1_000]}:C{account_class}"
 
 
-def name_asset(number: int, place: Place) -> str:
+def name_asset(number: int, place: ExportContext) -> str:
     """Return the name of an asset: a commodity begins with a letter, ends with letter or digit, has two or
     more."""
     symbol = place.asset(number).symbol
@@ -99,6 +99,6 @@ def quote(text: str) -> str:
     return '"' + plain.replace("\\", "\\\\").replace('"', '\\"') + '"'
 
 
-def _leg(name: str, minor: int, account: bytes, place: Place) -> str:
+def _leg(name: str, minor: int, account: bytes, place: ExportContext) -> str:
     asset = place.asset(asset_of(account))
-    return f"  {name}  {write_amount(minor, asset.decimals)} {name_asset(asset_of(account), place)}"
+    return f"  {name}  {format_amount(minor, asset.decimals)} {name_asset(asset_of(account), place)}"

@@ -14,9 +14,9 @@ import xml.etree.ElementTree as ET
 from typing import Final
 
 from node.client.exports.bank_xml import ISO_DECIMALS, add, clean_text, compute_identity, name_currency
-from node.client.exports.descriptions import describe, name_party, tell_purpose
+from node.client.exports.descriptions import describe, describe_purpose, name_party
 from node.common.i18n.message import Bilingual
-from node.common.journal.model import AccountExport, Asset, Place, show_ref, write_amount
+from node.common.journal.model import AccountExport, Asset, ExportContext, format_amount, format_ref
 from node.common.journal.postings import Posting, asset_of, owner_of
 from protocol.contracts.ledger.accounts import account_key
 from protocol.contracts.ledger.chart import Chart
@@ -28,7 +28,7 @@ DIGITS_MAX: Final = 18
 _TEXT_CHARACTERS: Final = 140
 
 
-def write_account(export: AccountExport, place: Place) -> str:
+def format_account(export: AccountExport, place: ExportContext) -> str:
     """Write the statement of one account.
 
     Raises:
@@ -76,14 +76,14 @@ def write_account(export: AccountExport, place: Place) -> str:
     return '<?xml version="1.0" encoding="UTF-8"?>\n' + ET.tostring(document, encoding="unicode") + "\n"
 
 
-def _identify(account: bytes, place: Place) -> str:
+def _identify(account: bytes, place: ExportContext) -> str:
     """Name an account in at most 34 characters; importers know a member's first balance by its owner."""
     if account == account_key(owner_of(account), Chart.FREE_BALANCE, 1):
         return base64.b32encode(owner_of(account)).decode()
     return compute_identity(place.genesis_hash + account, 32)
 
 
-def _add_entry(parent: ET.Element, posting: Posting, asset: Asset, place: Place) -> None:
+def _add_entry(parent: ET.Element, posting: Posting, asset: Asset, place: ExportContext) -> None:
     entry = add(parent, "Ntry")
     add(entry, "NtryRef", str(posting.sequence))
     _add_amount(entry, posting.signed, asset)
@@ -94,13 +94,13 @@ def _add_entry(parent: ET.Element, posting: Posting, asset: Asset, place: Place)
     add(entry, "BkTxCd/Prtry/Cd", str(posting.code))
     details = add(entry, "NtryDtls/TxDtls")
     if posting.ref:
-        add(details, "Refs/EndToEndId", clean_text(show_ref(posting.ref), 35))
+        add(details, "Refs/EndToEndId", clean_text(format_ref(posting.ref), 35))
     parties, role = add(details, "RltdPties"), "Dbtr" if posting.signed >= 0 else "Cdtr"
     add(parties, f"{role}/Pty/Nm", clean_text(name_party(posting.contra, place), _TEXT_CHARACTERS))
     other = add(parties, f"{role}Acct")
     add(other, "Id/Othr/Id", _identify(posting.contra, place))
     add(other, "Nm", clean_text(place.account(posting.contra), 70))
-    remittance, purpose = add(details, "RmtInf"), tell_purpose(posting, place)
+    remittance, purpose = add(details, "RmtInf"), describe_purpose(posting, place)
     for at in range(0, len(purpose), _TEXT_CHARACTERS):
         add(remittance, "Ustrd", clean_text(purpose[at:], _TEXT_CHARACTERS))
     add(entry, "AddtlNtryInf", describe(posting, place))
@@ -111,7 +111,7 @@ def _add_amount(parent: ET.Element, minor: int, asset: Asset) -> None:
     decimals = min(asset.decimals, ISO_DECIMALS.get(asset.symbol, DECIMALS_MAX))
     units, rest = divmod(abs(minor), 10 ** (asset.decimals - decimals))
     if rest or units >= 10**DIGITS_MAX:
-        shown = f"{write_amount(abs(minor), asset.decimals)} {asset.symbol}"
+        shown = f"{format_amount(abs(minor), asset.decimals)} {asset.symbol}"
         raise Rejected(
             Code.LIMIT,
             Bilingual(
@@ -122,5 +122,5 @@ def _add_amount(parent: ET.Element, minor: int, asset: Asset) -> None:
                 shown=shown,
             ),
         )
-    add(parent, "Amt", write_amount(units, decimals)).set("Ccy", name_currency(asset))
+    add(parent, "Amt", format_amount(units, decimals)).set("Ccy", name_currency(asset))
     add(parent, "CdtDbtInd", "CRDT" if minor >= 0 else "DBIT")

@@ -5,11 +5,11 @@ import io
 from collections.abc import Iterable
 
 from node.client.exports.report_table import Table, safe_text, tabulate_account, tabulate_journal
-from node.common.journal.model import AccountExport, Place
+from node.common.journal.model import AccountExport, ExportContext
 from node.common.journal.postings import Posting
 
 
-def write_table(table: Table) -> str:
+def format_table(table: Table) -> str:
     """Write a table; numbers are our own and stay numbers."""
     text = io.StringIO(newline="")
     writer = csv.writer(text)
@@ -18,11 +18,11 @@ def write_table(table: Table) -> str:
     return text.getvalue()
 
 
-def write_account(export: AccountExport, place: Place) -> str:
+def format_account(export: AccountExport, place: ExportContext) -> str:
     """Write the postings of one account with their running balance."""
-    return write_table(tabulate_account(export, place))
+    return format_table(tabulate_account(export, place))
 
 
-def write_journal(postings: Iterable[Posting], place: Place) -> str:
+def format_journal(postings: Iterable[Posting], place: ExportContext) -> str:
     """Write a journal: one row a movement, given by the posting of either of its accounts."""
-    return write_table(tabulate_journal(postings, place))
+    return format_table(tabulate_journal(postings, place))

@@ -5,8 +5,8 @@ A test holds that each posting code has its words.
 
 from typing import Final
 
-from node.common.journal.memo_text import show_memo
-from node.common.journal.model import Place, show_ref
+from node.common.journal.memo_text import format_memo
+from node.common.journal.model import ExportContext, format_ref
 from node.common.journal.postings import Posting, class_of, owner_of
 from protocol.contracts.ledger.accounts import AccountName
 from protocol.contracts.ledger.chart import Chart, PostingCode
@@ -130,7 +130,7 @@ def find_movement(code: int, ref: bytes) -> tuple[tuple[str, str], int] | None:
     return None
 
 
-def describe(posting: Posting, place: Place) -> str:
+def describe(posting: Posting, place: ExportContext) -> str:
     """Say what a movement was; the same for both of its accounts."""
     if moved := find_movement(posting.code, posting.ref):
         return place.say(*moved[0], number=moved[1])
@@ -170,7 +170,7 @@ def is_personal(account: bytes) -> bool:
     return class_of(account) in _OF_PERSONS
 
 
-def name_party(account: bytes, place: Place) -> str:
+def name_party(account: bytes, place: ExportContext) -> str:
     """Say whose an account is: a person's, or which part of the co-op's books."""
     if is_personal(account):
         return place.owner(owner_of(account))
@@ -178,14 +178,14 @@ def name_party(account: bytes, place: Place) -> str:
     return place.say(*next(parts, ("the co-op", "本社")))
 
 
-def tell_memo(posting: Posting, place: Place) -> str:
+def describe_memo(posting: Posting, place: ExportContext) -> str:
     """Return the memo of a payment as text; empty when it has none."""
-    return show_memo(posting.memo, place.say("(private memo)", "（私密附言）"))
+    return format_memo(posting.memo, place.say("(private memo)", "（私密附言）"))
 
 
-def tell_purpose(posting: Posting, place: Place) -> str:
+def describe_purpose(posting: Posting, place: ExportContext) -> str:
     """Return the one text for a form that has room for one: the memo, else what it was with its slip."""
     is_loan = posting.code in _LOAN_CODES and len(posting.ref) == _LOAN_REF_BYTES
     is_said = is_loan or posting.code in _SURPLUS_CODES or find_movement(posting.code, posting.ref)
-    slip = f" ({show_ref(posting.ref)})" if posting.ref and not is_said else ""
-    return tell_memo(posting, place).strip() or describe(posting, place) + slip
+    slip = f" ({format_ref(posting.ref)})" if posting.ref and not is_said else ""
+    return describe_memo(posting, place).strip() or describe(posting, place) + slip

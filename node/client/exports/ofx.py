@@ -8,8 +8,8 @@ import xml.etree.ElementTree as ET
 from typing import Final
 
 from node.client.exports.bank_xml import add, clean_text, compute_identity, name_currency
-from node.client.exports.descriptions import SAVINGS_CLASSES, name_party, tell_purpose
-from node.common.journal.model import AccountExport, Place, write_amount
+from node.client.exports.descriptions import SAVINGS_CLASSES, describe_purpose, name_party
+from node.common.journal.model import AccountExport, ExportContext, format_amount
 from node.common.journal.postings import asset_of, class_of
 
 _HEAD: Final = (
@@ -19,14 +19,14 @@ _HEAD: Final = (
 _HOUR_SECONDS: Final = 3_600
 
 
-def write_account(export: AccountExport, place: Place) -> str:
+def format_account(export: AccountExport, place: ExportContext) -> str:
     """Write the statement of one account."""
     asset = place.asset(asset_of(export.account))
     begin, end = place.find_period(export.days, export.postings)
     document = ET.Element("OFX")
     sign_on = add(document, "SIGNONMSGSRSV1/SONRS")
     _add_success(sign_on)
-    add(sign_on, "DTSERVER", _write_time(place.time, place))
+    add(sign_on, "DTSERVER", _format_time(place.time, place))
     add(sign_on, "LANGUAGE", place.say("ENG", "ZHO"))
     response = add(document, "BANKMSGSRSV1/STMTTRNRS")
     add(response, "TRNUID", "0")
@@ -38,19 +38,19 @@ def write_account(export: AccountExport, place: Place) -> str:
     add(account, "ACCTID", compute_identity(place.genesis_hash + export.account, 22))
     add(account, "ACCTTYPE", "SAVINGS" if class_of(export.account) in SAVINGS_CLASSES else "CHECKING")
     entries = add(statement, "BANKTRANLIST")
-    add(entries, "DTSTART", _write_time(begin, place))
-    add(entries, "DTEND", _write_time(end + 1, place))  # Where the next statement begins.
+    add(entries, "DTSTART", _format_time(begin, place))
+    add(entries, "DTEND", _format_time(end + 1, place))  # Where the next statement begins.
     for posting in export.postings:
         entry = add(entries, "STMTTRN")
         add(entry, "TRNTYPE", "CREDIT" if posting.signed >= 0 else "DEBIT")
-        add(entry, "DTPOSTED", _write_time(posting.time, place))
-        add(entry, "TRNAMT", write_amount(posting.signed, asset.decimals))
+        add(entry, "DTPOSTED", _format_time(posting.time, place))
+        add(entry, "TRNAMT", format_amount(posting.signed, asset.decimals))
         add(entry, "FITID", str(posting.sequence))
         add(entry, "NAME", clean_text(name_party(posting.contra, place), 32))
-        add(entry, "MEMO", clean_text(tell_purpose(posting, place), 255))
+        add(entry, "MEMO", clean_text(describe_purpose(posting, place), 255))
     balance = add(statement, "LEDGERBAL")
-    add(balance, "BALAMT", write_amount(export.closing, asset.decimals))
-    add(balance, "DTASOF", _write_time(end, place))
+    add(balance, "BALAMT", format_amount(export.closing, asset.decimals))
+    add(balance, "DTASOF", _format_time(end, place))
     ET.indent(document)
     return _HEAD + ET.tostring(document, encoding="unicode") + "\n"
 
@@ -61,7 +61,7 @@ def _add_success(parent: ET.Element) -> None:
     add(status, "SEVERITY", "INFO")
 
 
-def _write_time(time: int, place: Place) -> str:
+def _format_time(time: int, place: ExportContext) -> str:
     """Write a moment in a zone of whole hours in which it is the same day: readers differ on +5.30."""
     hours = place.utc_offset_seconds // _HOUR_SECONDS
     clock = datetime.datetime.fromtimestamp(time + hours * _HOUR_SECONDS, datetime.UTC)

@@ -8,8 +8,8 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from typing import Final, NamedTuple, TypeAlias
 
-from node.client.exports.descriptions import describe, name_party, tell_memo
-from node.common.journal.model import AccountExport, Place, show_ref, write_amount
+from node.client.exports.descriptions import describe, describe_memo, name_party
+from node.common.journal.model import AccountExport, ExportContext, format_amount, format_ref
 from node.common.journal.postings import Posting, asset_of
 
 _FORMULA: Final = ("=", "+", "-", "@", "＝", "＋", "－", "＠", "\t", "\r", "\n")
@@ -23,7 +23,7 @@ class Figure(NamedTuple):
 
     def __str__(self) -> str:
         """Write it without grouping."""
-        return write_amount(self.minor, self.decimals)
+        return format_amount(self.minor, self.decimals)
 
 
 Cell: TypeAlias = str | int | Figure | datetime.date | None
@@ -70,7 +70,7 @@ _OF_JOURNAL: Final = (
 )
 
 
-def tabulate_account(export: AccountExport, place: Place) -> Table:
+def tabulate_account(export: AccountExport, place: ExportContext) -> Table:
     """Return the postings of one account with their running balance."""
     asset = place.asset(asset_of(export.account))
     rows = (
@@ -83,7 +83,7 @@ def tabulate_account(export: AccountExport, place: Place) -> Table:
             Figure(p.balance, asset.decimals),
             asset.symbol,
             p.code,
-            show_ref(p.ref),
+            format_ref(p.ref),
             Figure(p.signed, asset.decimals),
             name_party(p.contra, place),
             *_explain(p, place),
@@ -93,7 +93,7 @@ def tabulate_account(export: AccountExport, place: Place) -> Table:
     return Table(place.say("Statement", "对账单"), _OF_ACCOUNT, rows)
 
 
-def tabulate_journal(postings: Iterable[Posting], place: Place) -> Table:
+def tabulate_journal(postings: Iterable[Posting], place: ExportContext) -> Table:
     """Return a journal: one row a movement, given by the posting of either of its accounts."""
 
     def row(p: Posting) -> tuple[Cell, ...]:
@@ -105,7 +105,7 @@ def tabulate_journal(postings: Iterable[Posting], place: Place) -> Table:
             Figure(p.amount, asset.decimals),
             asset.symbol,
             p.code,
-            show_ref(p.ref),
+            format_ref(p.ref),
             name_party(p.debit, place),
             name_party(p.credit, place),
             *_explain(p, place),
@@ -114,13 +114,13 @@ def tabulate_journal(postings: Iterable[Posting], place: Place) -> Table:
     return Table(place.say("Journal", "日记账"), _OF_JOURNAL, map(row, postings))
 
 
-def _locate(posting: Posting, place: Place) -> tuple[Cell, ...]:
+def _locate(posting: Posting, place: ExportContext) -> tuple[Cell, ...]:
     day = datetime.date.fromisoformat(place.day(posting.time))
     return day, place.clock(posting.time), posting.height, posting.index
 
 
-def _explain(posting: Posting, place: Place) -> tuple[Cell, ...]:
-    return describe(posting, place), tell_memo(posting, place), place.timestamp(posting.time)
+def _explain(posting: Posting, place: ExportContext) -> tuple[Cell, ...]:
+    return describe(posting, place), describe_memo(posting, place), place.timestamp(posting.time)
 
 
 def safe_text(text: str) -> str:

@@ -10,7 +10,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 
 from node.common.i18n.translation import Say
-from node.common.journal.model import IN_ENGLISH, write_amount
+from node.common.journal.model import IN_ENGLISH, format_amount
 from protocol.money import SECONDS_PER_DAY, date_from_days
 
 LINE_OCTETS_MAX = 75
@@ -50,16 +50,16 @@ class Schedule:
 
     def show(self, amount: int) -> str:
         """Write an amount."""
-        return write_amount(amount, self.decimals)
+        return format_amount(amount, self.decimals)
 
 
-def show_date(day: int) -> str:
+def format_date(day: int) -> str:
     """Write a day as 2026-07-31."""
     year, month, of_month = date_from_days(day)
     return f"{year}-{month:02}-{of_month:02}"
 
 
-def write_csv(schedule: Schedule) -> str:
+def format_csv(schedule: Schedule) -> str:
     """Write all rows, paid ones included."""
     out = io.StringIO()
     writer = csv.writer(out, lineterminator="\r\n")
@@ -68,11 +68,11 @@ def write_csv(schedule: Schedule) -> str:
         whole = row.principal + row.interest
         amounts = (row.principal, row.interest, whole, row.paid, whole - row.paid)
         shown = [schedule.show(amount) for amount in amounts]
-        writer.writerow((number, show_date(row.due_day), *shown, schedule.symbol))
+        writer.writerow((number, format_date(row.due_day), *shown, schedule.symbol))
     return out.getvalue()
 
 
-def write_icalendar(schedule: Schedule, now: int, say: Say = IN_ENGLISH) -> str:
+def format_icalendar(schedule: Schedule, now: int, say: Say = IN_ENGLISH) -> str:
     """Write a calendar with a whole-day event for each row: with a reminder, or cancelled once it is paid.
 
     Args:
@@ -89,13 +89,13 @@ def write_icalendar(schedule: Schedule, now: int, say: Say = IN_ENGLISH) -> str:
             f"DTSTART;VALUE=DATE:{_date(row.due_day)}",
             f"DTEND;VALUE=DATE:{_date(row.due_day + 1)}",
             "TRANSP:TRANSPARENT",
-            *_tell_row(schedule, number, row.principal + row.interest - row.paid, say),
+            *_describe_row(schedule, number, row.principal + row.interest - row.paid, say),
             "END:VEVENT",
         ]
     return "".join([fold(line) for line in (*lines, "END:VCALENDAR")])
 
 
-def _tell_row(schedule: Schedule, number: int, left: int, say: Say) -> list[str]:
+def _describe_row(schedule: Schedule, number: int, left: int, say: Say) -> list[str]:
     amount = f"{schedule.show(left)} {schedule.symbol}"
     values = {"loan": schedule.loan, "number": number, "count": len(schedule.rows), "amount": amount}
     if not left:
@@ -111,7 +111,7 @@ def _tell_row(schedule: Schedule, number: int, left: int, say: Say) -> list[str]
     return ["STATUS:CONFIRMED", f"SUMMARY:{summary}", f"DESCRIPTION:{_escape(more)}", *alarm]
 
 
-def write_appointment(identity: str, task: str, begins: int, ends: int, now: int) -> str:
+def format_appointment(identity: str, task: str, begins: int, ends: int, now: int) -> str:
     """Write a calendar with one task between two times in seconds; it rings at the start and halfway."""
     lines = ["BEGIN:VCALENDAR", "VERSION:2.0", "PRODID:-//coopd//appointment//EN", "BEGIN:VEVENT"]
     lines += [f"UID:{_escape(identity)}", f"DTSTAMP:{_stamp(now)}", f"SUMMARY:{_escape(task)}"]
@@ -161,7 +161,7 @@ def _escape(text: str) -> str:
 
 
 def _date(day: int) -> str:
-    return show_date(day).replace("-", "")
+    return format_date(day).replace("-", "")
 
 
 def _stamp(seconds: int) -> str:

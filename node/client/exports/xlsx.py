@@ -12,7 +12,7 @@ from openpyxl.utils import get_column_letter
 
 from node.client.exports.bank_xml import clean_text
 from node.client.exports.report_table import Cell, Figure, Table, safe_text, tabulate_account
-from node.common.journal.model import AccountExport, Place
+from node.common.journal.model import AccountExport, ExportContext
 
 DIGITS_MAX: Final = 15
 """That a spreadsheet keeps of a number; a longer one is written as text."""
@@ -22,7 +22,7 @@ _CELL_CHARS: Final = 32_767
 _WIDE: Final = ("name", "description", "memo", "account", "contra", "party", "member", "product", "line")
 
 
-def write_table(table: Table, place: Place, about: Sequence[tuple[str, Cell]] = ()) -> bytes:
+def write_table(table: Table, place: ExportContext, about: Sequence[tuple[str, Cell]] = ()) -> bytes:
     """Write a table, and a last sheet that says where it is from.
 
     Args:
@@ -47,13 +47,13 @@ def write_table(table: Table, place: Place, about: Sequence[tuple[str, Cell]] = 
     return data.getvalue()
 
 
-def write_account(export: AccountExport, place: Place) -> bytes:
+def write_account(export: AccountExport, place: ExportContext) -> bytes:
     """Write the postings of one account with their running balance."""
     about = [(place.say("account", "账户"), place.account(export.account))]
     return write_table(tabulate_account(export, place), place, about)
 
 
-def _add_sheet(book: Any, table: Table, place: Place) -> Any:
+def _add_sheet(book: Any, table: Table, place: ExportContext) -> Any:
     sheet = book.create_sheet(f"{table.title} {len(book.worksheets) + 1}" if book.worksheets else table.title)
     sheet.freeze_panes = "A2"
     for number, column in enumerate(table.columns, 1):

@@ -89,7 +89,7 @@ class EpochChain:
             chain.accept_restart(record_hash)
         chain.follow(seen.seals)
         for header, certificate in seen.headers:
-            chain.check(read_proof(header, certificate))
+            chain.check(parse_proof(header, certificate))
         if seen.newest is not None:
             chain.see_newest(*seen.newest)
         return chain
@@ -101,7 +101,7 @@ class EpochChain:
             self._newest_text,
             sorted(self._accepted),
             ["0x" + one.hex() for one in self._restarts],
-            [_write_proof(proof) for proof in self._kept.values()],
+            [_format_proof(proof) for proof in self._kept.values()],
         )
 
     @property
@@ -183,8 +183,8 @@ class EpochChain:
                 ),
             )
         for number, seal in enumerate(seals, first):
-            proof = read_proof(seal.header, seal.certificate)
-            data = read_hex(seal.record, EPOCH_BYTES_MAX)
+            proof = parse_proof(seal.header, seal.certificate)
+            data = parse_hex(seal.record, EPOCH_BYTES_MAX)
             record = read_epoch(codec.decode(data, EPOCH_BYTES_MAX))
             self._check_restart(proof.header, record)
             known = replace(self._trusts[number - 1], accepted=self._restarts)
@@ -256,7 +256,7 @@ class EpochChain:
             Rejected: BAD_PROOF.
             Failure: as `check`, or it is older than the newest one known.
         """
-        proof = read_proof(header, certificate)
+        proof = parse_proof(header, certificate)
         self.check(proof)
         if self._newest is not None and proof.header.height < self._newest.header.height:
             raise Failure(
@@ -286,7 +286,7 @@ class EpochChain:
         Raises:
             Rejected: MALFORMED.
         """
-        data = read_hex(record_hash, HASH_BYTES)
+        data = parse_hex(record_hash, HASH_BYTES)
         if len(data) != HASH_BYTES:
             raise Rejected(
                 Code.MALFORMED,
@@ -374,23 +374,23 @@ def _name(header: Header) -> str:
     return block + (", its seal" if header.is_seal else "")
 
 
-def _write_proof(proof: Proof) -> tuple[str, str]:
+def _format_proof(proof: Proof) -> tuple[str, str]:
     return "0x" + proof.header.encode().hex(), "0x" + proof.certificate.encode().hex()
 
 
-def read_proof(header: str, certificate: str) -> Proof:
+def parse_proof(header: str, certificate: str) -> Proof:
     """Read a header and its certificate.
 
     Raises:
         Rejected: MALFORMED and others of the decoders.
     """
     return Proof(
-        decode_header(read_hex(header, HEADER_BYTES_MAX)),
-        decode_certificate(read_hex(certificate, CERTIFICATE_BYTES_MAX)),
+        decode_header(parse_hex(header, HEADER_BYTES_MAX)),
+        decode_certificate(parse_hex(certificate, CERTIFICATE_BYTES_MAX)),
     )
 
 
-def read_hex(text: str, size_bytes_max: int) -> bytes:
+def parse_hex(text: str, size_bytes_max: int) -> bytes:
     """Read bytes that are written as 0x-hex.
 
     Raises:

@@ -11,7 +11,7 @@ from typing import Any, Final
 
 import msgspec
 
-from node.client.verify.epochs import EpochChain, Seal, read_hex, read_proof
+from node.client.verify.epochs import EpochChain, Seal, parse_hex, parse_proof
 from node.common.i18n.message import Bilingual
 from node.common.i18n.translation import as_message
 from node.common.parsing import BadInput, decode_json, decode_text
@@ -152,7 +152,7 @@ def verify_bundle(bundle: Bundle, epochs: EpochChain) -> Proven:
         Rejected: BAD_PROOF, WRONG_CHAIN, or what a part refuses with.
         Failure: the chain is forked, or went back to Raft and the owner has not accepted that.
     """
-    genesis_hash = read_hex(bundle.genesis_hash, 32)
+    genesis_hash = parse_hex(bundle.genesis_hash, 32)
     if genesis_hash != epochs.genesis_hash:
         raise Rejected(
             Code.WRONG_CHAIN,
@@ -162,16 +162,16 @@ def verify_bundle(bundle: Bundle, epochs: EpochChain) -> Proven:
             ),
         )
     epochs.follow(bundle.seals)
-    final = read_proof(bundle.header, bundle.certificate)
+    final = parse_proof(bundle.header, bundle.certificate)
     trust, header, certificate = epochs.check(final), final.header, final.certificate
-    proof = ListProof.from_value(tuple(read_hex(step, 32) for step in bundle.proof))
-    raw = read_hex(bundle.receipt, RECEIPT_BYTES_MAX)
+    proof = ListProof.from_value(tuple(parse_hex(step, 32) for step in bundle.proof))
+    raw = parse_hex(bundle.receipt, RECEIPT_BYTES_MAX)
     if bundle.job is not None:
         verify_header(trust, header, certificate)
         run = _verify_run(header, bundle.job, raw, proof)
         return Proven(None, run, header, certificate, trust.record)
     receipt = verify_receipt(trust, header, certificate, raw, proof)
-    signed = decode_signed(read_hex(bundle.transaction, TX_SIGNED_BYTES_MAX), trust.genesis_hash)
+    signed = decode_signed(parse_hex(bundle.transaction, TX_SIGNED_BYTES_MAX), trust.genesis_hash)
     if signed.id != receipt.tx_id:
         raise Rejected(
             Code.BAD_PROOF, Bilingual("the receipt belongs to another transaction", "这张回执属于另一笔业务")
@@ -186,7 +186,7 @@ def verify_bundle(bundle: Bundle, epochs: EpochChain) -> Proven:
 def _verify_run(header: Header, given: RunProof, receipt: bytes, path: ListProof) -> Receipt:
     from node.common.journal.job_proof import JobProof, verify_run
 
-    page = read_hex(given.page, PAGE_BYTES_MAX)
-    siblings = tuple(read_hex(level, SIBLINGS_BYTES) for level in given.siblings)
-    proof = JobProof(read_hex(given.value, STATE_VALUE_BYTES_MAX), StateProof.from_value((page, siblings)))
+    page = parse_hex(given.page, PAGE_BYTES_MAX)
+    siblings = tuple(parse_hex(level, SIBLINGS_BYTES) for level in given.siblings)
+    proof = JobProof(parse_hex(given.value, STATE_VALUE_BYTES_MAX), StateProof.from_value((page, siblings)))
     return verify_run(header, proof, receipt, given.runs, path)

@@ -15,7 +15,7 @@ import msgspec
 from node.client.exports.descriptions import SAVINGS_CLASSES
 from node.client.rows import decode_row
 from node.client.rpc import RpcClient
-from node.client.verify.epochs import EpochChain, Seal, read_hex, read_proof
+from node.client.verify.epochs import EpochChain, Seal, parse_hex, parse_proof
 from node.client.verify.receipts import make_bundle, verify_bundle
 from node.common.i18n.message import Bilingual
 from node.common.journal.model import Asset
@@ -85,7 +85,7 @@ def fetch_statement(
     while len(rows) < record.sequence and (more := ask(first=len(rows) + 1)["rows"]):
         rows += more
     del rows[record.sequence :]
-    raws = [read_hex(str(row["raw"]), JOURNAL_ROW_BYTES_MAX) for row in rows]
+    raws = [parse_hex(str(row["raw"]), JOURNAL_ROW_BYTES_MAX) for row in rows]
     postings = check_statement(account, raws, record)
     receipt_ids = {
         (posting.height, posting.index): str(row["receipt"])
@@ -136,8 +136,8 @@ def _fetch_receipt(client: RpcClient, receipt_id: str, epochs: EpochChain) -> Re
     bundle = make_bundle(client.call("tx_getReceipt", id=receipt_id, prove=True), "")
     if bundle.job is not None:
         return verify_bundle(bundle, epochs).receipt
-    final, raw = read_proof(bundle.header, bundle.certificate), read_hex(bundle.receipt, RECEIPT_BYTES_MAX)
-    path = ListProof.from_value(tuple(read_hex(step, 32) for step in bundle.proof))
+    final, raw = parse_proof(bundle.header, bundle.certificate), parse_hex(bundle.receipt, RECEIPT_BYTES_MAX)
+    path = ListProof.from_value(tuple(parse_hex(step, 32) for step in bundle.proof))
     return verify_receipt(epochs.check(final), final.header, final.certificate, raw, path)
 
 
@@ -158,11 +158,11 @@ def check_record_proof(
             ),
         )
     epochs.follow(msgspec.convert(proof["seals"], list[Seal]))
-    final = read_proof(str(proof["header"]), str(proof["certificate"]))
+    final = parse_proof(str(proof["header"]), str(proof["certificate"]))
     trust = epochs.check(final)
-    value = None if proof["value"] is None else read_hex(str(proof["value"]), STATE_VALUE_BYTES_MAX)
-    siblings = tuple(read_hex(str(level), SIBLINGS_BYTES) for level in proof["siblings"])
-    path = StateProof.from_value((read_hex(str(proof["page"]), PAGE_BYTES_MAX), siblings))
+    value = None if proof["value"] is None else parse_hex(str(proof["value"]), STATE_VALUE_BYTES_MAX)
+    siblings = tuple(parse_hex(str(level), SIBLINGS_BYTES) for level in proof["siblings"])
+    path = StateProof.from_value((parse_hex(str(proof["page"]), PAGE_BYTES_MAX), siblings))
     verify_state(trust, final.header, final.certificate, key, value, path)
     signers = tuple(trust.record.validators[i].operator for i in final.certificate.signer_indexes())
     return final.header, value, signers

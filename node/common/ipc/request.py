@@ -14,7 +14,7 @@ from protocol.errors import Rejected
 _READ_BYTES = 64 * 1024
 
 
-def ask(path: Path, request: Request, timeout_seconds: float = 5) -> Answer:
+def send_request(path: Path, request: Request, timeout_seconds: float = 5) -> Answer:
     """Connect, ask, wait for the answer.
 
     Raises:

@@ -10,7 +10,7 @@ _STEERING: Final = "[\x00-\x1f\x7f-\x9f\u202a-\u202e\u2066-\u2069]"
 """What steers a terminal, or turns the rest of a line around."""
 
 
-def show_memo(memo: bytes, sealed: str) -> str:
+def format_memo(memo: bytes, sealed: str) -> str:
     """Write a memo as text where it is UTF-8, else as 0x-hex.
 
     Args:
@@ -19,11 +19,11 @@ def show_memo(memo: bytes, sealed: str) -> str:
     if memo.startswith(SEALED_PREFIX):
         return sealed
     try:
-        return show_line(memo.decode())
+        return format_line(memo.decode())
     except UnicodeDecodeError:
         return "0x" + memo.hex()
 
 
-def show_line(text: str) -> str:
+def format_line(text: str) -> str:
     """Write a text of somebody else as one line."""
     return re.sub(_STEERING, "\N{REPLACEMENT CHARACTER}", re.sub(_LINE_BREAKS, " ", text))

@@ -50,7 +50,7 @@ class Asset:
 
 
 @dataclass(frozen=True, slots=True)
-class Place:
+class ExportContext:
     """Where an export comes from.
 
     Args:
@@ -145,14 +145,14 @@ class AccountExport:
         return self.postings[-1].balance if self.postings else self.opening
 
 
-def write_amount(minor: int, decimals: int, *, is_grouped: bool = False) -> str:
+def format_amount(minor: int, decimals: int, *, is_grouped: bool = False) -> str:
     """Write minor units as `-1234.50`, or grouped as `-1,234.50`."""
     whole, part = divmod(abs(minor), 10**decimals)
     text = f"{whole:,}" if is_grouped else str(whole)
     return ("-" if minor < 0 else "") + (f"{text}.{part:0{decimals}d}" if decimals else text)
 
 
-def show_ref(ref: bytes) -> str:
+def format_ref(ref: bytes) -> str:
     """Write a reference as text where it is printable ASCII, else as hex."""
     is_text = all(0x20 <= octet < 0x7F for octet in ref)
     return ref.decode("ascii") if is_text else "0x" + ref.hex()

@@ -47,7 +47,7 @@ class ServiceManager:
         watches_us = environ.get("WATCHDOG_PID") in (None, str(os.getpid()))
         self._watchdog_usec = int(environ.get("WATCHDOG_USEC") or 0) if watches_us else 0
 
-    async def keep_told(self, look: Callable[[], Report]) -> None:
+    async def report_periodically(self, look: Callable[[], Report]) -> None:
         """Tell how the process is, for ever."""
         if not self._address:
             return
@@ -65,12 +65,12 @@ class ServiceManager:
             )
             await trio.sleep(self._pause_seconds if has_started else 1.0)
 
-    def note_rebuilding(self) -> None:
+    def on_rebuilding(self) -> None:
         """Say that the process goes on, and is busy for long."""
         patience = [f"WATCHDOG_USEC={REBUILD_SECONDS * 1_000_000}"] if self._watchdog_usec else []
         self._say("STATUS=puts a snapshot in the place of its database", *patience)
 
-    def note_stopping(self) -> None:
+    def on_stopping(self) -> None:
         """Say that the process ends."""
         self._say("STOPPING=1", "STATUS=ends")
 

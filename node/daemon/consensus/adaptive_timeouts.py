@@ -37,11 +37,11 @@ class AdaptiveTimeouts:
         self._work_since = math.inf
         self._committed_at = -math.inf
 
-    def note_work(self, now: float) -> None:
+    def on_work(self, now: float) -> None:
         """Take note that something waits for the next block."""
         self._work_since = min(self._work_since, now)
 
-    def note_block(self, now: float) -> None:
+    def on_block(self, now: float) -> None:
         """Take note of a commit."""
         self._took_seconds.append(max(now - self._work_since, 0.0))
         self._work_since, self._committed_at = math.inf, now

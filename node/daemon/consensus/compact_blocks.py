@@ -23,7 +23,7 @@ from dataclasses import dataclass, replace
 from typing import Final
 
 from node.daemon.net.transport import PeerId
-from node.daemon.net.wire import GetTxs, Outline, Txs
+from node.daemon.net.wire import CompactBlock, GetTxs, Txs
 from protocol.chain.block import Block
 from protocol.chain.transaction import SignedTransaction
 from protocol.consensus.messages import Proposal
@@ -78,7 +78,7 @@ class _Waiting:
         "voters",
     )
 
-    def __init__(self, sender: PeerId, outline: Outline) -> None:
+    def __init__(self, sender: PeerId, outline: CompactBlock) -> None:
         self.sender = sender
         self.outline = outline
         self.found: list[SignedTransaction | None] = [None] * len(outline.leaves)
@@ -95,8 +95,8 @@ class _Waiting:
         return self.outline.proposal.block
 
 
-class Gathering:
-    """Complete proposals that came as outlines.
+class BlockAssembler:
+    """Complete proposals that arrived as compact blocks.
 
     Args:
         find: returns a transaction that this node has, by its digest; its signatures may be unchecked.
@@ -119,7 +119,7 @@ class Gathering:
     def __len__(self) -> int:
         return len(self._waiting)
 
-    def take(self, sender: PeerId, outline: Outline, now: float) -> tuple[list[Deliver], list[Ask]]:
+    def take(self, sender: PeerId, outline: CompactBlock, now: float) -> tuple[list[Deliver], list[Ask]]:
         """Take an outline whose proposal is signed: complete it, or ask its sender for what is missing."""
         self.outlines += 1
         waiting = _Waiting(sender, outline)
@@ -137,9 +137,9 @@ class Gathering:
         if len(same) >= WAITING_MAX:
             self._waiting.remove(same[0])
         self._waiting.append(waiting)
-        return [], [_ask(waiting, sender, now)]
+        return [], [_request(waiting, sender, now)]
 
-    def note_vote(self, voter: PeerId, block_id: BlockId) -> None:
+    def on_vote(self, voter: PeerId, block_id: BlockId) -> None:
         """Take note that a peer voted for a block, so it has the whole of it."""
         for waiting in self._waiting:
             if waiting.block.id == block_id:
@@ -197,7 +197,7 @@ class Gathering:
                 self._waiting.remove(waiting)
                 continue
             fresh = [v for v in waiting.voters if v not in waiting.asked and v not in waiting.answered]
-            asks.append(_ask(waiting, fresh[0] if fresh else waiting.sender, now))
+            asks.append(_request(waiting, fresh[0] if fresh else waiting.sender, now))
         return complete, asks
 
     def forget(self, height: Height) -> None:
@@ -276,7 +276,7 @@ def list_leaves(transactions: Sequence[SignedTransaction]) -> list[Hash32]:
     return [signed.leaf for signed in transactions]
 
 
-def _ask(waiting: _Waiting, peer: PeerId, now: float) -> Ask:
+def _request(waiting: _Waiting, peer: PeerId, now: float) -> Ask:
     waiting.asked.add(peer)
     waiting.asks += 1
     waiting.deadline = now + ASK_SECONDS

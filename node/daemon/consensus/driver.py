@@ -194,7 +194,7 @@ class Driver:
             machine, executor, intake, self.fairness, network, self._inbox, self.decode_block
         )
         self._timers: dict[TimerKind, _Timer] = {}
-        self._patience = AdaptiveTimeouts(machine.timeouts)
+        self._timeouts = AdaptiveTimeouts(machine.timeouts)
         self._lost: frozenset[bytes] = frozenset()
         self._waits: dict[tuple[Height, View], float] = {}
         self._serve_after: dict[int, float] = {}
@@ -241,7 +241,7 @@ class Driver:
         """Queue an input of our own making."""
         self._inbox.put(event)
 
-    def note_lost(self, peers: frozenset[bytes]) -> None:
+    def on_peers_lost(self, peers: frozenset[bytes]) -> None:
         """Take note of all peers whose link is lost, or as good as lost: they are not merely slow."""
         if peers == self._lost:
             return
@@ -268,18 +268,18 @@ class Driver:
                 if isinstance(event, Received) and isinstance(event.message, Proposal):
                     event = replace(event, waited_ms=self._waited_ms(event.message))
                 elif isinstance(event, WorkWaiting):
-                    self._patience.note_work(self._busy_since)
+                    self._timeouts.on_work(self._busy_since)
                 elif isinstance(event, BlockCommitted):
-                    self._patience.note_block(self._busy_since)
+                    self._timeouts.on_block(self._busy_since)
                 self.trace.append(_without_bodies(event))
                 for effect in self._machine.step(event):
                     await self._perform(effect, nursery)
                 if self._machine.record.number != epoch:
                     self._keys.leave_before(self._machine.record.number)
                     self.peer_messages.cross()
-                self._note_leader()
+                self._record_leader()
 
-    def _note_leader(self) -> None:
+    def _record_leader(self) -> None:
         if not self.is_leading:
             self._not_leading.set()
         elif self._not_leading.is_set():
@@ -324,7 +324,7 @@ class Driver:
         if kind not in _FOR_THE_SLOW or self._is_leader_lost():
             return 0.0
         is_led = self._machine.record.engine is EngineKind.RAFT and self._machine.leader is not None
-        return self._patience.compute_extra_seconds(now, len(self._mempool) if is_led else 0)
+        return self._timeouts.compute_extra_seconds(now, len(self._mempool) if is_led else 0)
 
     def _is_leader_lost(self) -> bool:
         leader = self._machine.leader
@@ -465,12 +465,12 @@ class Driver:
                 self.feed(BlockChecked(block.id, Verdict.INVALID))
                 return
             if not self.fairness.is_welcome(prepared):
-                self.feed(BlockChecked(block.id, Verdict.UNWELCOME))
+                self.feed(BlockChecked(block.id, Verdict.NOT_YET))
                 return
             early_ms = self._early_ms(block)
         if early_ms:
             self._log.warning("block.early", height=block.height, early_ms=early_ms)
-            self.feed(BlockChecked(block.id, Verdict.UNWELCOME))
+            self.feed(BlockChecked(block.id, Verdict.NOT_YET))
             if early_ms > CLOCK_AHEAD_PROPOSE_MS_MAX:
                 return
             await trio.sleep(early_ms / 1_000)
@@ -532,13 +532,13 @@ class Driver:
         own = None if following is None else self._take_key(following)
         if len(fresh) == 1 and self._machine.is_validating:
             me = self._keys.signer(self._executor.record.number).public_key
-            self.fairness.note_committed(last.block, self._executor.record.index_of(me))
+            self.fairness.on_commit(last.block, self._executor.record.index_of(me))
         self.last_commit_ms = round((trio.current_time() - self._proposed_at) * 1_000)
         head = self._executor.head
         self.feed(BlockCommitted(head.height, head.block_id, head.time_ms, certificate, following, own))
-        self.note_work()
+        self.on_work()
 
-    def note_work(self) -> None:
+    def on_work(self) -> None:
         """Tell consensus, once a height, that something waits which could stand in the next block."""
         height = self._executor.head.height
         if self._work_told_at != height and self._has_work():
@@ -563,7 +563,7 @@ class Driver:
         """Forget what waited for a block that is final now."""
         self.blocks_committed += 1
         self.txs_committed += len(block.transactions)
-        self.peer_messages.gathering.forget(block.height)
+        self.peer_messages.assembler.forget(block.height)
         self._intake.forget(block.transactions)
         self._mempool.remove_committed([t.id for t in block.transactions])
         self._mempool.drop_overtaken(block.transactions)

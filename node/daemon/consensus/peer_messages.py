@@ -10,7 +10,7 @@ from typing import Final
 import trio
 
 from node.common.log import get_logger
-from node.daemon.consensus.compact_blocks import Ask, Bodies, Deliver, Gathering
+from node.daemon.consensus.compact_blocks import Ask, BlockAssembler, Bodies, Deliver
 from node.daemon.consensus.inbox import Inbox
 from node.daemon.consensus.next_epoch_frames import NextEpochFrames, Read
 from node.daemon.mempool.fairness import Fairness, Network
@@ -65,7 +65,7 @@ class PeerMessages:
         self._decode_block = decode_block
         self._genesis_hash: Hash32 = executor.rules.genesis_hash
         self._held = NextEpochFrames()
-        self.gathering = Gathering(intake.find, intake.decode)
+        self.assembler = BlockAssembler(intake.find, intake.decode)
         self._gathering_begun = trio.Event()
         self.bodies = Bodies()
         self.votes: dict[PeerId, Height] = {}
@@ -88,7 +88,7 @@ class PeerMessages:
         if isinstance(message, Vote) and message.height <= self._machine.height:
             self.votes[peer] = max(message.height, self.votes.get(peer, Height(0)))
         if isinstance(message, Vote) and message.block_id is not None:
-            self.gathering.note_vote(peer, message.block_id)
+            self.assembler.on_vote(peer, message.block_id)
         elif isinstance(message, Proposal):
             self.bodies.keep(message.block)
         self._inbox.put(Received(sender, message, self._machine.record.number), peer, len(payload))
@@ -111,7 +111,7 @@ class PeerMessages:
             # Consensus never looks into it: it only shows where its sender is.
             self._inbox.put(Received(sender, proposal, number), peer, len(payload))
         elif self._machine.height <= proposal.height <= self._machine.height + BUFFER_HEIGHTS:
-            self._gather(*self.gathering.take(peer, outline, trio.current_time()))
+            self._gather(*self.assembler.take(peer, outline, trio.current_time()))
 
     def on_get_txs(self, peer: PeerId, payload: bytes) -> None:
         """Serve transactions of a proposed block to a validator that lacks them.
@@ -131,8 +131,8 @@ class PeerMessages:
             Rejected: it does not decode, or is not what was asked for; the peer is at fault.
         """
         answer = decode_txs(payload)
-        if self.gathering.is_asked(peer):
-            self._gather(self.gathering.add(peer, answer), [])
+        if self.assembler.is_asked(peer):
+            self._gather(self.assembler.add(peer, answer), [])
 
     def on_starve(self, peer: PeerId, payload: bytes) -> None:
         """Take what another validator says of transactions that starve.
@@ -194,6 +194,6 @@ class PeerMessages:
         while True:
             await self._gathering_begun.wait()
             self._gathering_begun = trio.Event()
-            while len(self.gathering):
+            while len(self.assembler):
                 await trio.sleep(GATHER_SECONDS)
-                self._gather(*self.gathering.tick(trio.current_time()))
+                self._gather(*self.assembler.tick(trio.current_time()))

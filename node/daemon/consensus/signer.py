@@ -74,8 +74,8 @@ _VOTE_KINDS: Final = {
 
 
 @dataclass(frozen=True, slots=True)
-class Place:
-    """Where a signature stands."""
+class SignPosition:
+    """The position of a signature in consensus."""
 
     kind: SignKind
     epoch: EpochNumber
@@ -94,24 +94,24 @@ class Place:
         return self.epoch, self.height, self.view
 
 
-def place_of(message: Message) -> Place | None:
+def place_of(message: Message) -> SignPosition | None:
     """Return the place of a message that must be guarded; None for one that promises nothing (PreVote)."""
     match message:
         case Proposal():
-            return Place(SignKind.PROPOSAL, message.epoch, message.height, message.view)
+            return SignPosition(SignKind.PROPOSAL, message.epoch, message.height, message.view)
         case Vote():
-            return Place(_VOTE_KINDS[message.kind], message.epoch, message.height, message.view)
+            return SignPosition(_VOTE_KINDS[message.kind], message.epoch, message.height, message.view)
         case VoteRequest() | Grant():
             claim = message.claim
             kind = SignKind.GRANT if isinstance(message, Grant) else SignKind.VOTE_REQUEST
-            return None if claim.is_pre else Place(kind, claim.epoch, claim.height, claim.term)
+            return None if claim.is_pre else SignPosition(kind, claim.epoch, claim.height, claim.term)
         case _:
             return None
 
 
 @dataclass(frozen=True, slots=True)
 class _Last:
-    place: Place
+    place: SignPosition
     digest: Hash32
 
 
@@ -294,7 +294,7 @@ class Signer:
         """Sign what promises nothing, so that the guard need not know it: under a domain of its own."""
         return crypto.sign(self._secret, digest)
 
-    def sign_at(self, place: Place, digest: Hash32) -> Signature:
+    def sign_at(self, place: SignPosition, digest: Hash32) -> Signature:
         """Sign a digest at a place, after the guard has it on disk. Cost: one small sync and 36 us.
 
         Raises:
@@ -310,7 +310,7 @@ class Signer:
                 self._save(place, digest)
             return crypto.sign(self._secret, digest)
 
-    def _check(self, place: Place, digest: Hash32) -> None:
+    def _check(self, place: SignPosition, digest: Hash32) -> None:
         state, last = self._state, self._state.lasts[place.slot]
         if self._is_broken or self._file < 0:
             raise _unwritable(
@@ -348,7 +348,7 @@ class Signer:
                 ),
             )
 
-    def _save(self, place: Place, digest: Hash32) -> None:
+    def _save(self, place: SignPosition, digest: Hash32) -> None:
         old = self._state
         lasts = list(old.lasts)
         lasts[place.slot] = _Last(place, digest)
@@ -483,16 +483,16 @@ def _decode(slot: bytes) -> _State | None:
     for slot_number in range(_LASTS):
         kind = SignKind.PROPOSAL if slot_number == _ODD_PROPOSAL else SignKind(slot_number)
         epoch, height, view, digest = _LAST.unpack_from(body, _HEAD.size + _LAST.size * slot_number)
-        place = Place(kind, EpochNumber(epoch), Height(height), View(view))
+        place = SignPosition(kind, EpochNumber(epoch), Height(height), View(view))
         lasts.append(_Last(place, Hash32(digest)) if any(digest) else None)
     return _State(counter, PublicKey(public_key), after_height, tuple(lasts))
 
 
-def _name(place: Place) -> str:
+def _name(place: SignPosition) -> str:
     return f"{place.kind.name.lower()} at epoch {place.epoch}, height {place.height}, view {place.view}"
 
 
-def _double_sign(place: Place, why: Bilingual) -> OperationError:
+def _double_sign(place: SignPosition, why: Bilingual) -> OperationError:
     return OperationError(
         "sign_state.double_sign",
         Bilingual("The signer refused to sign a {place}.", "签名器没有签署 {place}。", place=_name(place)),

@@ -66,7 +66,7 @@ class NodeHandlers:
         self._parts.driver.evidence.add(decode_evidence(evidence))
         await trio.lowlevel.checkpoint()
 
-    def keep_ballot(self, ballot: bytes) -> None:
+    def save_ballot(self, ballot: bytes) -> None:
         """Take a secret ballot into the box.
 
         Raises:
@@ -90,11 +90,11 @@ class NodeHandlers:
             case "log", (level,) if level in LEVELS:
                 set_level(level)
             case "check", (height,):
-                parts.scrubber.check_block(_read_height(height, parts.executor.head.height))
+                parts.scrubber.check_block(_parse_height(height, parts.executor.head.height))
             case "cut", keys if parts.executor.rules.is_dev:
-                parts.network.cut([_read_peer(key) for key in keys])
+                parts.network.cut([_parse_peer(key) for key in keys])
             case "clock", (offset,) if parts.executor.rules.is_dev and isinstance(parts.clock, SystemClock):
-                parts.clock.offset_ms = _read_offset(offset, parts.clock.offset_ms)
+                parts.clock.offset_ms = _parse_offset(offset, parts.clock.offset_ms)
                 parts.builder.show_clock()
             case _:
                 raise Rejected(Code.MALFORMED, f"no command {command!r} with {len(arguments)} arguments here")
@@ -224,7 +224,7 @@ def _rtt_us(connection: Connection) -> int:
     return round((connection.rtt_s or 0) * 1_000_000)
 
 
-def _read_offset(text: str, offset_ms: int) -> int:
+def _parse_offset(text: str, offset_ms: int) -> int:
     """Read how far the clock shall be ahead; block times never go back, so neither does it."""
     if not (text.isascii() and text.isdecimal() and len(text) <= OFFSET_DIGITS_MAX):
         raise Rejected(
@@ -235,13 +235,13 @@ def _read_offset(text: str, offset_ms: int) -> int:
     return int(text)
 
 
-def _read_height(text: str, head: Height) -> Height:
+def _parse_height(text: str, head: Height) -> Height:
     if not (text.isascii() and text.isdecimal() and len(text) <= len(str(head)) and 1 <= int(text) <= head):
         raise Rejected(Code.MALFORMED, f"a height is from 1 to {head}")
     return Height(int(text))
 
 
-def _read_peer(text: str) -> PeerId:
+def _parse_peer(text: str) -> PeerId:
     try:
         key = bytes.fromhex(text)
     except ValueError:

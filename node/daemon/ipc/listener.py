@@ -60,7 +60,7 @@ class Handlers(Protocol):
 
     async def accuse(self, evidence: bytes) -> None: ...
 
-    def keep_ballot(self, ballot: bytes) -> None: ...
+    def save_ballot(self, ballot: bytes) -> None: ...
 
     async def admin(self, command: str, arguments: tuple[str, ...]) -> None: ...
 
@@ -187,7 +187,7 @@ class IpcServer:
                 await self._handlers.accuse(evidence)
                 return Done()
             case KeepBallot(ballot):
-                self._handlers.keep_ballot(ballot)
+                self._handlers.save_ballot(ballot)
                 return Done()
             case Admin(command, arguments):
                 await self._handlers.admin(command, arguments)

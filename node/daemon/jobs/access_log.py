@@ -59,7 +59,7 @@ def make_record(log: ReadLog, executor: Executor, key: SecretKey, now: int) -> S
     after = 0
     with executor.queries() as head:
         while waiting:
-            page = head.ask(documents.query_by_owner.question(owner, after))
+            page = head.query(documents.query_by_owner.question(owner, after))
             for one in page:
                 waiting.pop(one.record.kind, None)
             if len(page) < QUERY_ITEMS_MAX:

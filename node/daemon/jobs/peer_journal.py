@@ -108,7 +108,7 @@ class PeerJournal:
     def _send(self, peer: PeerId, message: Value) -> None:
         self._network.send(peer, Channel.BULK, frame(FrameKind.JOURNAL, codec.encode(message)))
 
-    async def _ask(self, peer: PeerId, question: Value) -> Reader:
+    async def _query(self, peer: PeerId, question: Value) -> Reader:
         self._answered, self._answers = trio.open_memory_channel[Value](1)
         self._waits_for = (peer, question)
         self._send(peer, question)
@@ -132,7 +132,7 @@ class PeerJournal:
         draft, start = path.with_suffix(".part"), prefix
         async with await trio.open_file(draft, "wb", opener=_open_private) as file:
             while start:
-                fields = await self._ask(peer, (int(Kind.GET_ROWS), prefix, start, height))
+                fields = await self._query(peer, (int(Kind.GET_ROWS), prefix, start, height))
                 page, start = fields.data_up_to(PAGE_BYTES_MAX), fields.data_up_to(JOURNAL_KEY_BYTES)
                 count = len(decode_page(page))
                 allowed -= count
@@ -147,7 +147,7 @@ class PeerJournal:
         Raises:
             NotFetched, Rejected: ask another peer.
         """
-        fields = await self._ask(peer, (int(Kind.GET_HEIGHT), time))
+        fields = await self._query(peer, (int(Kind.GET_HEIGHT), time))
         last, first = (decode_header(fields.data_up_to(HEADER_BYTES_MAX)) for _ in range(2))
         certificate = decode_certificate(fields.data_up_to(CERTIFICATE_BYTES_MAX))
         if first.parent_id != last.compute_id() or not last.time_ms < time * 1_000 <= first.time_ms:

@@ -92,7 +92,7 @@ class BallotBox:
         self._hold(handed)
         self._news.wake()
 
-    def note_block(self) -> None:
+    def on_block(self) -> None:
         """Look at the ballots again, if there are any: a block may have counted them, or ended their vote."""
         if self._held:
             self._news.wake()

@@ -61,7 +61,7 @@ class Fairness:
         self.unwelcome_total = 0
         self._log = get_logger("fairness")
 
-    def note_committed(self, block: Block, own_index: int | None) -> None:
+    def on_commit(self, block: Block, own_index: int | None) -> None:
         """Count a block that is the head now, and say what starves.
 
         Args:
@@ -69,7 +69,7 @@ class Fairness:
         """
         self._follow_epoch()
         self._attestations.forget([signed.id for signed in block.transactions])
-        starving = self._suspicion.note_block(block, self._mempool.next_of_payers(), trio.current_time())
+        starving = self._suspicion.on_block(block, self._mempool.next_of_payers(), trio.current_time())
         if own_index is not None and (starving or self._is_heard):
             found = [signed for signed in starving if self._executor.can_run(signed)][:OPEN_MAX]
             self._say(found, own_index)

@@ -58,7 +58,7 @@ class Suspicion:
     def __init__(self) -> None:
         self._suspects: dict[TxId, tuple[float, int]] = {}
 
-    def note_block(
+    def on_block(
         self, block: Block, first: Iterable[SignedTransaction], now: float
     ) -> list[SignedTransaction]:
         """Count a committed block; return what starves by rule 2, if it can run.

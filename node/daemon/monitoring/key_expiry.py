@@ -76,9 +76,9 @@ class KeyExpiry:
     def _is_wanted(self, public_key: PublicKey, seal: Height) -> bool:
         """Return whether a key may be of an epoch to come."""
         with self._executor.queries() as head:
-            pending = head.ask(query_pending.question())
-            ready = head.ask(query_ready.question(after=None))
-            parameters = head.ask(query_parameters.question())
+            pending = head.query(query_pending.question())
+            ready = head.query(query_ready.question(after=None))
+            parameters = head.query(query_parameters.question())
         if pending is not None and any(one.consensus_key == public_key for one in pending.validators):
             return True
         counts = next(one.value for one in parameters if one.name == READY_BLOCKS.name)

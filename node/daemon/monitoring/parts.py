@@ -17,7 +17,7 @@ from node.daemon.monitoring.scrubber import Scrubber
 from node.daemon.monitoring.signatures import Signatures
 from node.daemon.monitoring.upcoming_changes import UpcomingChanges
 from node.daemon.net.links import Links
-from node.daemon.net.partitions import CuttableTransport
+from node.daemon.net.partitions import PartitionableTransport
 from node.daemon.sync.block_sync import BlockSync
 from node.daemon.sync.snapshot_sync import SnapshotSync
 from node.store.executor import Executor
@@ -39,7 +39,7 @@ class Parts(Protocol):
     sync: BlockSync
     snapshots: SnapshotSync
     links: Links
-    network: CuttableTransport
+    network: PartitionableTransport
     permission: SigningPermission
     restart: ChainRestart
     upcoming: UpcomingChanges

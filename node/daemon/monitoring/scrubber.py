@@ -20,7 +20,7 @@ import trio
 
 from node.common.i18n.message import Bilingual
 from node.common.log import get_logger
-from node.store.derived import CHECKED, find_next_fault
+from node.store.derived_data import CHECKED, find_next_fault
 from node.store.executor import Executor
 from node.store.state import state_damaged
 from node.store.store import Store

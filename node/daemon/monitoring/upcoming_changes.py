@@ -44,10 +44,10 @@ class UpcomingChanges:
         """See what is decided now; log what is new."""
         record = self._executor.record
         with self._executor.queries() as head:
-            pending = {one.contract: one.upgrade for one in head.ask(query_upgrades.question())}
-            versions = head.ask(query_versions.question())
-            next_epoch = head.ask(query_pending.question())
-        self._note_ended(pending, versions)
+            pending = {one.contract: one.upgrade for one in head.query(query_upgrades.question())}
+            versions = head.query(query_versions.question())
+            next_epoch = head.query(query_pending.question())
+        self._log_ended(pending, versions)
         self._pending = pending
         found = [_missing(contract, one) for contract, one in pending.items() if not _is_here(contract, one)]
         places: list[tuple[int, bytes, bytes]] = [
@@ -72,7 +72,7 @@ class UpcomingChanges:
             if node_key == self._node_key() and key not in held
         ]
 
-    def _note_ended(self, pending: dict[int, Upgrade], versions: ContractVersions) -> None:
+    def _log_ended(self, pending: dict[int, Upgrade], versions: ContractVersions) -> None:
         """Log which upgrades are decided no more, and what became of them."""
         for contract, was in self._pending.items():
             if contract in pending and pending[contract].version == was.version:

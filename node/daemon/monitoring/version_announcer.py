@@ -52,7 +52,7 @@ def make_announcement(executor: Executor, node_key: SecretKey, now: int) -> Sign
     if me is None:
         return None
     with executor.queries() as head:
-        upgrades = head.ask(query_upgrades.question())
+        upgrades = head.query(query_upgrades.question())
     address = address_of_key(public)
     calls = [
         installed.instruction(address, public, one.contract, one.upgrade.version, one.upgrade.fingerprint)

@@ -103,7 +103,7 @@ def _is_modest(packet: RPC) -> bool:
     )
 
 
-def _ask_once(packet: RPC) -> None:
+def _deduplicate_requests(packet: RPC) -> None:
     """Strike out what a packet asks for again; libp2p copies a message each time that it is named."""
     wanted = dict.fromkeys(
         name for ask in packet.control.iwant for name in ask.messageIDs if len(name) == ID_BYTES
@@ -197,7 +197,7 @@ class _Pubsub(Pubsub):
                     for subscription in packet.subscriptions:
                         self.handle_subscription(peer_id, subscription)
                     if packet.HasField("control"):
-                        _ask_once(packet)
+                        _deduplicate_requests(packet)
                         await self.router.handle_rpc(packet, peer_id)
             for message in packet.publish:
                 if pipe_of(stream).connection.closed.is_set():

@@ -141,7 +141,7 @@ class Links:
     Args:
         secret: private key of the node's network identity, 32 bytes.
         listen: where to accept connections.
-        roster: every node that may connect; this node's own entry says whether it can be dialled.
+        peer_set: every node that may connect; this node's own entry says whether it can be dialled.
         hello: what this program speaks.
         takes: sees each frame when it arrives; what it refuses is dropped.
 
@@ -153,7 +153,7 @@ class Links:
         self,
         secret: bytes,
         listen: Sequence[Address],
-        roster: Sequence[PeerEntry],
+        peer_set: Sequence[PeerEntry],
         *,
         keepalive: Keepalive | None = None,
         hello: Hello = OURS,
@@ -167,7 +167,7 @@ class Links:
         self._listen = tuple(listen)
         self._host = Host(secret, self._admits, keepalive=keepalive)
         self._strangers: set[PeerId] = set()
-        self._roster: dict[PeerId, PeerEntry] = {}
+        self._peer_set: dict[PeerId, PeerEntry] = {}
         self._banned: set[PeerId] = set()
         self._dialers: dict[PeerId, trio.CancelScope] = {}
         self._links: dict[PeerId, _Link] = {}
@@ -180,7 +180,7 @@ class Links:
         for channel, protocol in PROTOCOLS.items():
             self._host.handle(protocol, partial(self._serve, channel))
         self._host.handle(HELLO_PROTOCOL, self._answer_hello)
-        self.set_roster(roster)
+        self.update_peer_set(peer_set)
 
     # ---- the port
 
@@ -237,7 +237,7 @@ class Links:
 
     def broadcast(self, channel: Channel, data: bytes) -> int:
         """Queue one frame for every validator that is up; return how many took it."""
-        validators = [peer for peer in self.peers() if self._roster[peer].validator]
+        validators = [peer for peer in self.peers() if self._peer_set[peer].validator]
         return sum(self.send(peer, channel, data) for peer in validators)
 
     async def receive(self) -> Received:
@@ -274,11 +274,11 @@ class Links:
 
     # ---- the roster
 
-    def set_roster(self, roster: Sequence[PeerEntry]) -> None:
+    def update_peer_set(self, peer_set: Sequence[PeerEntry]) -> None:
         """Take over a new roster: who left it is cut, who came is dialled, every other link stays."""
-        self._roster = {entry.peer: entry for entry in roster}
-        self.refused = {peer: why for peer, why in self.refused.items() if peer in self._roster}
-        self._hellos = {peer: said for peer, said in self._hellos.items() if peer in self._roster}
+        self._peer_set = {entry.peer: entry for entry in peer_set}
+        self.refused = {peer: why for peer, why in self.refused.items() if peer in self._peer_set}
+        self._hellos = {peer: said for peer, said in self._hellos.items() if peer in self._peer_set}
         for peer, link in list(self._links.items()):
             if not self._is_allowed(peer):
                 self._drop(link, "the peer left the roster")
@@ -288,7 +288,7 @@ class Links:
         for peer, scope in self._dialers.items():
             if not self._dials(peer):
                 scope.cancel()
-        for peer in self._roster:
+        for peer in self._peer_set:
             self._begin_dialling(peer)
 
     def ban(self, peer: PeerId, seconds: float, reason: str) -> None:
@@ -313,22 +313,26 @@ class Links:
 
     def _admits(self, peer: PeerId) -> bool:
         """Return whether a peer may connect; name each stranger once, in the log."""
-        if peer not in self._roster and peer not in self._strangers and len(self._strangers) < STRANGERS_MAX:
+        if (
+            peer not in self._peer_set
+            and peer not in self._strangers
+            and len(self._strangers) < STRANGERS_MAX
+        ):
             self._strangers.add(peer)
             log.warning("a node that is in no [[peers]] of the settings wants to connect: %s", peer.hex())
         return self._is_allowed(peer)
 
     def _is_allowed(self, peer: PeerId) -> bool:
-        return peer in self._roster and peer != self.me and peer not in self._banned
+        return peer in self._peer_set and peer != self.me and peer not in self._banned
 
     def _dials(self, peer: PeerId) -> bool:
-        own = self._roster.get(self.me, PeerEntry(self.me, ()))
-        return self._is_allowed(peer) and dials(own, self._roster[peer])
+        own = self._peer_set.get(self.me, PeerEntry(self.me, ()))
+        return self._is_allowed(peer) and dials(own, self._peer_set[peer])
 
     def _begin_dialling(self, peer: PeerId) -> None:
         if self._nursery is not None and peer not in self._dialers and self._dials(peer):
             scope = self._dialers[peer] = trio.CancelScope()
-            self._nursery.start_soon(self._keep_dialling, peer, scope)
+            self._nursery.start_soon(self._redial, peer, scope)
 
     # ---- the life of the links
 
@@ -343,7 +347,7 @@ class Links:
             async with trio.open_nursery() as nursery:
                 addresses = await nursery.start(self._host.run, self._listen)
                 self._nursery = nursery
-                for peer in self._roster:
+                for peer in self._peer_set:
                     self._begin_dialling(peer)
                 task_status.started(addresses)
         except* OperationError as group:
@@ -355,12 +359,12 @@ class Links:
         if failure is not None:
             raise failure
 
-    async def _keep_dialling(self, peer: PeerId, scope: trio.CancelScope) -> None:
+    async def _redial(self, peer: PeerId, scope: trio.CancelScope) -> None:
         backoff_s = FIRST_BACKOFF_S
         with scope:
             while self._dials(peer):
                 began = trio.current_time()
-                for address in self._roster[peer].addresses:
+                for address in self._peer_set[peer].addresses:
                     await self._wait_while_linked(peer)
                     began = trio.current_time()
                     if await self._link_once(peer, address):
@@ -385,7 +389,7 @@ class Links:
             log.debug("%s", error)
             return False
         try:
-            await self._say_hello(connection)
+            await self._exchange_hellos(connection)
             if self._is_foreign(connection):
                 return False
             pipes = [await self._host.open_stream(connection, PROTOCOLS[channel]) for channel in Channel]
@@ -399,7 +403,7 @@ class Links:
             connection.abort("the link ended")
         return True
 
-    async def _say_hello(self, connection: Connection) -> None:
+    async def _exchange_hellos(self, connection: Connection) -> None:
         """Exchange hellos with the node that was dialled; one that does not know the protocol is UNSPOKEN."""
         try:
             pipe = await self._host.open_stream(connection, HELLO_PROTOCOL)

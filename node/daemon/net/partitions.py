@@ -9,8 +9,8 @@ from collections.abc import Iterable
 from node.daemon.net.transport import Channel, Frame, PeerId, Received, Transport
 
 
-class CuttableTransport:
-    """Pass everything through to another transport, except what crosses a cut."""
+class PartitionableTransport:
+    """Pass everything through to another transport, except what crosses a partition."""
 
     def __init__(self, inner: Transport) -> None:
         self._inner = inner

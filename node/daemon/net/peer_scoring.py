@@ -59,7 +59,7 @@ class _Bucket:
         self.at = at
 
 
-class Offences:
+class PeerScores:
     """Keep score of every peer.
 
     Args:

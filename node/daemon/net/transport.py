@@ -1,6 +1,6 @@
 """The `Transport` interface between a node and its peers, and its value types.
 
-A frame is bytes from an authenticated peer. `links.py` and `simulated.py` implement the interface.
+A frame is bytes from an authenticated peer. `links.py` and `simulated_network.py` implement the interface.
 """
 
 from dataclasses import dataclass

@@ -96,8 +96,8 @@ def decode_batch(payload: bytes) -> tuple[bytes, ...]:
 
 
 @dataclass(frozen=True, slots=True)
-class Outline:
-    """A proposal whose block lacks its transactions, and the digests of these in their order."""
+class CompactBlock:
+    """A proposal whose block lacks its transactions, and the hashes of these in their order."""
 
     proposal: Proposal
     leaves: tuple[Hash32, ...]
@@ -129,7 +129,7 @@ def encode_outline(proposal: Proposal, leaves: Sequence[bytes]) -> bytes:
     return frame(FrameKind.OUTLINE, codec.encode((encode_message(bare), b"".join(leaves))))
 
 
-def decode_outline(payload: bytes) -> Outline:
+def decode_outline(payload: bytes) -> CompactBlock:
     """Decode an outline and check that its digests are those of the header.
 
     Raises:
@@ -144,7 +144,7 @@ def decode_outline(payload: bytes) -> Outline:
     leaves = tuple([Hash32(joined[at : at + DIGEST_BYTES]) for at in range(0, len(joined), DIGEST_BYTES)])
     if len(joined) != header.tx_count * DIGEST_BYTES or list_root_of(leaves) != header.tx_root:
         raise Rejected(Code.INVALID_BLOCK, "outline: transactions are not those of the header")
-    return Outline(proposal, leaves)
+    return CompactBlock(proposal, leaves)
 
 
 def encode_get_txs(ask: GetTxs) -> bytes:

@@ -174,10 +174,10 @@ class BlockSync:
         """Return whether several blocks are missing."""
         return self._planner.target > self._executor.head.height + 1
 
-    def ask(self, peer: PeerId, height: Height) -> None:
+    def on_height_seen(self, peer: PeerId, height: Height) -> None:
         """Take note that a validator shows a height by its messages, once it has said which blocks it has."""
         if peer in self._lowest:
-            self._note_height(peer, height)
+            self._record_height(peer, height)
 
     def greet(self, peer: PeerId) -> None:
         """Ask a new peer how far it is."""
@@ -200,7 +200,7 @@ class BlockSync:
     def advance(self, block: Block) -> None:
         """Take note of a block that was committed."""
         following = self._executor.record if block.header.is_seal else None
-        self._tell_observers(block)
+        self._notify_observers(block)
         self._feed(Applied(block.height, block.id, following))
 
     def on_frame(self, peer: PeerId, payload: bytes) -> None:
@@ -219,7 +219,7 @@ class BlockSync:
                 self._send(peer, ChainStatus(head.height, head.block_id, self._own_lowest))
             case ChainStatus(height, _, lowest):
                 self._lowest[peer], self.heights[peer] = lowest, height
-                self._note_height(peer, height)
+                self._record_height(peer, height)
             case GetBlocks():
                 waiting = self._to_serve.setdefault(peer, deque())
                 if len(waiting) < SERVED_WAITING_MAX:
@@ -256,7 +256,7 @@ class BlockSync:
             case ApplyRun(blocks):
                 await self._driver.commit_run(blocks)
             case PeerIsBad(peer, reason):
-                self._note_liar(PeerId(peer), reason)
+                self._record_faulty_peer(PeerId(peer), reason)
             case PeerFails(peer):
                 self._log.info("peer.fails", peer=peer.hex())
                 self._leave_out(PeerId(peer), FAILING_SECONDS)
@@ -296,7 +296,7 @@ class BlockSync:
         asked.remove(one)
         if one.request is None:
             if fault:
-                self._note_liar(peer, fault)
+                self._record_faulty_peer(peer, fault)
             elif blocks:
                 await self._repair(peer, one.first, raws[0])
         elif fault:
@@ -304,7 +304,7 @@ class BlockSync:
         else:
             self._feed(BlocksArrived(one.request, tuple(blocks)))
 
-    def _note_liar(self, peer: PeerId, why: str) -> None:
+    def _record_faulty_peer(self, peer: PeerId, why: str) -> None:
         self._log.warning("peer.bad", peer=peer.hex(), why=why)
         self._leave_out(peer, LYING_SECONDS)
         self._on_liar(peer)
@@ -332,7 +332,7 @@ class BlockSync:
                 if now > until + max(seconds, LYING_SECONDS):
                     del self._left_out[peer]
             self._look_at_clock(now)
-            self._ask_for_repairs()
+            self._request_repairs()
             await trio.sleep(TICK_SECONDS)
 
     def _look_at_clock(self, now: float) -> None:
@@ -350,7 +350,7 @@ class BlockSync:
                     if asked.request is not None:
                         self._feed(RequestFailed(asked.request))
 
-    def _note_height(self, peer: PeerId, height: Height) -> None:
+    def _record_height(self, peer: PeerId, height: Height) -> None:
         if self._is_held(height):
             return
         own = self._executor.head.height
@@ -363,7 +363,7 @@ class BlockSync:
             return
         self._feed(PeerStatus(PublicKey(peer), height, self._lowest[peer]))
 
-    def _tell_observers(self, block: Block) -> None:
+    def _notify_observers(self, block: Block) -> None:
         """Announce a block to peers that take no part in consensus and so hear of it nowhere else."""
         validators = {PeerId(validator.node_key) for validator in self._driver.machine.record.validators}
         if self._network.me not in validators:
@@ -384,7 +384,7 @@ class BlockSync:
 
     # --- repairing
 
-    def _ask_for_repairs(self) -> None:
+    def _request_repairs(self) -> None:
         """Ask one peer after another for what is damaged here, one block at a time from each."""
         everybody = self._network.peers()
         for height in sorted(self._store.damaged)[: len(everybody)]:
@@ -404,7 +404,7 @@ class BlockSync:
         try:
             await trio.to_thread.run_sync(self._store.repair_block, height, *raw)
         except Rejected as refusal:
-            self._note_liar(peer, str(refusal))
+            self._record_faulty_peer(peer, str(refusal))
         except OperationError as failure:
             if failure.slug != "store.disk_low":
                 raise

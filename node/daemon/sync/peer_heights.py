@@ -32,7 +32,7 @@ class PeerAnswer(NamedTuple):
     lowest: Height | None = None
 
 
-async def ask_peers(
+async def query_peers(
     config: Config, node_key: SecretKey, seconds: float = SURVEY_SECONDS
 ) -> tuple[PeerAnswer, ...]:
     """Ask every peer of the settings; returns as soon as all have answered."""

@@ -23,7 +23,7 @@ from node.common.files import write_whole
 from node.common.i18n.message import Bilingual
 from node.common.i18n.shared_messages import NAME_ONE, NO_CLUSTER_MADE
 from node.common.ipc.messages import AskStatus, Status
-from node.common.ipc.request import ask
+from node.common.ipc.request import send_request
 from node.common.process.garbage_collection import calm_collector
 from node.daemon.consensus.signer import Signer
 from node.devtools.localnet.demo_genesis import LOAD_MEMBERS_MAX, Operator, demo_phrase
@@ -72,7 +72,7 @@ class LocalNode(msgspec.Struct):
     def status(self, timeout_seconds: float = 2.0) -> Status | None:
         """Ask the daemon how it is; None when it does not answer."""
         try:
-            answer = ask(Path(self.home) / "daemon.sock", AskStatus(), timeout_seconds)
+            answer = send_request(Path(self.home) / "daemon.sock", AskStatus(), timeout_seconds)
         except OperationError:
             return None
         assert isinstance(answer, Status)

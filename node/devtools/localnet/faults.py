@@ -10,7 +10,7 @@ from pathlib import Path
 from node.common.errors import OperationError
 from node.common.i18n.message import Bilingual
 from node.common.ipc.messages import Admin
-from node.common.ipc.request import ask
+from node.common.ipc.request import send_request
 from node.devtools.localnet.cluster import LocalNet, LocalNode
 from node.devtools.localnet.processes import Started, send_signal, wait_gone
 
@@ -38,14 +38,14 @@ def cut(net: LocalNet, side: Sequence[LocalNode]) -> None:
     others = [node for node in net.state.nodes if node.name not in names]
     for node in net.state.nodes:
         far = others if node.name in names else list(side)
-        ask(_socket(node), Admin("cut", tuple(other.node_key for other in far)))
+        send_request(_socket(node), Admin("cut", tuple(other.node_key for other in far)))
 
 
 def heal(net: LocalNet) -> None:
     """Let all nodes talk to each other again."""
     for node in net.state.nodes:
         try:
-            ask(_socket(node), Admin("cut", ()))
+            send_request(_socket(node), Admin("cut", ()))
         except OperationError as failure:
             if failure.slug != "ipc.unreachable":
                 raise
@@ -53,7 +53,7 @@ def heal(net: LocalNet) -> None:
 
 def hand_over(node: LocalNode) -> None:
     """Ask a leader to let another one lead."""
-    ask(_socket(node), Admin("handover"))
+    send_request(_socket(node), Admin("handover"))
 
 
 def _running(node: LocalNode) -> Started:

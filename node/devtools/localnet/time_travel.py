@@ -19,7 +19,7 @@ from node.common.errors import OperationError
 from node.common.i18n.message import Bilingual
 from node.common.i18n.shared_messages import SEE_LOCALNET_STATUS
 from node.common.ipc.messages import Admin
-from node.common.ipc.request import ask
+from node.common.ipc.request import send_request
 from node.devtools.localnet.cluster import READY_SECONDS, LocalNet, LocalNode
 from node.devtools.localnet.processes import is_alive, is_paused
 
@@ -78,10 +78,10 @@ def advance(net: LocalNet, target_ms: int, find_due: Callable[[], int | None], s
     return taken
 
 
-def tell_clock(net: LocalNet, node: LocalNode) -> None:
+def send_clock_offset(net: LocalNet, node: LocalNode) -> None:
     """Tell a node that was started anew how far the clocks are ahead."""
     if net.state.ahead_ms:
-        ask(Path(node.home) / "daemon.sock", Admin("clock", (str(net.state.ahead_ms),)))
+        send_request(Path(node.home) / "daemon.sock", Admin("clock", (str(net.state.ahead_ms),)))
 
 
 def _move(net: LocalNet, to_ms: int) -> None:
@@ -89,7 +89,7 @@ def _move(net: LocalNet, to_ms: int) -> None:
     net.save()
     answers = [(node, node.status()) for node in net.state.nodes if is_alive(node.daemon)]
     for node, _ in sorted(answers, key=lambda one: one[1] is not None and one[1].role in FIRST_ROLES):
-        tell_clock(net, node)
+        send_clock_offset(net, node)
     alive = [node for node, _ in answers]
     deadline = time.monotonic() + READY_SECONDS
     while not all((found := node.status()) is not None and found.time_ms >= to_ms for node in alive):

@@ -5,7 +5,7 @@ import string
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass
 
-from node.devtools.testkit.kit import Coop, Story
+from node.devtools.testkit.kit import Coop, Scenario
 from protocol.builtins import REGISTRY
 from protocol.plugin.v2 import Module
 from protocol.plugin.v2.declare import BEGIN
@@ -13,17 +13,17 @@ from protocol.vm.kinds import Field, Fields, Kind, Many, Maybe, Named
 
 
 @dataclass(frozen=True, slots=True)
-class Stories:
-    """The stories of a module, and the check of what is always true of it."""
+class ModuleScenarios:
+    """The test scenarios of a module, and the check of its invariants."""
 
-    stories: tuple[Story, ...]
+    stories: tuple[Scenario, ...]
     check: Callable[[Coop], None]
 
 
-def load_stories(module: Module, place: str = "") -> Stories:
+def load_scenarios(module: Module, place: str = "") -> ModuleScenarios:
     """Load stories from a Python module; by default those of a module that ships."""
     found = importlib.import_module(place or f"node.devtools.testkit.scenarios.{module.name}")
-    return Stories(found.STORIES, getattr(found, "check", lambda _: None))
+    return ModuleScenarios(found.STORIES, getattr(found, "check", lambda _: None))
 
 
 def list_needed(module: Module) -> list[Module]:
@@ -32,11 +32,11 @@ def list_needed(module: Module) -> list[Module]:
     return [*[one for name in module.needs for one in list_needed(newest[name])], module]
 
 
-def tell(module: Module, told: Stories) -> list[Coop]:
+def tell(module: Module, told: ModuleScenarios) -> list[Coop]:
     """Run all stories; returns the co-op of each.
 
     Raises:
-        StoryFailed: with a note that names the story.
+        ScenarioFailed: with a note that names the scenario.
     """
     coops = []
     for story in told.stories:

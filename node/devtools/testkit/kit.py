@@ -6,7 +6,7 @@
         coop.wait(days=10)
         expect(coop.gained(ana), 0)
 
-    STORIES = (Story("A campaign fails", open_the_well, backers_are_repaid),)
+    STORIES = (Scenario("A campaign fails", open_the_well, backers_are_repaid),)
 
 Calls are transactions in real blocks, and jobs run when they are due; only signatures are blank, and a vote
 passes without ballots. Nothing here uses `assert`: stories run under `-O` too.
@@ -107,11 +107,11 @@ PLENTY: Final = 10**17
 CALLS_A_PROGRAM: Final = 30
 
 
-class StoryFailed(Exception):
-    """A story did not go as it is told."""
+class ScenarioFailed(Exception):
+    """A test scenario did not go as written."""
 
 
-class Refused(StoryFailed):
+class Refused(ScenarioFailed):
     """A call failed."""
 
     def __init__(self, code: int, reason: Reason | None) -> None:
@@ -122,7 +122,7 @@ class Refused(StoryFailed):
 def expect(found: object, wanted: object) -> None:
     """Fail the story unless two values are equal."""
     if found != wanted:
-        raise StoryFailed(f"found {found!r}, wanted {wanted!r}")
+        raise ScenarioFailed(f"found {found!r}, wanted {wanted!r}")
 
 
 @dataclass(frozen=True, slots=True)
@@ -275,9 +275,9 @@ class Coop:
             yield
         except Refused as refused:
             if refused.code != error:
-                raise StoryFailed(f"{refused}, wanted {error!r}") from refused
+                raise ScenarioFailed(f"{refused}, wanted {error!r}") from refused
         else:
-            raise StoryFailed(f"nothing was refused, wanted {error!r}")
+            raise ScenarioFailed(f"nothing was refused, wanted {error!r}")
 
     def wait(self, days: int = 0, seconds: int = 0, *, until: int = 0) -> None:
         """Let time pass, with a block whenever a job is due. A job that fails fails the story."""
@@ -335,7 +335,7 @@ class Coop:
         if any(one.reason and one.reason.rule == BUG for one in (*done.job_receipts, *done.receipts)):
             _raise_bug(lambda: build_block(self.state, self.rules, context, transactions, (), *limits))
         for receipt in done.job_receipts:
-            self._note_job(receipt)
+            self._record_job(receipt)
         self.height += 1
         self._write(done.writes, *done.receipt_bytes, *done.job_receipt_bytes)
         self.digests.append(self.digest)
@@ -429,9 +429,9 @@ class Coop:
             raise Refused(code, reason)
         self.succeeded.update([(call[0], call[1]) for call in instructions])
 
-    def _note_job(self, receipt: Receipt) -> None:
+    def _record_job(self, receipt: Receipt) -> None:
         if receipt.code != Code.OK:
-            raise StoryFailed(f"a job failed with {receipt.code}: {receipt.reason}")
+            raise ScenarioFailed(f"a job failed with {receipt.code}: {receipt.reason}")
         self.jobs.append(receipt)
         for ran in sched.Ran.find_all(receipt.events):
             raw = sched.get_program(View(self.state), ran.job)  # of the state before the block
@@ -455,15 +455,15 @@ def _raise_bug(again: Callable[[], object]) -> None:
     finally:
         sys.settrace(before)
     if not raised:
-        raise StoryFailed("a method returned what its annotation does not allow")
-    raise StoryFailed(f"the module's code raised {raised[0]!r}") from raised[0]
+        raise ScenarioFailed("a method returned what its annotation does not allow")
+    raise ScenarioFailed(f"the module's code raised {raised[0]!r}") from raised[0]
 
 
 Step: TypeAlias = Callable[[Coop], object]
 
 
 @dataclass(frozen=True, init=False)
-class Story:
+class Scenario:
     """What happens in a new co-op, step by step."""
 
     title: str
@@ -482,9 +482,9 @@ class Story:
         return coop
 
 
-def story(step: Step) -> Story:
+def story(step: Step) -> Scenario:
     """Make a story of one function; the first line of its docstring is the title."""
-    return Story((step.__doc__ or step.__name__).splitlines()[0], step)
+    return Scenario((step.__doc__ or step.__name__).splitlines()[0], step)
 
 
 def days(count: int) -> Step:

@@ -13,7 +13,7 @@ from dataclasses import dataclass, field
 from typing import Any, Final
 
 from node.devtools.testkit.fuzz import Draw
-from node.devtools.testkit.kit import START, Act, Coop, Refused, Signers, StoryFailed
+from node.devtools.testkit.kit import START, Act, Coop, Refused, ScenarioFailed, Signers
 from protocol.codec import Value
 from protocol.errors import Code
 from protocol.money import SECONDS_PER_DAY
@@ -42,8 +42,8 @@ _NUMBERED: Final = ("fund", "asset", "member")
 
 
 @dataclass(slots=True)
-class Telling:
-    """One story while it is replayed: how many days later, with which people and numbers of objects."""
+class ScenarioRun:
+    """One replay of a scenario: how many days later, with which people and numbers of objects."""
 
     acts: Sequence[Act]
     days: int
@@ -74,14 +74,14 @@ class History:
         short = [one for one in told if _is_short(one)]
         self._stories = [one.acts[len(self.coop.acts) :] for one in short]
         self._people = [self.coop.officer]
-        self._waiting: list[tuple[int, int, int, Telling]] = []
+        self._waiting: list[tuple[int, int, int, ScenarioRun]] = []
         self._begun = self._references = 0
 
     def run(self, calls: int) -> None:
         """Make so many calls of modules, let time pass, and check all along.
 
         Raises:
-            StoryFailed: something must not have happened.
+            ScenarioFailed: something must not have happened.
         """
         checked = 0
         while self._stories and self.tried.total() < calls:
@@ -102,15 +102,15 @@ class History:
     def _begin(self) -> None:
         days = (self.coop.time - START) // SECONDS_PER_DAY + 1 + self._draw.below(3)
         self._begun += 1
-        self._queue(Telling(self._pick(self._stories), days, self._begun // SHARING), self._begun, 0)
+        self._queue(ScenarioRun(self._pick(self._stories), days, self._begun // SHARING), self._begun, 0)
 
-    def _queue(self, telling: Telling, order: int, at: int) -> None:
+    def _queue(self, telling: ScenarioRun, order: int, at: int) -> None:
         if at < len(telling.acts):
             late = 0 if self._draw.below(8 * SLIP) else self._draw.below(5 * SECONDS_PER_DAY)
             due = telling.acts[at].time + telling.days * SECONDS_PER_DAY + late
             heapq.heappush(self._waiting, (due, order, at, telling))
 
-    def _tell(self, telling: Telling, by: Signers | None, call: Any, result: Value) -> None:
+    def _tell(self, telling: ScenarioRun, by: Signers | None, call: Any, result: Value) -> None:
         found = self.coop.registry.methods.get((call[0], call[1]))
         if found is None:
             return
@@ -165,12 +165,14 @@ class History:
             (result,) = self.coop.decide(call) if by is None else self.coop.run(by, call).results
         except Refused as refused:
             if refused.code == Code.INVARIANT:
-                raise StoryFailed(f"{contract.name}.{method.name}{tuple(arguments)}: {refused}") from refused
+                raise ScenarioFailed(
+                    f"{contract.name}.{method.name}{tuple(arguments)}: {refused}"
+                ) from refused
             return None
         self.done[key] += contract.id >= PLUGIN_ID_MIN
         return result
 
-    def _shift(self, telling: Telling, kind: Kind, value: Any) -> Any:
+    def _shift(self, telling: ScenarioRun, kind: Kind, value: Any) -> Any:
         """Return a value of a story as it is in this telling."""
         match kind:
             case Maybe() if value is not None:
@@ -189,7 +191,7 @@ class History:
                 return telling.numbers.get((kind.name, value), value)
         return self._cast(telling, value) if kind == ADDRESS else value
 
-    def _cast(self, telling: Telling, who: Address) -> Address:
+    def _cast(self, telling: ScenarioRun, who: Address) -> Address:
         """Return who plays somebody of a story in this telling."""
         if who == self.coop.officer:
             return who

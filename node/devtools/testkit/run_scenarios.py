@@ -13,9 +13,9 @@ import sys
 from typing import Any
 
 from node.common.plugins.loading import find_file, find_shipped, load
-from node.devtools.testkit.coverage import list_missing_words, list_needed, list_untold, load_stories, tell
+from node.devtools.testkit.coverage import list_missing_words, list_needed, list_untold, load_scenarios, tell
 from node.devtools.testkit.fuzz import open_source
-from node.devtools.testkit.kit import StoryFailed
+from node.devtools.testkit.kit import ScenarioFailed
 from node.devtools.testkit.random_scenarios import History
 from protocol.builtins import REGISTRY
 from protocol.modules import MODULES
@@ -45,12 +45,12 @@ def try_module(place: str, version: int, programs: int) -> dict[str, Any]:
         where = ".".join([*source.entries[0][0].split(".")[:-1], "stories"])
         if not find_file(source, where).is_file():
             return {"roots": [], "lines": [], "problems": [f"it has no stories: {find_file(source, where)}"]}
-    told = load_stories(module, where)
+    told = load_scenarios(module, where)
     try:
         coops = tell(module, told)
         history = History(0, list_needed(module), coops, [told.check])
         history.run(programs)
-    except StoryFailed as failed:
+    except ScenarioFailed as failed:
         return {
             "roots": [],
             "lines": [],

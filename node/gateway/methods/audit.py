@@ -10,15 +10,15 @@ from typing import Any, assert_never
 
 from msgspec.structs import replace
 
-from node.client.describe.error_values import say_bounds
+from node.client.describe.error_values import format_bounds
 from node.client.describe.schema import list_newest
 from node.client.json_values import camel, plain_json, to_hex
-from node.common.journal.model import Place
+from node.common.journal.model import ExportContext
 from node.common.rpc_errors import error_object, failure_of_receipt
 from node.gateway.dispatch import Method
 from node.gateway.methods.modules import GatewayBooks
 from node.gateway.methods.param_types import Params, TxIdParam
-from node.gateway.methods.tx import find_done, read_id
+from node.gateway.methods.tx import find_done, parse_id
 from node.gateway.read_permissions import find_viewer
 from node.gateway.redaction import LegForm, find_own_part, list_legs
 from node.gateway.schemas import (
@@ -118,7 +118,7 @@ class Explanation(Form):
 
 async def explain(call: Call, params: ExplainParams) -> Explanation:
     """Tell what a transaction or the run of a job did, by whose authority, and why it failed."""
-    run_id, viewer = read_id(params.id), find_viewer(call)
+    run_id, viewer = parse_id(params.id), find_viewer(call)
     with call.sound() as chain:
         found = find_done(call, chain, run_id)
         header, index, height = found.header, found.index, found.header.height
@@ -136,7 +136,7 @@ async def explain(call: Call, params: ExplainParams) -> Explanation:
             program = None if job is None or before is None else _job_program(before, job)
         forms = program_form(program, actors, call.facts)
         calls = [_explain_call(call, before, form, at, receipt) for at, form in enumerate(forms)]
-    place = Place(call.facts.genesis.name, call.facts.hrp, 0, {}, height, header.time_ms // 1_000)
+    place = ExportContext(call.facts.genesis.name, call.facts.hrp, 0, {}, height, header.time_ms // 1_000)
     # Who pays somebody must not learn what the other one has; a job may have served many at once.
     moved = list_legs(call.store.journal_rows(height), index) if signed or viewer is None else []
     legs = [leg.write(place, with_balances=viewer is None) for leg in moved]
@@ -246,7 +246,7 @@ def _find_authority(before: StateReader | None, form: CallForm, method: Contract
 
 def _failure(call: Call, receipt: Receipt) -> FailureForm:
     reason, failure = receipt.reason, failure_of_receipt(receipt, call.facts.registry)
-    said = {} if reason is None else say_bounds(receipt.code, reason, GatewayBooks(call), call.language)
+    said = {} if reason is None else format_bounds(receipt.code, reason, GatewayBooks(call), call.language)
     text = error_object(failure.entry, failure.params | said, call.language)
     return FailureForm(
         receipt.failed_instruction,

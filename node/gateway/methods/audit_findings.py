@@ -13,7 +13,7 @@ from typing import Annotated, Any, Final
 import msgspec
 
 from node.backoffice.audit.finding_text import SALT_BYTES, WORDS_BYTES_MAX
-from node.client.json_values import choice_json, from_hex, read_address, to_hex
+from node.client.json_values import choice_json, from_hex, parse_network_address, to_hex
 from node.common.files import write_whole
 from node.common.rpc_errors import RpcFailure
 from node.gateway.dispatch import Method, Scope
@@ -105,7 +105,7 @@ class FindingFile(Form):
 
 async def list_findings(call: Call, params: FindingsParams) -> Findings:
     """List the findings that concern an account."""
-    own = read_address(params.address, call.facts.hrp)
+    own = parse_network_address(params.address, call.facts.hrp)
     with call.view() as view:
         walk = FINDINGS.scan(view, start=FINDINGS.key(params.after) + b"\x00")
         rows = [(FINDINGS.parts(key)[0], row) for key, row in islice(walk, QUERY_ITEMS_MAX)]
@@ -116,7 +116,7 @@ async def list_findings(call: Call, params: FindingsParams) -> Findings:
 
 async def get_finding(call: Call, params: FindingParams) -> FindingFile:
     """Return a finding with the envelopes for an account."""
-    own = read_address(params.address, call.facts.hrp)
+    own = parse_network_address(params.address, call.facts.hrp)
     with call.view() as view:
         row = _find(call, view, own, params.finding)
         keys = [(one, VIEW_KEYS.get(view, VIEW_KEYS.key(one))) for one in _list_recipients(call, view, row)]
@@ -132,7 +132,7 @@ async def get_finding(call: Call, params: FindingParams) -> FindingFile:
 
 async def put_envelope(call: Call, params: EnvelopeParams) -> bool:
     """Keep an envelope, in the place of the one from the same sender for the same words and recipient."""
-    own, to = (read_address(text, call.facts.hrp) for text in (params.address, params.to))
+    own, to = (parse_network_address(text, call.facts.hrp) for text in (params.address, params.to))
     digest, envelope = from_hex(params.digest, "digest"), from_hex(params.envelope, "envelope")
     size = len(envelope) - OVERHEAD_BYTES - SALT_BYTES
     if size > WORDS_BYTES_MAX:

@@ -14,14 +14,14 @@ from typing import Annotated, Any, Final
 
 import msgspec
 
-from node.client.exports.descriptions import describe, tell_memo
+from node.client.exports.descriptions import describe, describe_memo
 from node.client.exports.formats import FORMS
 from node.client.exports.remarks import add_remarks
-from node.client.json_values import read_address, to_hex
+from node.client.json_values import parse_network_address, to_hex
 from node.common.i18n.message import Bilingual
 from node.common.i18n.translation import speak
 from node.common.ipc.messages import Prove, Proved
-from node.common.journal.model import AccountExport, Asset, Days, Place, show_ref
+from node.common.journal.model import AccountExport, Asset, Days, ExportContext, format_ref
 from node.common.journal.postings import AccountRecord, Posting, decode_posting, format_day, read_record
 from node.common.rpc_errors import RpcFailure
 from node.gateway.dispatch import Method
@@ -167,7 +167,7 @@ async def get_statement(call: Call, params: StatementParams) -> StatementForm:
         str(rows[-1][0].balance if rows else opening),
         [
             _row_form(posting, raw, place)
-            for posting, (_, raw) in zip(_keep_provable(call, _add_remarks(call, rows)), rows, strict=True)
+            for posting, (_, raw) in zip(_filter_provable(call, _add_remarks(call, rows)), rows, strict=True)
         ],
         following if following <= high else None,
         max(low, oldest),
@@ -214,9 +214,11 @@ async def load_postings(call: Call, account: bytes, first: int, last: int) -> li
     return postings
 
 
-def _open_account(call: Call, params: StatementParams | ExportParams) -> tuple[bytes, AccountRecord, Place]:
+def _open_account(
+    call: Call, params: StatementParams | ExportParams
+) -> tuple[bytes, AccountRecord, ExportContext]:
     """Return the key and the record of an account, and where it is looked at from."""
-    owner = read_address(params.address, call.facts.hrp)
+    owner = parse_network_address(params.address, call.facts.hrp)
     account = account_key(owner, params.account_class, params.asset, params.sub)
     genesis, height = call.facts.genesis, call.state_height_of(params.at)
     with call.state(height) as state:
@@ -224,7 +226,7 @@ def _open_account(call: Call, params: StatementParams | ExportParams) -> tuple[b
         row = ASSETS.get(View(state), ASSETS.key(params.asset))
     assets = {} if row is None else {params.asset: Asset(row.symbol, row.decimals)}
     time = call.time_ms_of(height) // 1_000
-    place = Place(
+    place = ExportContext(
         genesis.name,
         call.facts.hrp,
         genesis.utc_offset_seconds,
@@ -237,7 +239,9 @@ def _open_account(call: Call, params: StatementParams | ExportParams) -> tuple[b
     return account, record, place
 
 
-def _find_stretch(call: Call, account: bytes, count: int, days: Days, place: Place) -> tuple[int, int, int]:
+def _find_stretch(
+    call: Call, account: bytes, count: int, days: Days, place: ExportContext
+) -> tuple[int, int, int]:
     """Return the first and the last sequence that can lie in some days, and the oldest that this node has."""
 
     def time_of(sequence: int) -> int:
@@ -255,10 +259,10 @@ def _find_stretch(call: Call, account: bytes, count: int, days: Days, place: Pla
 
 
 def _read_days(params: AccountParams) -> Days:
-    return Days.between(*[read_day(text) if text else None for text in (params.from_day, params.to_day)])
+    return Days.between(*[parse_day(text) if text else None for text in (params.from_day, params.to_day)])
 
 
-def read_day(text: str) -> datetime.date:
+def parse_day(text: str) -> datetime.date:
     """Read a day of a param.
 
     Raises:
@@ -288,7 +292,7 @@ def _add_remarks(call: Call, rows: list[tuple[Posting, bytes]]) -> list[Posting]
         return list(add_remarks(postings, partial(read_receipt, peek)))[-len(rows) :]
 
 
-def _keep_provable(call: Call, postings: list[Posting]) -> Iterator[Posting]:
+def _filter_provable(call: Call, postings: list[Posting]) -> Iterator[Posting]:
     """Name no receipt that the caller would not get whole."""
     viewer = find_viewer(call) if any(posting.receipt_id for posting in postings) else None
 
@@ -331,7 +335,7 @@ def _balance_before(call: Call, account: bytes, record: AccountRecord, sequence:
     return rows[0][0].balance - rows[0][0].signed
 
 
-def _row_form(posting: Posting, raw: bytes, place: Place) -> RowForm:
+def _row_form(posting: Posting, raw: bytes, place: ExportContext) -> RowForm:
     return RowForm(
         posting.sequence,
         place.day(posting.time),
@@ -343,10 +347,10 @@ def _row_form(posting: Posting, raw: bytes, place: Place) -> RowForm:
         str(posting.amount),
         str(posting.balance),
         posting.code,
-        show_ref(posting.ref),
+        format_ref(posting.ref),
         to_hex(raw),
         describe(posting, place),
-        tell_memo(posting, place),
+        describe_memo(posting, place),
         to_hex(posting.memo),
         posting.is_reversal,
         to_hex(posting.receipt_id) if posting.receipt_id else None,
@@ -355,7 +359,7 @@ def _row_form(posting: Posting, raw: bytes, place: Place) -> RowForm:
 
 async def prove_record(call: Call, key: bytes) -> RecordProof:
     """Prove a record of the state at the newest height, or that there is none."""
-    proved = await call.service.ask(Prove(key))
+    proved = await call.service.query(Prove(key))
     assert isinstance(proved, Proved)
     if not proved.height:
         raise RpcFailure("chain.height_unavailable", asked=1, height=0)

@@ -23,7 +23,7 @@ from node.gateway.schemas import (
     transaction_form,
 )
 from node.gateway.service import Call
-from node.store.verified_reads import SoundReader
+from node.store.verified_reads import VerifiedReader
 from protocol.chain.block import Header
 from protocol.chain.receipt import decode_receipt
 from protocol.chain.transaction import decode_signed
@@ -160,7 +160,7 @@ async def get_proof(call: Call, params: ProofParams) -> ProofForm:
                 most=STATE_KEY_BYTES_MAX,
             ),
         )
-    proved = await call.service.ask(Prove(key))
+    proved = await call.service.query(Prove(key))
     assert isinstance(proved, Proved)
     with call.sound() as chain:
         header = chain.header(proved.height)
@@ -186,7 +186,7 @@ def find_header(call: Call, block: int | str | None) -> Header:
         return _find_header(call, chain, block)
 
 
-def _find_header(call: Call, chain: SoundReader, block: int | str | None) -> Header:
+def _find_header(call: Call, chain: VerifiedReader, block: int | str | None) -> Header:
     if isinstance(block, str) and block.startswith("0x"):
         header = chain.header_of(from_hex(block, "block id"))
         if header is None or header.height > call.height:

@@ -4,7 +4,7 @@ from typing import Annotated, Any, Final
 
 import msgspec
 
-from node.client.json_values import from_hex, read_address, to_hex
+from node.client.json_values import from_hex, parse_network_address, to_hex
 from node.common.i18n.message import Bilingual
 from node.common.rpc_errors import RpcFailure
 from node.gateway.dispatch import Method, Scope
@@ -151,7 +151,7 @@ async def offer(call: Call, params: ClaimParams) -> Offered:
 
 async def list_claims(call: Call, params: OfficerParams) -> ClaimList:
     """List the claims that an officer can complete; to a registrar also those that lack their account."""
-    officer, items = read_address(params.officer, call.facts.hrp), []
+    officer, items = parse_network_address(params.officer, call.facts.hrp), []
     with call.view() as view:
         _drop_finished(call, view)
         for account, one in call.service.waiting.offers.items():

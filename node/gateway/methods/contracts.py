@@ -82,7 +82,7 @@ def _runner(contract: Contract, query: Query) -> Callable[[Call, Any], Awaitable
         height = call.state_height_of(params.at)
         time = Seconds(call.time_ms_of(height) // 1_000)
         with call.state(height) as state:
-            value = _ask(call, state, time, contract, query, arguments)
+            value = _run_query(call, state, time, contract, query, arguments)
             running = call.facts.registry.at(get_versions(View(state)))
             assert running is not None, "an answer came from it"
             result = running.find_query(contract.name, query.name).result
@@ -95,7 +95,7 @@ def read_query(call: Call, state: StateReader, question: Question[R]) -> R:
     """Answer a query of a builtin for another method, as of now."""
     contract = call.facts.registry.by_id[question.contract]
     query = call.facts.registry.find_query(contract.name, question.name)
-    return question.read(_ask(call, state, call.now(), contract, query, question.arguments))
+    return question.read(_run_query(call, state, call.now(), contract, query, question.arguments))
 
 
 def read_query_at(call: Call, state: StateReader, height: Height, question: Question[R]) -> R:
@@ -105,7 +105,7 @@ def read_query_at(call: Call, state: StateReader, height: Height, question: Ques
     return question.read(answer_query(state, time, contract, question.name, question.arguments, None, offset))
 
 
-def _ask(
+def _run_query(
     call: Call,
     state: StateReader,
     time: Seconds,

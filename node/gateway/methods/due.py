@@ -8,9 +8,9 @@ import msgspec
 
 from node.backoffice.reminders.account import Owner, get_key_version, list_own, list_owners
 from node.backoffice.reminders.officers import list_limits, list_shared, select_shared
-from node.backoffice.reminders.reminder import ACCOUNTS_MAX, Matter, Moment, Shared
+from node.backoffice.reminders.reminder import ACCOUNTS_MAX, Reminder, SharedReminder, StateAtTime
 from node.backoffice.risk.limits import Watch
-from node.client.json_values import read_address
+from node.client.json_values import parse_network_address
 from node.common.amounts import format_amount
 from node.common.errors import OperationError
 from node.common.i18n.message import verbatim
@@ -99,7 +99,7 @@ class DueChanges(Form):
 async def get_due(call: Call, params: DueParams) -> DueList:
     """List what is due for an account."""
     with call.view() as view:
-        is_on_board = holds_role(view, read_address(params.address, call.facts.hrp), BOARD)
+        is_on_board = holds_role(view, parse_network_address(params.address, call.facts.hrp), BOARD)
     watches = await _find_watches(call) if is_on_board else {}
     return _make_list(call, await _find_missing(call), watches, params, call.language)
 
@@ -116,7 +116,7 @@ async def get_changes(call: Call, params: ChangesParams) -> DueChanges:
     """Say whose lists are worth asking for. Cost: the changes of the new blocks, and what is open."""
     accounts, missing = await _list_changed(call, params.after), await _find_missing(call)
     watches = await _find_watches(call)
-    few: dict[Address, list[Matter]] = {}
+    few: dict[Address, list[Reminder]] = {}
     with _open_moment(call) as at:
         shared = [*_get_shared(call, at, missing), *list_limits(at, watches)]
     for one in shared:
@@ -141,7 +141,7 @@ async def _list_changed(call: Call, after: int) -> list[str] | None:
     return sorted(map(call.name, found))
 
 
-def _stamp(matters: list[Matter]) -> str:
+def _stamp(matters: list[Reminder]) -> str:
     told = [(one.kind, one.subject, one.stage) for one in matters if one.stage]
     return crypto.sha256(msgspec.json.encode(told))[:8].hex()
 
@@ -149,7 +149,7 @@ def _stamp(matters: list[Matter]) -> str:
 async def _find_missing(call: Call) -> tuple[str, ...]:
     """Return the validators that the node does not reach; itself when it does not answer."""
     with suppress(RpcFailure):
-        answer = await call.service.ask(AskPeers())
+        answer = await call.service.query(AskPeers())
         assert isinstance(answer, Peers)
         validators = {one.node_key for one in call.store.epoch_at(call.height + 1).validators}
         return tuple(one.operator for one in answer.peers if one.node_key in validators and not one.connected)
@@ -159,18 +159,18 @@ async def _find_missing(call: Call) -> tuple[str, ...]:
 async def _find_watches(call: Call) -> dict[int, Watch]:
     """Return the newest indicators that take no long wait, by asset; none on a node without the journal."""
     with suppress(OperationError):
-        if look := await call.service.lookout.glance():
+        if look := await call.service.report_worker.latest():
             return {asset: watch for (asset, _), watch in look.watches.items()}
     return {}
 
 
 @contextmanager
-def _open_moment(call: Call) -> Iterator[Moment]:
+def _open_moment(call: Call) -> Iterator[StateAtTime]:
     """Open the newest state, whatever the height of the body: the waiting room only goes forward."""
     with call.store.view() as state:
         view = View(state)
 
-        def show_amount(minor: int, number: int) -> str:
+        def format_money(minor: int, number: int) -> str:
             asset = get_asset(view, number)
             sum_ = format_amount(minor, asset.decimals)
             return verbatim(
@@ -178,10 +178,10 @@ def _open_moment(call: Call) -> Iterator[Moment]:
             )
 
         registry = call.facts.registry.at(get_versions(view)) or call.facts.registry
-        yield Moment(view, registry, call.now(), call.facts.genesis.utc_offset_seconds, show_amount)
+        yield StateAtTime(view, registry, call.now(), call.facts.genesis.utc_offset_seconds, format_money)
 
 
-def _get_shared(call: Call, at: Moment, missing: tuple[str, ...]) -> list[Shared]:
+def _get_shared(call: Call, at: StateAtTime, missing: tuple[str, ...]) -> list[SharedReminder]:
     room = call.service.waiting
     read_at = (call.store.head().height, at.now // _SHARED_SECONDS, missing)
     if room.shared_read_at != read_at:
@@ -193,7 +193,7 @@ def _get_shared(call: Call, at: Moment, missing: tuple[str, ...]) -> list[Shared
 def _make_list(
     call: Call, missing: tuple[str, ...], watches: dict[int, Watch], params: DueParams, language: str
 ) -> DueList:
-    account = read_address(params.address, call.facts.hrp)
+    account = parse_network_address(params.address, call.facts.hrp)
     with _open_moment(call) as at:
         owner = Owner(account, find_by_account(at.view, account), params.key_version)
         matters = [*list_own(at, owner), *select_shared(at.view, _get_shared(call, at, missing), owner)]

@@ -87,7 +87,7 @@ async def submit_evidence(call: Call, params: EvidenceParams) -> Taken:
     raw = from_hex(params.evidence, "evidence")
     try:
         evidence = decode_evidence(raw)
-        await call.service.ask(Accuse(raw))
+        await call.service.query(Accuse(raw))
     except Rejected as refusal:
         slug = _SLUGS.get(refusal.code, "evidence.wrong")
         raise RpcFailure(slug, detail=refusal.detail, code=int(refusal.code)) from None

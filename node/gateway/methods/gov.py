@@ -8,7 +8,7 @@ from typing import Annotated, Any, Final
 
 import msgspec
 
-from node.client.json_values import choice_json, from_hex, read_address, record_json
+from node.client.json_values import choice_json, from_hex, parse_network_address, record_json
 from node.common.ballot_checks import check_handed, decode_ballot
 from node.common.error_catalog import by_code
 from node.common.i18n.message import Bilingual
@@ -358,7 +358,7 @@ async def cast_secret(call: Call, params: SecretParams) -> bool:
         raise RpcFailure(
             by_code(failed.code).slug, rule=reason.rule, limit=reason.limit, actual=reason.actual
         ) from None
-    await call.service.ask(KeepBallot(raw))
+    await call.service.query(KeepBallot(raw))
     return True
 
 
@@ -375,7 +375,7 @@ def _find(view: View, number: int) -> v.Proposal:
 
 
 def _find_member(call: Call, view: View, address: str) -> int | None:
-    return find_by_account(view, read_address(address, call.facts.hrp))
+    return find_by_account(view, parse_network_address(address, call.facts.hrp))
 
 
 def _tally(

@@ -13,7 +13,7 @@ from typing import Annotated, Any, Final
 
 import msgspec
 
-from node.client.json_values import choice_json, read_address, to_hex
+from node.client.json_values import choice_json, parse_network_address, to_hex
 from node.gateway.dispatch import Method
 from node.gateway.methods.param_types import AddressParam, At, Params
 from node.gateway.schemas import Form
@@ -250,7 +250,7 @@ def _find_rates(view: View, product: Product) -> tuple[int, int]:
 def _try(call: Call, view: View, height: Height, params: QuoteParams, product: Product) -> DecisionForm:
     """Ask for a loan in a view that nobody keeps, and let the policy decide."""
     assert params.address is not None
-    address = read_address(params.address, call.facts.hrp)
+    address = parse_network_address(params.address, call.facts.hrp)
     seconds, offset = Seconds(call.time_ms_of(height) // 1_000), call.facts.genesis.utc_offset_seconds
     next_height, today = Height(height + 1), compute_day(seconds, offset)
     world = Environment(seconds, today, next_height, 0, bytes(32), (address,), utc_offset_seconds=offset)

@@ -6,10 +6,10 @@ from typing import Any, Final
 
 import msgspec
 
-from node.client.describe.error_values import say_bounds
-from node.client.describe.module_formatter import Wording
+from node.client.describe.error_values import format_bounds
+from node.client.describe.module_formatter import ModuleTexts
 from node.client.exports.descriptions import find_movement
-from node.client.json_values import from_hex, read_address, to_hex
+from node.client.json_values import from_hex, parse_network_address, to_hex
 from node.common.amounts import format_amount
 from node.common.i18n.translation import speak
 from node.common.ipc.messages import AskStatus, Status
@@ -18,8 +18,8 @@ from node.common.rpc_errors import (
     encode_params,
     error_object,
     failure_of_receipt,
+    format_bound,
     room_left,
-    say_bound,
 )
 from node.gateway.dispatch import Method, NoParams
 from node.gateway.methods.books import load_postings
@@ -154,7 +154,7 @@ async def get_setup(call: Call, params: NoParams) -> Setup:
     """Say where a page is, and what time it is."""
     facts, site, status = call.facts, call.service.site, None
     with suppress(RpcFailure):
-        status = await call.service.ask(AskStatus())
+        status = await call.service.query(AskStatus())
     with call.state(call.height) as state:
         assets = read_query(call, state, query_assets.question(after=0))
         running = facts.registry.at(get_versions(View(state)))
@@ -179,7 +179,7 @@ async def get_setup(call: Call, params: NoParams) -> Setup:
         time=call.now(),
         chinese_words=site.chinese_words,
         modules=[
-            {"name": one.name, "title": Wording(one, call.language).pick(one.words.title)}
+            {"name": one.name, "title": ModuleTexts(one, call.language).pick(one.words.title)}
             for one in list_running(call)
         ],
     )
@@ -187,7 +187,7 @@ async def get_setup(call: Call, params: NoParams) -> Setup:
 
 async def get_activity(call: Call, params: ActivityParams) -> Activity:
     """List the movements of a free balance, with the words of payments."""
-    own = read_address(params.address, call.facts.hrp)
+    own = parse_network_address(params.address, call.facts.hrp)
     with call.state(call.height) as state:
         rows = read_query(
             call, state, query_statement.question(own, params.asset, params.before, params.limit)
@@ -229,7 +229,7 @@ def _show(call: Call, view: View, row: StatementEntry, receipt: Receipt | None, 
 
 async def get_payee(call: Call, params: PayeeParams) -> Payee:
     """Say whether an address can be paid."""
-    address = read_address(params.address, call.facts.hrp)
+    address = parse_network_address(params.address, call.facts.hrp)
     with call.view() as view:
         return Payee(auth.is_open(view, address), find_by_account(view, address))
 
@@ -238,7 +238,7 @@ async def find_key(call: Call, params: SignerParams) -> Signer:
     """Return which key signed: a passkey that came to a new phone knows its account, and not its key."""
     digest, signature = from_hex(params.digest, "digest"), from_hex(params.signature, "signature")
     with call.view() as view:
-        policy = auth.find_policy(view, read_address(params.address, call.facts.hrp))
+        policy = auth.find_policy(view, parse_network_address(params.address, call.facts.hrp))
     for key in list_keys(policy) if policy else ():
         if crypto.verify_any(key, digest, signature):
             return Signer(to_hex(key))
@@ -261,9 +261,9 @@ async def explain_failure(call: Call, params: FailureParams) -> dict[str, Any] |
             ("actual", reason.actual),
             ("asked", reason.actual),
         ):
-            said = say_bound(reason.rule, value, lambda minor: format_amount(minor, decimals, symbol))
+            said = format_bound(reason.rule, value, lambda minor: format_amount(minor, decimals, symbol))
             told[name] = said or told[name]
-        told |= say_bounds(receipt.code, reason, GatewayBooks(call), call.language)
+        told |= format_bounds(receipt.code, reason, GatewayBooks(call), call.language)
     return error_object(failure.entry, told, call.language)
 
 

@@ -4,7 +4,7 @@ from dataclasses import replace
 from typing import Any
 
 from node.client.describe.description import describe_module
-from node.client.describe.module_formatter import Speaker
+from node.client.describe.module_formatter import ModuleFormatter
 from node.client.describe.module_proposals import explain_adoption
 from node.client.describe.schema import find_module
 from node.client.json_values import kind_json
@@ -43,7 +43,7 @@ class GatewayBooks:
     def __init__(self, call: Call) -> None:
         self._call = call
 
-    def ask(self, module: Module, query: Query, *arguments: Value) -> Value:
+    def query(self, module: Module, query: Query, *arguments: Value) -> Value:
         """Answer a query; None for a caller who may not ask it."""
         call = self._call
         named = zip(query.arguments, arguments, strict=True)
@@ -56,18 +56,18 @@ class GatewayBooks:
             except (Rejected, CallFailed):
                 return None
 
-    def show_money(self, minor: int, asset: int | None) -> str:
+    def format_money(self, minor: int, asset: int | None) -> str:
         """Write an amount; one of an unknown currency in minor units."""
         symbol, decimals = self._find_currency(asset or 0)
         if not symbol:
             return speak(self._call.language)("{n:,} minor units", "{n:,} 个最小单位", n=minor)
         return format_amount(minor, decimals, symbol)
 
-    def show_asset(self, asset: int) -> str:
+    def format_asset(self, asset: int) -> str:
         """Write the symbol of a currency."""
         return self._find_currency(asset)[0] or str(asset)
 
-    def show_time(self, seconds: int) -> str:
+    def format_time(self, seconds: int) -> str:
         """Write a time by the co-op's calendar."""
         return translate(say_time(seconds, self._call.facts.genesis.utc_offset_seconds), self._call.language)
 
@@ -102,7 +102,7 @@ def explain_module_call(call: Call, made: Value) -> tuple[Saying, ...]:
             for method in () if module is None else module.methods:
                 if module is not None and method.id == number and Fields(method.arguments).holds(values):
                     speakers = [
-                        Speaker(module, one, GatewayBooks(replace(call, language=one)))
+                        ModuleFormatter(module, one, GatewayBooks(replace(call, language=one)))
                         for one in Saying._fields
                     ]
                     return (Saying(*[speaker.call(method, values) for speaker in speakers]),)

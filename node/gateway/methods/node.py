@@ -117,7 +117,7 @@ async def get_info(call: Call, params: NoParams) -> NodeInfo:
 
 async def get_status(call: Call, params: NoParams) -> NodeStatus:
     """Say how this node is now."""
-    status = await ask_status(call)
+    status = await fetch_status(call)
     return NodeStatus(
         status.operator,
         status.version,
@@ -161,7 +161,7 @@ async def get_limits(call: Call, params: NoParams) -> NodeLimits:
 
 async def get_peers(call: Call, params: NoParams) -> list[PeerForm]:
     """List the nodes of the roster."""
-    answer = await call.service.ask(AskPeers())
+    answer = await call.service.query(AskPeers())
     assert isinstance(answer, Peers)
     return [
         PeerForm(
@@ -180,13 +180,13 @@ async def get_peers(call: Call, params: NoParams) -> list[PeerForm]:
 
 async def get_mempool(call: Call, params: NoParams) -> MempoolForm:
     """Say how much waits."""
-    status = await ask_status(call)
+    status = await fetch_status(call)
     return MempoolForm(status.mempool_txs, status.mempool_bytes, status.mempool_oldest_ms)
 
 
-async def ask_status(call: Call) -> Status:
+async def fetch_status(call: Call) -> Status:
     """Ask the daemon how it is."""
-    answer = await call.service.ask(AskStatus())
+    answer = await call.service.query(AskStatus())
     assert isinstance(answer, Status)
     return answer
 

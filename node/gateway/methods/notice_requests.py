@@ -6,7 +6,7 @@ from typing import Annotated, Any
 import msgspec
 
 from node.backoffice.reminders.account import get_key_version
-from node.client.json_values import from_hex, read_address, to_hex
+from node.client.json_values import from_hex, parse_network_address, to_hex
 from node.common.rpc_errors import RpcFailure
 from node.gateway.dispatch import Method, NoParams
 from node.gateway.methods.param_types import AddressParam, Hex, Params
@@ -91,7 +91,7 @@ async def hand_over(call: Call, params: RequestParams) -> str:
 
 async def get_answer(call: Call, params: AnswerParams) -> str | None:
     """Return the sealed answer to a request; null while there is none."""
-    signer = read_address(params.address, call.facts.hrp)
+    signer = parse_network_address(params.address, call.facts.hrp)
     answer = call.service.relay.find_answer(signer, from_hex(params.digest, "digest"))
     return None if answer is None else to_hex(answer)
 

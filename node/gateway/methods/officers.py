@@ -9,7 +9,7 @@ from typing import Annotated, Any, Final
 import msgspec
 
 from node.backoffice.reminders.officers import count_needed, may_approve, may_decide
-from node.client.json_values import read_address, record_json, to_hex
+from node.client.json_values import parse_network_address, record_json, to_hex
 from node.common.rpc_errors import RpcFailure
 from node.gateway.dispatch import Method
 from node.gateway.methods.contracts import read_query
@@ -192,7 +192,7 @@ class Work(Form):
 
 async def get_work(call: Call, params: WorkParams) -> Work:
     """List what waits for the offices that an account holds."""
-    officer, asset = read_address(params.officer, call.facts.hrp), params.asset
+    officer, asset = parse_network_address(params.officer, call.facts.hrp), params.asset
     # The newest state, whatever the height of the body: the waiting room only goes forward.
     with call.store.view() as state:
         view = View(state)
@@ -220,7 +220,7 @@ async def get_work(call: Call, params: WorkParams) -> Work:
 
 async def get_person(call: Call, params: MemberNumberParams) -> Registered:
     """Return the account of a member, to who serves members."""
-    officer = read_address(params.officer, call.facts.hrp)
+    officer = parse_network_address(params.officer, call.facts.hrp)
     with call.view() as view:
         serves = any(auth.holds_role(view, officer, role) for role in (DESK, auth.REGISTRAR, BOARD))
         if not serves and officer not in dict(_list_cashiers(view)):
@@ -233,7 +233,7 @@ async def get_person(call: Call, params: MemberNumberParams) -> Registered:
 
 async def list_served(call: Call, params: AuditParams) -> ServedPage:
     """List who acts at one desk alone: that officer has seen their codes, and could act without them."""
-    auditor, items = read_address(params.officer, call.facts.hrp), []
+    auditor, items = parse_network_address(params.officer, call.facts.hrp), []
     numbers = range(params.after + 1, params.after + TASKS_MAX + 1)
     with call.view() as view:
         if not any(auth.holds_role(view, auditor, role) for role in (AUDITOR, BOARD)):
@@ -249,7 +249,7 @@ async def list_served(call: Call, params: AuditParams) -> ServedPage:
 
 async def get_waiting(call: Call, params: CashParams) -> CashPage:
     """List the cash that waits at a cashier's counter, or for a member."""
-    address = call.name(read_address(params.address, call.facts.hrp))
+    address = call.name(parse_network_address(params.address, call.facts.hrp))
     with call.view() as view:
         found = [
             one

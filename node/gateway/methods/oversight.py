@@ -7,7 +7,7 @@ import msgspec
 from node.backoffice.annual_report.build import list_ended_years
 from node.backoffice.annual_report.render import Sheet, make_sheet
 from node.backoffice.risk.day_balances import Books, NoJournal
-from node.backoffice.risk.descriptions import MEANINGS, write_alarm
+from node.backoffice.risk.descriptions import MEANINGS, describe_alarm
 from node.backoffice.risk.indicators import Limit
 from node.backoffice.risk.limits import Watch
 from node.common.i18n.message import Bilingual
@@ -15,7 +15,7 @@ from node.common.i18n.translation import translate
 from node.common.journal.postings import format_day
 from node.common.rpc_errors import RpcFailure
 from node.gateway.dispatch import Method
-from node.gateway.methods.books import Day, read_day
+from node.gateway.methods.books import Day, parse_day
 from node.gateway.methods.param_types import Number, Params
 from node.gateway.schemas import Form
 from node.gateway.service import Call
@@ -81,13 +81,13 @@ class WatchForm(Form):
 
 async def get_watch(call: Call, params: WatchParams) -> WatchForm:
     """Hold the indicators of a day against the limits of today."""
-    day = None if params.day is None else days_from_date(*read_day(params.day).timetuple()[:3])
+    day = None if params.day is None else days_from_date(*parse_day(params.day).timetuple()[:3])
     if day is not None and day > compute_day(call.now(), call.facts.genesis.utc_offset_seconds):
         raise RpcFailure(
             "rpc.bad_params", detail=Bilingual("{day} is in the future", "{day} 还没有到", day=params.day)
         )
     try:
-        look = await call.service.lookout.look(day)
+        look = await call.service.report_worker.look(day)
     except NoJournal as lack:
         raise RpcFailure("chain.no_journal", detail=lack.why.without_stop()) from None
     form = WatchForm(look.height, [], [])
@@ -105,7 +105,7 @@ async def get_report(call: Call, params: ReportParams) -> ReportForm:
         year = max(years, default=0) if params.year is None else params.year
         if year not in years or ASSETS.get(books.view, ASSETS.key(params.asset)) is None:
             return ReportForm(state.height, list(years), None)
-    figures, height = await call.service.lookout.read_year(params.asset, year)
+    figures, height = await call.service.report_worker.read_year(params.asset, year)
     return ReportForm(height, list(years), make_sheet(figures, height, call.language))
 
 
@@ -134,7 +134,7 @@ def list_alarms(asset: int, currency: str, watch: Watch, language: str) -> list[
             alarm.limit_bp,
             format_day(alarm.since),
             alarm.is_older,
-            translate(write_alarm(watch, name), language),
+            translate(describe_alarm(watch, name), language),
         )
         for name, alarm in watch.alarms.items()
     ]

@@ -13,7 +13,7 @@ from node.backoffice.audit.sampling import Draw, Population
 from node.client.json_values import to_hex
 from node.common.rpc_errors import RpcFailure
 from node.gateway.dispatch import Method
-from node.gateway.methods.books import Day, read_day
+from node.gateway.methods.books import Day, parse_day
 from node.gateway.methods.param_types import AddressParam, Number, Params
 from node.gateway.schemas import Form
 from node.gateway.service import Call
@@ -55,7 +55,7 @@ class Holdings(Form):
 
 async def list_holdings(call: Call, params: HoldingsParams) -> Holdings:
     """List a page of what samples are drawn from."""
-    date = read_day(params.day)
+    date = parse_day(params.day)
     midnight = compute_midnight(
         days_from_date(date.year, date.month, date.day) + 1, call.facts.genesis.utc_offset_seconds
     )

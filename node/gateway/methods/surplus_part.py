@@ -6,7 +6,7 @@ import msgspec
 
 from node.backoffice.surplus.allocation_file import ListFile, ListMissing
 from node.backoffice.surplus.plan_states import find_refusal, find_said, find_votes, list_plans
-from node.client.json_values import choice_json, from_hex, read_address, record_json, to_hex
+from node.client.json_values import choice_json, from_hex, parse_network_address, record_json, to_hex
 from node.common.i18n.message import Bilingual
 from node.common.rpc_errors import RpcFailure
 from node.gateway.dispatch import Method
@@ -122,7 +122,7 @@ class PartForm(Form):
 
 async def get_part(call: Call, params: PartParams) -> PartForm | None:
     """Show the own part of a plan whose list operators have confirmed; null when there is none."""
-    address, hrp = read_address(params.address, call.facts.hrp), call.facts.hrp
+    address, hrp = parse_network_address(params.address, call.facts.hrp), call.facts.hrp
     with call.view() as view:
         votes = find_votes(view)
         plans = [
@@ -266,7 +266,7 @@ def _find_saver(view: View, account: int) -> int:
 
 def _check_own(call: Call, view: View, member: int, address: str, method: str) -> None:
     found = find_member(view, member)
-    if found is None or found.account != read_address(address, call.facts.hrp):
+    if found is None or found.account != parse_network_address(address, call.facts.hrp):
         raise RpcFailure("rpc.not_yours", method=method)
 
 

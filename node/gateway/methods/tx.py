@@ -9,20 +9,20 @@ from typing import Annotated, Any
 
 import msgspec
 
-from node.client.json_values import from_hex, read_address, to_hex
+from node.client.json_values import from_hex, parse_network_address, to_hex
 from node.common.i18n.message import Bilingual
 from node.common.ipc.messages import Verdict
 from node.common.journal.job_proof import HISTORY_KEY, decode_job_proof
 from node.common.rpc_errors import RpcFailure
 from node.gateway.dispatch import Later, Method, Scope
-from node.gateway.events import read_cursor
+from node.gateway.events import decode_cursor
 from node.gateway.methods.epochs import seal_form
 from node.gateway.methods.param_types import AddressParam, At, CursorParam, Hex, Limit, Params, TxIdParam
 from node.gateway.read_permissions import find_viewer
 from node.gateway.redaction import find_own_part
 from node.gateway.schemas import Form, ReceiptForm, SealForm, TxForm, find_job, receipt_form, transaction_form
 from node.gateway.service import Call, check_verdict
-from node.store.verified_reads import Found, SoundReader
+from node.store.verified_reads import Found, VerifiedReader
 from protocol import codec
 from protocol.addresses import format_tx_id, parse_tx_id
 from protocol.chain.receipt import decode_receipt
@@ -187,7 +187,7 @@ async def submit_and_wait(call: Call, params: WaitParams) -> Later:
 
 async def get(call: Call, params: IdParams) -> TxState | Later:
     """Say where a transaction stands."""
-    tx_id = read_id(params.id)
+    tx_id = parse_id(params.id)
     if not params.wait_ms:
         return find_committed(call, tx_id) or _find_waiting(call, tx_id)
     until = _time_after(params.wait_ms)
@@ -228,7 +228,7 @@ def _find_waiting(call: Call, tx_id: TxId) -> TxState:
 
 async def get_receipt(call: Call, params: ReceiptParams) -> ReceiptBundle:
     """Return a receipt; with `prove` also everything that proves it."""
-    tx_id, viewer = read_id(params.id), find_viewer(call)
+    tx_id, viewer = parse_id(params.id), find_viewer(call)
     with call.sound() as chain:
         found = find_done(call, chain, tx_id)
         receipt = decode_receipt(found.receipt)
@@ -257,10 +257,10 @@ def _run_proof(data: bytes, runs: int) -> RunProofForm:
 
 async def list_for(call: Call, params: ListParams) -> TxPage:
     """List the transactions and runs of jobs that touched an account, newest first."""
-    address = read_address(params.address, call.facts.hrp)
+    address = parse_network_address(params.address, call.facts.hrp)
     before = (call.height + 1, 0)
     if params.cursor is not None:
-        cursor_before = read_cursor(params.cursor)
+        cursor_before = decode_cursor(params.cursor)
         before = min(before, (cursor_before.height, cursor_before.index))
     places = call.store.account_transactions(address, before, params.limit)
     items = await call.work.collect(filter(None, (find_committed(call, place.tx_id) for place in places)))
@@ -294,7 +294,7 @@ async def get_sign_bytes(call: Call, params: BodyParams) -> SignBytes:
     return SignBytes(format_tx_id(tx_id), to_hex(tx_id), to_hex(body))
 
 
-def find_done(call: Call, chain: SoundReader, tx_id: TxId) -> Found:
+def find_done(call: Call, chain: VerifiedReader, tx_id: TxId) -> Found:
     """Return a transaction or the run of a job that stands in a block at or below the height of the call.
 
     Raises:
@@ -306,7 +306,7 @@ def find_done(call: Call, chain: SoundReader, tx_id: TxId) -> Found:
     return found
 
 
-def read_id(text: str) -> TxId:
+def parse_id(text: str) -> TxId:
     """Read a transaction id in either form.
 
     Raises:

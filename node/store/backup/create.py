@@ -11,7 +11,7 @@ from node.common.errors import OperationError, disk_errors
 from node.common.files import write_whole
 from node.common.i18n.message import Bilingual
 from node.common.i18n.shared_messages import SENTENCE_ABOUT
-from node.store.backup.folder import GENESIS, BackupFolder, StoredBlock, Stretch
+from node.store.backup.folder import GENESIS, BackupFolder, BlockRange, StoredBlock
 from node.store.snapshots import create_snapshot
 from node.store.store import Store
 from protocol import codec
@@ -57,12 +57,12 @@ def write_backup(store: Store, folder: BackupFolder, on_height: OnHeight = lambd
     return Written(first, max([head, *[stretch.last for stretch in folder.stretches()]]), added)
 
 
-def find_gaps(stretches: Sequence[Stretch], first: int, last: int) -> list[Stretch]:
+def find_gaps(stretches: Sequence[BlockRange], first: int, last: int) -> list[BlockRange]:
     """List which heights of a range no stretch has."""
     gaps, at = [], first
-    for stretch in (*stretches, Stretch(last + 1, last + 1)):
+    for stretch in (*stretches, BlockRange(last + 1, last + 1)):
         if at < stretch.first and at <= last:
-            gaps.append(Stretch(at, min(stretch.first - 1, last)))
+            gaps.append(BlockRange(at, min(stretch.first - 1, last)))
         at = max(at, stretch.last + 1)
     return gaps
 
@@ -101,7 +101,7 @@ def _check_same_chain(store: Store, folder: BackupFolder, head: Height) -> None:
         )
 
 
-def _read_blocks(store: Store, stretch: Stretch, on_height: OnHeight) -> Iterator[StoredBlock]:
+def _read_blocks(store: Store, stretch: BlockRange, on_height: OnHeight) -> Iterator[StoredBlock]:
     for height in range(stretch.first, stretch.last + 1):
         found = store.served_block(height)
         if found is None:

@@ -58,8 +58,8 @@ class StoredBlock(NamedTuple):
     record: bytes
 
 
-class Stretch(NamedTuple):
-    """Heights whose blocks lie in one file."""
+class BlockRange(NamedTuple):
+    """Heights whose blocks are stored in one file."""
 
     first: int
     last: int
@@ -78,10 +78,12 @@ class BackupFolder:
         """Return the folder of the snapshot with which it begins, where the first blocks are missing."""
         return SnapshotFolder(self.path / SNAPSHOT)
 
-    def stretches(self) -> tuple[Stretch, ...]:
+    def stretches(self) -> tuple[BlockRange, ...]:
         """List which blocks are there, ascending."""
         names = [entry.name for entry in self.path.iterdir()] if self.path.is_dir() else []
-        found = [Stretch(int(match[1]), int(match[2])) for name in names if (match := _NAME.fullmatch(name))]
+        found = [
+            BlockRange(int(match[1]), int(match[2])) for name in names if (match := _NAME.fullmatch(name))
+        ]
         return tuple(sorted(found))
 
     def save(self, first: Height, blocks: Iterable[StoredBlock]) -> None:
@@ -92,12 +94,12 @@ class BackupFolder:
                 waiting += [_LENGTH.pack(len(part)), part]
                 size += _LENGTH.size + len(part)
             if size >= FILE_BYTES_MAX:
-                self._write(Stretch(at, height), waiting)
+                self._write(BlockRange(at, height), waiting)
                 waiting, size, at = [], 0, Height(height + 1)
         if waiting:
-            self._write(Stretch(at, height), waiting)
+            self._write(BlockRange(at, height), waiting)
 
-    def read(self, stretch: Stretch) -> Iterator[StoredBlock]:
+    def read(self, stretch: BlockRange) -> Iterator[StoredBlock]:
         """Read the blocks of a file; nothing of it is proved yet.
 
         Raises:
@@ -113,7 +115,7 @@ class BackupFolder:
         except (OSError, EOFError, ValueError, zlib.error) as failure:
             raise damaged(ABOUT(subject=path.name, text=as_message(failure))) from failure
 
-    def _write(self, stretch: Stretch, parts: list[bytes]) -> None:
+    def _write(self, stretch: BlockRange, parts: list[bytes]) -> None:
         with disk_errors("backup.disk", Bilingual("write the backup", "写入备份")):
             write_whole(self.path / _name(stretch), gzip.compress(b"".join(parts), mtime=0))
 
@@ -145,7 +147,7 @@ def damaged(why: Bilingual) -> OperationError:
     )
 
 
-def _name(stretch: Stretch) -> str:
+def _name(stretch: BlockRange) -> str:
     return f"blocks-{stretch.first:012}-{stretch.last:012}.gz"
 
 

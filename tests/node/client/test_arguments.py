@@ -11,11 +11,11 @@ import pytest
 
 import protocol
 from node.cli.member.member_session import session
-from node.client.arguments import Words, find_method, pin_program, read_digest
-from node.client.describe.failures import STATE_RULES, show_bound
-from node.client.describe.values import show_field
+from node.client.arguments import CallParser, find_method, parse_digest, pin_program
+from node.client.describe.failures import STATE_RULES, describe_bound
+from node.client.describe.values import format_field
 from node.client.json_values import AMOUNT_NAMES
-from node.client.profile import MemberHome
+from node.client.profile import Profile
 from node.common.failure import Exit, Failure
 from node.common.i18n.sentences import load_table
 from node.common.rpc_errors import DAY_RULES, MONEY_RULES
@@ -49,12 +49,12 @@ class Node:
 
 
 @pytest.fixture
-def words(tmp_path: Path) -> Iterator[Words]:
-    home = MemberHome(tmp_path)
+def words(tmp_path: Path) -> Iterator[CallParser]:
+    home = Profile(tmp_path)
     (tmp_path / "genesis.bin").write_bytes(make_genesis(make_operators(1), NOW * 1_000).encode())
     contacts = {"ada": format_address(ADA, HRP_TEST), "bo": format_address(BO, HRP_TEST)}
     (tmp_path / "contacts.json").write_bytes(msgspec.json.encode(contacts))
-    yield Words(cast(Any, Node()), home, NOW, 8 * 3_600)
+    yield CallParser(cast(Any, Node()), home, NOW, 8 * 3_600)
 
 
 def field_of(method: str, name: str) -> Field:
@@ -88,7 +88,7 @@ def field_of(method: str, name: str) -> Field:
     ],
 )
 def test_every_kind_is_typed_as_people_write_it(
-    words: Words, method: str, name: str, text: str, value: Value
+    words: CallParser, method: str, name: str, text: str, value: Value
 ) -> None:
     field = field_of(method, name)
     if name == "payments":
@@ -98,7 +98,7 @@ def test_every_kind_is_typed_as_people_write_it(
         assert words.read(field, text, {}) == value
 
 
-def test_an_amount_is_one_of_the_asset_before_it(words: Words) -> None:
+def test_an_amount_is_one_of_the_asset_before_it(words: CallParser) -> None:
     amount = field_of("assets.transfer", "amount")
     assert words.read(amount, "25", {"asset": 1}) == 2_500 and words.read(amount, "25", {"asset": 2}) == 25
     with pytest.raises(Failure) as refused:
@@ -122,34 +122,36 @@ def test_an_amount_is_one_of_the_asset_before_it(words: Words) -> None:
     ],
 )
 def test_what_does_not_fit_is_refused_before_anything_is_sent(
-    words: Words, method: str, name: str, text: str
+    words: CallParser, method: str, name: str, text: str
 ) -> None:
     with pytest.raises(Failure) as refused:
         words.read(field_of(method, name), text, {})
     assert refused.value.code is Exit.USAGE and name in refused.value.why
 
 
-def test_the_account_that_acts_need_not_be_typed(words: Words) -> None:
-    short = words.read_call("assets.transfer", ["bo", "CNY", "25"], ADA)
-    full = words.read_call("assets.transfer", ["ada", "bo", "CNY", "25", "-"], BO)
+def test_the_account_that_acts_need_not_be_typed(words: CallParser) -> None:
+    short = words.parse_call("assets.transfer", ["bo", "CNY", "25"], ADA)
+    full = words.parse_call("assets.transfer", ["ada", "bo", "CNY", "25", "-"], BO)
     assert short == full == assets.transfer(ADA, BO, asset=1, amount=2_500, memo=None)
 
 
-def test_a_call_with_too_few_or_unknown_words_says_what_it_takes(words: Words) -> None:
+def test_a_call_with_too_few_or_unknown_words_says_what_it_takes(words: CallParser) -> None:
     with pytest.raises(Failure) as refused:
-        words.read_call("assets.transfer", ["bo"], ADA)
+        words.parse_call("assets.transfer", ["bo"], ADA)
     assert (
         "takes 4 arguments, but 1 were given" in refused.value.why
         and "TO ASSET AMOUNT MEMO" in refused.value.do
     )
     for name in ("assets.steal", "thieves.transfer", "assets"):
         with pytest.raises(Failure):
-            words.read_call(name, [], ADA)
+            words.parse_call(name, [], ADA)
 
 
-def test_a_typed_program_is_one_that_a_chain_can_run(words: Words, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(session, "ask_versions", lambda: ())
-    raw = words.read_program("registry.pause assets transfer 1d; members.admit ada", None, NO_ACTOR)
+def test_a_typed_program_is_one_that_a_chain_can_run(
+    words: CallParser, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(session, "fetch_versions", lambda: ())
+    raw = words.parse_program("registry.pause assets transfer 1d; members.admit ada", None, NO_ACTOR)
     template = parse_template(codec.decode(raw, len(raw)), REGISTRY, 0)
     assert [step.method.name for step in template.program] == ["pause", "admit"]  # type: ignore[union-attr]
     assert raw == pin_program(
@@ -165,14 +167,14 @@ def test_a_typed_program_is_one_that_a_chain_can_run(words: Words, monkeypatch: 
 def test_a_digest_of_a_file_is_that_of_its_bytes(tmp_path: Path) -> None:
     file = tmp_path / "invoice"
     file.write_bytes(b"ten sacks of seed")
-    assert read_digest(f"@{file}") == hashlib.sha256(b"ten sacks of seed").digest()
+    assert parse_digest(f"@{file}") == hashlib.sha256(b"ten sacks of seed").digest()
 
 
-def test_numbers_are_shown_by_what_their_schema_says(words: Words) -> None:
+def test_numbers_are_shown_by_what_their_schema_says(words: CallParser) -> None:
     """A count is no money, a state is a word, and a method has the name that its contract gives it."""
 
     def show(field: Field, **values: Any) -> str:
-        return show_field(field, values, words, 1)
+        return format_field(field, values, words, 1)
 
     shares = {f.name: f for f in REGISTRY.by_name["shares"].tables[0].fields}
     assert show(shares["count"], count=1_020) == "count 1,020"
@@ -215,24 +217,24 @@ def test_rules_that_are_shown_as_money_or_days_are_rules_of_a_contract() -> None
     assert [rule for rule in sorted(MONEY_RULES | DAY_RULES) if f'"{rule}"' not in sources] == []
 
 
-def test_the_limits_of_a_rule_are_shown_as_what_they_are(words: Words) -> None:
-    assert show_bound("treasury.budget", 235_000, words) == "2,350.00 CNY"
-    assert show_bound("shares.redeem_after", 20_780, words) == "2026-11-23"
-    assert show_bound("ledger.hold_seconds", 500, words) == "500"
-    assert show_bound("voting.starts", NOW, words) == "2026-01-01 08:00"
-    assert show_bound("lending.dsr_bp", 3_410, words) == "34.10 %"
-    assert show_bound("lending.coverage_bp", 3_410, words) == "34.10 CNY"
-    assert show_bound("assets.second_cashier", None, words) == "-"
+def test_the_limits_of_a_rule_are_shown_as_what_they_are(words: CallParser) -> None:
+    assert describe_bound("treasury.budget", 235_000, words) == "2,350.00 CNY"
+    assert describe_bound("shares.redeem_after", 20_780, words) == "2026-11-23"
+    assert describe_bound("ledger.hold_seconds", 500, words) == "500"
+    assert describe_bound("voting.starts", NOW, words) == "2026-01-01 08:00"
+    assert describe_bound("lending.dsr_bp", 3_410, words) == "34.10 %"
+    assert describe_bound("lending.coverage_bp", 3_410, words) == "34.10 CNY"
+    assert describe_bound("assets.second_cashier", None, words) == "-"
 
 
-def test_a_day_count_is_typed_by_its_name(words: Words) -> None:
+def test_a_day_count_is_typed_by_its_name(words: CallParser) -> None:
     for contract in ("savings", "lending"):
         fields = {f.name: f for f in find_method(f"{contract}.create_product").method.arguments}
         assert [words.read(fields["day_count"], text, {}) for text in ("act/360", "ACT")] == [3, 6]
 
 
 def test_a_plugin_names_its_numbers_in_the_text_of_a_field(
-    words: Words, monkeypatch: pytest.MonkeyPatch
+    words: CallParser, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(session, "has_plugins", True)
     assert words.read(Field("turn", U8, "1 by lot, 2 by bid"), "by bid", {}) == 2

@@ -11,12 +11,12 @@ from typing import Any
 import msgspec
 import pytest
 
-from node.cli.member.connecting import connect, show_nodes
+from node.cli.member.connection import connect, show_nodes
 from node.cli.member.member_session import session
 from node.cli.terminal import Terminal
 from node.client import failover as gateways
 from node.client.failover import Gateways
-from node.client.profile import Connection, MemberHome
+from node.client.profile import Connection, Profile
 from node.client.rpc import RpcClient
 from node.common.failure import Exit, Failure
 from protocol.chain.genesis import decode_genesis
@@ -171,7 +171,7 @@ def test_when_all_fail_the_failure_is_said() -> None:
 def test_connect_remembers_all_and_nodes_shows_them(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    monkeypatch.setattr(session, "home", MemberHome(tmp_path))
+    monkeypatch.setattr(session, "home", Profile(tmp_path))
     monkeypatch.setattr(session, "terminal", Terminal())
     down, late, good, foreign = stopped(), Gateway(is_ready=False), Gateway(), Gateway(chain="0x00")
     with serving(late, good, foreign):
@@ -182,7 +182,7 @@ def test_connect_remembers_all_and_nodes_shows_them(
             connect(late.url, "ftp://wrong")
         assert refused.value.label == "cli.bad_url" and not (tmp_path / "connection.json").exists()
         connect(down.url, late.url, good.url, late.url)
-        assert MemberHome(tmp_path).connection() == Connection(down.url, None, (late.url, good.url))
+        assert Profile(tmp_path).connection() == Connection(down.url, None, (late.url, good.url))
         good.asked.clear()
         assert session.client().call("any") == good.url
         capsys.readouterr()

@@ -13,7 +13,7 @@ from node.cli.member.actions import act
 from node.cli.member.member_session import session
 from node.cli.member.sponsors import end, give, list_sponsored
 from node.client.gas import GAS_SPARE, TRIAL_GAS_BOUGHT, TRIAL_GAS_MIN, GasTerms
-from node.client.submit import find_gas_terms, open_actor, say_fee
+from node.client.submit import announce_fee, find_gas_terms, open_actor
 from node.common.failure import Failure
 from node.devtools.localnet import demo_genesis
 from node.devtools.localnet.demo_genesis import CURRENCY_NUMBER, demo_address
@@ -120,7 +120,7 @@ def test_limits_and_fees() -> None:
 
 
 def test_what_costs_nothing_is_not_mentioned(gateway: Caller, capsys: pytest.CaptureFixture[str]) -> None:
-    say_fee(GasTerms(0, 100, PRICE, CURRENCY_NUMBER), 100, open_actor().words)
+    announce_fee(GasTerms(0, 100, PRICE, CURRENCY_NUMBER), 100, open_actor().words)
     assert capsys.readouterr().err == ""
-    say_fee(GasTerms(0, 100, PRICE, CURRENCY_NUMBER), 101, open_actor().words)
+    announce_fee(GasTerms(0, 100, PRICE, CURRENCY_NUMBER), 101, open_actor().words)
     assert "0.01 CNY" in capsys.readouterr().err

@@ -6,10 +6,10 @@ from pathlib import Path
 
 import pytest
 
-from node.cli.member.connecting import connect
+from node.cli.member.connection import connect
 from node.cli.member.member_session import Session
 from node.client.local_token import find_own_token
-from node.client.profile import Connection, MemberHome
+from node.client.profile import Connection, Profile
 from node.common.errors import OperationError
 from node.common.failure import Failure
 from node.devtools.localnet.demo_genesis import demo_address
@@ -82,7 +82,7 @@ def test_an_operator_reads_on_his_machine_what_members_may_not(own: Path, tmp_pa
         (own / "coopd.toml").write_text(f"gateway_port = {port}")
         (own / "genesis.bin").write_bytes(chain.genesis.encode())
         session = Session()
-        session.home = MemberHome(tmp_path / "coop")
+        session.home = Profile(tmp_path / "coop")
         session.home.pin(Connection(f"http://{host}"), chain.genesis)
         bo = format_address(demo_address("bo"), HRP_TEST)
         answer = await asyncio.to_thread(session.client().call, "assets_balance", address=bo, asset=1)

@@ -8,7 +8,7 @@ from node.client.outbox import Outbox
 from node.client.transactions import EXPIRY_SECONDS
 from node.common.ipc.messages import Verdict
 from protocol.errors import Code
-from tests.node.cli.member.typing_member import Village
+from tests.node.cli.member.member_shell import Village
 
 PAY = "--as ada -y pay cy 4"
 
@@ -111,11 +111,11 @@ def test_a_trial_runs_when_the_newest_block_is_hours_old(typed: Village) -> None
 def test_after_a_stop_the_expiry_counts_from_the_clock_of_the_node(
     typed: Village, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    ask, clock_ms = typed.daemon.ask, typed.chain.executor.head.time_ms + 7_200_000
+    ask, clock_ms = typed.daemon.query, typed.chain.executor.head.time_ms + 7_200_000
 
     async def ask_later(request):
         return replace(await ask(request), clock_ms=clock_ms)
 
-    monkeypatch.setattr(typed.daemon, "ask", ask_later)
+    monkeypatch.setattr(typed.daemon, "query", ask_later)
     time_out(typed)
     assert Outbox(typed.home).load()[0].signed.tx.valid_until == clock_ms // 1_000 + EXPIRY_SECONDS

@@ -5,7 +5,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from node.common.amounts import format_amount
-from node.common.parsing import BadInput, read_amount
+from node.common.parsing import BadInput, parse_amount
 from protocol.params import AMOUNT_MAX
 
 
@@ -23,11 +23,11 @@ from protocol.params import AMOUNT_MAX
     ],
 )
 def test_typed_amounts(text: str, minor: int) -> None:
-    assert read_amount(text, 2, "CNY") == minor
+    assert parse_amount(text, 2, "CNY") == minor
 
 
 def test_the_largest_amount_with_its_groups() -> None:
-    assert read_amount(f"{AMOUNT_MAX:,}", 0) == AMOUNT_MAX
+    assert parse_amount(f"{AMOUNT_MAX:,}", 0) == AMOUNT_MAX
 
 
 @pytest.mark.parametrize(
@@ -55,18 +55,18 @@ def test_the_largest_amount_with_its_groups() -> None:
 )
 def test_other_texts_are_refused(text: str) -> None:
     with pytest.raises(BadInput):
-        read_amount(text, 2, "CNY")
+        parse_amount(text, 2, "CNY")
 
 
 def test_the_largest_amount_passes_and_one_above_does_not() -> None:
-    assert read_amount(str(AMOUNT_MAX), 0) == AMOUNT_MAX
+    assert parse_amount(str(AMOUNT_MAX), 0) == AMOUNT_MAX
     with pytest.raises(BadInput):
-        read_amount(str(AMOUNT_MAX + 1), 0)
+        parse_amount(str(AMOUNT_MAX + 1), 0)
 
 
 @given(st.integers(1, AMOUNT_MAX), st.integers(0, 9))
 def test_what_is_shown_can_be_typed_again(minor: int, decimals: int) -> None:
-    assert read_amount(format_amount(minor, decimals, "CNY"), decimals, "CNY") == minor
+    assert parse_amount(format_amount(minor, decimals, "CNY"), decimals, "CNY") == minor
 
 
 def test_shown_amounts() -> None:

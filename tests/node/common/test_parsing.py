@@ -21,11 +21,11 @@ from node.common.parsing import (
     decode_json,
     decode_text,
     find_name,
-    read_amount,
-    read_date,
+    parse_amount,
+    parse_date,
+    parse_moment,
+    parse_name,
     read_json_file,
-    read_moment,
-    read_name,
     read_number,
     read_text_file,
 )
@@ -57,13 +57,13 @@ def refusal(read: Callable[..., object], *arguments: object) -> str:
      "1 April 2040", "Apr 1st, 2040", "01-Apr-2040", "2040-W13-7", "Tomorrow", "明天"],
 )  # fmt: skip
 def test_one_day_in_many_forms(text: str) -> None:
-    assert read_date(text, datetime.date(2040, 3, 31)) == datetime.date(2040, 4, 1)
-    assert read_moment(text, EAST, APRIL_1 - 86_400) == APRIL_1
+    assert parse_date(text, datetime.date(2040, 3, 31)) == datetime.date(2040, 4, 1)
+    assert parse_moment(text, EAST, APRIL_1 - 86_400) == APRIL_1
 
 
 def test_strokes_are_read_where_one_order_is_possible() -> None:
-    assert read_date("13/04/2040") == read_date("4/13/2040") == datetime.date(2040, 4, 13)
-    assert read_date("4/4/2040") == datetime.date(2040, 4, 4)
+    assert parse_date("13/04/2040") == parse_date("4/13/2040") == datetime.date(2040, 4, 13)
+    assert parse_date("4/4/2040") == datetime.date(2040, 4, 4)
 
 
 @pytest.mark.parametrize(
@@ -72,7 +72,7 @@ def test_strokes_are_read_where_one_order_is_possible() -> None:
      "2040-4-1 ９：００", "2040-04-01T01:00:00Z", "2040-04-01 03:00 +02:00"],
 )  # fmt: skip
 def test_a_time_is_the_co_ops_unless_it_names_a_zone(text: str) -> None:
-    assert read_moment(text, EAST) == APRIL_1 + 9 * 3_600
+    assert parse_moment(text, EAST) == APRIL_1 + 9 * 3_600
 
 
 @pytest.mark.parametrize(
@@ -91,7 +91,7 @@ def test_a_time_is_the_co_ops_unless_it_names_a_zone(text: str) -> None:
     ],
 )
 def test_a_refused_date_names_its_cause(text: str, cause: str) -> None:
-    assert cause in refusal(read_moment, text, EAST)
+    assert cause in refusal(parse_moment, text, EAST)
 
 
 @pytest.mark.parametrize(
@@ -100,7 +100,7 @@ def test_a_refused_date_names_its_cause(text: str, cause: str) -> None:
      "¥1234.5", "￥1,234.50元", "1234.5 元", "1234.5CNY", " cny 1234.5 ", "RMB1234.5"],
 )  # fmt: skip
 def test_one_amount_in_many_forms(text: str) -> None:
-    assert read_amount(text, 2, "CNY") == 123_450
+    assert parse_amount(text, 2, "CNY") == 123_450
 
 
 @pytest.mark.parametrize(
@@ -119,14 +119,14 @@ def test_one_amount_in_many_forms(text: str) -> None:
 )
 def test_a_refused_amount_names_its_cause(cause: str, texts: list[str]) -> None:
     for text in texts:
-        assert cause in refusal(read_amount, text, 2, "CNY"), text
+        assert cause in refusal(parse_amount, text, 2, "CNY"), text
 
 
 def test_amounts_and_numbers_at_their_bounds() -> None:
-    assert read_amount(f"{AMOUNT_MAX:,}", 0) == AMOUNT_MAX
-    assert "more than" in refusal(read_amount, str(AMOUNT_MAX + 1), 0)
-    assert {read_amount(text, 0, "CO2") for text in ("CO2 500", "500co2", "500 CO2")} == {500}
-    assert read_amount("0.00", 0, may_be_zero=True) == 0
+    assert parse_amount(f"{AMOUNT_MAX:,}", 0) == AMOUNT_MAX
+    assert "more than" in refusal(parse_amount, str(AMOUNT_MAX + 1), 0)
+    assert {parse_amount(text, 0, "CO2") for text in ("CO2 500", "500co2", "500 CO2")} == {500}
+    assert parse_amount("0.00", 0, may_be_zero=True) == 0
     assert [read_number(text, 1, 1_200) for text in (1, "１，２００")] == [1, 1_200]
     for text in (-1, 0, 1_201, "1.5", "9" * 5_000):
         assert "from 1 to 1,200" in refusal(read_number, text, 1, 1_200, "--limit")
@@ -136,9 +136,9 @@ def test_names() -> None:
     assert [find_name(text, ["bo", "cy"]) for text in ("Bo", " bo", "ｂｏ", "b")] == ["bo", "bo", "bo", None]
     assert find_name("Bo", ["bo", "Bo"]) == "Bo"
     assert "can mean" in refusal(find_name, "BO", ["bo", "Bo"])
-    assert read_name(" Zoe\u0301\u3000Li ") == "Zoé Li"
-    assert "empty" in refusal(read_name, " \u200b")
-    assert "cannot be displayed" in refusal(read_name, "a\x1b")
+    assert parse_name(" Zoe\u0301\u3000Li ") == "Zoé Li"
+    assert "empty" in refusal(parse_name, " \u200b")
+    assert "cannot be displayed" in refusal(parse_name, "a\x1b")
 
 
 @pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16", "utf-16-le", "utf-16-be", "utf-32"])
@@ -197,8 +197,8 @@ def test_a_mistyped_founding_document_leaves_no_half_made_node(
 @given(st.text('0129-/.,: TZ+年月日点元¥\udc80"[') | st.text(), st.binary())
 def test_nothing_typed_is_a_fault_of_the_program(text: str, data: bytes) -> None:
     for read, *arguments in (
-        (read_moment, text, EAST), (read_moment, "9999-12-31 " + text, -EAST), (read_amount, text, 2),
-        (read_number, text), (read_name, text), (decode_json, text, object, "a"), (decode_text, data, "a"),
+        (parse_moment, text, EAST), (parse_moment, "9999-12-31 " + text, -EAST), (parse_amount, text, 2),
+        (read_number, text), (parse_name, text), (decode_json, text, object, "a"), (decode_text, data, "a"),
     ):  # fmt: skip
         with suppress(BadInput):
             read(*arguments)

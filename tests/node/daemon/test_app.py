@@ -607,9 +607,11 @@ async def test_the_roster_follows_the_epoch(tmp_path: Path, monkeypatch: pytest.
         *daemon.executor.record.validators,
         Validator("n7", crypto.public_key_of(_key(20, 7)), newcomer),
     )
-    rosters: list[set[bytes]] = []
+    peer_sets: list[set[bytes]] = []
     monkeypatch.setattr(
-        daemon.links, "set_roster", lambda roster: rosters.append({e.peer for e in roster if e.validator})
+        daemon.links,
+        "update_peer_set",
+        lambda peer_set: peer_sets.append({e.peer for e in peer_set if e.validator}),
     )
     monkeypatch.setattr(daemon.sync, "advance", lambda _: None)
     monkeypatch.setattr(daemon.permission, "note", lambda *_: None)
@@ -620,7 +622,7 @@ async def test_the_roster_follows_the_epoch(tmp_path: Path, monkeypatch: pytest.
         daemon.executor.record = replace(daemon.executor.record, validators=validators)
         block = SimpleNamespace(height=Height(1), header=SimpleNamespace(is_seal=is_seal))
         daemon.on_committed(block, None)  # type: ignore[arg-type]
-    assert rosters == [own | {newcomer}]
+    assert peer_sets == [own | {newcomer}]
     store.close()
     daemon.keys.close()
 
@@ -639,8 +641,8 @@ def test_who_cannot_be_reached_dials_the_others(
     smaller, me = sorted(crypto.public_key_of(_key(10, number)) for number in (1, 2))
     record = EpochRecord(EpochNumber(0), EngineKind.RAFT, Height(1), ())
     config = Config(tmp_path, listen_host=listen_host, peers=(Peer("north", smaller, peer_host, 9_400),))
-    roster = {entry.peer: entry for entry in daemon_module._roster(config, record, me)}
-    assert dials(roster[PeerId(me)], roster[PeerId(smaller)]) is is_dialled
+    peer_set = {entry.peer: entry for entry in daemon_module._peer_set(config, record, me)}
+    assert dials(peer_set[PeerId(me)], peer_set[PeerId(smaller)]) is is_dialled
 
 
 async def test_liars_are_cut_off_as_soon_as_their_lies_are_too_many(

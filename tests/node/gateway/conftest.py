@@ -32,7 +32,7 @@ from node.gateway.methods.table import build_methods
 from node.gateway.metrics_page import Exposition
 from node.gateway.page_files import Site
 from node.gateway.server import Web
-from node.gateway.service import News, Service, facts_of
+from node.gateway.service import BlockNotifier, Service, facts_of
 from protocol.builtins import REGISTRY
 from protocol.chain.evidence import decode_evidence
 from protocol.errors import Code, Rejected
@@ -76,7 +76,7 @@ class FakeDaemon:
         if self.service is not None:
             self.service.on_committed(block.height)
 
-    async def ask(self, request: Request) -> Answer:
+    async def query(self, request: Request) -> Answer:
         self._check()
         head = self.chain.executor.head
         match request:
@@ -173,12 +173,12 @@ def real_gateway(tmp_path: Path) -> Iterator[Caller]:
 def open_gateway(chain: SmallChain, *, is_open: bool = True, trusts_machine: bool = True) -> Iterator[Caller]:
     daemon = FakeDaemon(chain)
     facts = facts_of(chain.genesis, REGISTRY)
-    service = Service(chain.store, facts, daemon, News(), Site(), chain.lists, home=chain.home)
+    service = Service(chain.store, facts, daemon, BlockNotifier(), Site(), chain.lists, home=chain.home)
     daemon.service = service
     policy = AccessPolicy(LOCAL_NAMES, frozenset({APP}), "token", is_open, trusts_machine)
     bugs: list[BaseException] = []
     web = Web(service, build_methods(REGISTRY), policy, Exposition(), lambda name, bug: bugs.append(bug))
     yield Caller(web, chain, daemon, service)
-    service.lookout.close()
+    service.report_worker.close()
     chain.store.close()
     assert not bugs, bugs

@@ -35,7 +35,7 @@ def test_only_so_many_questions_stand_before_a_payment(tmp_path: Path) -> None:
     asking = []
 
     async def use(client: DaemonClient) -> None:
-        asking.extend(asyncio.create_task(client.ask(AskStatus())) for _ in range(QUESTIONS_MAX + 1))
+        asking.extend(asyncio.create_task(client.query(AskStatus())) for _ in range(QUESTIONS_MAX + 1))
         client.submit(b"last")
 
     assert listen(tmp_path / "s", use) == [AskStatus()] * QUESTIONS_MAX + [Submit((b"last",))]

@@ -144,7 +144,7 @@ def test_the_daemon_is_told_once_of_each_block(gateway: Caller, monkeypatch: pyt
         told.append(request)
         return Done()
 
-    monkeypatch.setattr(gateway.daemon, "ask", ask)
+    monkeypatch.setattr(gateway.daemon, "query", ask)
     key, value = rows_of(gateway, HEADERS)[2]
     replace_row(gateway, HEADERS, key, (key, flipped(value, 400)))
 

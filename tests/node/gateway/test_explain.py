@@ -9,8 +9,8 @@ import pytest
 
 from node.cli.member.explain import describe
 from node.cli.member.member_session import session
-from node.client.arguments import Words
-from node.client.profile import Connection, MemberHome
+from node.client.arguments import CallParser
+from node.client.profile import Connection, Profile
 from node.devtools.localnet.demo_genesis import demo_address
 from protocol.addresses import HRP_TEST, format_address
 from tests.node.cli.member.in_process import Client
@@ -67,11 +67,11 @@ def test_runs_of_jobs_are_explained_with_their_program_and_grant(gateway: Caller
 def test_an_explanation_reads_as_lines(
     gateway: Caller, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    home = MemberHome(tmp_path / "home")
+    home = Profile(tmp_path / "home")
     home.pin(Connection("http://127.0.0.1:1"), gateway.chain.genesis)
     home.save_contacts({"bo": BO})
     monkeypatch.setattr(session, "home", home)
-    words = Words(Client(gateway), home, 0, 0)  # type: ignore[arg-type]
+    words = CallParser(Client(gateway), home, 0, 0)  # type: ignore[arg-type]
     (run,) = gateway.call("chain_getBlock", block=5)["jobs"]
     text = "\n".join(describe(gateway.call("audit_explain", id=run), words))
     assert "result      failed in call 0" in text

@@ -222,9 +222,9 @@ def test_a_proof_holds_until_its_second_and_for_twelve_hours_at_most(
 
 
 def test_a_host_name_is_of_253_bytes_at_most(gateway: Any) -> None:
-    assert len(sign_in.read_proof(proof_of(gateway, host="a" * HOST_BYTES_MAX)).host) == HOST_BYTES_MAX
+    assert len(sign_in.parse_proof(proof_of(gateway, host="a" * HOST_BYTES_MAX)).host) == HOST_BYTES_MAX
     with pytest.raises(RpcFailure, match=r"signin\.malformed"):
-        sign_in.read_proof(proof_of(gateway, host="a" * (HOST_BYTES_MAX + 1)))
+        sign_in.parse_proof(proof_of(gateway, host="a" * (HOST_BYTES_MAX + 1)))
 
 
 def test_a_proof_is_of_1024_bytes_at_most(gateway: Any) -> None:
@@ -239,7 +239,7 @@ def test_a_proof_is_of_1024_bytes_at_most(gateway: Any) -> None:
         else:
             assert taken
         with pytest.raises(RpcFailure, match=r"signin\.malformed"):
-            sign_in.read_proof(base64.urlsafe_b64encode(raw).decode())
+            sign_in.parse_proof(base64.urlsafe_b64encode(raw).decode())
 
 
 def test_another_key_of_the_policy_in_force_signs_in_and_the_old_one_no_longer(gateway: Any) -> None:
@@ -262,7 +262,7 @@ def test_over_a_socket_events_end_with_the_right_to_see_them(
             seen.append(cursor.height)
             monkeypatch.setattr(read_permissions, "BOOKS_PUBLIC", BOOKS_PUBLIC)
             if len(seen) == 3:
-                asyncio.get_running_loop().call_later(0.01, gateway.service.news.announce, 3)
+                asyncio.get_running_loop().call_later(0.01, gateway.service.block_notifier.announce, 3)
         return seen
 
     assert asyncio.run(go()) == [2, 2, 3]

@@ -10,7 +10,7 @@ import pytest
 from node.client.json_values import JSON_INTEGER_MAX, plain_json
 from node.common.rpc_errors import RpcFailure
 from node.gateway import events, server, service
-from node.gateway.events import INDEX_MAX, Cursor, read_cursor
+from node.gateway.events import INDEX_MAX, Cursor, decode_cursor
 from node.gateway.methods import chain, epochs
 from node.gateway.methods.books import SEQUENCE_MAX, StatementParams
 from node.gateway.methods.loan import PAGE_MAX, LoansParams
@@ -43,9 +43,9 @@ def test_a_whole_number_above_the_limit_is_a_string() -> None:
 
 
 def test_the_index_of_a_cursor_is_limited() -> None:
-    assert read_cursor(f"7.{INDEX_MAX}") == Cursor(7, INDEX_MAX)
+    assert decode_cursor(f"7.{INDEX_MAX}") == Cursor(7, INDEX_MAX)
     with pytest.raises(RpcFailure):
-        read_cursor(f"7.{INDEX_MAX + 1}")
+        decode_cursor(f"7.{INDEX_MAX + 1}")
 
 
 def test_so_many_headers_are_given_at_once(gateway: Any, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -3,7 +3,7 @@
 import pytest
 
 from node.common.rpc_errors import RpcFailure
-from node.gateway.methods.tx import read_id
+from node.gateway.methods.tx import parse_id
 from protocol.addresses import format_tx_id
 from protocol.types import TxId
 
@@ -11,7 +11,7 @@ from protocol.types import TxId
 def test_both_forms_are_read() -> None:
     tx_id = TxId(bytes(range(32)))
     for text in (format_tx_id(tx_id), "0x" + tx_id.hex(), "0X" + tx_id.hex().upper()):
-        assert read_id(text) == tx_id
+        assert parse_id(text) == tx_id
 
 
 @pytest.mark.parametrize(
@@ -19,5 +19,5 @@ def test_both_forms_are_read() -> None:
 )
 def test_anything_else_is_no_id(text: str) -> None:
     with pytest.raises(RpcFailure, match="an id is") as refused:
-        read_id(text)
+        parse_id(text)
     assert refused.value.entry.slug == "rpc.bad_params"

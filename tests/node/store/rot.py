@@ -28,7 +28,7 @@ from node.store.executor import Executor
 from node.store.integrity import check_store
 from node.store.store import Store
 from node.store.tables import SCHEMA
-from node.store.verified_reads import RowDamaged, SoundReader
+from node.store.verified_reads import RowDamaged, VerifiedReader
 from protocol.types import TxId
 from tests.node.small_chain import SmallChain
 
@@ -48,14 +48,14 @@ def read_rows(store: Store) -> Rows:
 def answer_members(store: Store, ids: list[TxId], height: int) -> list[Any]:
     """Read what a gateway tells of every block and transaction; None is a refusal."""
 
-    def answer(ask: Callable[[SoundReader], Any]) -> Any:
+    def answer(ask: Callable[[VerifiedReader], Any]) -> Any:
         try:
             with store.sound() as chain:
                 return ask(chain)
         except RowDamaged:
             return None
 
-    def tell(chain: SoundReader, at: int, part: str) -> Any:
+    def tell(chain: VerifiedReader, at: int, part: str) -> Any:
         header = chain.header(at)
         assert header is not None
         return header if part == "header" else getattr(chain, part)(header)

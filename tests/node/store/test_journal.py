@@ -29,7 +29,7 @@ def chain(tmp_path: Path) -> Iterator[SmallChain]:
 
 
 def findings(store: Store) -> list[str]:
-    """Look at the journal alone: its digest would tell most of it before (`derived.py`)."""
+    """Look at the journal alone: its digest would tell most of it before (`derived_data.py`)."""
     with store.journal_walk() as (peek, state):
         return list(find_journal_faults(peek, state, is_whole=True))
 

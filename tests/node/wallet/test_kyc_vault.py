@@ -12,7 +12,7 @@ from protocol import crypto
 from protocol.crypto import SecretKey
 
 REN, OTHER = (SecretKey(crypto.sha256(name)) for name in (b"ren", b"other"))
-PAPERS = v.Papers(51, "nia.pdf", bytes(range(32)), b"born, lives, looks")
+PAPERS = v.KycRecord(51, "nia.pdf", bytes(range(32)), b"born, lives, looks")
 
 
 @pytest.fixture
@@ -43,13 +43,13 @@ def test_what_was_kept_is_read_by_its_registrar_alone(vault: v.Vault, tmp_path: 
     st.integers(0, 2**32 - 1), st.text("abc .", max_size=40), st.binary(max_size=32), st.binary(max_size=99)
 )
 def test_any_papers_come_back(vault: v.Vault, member: int, name: str, salt: bytes, content: bytes) -> None:
-    papers = v.Papers(member, name, salt, content)
+    papers = v.KycRecord(member, name, salt, content)
     assert vault.open(vault.keep(papers)) == papers
 
 
 def test_what_is_erased_opens_no_more_from_a_copy_of_its_box(vault: v.Vault, tmp_path: Path) -> None:
     commitment = vault.keep(PAPERS)
-    other = vault.keep(v.Papers(52, "otto.pdf", bytes(32), b"other"))
+    other = vault.keep(v.KycRecord(52, "otto.pdf", bytes(32), b"other"))
     box = tmp_path / "papers" / f"{commitment.hex()}.box"
     copy = box.read_bytes()
     vault.erase(commitment)
@@ -76,7 +76,7 @@ def test_a_changed_byte_is_never_read(vault: v.Vault, tmp_path: Path) -> None:
 
 
 def test_records_that_change_places_are_not_read(vault: v.Vault, tmp_path: Path) -> None:
-    first, second = vault.keep(PAPERS), vault.keep(v.Papers(52, "otto.pdf", bytes(32), b"other"))
+    first, second = vault.keep(PAPERS), vault.keep(v.KycRecord(52, "otto.pdf", bytes(32), b"other"))
     for suffix in ("key", "box"):
         one, two = (tmp_path / "papers" / f"{name.hex()}.{suffix}" for name in (first, second))
         one.write_bytes(two.read_bytes())
@@ -94,19 +94,19 @@ def test_records_that_change_places_are_not_read(vault: v.Vault, tmp_path: Path)
     ],
 )
 def test_papers_of_any_name_can_be_opened_again(vault: v.Vault, name: str, kept: str) -> None:
-    papers = v.Papers(1, v.shape_name(name), b"", b"born")
+    papers = v.KycRecord(1, v.shape_name(name), b"", b"born")
     assert vault.open(vault.keep(papers)).name == kept
 
 
 def test_a_name_longer_than_a_record_holds_is_damage(vault: v.Vault) -> None:
-    longer = vault.keep(v.Papers(1, "x" * (v.NAME_BYTES_MAX + 1), b"", b"born"))
+    longer = vault.keep(v.KycRecord(1, "x" * (v.NAME_BYTES_MAX + 1), b"", b"born"))
     assert slug(vault.open, longer) == "papers.damaged"
 
 
 def test_size_at_the_limit_and_one_above(vault: v.Vault, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(v, "PAPERS_BYTES_MAX", 100)
-    assert vault.open(vault.keep(v.Papers(1, "a", b"", bytes(100)))).content == bytes(100)
-    assert slug(vault.keep, v.Papers(1, "a", b"", bytes(101))) == "papers.too_large"
+    assert vault.open(vault.keep(v.KycRecord(1, "a", b"", bytes(100)))).content == bytes(100)
+    assert slug(vault.keep, v.KycRecord(1, "a", b"", bytes(101))) == "papers.too_large"
 
 
 def test_one_number_makes_one_tag_however_it_is_typed(vault: v.Vault, tmp_path: Path) -> None:

@@ -78,7 +78,7 @@ def test_unwelcome_block_gets_nil_while_it_is_fresh() -> None:
     play.hold_checks = True
     node = play.order[1]
     play.propose(node, 0, play.make_block())
-    play.release_checks(node, Verdict.UNWELCOME)
+    play.release_checks(node, Verdict.NOT_YET)
     (vote,) = said(play.nodes[node].trace, PREVOTE)
     assert vote.block_id is None and not play.nodes[node].alarms
 
@@ -89,7 +89,7 @@ def test_unwelcome_block_with_a_polka_is_as_good_as_valid() -> None:
     node = play.order[3]
     block = play.make_block()
     play.propose(node, 0, block)
-    play.release_checks(node, Verdict.UNWELCOME)
+    play.release_checks(node, Verdict.NOT_YET)
     polka = play.polka(play.others(node), 0, block.id)
     play.go(node, 1)
     play.propose(node, 1, block, polka, valid=0)

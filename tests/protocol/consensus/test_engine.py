@@ -18,7 +18,7 @@ from protocol.consensus.engine import (
 )
 from protocol.consensus.epoch_rules import EpochRules
 from protocol.consensus.inputs import BlockCommitted, OwnKey, Received, Released, Start
-from protocol.consensus.messages import Beat, Decided, Grant, Proposal, Status, Step, VoteRequest
+from protocol.consensus.messages import Decided, Grant, Heartbeat, Proposal, Status, Step, VoteRequest
 from protocol.consensus.raft import Raft
 from protocol.consensus.safety import SAFETY_VERSION, RaftSafety, find_version
 from protocol.consensus.timeouts import LOCAL, TimerKind
@@ -142,7 +142,7 @@ def test_a_message_that_waited_over_the_end_of_its_epoch_means_nothing() -> None
     stage.deliver_all()
     settle(stage, 0)
     machine = stage.nodes[1].machine
-    beat = Beat(EpochNumber(1), Height(2), View(1), 1, False)
+    beat = Heartbeat(EpochNumber(1), Height(2), View(1), 1, False)
     assert machine.step(Received(0, beat, EpochNumber(0))) == []
     assert machine.step(Received(0, beat, EpochNumber(1))) != []
 
@@ -154,7 +154,7 @@ def test_who_is_no_validator_only_follows() -> None:
     settle(stage, 0)
     machine = stage.nodes[0].machine
     assert not machine.is_validating and machine.own_index is None
-    beat = Beat(EpochNumber(1), Height(4), View(1), 1, False)
+    beat = Heartbeat(EpochNumber(1), Height(4), View(1), 1, False)
     assert machine.step(Received(0, beat, EpochNumber(1))) == [RequestSync(0, Height(3))]
 
 
@@ -239,7 +239,7 @@ def test_who_is_held_only_follows_until_it_is_released() -> None:
     assert machine.step(Start(make_safety(6), is_held=True)) == []
     proof = certify((Vote(EpochNumber(0), VoteKind.ACK, Height(6), View(1), BlockId(bytes(32)), None, 0),))
     assert machine.step(BlockCommitted(Height(6), BlockId(bytes(32)), ORIGIN.time_ms, proof)) == []
-    beat = Beat(EpochNumber(0), Height(7), View(1), 1, False)
+    beat = Heartbeat(EpochNumber(0), Height(7), View(1), 1, False)
     assert machine.step(Received(1, beat, EpochNumber(0))) == [] and not machine.is_validating
     assert machine.step(Released()) and machine.is_validating and machine.term == 7
     assert machine.step(Released()) == []
@@ -315,7 +315,7 @@ def test_a_key_that_may_not_sign_yet_is_held_at_the_seal() -> None:
 def test_block_sync_is_asked_for_well_behind(ahead: int, asks: bool) -> None:
     machine = make_machine(5)
     machine.step(Start(None))
-    beat = Beat(EpochNumber(0), Height(5 + ahead), View(1), 1, False)
+    beat = Heartbeat(EpochNumber(0), Height(5 + ahead), View(1), 1, False)
     effects = machine.step(Received(1, beat, EpochNumber(0)))
     assert any(isinstance(effect, RequestSync) for effect in effects) is asks
     again = machine.step(Received(1, replace(beat, counter=2), EpochNumber(0)))
@@ -325,7 +325,9 @@ def test_block_sync_is_asked_for_well_behind(ahead: int, asks: bool) -> None:
 def test_old_places_are_answered_with_the_block_that_lacks() -> None:
     machine = make_machine(5)
     machine.step(Start(None))
-    effects = machine.step(Received(1, Beat(EpochNumber(0), Height(3), View(1), 1, False), EpochNumber(0)))
+    effects = machine.step(
+        Received(1, Heartbeat(EpochNumber(0), Height(3), View(1), 1, False), EpochNumber(0))
+    )
     assert ServeDecided(1, Height(3)) in effects
 
 
@@ -444,7 +446,7 @@ def test_proposal_of_an_earlier_term_is_answered_with_the_later_one() -> None:
     stage.build(0)
     proposal = next(m for m in stage.links[0, 1] if isinstance(m, Proposal))
     stage.drop()
-    stage.receive(1, 2, Beat(EpochNumber(0), Height(1), View(4), 1, False))
+    stage.receive(1, 2, Heartbeat(EpochNumber(0), Height(1), View(4), 1, False))
     stage.drop()
     stage.receive(1, 0, proposal)
     assert stage.nodes[1].accepted is None
@@ -455,7 +457,7 @@ def test_proposal_of_an_earlier_term_is_answered_with_the_later_one() -> None:
 
 def test_candidate_behind_in_terms_learns_the_term() -> None:
     stage = Stage(3)
-    stage.receive(1, 0, Beat(EpochNumber(0), Height(1), View(4), 1, False))
+    stage.receive(1, 0, Heartbeat(EpochNumber(0), Height(1), View(4), 1, False))
     stage.drop()
     stage.time_out(2)
     stage.deliver(2, 1, VoteRequest)

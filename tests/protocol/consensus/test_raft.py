@@ -11,7 +11,16 @@ from protocol.consensus import raft
 from protocol.consensus.effects import Broadcast, CheckBlock, PersistSafety, Send
 from protocol.consensus.election import Role
 from protocol.consensus.inputs import BlockChecked, Verdict
-from protocol.consensus.messages import Beat, Decided, Grant, HandOver, Proposal, Status, Step, VoteRequest
+from protocol.consensus.messages import (
+    Decided,
+    Grant,
+    Heartbeat,
+    Proposal,
+    Status,
+    Step,
+    TimeoutNow,
+    VoteRequest,
+)
 from protocol.consensus.raft import TERM_AHEAD_MAX
 from protocol.consensus.raft_roles import STUCK_PERIODS_MAX
 from protocol.consensus.timeouts import TimerKind
@@ -133,7 +142,7 @@ def test_unwelcome_block_is_not_acknowledged_and_its_leader_makes_way() -> None:
     stage.build(0)
     stage.deliver_all()
     for follower in (1, 2):
-        stage.release_checks(follower, Verdict.UNWELCOME)
+        stage.release_checks(follower, Verdict.NOT_YET)
     stage.deliver_all()
     assert stage.heights == [0, 0, 0]
     assert not stage.nodes[1].alarms, "a matter of taste is nobody's fault"
@@ -154,8 +163,8 @@ def test_unwelcome_block_is_acknowledged_when_it_becomes_welcome() -> None:
     stage.deliver_all()
     stage.build(0)
     stage.deliver_all()
-    stage.release_checks(1, Verdict.UNWELCOME)
-    stage.release_checks(2, Verdict.UNWELCOME)
+    stage.release_checks(1, Verdict.NOT_YET)
+    stage.release_checks(2, Verdict.NOT_YET)
     stage.step(stage.nodes[1], BlockChecked(stage.nodes[0].accepted.id, Verdict.VALID))  # type: ignore[union-attr]
     stage.deliver_all()
     assert stage.heights == [1, 1, 1], "the certificate makes it final where it is unwelcome too"
@@ -173,7 +182,7 @@ def test_unwelcome_block_that_its_leader_was_elected_with_is_acknowledged() -> N
     stage.deliver_all()
     stage.build(0)
     stage.deliver_all()
-    stage.release_checks(1, Verdict.UNWELCOME)
+    stage.release_checks(1, Verdict.NOT_YET)
     stage.drop()
     elect_anew(stage)
     assert stage.heights == [1, 1, 0], "known as unwelcome"
@@ -181,7 +190,7 @@ def test_unwelcome_block_that_its_leader_was_elected_with_is_acknowledged() -> N
     stage.drop()
     elect_anew(stage)
     assert stage.heights == [1, 1, 0]
-    stage.release_checks(1, Verdict.UNWELCOME)
+    stage.release_checks(1, Verdict.NOT_YET)
     stage.deliver_all([0, 1])
     assert stage.heights == [2, 2, 0], "seen only now"
 
@@ -535,7 +544,7 @@ def test_follower_that_lags_is_helped_by_the_leader() -> None:
     stage.drop()
     assert stage.heights == [1, 1, 0]
     stage.fire(0, TimerKind.BEAT)
-    stage.deliver(0, 2, Beat)
+    stage.deliver(0, 2, Heartbeat)
     stage.deliver(2, 0, Status)
     assert isinstance(stage.deliver(0, 2, Decided), Decided)
     assert stage.heights == [1, 1, 1]
@@ -551,7 +560,7 @@ def test_leader_that_lags_is_helped_by_a_follower() -> None:
     stage.drop()
     assert stage.heights == [0, 1, 0]
     stage.fire(0, TimerKind.BEAT)
-    stage.deliver(0, 1, Beat)
+    stage.deliver(0, 1, Heartbeat)
     assert isinstance(stage.deliver(1, 0, Decided), Decided)
     assert stage.heights == [1, 1, 0]
 
@@ -589,9 +598,9 @@ def test_leader_goes_on_when_nobody_takes_over() -> None:
     stage.elect(0)
     stage.deliver_all()
     stage.hand_over(0)
-    stage.deliver(0, 1, Beat)
+    stage.deliver(0, 1, Heartbeat)
     stage.deliver(1, 0, Status)
-    assert any(isinstance(m, HandOver) for m in stage.links[0, 1])
+    assert any(isinstance(m, TimeoutNow) for m in stage.links[0, 1])
     stage.drop()
     stage.build(0)
     assert stage.nodes[0].accepted is None
@@ -605,7 +614,7 @@ def test_only_the_leader_may_hand_over() -> None:
     stage = Stage(3)
     stage.elect(0)
     stage.deliver_all()
-    stage.receive(1, 2, HandOver(EpochNumber(0), Height(1), View(1)))
+    stage.receive(1, 2, TimeoutNow(EpochNumber(0), Height(1), View(1)))
     assert stage.nodes[1].role is Role.FOLLOWER
 
 
@@ -615,7 +624,7 @@ def test_only_the_leader_may_hand_over() -> None:
 @pytest.mark.parametrize(("ahead", "believed"), [(TERM_AHEAD_MAX, True), (TERM_AHEAD_MAX + 1, False)])
 def test_terms_do_not_jump(ahead: int, believed: bool) -> None:
     stage = Stage(3)
-    stage.receive(1, 0, Beat(EpochNumber(0), Height(1), View(ahead), 1, False))
+    stage.receive(1, 0, Heartbeat(EpochNumber(0), Height(1), View(ahead), 1, False))
     assert (stage.nodes[1].term == ahead) is believed
 
 

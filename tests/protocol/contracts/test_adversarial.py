@@ -26,7 +26,7 @@ from pathlib import Path
 import pytest
 
 from node.client.json_values import kind_value
-from node.common.parsing import BadInput, read_amount
+from node.common.parsing import BadInput, parse_amount
 from protocol.codec import Value, decode
 from protocol.contracts.treasury.errors import TreasuryError
 from protocol.errors import Code, Rejected
@@ -128,7 +128,7 @@ def test_integers_of_4300_digits(digits: int) -> None:
     """No number from outside is longer than its kind, however it is written; and none is turned into text."""
     text = "9" * digits
     with pytest.raises(BadInput):
-        read_amount(text, 2, "CNY")
+        parse_amount(text, 2, "CNY")
     for given in (text, 10**digits - 1):
         with pytest.raises(Rejected):
             kind_value(AMOUNT, given, "coop", "amount")

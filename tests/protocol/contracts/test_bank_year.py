@@ -8,7 +8,7 @@ from collections import Counter
 import pytest
 
 from node.client.exports import beancount
-from node.common.journal.model import Asset, Place
+from node.common.journal.model import Asset, ExportContext
 from node.common.journal.postings import Posting, decode_posting, read_record
 from node.store.journal import load_record
 from protocol.addresses import HRP_TEST
@@ -166,9 +166,9 @@ def _read(bank: Year) -> None:
         openings[debit] -= move.amount
         openings[credit] += move.amount
     assert not any(openings.values()), "the journal holds everything"
-    place = Place("year", HRP_TEST, 0, {COOP: Asset("CNY", 2)}, bank.height, bank.time_ms // 1_000)
-    entries, errors, _ = loader.load_string(beancount.write_journal(moves, place, {}, closings))
+    place = ExportContext("year", HRP_TEST, 0, {COOP: Asset("CNY", 2)}, bank.height, bank.time_ms // 1_000)
+    entries, errors, _ = loader.load_string(beancount.format_journal(moves, place, {}, closings))
     assert [error.message for error in errors] == []
     assert sum(type(entry).__name__ == "Transaction" for entry in entries) == len(moves) > 500
     wrong = {**closings, max(closings, key=closings.__getitem__): 1}
-    assert loader.load_string(beancount.write_journal(moves, place, {}, wrong))[1]
+    assert loader.load_string(beancount.format_journal(moves, place, {}, wrong))[1]

@@ -2,7 +2,7 @@
 
 from functools import cache
 
-from node.devtools.testkit.coverage import load_stories, tell
+from node.devtools.testkit.coverage import load_scenarios, tell
 from node.devtools.testkit.random_scenarios import History
 from protocol.modules import MODULES
 from tests.protocol.contracts.coop_world import check_books
@@ -12,12 +12,12 @@ NEWEST = {module.name: module for module in MODULES}
 
 @cache
 def tell_stories(name):
-    return tell(NEWEST[name], load_stories(NEWEST[name]))
+    return tell(NEWEST[name], load_scenarios(NEWEST[name]))
 
 
 def run_history(seed: int, calls: int) -> History:
     coops = [coop for name in NEWEST for coop in tell_stories(name)]
-    checks = [load_stories(module).check for module in NEWEST.values()]
+    checks = [load_scenarios(module).check for module in NEWEST.values()]
     history = History(seed, list(NEWEST.values()), coops, [*checks, check_books])
     history.run(calls)
     return history

@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from node.devtools.testkit.coverage import load_stories
+from node.devtools.testkit.coverage import load_scenarios
 from tests.protocol.contracts.coop_world import check_books
 
 CASES = [json.loads(path.read_text("utf-8")) for path in sorted(Path(__file__).parent.glob("samples/*.json"))]
@@ -24,4 +24,4 @@ def check_all(coop, module):
     """Check the books, the purses, and what is always true of a module."""
     check_books(coop)
     coop.check_books()
-    load_stories(module).check(coop)
+    load_scenarios(module).check(coop)

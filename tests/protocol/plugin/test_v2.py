@@ -4,7 +4,7 @@ from typing import Annotated
 
 import pytest
 
-from node.devtools.testkit.kit import CNY, Coop, Refused, StoryFailed
+from node.devtools.testkit.kit import CNY, Coop, Refused, ScenarioFailed
 from protocol.builtins import REGISTRY
 from protocol.contracts import grants, sched
 from protocol.contracts.periods import Period, Unit
@@ -262,7 +262,7 @@ def test_the_kit_shows_what_a_bug_has_raised(coop):
         lambda: coop.call(coop.officer, grab, 6, coop.officer),
         lambda: coop.vote(grab, 6, coop.officer),
     ):
-        with pytest.raises(StoryFailed, match="ZeroDivisionError"):
+        with pytest.raises(ScenarioFailed, match="ZeroDivisionError"):
             act()
 
 

@@ -7,7 +7,7 @@ from functools import lru_cache
 from typing import Final, NamedTuple
 
 from node.backoffice.importer.parsing.synonyms import ACCOUNTS_FILE, Vocabulary, load_packaged
-from node.backoffice.importer.source_data import Given
+from node.backoffice.importer.source_data import ImportOptions
 from protocol.contracts.ledger.chart import Chart
 
 _MONEY: Final = (Chart.BANK, Chart.CASH)
@@ -28,7 +28,7 @@ class _Match(NamedTuple):
 class AccountClasses:
     """The words of accounts.toml, of the co-op's own file, and the names of its products and funds."""
 
-    def __init__(self, vocabulary: Vocabulary, given: Given) -> None:
+    def __init__(self, vocabulary: Vocabulary, given: ImportOptions) -> None:
         self._table = load_packaged(ACCOUNTS_FILE)
         self._own = _list_words(vocabulary.own_classes)
         named = {"2020": given.savings_products, "1110": given.loan_products, "3030": given.funds}

@@ -15,7 +15,7 @@ from node.backoffice.terms.toml_writer import format_value
 from node.common.errors import disk_errors
 from node.common.files import write_whole
 from node.common.i18n.message import Bilingual
-from node.common.parsing import BadInput, fold_name, read_amount, read_date, read_text_file
+from node.common.parsing import BadInput, fold_name, parse_amount, parse_date, read_text_file
 from node.common.toml_file import TomlFile
 from protocol.params import AMOUNT_MAX
 
@@ -63,7 +63,7 @@ def load_answers(folder: Path) -> Answers:
         else:
             table[key] = value  # Added by hand at the end of the file.
     comments = tuple(line for line in text.split("\n") if line.startswith("#"))
-    return Answers(None if day is None else read_date(str(day)), table, subjects, comments)
+    return Answers(None if day is None else parse_date(str(day)), table, subjects, comments)
 
 
 def list_answered_cards(folder: Path) -> tuple[str, ...]:
@@ -146,7 +146,7 @@ def _read_amounts(question: Question, answer: object, decimals: int) -> dict[str
     if not isinstance(table, dict) or not table or not table.keys() <= question.amounts.keys():
         raise _bad_answer(question, answer, allowed)
     amounts = {
-        name: read_amount(value, decimals, may_be_zero=True) if isinstance(value, str) else value
+        name: parse_amount(value, decimals, may_be_zero=True) if isinstance(value, str) else value
         for name, value in table.items()
     }
     if not all(type(amount) is int and 0 <= amount <= AMOUNT_MAX for amount in amounts.values()):

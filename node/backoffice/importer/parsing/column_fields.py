@@ -9,10 +9,10 @@ from typing import Final
 
 from node.backoffice.importer.parsing.account_classes import AccountClasses
 from node.backoffice.importer.parsing.dates import read_day
-from node.backoffice.importer.parsing.findings import Choice, Finding, Place
+from node.backoffice.importer.parsing.findings import CellRef, Choice, Finding
 from node.backoffice.importer.parsing.layout import Layout
 from node.backoffice.importer.parsing.numbers import is_damaged, split_number
-from node.backoffice.importer.parsing.questions import Inquiry
+from node.backoffice.importer.parsing.questions import Findings
 from node.backoffice.importer.parsing.sheets import Cell, get_cell, name_cell, show
 from node.backoffice.importer.parsing.synonyms import Meaning, describe_fields, fold
 from node.common.i18n.message import Bilingual
@@ -104,7 +104,7 @@ class Column:
 
 
 def assign_columns(
-    layout: Layout, inquiry: Inquiry, wanted: Sequence[Kind]
+    layout: Layout, inquiry: Findings, wanted: Sequence[Kind]
 ) -> tuple[Kind | None, list[Column]]:
     """Return the kind of a table, unless that is open, and its columns. Only wanted kinds are asked about."""
     table = _Candidates(layout, inquiry)
@@ -130,7 +130,7 @@ def assign_columns(
 class _Candidates:
     """The columns of a layout that hold something, with what each can mean."""
 
-    def __init__(self, layout: Layout, inquiry: Inquiry) -> None:
+    def __init__(self, layout: Layout, inquiry: Findings) -> None:
         self._layout, self._inquiry = layout, inquiry
         self._rows = layout.sheet.rows[layout.body.start : layout.body.stop]
         self._is_fineract = inquiry.vocabulary.is_fineract(layout.headings)
@@ -250,7 +250,7 @@ class _Candidates:
             self._inquiry.note("column.ignored", self._place(at), text, column.heading)
         return Column(at, column.heading, IGNORE) if column.field == OPEN else column
 
-    def _place(self, at: int) -> Place:
+    def _place(self, at: int) -> CellRef:
         sheet = self._layout.sheet
         return sheet.place(cells=(name_cell(at, sheet.numbers[self._layout.heading]),))
 
@@ -270,7 +270,7 @@ class _Candidates:
             *units
         }:
             return (Meaning("shares.value", 0),)
-        if other := self._tell_name_from_number(at, meanings):
+        if other := self._distinguish_name_from_number(at, meanings):
             return other
         if heading == "#":
             return (Meaning("serial", 0),)
@@ -291,7 +291,7 @@ class _Candidates:
             return (Meaning("account.name", 0),)
         return meanings
 
-    def _tell_name_from_number(self, at: int, meanings: tuple[Meaning, ...]) -> tuple[Meaning, ...]:
+    def _distinguish_name_from_number(self, at: int, meanings: tuple[Meaning, ...]) -> tuple[Meaning, ...]:
         """Return the other of the two where "Applicant" holds names, or "Member" numbers."""
         fields, texts = {one.field for one in meanings}, [show(cell) for cell in self._samples[at]]
         numbers = sum(re.fullmatch(r"\S*\d", text) is not None for text in texts)

@@ -30,7 +30,7 @@ _FILE_BYTES: Final = 64_000_000
 
 @dataclass(frozen=True, slots=True)
 class Known:
-    """What one source says of `Given`; None and empty where it says nothing."""
+    """What one source says of `ImportOptions`; None and empty where it says nothing."""
 
     cut_over: date | None = None
     asset: str | None = None

@@ -5,10 +5,10 @@ from collections import Counter
 from collections.abc import Callable, Mapping, Sequence
 from typing import Final, NamedTuple
 
-from node.backoffice.importer.parsing.findings import Choice, Finding, Place, list_some, printable
+from node.backoffice.importer.parsing.findings import CellRef, Choice, Finding, list_some, printable
 from node.backoffice.importer.parsing.loans import Loan
 from node.backoffice.importer.parsing.member_list import Person
-from node.backoffice.importer.parsing.questions import Inquiry
+from node.backoffice.importer.parsing.questions import Findings
 from node.backoffice.importer.parsing.result import Control
 from node.backoffice.importer.parsing.trial_balance import UNCLASSED
 from node.backoffice.importer.parsing.typed_table import Table
@@ -65,17 +65,17 @@ def list_amounts(people: Sequence[Person], loans: Sequence[Loan], share_par: int
     }
 
 
-def check_sizes(inquiry: Inquiry, amounts: Amounts, accounts: Sequence[OldAccount]) -> None:
+def check_sizes(inquiry: Findings, amounts: Amounts, accounts: Sequence[OldAccount]) -> None:
     """Refuse sums that no account can hold."""
     sums = [*(sum(rows.values()) for rows in amounts.values()), sum(max(one.balance, 0) for one in accounts)]
     if max(sums) > AMOUNT_MAX:
         text = Bilingual(
             "the total of the amounts is more than the ledger can hold", "金额之和超出了账本能记的最大金额"
         )
-        inquiry.refuse("books.size", Place(), text)
+        inquiry.refuse("books.size", CellRef(), text)
 
 
-def move_owed(inquiry: Inquiry, amounts: Amounts, accounts: list[OldAccount]) -> None:
+def move_owed(inquiry: Findings, amounts: Amounts, accounts: list[OldAccount]) -> None:
     """Where the old books took savings below zero off the others, make them claims, as the rows are."""
     owed, savings = sum(amounts["savings.owed"].values()), sum(amounts["savings"].values())
     kept = [at for at, account in enumerate(accounts) if account.ledger_class in TOTALS["savings"].classes]
@@ -92,10 +92,10 @@ def move_owed(inquiry: Inquiry, amounts: Amounts, accounts: list[OldAccount]) ->
             "负数存款共 {owed}，已从存款转到其他应收款（1610）",
             owed=inquiry.money(owed),
         )
-        inquiry.note("balance.moved", Place(), text)
+        inquiry.note("balance.moved", CellRef(), text)
 
 
-def compare_controls(inquiry: Inquiry, amounts: Amounts, accounts: Sequence[OldAccount]) -> list[Control]:
+def compare_controls(inquiry: Findings, amounts: Amounts, accounts: Sequence[OldAccount]) -> list[Control]:
     """Return the control totals, and refuse each that differs for no reason that is known already."""
     open_sums = {0}
     unclassed = [account.balance for account in accounts if account.ledger_class == UNCLASSED]
@@ -122,7 +122,7 @@ def compare_controls(inquiry: Inquiry, amounts: Amounts, accounts: Sequence[OldA
     return controls
 
 
-def _is_cash_basis(inquiry: Inquiry, interest: int) -> bool:
+def _is_cash_basis(inquiry: Findings, interest: int) -> bool:
     """Ask about interest that loans owe and no account holds; return whether there is nothing to compare."""
     text = Bilingual(
         "the loans have {interest} of interest due, but no account records it; when did the previous system "
@@ -141,7 +141,7 @@ def _is_cash_basis(inquiry: Inquiry, interest: int) -> bool:
             ),
         ),
     ]
-    return inquiry.ask(Finding("books.interest", Place(), text), choices, None) != "due"
+    return inquiry.ask(Finding("books.interest", CellRef(), text), choices, None) != "due"
 
 
 def _list_hints(control: Control, amounts: Mapping[str, int]) -> list[Bilingual]:
@@ -189,7 +189,7 @@ def _list_hints(control: Control, amounts: Mapping[str, int]) -> list[Bilingual]
     return hints
 
 
-def _refuse(inquiry: Inquiry, control: Control, amounts: Mapping[str, int]) -> None:
+def _refuse(inquiry: Findings, control: Control, amounts: Mapping[str, int]) -> None:
     money, difference = inquiry.money, control.rows - control.books
     text = Bilingual(
         "{label}: the rows total {rows}, but the trial balance shows {books} (accounts {accounts}); "
@@ -208,7 +208,7 @@ def _refuse(inquiry: Inquiry, control: Control, amounts: Mapping[str, int]) -> N
     facts = {"class": control.ledger_class, "accounts": list(control.accounts)}
     inquiry.refuse(
         "control.differs",
-        Place(),
+        CellRef(),
         text,
         "",
         of=control.of,
@@ -220,7 +220,7 @@ def _refuse(inquiry: Inquiry, control: Control, amounts: Mapping[str, int]) -> N
 
 
 def compare_funds(
-    inquiry: Inquiry, tables: Sequence[Table], listed: Mapping[str, int], accounts: Sequence[OldAccount]
+    inquiry: Findings, tables: Sequence[Table], listed: Mapping[str, int], accounts: Sequence[OldAccount]
 ) -> None:
     """Refuse a table of funds that the accounts contradict; tell where members paid in another sum."""
     money, books = inquiry.money, Counter[str]()
@@ -242,7 +242,7 @@ def compare_funds(
                 "books": books[name],
                 "difference": balance - books[name],
             }
-            inquiry.refuse("control.differs", Place(), text, "", of="funds", **facts)
+            inquiry.refuse("control.differs", CellRef(), text, "", of="funds", **facts)
     for table in tables:
         for column in table.list_columns("fund.paid"):
             paid = sum(filter(None, table.amounts(column)))

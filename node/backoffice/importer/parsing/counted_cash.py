@@ -7,9 +7,9 @@ from typing import Final
 from node.backoffice.importer.parsing.account_classes import AccountClasses
 from node.backoffice.importer.parsing.answers_file import CONFIRM
 from node.backoffice.importer.parsing.controls import TOTALS, Amounts
-from node.backoffice.importer.parsing.findings import Choice, Finding, Place
+from node.backoffice.importer.parsing.findings import CellRef, Choice, Finding
 from node.backoffice.importer.parsing.product_names import match_name
-from node.backoffice.importer.parsing.questions import Inquiry
+from node.backoffice.importer.parsing.questions import Findings
 from node.backoffice.importer.parsing.sheets import name_cell
 from node.backoffice.importer.parsing.table_rows import SortedRows
 from node.backoffice.importer.parsing.trial_balance import name_class
@@ -23,7 +23,7 @@ _FUND: Final = "fund:"
 
 
 def make_trial_balance(
-    inquiry: Inquiry, tables: Mapping[Table, SortedRows], amounts: Amounts, funds: Mapping[str, int]
+    inquiry: Findings, tables: Mapping[Table, SortedRows], amounts: Amounts, funds: Mapping[str, int]
 ) -> list[OldAccount]:
     """Ask for cash and funds; return the accounts that follow, or none while that is open.
 
@@ -66,13 +66,13 @@ def name_amount(name: str) -> str:
     return name_class(_MONEY[name]) if name in _MONEY else name.removeprefix(_FUND)
 
 
-def _find_counted(inquiry: Inquiry, tables: Mapping[Table, SortedRows]) -> tuple[Place, Counter[str]]:
+def _find_counted(inquiry: Findings, tables: Mapping[Table, SortedRows]) -> tuple[CellRef, Counter[str]]:
     """Return the cash, bank and funds that stand below the tables, and where."""
     classes, names = (
         AccountClasses(inquiry.vocabulary, inquiry.given),
         {number: name for name, number in _MONEY.items()},
     )
-    place, counted = Place(), Counter[str]()
+    place, counted = CellRef(), Counter[str]()
     for table, rows in tables.items():
         cells = []
         for number, label, index in rows.remarks:
@@ -82,7 +82,7 @@ def _find_counted(inquiry: Inquiry, tables: Mapping[Table, SortedRows]) -> tuple
                 counted.update(dict.fromkeys(keys, amount))
                 cells.append(name_cell(index, number))
         if cells and not place.cells:
-            place = Place(table.sheet.file, table.sheet.name, tuple(cells))
+            place = CellRef(table.sheet.file, table.sheet.name, tuple(cells))
     return place, counted
 
 

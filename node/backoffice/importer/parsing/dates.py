@@ -9,7 +9,7 @@ from typing import Final
 from node.backoffice.importer.parsing.numbers import unwrap
 from node.backoffice.importer.parsing.sheets import Cell
 from node.backoffice.importer.parsing.synonyms import fold
-from node.common.parsing import straighten
+from node.common.parsing import normalise
 
 DAY_FIRST: Final = "dmy"
 MONTH_FIRST: Final = "mdy"
@@ -53,7 +53,7 @@ def read_day(cell: Cell, this_year: int, is_1904: bool = False) -> dict[str, dat
     """
     if isinstance(cell, date):
         return {CERTAIN: cell}
-    text = _TIME.sub("", unwrap(straighten(str(cell)[:60])).lower())
+    text = _TIME.sub("", unwrap(normalise(str(cell)[:60])).lower())
     if re.fullmatch(r"\d{4,5}(?:[.,]\d+)?", text):
         serial = int(re.split("[.,]", text)[0])
         day = from_serial(serial, is_1904) if serial in _SERIALS else None
@@ -66,7 +66,7 @@ def read_day(cell: Cell, this_year: int, is_1904: bool = False) -> dict[str, dat
 
 def find_days(text: str, this_year: int) -> Iterator[tuple[str, set[date]]]:
     """Yield each date in a sentence: the words before it, and the days that it can mean."""
-    plain = re.sub(r"(?<=\d{4})-(?=\d{1,2}[/.])", " - ", straighten(text).lower())
+    plain = re.sub(r"(?<=\d{4})-(?=\d{1,2}[/.])", " - ", normalise(text).lower())
     found = sorted(
         (one for form in _INSIDE for one in form.finditer(plain)), key=lambda one: (one.start(), -one.end())
     )

@@ -17,8 +17,8 @@ _LISTED: Final = 8
 """Cells or rows that a line for people names."""
 
 
-class Place(NamedTuple):
-    """Where something stands; rows count from 1, and only a workbook has sheets."""
+class CellRef(NamedTuple):
+    """A location in a source file; rows count from 1, and only a workbook has sheets."""
 
     file: str = ""
     sheet: str = ""
@@ -46,7 +46,7 @@ class Finding:
     """
 
     code: str
-    place: Place
+    place: CellRef
     text: Bilingual
     shown: str = ""
     facts: Mapping[str, object] = field(default_factory=dict)

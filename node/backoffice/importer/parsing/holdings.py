@@ -36,7 +36,7 @@ def add_holdings(table: Table, people: Sequence[Person]) -> None:
         for at, amount in enumerate(table.amounts(column)):
             _add_deposit(table, column, at, people[at], OldDeposit(_FREE, amount or 0))
     for column in table.list_columns("shares.count", "shares.value", "savings.balance"):
-        if empty := [at for at in range(len(table.rows)) if not table.show_cell(column, at)]:
+        if empty := [at for at in range(len(table.rows)) if not table.format_cell(column, at)]:
             text = Bilingual("empty, read as 0", "空白，按 0 读取")
             table.inquiry.note("cell.empty", table.place(column, *empty), text, read_as=0)
 
@@ -77,7 +77,7 @@ def _add_capital(table: Table, column: Column, at: int, person: Person, value: i
             price=inquiry.money(par),
             rest=inquiry.money(rest),
         )
-        shown, place = table.show_cell(column, at), table.place(column, at)
+        shown, place = table.format_cell(column, at), table.place(column, at)
         choices = [Choice("instalment", Bilingual("paid towards the next share", "为下一股预交的钱")), _WRONG]
         finding = Finding("shares.part", place, text, shown, {"value": shown, "rest": rest})
         if inquiry.ask(finding, choices, person.number, value=value) == _WRONG.value:

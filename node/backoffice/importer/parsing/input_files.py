@@ -5,8 +5,8 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Final
 
-from node.backoffice.importer.parsing.findings import Choice, Finding, Place, printable
-from node.backoffice.importer.parsing.questions import Inquiry
+from node.backoffice.importer.parsing.findings import CellRef, Choice, Finding, printable
+from node.backoffice.importer.parsing.questions import Findings
 from node.backoffice.importer.parsing.sheets import Sheet, Unreadable
 from node.backoffice.importer.parsing.text_files import list_encodings, read_text
 from node.common.i18n.message import Bilingual
@@ -51,7 +51,7 @@ def list_input(folder: Path) -> list[Path]:
         ) from None
 
 
-def load_sheets(folder: Path, inquiry: Inquiry, head: int | None = None) -> Iterator[Sheet]:
+def load_sheets(folder: Path, inquiry: Findings, head: int | None = None) -> Iterator[Sheet]:
     """Yield the sheets of all files.
 
     Args:
@@ -62,18 +62,18 @@ def load_sheets(folder: Path, inquiry: Inquiry, head: int | None = None) -> Iter
         if path.is_dir():
             inquiry.skip(
                 "folder",
-                Place(name),
+                CellRef(name),
                 Bilingual("this is a folder; the files in it are not read", "这是文件夹，其中的文件不读取"),
             )
             continue
         try:
             yield from _load(path, name, inquiry, head)
         except Unreadable as refusal:
-            inquiry.refuse(refusal.code, Place(name), refusal.text)
+            inquiry.refuse(refusal.code, CellRef(name), refusal.text)
             inquiry.has_gaps = True
 
 
-def _load(path: Path, name: str, inquiry: Inquiry, head: int | None) -> list[Sheet]:
+def _load(path: Path, name: str, inquiry: Findings, head: int | None) -> list[Sheet]:
     suffix = path.suffix.lower()
     if suffix not in (*_TEXTS, ".xlsx") or not path.is_file():
         raise _other_kind()
@@ -123,13 +123,13 @@ def _read_bytes(path: Path) -> bytes:
     return data
 
 
-def _choose_encoding(name: str, data: bytes, inquiry: Inquiry) -> str | None:
+def _choose_encoding(name: str, data: bytes, inquiry: Findings) -> str | None:
     readings = list_encodings(data)
     if len(readings) == 1:
         return next(iter(readings))
     text = Bilingual("which encoding shows the text correctly?", "用哪种编码读出来的文字是对的？")
     choices = [Choice(encoding, shown=words) for encoding, words in readings.items()]
-    answer = inquiry.ask(Finding("text.encoding", Place(name), text), choices, data[:200].splitlines()[0])
+    answer = inquiry.ask(Finding("text.encoding", CellRef(name), text), choices, data[:200].splitlines()[0])
     return None if answer is None else str(answer)
 
 

@@ -5,8 +5,8 @@ from datetime import date
 from typing import Any, Final
 
 from node.backoffice.importer.parsing.findings import Finding, Question
-from node.backoffice.importer.parsing.result import Reading, TableRead
-from node.backoffice.importer.source_data import Given, OldLoan, OldMember, OldStanding
+from node.backoffice.importer.parsing.result import ParseResult, TableRead
+from node.backoffice.importer.source_data import ImportOptions, OldLoan, OldMember, OldStanding
 from node.common.i18n.translation import translate
 
 _ALWAYS_LISTS: Final = ("books.missing", "member.no_number", "guarantee.no_amount")
@@ -15,7 +15,7 @@ _OF_FILES: Final = ("value", "name", "heading", "accounts")
 
 
 def to_json(
-    reading: Reading, language: str = "en", *, private: bool = False, rows: bool = True
+    reading: ParseResult, language: str = "en", *, private: bool = False, rows: bool = True
 ) -> dict[str, Any]:
     """Return a reading as plain data.
 
@@ -60,7 +60,7 @@ def to_json(
     return form
 
 
-def _write_given(given: Given, only: str | None) -> dict[str, Any]:
+def _write_given(given: ImportOptions, only: str | None) -> dict[str, Any]:
     return {
         "cut_over": given.cut_over.isoformat(),
         "asset": given.asset,
@@ -104,7 +104,7 @@ def _write_finding(finding: Finding, key: str, language: str, private: bool) -> 
     return form
 
 
-def _write_accounts(reading: Reading, private: bool) -> dict[str, Any]:
+def _write_accounts(reading: ParseResult, private: bool) -> dict[str, Any]:
     accounts = {}
     for count, account in enumerate(reading.accounts, 1):
         code = f"#{count}" if private and not account.code.isdigit() else account.code

@@ -8,7 +8,7 @@ from datetime import date
 from typing import Any, Final
 
 from node.backoffice.importer.parsing.column_fields import Column
-from node.backoffice.importer.parsing.findings import Place
+from node.backoffice.importer.parsing.findings import CellRef
 from node.backoffice.importer.parsing.instalments import Period, is_open
 from node.backoffice.importer.parsing.sheets import get_cell, show
 from node.backoffice.importer.parsing.table_rows import list_ageing
@@ -70,7 +70,7 @@ class LoanLine:
     period: Period
     has_grace: bool
 
-    def place(self, *fields: str) -> Place:
+    def place(self, *fields: str) -> CellRef:
         """Return the cell of the first of some fields that the table has; else the row."""
         return self.table.place(next(filter(None, map(self.table.find, fields)), None), self.at)
 
@@ -200,7 +200,7 @@ def _read_counts(table: Table) -> tuple[list[int | None], list[Period]]:
         " ".join(one) for one in zip(table.texts(every_column), _read_units(table, every_column), strict=True)
     ]
     texts = list(zip(table.texts(column), every, strict=True))
-    known = {pair: _read_count(*pair, column.heading if column else "") for pair in set(texts)}
+    known = {pair: _parse_count(*pair, column.heading if column else "") for pair in set(texts)}
     for at, pair in enumerate(texts):
         if column and pair[0].strip("-0") and not known[pair][0]:
             table.refuse_cell(
@@ -209,7 +209,7 @@ def _read_counts(table: Table) -> tuple[list[int | None], list[Period]]:
     return [known[pair][0] for pair in texts], [known[pair][1] for pair in texts]
 
 
-def _read_count(text: str, every: str, heading: str) -> tuple[int | None, Period]:
+def _parse_count(text: str, every: str, heading: str) -> tuple[int | None, Period]:
     """Read a number of instalments, or a term such as "2 years"."""
     step, times = _find_unit(every), int(found[0]) if (found := re.match(r"[1-9]\d{0,2}", every)) else 1
     unit = _find_unit(text) or _find_unit(heading)

@@ -26,7 +26,7 @@ from node.backoffice.importer.parsing.loan_rows import (
 )
 from node.backoffice.importer.parsing.member_list import Person, Register
 from node.backoffice.importer.parsing.product_names import read_products
-from node.backoffice.importer.parsing.questions import Inquiry
+from node.backoffice.importer.parsing.questions import Findings
 from node.backoffice.importer.parsing.typed_table import Table
 from node.backoffice.importer.source_data import OldCollateral, OldGuarantee, OldLoan, OldRow, ProductTerms
 from node.common.i18n.message import Bilingual
@@ -99,7 +99,7 @@ class LoanBook:
         of_row: for each table, the loan of each row; a row may only add a guarantor to the loan above it.
     """
 
-    def __init__(self, inquiry: Inquiry, register: Register, schedules: Sequence[Table]) -> None:
+    def __init__(self, inquiry: Findings, register: Register, schedules: Sequence[Table]) -> None:
         self.running: dict[str, Loan] = {}
         self.closed: set[str] = set()
         self.of_row: dict[Table, list[Loan | None]] = {}
@@ -146,7 +146,7 @@ class LoanBook:
         if not self._inquiry.has_gaps and not self._inquiry.is_undecided:
             text = Bilingual("the loan book has no such outstanding loan", "借款台账中没有这笔未还清的借款")
             self._inquiry.refuse(
-                "loan.unknown", table.place(column, at), text, table.show_cell(column, at) if column else ""
+                "loan.unknown", table.place(column, at), text, table.format_cell(column, at) if column else ""
             )
 
     def _is_loan(self, line: LoanLine) -> bool:

@@ -12,9 +12,9 @@ from typing import Final
 
 from node.backoffice.importer.parsing.column_fields import OPEN, Column, Kind
 from node.backoffice.importer.parsing.dates import read_day
-from node.backoffice.importer.parsing.findings import Choice, Finding, Place, printable
+from node.backoffice.importer.parsing.findings import CellRef, Choice, Finding, printable
 from node.backoffice.importer.parsing.numbers import is_damaged
-from node.backoffice.importer.parsing.questions import Inquiry
+from node.backoffice.importer.parsing.questions import Findings
 from node.backoffice.importer.parsing.typed_table import Table
 from node.backoffice.importer.source_data import OldDeposit, OldMember, OldStanding
 from node.common.i18n.message import Bilingual
@@ -89,7 +89,7 @@ class Register:
         is_closed: there is a register, so that other tables add no members.
     """
 
-    def __init__(self, inquiry: Inquiry, tables: Sequence[Table]) -> None:
+    def __init__(self, inquiry: Findings, tables: Sequence[Table]) -> None:
         self.people: list[Person] = []
         self.strangers: list[Person] = []
         self.is_closed = False
@@ -114,7 +114,7 @@ class Register:
             if nameless := [at for at, person in enumerate(people) if not person.name]:
                 text = Bilingual("these members have no name", "这些社员没有姓名")
                 self._inquiry.note("member.no_name", table.place(None, *nameless), text)
-            born = [self._read_birthday(text) for text in table.texts(table.find("member.born"))]
+            born = [self._parse_birthday(text) for text in table.texts(table.find("member.born"))]
             rows += [_Entry(table, at, *one) for at, one in enumerate(zip(people, born, strict=True))]
         unnumbered = self._settle_doubles(rows)
         self._give_numbers(rows, unnumbered)
@@ -204,7 +204,7 @@ class Register:
                 "which member does this founder's key card belong to?", "这张创立卡片的持有人是哪位社员？"
             )
             nobody = Choice(_NONE, Bilingual("not a member", "不是社员"))
-            finding = Finding("member.card", Place(), text, card, {"name": card})
+            finding = Finding("member.card", CellRef(), text, card, {"name": card})
             person = self._ask_member(finding, candidates[:_CANDIDATES], card, key=card, extra=[nobody])
             if person and person.card:
                 text = Bilingual(
@@ -212,7 +212,7 @@ class Register:
                     "两张卡片都指向社员 {number}",
                     number=person.number,
                 )
-                self._inquiry.refuse("member.card", Place("answers.toml"), text)
+                self._inquiry.refuse("member.card", CellRef("answers.toml"), text)
             elif person:
                 person.card = card
 
@@ -228,14 +228,14 @@ class Register:
             elif not text.isascii() or not text.isprintable():
                 numbers[at] = printable(unicodedata.normalize("NFKC", text))
         if column and padded:
-            shown, meant = table.show_cell(column, padded[0]), numbers[padded[0]]
+            shown, meant = table.format_cell(column, padded[0]), numbers[padded[0]]
             text = Bilingual("leading zeros were restored: {meant}", "已补回前面的零：{meant}", meant=meant)
             self._inquiry.note(
                 "number.zeros", table.place(column, *padded), text, shown, value=shown, read_as=meant
             )
         return numbers
 
-    def _read_birthday(self, text: str) -> str:
+    def _parse_birthday(self, text: str) -> str:
         days = read_day(text, self._inquiry.given.cut_over.year) if text else {}
         return str(min(days.values(), default=text))
 
@@ -411,7 +411,7 @@ class Register:
 
     def _refuse_unknown(self, table: Table, column: Column | None, at: int, shown: str) -> None:
         inquiry, text = self._inquiry, Bilingual("the register has no such member", "社员名册中没有这位社员")
-        if column and is_damaged(table.show_cell(column, at)):
+        if column and is_damaged(table.format_cell(column, at)):
             if column.field != "member.number":  # Those are refused when they are read.
                 table.refuse_cell("cell.damaged", column, at, text)
         elif not inquiry.is_undecided and (self.is_closed or not inquiry.has_gaps):
@@ -432,7 +432,7 @@ class _Entry:
         """Return whether the row only adds a loan to the member of an earlier one."""
         owned = self.table.list_columns("shares.count", "shares.value", "savings.balance")
         is_same = _spell(self.person.name) in ("", _spell(first.person.name))
-        return is_same and not any(self.table.show_cell(column, self.at) for column in owned)
+        return is_same and not any(self.table.format_cell(column, self.at) for column in owned)
 
 
 def read_names(table: Table) -> list[str]:

@@ -5,7 +5,7 @@ from decimal import Decimal
 from typing import Final, NamedTuple
 
 from node.backoffice.importer.parsing.sheets import Cell
-from node.common.parsing import straighten
+from node.common.parsing import normalise
 
 _CURRENCY: Final = (
     r"(?:US|[ACR])?\$|[¥€£₹₦₵₱]|[A-Z]{3}|(?i:[KTU]?shs?|rs|kes|rmb|f ?cfa|frw|birr)\.?|元|人民币|GH[¢₵]"
@@ -59,7 +59,7 @@ def split_number(text: str) -> Written | None:
         return Written(text)
     if _PLAIN.fullmatch(text):
         return Written(text, mark=".")
-    plain = unwrap(straighten(text))
+    plain = unwrap(normalise(text))
     if len(plain) > _DIGITS:
         return None
     found = _NUMBER.fullmatch(plain)

@@ -4,8 +4,8 @@ import re
 from collections.abc import Sequence
 from typing import Final
 
-from node.backoffice.importer.parsing.findings import Choice, Finding, Place
-from node.backoffice.importer.parsing.questions import Inquiry
+from node.backoffice.importer.parsing.findings import CellRef, Choice, Finding
+from node.backoffice.importer.parsing.questions import Findings
 from node.backoffice.importer.parsing.synonyms import fold
 from node.backoffice.importer.parsing.typed_table import Table
 from node.common.i18n.message import Bilingual
@@ -26,8 +26,8 @@ def match_name(text: str, names: Sequence[str]) -> str | None:
 
 
 def choose_product(
-    inquiry: Inquiry,
-    place: Place,
+    inquiry: Findings,
+    place: CellRef,
     text: str,
     names: Sequence[str],
     *,

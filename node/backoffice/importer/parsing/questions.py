@@ -6,9 +6,9 @@ from collections.abc import Collection, Mapping, Sequence
 from typing import Final
 
 from node.backoffice.importer.parsing.answers_file import Answers, get_topic, read_answer
-from node.backoffice.importer.parsing.findings import Answer, Choice, Finding, Place, Question
+from node.backoffice.importer.parsing.findings import Answer, CellRef, Choice, Finding, Question
 from node.backoffice.importer.parsing.synonyms import Vocabulary
-from node.backoffice.importer.source_data import Given
+from node.backoffice.importer.source_data import ImportOptions
 from node.common.amounts import format_amount
 from node.common.i18n.message import Bilingual
 from node.common.parsing import BadInput
@@ -17,8 +17,8 @@ _IN_ID: Final = 20
 """Cells or rows that the id of a question lists."""
 
 
-class Inquiry:
-    """What all steps of a reading share.
+class Findings:
+    """The findings, questions and answers that all steps of parsing share.
 
     One fault shall give one finding. So a step that had to leave something open says so here, and later steps
     keep back what would only follow from it.
@@ -29,7 +29,7 @@ class Inquiry:
         is_undecided: it is open which of several tables counts.
     """
 
-    def __init__(self, given: Given, vocabulary: Vocabulary, answers: Answers) -> None:
+    def __init__(self, given: ImportOptions, vocabulary: Vocabulary, answers: Answers) -> None:
         self.given = given
         self.vocabulary = vocabulary
         self.questions: list[Question] = []
@@ -49,15 +49,15 @@ class Inquiry:
         """Write minor units for people."""
         return format_amount(amount, self.given.decimals)
 
-    def refuse(self, code: str, place: Place, text: Bilingual, shown: str = "", **facts: object) -> None:
+    def refuse(self, code: str, place: CellRef, text: Bilingual, shown: str = "", **facts: object) -> None:
         """Record a problem."""
         self.problems.append(Finding(code, place, text, shown, facts))
 
-    def note(self, code: str, place: Place, text: Bilingual, shown: str = "", **facts: object) -> None:
+    def note(self, code: str, place: CellRef, text: Bilingual, shown: str = "", **facts: object) -> None:
         """Record what people should know."""
         self.notes.append(Finding(code, place, text, shown, facts))
 
-    def skip(self, why: str, place: Place, text: Bilingual, shown: str = "", **facts: object) -> None:
+    def skip(self, why: str, place: CellRef, text: Bilingual, shown: str = "", **facts: object) -> None:
         """Record what was not read as data."""
         self.skipped.append(Finding(why, place, text, shown, facts))
 

@@ -19,14 +19,14 @@ from node.backoffice.importer.parsing.controls import (
     move_owed,
 )
 from node.backoffice.importer.parsing.counted_cash import make_trial_balance
-from node.backoffice.importer.parsing.findings import Place
+from node.backoffice.importer.parsing.findings import CellRef
 from node.backoffice.importer.parsing.holdings import add_holdings
 from node.backoffice.importer.parsing.input_files import load_sheets
 from node.backoffice.importer.parsing.layout import HEAD_ROWS, find_layouts
 from node.backoffice.importer.parsing.loans import Loan, LoanBook
 from node.backoffice.importer.parsing.member_list import NAME_FIELDS, Person, Register, add_details
-from node.backoffice.importer.parsing.questions import Inquiry
-from node.backoffice.importer.parsing.result import Reading, TableRead
+from node.backoffice.importer.parsing.questions import Findings
+from node.backoffice.importer.parsing.result import ParseResult, TableRead
 from node.backoffice.importer.parsing.security import Security
 from node.backoffice.importer.parsing.selection import select_tables
 from node.backoffice.importer.parsing.synonyms import Vocabulary
@@ -38,7 +38,7 @@ from node.backoffice.importer.parsing.trial_balance import (
     read_funds,
 )
 from node.backoffice.importer.parsing.typed_table import Table
-from node.backoffice.importer.source_data import Given, OldAccount
+from node.backoffice.importer.source_data import ImportOptions, OldAccount
 from node.common.i18n.message import Bilingual
 
 MEMBERS_MAX: Final = 100_000
@@ -57,7 +57,7 @@ KINDS: Final = tuple(_WANTED)
 Tables = Mapping[Table, SortedRows]
 
 
-def read_books(folder: Path, given: Given, *, only: str | None = None) -> Reading:
+def read_books(folder: Path, given: ImportOptions, *, only: str | None = None) -> ParseResult:
     """Read all files of a folder with the answers that it holds; write nothing.
 
     Args:
@@ -67,7 +67,7 @@ def read_books(folder: Path, given: Given, *, only: str | None = None) -> Readin
         OperationError: the folder, or a TOML file in it, cannot be read.
     """
     with _pause_collector():
-        inquiry = Inquiry(given, Vocabulary(folder, given), load_answers(folder))
+        inquiry = Findings(given, Vocabulary(folder, given), load_answers(folder))
         tables = select_tables(folder, inquiry, _WANTED[only] if only else tuple(Kind))
         register, of_rows = _read_members(inquiry, list(tables))
         loans = [] if only == "members" else _read_loans(inquiry, list(tables), register, of_rows)
@@ -83,7 +83,7 @@ def read_books(folder: Path, given: Given, *, only: str | None = None) -> Readin
             one.read for one in loans
         )
         assert is_whole or inquiry.problems or inquiry.questions, "what was left out has a finding"
-        return Reading(
+        return ParseResult(
             *(given, only, tuple(map(_describe, tables)), tuple(inquiry.questions), tuple(inquiry.answered)),
             *(tuple(inquiry.problems), tuple(inquiry.notes), tuple(inquiry.skipped), tuple(controls)),
             members=tuple(person.freeze(given.cut_over) for person in people),
@@ -100,7 +100,7 @@ def list_named_days(folder: Path, today: date) -> list[set[date]]:
     Raises:
         OperationError: the folder cannot be read.
     """
-    inquiry = Inquiry(Given(today, "", 0, 1), Vocabulary(folder), Answers())
+    inquiry = Findings(ImportOptions(today, "", 0, 1), Vocabulary(folder), Answers())
     sheets = load_sheets(folder, inquiry, HEAD_ROWS)
     named = (
         layout.list_days(today.year) for sheet in sheets for layout in find_layouts(sheet, inquiry.vocabulary)
@@ -134,7 +134,7 @@ def _rate_register(table: Table) -> tuple[bool, bool, bool, int]:
 
 
 def _read_members(
-    inquiry: Inquiry, tables: list[Table]
+    inquiry: Findings, tables: list[Table]
 ) -> tuple[Register, dict[Table, Sequence[Person | None]]]:
     """Read who is a member and what each owns; return the register, and the members of each table's rows."""
     register, of_rows = Register(inquiry, tables), dict[Table, Sequence[Person | None]]()
@@ -175,7 +175,7 @@ def _are_apart(one: Table, other: Table) -> bool:
 
 
 def _read_loans(
-    inquiry: Inquiry,
+    inquiry: Findings,
     tables: list[Table],
     register: Register,
     of_rows: Mapping[Table, Sequence[Person | None]],
@@ -192,7 +192,7 @@ def _read_loans(
     return list(book.running.values())
 
 
-def _list_members(inquiry: Inquiry, register: Register, loans: Sequence[Loan]) -> list[Person]:
+def _list_members(inquiry: Findings, register: Register, loans: Sequence[Loan]) -> list[Person]:
     bound = {loan.member.number for loan in loans if loan.member}
     bound |= {number for loan in loans for number in loan.guarantees}
     people = [one for one in register.people if one.is_listed or one.has_money or one.number in bound]
@@ -202,18 +202,18 @@ def _list_members(inquiry: Inquiry, register: Register, loans: Sequence[Loan]) -
             "{count:,} 人没有余额，也不在名册中",
             count=count,
         )
-        inquiry.skip("owns nothing", Place(), text)
+        inquiry.skip("owns nothing", CellRef(), text)
     if count := sum(person.joined is None for person in people):
         text = Bilingual(
             "{count:,} members have no joining date: the cut-over day is used",
             "{count:,} 位社员没有入社日期，按切换日计",
             count=count,
         )
-        inquiry.note("member.no_joined", Place(), text)
+        inquiry.note("member.no_joined", CellRef(), text)
     return people
 
 
-def _check_counts(inquiry: Inquiry, tables: Tables, members: int, loans: int) -> None:
+def _check_counts(inquiry: Findings, tables: Tables, members: int, loans: int) -> None:
     if members > MEMBERS_MAX or loans > LOANS_MAX:
         text = Bilingual(
             "one import can hold at most {members:,} members and {loans:,} loans; import the branches one at "
@@ -222,16 +222,16 @@ def _check_counts(inquiry: Inquiry, tables: Tables, members: int, loans: int) ->
             members=MEMBERS_MAX,
             loans=LOANS_MAX,
         )
-        inquiry.refuse("books.size", Place(), text)
+        inquiry.refuse("books.size", CellRef(), text)
     if not tables and not inquiry.has_gaps:
         text = Bilingual(
             "no table was found for the cut-over day; see the notes, and specify the day with --cut-over",
             "没有找到切换日的表格，请看下面的说明，或用 --cut-over 指定日期",
         )
-        inquiry.refuse("books.empty", Place(), text)
+        inquiry.refuse("books.empty", CellRef(), text)
 
 
-def _read_accounts(inquiry: Inquiry, tables: Tables, amounts: Amounts, *, may_ask: bool) -> list[OldAccount]:
+def _read_accounts(inquiry: Findings, tables: Tables, amounts: Amounts, *, may_ask: bool) -> list[OldAccount]:
     for table, rows in tables.items():
         if table.kind is not Kind.ACCOUNTS:
             compare_totals(table, rows)
@@ -256,7 +256,7 @@ def _describe(table: Table) -> TableRead:
         Kind.SAVINGS if is_savings and not table.list_columns("shares.count", "shares.value") else table.kind
     )
     return TableRead(
-        Place(sheet.file, sheet.name),
+        CellRef(sheet.file, sheet.name),
         kind.value,
         heading,
         len(table.rows),

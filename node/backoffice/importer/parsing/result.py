@@ -5,14 +5,14 @@ from dataclasses import dataclass, field
 from enum import StrEnum
 from typing import NamedTuple
 
-from node.backoffice.importer.parsing.findings import Finding, Place, Question
+from node.backoffice.importer.parsing.findings import CellRef, Finding, Question
 from node.backoffice.importer.source_data import (
-    Given,
+    ImportOptions,
     OldAccount,
-    OldBooks,
     OldBudgetLine,
     OldLoan,
     OldMember,
+    SourceData,
 )
 
 
@@ -37,7 +37,7 @@ class Control(NamedTuple):
 class TableRead(NamedTuple):
     """A table that was read; encoding and separator are those of a text file."""
 
-    place: Place
+    place: CellRef
     kind: str
     heading_row: int
     rows: int
@@ -46,7 +46,7 @@ class TableRead(NamedTuple):
 
 
 @dataclass(frozen=True, slots=True)
-class Reading:
+class ParseResult:
     """All that was found in a folder. Members, loans and accounts are provisional until it is ready.
 
     Args:
@@ -55,7 +55,7 @@ class Reading:
         totals: what the rows sum to, by the names of the control totals.
     """
 
-    given: Given
+    given: ImportOptions
     only: str | None = None
     tables: tuple[TableRead, ...] = ()
     questions: tuple[Question, ...] = ()
@@ -76,8 +76,8 @@ class Reading:
         return Outcome.REFUSED if self.problems else Outcome.QUESTIONS if self.questions else Outcome.READY
 
     @property
-    def books(self) -> OldBooks | None:
+    def books(self) -> SourceData | None:
         """Return the books, once all kinds were read and nothing is open."""
         if self.outcome is not Outcome.READY or self.only:
             return None
-        return OldBooks(self.given, self.members, self.loans, self.accounts, self.budget_lines)
+        return SourceData(self.given, self.members, self.loans, self.accounts, self.budget_lines)

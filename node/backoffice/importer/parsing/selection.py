@@ -7,13 +7,13 @@ from pathlib import Path
 from typing import Final
 
 from node.backoffice.importer.parsing.column_fields import AMOUNTS, IGNORE, OPEN, Column, Kind, assign_columns
-from node.backoffice.importer.parsing.findings import Choice, Finding, Place
+from node.backoffice.importer.parsing.findings import CellRef, Choice, Finding
 from node.backoffice.importer.parsing.input_files import load_sheets
 from node.backoffice.importer.parsing.layout import Layout, find_layouts
 from node.backoffice.importer.parsing.member_list import read_names
 from node.backoffice.importer.parsing.numbers import fits_currency, is_number
 from node.backoffice.importer.parsing.product_names import name_in_title
-from node.backoffice.importer.parsing.questions import Inquiry
+from node.backoffice.importer.parsing.questions import Findings
 from node.backoffice.importer.parsing.sheets import Sheet, get_cell, show
 from node.backoffice.importer.parsing.synonyms import fold
 from node.backoffice.importer.parsing.table_rows import SortedRows, sort_rows
@@ -25,7 +25,7 @@ _OWNED: Final = ("shares.count", "shares.value", "savings.balance", "entry.amoun
 _DIFFERENCES_SHOWN: Final = 5
 
 
-def select_tables(folder: Path, inquiry: Inquiry, wanted: Sequence[Kind]) -> dict[Table, SortedRows]:
+def select_tables(folder: Path, inquiry: Findings, wanted: Sequence[Kind]) -> dict[Table, SortedRows]:
     """Return the tables that count, with their rows sorted."""
     found: dict[Table, SortedRows] = {}
     for sheet in load_sheets(folder, inquiry):
@@ -44,14 +44,14 @@ def select_tables(folder: Path, inquiry: Inquiry, wanted: Sequence[Kind]) -> dic
     for rivals in _group_rivals(list(found)):
         chosen = _choose(rivals, inquiry)
         for table in rivals:
-            if table not in chosen and not _keep_as_register(table, chosen[0]):
+            if table not in chosen and not _use_as_register(table, chosen[0]):
                 del found[table]
     for table in found:
         _check_currency(table)
     return found
 
 
-def _leave_out(sheet: Sheet, inquiry: Inquiry) -> None:
+def _leave_out(sheet: Sheet, inquiry: Findings) -> None:
     if sum(any(map(is_number, show(row[0]).split()[-1:])) for row in sheet.rows[:100]) > 3:
         text = Bilingual(
             "it contains numbers, but no columns were found; save it with commas or tabs between the columns",
@@ -63,7 +63,7 @@ def _leave_out(sheet: Sheet, inquiry: Inquiry) -> None:
         inquiry.skip("no table", sheet.place(), Bilingual("no table was found here", "这里没有找到表格"))
 
 
-def _is_of_the_day(layout: Layout, inquiry: Inquiry) -> bool:
+def _is_of_the_day(layout: Layout, inquiry: Findings) -> bool:
     cut_over = inquiry.given.cut_over
     days = layout.list_days(cut_over.year)
     if days and cut_over not in days:
@@ -78,7 +78,7 @@ def _is_of_the_day(layout: Layout, inquiry: Inquiry) -> bool:
     return not days or cut_over in days
 
 
-def _make_table(layout: Layout, inquiry: Inquiry, wanted: Sequence[Kind]) -> tuple[Table, SortedRows] | None:
+def _make_table(layout: Layout, inquiry: Findings, wanted: Sequence[Kind]) -> tuple[Table, SortedRows] | None:
     sheet = layout.sheet
     kind, columns = assign_columns(layout, inquiry, wanted)
     if kind is not None and kind not in wanted:
@@ -151,7 +151,7 @@ def _are_alike(one: Table, other: Table) -> bool:
     return one.kind is other.kind or {one.kind, other.kind} <= {Kind.MEMBERS, Kind.SAVINGS, Kind.ENTRIES}
 
 
-def _keep_as_register(table: Table, chosen: Table) -> bool:
+def _use_as_register(table: Table, chosen: Table) -> bool:
     """Keep a register whose amounts another table gives, without those columns; return whether it is one."""
     if table.kind is not Kind.MEMBERS or not table.find("member.joined") or chosen.find("member.joined"):
         return False
@@ -162,7 +162,7 @@ def _keep_as_register(table: Table, chosen: Table) -> bool:
     return True
 
 
-def _choose(rivals: list[Table], inquiry: Inquiry) -> list[Table]:
+def _choose(rivals: list[Table], inquiry: Findings) -> list[Table]:
     """Ask which of several tables of one kind counts; until that is answered, the first does."""
     first = rivals[0]
     is_one_file = all(table.sheet.file == first.sheet.file for table in rivals)
@@ -194,7 +194,7 @@ def _choose(rivals: list[Table], inquiry: Inquiry) -> list[Table]:
     )
     shown = "; ".join(islice(_list_differences(*rivals[:2]), _DIFFERENCES_SHOWN))
     finding = Finding(
-        "sheet.which", Place(first.sheet.file), text, shown, {"sheets" if is_one_file else "files": labels}
+        "sheet.which", CellRef(first.sheet.file), text, shown, {"sheets" if is_one_file else "files": labels}
     )
     answer = inquiry.ask(finding, choices, labels, key=",".join(labels))
     inquiry.is_undecided |= answer is None
@@ -231,7 +231,7 @@ def _list_differences(one: Table, other: Table) -> Iterator[str]:
         if twin is None:
             yield f"{key} / -"
         for mine, theirs in pairs if twin is not None else ():
-            texts = one.show_cell(mine, at), show(get_cell(other.rows[twin or 0], theirs.index))
+            texts = one.format_cell(mine, at), show(get_cell(other.rows[twin or 0], theirs.index))
             if texts[0] != texts[1]:
                 yield f"{one.place(mine, at).cells[0]} {texts[0]} / {texts[1]}"
     yield from (f"- / {key}" for key in positions)

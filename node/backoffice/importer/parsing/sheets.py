@@ -5,7 +5,7 @@ from dataclasses import dataclass, field
 from datetime import date
 from typing import Final
 
-from node.backoffice.importer.parsing.findings import Place
+from node.backoffice.importer.parsing.findings import CellRef
 from node.common.i18n.message import Bilingual
 
 Cell = str | int | float | date | None
@@ -58,9 +58,9 @@ class Sheet:
         self.rows.append(row)
         self.numbers.append(number)
 
-    def place(self, *, cells: tuple[str, ...] = (), rows: tuple[int, ...] = ()) -> Place:
+    def place(self, *, cells: tuple[str, ...] = (), rows: tuple[int, ...] = ()) -> CellRef:
         """Return a place on this sheet."""
-        return Place(self.file, self.name if self.is_named else "", cells, rows)
+        return CellRef(self.file, self.name if self.is_named else "", cells, rows)
 
 
 def too_many_cells() -> Unreadable:
@@ -99,6 +99,6 @@ def show(cell: Cell) -> str:
     return "" if cell is None else str(cell)
 
 
-def show_row(row: Row) -> str:
+def format_row(row: Row) -> str:
     """Return the filled cells of a row as text."""
     return " | ".join(show(cell) for cell in row if cell is not None)

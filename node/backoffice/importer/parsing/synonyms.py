@@ -8,7 +8,7 @@ from functools import cache, lru_cache
 from pathlib import Path
 from typing import Any, Final, NamedTuple
 
-from node.backoffice.importer.source_data import Given
+from node.backoffice.importer.source_data import ImportOptions
 from node.common.i18n.message import Bilingual, verbatim
 from node.common.i18n.shared_messages import CORRECT_THE_LINE
 from node.common.parsing import BadInput
@@ -65,7 +65,7 @@ class Vocabulary:
         OperationError: a file of words in the folder cannot be read.
     """
 
-    def __init__(self, folder: Path, given: Given | None = None) -> None:
+    def __init__(self, folder: Path, given: ImportOptions | None = None) -> None:
         packaged = load_packaged(HEADINGS_FILE)
         own = _load_own(folder / HEADINGS_FILE, {part: packaged[part] for part in ("headings", "words")})
         self._headings = _index(packaged["headings"]) | _index(own["headings"], _OWN_RANK)

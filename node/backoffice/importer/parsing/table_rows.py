@@ -10,7 +10,7 @@ from node.backoffice.importer.parsing.account_classes import AccountClasses
 from node.backoffice.importer.parsing.column_fields import AMOUNTS, IGNORE, MONEY, OPEN, Column, Kind
 from node.backoffice.importer.parsing.findings import Choice, Finding
 from node.backoffice.importer.parsing.numbers import compute_units, is_damaged, is_number, split_number
-from node.backoffice.importer.parsing.sheets import Row, get_cell, name_cell, show, show_row
+from node.backoffice.importer.parsing.sheets import Row, format_row, get_cell, name_cell, show
 from node.backoffice.importer.parsing.synonyms import fold
 from node.backoffice.importer.parsing.typed_table import Table
 from node.common.i18n.message import Bilingual
@@ -130,7 +130,7 @@ class _Sorter:
                 "separator",
                 "这一行的字段比表头多，含分隔符的内容请加引号",
             )
-            self._inquiry.refuse("row.fields", self._sheet.place(rows=(number,)), text, show_row(row))
+            self._inquiry.refuse("row.fields", self._sheet.place(rows=(number,)), text, format_row(row))
             table.doubt()
             self._inquiry.has_gaps = True
         elif self._is_empty(row, filled):
@@ -183,7 +183,7 @@ class _Sorter:
             Choice("member", Bilingual("an ordinary data row", "与其他行一样的数据")),
         ]
         label = [show(cell) for cell in last if cell is not None and not is_number(cell)]
-        finding = Finding("row.total", self._sheet.place(rows=(number,)), text, show_row(last))
+        finding = Finding("row.total", self._sheet.place(rows=(number,)), text, format_row(last))
         if self._inquiry.ask(finding, choices, label) != "member":
             table.aside[table.numbers.pop()] = table.rows.pop()
             self.sorted.totals[number] = len(table.rows)
@@ -358,7 +358,7 @@ def _compare_across(table: Table, total: Column, candidates: list[list[Column]])
             "sum.differs",
             table.place(total, at),
             text,
-            table.show_cell(total, at),
+            table.format_cell(total, at),
             total=totals[at],
             sum=found,
         )

@@ -10,7 +10,7 @@ from typing import Final
 
 from node.backoffice.importer.parsing.column_fields import Column, Kind
 from node.backoffice.importer.parsing.dates import CERTAIN, DAY_FIRST, MONTH_FIRST, read_day
-from node.backoffice.importer.parsing.findings import Choice, Finding, Place
+from node.backoffice.importer.parsing.findings import CellRef, Choice, Finding
 from node.backoffice.importer.parsing.layout import Layout, find_scale
 from node.backoffice.importer.parsing.numbers import (
     Written,
@@ -21,11 +21,11 @@ from node.backoffice.importer.parsing.numbers import (
     split_number,
     unwrap,
 )
-from node.backoffice.importer.parsing.questions import Inquiry
+from node.backoffice.importer.parsing.questions import Findings
 from node.backoffice.importer.parsing.sheets import Cell, Row, get_cell, name_cell, show
 from node.backoffice.importer.parsing.synonyms import fold
 from node.common.i18n.message import Bilingual, Template, verbatim
-from node.common.parsing import straighten
+from node.common.parsing import normalise
 from protocol.params import AMOUNT_MAX
 
 _MIXED_MARKS: Final = Template(
@@ -62,7 +62,7 @@ class Table:
         is_provisional: the order of its dates is still asked for.
     """
 
-    def __init__(self, layout: Layout, kind: Kind, columns: Sequence[Column], inquiry: Inquiry) -> None:
+    def __init__(self, layout: Layout, kind: Kind, columns: Sequence[Column], inquiry: Findings) -> None:
         self.layout, self.sheet, self.kind, self.columns, self.inquiry = (
             layout,
             layout.sheet,
@@ -88,18 +88,18 @@ class Table:
         """Return the columns of some fields."""
         return [column for column in self.columns if column.field in fields]
 
-    def place(self, column: Column | None, *positions: int) -> Place:
+    def place(self, column: Column | None, *positions: int) -> CellRef:
         """Return the place of cells of a column; without one, of whole rows."""
         numbers = tuple(self.numbers[at] for at in positions)
         if column is None:
             return self.sheet.place(rows=numbers)
         return self.sheet.place(cells=tuple(name_cell(column.index, number) for number in numbers))
 
-    def place_heading(self, column: Column) -> Place:
+    def place_heading(self, column: Column) -> CellRef:
         """Return the place of a column's heading."""
         return self.sheet.place(cells=(name_cell(column.index, self.sheet.numbers[self.layout.heading]),))
 
-    def show_cell(self, column: Column, at: int) -> str:
+    def format_cell(self, column: Column, at: int) -> str:
         """Return what stands in a cell."""
         return show(get_cell(self.rows[at], column.index))
 
@@ -155,7 +155,7 @@ class Table:
         if column is None:
             return [None] * len(self.rows)
         texts = self.texts(column)
-        known = {text: _read_rate(straighten(text), column.heading) for text in set(texts) if text}
+        known = {text: _parse_rate(normalise(text), column.heading) for text in set(texts) if text}
         fraction = self._ask_fraction(column, texts, known)
         rates: list[int | None] = []
         for at, text in enumerate(texts):
@@ -185,7 +185,7 @@ class Table:
 
     def refuse_cell(self, code: str, column: Column, at: int, text: Bilingual, **facts: object) -> None:
         """Record the problem of a cell; of a damaged one, that it is damaged."""
-        shown = self.show_cell(column, at)
+        shown = self.format_cell(column, at)
         if is_damaged(shown):
             code, text = "cell.damaged", _DAMAGED
         self.faulty.add(at)
@@ -254,7 +254,7 @@ class Table:
         return units if units is None or abs(units) <= AMOUNT_MAX else None
 
     def _refuse_number(self, column: Column, at: int) -> None:
-        given, number = self.inquiry.given, split_number(self.show_cell(column, at))
+        given, number = self.inquiry.given, split_number(self.format_cell(column, at))
         is_fraction = isinstance(get_cell(self.rows[at], column.index), float)
         code, text = "cell.number", Bilingual("this is not a number", "这不是数字")
         if number and number.currency and not fits_currency(number.currency, given.asset):
@@ -293,7 +293,7 @@ class Table:
             return next(iter(proofs), "")
         return self._ask_mark(column, self._locate(column, cells, sample), sample)
 
-    def _ask_mark(self, column: Column, place: Place, sample: str) -> str:
+    def _ask_mark(self, column: Column, place: CellRef, sample: str) -> str:
         number = split_number(sample)
         assert number is not None, "it was read before"
         decimals, money = self._count_decimals(column), self.inquiry.money
@@ -316,7 +316,7 @@ class Table:
         place = self._locate(column, cells, second)
         self.inquiry.refuse(code, place, text, shown, value=shown, column=name_cell(column.index))
 
-    def _locate(self, column: Column, cells: list[Cell], cell: Cell) -> Place:
+    def _locate(self, column: Column, cells: list[Cell], cell: Cell) -> CellRef:
         return self.sheet.place(
             cells=(name_cell(column.index, [*self.numbers, *self.aside][cells.index(cell)]),)
         )
@@ -358,7 +358,7 @@ class Table:
         sample = next((cell for cell, days in known.items() if len(set(days.values())) > 1), None)
         if proofs or sample is None:
             return next(iter(proofs), DAY_FIRST)
-        choices = [Choice(order, _say_day(known[sample][order])) for order in (DAY_FIRST, MONTH_FIRST)]
+        choices = [Choice(order, _format_day(known[sample][order])) for order in (DAY_FIRST, MONTH_FIRST)]
         text = Bilingual("which date is this?", "这是哪一天？")
         facts = {"column": name_cell(column.index), "value": show(sample)}
         finding = Finding("date.order", self._locate(column, cells, sample), text, show(sample), facts)
@@ -380,8 +380,8 @@ class Table:
             return False
         day = doubtful[0]
         choices = [
-            Choice("right", _say_day(day)),
-            Choice("swapped", _say_day(day.replace(month=day.day, day=day.month))),
+            Choice("right", _format_day(day)),
+            Choice("swapped", _format_day(day.replace(month=day.day, day=day.month))),
         ]
         text = Bilingual(
             "only days up to the 12th were stored as dates in this column, so day and month may have been "
@@ -402,11 +402,11 @@ def _is_no_day(cell: Cell) -> bool:
     return cell is None or (not isinstance(cell, date) and not str(cell).strip(" -–—0/."))
 
 
-def _say_day(day: date) -> Bilingual:
+def _format_day(day: date) -> Bilingual:
     return verbatim(f"{day.day} {day:%B} {day.year}", f"{day.year}年{day.month}月{day.day}日")
 
 
-def _read_rate(text: str, heading: str) -> int | None:
+def _parse_rate(text: str, heading: str) -> int | None:
     """Return a percentage in parts per million; its one mark always stands for the decimals."""
     found = re.fullmatch(
         r"(?i)(\d{0,3})(?:[.,](\d*))? ?[%‰％]? ?(?:p\.? ?[am]\.?|(?:per|a|/) ?(?:month|year|annum))?|-", text

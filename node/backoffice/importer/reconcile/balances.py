@@ -7,8 +7,15 @@ from datetime import date
 from enum import StrEnum
 from typing import Final, Generic, NamedTuple, TypeAlias, TypeVar
 
-from node.backoffice.importer.opening_book import MovedMember, OpeningBook
-from node.backoffice.importer.source_data import Given, OldAccount, OldBooks, OldLoan, OldMember, OldStanding
+from node.backoffice.importer.opening_balances import MovedMember, OpeningBook
+from node.backoffice.importer.source_data import (
+    ImportOptions,
+    OldAccount,
+    OldLoan,
+    OldMember,
+    OldStanding,
+    SourceData,
+)
 from protocol.contracts.ledger import books
 from protocol.contracts.ledger.accounts import account_key, get_account
 from protocol.contracts.ledger.chart import Chart
@@ -76,7 +83,10 @@ class Crediting(NamedTuple):
 
 
 def collect_old(
-    given: Given, members: Iterable[OldMember], loans: Iterable[OldLoan], accounts: Sequence[OldAccount]
+    given: ImportOptions,
+    members: Iterable[OldMember],
+    loans: Iterable[OldLoan],
+    accounts: Sequence[OldAccount],
 ) -> Balances[str]:
     """Collect the balances of an export; `given.cut_over` is its day."""
     found: Balances[str] = Balances({}, {}, Counter())
@@ -154,7 +164,7 @@ def add_early_interest(
     return added
 
 
-def has_same_balances(book: OpeningBook, old: OldBooks) -> bool:
+def has_same_balances(book: OpeningBook, old: SourceData) -> bool:
     """Return whether old books give each member and each loan the balance that an opening book has."""
     members = {one.number: _list_owned(one) for one in old.members}
     moved = {one.old_number: _list_owned(one) for one in book.members}

@@ -12,7 +12,7 @@ from node.backoffice.importer.reconcile.day_end import NOT_COMPARED
 from node.common.errors import disk_errors
 from node.common.files import write_new
 from node.common.i18n.message import Bilingual
-from node.common.parsing import BadInput, read_date
+from node.common.parsing import BadInput, parse_date
 
 ANSWER_FILES: Final = (ANSWERS_FILE, HEADINGS_FILE, ACCOUNTS_FILE)
 """What people have said of their files."""
@@ -26,7 +26,7 @@ def find_export_day(export: Path, typed: str, today: date) -> date:
     """
     named = list_named_days(export, today)
     if typed:
-        return read_date(typed, today)
+        return parse_date(typed, today)
     days = set.intersection(*named) if named else {today}
     if len(days) != 1:
         raise BadInput(

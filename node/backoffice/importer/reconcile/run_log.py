@@ -21,7 +21,7 @@ from node.client.exports.report_table import safe_text
 from node.common.errors import OperationError, disk_errors
 from node.common.files import write_whole
 from node.common.i18n.message import Bilingual
-from node.common.journal.model import write_amount
+from node.common.journal.model import format_amount
 
 T = TypeVar("T")
 
@@ -68,7 +68,7 @@ class RunLog:
             rows[one.day] = [
                 *map(str, (one.day, "clean" if one.is_clean else "open", one.open, one.open_since or "")),
                 *map(str, (one.accepted, one.faults)),
-                *[write_amount(amount, decimals) for total in totals for amount in (total.old, total.chain)],
+                *[format_amount(amount, decimals) for total in totals for amount in (total.old, total.chain)],
                 "; ".join(dict.fromkeys(f"{given.by}: {given.reason}" for given in one.acceptances)),
             ]
         heads = [*_COLUMNS, *[f"{item}_{side}" for item in Item for side in ("old", "chain")], "accepted_by"]

@@ -24,7 +24,7 @@ from node.devtools.localnet.cluster import LocalNet, LocalNode
 from node.devtools.localnet.load.http_client import Connection
 from node.devtools.localnet.load.run import need_members
 from node.devtools.localnet.load.transfers import Transfers
-from node.devtools.localnet.time_travel import compute_now_ms, tell_clock
+from node.devtools.localnet.time_travel import compute_now_ms, send_clock_offset
 
 TRICKLE_TPS: Final = 50
 ROUND_TIMEOUT_SECONDS: Final = 20.0
@@ -157,7 +157,7 @@ def _mend(net: LocalNet, leader: LocalNode, how: str) -> None:
             and len({s.height for s in all_ if s is not None}) == 1
         )
     )
-    tell_clock(net, leader)
+    send_clock_offset(net, leader)
 
 
 def _leader(net: LocalNet) -> tuple[LocalNode, int]:

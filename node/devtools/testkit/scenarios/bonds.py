@@ -2,7 +2,7 @@
 
 from typing import Final
 
-from node.devtools.testkit.kit import CNY, MONEY, Coop, Story, expect, story
+from node.devtools.testkit.kit import CNY, MONEY, Coop, Scenario, expect, story
 from protocol.contracts.assets.payments import transfer
 from protocol.modules.bonds import first as bonds
 from protocol.modules.bonds.first import BONDS, DUES, HOLDINGS, OFFERS, State, Terms
@@ -187,10 +187,10 @@ def a_thousand_hold_units(coop: Coop) -> None:
 
 
 STORIES: Final = (
-    Story("A bond runs its course.", the_roof_opens, two_take_all_units, a_year_passes),
-    Story("An issuer is late.", the_roof_opens, two_take_all_units, a_coupon_is_missed_and_made_good),
-    Story("Units change hands.", the_roof_opens, two_take_all_units, bo_sells),
-    Story("The whole village lends.", a_thousand_hold_units),
+    Scenario("A bond runs its course.", the_roof_opens, two_take_all_units, a_year_passes),
+    Scenario("An issuer is late.", the_roof_opens, two_take_all_units, a_coupon_is_missed_and_made_good),
+    Scenario("Units change hands.", the_roof_opens, two_take_all_units, bo_sells),
+    Scenario("The whole village lends.", a_thousand_hold_units),
     paid_ahead,
     too_few,
     the_coop_borrows,

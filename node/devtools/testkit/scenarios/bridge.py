@@ -3,7 +3,7 @@
 from dataclasses import dataclass, replace
 from typing import Final
 
-from node.devtools.testkit.kit import CNY, Coop, Story, expect, make_key, story
+from node.devtools.testkit.kit import CNY, Coop, Scenario, expect, make_key, story
 from protocol import codec, crypto
 from protocol.chain.block import Header
 from protocol.chain.certificate import Vote, VoteKind, certify
@@ -220,4 +220,4 @@ def restarted(coop: Coop) -> None:
     coop.run(coop.officer, later.update())
 
 
-STORIES: Final[tuple[Story, ...]] = (arrives, comes_back, from_the_valley, limits, restarted)
+STORIES: Final[tuple[Scenario, ...]] = (arrives, comes_back, from_the_valley, limits, restarted)

@@ -2,7 +2,7 @@
 
 from typing import Final
 
-from node.devtools.testkit.kit import CNY, Coop, Story, days, expect, story
+from node.devtools.testkit.kit import CNY, Coop, Scenario, days, expect, story
 from protocol.errors import Code
 from protocol.modules.campaigns import first as campaigns
 from protocol.modules.campaigns.first import CAMPAIGNS, PLEDGES, Part, State, Terms
@@ -156,11 +156,13 @@ def a_thousand_are_repaid(coop: Coop) -> None:
 
 
 STORIES: Final = (
-    Story("A campaign fails.", open_the_well, two_pledge_too_little, days(11), all_have_their_money_back),
-    Story("A campaign succeeds.", open_the_well, three_reach_the_goal, days(10), ana_gets_both_halves),
-    Story("Backers stop a project.", open_the_well, three_reach_the_goal, days(10), two_of_three_object),
-    Story("A frozen account holds up nobody.", open_the_well, two_pledge_too_little, bo_is_paid_back_later),
-    Story("The whole village pledges.", open_the_well, a_thousand_are_repaid),
+    Scenario("A campaign fails.", open_the_well, two_pledge_too_little, days(11), all_have_their_money_back),
+    Scenario("A campaign succeeds.", open_the_well, three_reach_the_goal, days(10), ana_gets_both_halves),
+    Scenario("Backers stop a project.", open_the_well, three_reach_the_goal, days(10), two_of_three_object),
+    Scenario(
+        "A frozen account holds up nobody.", open_the_well, two_pledge_too_little, bo_is_paid_back_later
+    ),
+    Scenario("The whole village pledges.", open_the_well, a_thousand_are_repaid),
     matched,
     wrong_terms,
 )

@@ -2,7 +2,7 @@
 
 from typing import Final
 
-from node.devtools.testkit.kit import CNY, Coop, Story, expect, story
+from node.devtools.testkit.kit import CNY, Coop, Scenario, expect, story
 from protocol.errors import Code
 from protocol.modules.circles import first as circles
 from protocol.modules.circles.first import CIRCLES, DEBTS, SEATS, Order, State, Terms
@@ -173,7 +173,7 @@ def who_may_join(coop: Coop) -> None:
             coop.call(who, circles.join, who, MONDAYS, False, seal)
 
 
-STORIES: Final[tuple[Story, ...]] = (
+STORIES: Final[tuple[Scenario, ...]] = (
     on_mandates,
     stops_paying,
     bids,

@@ -2,7 +2,7 @@
 
 from typing import Final
 
-from node.devtools.testkit.kit import CNY, Coop, Story, expect, story
+from node.devtools.testkit.kit import CNY, Coop, Scenario, expect, story
 from node.devtools.testkit.scenarios.feeds import FEED, MAIZE, REPORTERS, open_feed, read
 from protocol.modules.cover import first as cover
 from protocol.modules.cover.first import COVERS, HOLDINGS, State, Terms
@@ -104,8 +104,8 @@ def wrong_terms(coop: Coop) -> None:
 
 
 STORIES: Final = (
-    Story("A dry season is paid.", sell_ten_units, a_dry_june),
-    Story("A wrong reading is corrected.", sell_ten_units, it_rained_after_all),
-    Story("No value comes.", sell_ten_units, nobody_reads),
+    Scenario("A dry season is paid.", sell_ten_units, a_dry_june),
+    Scenario("A wrong reading is corrected.", sell_ten_units, it_rained_after_all),
+    Scenario("No value comes.", sell_ten_units, nobody_reads),
     wrong_terms,
 )

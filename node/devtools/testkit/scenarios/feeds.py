@@ -2,7 +2,7 @@
 
 from typing import Final
 
-from node.devtools.testkit.kit import Coop, Story, expect, story
+from node.devtools.testkit.kit import Coop, Scenario, expect, story
 from protocol.modules.feeds import first as feeds
 from protocol.modules.feeds.first import FEEDS, VALUES, State, Terms
 from protocol.modules.feeds.words import Error
@@ -85,4 +85,4 @@ def other_reporters(coop: Coop) -> None:
         coop.call(first, feeds.report, first, FEED, 1)
 
 
-STORIES: Final[tuple[Story, ...]] = (median, jump, other_reporters)
+STORIES: Final[tuple[Scenario, ...]] = (median, jump, other_reporters)

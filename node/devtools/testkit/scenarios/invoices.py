@@ -3,7 +3,7 @@
 from collections import Counter
 from typing import Final
 
-from node.devtools.testkit.kit import CNY, Coop, Story, days, expect, story
+from node.devtools.testkit.kit import CNY, Coop, Scenario, days, expect, story
 from protocol.contracts.assets.payments import transfer
 from protocol.modules.invoices import first as invoices
 from protocol.modules.invoices.first import CONDUCT, INVOICES, Bill, State, Terms
@@ -140,8 +140,8 @@ def what_is_not_funded(coop: Coop) -> None:
 
 
 STORIES: Final = (
-    Story("An invoice is paid late.", ana_advances, days(53), the_shop_pays_six_days_late),
-    Story("A buyer never pays.", ana_advances, the_shop_never_pays),
+    Scenario("An invoice is paid late.", ana_advances, days(53), the_shop_pays_six_days_late),
+    Scenario("A buyer never pays.", ana_advances, the_shop_never_pays),
     the_coop_advances,
     twice,
     what_is_not_funded,

@@ -2,7 +2,7 @@
 
 from typing import Final
 
-from node.devtools.testkit.kit import CNY, Coop, Story, expect, story
+from node.devtools.testkit.kit import CNY, Coop, Scenario, expect, story
 from protocol.modules.market import first as market
 from protocol.modules.market.first import ORDERS, PAIRS, Side, Terms
 from protocol.modules.market.words import Error
@@ -120,9 +120,9 @@ def wrong_terms(coop: Coop) -> None:
 
 
 STORIES: Final = (
-    Story("All orders meet at one price.", open_the_market, one_price_for_all),
-    Story("A member offers a fixed rate.", open_the_market, a_fixed_rate),
-    Story("A frozen account holds up nobody.", open_the_market, a_frozen_seller),
-    Story("The book is full.", open_the_market, a_full_book),
+    Scenario("All orders meet at one price.", open_the_market, one_price_for_all),
+    Scenario("A member offers a fixed rate.", open_the_market, a_fixed_rate),
+    Scenario("A frozen account holds up nobody.", open_the_market, a_frozen_seller),
+    Scenario("The book is full.", open_the_market, a_full_book),
     wrong_terms,
 )

@@ -2,7 +2,7 @@
 
 from typing import Final
 
-from node.devtools.testkit.kit import CNY, Coop, Story, expect
+from node.devtools.testkit.kit import CNY, Coop, Scenario, expect
 from node.devtools.testkit.scenarios.feeds import FEED, MAIZE, REPORTERS, open_feed, read
 from protocol.modules.tracker import first as tracker
 from protocol.modules.tracker.first import HOLDINGS, ORDERS, TRACKERS, State, Terms
@@ -123,8 +123,8 @@ def too_many(coop: Coop) -> None:
 
 
 STORIES: Final = (
-    Story("Notes keep their worth.", open_notes, two_buy, fuel_gets_dearer),
-    Story("The reserve runs short.", open_notes, two_buy, the_price_doubles),
-    Story("The feed falls silent.", open_notes, two_buy, nobody_reports),
-    Story("There are limits.", open_notes, too_many),
+    Scenario("Notes keep their worth.", open_notes, two_buy, fuel_gets_dearer),
+    Scenario("The reserve runs short.", open_notes, two_buy, the_price_doubles),
+    Scenario("The feed falls silent.", open_notes, two_buy, nobody_reports),
+    Scenario("There are limits.", open_notes, too_many),
 )

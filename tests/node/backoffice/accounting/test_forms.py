@@ -20,7 +20,7 @@ from node.backoffice.accounting.source import Options, open_source
 from node.client.exports import xlsx
 from node.client.exports.report_table import Figure, Table, make_columns
 from node.common.errors import OperationError
-from node.common.journal.model import ALL_DAYS, IN_ENGLISH, Asset, Place
+from node.common.journal.model import ALL_DAYS, IN_ENGLISH, Asset, ExportContext
 from protocol.addresses import HRP_TEST, format_address
 from tests.node.backoffice.surplus.year_chain import address_of
 from tests.system_tools import find_tool
@@ -28,7 +28,7 @@ from tests.system_tools import find_tool
 SCHEMA = Path(__file__).parents[3] / "vectors" / "saft" / "Norwegian_SAF-T_Financial_Schema_v_1.30.xsd"
 NAMESPACE = {"": "urn:StandardAuditFile-Taxation-Financial:NO"}
 SECOND = format_address(address_of(2), HRP_TEST)
-PLACE = Place("test", HRP_TEST, 0, {}, 1, 0)
+PLACE = ExportContext("test", HRP_TEST, 0, {}, 1, 0)
 DAYS = [("", ""), ("2026-01-01", "2026-12-31"), ("2026-08-01", "2026-08-02"), ("", "2020-01-01")]
 
 
@@ -135,12 +135,12 @@ def test_saft_refuses_what_it_has_no_digits_for(chain, monkeypatch):
     with open_source(chain.store, IN_ENGLISH, lambda _: ALL_DAYS, Options()) as source:
         finer = replace(source.place, assets={1: Asset("KWD", saft.DECIMALS_MAX + 1)})
         with pytest.raises(OperationError, match="has more"):
-            saft.write_saft(replace(source, place=finer))
+            saft.format_saft(replace(source, place=finer))
         monkeypatch.setattr(saft, "DIGITS_MAX", 12)
-        saft.write_saft(source)
+        saft.format_saft(source)
         monkeypatch.setattr(saft, "DIGITS_MAX", 11)
         with pytest.raises(OperationError, match="has more"):
-            saft.write_saft(source)
+            saft.format_saft(source)
 
 
 def test_the_library_of_gnucash_reads_a_statement(chain, tmp_path):

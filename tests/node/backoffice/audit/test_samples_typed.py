@@ -27,7 +27,7 @@ def test_two_people_draw_the_same_sample_from_a_told_secret(village):
     first = village.coopd_json("audit sample --out first.json --as audit")
     block = village.trusted("chain_getHeader", block=first["height"] + 1)["id"]
     seed = sampling.compute_seed(bytes.fromhex(first["secret"][2:]), bytes.fromhex(block[2:]))
-    assert [row["row"] for row in first["rows"]] == sampling.draw_by_number(seed, range(1, 7), 3)
+    assert [row["row"] for row in first["rows"]] == sampling.sample_by_number(seed, range(1, 7), 3)
     assert first["population"] == 6, "the state before the block"
     second = draw(village, "loans 3 --by amount")
     assert next(row["hits"] for row in second["rows"] if row["row"] == 4) >= 2

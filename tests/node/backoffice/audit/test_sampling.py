@@ -22,11 +22,11 @@ def test_the_worked_example():
         sampling.compute_seed(secret, bytes.fromhex(told["block"])),
         dict(enumerate(told["amounts"], 1)),
     )
-    step, start, hits = sampling.draw_by_amount(seed, amounts, told["count"])
+    step, start, hits = sampling.sample_by_amount(seed, amounts, told["count"])
     assert case["expect"] == {
         "commitment": sampling.compute_commitment(secret).hex(),
         "seed": seed.hex(),
-        "by_count": sampling.draw_by_number(seed, amounts, told["count"]),
+        "by_count": sampling.sample_by_number(seed, amounts, told["count"]),
         "step": step,
         "start": start,
         "by_amount": [list(hit) for hit in hits.items()],
@@ -35,7 +35,7 @@ def test_the_worked_example():
 
 @given(st.binary(min_size=32, max_size=32), st.lists(st.integers(0, 60), max_size=12), st.integers(1, 30))
 def test_by_amount_is_a_walk_over_every_unit(seed, amounts, size):
-    step, start, hits = sampling.draw_by_amount(seed, dict(enumerate(amounts, 1)), size)
+    step, start, hits = sampling.sample_by_amount(seed, dict(enumerate(amounts, 1)), size)
     units = [row for row, amount in enumerate(amounts, 1) for _ in range(amount)]
     assert hits == Counter(units[start::step][:size]) and sum(hits.values()) == min(size, len(units))
 

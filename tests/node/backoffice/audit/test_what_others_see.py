@@ -9,7 +9,7 @@ from node.devtools.localnet.demo_genesis import demo_address, demo_key
 from node.gateway.methods.table import build_methods
 from node.gateway.read_permissions import PUBLIC
 from node.wallet.home import find_vault
-from node.wallet.kyc_vault import Papers, Vault
+from node.wallet.kyc_vault import KycRecord, Vault
 from protocol.builtins import REGISTRY
 from tests.protocol.calls import assets, lending, savings
 
@@ -129,7 +129,7 @@ def test_one_file_has_all_of_mine_and_nothing_of_others(village):
     village.ask("audit", "savings_get", address=village.address("ada"))
     vault = Vault(find_vault(village.home.path, demo_address("ren")), demo_key("ren"))
     for member in (1, 2):
-        vault.keep(Papers(member, "id.txt", bytes(32), b"papers of %d" % member))
+        vault.keep(KycRecord(member, "id.txt", bytes(32), b"papers of %d" % member))
     assert "papers.no_view_key" in village("--as ren papers tell ada told.bin").text
     village.ok("--as ada -y memo publish")
     village.ok("--as ren papers tell ada told.bin")

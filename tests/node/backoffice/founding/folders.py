@@ -5,9 +5,9 @@ from datetime import datetime
 from pathlib import Path
 from typing import Any
 
-from node.backoffice.founding.cards import BOARD, OFFICER, OPERATOR, Card, write_card
+from node.backoffice.founding.cards import BOARD, OFFICER, OPERATOR, Card, format_card
 from node.backoffice.founding.genesis import CARDS_FOLDER, FOUNDING_FILE
-from node.backoffice.founding.plan_writer import write_founding
+from node.backoffice.founding.plan_writer import format_founding
 from protocol.crypto import SecretKey, sha256
 
 BEGINS = datetime.fromisoformat("2026-12-01T06:00:00+03:00")
@@ -41,12 +41,12 @@ def said(kind: str, **more: Any) -> dict[str, Any]:
 def operator_card(name: str, made: str = "2026-11-02") -> str:
     node, consensus = secret(f"node {name}"), secret(f"consensus {name}")
     place = (consensus.public_key, f"{name}.example", 9_400)
-    return write_card(Card(name, OPERATOR, node.public_key, made, *place), (node, consensus))
+    return format_card(Card(name, OPERATOR, node.public_key, made, *place), (node, consensus))
 
 
 def person_card(name: str, purpose: str, key: SecretKey | None = None) -> str:
     key = key or secret(name)
-    return write_card(Card(name, purpose, key.public_key, "2026-11-02"), (key,))
+    return format_card(Card(name, purpose, key.public_key, "2026-11-02"), (key,))
 
 
 def write_folder(folder: Path, text: str, operators: Iterable[str] = OPERATORS) -> Path:
@@ -64,4 +64,4 @@ def write_folder(folder: Path, text: str, operators: Iterable[str] = OPERATORS) 
 
 
 def make_folder(folder: Path, kind: str = "sacco", **more: Any) -> Path:
-    return write_folder(folder, write_founding(said(kind, **more)))
+    return write_folder(folder, format_founding(said(kind, **more)))

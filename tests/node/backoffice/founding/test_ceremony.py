@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from node.backoffice.founding.cards import BOARD, OPERATOR, Card, write_card
+from node.backoffice.founding.cards import BOARD, OPERATOR, Card, format_card
 from node.backoffice.founding.ceremony import accept_number, check_folder
 from node.backoffice.founding.genesis import make_founding
 from node.backoffice.founding.problems import FoundingRefused
@@ -52,7 +52,7 @@ def test_an_exchanged_card_is_seen_by_the_one_it_was_to_replace(folder: Path) ->
     card = Card(
         "north", OPERATOR, node.public_key, "2026-11-02", consensus.public_key, "thief.example", 9_400
     )
-    (folder / "cards" / "north.operator.toml").write_text(write_card(card, (node, consensus)))
+    (folder / "cards" / "north.operator.toml").write_text(format_card(card, (node, consensus)))
     make(folder)
     for name, keys in (("lulu", LULU), ("north", NORTH)):
         slug, why = refuse(folder, keys)

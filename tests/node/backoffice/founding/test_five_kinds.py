@@ -7,7 +7,7 @@ import pytest
 
 from node.backoffice.founding.cards import BOARD, OFFICER
 from node.backoffice.founding.genesis import Founding, make_founding
-from node.backoffice.founding.plan_writer import write_founding
+from node.backoffice.founding.plan_writer import format_founding
 from node.backoffice.founding.problems import FoundingRefused
 from node.backoffice.founding.programs import call
 from node.backoffice.terms.context import KINDS
@@ -147,9 +147,9 @@ def test_a_board_whose_keys_are_apart_names_the_first_officers(tmp_path: Path) -
 
 def test_a_chain_begins_with_the_most_operators(tmp_path: Path) -> None:
     names = tuple(f"o{number}" for number in range(VALIDATORS_MAX))
-    text = write_founding(said("sacco", operators={"validators": list(names)}))
+    text = format_founding(said("sacco", operators={"validators": list(names)}))
     founding = make_founding(write_folder(tmp_path / "f", text, names), LATER_MS)
     assert len(founding.genesis.epoch.validators) == VALIDATORS_MAX
     with pytest.raises(FoundingRefused):
-        text = write_founding(said("sacco", operators={"validators": [*names, "more"]}))
+        text = format_founding(said("sacco", operators={"validators": [*names, "more"]}))
         make_founding(write_folder(tmp_path / "g", text, (*names, "more")), LATER_MS)

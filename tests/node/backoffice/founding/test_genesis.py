@@ -10,7 +10,7 @@ import pytest
 
 from node.backoffice.founding.cards import BOARD, HOST_CHARS_MAX, NAME_CHARS_MAX, is_host, is_name
 from node.backoffice.founding.genesis import choose_tree_bits, make_founding
-from node.backoffice.founding.plan_writer import write_founding
+from node.backoffice.founding.plan_writer import format_founding
 from node.backoffice.founding.problems import FoundingRefused
 from node.backoffice.founding.sections import MEMBERS_MAX
 from node.backoffice.terms.context import KINDS
@@ -141,7 +141,7 @@ def test_the_state_tree_grows_with_the_members_that_are_expected(tmp_path: Path)
     assert [choose_tree_bits(count) for count in (8_000, 8_001, 130_000, 130_001)] == [12, 16, 16, 20]
     folder = make_folder(tmp_path / "f", members=MEMBERS_MAX)
     assert make_founding(folder, LATER_MS).genesis.tree_bits == 20
-    (folder / "founding.toml").write_text(write_founding(said("sacco", members=MEMBERS_MAX + 1)))
+    (folder / "founding.toml").write_text(format_founding(said("sacco", members=MEMBERS_MAX + 1)))
     assert "a whole number from 1 to 1,000,000" in refuse(folder)[0][2]
 
 

@@ -16,11 +16,11 @@ from node.backoffice.importer.activation_letters import (
     list_letters,
     write_letters,
 )
-from node.backoffice.importer.opening_book import MovedDeposit, MovedLoan, MovedMember, OpeningBook
+from node.backoffice.importer.opening_balances import MovedDeposit, MovedLoan, MovedMember, OpeningBook
 from node.backoffice.importer.source_data import OldStanding
 from node.devtools.localnet.demo_genesis import make_genesis, make_operators
-from node.wallet.activation import draw_code, read_code
-from node.wallet.paper_key import draw_paper_key, unseal
+from node.wallet.activation import generate_code, parse_code
+from node.wallet.paper_key import generate_paper_key, unseal
 
 SENDER = Sender(
     make_genesis(make_operators(1), 2_208_988_800_000),
@@ -41,7 +41,7 @@ def make_book(people=PEOPLE):
     ]  # fmt: skip
     loans = (MovedLoan("LN2025/003", 1, 1, "Normal", 7_500_000, 41_095, 0, False),)
     addressees = {
-        one.old_number: Addressee(*person, "" if one.card else draw_code(), b"")
+        one.old_number: Addressee(*person, "" if one.card else generate_code(), b"")
         for one, person in zip(members, people, strict=True)
     }
     return OpeningBook(date(2040, 1, 31), 1, "KES", 2, 50_000, (), tuple(members), loans, ()), addressees
@@ -58,7 +58,7 @@ def test_letters_go_by_village_or_number_and_not_to_the_dead_or_holders_of_cards
     for by_village, order in ((True, [2, 3, 1]), (False, [1, 2, 3])):
         letters = list_letters(book, addressees, SENDER, by_village=by_village)
         assert [one.member for one in letters] == order
-    assert read_code(SENDER.genesis.name, letters[0].code) == addressees["M-0001"].code
+    assert parse_code(SENDER.genesis.name, letters[0].code) == addressees["M-0001"].code
     assert letters[0].opening.rows == [
         ("Shares: 5", "2,500.00 KES"),
         ("Regular <i>", "12,400.00 KES"),
@@ -71,7 +71,7 @@ def test_letters_go_by_village_or_number_and_not_to_the_dead_or_holders_of_cards
 @pytest.mark.parametrize(("most", "sheets"), [(3, [3]), (2, [2, 1])])
 def test_files_are_sealed_hold_so_many_and_are_erased_alone(tmp_path, monkeypatch, most, sheets):
     monkeypatch.setattr(activation_letters, "LETTERS_A_FILE_MAX", most)
-    (book, addressees), key = make_book(), draw_paper_key()
+    (book, addressees), key = make_book(), generate_paper_key()
     letters = list_letters(book, addressees, SENDER, by_village=False)
     for name in ("letters-007.html", "letters-to-the-bank.html"):
         (tmp_path / name).write_text("older")

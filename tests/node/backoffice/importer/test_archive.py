@@ -9,10 +9,10 @@ from Crypto.Cipher import AES
 
 from node.backoffice.importer import archive
 from node.common.errors import OperationError
-from node.wallet.paper_key import draw_paper_key, read_paper_key
+from node.wallet.paper_key import generate_paper_key, parse_paper_key
 
 FILES = {"files/社员.csv": b"1,Nia Otieno\n" * 9, "report.txt": b"ready"}
-KEY = draw_paper_key()
+KEY = generate_paper_key()
 
 
 def refusal(sealed, key=KEY):
@@ -23,7 +23,7 @@ def refusal(sealed, key=KEY):
 
 def test_another_library_opens_it_as_its_head_says():
     sealed = archive.pack(FILES, KEY)
-    assert b"Nia" not in sealed and archive.unpack(sealed, read_paper_key(f" {KEY.lower()} ")) == FILES
+    assert b"Nia" not in sealed and archive.unpack(sealed, parse_paper_key(f" {KEY.lower()} ")) == FILES
     body = sealed.partition(b"\n\n")[2]
     cipher = AES.new(hashlib.sha256(KEY.replace("-", "").encode()).digest(), AES.MODE_GCM, nonce=body[:12])
     files = zipfile.ZipFile(io.BytesIO(cipher.decrypt_and_verify(body[12:-16], body[-16:])))
@@ -32,7 +32,12 @@ def test_another_library_opens_it_as_its_head_says():
 
 def test_another_key_a_changed_byte_and_a_name_outside_are_refused():
     sealed = archive.pack(FILES, KEY)
-    assert refusal(sealed, draw_paper_key()) == refusal(sealed[:-1]) == refusal(archive.HEAD) == "archive.key"
+    assert (
+        refusal(sealed, generate_paper_key())
+        == refusal(sealed[:-1])
+        == refusal(archive.HEAD)
+        == "archive.key"
+    )
     assert refusal(sealed[1:]) == "archive.malformed"
     for name in ("../x", "/x", "a/../../x"):
         assert refusal(archive.pack({name: b""}, KEY)) == "archive.malformed"

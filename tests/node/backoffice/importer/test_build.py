@@ -6,11 +6,9 @@ from datetime import date, timedelta
 import pytest
 
 from node.backoffice.importer.activation_codes import erase_codes, open_codes
-from node.backoffice.importer.book_parts import PART_GAS_MAX, TakeOver, cut_parts
-from node.backoffice.importer.book_summary import SUBJECTS_SHOWN_MAX, describe_book, summarize
 from node.backoffice.importer.import_calls import LINE_NAME_BYTES_MAX, MISFITS_SHOWN_MAX, refuse_books
-from node.backoffice.importer.numbering import keep_numbers
-from node.backoffice.importer.opening_book import (
+from node.backoffice.importer.numbering import assign_numbers
+from node.backoffice.importer.opening_balances import (
     BOOK_FILE,
     Note,
     OpeningBook,
@@ -20,6 +18,8 @@ from node.backoffice.importer.opening_book import (
     read_book,
     write_decision,
 )
+from node.backoffice.importer.opening_parts import PART_GAS_MAX, TakeOver, cut_parts
+from node.backoffice.importer.opening_summary import SUBJECTS_SHOWN_MAX, describe_book, summarize
 from node.backoffice.importer.source_data import (
     OldAccount,
     OldBudgetLine,
@@ -43,7 +43,7 @@ from protocol.contracts.policies import address_of_key
 from protocol.contracts.security.records import COLLATERAL_MAX, GUARANTEES_MAX
 from protocol.finance.schedule import ROWS_MAX
 from protocol.params import PROGRAM_STORED_BYTES_MAX
-from tests.node.backoffice.importer.invented_books import (
+from tests.node.backoffice.importer.generated_records import (
     CUT_OVER,
     GIVEN,
     balance_books,
@@ -51,7 +51,7 @@ from tests.node.backoffice.importer.invented_books import (
     invent_loan,
     invent_member,
 )
-from tests.node.backoffice.importer.moved_in import FOUNDER, local_chain
+from tests.node.backoffice.importer.imported_coop import FOUNDER, local_chain
 
 TERM = {"savings": [{"like": "book", "name": "Regular Savings"}, {"like": "term", "name": "Fixed"}]}
 
@@ -87,7 +87,7 @@ def refusal(slug, action, *arguments, **options):
     ],
 )
 def test_old_numbers_stay_where_they_can(old, above, numbers):
-    assert keep_numbers(old, above, 100) == numbers
+    assert assign_numbers(old, above, 100) == numbers
 
 
 def test_a_part_ends_at_its_bytes_its_instructions_or_its_gas():

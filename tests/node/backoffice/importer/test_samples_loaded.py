@@ -7,13 +7,19 @@ from datetime import date, timedelta
 import pytest
 
 from node.backoffice.accounting.invariants import find_money_faults
-from node.backoffice.importer.opening_book import Note
+from node.backoffice.importer.opening_balances import Note
 from node.backoffice.importer.parsing.reader import read_books
 from node.gateway.read_permissions import PUBLIC
 from node.store.integrity import check_store
 from protocol.contracts.assets.cash import cash_in
 from protocol.contracts.lending.repayments import repay
-from tests.node.backoffice.importer.moved_in import SACCO, copy_sample, given_of, local_chain, read_expected
+from tests.node.backoffice.importer.imported_coop import (
+    SACCO,
+    copy_sample,
+    given_of,
+    local_chain,
+    read_expected,
+)
 
 READY = ("01-village-group", SACCO, "03-fineract-templates", "04-chinese-mutual", "08-quickbooks-balance")
 ACCRUED = {1120: 4010, 1190: 5030}

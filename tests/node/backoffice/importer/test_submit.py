@@ -13,14 +13,14 @@ from node.backoffice.importer.submit import Stage, find_state, load_book
 from node.common.errors import OperationError
 from node.common.i18n.message import verbatim
 from protocol.contracts import opening
-from tests.node.backoffice.importer.invented_books import (
+from tests.node.backoffice.importer.generated_records import (
     GIVEN,
     balance_books,
     invent_books,
     invent_loan,
     invent_member,
 )
-from tests.node.backoffice.importer.moved_in import local_chain
+from tests.node.backoffice.importer.imported_coop import local_chain
 from tests.node.backoffice.importer.test_build import refusal
 
 THREE_PARTS = invent_books(90)

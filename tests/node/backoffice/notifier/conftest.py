@@ -21,7 +21,7 @@ from node.client.rpc import RpcClient
 from node.common.files import write_whole
 from node.devtools.localnet.demo_genesis import demo_key
 from tests.node.backoffice.notifier.receivers import Hook, Mailbox, serve_hook, serve_mail
-from tests.node.cli.member.typing_member import Ran, Village, open_village
+from tests.node.cli.member.member_shell import Ran, Village, open_village
 
 DAY = 86_400
 SECRET = "a secret of 16 b"

@@ -14,17 +14,17 @@ from node.wallet.subscription import (
     CONTACTS_MAX,
     Contact,
     Request,
-    Wish,
-    draw_key,
+    SubscriptionRequest,
+    generate_key,
     seal_box,
 )
 from tests.node.backoffice.notifier.conftest import Post
 
 
-def hand_over(post: Post, name: str = "ada", wish: Wish | None = None, **other: Any) -> str:
+def hand_over(post: Post, name: str = "ada", wish: SubscriptionRequest | None = None, **other: Any) -> str:
     """Hand over a request that no command would make; returns the slug of the refusal, if any."""
     key, own = post.book.key.public_key, post.village.address(name)
-    box = seal_box(wish or Wish("off", draw_key().public_key), key, own, own)
+    box = seal_box(wish or SubscriptionRequest("off", generate_key().public_key), key, own, own)
     head = post.village.chain.genesis_hash, key, demo_address(name), demo_key(name).public_key
     request = Request(*head, int(time.time() * 1_000), (demo_address(name),), box)._replace(**other)
     answer = post.village.gateway.call("notify_handOver", request="0x" + request.sign(demo_key(name)).hex())
@@ -93,7 +93,9 @@ def test_requests_that_are_refused(post: Post, monkeypatch: pytest.MonkeyPatch) 
 
 def test_an_old_or_a_malformed_request_changes_nothing(post: Post) -> None:
     post.subscribe("ada")
-    injected = Wish("on", draw_key().public_key, [Contact("mail", "a@x.test\r\nBcc: b@x.test")])
+    injected = SubscriptionRequest(
+        "on", generate_key().public_key, [Contact("mail", "a@x.test\r\nBcc: b@x.test")]
+    )
     for other in ({"time_ms": int(time.time() * 1_000) - 1}, {"box": b"junk"}, {"wish": injected}):
         assert hand_over(post, **other) == ""
         post.work()

@@ -12,7 +12,7 @@ import pytest
 from node.backoffice.notifier.channels import deliver
 from node.backoffice.notifier.database import RETRY_SECONDS
 from node.backoffice.notifier.settings import load_notify_settings
-from node.backoffice.notifier.templates import Letter
+from node.backoffice.notifier.templates import Notification
 from node.devtools.localnet.demo_coop import board_policy
 from node.wallet.subscription import Contact
 from protocol.addresses import HRP_TEST, format_address
@@ -76,7 +76,7 @@ def test_a_vote_is_told_to_those_who_have_not_voted(post: Post) -> None:
 def test_work_is_told_at_once_and_then_in_one_letter_a_day(post: Post) -> None:
     post.subscribe("eve", "fay", "ivo")
     post.village.home.save_contacts(
-        {"board": post.village.home.write_address(compute_address(board_policy()))}
+        {"board": post.village.home.format_address(compute_address(board_policy()))}
     )
     post.act(PAYMENT)
     assert count_rows(post.work(), "Payment 1 of 5.00 CNY") == {("fay", "Payment 1 of 5.00 CNY"): 1}
@@ -151,7 +151,7 @@ def test_a_refused_letter_is_tried_five_more_times_and_then_shown(post: Post) ->
 
 @pytest.mark.parametrize(("moment", "mails", "state"), [(0, 1, "told"), (1, 0, "unsure"), (2, 1, "unsure")])
 def test_a_process_that_dies_sends_nothing_twice(post: Post, moment: int, mails: int, state: str) -> None:
-    def die(letter: Letter, write_down: Callable[[], None]) -> None:
+    def die(letter: Notification, write_down: Callable[[], None]) -> None:
         if moment == 1:
             write_down()
         if moment == 2:

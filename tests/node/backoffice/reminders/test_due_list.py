@@ -7,7 +7,7 @@ import pytest
 from node.backoffice.reminders.reminder import ACCOUNTS_MAX, OPERATORS
 from node.common.ipc.messages import AskPeers, Peers, PeerState
 from protocol.crypto import public_key_of
-from tests.node.cli.member.typing_member import Village
+from tests.node.cli.member.member_shell import Village
 
 DAY = 86_400
 
@@ -77,7 +77,7 @@ def test_a_change_of_keys_is_shown_once_and_a_list_to_its_owner_alone(typed: Vil
 
 def test_operators_learn_of_a_missing_node(village: Village, monkeypatch: pytest.MonkeyPatch) -> None:
     def ask() -> list[str]:
-        address = village.home.write_address(OPERATORS)
+        address = village.home.format_address(OPERATORS)
         return [item["text"] for item in village.gateway.call("member_getDue", address=address)["items"]]
 
     async def answer(request: AskPeers) -> Peers:
@@ -85,7 +85,7 @@ def test_operators_learn_of_a_missing_node(village: Village, monkeypatch: pytest
         return Peers((PeerState("n2", key, "", False), PeerState("observer", bytes(33), "", False)))
 
     assert ask() == []
-    monkeypatch.setattr(village.daemon, "ask", answer)
+    monkeypatch.setattr(village.daemon, "query", answer)
     assert ask() == ["The node of n2 is unreachable"] and stages(village, "ada") == {}
 
 

@@ -19,7 +19,7 @@ from node.cli.member.member_session import session as member
 from node.cli.operator.year_report import write_annual_report
 from node.cli.session import session as operator
 from node.cli.terminal import Terminal
-from node.client.profile import Connection, MemberHome
+from node.client.profile import Connection, Profile
 from node.common.config import Config
 from node.common.errors import OperationError
 from node.common.failure import Failure
@@ -54,7 +54,7 @@ def write(village, tmp_path, monkeypatch, capsys):
     """Write a report as a treasurer does, for a member who has the founding document and no network."""
 
     def run(language="en", year=2026, chain=village, budget=None, **options):
-        home = MemberHome(tmp_path / "member")
+        home = Profile(tmp_path / "member")
         home.pin(Connection("http://127.0.0.1:1"), chain.genesis, replace=True)
         monkeypatch.setattr(member, "home", home)
         monkeypatch.setattr(member, "terminal", Terminal())
@@ -124,7 +124,7 @@ def test_each_number_with_one_digit_changed_is_named(village, write):
     report = write()
     page = report.read_text()
     proofs = msgspec.json.decode(report.with_suffix(".proofs").read_bytes(), type=Proofs)
-    sheet, proven = files.write_report(
+    sheet, proven = files.render_report(
         proofs, village.genesis, village.store.header(village.executor.head.height)
     )
     visible = [

@@ -20,7 +20,7 @@ from node.store.snapshot_files import SnapshotFolder
 from node.store.snapshots import create_snapshot, open_snapshot, restore_store
 from node.store.store import Store
 from protocol.contracts.ledger.books import list_balances
-from tests.node.backoffice.importer.moved_in import moved_chain
+from tests.node.backoffice.importer.imported_coop import moved_chain
 from tests.node.backoffice.risk.village_years import Village, day_of, live_two_years
 from tests.node.gateway.conftest import open_gateway
 from tests.protocol.calls import audit, lending, treasury

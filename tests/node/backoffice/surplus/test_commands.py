@@ -24,7 +24,7 @@ from protocol.contracts.surplus.rows import compute_payout
 from protocol.vm.view import View
 from tests.node.backoffice.surplus import year_chain
 from tests.node.backoffice.surplus.year_chain import day_of, pay
-from tests.node.cli.member.typing_member import Village, open_village
+from tests.node.cli.member.member_shell import Village, open_village
 
 DAY = 86_400
 PLAN = """year = 2040

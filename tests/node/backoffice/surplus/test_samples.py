@@ -8,7 +8,7 @@ import pytest
 from protocol.addresses import HRP_TEST, format_address
 from protocol.contracts.shares.records import HOLDINGS, Holding
 from protocol.contracts.surplus.records import DECLARATIONS
-from tests.node.backoffice.surplus.lived_samples import KEPT_CLASS, ROW_NAMES, live, read_terms, write_plan
+from tests.node.backoffice.surplus.sample_histories import KEPT_CLASS, ROW_NAMES, live, read_terms, write_plan
 from tests.node.backoffice.surplus.year_chain import ASSET, CLERK, address_of, confirm, pay, vote_for
 from tests.node.gateway.conftest import open_gateway
 from tests.protocol.contracts.surplus_by_fractions import MEMBERS, compute_expected, draw_given

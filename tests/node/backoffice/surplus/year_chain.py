@@ -180,7 +180,7 @@ class YearChain(SmallChain):
         loan = self.own(member, "lending.apply", 1, principal, rows, LIMIT, "seed")
         self.do(member, "lending.decide", loan)
         with self.executor.queries() as head:
-            offer = head.ask(query_offer.question(loan, compute_day(self.now, UTC_OFFSET_SECONDS)))
+            offer = head.query(query_offer.question(loan, compute_day(self.now, UTC_OFFSET_SECONDS)))
         self.own(member, "lending.accept", loan, offer.terms_hash, offer.annual_ppm)
         return loan
 

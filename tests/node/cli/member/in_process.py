@@ -8,7 +8,7 @@ import pytest
 
 from node.cli.member.member_session import session
 from node.cli.terminal import Terminal
-from node.client.profile import Connection, MemberHome
+from node.client.profile import Connection, Profile
 from node.common.error_catalog import by_slug, fill
 from node.common.failure import Failure
 from node.devtools.localnet.demo_genesis import demo_phrase
@@ -33,7 +33,7 @@ class Client:
 
 def open_session(chain: SmallChain, folder: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Caller]:
     """Let commands act as ada, signing without asking; the chain makes a block of what they send."""
-    home = MemberHome(folder)
+    home = Profile(folder)
     home.pin(Connection("http://127.0.0.1:1"), chain.genesis)
     for name in ("ada", "bo", "cy"):
         home.keyring.recover(name, demo_phrase(name), None)

@@ -7,7 +7,7 @@ import pytest
 from node.devtools.localnet.demo_genesis import demo_key, demo_phrase
 from node.wallet.home import CONNECTION_FILE, DEFAULT_KEY_FILE
 from protocol.params import MEMO_BYTES_MAX
-from tests.node.cli.member.typing_member import Village
+from tests.node.cli.member.member_shell import Village
 
 
 @pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16"])

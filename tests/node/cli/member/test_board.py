@@ -4,11 +4,11 @@ import re
 
 from node.devtools.localnet.demo_coop import board_policy
 from protocol.contracts.policies import compute_address
-from tests.node.cli.member.typing_member import Village
+from tests.node.cli.member.member_shell import Village
 
 
 def know_the_board(village: Village) -> None:
-    village.ok(f"contacts add board {village.home.write_address(compute_address(board_policy()))}")
+    village.ok(f"contacts add board {village.home.format_address(compute_address(board_policy()))}")
 
 
 def test_the_board_reads_chinese(typed_at_node: Village) -> None:

@@ -2,7 +2,7 @@
 
 import re
 
-from tests.node.cli.member.typing_member import Village
+from tests.node.cli.member.member_shell import Village
 
 
 def test_a_booking_is_asked_for_shown_approved_and_stands_in_the_statement(typed_at_node: Village) -> None:

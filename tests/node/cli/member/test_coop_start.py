@@ -11,7 +11,7 @@ import pytest
 
 from node.cli.coop import COMMANDS, app
 from node.cli.member.summaries import read_summary
-from tests.node.cli.member.typing_member import Village
+from tests.node.cli.member.member_shell import Village
 
 HEAVY = {
     "protocol.builtins",

@@ -11,7 +11,7 @@ import pytest
 from cyclopts import App
 
 from node.cli.coop import COMMANDS, app
-from tests.node.cli.member.typing_member import Village
+from tests.node.cli.member.member_shell import Village
 
 BAD_NUMBERS = ("-1", "0", "9" * 30, "4000000000", "３")
 BAD_TEXTS = (

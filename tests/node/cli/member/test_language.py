@@ -8,7 +8,7 @@ import pytest
 
 from node.common.i18n import vocabulary
 from node.common.i18n.vocabulary import LICENSED, MUTUAL
-from tests.node.cli.member.typing_member import Village
+from tests.node.cli.member.member_shell import Village
 
 DAY_OF_A_MEMBER = """pay bo 5; pay nobody 5; pay bo 12,50; pay bo 0; me; member; statement; verify receipt
 verify chain; savings products; savings open 1 5000; savings show; savings order 1 5 2041-2-1; order list

@@ -10,7 +10,7 @@ import pytest
 from node.cli.member import credit, loan
 from node.cli.member.loan_output import STATUSES
 from node.cli.member.member_session import session
-from node.client.exports.schedule import show_date
+from node.client.exports.schedule import format_date
 from node.client.json_values import choice_json
 from node.common.failure import Failure
 from node.common.parsing import BadInput
@@ -74,7 +74,7 @@ def test_an_officer_gives_a_payment_its_value_date(chain: SmallChain, capsys: Ou
     loan.repay(1, "53.31")
     loan.show()
     assert "days late: still rated sound, first reminder sent" in capsys.readouterr().out
-    taken = show_date(session.client().call("loan_getSchedule", loan=1)["rows"][0]["dueDay"])
+    taken = format_date(session.client().call("loan_getSchedule", loan=1)["rows"][0]["dueDay"])
     session.home.keyring.recover("lou", demo_phrase("lou"), None)
     session.acts_as = "lou"
     loan.backdate(1, 1, taken)

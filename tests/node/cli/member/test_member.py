@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from node.client.profile import Connection, MemberHome
+from node.client.profile import Connection, Profile
 from node.client.rpc import RpcClient
 from node.common.failure import Exit, Failure
 from node.devtools.localnet.demo_genesis import demo_address, demo_phrase, make_genesis, make_operators
@@ -19,8 +19,8 @@ BO = format_address(demo_address("bo"), HRP_TEST)
 
 
 @pytest.fixture
-def home(tmp_path: Path) -> MemberHome:
-    member = MemberHome(tmp_path)
+def home(tmp_path: Path) -> Profile:
+    member = Profile(tmp_path)
     member.pin(Connection("http://127.0.0.1:1"), GENESIS)
     return member
 
@@ -36,7 +36,7 @@ def coop(home: Path, *arguments: str, stdin: str = "") -> subprocess.CompletedPr
     )
 
 
-def test_another_chain_is_never_pinned_by_accident(home: MemberHome) -> None:
+def test_another_chain_is_never_pinned_by_accident(home: Profile) -> None:
     with pytest.raises(Failure) as refused:
         home.pin(Connection("http://127.0.0.1:2"), OTHER)
     assert refused.value.label == "member.other_chain" and home.chain().genesis == GENESIS
@@ -45,13 +45,13 @@ def test_another_chain_is_never_pinned_by_accident(home: MemberHome) -> None:
 
 
 def test_a_folder_without_a_chain_says_how_to_connect(tmp_path: Path) -> None:
-    for ask in (MemberHome(tmp_path).chain, MemberHome(tmp_path).connection):
+    for ask in (Profile(tmp_path).chain, Profile(tmp_path).connection):
         with pytest.raises(Failure) as refused:
             ask()
         assert "coop connect" in refused.value.do
 
 
-def test_people_are_found_by_name_key_or_address(home: MemberHome) -> None:
+def test_people_are_found_by_name_key_or_address(home: Profile) -> None:
     home.save_contacts({"bo": BO})
     home.keyring.recover("ada", demo_phrase("ada"), None)
     assert home.find_address("bo") == home.find_address(BO) == demo_address("bo")
@@ -67,15 +67,13 @@ def test_people_are_found_by_name_key_or_address(home: MemberHome) -> None:
         (format_address(demo_address("bo"), HRP_MAIN), "E1130 auth.bad_address"),
     ],
 )
-def test_a_wrong_receiver_is_refused_before_anything_is_signed(
-    home: MemberHome, who: str, label: str
-) -> None:
+def test_a_wrong_receiver_is_refused_before_anything_is_signed(home: Profile, who: str, label: str) -> None:
     with pytest.raises(Failure) as refused:
         home.find_address(who)
     assert refused.value.label == label
 
 
-def test_which_key_acts_is_never_guessed(home: MemberHome) -> None:
+def test_which_key_acts_is_never_guessed(home: Profile) -> None:
     with pytest.raises(Failure) as refused:
         home.pick_key(None)
     assert refused.value.label == "member.no_key"
@@ -95,7 +93,7 @@ def test_a_node_that_is_not_there_is_exit_code_three() -> None:
         RpcClient("ftp://x")
 
 
-def test_commands_and_their_exit_codes(home: MemberHome) -> None:
+def test_commands_and_their_exit_codes(home: Profile) -> None:
     made = coop(home.path, "key", "new", "eve", "--plain", "--json")
     assert made.returncode == 0 and len(json.loads(made.stdout)["phrase"].split()) == 12
     recovered = coop(home.path, "key", "recover", "ada", "--plain", stdin=demo_phrase("ada").reveal() + "\n")

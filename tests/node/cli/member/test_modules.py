@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from node.cli.coop import _keep_help
+from node.cli.coop import _forward_help
 from node.cli.member.module_pages import list_required
 from node.client.describe.schema import list_commands, list_newest
 from node.client.module_arguments import OFFERED_MAX
@@ -22,10 +22,10 @@ from node.devtools.testkit.fuzz import open_source
 from protocol.modules.campaigns.first import PAGE
 from tests.cluster.transcript import ROOT, TRANSCRIPTS
 from tests.module_sample import campaigns_2
-from tests.node.cli.member import typing_member
+from tests.node.cli.member import member_shell
+from tests.node.cli.member.member_shell import Village, open_village
 from tests.node.cli.member.test_every_command import BAD_TEXTS
 from tests.node.cli.member.typed_transcript import DAY, check_transcript, install, meet_everybody
-from tests.node.cli.member.typing_member import Village, open_village
 from tests.node.gateway.test_read_permissions import ask, proof_of
 from tests.protocol.calls import voting
 
@@ -175,7 +175,7 @@ def test_a_funder_lists_offers_and_reads_who_paid_late_ahead_of_his_signature(co
 @pytest.mark.slow
 def test_the_co_ops_among_the_contacts_are_asked_ahead_of_an_advance(coop: Village, tmp_path, monkeypatch):
     with pytest.MonkeyPatch.context() as patch:
-        patch.setattr(typing_member, "FOUNDED_MS", typing_member.FOUNDED_MS + 1_000)
+        patch.setattr(member_shell, "FOUNDED_MS", member_shell.FOUNDED_MS + 1_000)
         opened = open_village(tmp_path, patch, is_private=True)
         valley = next(opened)
         meet_everybody(valley)
@@ -278,11 +278,11 @@ def test_no_command_of_a_module_meets_a_fault_for_what_was_typed(coop: Village) 
 
 
 def test_help_after_the_name_of_a_module_reaches_it() -> None:
-    assert _keep_help(["--as", "ada", "circles", "pay", "--help"]) == [
+    assert _forward_help(["--as", "ada", "circles", "pay", "--help"]) == [
         "--as",
         "ada",
         "help",
         "circles",
         "pay",
     ]
-    assert _keep_help(["--as", "ada", "pay", "--help"]) == ["--as", "ada", "pay", "--help"]
+    assert _forward_help(["--as", "ada", "pay", "--help"]) == ["--as", "ada", "pay", "--help"]

@@ -9,7 +9,7 @@ from node.cli.member.cash import list_orders, retry_order
 from node.common.failure import Failure
 from protocol.params import JOB_RETRY_SECONDS
 from tests.node.cli.member.in_process import open_session
-from tests.node.cli.member.typing_member import Village
+from tests.node.cli.member.member_shell import Village
 from tests.node.job_chain import allow_self, order
 from tests.node.small_chain import SmallChain
 

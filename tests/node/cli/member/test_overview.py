@@ -1,6 +1,6 @@
 """`coop me` lists what waits for a member, until it is done."""
 
-from tests.node.cli.member.typing_member import Village
+from tests.node.cli.member.member_shell import Village
 
 DAY = 86_400
 

@@ -15,7 +15,7 @@ from node.cli.coop import app
 from node.cli.member.board import propose as propose_together
 from node.cli.member.member_session import session
 from node.cli.member.product import new, show
-from node.cli.member.proposing import propose
+from node.cli.member.proposals import propose
 from node.cli.terminal import QUIET
 from node.common.failure import Failure
 from node.devtools.localnet.demo_coop import board_policy

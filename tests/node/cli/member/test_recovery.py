@@ -3,7 +3,7 @@
 from node.devtools.localnet.demo_genesis import demo_phrase
 from protocol.contracts.recovery import DELAY_SECONDS
 from tests.cluster.transcript import TRANSCRIPTS, check_page, read_steps
-from tests.node.cli.member.typing_member import Village
+from tests.node.cli.member.member_shell import Village
 
 BROWSER = "0x136b17d1f2e12c4247f8bce6e563a440f277037d812deb33a0f4a13945d898c296"
 

@@ -6,7 +6,7 @@ from node.backoffice.founding.programs import call
 from node.devtools.localnet import demo_coop
 from node.devtools.localnet.demo_genesis import demo_address
 from protocol.contracts.assets.records import AssetKind
-from tests.node.cli.member.typing_member import Village
+from tests.node.cli.member.member_shell import Village
 
 
 def test_who_is_no_member_has_no_savings_yet(typed: Village) -> None:

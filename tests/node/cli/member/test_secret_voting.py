@@ -23,7 +23,7 @@ from protocol.contracts.policies import address_of_key
 from protocol.contracts.voting.records import Vote
 from protocol.contracts.voting.secret_ballots import ask_token
 from protocol.vm.records import to_value
-from tests.node.cli.member.typing_member import Village, open_village
+from tests.node.cli.member.member_shell import Village, open_village
 from tests.protocol.calls import voting
 
 DAY = 86_400
@@ -182,7 +182,7 @@ def test_an_empty_box_sleeps_and_its_first_ballot_waits_for_the_full_hour(villag
         async with trio.open_nursery() as nursery:
             nursery.start_soon(box.run, SimpleNamespace(submit=submit), SimpleNamespace(wall_ms=read_clock))
             await trio.sleep(2 * HOUR_SECONDS - 107)
-            box.note_block()
+            box.on_block()
             await trio.sleep(1)
             assert looks == [0]
             box.add(file.read_bytes(), hour + int(trio.current_time()))

@@ -13,7 +13,7 @@ from node.cli.member.overview import me
 from node.cli.member.pay import pay
 from node.cli.member.statements import show_statement
 from node.cli.terminal import Terminal
-from node.client.profile import Connection, MemberHome
+from node.client.profile import Connection, Profile
 from node.common.failure import Failure
 from node.devtools.localnet.demo_genesis import demo_address, demo_phrase
 from protocol.addresses import HRP_TEST, format_address
@@ -48,7 +48,7 @@ def act(gateway: Any, home: Path, monkeypatch: pytest.MonkeyPatch, what: Callabl
     """Run a command of ada over HTTP at the gateway behind its proxy."""
 
     async def use(host: str, port: int) -> None:
-        folder = MemberHome(home)
+        folder = Profile(home)
         folder.pin(Connection(f"http://{host}"), gateway.chain.genesis)
         folder.keyring.recover("ada", demo_phrase("ada"), None)
         now = Session()

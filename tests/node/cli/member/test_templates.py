@@ -7,8 +7,8 @@ import pytest
 from node.cli.member.drafts import DRAFT_BYTES_MAX
 from protocol.params import PROGRAM_INSTRUCTIONS_MAX
 from tests.cluster.transcript import TRANSCRIPTS
+from tests.node.cli.member.member_shell import Village
 from tests.node.cli.member.typed_transcript import check_transcript
-from tests.node.cli.member.typing_member import Village
 
 
 def test_the_examples_show_what_their_commands_show(typed: Village) -> None:

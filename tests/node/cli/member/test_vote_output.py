@@ -1,6 +1,6 @@
 """A proposal says what it would do and what became of it in words."""
 
-from tests.node.cli.member.typing_member import Village
+from tests.node.cli.member.member_shell import Village
 
 DAY = 86_400
 

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from node.cli.member.member_session import session
-from node.cli.member.proposing import call_election, call_priorities, propose
+from node.cli.member.proposals import call_election, call_priorities, propose
 from node.cli.member.votes import open_ballot, seal
 from node.client import submit
 from node.common.failure import Failure

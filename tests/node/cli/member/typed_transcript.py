@@ -13,7 +13,7 @@ from protocol.builtins import REGISTRY
 from protocol.contracts.policies import compute_address
 from protocol.vm.contract import Contract
 from tests.cluster.transcript import ROOT, check_page, read_steps
-from tests.node.cli.member.typing_member import Village
+from tests.node.cli.member.member_shell import Village
 
 DAY = 86_400
 
@@ -22,7 +22,7 @@ def meet_everybody(typed: Village) -> None:
     """Give the folder the keys and contacts that the folder of the demo has."""
     for name in (*NAMES[5:20], *STAFF, *NEWCOMERS):
         typed.home.keyring.save(name, demo_key(name), None)
-    typed.home.save_contacts({"board": typed.home.write_address(compute_address(board_policy()))})
+    typed.home.save_contacts({"board": typed.home.format_address(compute_address(board_policy()))})
 
 
 def pass_days(typed: Village, days: int) -> None:

@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from node.cli.operator.proxy import proxy, read_host_name
+from node.cli.operator.proxy import parse_host_name, proxy
 from node.cli.session import session
 from node.cli.terminal import Terminal
 from node.common.failure import Failure
@@ -38,10 +38,10 @@ def home(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
 )
 def test_a_host_name_is_written_as_browsers_send_it(typed: str, host: str | None) -> None:
     if host is not None:
-        assert read_host_name(typed) == host
+        assert parse_host_name(typed) == host
     else:
         with pytest.raises(Failure, match="No configuration was generated"):
-            read_host_name(typed)
+            parse_host_name(typed)
 
 
 def test_what_the_node_still_needs_is_said(home: Path, capsys: pytest.CaptureFixture[str]) -> None:

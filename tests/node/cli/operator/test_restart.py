@@ -16,7 +16,7 @@ from node.client.verify.epochs import EpochChain, Seal
 from node.common.config import CONSENSUS_KEY, Config
 from node.common.errors import OperationError
 from node.common.failure import Failure
-from node.daemon.consensus.signer import Place, Signer, SignKind
+from node.daemon.consensus.signer import Signer, SignKind, SignPosition
 from node.devtools.localnet.cluster import write_board
 from node.devtools.localnet.demo_genesis import BOARD, BOARD_THRESHOLD, board_policy, demo_address, demo_key
 from node.store.executor import Executor
@@ -152,9 +152,9 @@ def test_who_voted_above_the_newest_block_is_warned(chain: SmallChain, tmp_path:
     Signer.create(config.guard_path, secret.public_key)
     assert find_promises(config, chain.store) == []
     signer = Signer.open(config.guard_path, secret)
-    signer.sign_at(Place(SignKind.ACK, EpochNumber(0), Height(2), View(1)), Hash32(b"\1" * 32))
+    signer.sign_at(SignPosition(SignKind.ACK, EpochNumber(0), Height(2), View(1)), Hash32(b"\1" * 32))
     assert find_promises(config, chain.store) == []
-    signer.sign_at(Place(SignKind.ACK, EpochNumber(0), Height(3), View(1)), Hash32(b"\1" * 32))
+    signer.sign_at(SignPosition(SignKind.ACK, EpochNumber(0), Height(3), View(1)), Hash32(b"\1" * 32))
     signer.close()
     [voted, advice] = find_promises(config, chain.store)
     assert "voted at height 3" in voted and "may already be final" in advice

@@ -14,7 +14,7 @@ def test_whoever_is_ready_for_fewer_blocks_says_so_again(
     left: int, said: list[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(rotation, "_node_key", lambda config: config)
-    monkeypatch.setattr(rotation, "say_ready", lambda config: config)
+    monkeypatch.setattr(rotation, "report_ready", lambda config: config)
     place: Any = SimpleNamespace(configs=("n1", "n2", "n4"))
     validators = [{"nodeKey": name, "consensusKey": f"key of {name}"} for name in ("n1", "n2", "n3")]
     ready = [{"consensusKey": "key of n2", "blocksLeft": left}]

@@ -18,7 +18,7 @@ from node.cli.operator.top import (
     BLOCKS_SHOWN_MAX,
     RATE_SECONDS,
     WIDE,
-    Picture,
+    NetworkStatus,
     compute_rate,
     draw,
     mark_blocks,
@@ -35,7 +35,7 @@ def block(height: int, age_ms: int, transactions: int = 0, *signers: str) -> Blo
     return BlockState(height, NOW - age_ms, transactions, signers[0] if signers else "", signers)
 
 
-def picture(names: tuple[str, ...], *warnings: str) -> Picture:
+def picture(names: tuple[str, ...], *warnings: str) -> NetworkStatus:
     height = Height(12_345_678)
     nodes = tuple(
         NodeState(name, bytes(33), at == 0, at != 1, "candidate", "10.11.12", height, height, 1_234_567)
@@ -48,10 +48,10 @@ def picture(names: tuple[str, ...], *warnings: str) -> Picture:
         names[0], VERSION, height, TimeMs(NOW - 2_000), height, "leader", names[0], 3, 2, 2, 4, 0, 0, 9,
         False, warnings, (), 5, "bft",
     )  # fmt: skip
-    return Picture(status, Network(nodes, blocks), NOW)
+    return NetworkStatus(status, Network(nodes, blocks), NOW)
 
 
-def lines_of(shown: Picture, width: int, language: str) -> list[str]:
+def lines_of(shown: NetworkStatus, width: int, language: str) -> list[str]:
     console = Console(width=width, highlight=False, color_system=None)
     with console.capture() as text:
         console.print(draw(shown, width, language))

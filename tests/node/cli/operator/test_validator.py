@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 
 from node.cli.operator import target_node, validator
-from node.cli.operator.validator import LAG_BLOCKS_MAX, say_ready, validator_ready
+from node.cli.operator.validator import LAG_BLOCKS_MAX, report_ready, validator_ready
 from node.cli.terminal import render_failure
 from node.common.config import Config
 from node.common.errors import OperationError
@@ -22,7 +22,7 @@ def test_who_lags_by_more_blocks_is_not_ready(
     monkeypatch.setattr(target_node, "client_of", lambda _: client)
     monkeypatch.setattr(target_node, "read_passphrase", lambda _: None)
     with pytest.raises((Failure, OperationError)) as refused:
-        say_ready(Config(tmp_path))
+        report_ready(Config(tmp_path))
     lags = isinstance(refused.value, Failure) and refused.value.label == "registry.not_synced"
     assert lags is (behind > LAG_BLOCKS_MAX), "else it goes on, and has no key here"
 
@@ -37,7 +37,7 @@ def test_one_node_that_is_down_keeps_no_other_from_saying_it(
 
     nodes = [SimpleNamespace(operator=name) for name in ("n1", "n2", "n3")]
     monkeypatch.setattr(target_node, "find_place", lambda: SimpleNamespace(configs=nodes))
-    monkeypatch.setattr(validator, "say_ready", say)
+    monkeypatch.setattr(validator, "report_ready", say)
     with pytest.raises(Failure) as refused:
         validator_ready()
     assert capsys.readouterr().out == "n1 is ready as of block 7\nn3 is ready as of block 7\n"

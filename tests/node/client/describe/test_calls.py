@@ -6,8 +6,8 @@ import pytest
 
 from node.cli.member.member_session import session
 from node.cli.terminal import Terminal
-from node.client.arguments import Words
-from node.client.describe.calls import PROGRAM_DEPTH_MAX, describe_call, describe_event, say_code
+from node.client.arguments import CallParser
+from node.client.describe.calls import PROGRAM_DEPTH_MAX, describe_call, describe_code, describe_event
 from node.client.describe.values import SPAN_SECONDS_MAX
 from node.client.json_values import camel, kind_json
 from node.client.submit import open_actor
@@ -17,14 +17,14 @@ from protocol.builtins import BUILTINS, LATER_VERSIONS
 from protocol.codec import Value
 from protocol.vm.kinds import Data, Fields, Flag, Integer, Kind, Many, Maybe, Text
 from protocol.vm.program import literal
-from tests.node.cli.member.typing_member import Village
+from tests.node.cli.member.member_shell import Village
 from tests.protocol.calls import make_call
 
 NAMES = r"“[^”]*”|0x\w+|tcoop1[\w.]+|Raft|\b(?:ledger|auth|open|leg|set_policy)\b"
 
 
 @pytest.fixture
-def words(typed_at_node: Village, monkeypatch: pytest.MonkeyPatch) -> Words:
+def words(typed_at_node: Village, monkeypatch: pytest.MonkeyPatch) -> CallParser:
     for name, value in vars(type(session)()).items():
         monkeypatch.setattr(session, name, value)
     session.terminal, session.acts_as = Terminal(language="zh"), "ada"
@@ -67,7 +67,7 @@ def test_every_method_and_event_has_a_sentence_whose_gaps_are_its_fields() -> No
     assert missing == [], 'give their declarations zh="..."'
 
 
-def test_a_sentence_has_no_english_and_changes_with_each_argument(words: Words) -> None:
+def test_a_sentence_has_no_english_and_changes_with_each_argument(words: CallParser) -> None:
     said, unsaid = [], []
     for contract in session.contracts().contracts:
         for method in contract.methods:
@@ -98,7 +98,7 @@ def test_a_sentence_has_no_english_and_changes_with_each_argument(words: Words) 
     assert [text for text in said if re.search("[a-z]{2}", re.sub(NAMES, "", text))] == []
 
 
-def test_programs_inside_programs_are_said_to_a_depth(words: Words) -> None:
+def test_programs_inside_programs_are_said_to_a_depth(words: CallParser) -> None:
     call, said = make_call("treasury.approve", 7), []
     for _ in range(PROGRAM_DEPTH_MAX + 1):
         call = make_call("multisig.propose", bytes(20), bytes(20), codec.encode(((), (call,))), 0)
@@ -106,17 +106,17 @@ def test_programs_inside_programs_are_said_to_a_depth(words: Words) -> None:
     assert said == [True] * PROGRAM_DEPTH_MAX + [False]
 
 
-def test_ratios_are_per_cent_and_a_code_is_a_sentence(words: Words) -> None:
+def test_ratios_are_per_cent_and_a_code_is_a_sentence(words: CallParser) -> None:
     session.terminal = Terminal()
     said = describe_call(make_call("shares.set_terms", 1, 5, 500, 30, 1_000, 0, 80_000), words)
     assert "yearly cap 10.00 %" in said and "dividend cap 8.00 %" in said
-    assert say_code(2005) == "The budget lines would be allotted more than the fund holds (code 2005)"
+    assert describe_code(2005) == "The budget lines would be allotted more than the fund holds (code 2005)"
 
 
-def test_the_cap_of_a_new_currency_is_of_that_currency(words: Words) -> None:
+def test_the_cap_of_a_new_currency_is_of_that_currency(words: CallParser) -> None:
     assert "1,000 HRS" in describe_call(make_call("assets.create", "HRS", "Hours", 0, 1, 1_000), words)
     assert "1,000 HRS" in describe_call(
-        words.read_call("assets.create", ["HRS", "Hours", "0", "1", "1000"], None), words
+        words.parse_call("assets.create", ["HRS", "Hours", "0", "1", "1000"], None), words
     )
 
 
@@ -135,7 +135,7 @@ def test_an_explanation_has_names_amounts_and_the_memo(typed: Village) -> None:
     assert "由 ada 付给 bo 4.00 元。附言：种子。" in typed.ok(f"--lang zh --as ada explain {paid}")
 
 
-def test_seconds_are_a_span_up_to_a_limit_and_a_time_above(words: Words) -> None:
+def test_seconds_are_a_span_up_to_a_limit_and_a_time_above(words: CallParser) -> None:
     span, time = (
         describe_call(make_call("docs.keep_longer", bytes(20), 1, SPAN_SECONDS_MAX + more), words)
         for more in (0, 1)
@@ -143,7 +143,7 @@ def test_seconds_are_a_span_up_to_a_limit_and_a_time_above(words: Words) -> None
     assert "1,000,000,000 秒" in span and "2001" in time
 
 
-def test_a_memo_cannot_steer_the_terminal(words: Words) -> None:
+def test_a_memo_cannot_steer_the_terminal(words: CallParser) -> None:
     assert describe_call(
         make_call("assets.transfer", bytes(20), bytes(20), 1, 1, b"a\x1b[2J\nb"), words
     ).isprintable()

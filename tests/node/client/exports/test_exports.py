@@ -17,7 +17,7 @@ from hypothesis import strategies as st
 from node.client.exports import bank_xml, beancount, camt053, ofx
 from node.client.exports import csv as csv_form
 from node.client.exports.report_table import safe_text
-from node.common.journal.model import AccountExport, Asset, Days, Place, show_ref, write_amount
+from node.common.journal.model import AccountExport, Asset, Days, ExportContext, format_amount, format_ref
 from node.common.journal.postings import Posting, check_statement, read_record
 from node.devtools.localnet.demo_genesis import CURRENCY_NUMBER, demo_address
 from node.store.journal import by_place, walk_moves
@@ -39,7 +39,9 @@ class Books:
         chain = make_job_chain(folder / "store", int(time.time() * 1_000) - 60_000)
         head = chain.store.head()
         assets = {CURRENCY_NUMBER: Asset("CNY", 2)}
-        self.place = Place("riverbend-demo", HRP_TEST, 8 * 3_600, assets, head.height, head.time_ms // 1_000)
+        self.place = ExportContext(
+            "riverbend-demo", HRP_TEST, 8 * 3_600, assets, head.height, head.time_ms // 1_000
+        )
         with chain.store.journal_walk() as (peek, state):
             self.moves = sorted(walk_moves(peek, state), key=by_place)
             record = read_record(ADA, state.get(ACCOUNT.prefix + ADA))
@@ -72,7 +74,7 @@ def local_time(posting: Posting) -> datetime:
 
 
 def test_csv_of_an_account_is_its_statement(books: Books) -> None:
-    rows = list(csv.DictReader(io.StringIO(csv_form.write_account(books.ada, books.place))))
+    rows = list(csv.DictReader(io.StringIO(csv_form.format_account(books.ada, books.place))))
     assert [int(row["sequence"]) for row in rows] == list(range(1, len(rows) + 1))
     balance = Decimal(0)
     for row, posting in zip(rows, books.ada.postings, strict=True):
@@ -84,7 +86,7 @@ def test_csv_of_an_account_is_its_statement(books: Books) -> None:
 
 
 def test_csv_of_the_books_sums_up_to_every_account(books: Books) -> None:
-    rows = list(csv.DictReader(io.StringIO(csv_form.write_journal(books.moves, books.place))))
+    rows = list(csv.DictReader(io.StringIO(csv_form.format_journal(books.moves, books.place))))
     sums: dict[str, Decimal] = {}
     for row in rows:
         sums[row["debit"]] = sums.get(row["debit"], Decimal(0)) + Decimal(row["amount"])
@@ -93,7 +95,7 @@ def test_csv_of_the_books_sums_up_to_every_account(books: Books) -> None:
     assert {name: total for name, total in sums.items() if total} == {n: t for n, t in named.items() if t}
 
 
-def hostile(books: Books, symbol: str = "CNY", ref: bytes = b"") -> tuple[AccountExport, Place]:
+def hostile(books: Books, symbol: str = "CNY", ref: bytes = b"") -> tuple[AccountExport, ExportContext]:
     postings = [replace(posting, ref=ref) for posting in books.ada.postings]
     return replace(books.ada, postings=postings), replace(books.place, assets={1: Asset(symbol, 2)})
 
@@ -103,10 +105,10 @@ def hostile(books: Books, symbol: str = "CNY", ref: bytes = b"") -> tuple[Accoun
 )
 def test_no_reference_becomes_a_formula_or_breaks_a_form(books: Books, ref: bytes) -> None:
     export, place = hostile(books, ref=ref)
-    rows = list(csv.DictReader(io.StringIO(csv_form.write_account(export, place))))
+    rows = list(csv.DictReader(io.StringIO(csv_form.format_account(export, place))))
     text = ref.decode()
     assert {row["reference"] for row in rows} == {"'" + text if text[0] in "=+-@" else text}
-    found = ET.fromstring(camt053.write_account(export, place)).findall(".//c:EndToEndId", NS)
+    found = ET.fromstring(camt053.format_account(export, place)).findall(".//c:EndToEndId", NS)
     assert {one.text for one in found} == {text}
 
 
@@ -126,14 +128,14 @@ def _escape(text: str) -> str:
 
 @pytest.mark.parametrize("ref", [b"\x00\x01", b"\xff", b"a\nb", "七月".encode()])
 def test_what_is_no_printable_text_is_written_in_hex(ref: bytes) -> None:
-    assert show_ref(ref) == "0x" + ref.hex()
+    assert format_ref(ref) == "0x" + ref.hex()
 
 
 # --- camt.053
 
 
 def test_camt_holds_balances_and_entries_that_add_up(books: Books) -> None:
-    root = ET.fromstring(camt053.write_account(books.ada, books.place))
+    root = ET.fromstring(camt053.format_account(books.ada, books.place))
     statement = root.find("c:BkToCstmrStmt/c:Stmt", NS)
     assert root.tag == f"{{{camt053.NAMESPACE}}}Document" and statement is not None
     tags = [child.tag.split("}")[1] for child in statement]
@@ -176,26 +178,26 @@ def test_camt_holds_balances_and_entries_that_add_up(books: Books) -> None:
 
 def test_camt_of_other_assets(books: Books) -> None:
     export, place = hostile(books, symbol="RICE")
-    root = ET.fromstring(camt053.write_account(export, place))
+    root = ET.fromstring(camt053.format_account(export, place))
     assert root.findtext(".//c:Acct/c:Ccy", None, NS) == bank_xml.NO_CURRENCY
     assert (root.findtext(".//c:Acct/c:Nm", None, NS) or "").startswith("RICE ")
     fine = replace(place, assets={1: Asset("FINE", camt053.DECIMALS_MAX)})
-    assert camt053.write_account(export, fine)
+    assert camt053.format_account(export, fine)
     with pytest.raises(Rejected) as caught:
-        camt053.write_account(export, replace(place, assets={1: Asset("FINE", camt053.DECIMALS_MAX + 1)}))
+        camt053.format_account(export, replace(place, assets={1: Asset("FINE", camt053.DECIMALS_MAX + 1)}))
     assert caught.value.code == Code.LIMIT
 
 
 def test_an_account_without_postings_has_a_statement(books: Books) -> None:
     empty = AccountExport(ADA, 0, ())
-    root = ET.fromstring(camt053.write_account(empty, books.place))
+    root = ET.fromstring(camt053.format_account(empty, books.place))
     assert len(root.findall(".//c:Bal", NS)) == 2 and not root.findall(".//c:Ntry", NS)
-    assert csv_form.write_account(empty, books.place).count("\n") == 1
+    assert csv_form.format_account(empty, books.place).count("\n") == 1
 
 
 def test_camt_tells_accounts_periods_co_ops_and_entries_apart(books: Books) -> None:
-    def names(path: str, export: AccountExport, place: Place = books.place) -> list[str | None]:
-        return [one.text for one in ET.fromstring(camt053.write_account(export, place)).findall(path, NS)]
+    def names(path: str, export: AccountExport, place: ExportContext = books.place) -> list[str | None]:
+        return [one.text for one in ET.fromstring(camt053.format_account(export, place)).findall(path, NS)]
 
     kinds = ((Chart.FREE_BALANCE, 1, 0), (3010, 1, 0), (Chart.FREE_BALANCE, 2, 0), (Chart.FREE_BALANCE, 1, 1))
     exports = [AccountExport(account_key(demo_address("ada"), *kind), 0, ()) for kind in kinds]
@@ -219,14 +221,14 @@ def test_camt_refuses_an_amount_that_it_would_have_to_round(
     books: Books, asset: Asset, minor: int, written: str
 ) -> None:
     place = replace(books.place, assets={1: asset})
-    assert f">{written}</Amt>" in camt053.write_account(AccountExport(ADA, minor, ()), place)
+    assert f">{written}</Amt>" in camt053.format_account(AccountExport(ADA, minor, ()), place)
     with pytest.raises(Rejected, match="18 digits"):
-        camt053.write_account(AccountExport(ADA, minor + 1, ()), place)
+        camt053.format_account(AccountExport(ADA, minor + 1, ()), place)
 
 
 def test_camt_keeps_all_of_a_long_memo(books: Books) -> None:
     long = AccountExport(ADA, 0, [replace(books.ada.postings[1], memo=b"x" * 141)])
-    found = ET.fromstring(camt053.write_account(long, books.place)).findall(".//c:Ustrd", NS)
+    found = ET.fromstring(camt053.format_account(long, books.place)).findall(".//c:Ustrd", NS)
     assert [one.text for one in found] == ["x" * 140, "x"]
 
 
@@ -234,7 +236,7 @@ def test_camt_keeps_all_of_a_long_memo(books: Books) -> None:
 
 
 def test_ofx_adds_up_to_its_balance(books: Books) -> None:
-    root = ET.fromstring(ofx.write_account(books.ada, books.place))
+    root = ET.fromstring(ofx.format_account(books.ada, books.place))
     assert sum(Decimal(one.text) for one in root.iter("TRNAMT")) == Decimal(root.findtext(".//BALAMT"))
     assert len({one.text for one in root.iter("FITID")}) == len(books.ada.postings)
 
@@ -246,7 +248,7 @@ def test_ofx_has_the_right_day_and_moment_in_any_zone(
 ) -> None:
     moment = datetime(2040, 4, 1, *clock, tzinfo=timezone(timedelta(minutes=minutes)))
     place = replace(books.place, utc_offset_seconds=minutes * 60, time=int(moment.timestamp()))
-    written = ET.fromstring(ofx.write_account(AccountExport(ADA, 0, ()), place)).findtext(".//DTASOF")
+    written = ET.fromstring(ofx.format_account(AccountExport(ADA, 0, ()), place)).findtext(".//DTASOF")
     digits, hours = written.removesuffix(":LOC]").split(".000[")
     assert digits.startswith("20400401")
     assert datetime.strptime(f"{digits}{int(hours):+03d}00", "%Y%m%d%H%M%S%z") == moment
@@ -262,7 +264,7 @@ def load(text: str):  # type: ignore[no-untyped-def]
 
 
 def test_beancount_accepts_the_books_and_finds_the_same_balances(books: Books) -> None:
-    text = beancount.write_journal(books.moves, books.place, {}, books.closings)
+    text = beancount.format_journal(books.moves, books.place, {}, books.closings)
     entries, errors = load(text)
     assert errors == []
     assert sum(type(entry).__name__ == "Transaction" for entry in entries) == len(books.moves)
@@ -270,7 +272,7 @@ def test_beancount_accepts_the_books_and_finds_the_same_balances(books: Books) -
     # Its own sums are what the state says: another number is refused.
     account = next(account for account, minor in books.closings.items() if minor)
     wrong = {**books.closings, account: books.closings[account] + 1}
-    assert load(beancount.write_journal(books.moves, books.place, {}, wrong))[1]
+    assert load(beancount.format_journal(books.moves, books.place, {}, wrong))[1]
 
 
 def test_beancount_accepts_a_part_with_opening_balances(books: Books) -> None:
@@ -280,7 +282,7 @@ def test_beancount_accepts_a_part_with_opening_balances(books: Books) -> None:
         debit, credit = (move.contra, move.account) if move.is_credit else (move.account, move.contra)
         openings[debit] -= move.amount
         openings[credit] += move.amount
-    assert load(beancount.write_journal(part, books.place, openings, books.closings))[1] == []
+    assert load(beancount.format_journal(part, books.place, openings, books.closings))[1] == []
 
 
 @pytest.mark.parametrize("symbol", ["CNY", "A", "9X", "ABCDEFGHIJ12"])
@@ -288,7 +290,7 @@ def test_beancount_accepts_a_part_with_opening_balances(books: Books) -> None:
 def test_beancount_reads_every_symbol_and_reference(books: Books, symbol: str, ref: bytes) -> None:
     place = replace(books.place, assets={1: Asset(symbol, 2)})
     moves = [replace(move, ref=ref) for move in books.moves]
-    entries, errors = load(beancount.write_journal(moves, place, {}, books.closings))
+    entries, errors = load(beancount.format_journal(moves, place, {}, books.closings))
     assert errors == []
     told = {entry.narration for entry in entries if type(entry).__name__ == "Transaction"}
     assert all(ref.decode() in one for one in told)
@@ -299,7 +301,7 @@ def test_beancount_reads_every_symbol_and_reference(books: Books, symbol: str, r
 
 @given(st.integers(-AMOUNT_MAX, AMOUNT_MAX), st.integers(0, ASSET_DECIMALS_MAX))
 def test_amounts_keep_every_minor_unit(minor: int, decimals: int) -> None:
-    text = write_amount(minor, decimals)
+    text = format_amount(minor, decimals)
     assert Decimal(text).scaleb(decimals) == minor
     assert len(text.partition(".")[2]) == decimals
 
@@ -310,5 +312,5 @@ def test_a_posting_knows_how_it_changes_its_balance() -> None:
     assert Posting(cash, *base).signed == 5 and Posting(ADA, *base).signed == -5
     assert (
         format_address(demo_address("ada"), HRP_TEST)
-        == Place("x", HRP_TEST, 0, {}, 0, 0).account(cash).split("/")[0]
+        == ExportContext("x", HRP_TEST, 0, {}, 0, 0).account(cash).split("/")[0]
     )

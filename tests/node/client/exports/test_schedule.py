@@ -9,9 +9,9 @@ from node.client.exports.schedule import (
     Schedule,
     ScheduleRow,
     fold,
+    format_csv,
+    format_icalendar,
     parse_rows,
-    write_csv,
-    write_icalendar,
 )
 from node.common.i18n.translation import speak
 
@@ -20,14 +20,14 @@ SCHEDULE = Schedule("rice, 1", 7, "CNY", 2, ROWS)
 
 
 def test_all_rows_are_in_the_csv_with_what_is_left() -> None:
-    first, second = list(csv.DictReader(io.StringIO(write_csv(SCHEDULE), newline="")))
+    first, second = list(csv.DictReader(io.StringIO(format_csv(SCHEDULE), newline="")))
     assert first["due"] == "2026-01-01" and (first["instalment"], first["left"]) == ("1010.00", "0.00")
     assert (second["principal"], second["paid"], second["left"]) == ("1000.01", "400.00", "605.01")
     assert second["currency"] == "CNY"
 
 
 def test_what_is_not_paid_is_in_the_calendar_as_rfc_5545_wants_it() -> None:
-    text = write_icalendar(SCHEDULE, 20_460 * 86_400 + 3_661)
+    text = format_icalendar(SCHEDULE, 20_460 * 86_400 + 3_661)
     lines = text.split("\r\n")
     assert (
         lines[0] == "BEGIN:VCALENDAR" and lines[-2:] == ["END:VCALENDAR", ""] and "\n" not in "".join(lines)
@@ -40,7 +40,7 @@ def test_what_is_not_paid_is_in_the_calendar_as_rfc_5545_wants_it() -> None:
 
 
 def test_what_is_paid_or_rescheduled_away_is_cancelled_and_the_rest_reminds() -> None:
-    text = write_icalendar(replace(SCHEDULE, height=9, former_rows=3), 0, speak("zh"))
+    text = format_icalendar(replace(SCHEDULE, height=9, former_rows=3), 0, speak("zh"))
     paid, due, dropped = [event.split("\r\n") for event in text.split("BEGIN:VEVENT")[1:]]
     for over in (paid, dropped):
         assert {"STATUS:CANCELLED", "SEQUENCE:9"} <= set(over) and "BEGIN:VALARM" not in over

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from node.client.profile import Connection, MemberHome
+from node.client.profile import Connection, Profile
 from node.client.verify.epochs import (
     EPOCHS_MAX,
     HEADERS_KEPT_MAX,
@@ -15,7 +15,7 @@ from node.client.verify.epochs import (
     Proof,
     Seal,
     Seen,
-    read_proof,
+    parse_proof,
 )
 from node.client.verify.receipts import Bundle, make_bundle, verify_bundle
 from node.common.failure import Failure
@@ -190,7 +190,7 @@ def test_a_header_below_the_newest_is_remembered(chain: SmallChain, between: int
         chain.commit()
         epochs.see_newest(*newest(chain))
     epochs = EpochChain.restore(chain.genesis, epochs.remember())
-    shown = read_proof(*twin_of(chain, paid))
+    shown = parse_proof(*twin_of(chain, paid))
     if between == HEADERS_KEPT_MAX:
         assert epochs.check(shown), "it was proved too long ago"
         return
@@ -204,7 +204,7 @@ def test_a_header_below_the_newest_is_remembered(chain: SmallChain, between: int
 
 
 def test_evidence_of_a_fork_is_kept_once(chain: SmallChain, tmp_path: Path) -> None:
-    home = MemberHome(tmp_path / "member")
+    home = Profile(tmp_path / "member")
     home.path.mkdir()
     one, other = chain.double_vote(1), chain.double_vote(2)
     assert home.evidence() == []
@@ -234,7 +234,7 @@ def test_a_step_back_to_raft_needs_its_owner(chain: SmallChain) -> None:
 
 
 def test_a_folder_remembers_what_was_proved(chain: SmallChain, tmp_path: Path) -> None:
-    home = MemberHome(tmp_path / "member")
+    home = Profile(tmp_path / "member")
     home.pin(Connection("http://127.0.0.1:1"), chain.genesis)
     chain.cross(EngineKind.BFT, 0, 1, 2, 3)
     epochs = home.epochs()

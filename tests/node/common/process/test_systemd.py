@@ -54,7 +54,7 @@ async def listen(ear: Ear, report: Report, seconds: float, **environ: str) -> li
         return report
 
     with trio.move_on_after(seconds):
-        await ServiceManager(ear.environ(**environ)).keep_told(look)
+        await ServiceManager(ear.environ(**environ)).report_periodically(look)
     return messages + ear.heard()
 
 
@@ -80,20 +80,20 @@ async def test_a_watchdog_hears_more_often_and_nothing_of_who_is_stuck(
 
 
 def test_a_watchdog_waits_longer_for_who_rebuilds_its_database(ear: Ear) -> None:
-    ServiceManager(ear.environ(WATCHDOG_USEC="8000000")).note_rebuilding()
-    ServiceManager(ear.environ(WATCHDOG_USEC="8000000", WATCHDOG_PID="1")).note_rebuilding()
-    ServiceManager(ear.environ()).note_stopping()
+    ServiceManager(ear.environ(WATCHDOG_USEC="8000000")).on_rebuilding()
+    ServiceManager(ear.environ(WATCHDOG_USEC="8000000", WATCHDOG_PID="1")).on_rebuilding()
+    ServiceManager(ear.environ()).on_stopping()
     rebuilding, of_another, stopping = ear.heard()
     assert "WATCHDOG_USEC=3600000000" in rebuilding and len(of_another) == 1 and "STOPPING=1" in stopping
 
 
 async def test_who_is_not_there_or_does_not_read_holds_nobody_up(tmp_path: Path) -> None:
     with trio.fail_after(PATIENCE_SECONDS):
-        await ServiceManager({}).keep_told(lambda: FOLLOWS)
+        await ServiceManager({}).report_periodically(lambda: FOLLOWS)
     manager = ServiceManager({"NOTIFY_SOCKET": str(tmp_path / "nobody")})
-    manager.note_stopping()
+    manager.on_stopping()
     deaf = Ear(str(tmp_path / "deaf"))
     for _ in range(10_000):
-        ServiceManager(deaf.environ()).note_stopping()
+        ServiceManager(deaf.environ()).on_stopping()
     assert 0 < len(deaf.heard()) < 10_000
     deaf.socket.close()

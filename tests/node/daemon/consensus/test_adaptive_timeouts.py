@@ -10,7 +10,7 @@ from node.daemon.consensus.adaptive_timeouts import (
     MEMORY_SECONDS,
     AdaptiveTimeouts,
 )
-from protocol.consensus.messages import Beat
+from protocol.consensus.messages import Heartbeat
 from protocol.consensus.timeouts import LOCAL
 from tests.node.daemon.consensus.test_driver import EPOCH, running
 
@@ -28,8 +28,8 @@ from tests.node.daemon.consensus.test_driver import EPOCH, running
 def test_waits_follow_what_blocks_usually_take(blocks_took, extra):
     patience, now = AdaptiveTimeouts(LOCAL), 0.0
     for seconds in blocks_took:
-        patience.note_work(now := now + 30)
-        patience.note_block(now := now + seconds)
+        patience.on_work(now := now + 30)
+        patience.on_block(now := now + seconds)
     assert patience.compute_extra_seconds(now + MEMORY_SECONDS, 0) == extra
     assert patience.compute_extra_seconds(now + MEMORY_SECONDS + 1, 0) == 0
 
@@ -51,10 +51,10 @@ async def test_a_flooded_leader_may_be_silent_for_longer(tmp_path, mock_clock, b
         for _ in range(backlog):
             signed = stage.chain.pay("ada", "bo", 1)
             stage.mempool.add(signed, signed.tx.actors[0], 1)
-        stage.driver.note_work()
-        stage.hear(1, Beat(EPOCH, 1, 1, 1, False))
+        stage.driver.on_work()
+        stage.hear(1, Heartbeat(EPOCH, 1, 1, 1, False))
         await wait(0.3)
-        stage.driver.note_lost(frozenset([stage.peer(1)] * is_lost))
+        stage.driver.on_peers_lost(frozenset([stage.peer(1)] * is_lost))
         await wait(1.5)
         assert is_campaigning() is is_left
         await wait(3 * BACKLOG_SECONDS)

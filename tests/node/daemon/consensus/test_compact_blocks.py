@@ -17,17 +17,17 @@ from node.daemon.consensus.compact_blocks import (
     WAITING_MAX,
     WHOLE_BLOCKS,
     WHOLE_BYTES_MAX,
+    BlockAssembler,
     Bodies,
-    Gathering,
     is_small,
     list_leaves,
 )
 from node.daemon.mempool.signature_queue import SignatureQueue
 from node.daemon.net.transport import PeerId
 from node.daemon.net.wire import (
+    CompactBlock,
     FrameKind,
     GetTxs,
-    Outline,
     Txs,
     decode_get_txs,
     decode_outline,
@@ -64,7 +64,7 @@ class Stage:
         self.block = self.chain.build(*pays)
         self.txs = self.block.transactions
         self.has: dict[Hash32, SignedTransaction] = {}
-        self.gathering = Gathering(self.has.get, self.decode)
+        self.assembler = BlockAssembler(self.has.get, self.decode)
         self.now = 0.0
 
     def decode(self, raw: bytes) -> SignedTransaction:
@@ -73,7 +73,7 @@ class Stage:
     def learn(self, *txs: SignedTransaction) -> None:
         self.has.update({hash_leaf(t.raw): t for t in txs})
 
-    def outline(self, block: Block | None = None, view: int = 1) -> Outline:
+    def outline(self, block: Block | None = None, view: int = 1) -> CompactBlock:
         block = block or self.block
         proposal = Proposal(EpochNumber(0), block.height, View(view), 1, None, block, signature=VOID)
         frame = encode_outline(proposal, list_leaves(block.transactions))
@@ -97,50 +97,50 @@ def wanted(*places: int) -> int:
 
 def test_a_node_that_has_everything_asks_nobody(stage: Stage) -> None:
     stage.learn(*stage.txs)
-    complete, asks = stage.gathering.take(LEADER, stage.outline(), 0.0)
+    complete, asks = stage.assembler.take(LEADER, stage.outline(), 0.0)
     [(sender, proposal, size)] = complete
     assert (sender, asks) == (LEADER, []) and proposal.block == stage.block
-    assert size == sum(len(t.raw) for t in stage.txs) and not len(stage.gathering)
+    assert size == sum(len(t.raw) for t in stage.txs) and not len(stage.assembler)
 
 
 def test_what_is_missing_is_asked_of_the_proposer_and_checked_by_its_digest(stage: Stage) -> None:
     stage.learn(*(t for n, t in enumerate(stage.txs) if n not in (3, 17)))
-    complete, asks = stage.gathering.take(LEADER, stage.outline(), 0.0)
+    complete, asks = stage.assembler.take(LEADER, stage.outline(), 0.0)
     assert complete == [] and asks == [(LEADER, GetTxs(stage.block.id, wanted(3, 17)))]
     answer = Txs(stage.block.id, (stage.txs[3].raw, stage.txs[17].raw))
-    assert stage.gathering.add(OTHER, answer) == [], "nobody asked it"
-    [(_, proposal, _)] = stage.gathering.add(LEADER, answer)
-    assert proposal.block == stage.block and stage.gathering.fetched_txs == 2
+    assert stage.assembler.add(OTHER, answer) == [], "nobody asked it"
+    [(_, proposal, _)] = stage.assembler.add(LEADER, answer)
+    assert proposal.block == stage.block and stage.assembler.fetched_txs == 2
 
 
 def test_a_wrong_answer_is_its_senders_fault_and_a_voter_is_asked_next(stage: Stage) -> None:
-    stage.gathering.take(LEADER, stage.outline(), 0.0)
+    stage.assembler.take(LEADER, stage.outline(), 0.0)
     with pytest.raises(Rejected) as caught:
-        stage.gathering.add(LEADER, Txs(stage.block.id, (stage.chain.pay("ada", "bo", 2).raw,)))
+        stage.assembler.add(LEADER, Txs(stage.block.id, (stage.chain.pay("ada", "bo", 2).raw,)))
     assert caught.value.code == Code.MALFORMED
-    stage.gathering.note_vote(VOTER, stage.block.id)
+    stage.assembler.on_vote(VOTER, stage.block.id)
     stage.later()
-    assert [peer for peer, _ in stage.gathering.tick(stage.now)[1]] == [VOTER]
+    assert [peer for peer, _ in stage.assembler.tick(stage.now)[1]] == [VOTER]
     everything = Txs(stage.block.id, tuple(t.raw for t in stage.txs))
-    assert stage.gathering.add(LEADER, everything) == [], "it has had its answer"
-    [(_, proposal, _)] = stage.gathering.add(VOTER, everything)
+    assert stage.assembler.add(LEADER, everything) == [], "it has had its answer"
+    [(_, proposal, _)] = stage.assembler.add(VOTER, everything)
     assert proposal.block == stage.block
 
 
 def test_silence_makes_one_question_after_the_other_and_then_an_end(stage: Stage) -> None:
-    stage.gathering.take(LEADER, stage.outline(), 0.0)
-    assert stage.gathering.tick(ASK_SECONDS - 0.01) == ([], [])
+    stage.assembler.take(LEADER, stage.outline(), 0.0)
+    assert stage.assembler.tick(ASK_SECONDS - 0.01) == ([], [])
     asked = 1
-    while len(stage.gathering):
+    while len(stage.assembler):
         stage.later()
-        asked += len(stage.gathering.tick(stage.now)[1])
+        asked += len(stage.assembler.tick(stage.now)[1])
     assert asked == ASKS_MAX
 
 
 def test_what_arrives_by_itself_meanwhile_counts(stage: Stage) -> None:
-    stage.gathering.take(LEADER, stage.outline(), 0.0)
+    stage.assembler.take(LEADER, stage.outline(), 0.0)
     stage.learn(*stage.txs)
-    [(_, proposal, _)] = stage.gathering.tick(0.05)[0]
+    [(_, proposal, _)] = stage.assembler.tick(0.05)[0]
     assert proposal.block == stage.block
 
 
@@ -151,20 +151,20 @@ def test_another_signature_under_the_same_id_is_another_transaction(stage: Stage
     copy = assemble(right.tx, stage.chain.genesis_hash, (signature,))
     assert copy.id == right.id
     stage.learn(copy, *stage.txs[1:])
-    _, [(_, ask)] = stage.gathering.take(LEADER, stage.outline(), 0.0)
+    _, [(_, ask)] = stage.assembler.take(LEADER, stage.outline(), 0.0)
     assert ask.wanted == wanted(0)
-    [(_, proposal, _)] = stage.gathering.add(LEADER, Txs(stage.block.id, (right.raw,)))
+    [(_, proposal, _)] = stage.assembler.add(LEADER, Txs(stage.block.id, (right.raw,)))
     assert proposal.block.transactions[0].raw == right.raw
 
 
 @pytest.mark.parametrize("more", [0, 1])
 def test_a_sender_has_a_few_waiting_proposals_and_others_keep_theirs(stage: Stage, more: int) -> None:
-    stage.gathering.take(VOTER, stage.outline(), 0.0)
+    stage.assembler.take(VOTER, stage.outline(), 0.0)
     for view in range(1, WAITING_MAX + more + 1):
-        stage.gathering.take(LEADER, stage.outline(view=view), 0.0)
-    stage.gathering.take(LEADER, stage.outline(view=WAITING_MAX + more), 0.0)
-    assert len(stage.gathering) == 1 + WAITING_MAX
-    views = [w.outline.proposal.view for w in stage.gathering._waiting if w.sender == LEADER]
+        stage.assembler.take(LEADER, stage.outline(view=view), 0.0)
+    stage.assembler.take(LEADER, stage.outline(view=WAITING_MAX + more), 0.0)
+    assert len(stage.assembler) == 1 + WAITING_MAX
+    views = [w.outline.proposal.view for w in stage.assembler._waiting if w.sender == LEADER]
     assert views[0] == 1 + more
 
 
@@ -173,14 +173,14 @@ def test_bytes_that_are_no_transaction_end_the_proposal_not_the_peer(stage: Stag
     header = replace(stage.block.header, tx_root=list_root([junk]), tx_count=1)
     block = assemble_block(header, ())
     proposal = Proposal(EpochNumber(0), block.height, View(1), 1, None, block, signature=VOID)
-    stage.gathering.take(LEADER, Outline(proposal, (hash_leaf(junk),)), 0.0)
-    assert stage.gathering.add(LEADER, Txs(block.id, (junk,))) == [] and not len(stage.gathering)
+    stage.assembler.take(LEADER, CompactBlock(proposal, (hash_leaf(junk),)), 0.0)
+    assert stage.assembler.add(LEADER, Txs(block.id, (junk,))) == [] and not len(stage.assembler)
 
 
 def test_what_is_decided_is_let_go(stage: Stage) -> None:
-    stage.gathering.take(LEADER, stage.outline(), 0.0)
-    stage.gathering.forget(stage.block.height)
-    assert not len(stage.gathering)
+    stage.assembler.take(LEADER, stage.outline(), 0.0)
+    stage.assembler.forget(stage.block.height)
+    assert not len(stage.assembler)
 
 
 # --- who serves
@@ -346,9 +346,9 @@ async def test_who_heard_of_no_transaction_fetches_them_and_gets_the_next_block_
         await pay_often(0)
         # Whoever was elected meanwhile on a busy machine, the block came as an outline and was completed.
         assert (
-            deaf.driver.peer_messages.gathering.outlines > 0
-            and deaf.driver.peer_messages.gathering.fetched_txs > 0
+            deaf.driver.peer_messages.assembler.outlines > 0
+            and deaf.driver.peer_messages.assembler.fetched_txs > 0
         )
         assert len(net.roots()) == 1
         await pay_often(100)
-        assert len(net.roots()) == 1 and not len(deaf.driver.peer_messages.gathering)
+        assert len(net.roots()) == 1 and not len(deaf.driver.peer_messages.assembler)

@@ -12,7 +12,7 @@ from hypothesis import strategies as st
 from node.common.config import CONSENSUS_KEY, Config
 from node.common.errors import OperationError
 from node.daemon.consensus.consensus_keys import Keychain, OwnKey, OwnKeys, read_kept_passphrase
-from node.daemon.consensus.signer import Place, Signer, SignKind, has_signed
+from node.daemon.consensus.signer import Signer, SignKind, SignPosition, has_signed
 from node.wallet.keyring import Keyring
 from protocol.chain.validators import EngineKind, EpochRecord, Validator, order_validators
 from protocol.crypto import SecretKey, sha256
@@ -46,7 +46,7 @@ def epoch(number: int, *keys: PublicKey) -> EpochRecord:
 
 
 def sign(signer: Signer, number: int) -> bytes:
-    place = Place(SignKind.ACK, EpochNumber(number), Height(10 * number + 1), View(1))
+    place = SignPosition(SignKind.ACK, EpochNumber(number), Height(10 * number + 1), View(1))
     return signer.sign_at(place, DIGEST)
 
 

@@ -58,11 +58,11 @@ from protocol.consensus.inputs import (
     WorkWaiting,
 )
 from protocol.consensus.messages import (
-    Beat,
     Claim,
     Decided,
     Election,
     Grant,
+    Heartbeat,
     Message,
     Proposal,
     Status,
@@ -262,18 +262,18 @@ async def test_a_height_is_committed_once_whoever_brings_it(
 
 def test_consensus_hears_once_a_height_of_what_could_be_in_a_block(tmp_path: Path) -> None:
     stage = make_stage(tmp_path, 3)
-    stage.driver.note_work()
+    stage.driver.on_work()
     gap = stage.chain.pay_at("ada", "bo", sequence=9)
     stage.mempool.add(gap, gap.tx.actors[0], 1)
-    stage.driver.note_work()
+    stage.driver.on_work()
     assert stage.waiting() == [], "nothing, and then what cannot run yet"
     good = stage.chain.pay("cy", "bo", 1)
     stage.mempool.add(good, good.tx.actors[0], 1)
     for _ in range(3):
-        stage.driver.note_work()
+        stage.driver.on_work()
     assert stage.waiting() == [WorkWaiting()]
     stage.chain.commit()
-    stage.driver.note_work()
+    stage.driver.on_work()
     assert stage.waiting() == [WorkWaiting()] * 2
 
 
@@ -431,7 +431,7 @@ async def test_a_refused_signature_is_silence_and_the_node_goes_on(
         assert digest is not None
         await stage.driver._keys.signer(rival.epoch).sign(Grant(rival, 0), digest)
         stage.hear(1, stage.sign(1, VoteRequest(claim)))
-        stage.hear(1, Beat(EPOCH, Height(1), View(1), 7, False))
+        stage.hear(1, Heartbeat(EPOCH, Height(1), View(1), 7, False))
         await stage.until(lambda: stage.said(Status))
         assert not stage.said(Grant)
 
@@ -545,7 +545,7 @@ async def test_a_block_from_the_far_future_is_not_waited_for(
     block = stage.chain.build(time_ms=stage.clock.wall_ms() + ahead_ms, proposer=1)
     nursery.start_soon(stage.driver._check, block)
     await trio.testing.wait_all_tasks_blocked()
-    assert stage.waiting() == [BlockChecked(block.id, Verdict.UNWELCOME)]
+    assert stage.waiting() == [BlockChecked(block.id, Verdict.NOT_YET)]
     assert len(nursery.child_tasks) == 1 - above_ms
     nursery.cancel_scope.cancel()
 
@@ -568,7 +568,7 @@ async def test_a_block_of_a_fast_clock_is_unwelcome_until_its_time(
     block = stage.chain.build(time_ms=stage.clock.wall_ms() + ahead_ms, proposer=1)
     nursery.start_soon(stage.driver._check, block)
     await trio.testing.wait_all_tasks_blocked()
-    verdict = Verdict.UNWELCOME if above_ms else Verdict.VALID
+    verdict = Verdict.NOT_YET if above_ms else Verdict.VALID
     assert stage.waiting() == [BlockChecked(block.id, verdict)]
     stage.clock.advance(above_ms)
     mock_clock.jump(0.001)

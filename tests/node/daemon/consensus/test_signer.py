@@ -10,11 +10,11 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from node.common.errors import OperationError
-from node.daemon.consensus.signer import SLOT_BYTES, Place, Signer, SignKind, place_of
+from node.daemon.consensus.signer import SLOT_BYTES, Signer, SignKind, SignPosition, place_of
 from protocol import crypto
 from protocol.chain.certificate import Vote, VoteKind
 from protocol.chain.claim import Claim
-from protocol.consensus.messages import Beat, Grant, VoteRequest
+from protocol.consensus.messages import Grant, Heartbeat, VoteRequest
 from protocol.crypto import SecretKey
 from protocol.types import BlockId, EpochNumber, Hash32, Height, View
 
@@ -23,8 +23,8 @@ PUBLIC = crypto.public_key_of(SECRET)
 ONE, TWO = crypto.sha256(b"one"), crypto.sha256(b"two")
 
 
-def place(height: int, view: int = 1, epoch: int = 0, kind: SignKind = SignKind.ACK) -> Place:
-    return Place(kind, EpochNumber(epoch), Height(height), View(view))
+def place(height: int, view: int = 1, epoch: int = 0, kind: SignKind = SignKind.ACK) -> SignPosition:
+    return SignPosition(kind, EpochNumber(epoch), Height(height), View(view))
 
 
 @pytest.fixture
@@ -40,7 +40,9 @@ def signer(path: Path) -> Iterator[Signer]:
     opened.close()
 
 
-def refused(signer: Signer, where: Place, digest: Hash32, slug: str = "sign_state.double_sign") -> None:
+def refused(
+    signer: Signer, where: SignPosition, digest: Hash32, slug: str = "sign_state.double_sign"
+) -> None:
     with pytest.raises(OperationError) as caught:
         signer.sign_at(where, digest)
     assert caught.value.slug == slug
@@ -198,7 +200,7 @@ async def test_messages_are_signed_at_their_place(signer: Signer) -> None:
     # A question promises nothing: it is signed as often as it is asked, and moves nothing.
     assert place_of(VoteRequest(pre)) is place_of(Grant(pre, 1)) is None
     assert await signer.sign(Grant(pre, 1), ONE) != await signer.sign(Grant(pre, 1), TWO)
-    assert place_of(Beat(EpochNumber(0), Height(3), View(2), 1, False)) is None
+    assert place_of(Heartbeat(EpochNumber(0), Height(3), View(2), 1, False)) is None
     with pytest.raises(OperationError):
         await signer.sign(vote, TWO)
 
@@ -254,12 +256,12 @@ def test_no_place_ever_has_two_contents(
 WRITER = """
 import sys
 from pathlib import Path
-from node.daemon.consensus.signer import Place, Signer, SignKind
+from node.daemon.consensus.signer import SignPosition, Signer, SignKind
 from protocol import crypto
 from protocol.crypto import SecretKey
 signer = Signer.open(Path(sys.argv[1]), SecretKey(crypto.sha256(b"a validator")))
 for height in range(int(sys.argv[2]), 100_000):
-    signer.sign_at(Place(SignKind.ACK, 0, height, 1), crypto.sha256(b"one"))
+    signer.sign_at(SignPosition(SignKind.ACK, 0, height, 1), crypto.sha256(b"one"))
     print(height, flush=True)
 """
 

@@ -11,7 +11,7 @@ import trio
 from trio.testing import MockClock
 
 from node.common.errors import OperationError
-from node.daemon.consensus.signer import Place, Signer, SignKind
+from node.daemon.consensus.signer import Signer, SignKind, SignPosition
 from node.daemon.consensus.signing_permission import (
     HEIGHTS_HEARD,
     IDLE_SECONDS,
@@ -84,7 +84,7 @@ def guard(tmp_path: Path, chain: SmallChain) -> Path:
 
 
 def vote(signer: Signer, height: int, kind: SignKind = SignKind.ACK) -> None:
-    signer.sign_at(Place(kind, EpochNumber(0), Height(height), View(1)), DIGEST)
+    signer.sign_at(SignPosition(kind, EpochNumber(0), Height(height), View(1)), DIGEST)
 
 
 def copied(guard: Path, tmp_path: Path) -> Path:

@@ -30,7 +30,7 @@ from node.common.ipc.messages import (
     decode_message,
     encode_message,
 )
-from node.common.ipc.request import ask
+from node.common.ipc.request import send_request
 from node.daemon.ipc.listener import CLIENTS_MAX, REQUESTS_RUNNING_MAX, IpcServer
 from node.gateway.daemon_client import DaemonClient, DaemonUnreachable
 from protocol import codec
@@ -102,26 +102,26 @@ async def test_the_socket_is_for_its_owner_alone(served: tuple[Path, FakeDaemon,
 
 async def test_every_request_is_answered(served: tuple[Path, FakeDaemon, IpcServer]) -> None:
     path, daemon, _ = served
-    status = await trio.to_thread.run_sync(ask, path, AskStatus())
+    status = await trio.to_thread.run_sync(send_request, path, AskStatus())
     assert isinstance(status, Status) and status.height == 4
-    assert await trio.to_thread.run_sync(ask, path, AskPeers()) == Peers(())
-    assert await trio.to_thread.run_sync(ask, path, AskNetwork()) == Network((), ())
-    proved = await trio.to_thread.run_sync(ask, path, Prove(b"key"))
+    assert await trio.to_thread.run_sync(send_request, path, AskPeers()) == Peers(())
+    assert await trio.to_thread.run_sync(send_request, path, AskNetwork()) == Network((), ())
+    proved = await trio.to_thread.run_sync(send_request, path, Prove(b"key"))
     assert isinstance(proved, Proved) and proved.value == b"key"
-    assert await trio.to_thread.run_sync(ask, path, Admin("cut", ("02",))) == Done()
-    assert await trio.to_thread.run_sync(ask, path, Accuse(b"proof")) == Done()
+    assert await trio.to_thread.run_sync(send_request, path, Admin("cut", ("02",))) == Done()
+    assert await trio.to_thread.run_sync(send_request, path, Accuse(b"proof")) == Done()
     assert daemon.commands == [("cut", ("02",))]
 
 
 async def test_a_refusal_keeps_its_code(served: tuple[Path, FakeDaemon, IpcServer]) -> None:
     with pytest.raises(Rejected) as caught:
-        await trio.to_thread.run_sync(ask, served[0], Admin("bad"))
+        await trio.to_thread.run_sync(send_request, served[0], Admin("bad"))
     assert caught.value.code == Code.UNKNOWN_METHOD
 
 
 async def test_nobody_home_is_said_in_three_lines(tmp_path: Path) -> None:
     with pytest.raises(OperationError) as caught:
-        await trio.to_thread.run_sync(ask, tmp_path / "none.sock", AskStatus())
+        await trio.to_thread.run_sync(send_request, tmp_path / "none.sock", AskStatus())
     assert caught.value.slug == "ipc.unreachable"
 
 
@@ -133,7 +133,7 @@ async def test_nonsense_costs_the_sender_its_connection_and_nobody_else(
         stream = await trio.open_unix_socket(path)
         await stream.send_all(nonsense)
         assert await stream.receive_some() == b""
-    assert isinstance(await trio.to_thread.run_sync(ask, path, AskStatus()), Status)
+    assert isinstance(await trio.to_thread.run_sync(send_request, path, AskStatus()), Status)
 
 
 async def test_a_request_of_a_newer_release_is_refused_and_the_next_one_answered(
@@ -158,7 +158,7 @@ async def test_clients_beyond_the_limit_are_turned_away(served: tuple[Path, Fake
     assert await one_more.receive_some() == b""
     await streams[0].aclose()
     await trio.testing.wait_all_tasks_blocked()
-    assert isinstance(await trio.to_thread.run_sync(ask, path, AskStatus()), Status)
+    assert isinstance(await trio.to_thread.run_sync(send_request, path, AskStatus()), Status)
 
 
 async def test_a_socket_left_behind_is_replaced(tmp_path: Path, nursery: trio.Nursery) -> None:
@@ -166,7 +166,7 @@ async def test_a_socket_left_behind_is_replaced(tmp_path: Path, nursery: trio.Nu
     with socket.socket(socket.AF_UNIX) as dead:
         dead.bind(str(path))
     await nursery.start(IpcServer(path, FakeDaemon()).run)
-    assert isinstance(await trio.to_thread.run_sync(ask, path, AskStatus()), Status)
+    assert isinstance(await trio.to_thread.run_sync(send_request, path, AskStatus()), Status)
 
 
 async def test_the_gateways_client_batches_submissions_and_hears_of_commits(

@@ -73,7 +73,7 @@ def passed_over(suspicion: Suspicion, block: Block, times: int, until: float = L
     """Let blocks pass over the victim, the last one at a time; return what starves then."""
     starving: list[SignedTransaction] = []
     for number in range(times + 1):
-        starving = suspicion.note_block(block, [VICTIM], until * number / times if times else 0.0)
+        starving = suspicion.on_block(block, [VICTIM], until * number / times if times else 0.0)
     return [signed.id for signed in starving]
 
 
@@ -113,15 +113,15 @@ def test_a_full_block_passes_over_nobody() -> None:
 def test_who_waits_behind_the_watched_waits_until_they_are_served() -> None:
     suspicion, crowd = Suspicion(), [pay(n) for n in range(10, 10 + SUSPECTS_MAX)]
     for number in range(9):
-        starving = suspicion.note_block(SMALL, [*crowd, VICTIM], float(number))
+        starving = suspicion.on_block(SMALL, [*crowd, VICTIM], float(number))
     assert starving == crowd
 
 
 def test_who_was_served_meanwhile_starts_anew() -> None:
     suspicion = Suspicion()
     passed_over(suspicion, SMALL, STARVE_BLOCKS)
-    assert suspicion.note_block(SMALL, [], 9.0) == []
-    assert suspicion.note_block(SMALL, [VICTIM], 10.0) == []
+    assert suspicion.on_block(SMALL, [], 9.0) == []
+    assert suspicion.on_block(SMALL, [VICTIM], 10.0) == []
 
 
 # --- attestations
@@ -253,7 +253,7 @@ def test_nobody_starves_longer_than_the_bound(engine: EngineKind, seed: int) -> 
         if engine is EngineKind.BFT:
             leader = (leader + 1) % n
         for i in set(range(n)) - liars:
-            ids = [s.id for s in suspicions[i].note_block(block, [VICTIM], now)]
+            ids = [s.id for s in suspicions[i].on_block(block, [VICTIM], now)]
             for j in range(n):
                 if i == j or chance.random() < 0.7:
                     said[j].hear(i, ids, Height(height + 1))

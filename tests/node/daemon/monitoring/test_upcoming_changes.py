@@ -59,7 +59,7 @@ def test_an_upgrade_that_lapses_and_one_that_begins_are_logged(
     upcoming = upcoming_of(chain, tmp_path / "home")
     upgrade(chain, 9)
     upcoming.look()
-    upcoming._note_ended({}, (ContractVersion(assets.id, 9),))
+    upcoming._log_ended({}, (ContractVersion(assets.id, 9),))
     assert logged[-1]["event"] == "upgrade.activated"
     for _ in range(UPGRADE_DELAY_BLOCKS + UPGRADE_RETRIES_MAX + 1):
         later = chain.executor.head.time_ms + UPGRADE_RETRY_SECONDS * 1_000

@@ -78,7 +78,7 @@ async def test_a_release_talks_to_the_next_one(dialler: Hello, listener: Hello) 
     one, two = make(0, dialler), make(1, listener)
     async with running(one) as first, running(two) as second:
         for links in (one, two):
-            links.set_roster((entry(0, first), entry(1, second)))
+            links.update_peer_set((entry(0, first), entry(1, second)))
         await wait_for(one, PeerUp(PEERS[1]))
         await wait_for(two, PeerUp(PEERS[0]))
         assert (one.hello_of(two.me), two.hello_of(one.me)) == (listener, dialler)
@@ -94,7 +94,7 @@ async def test_without_a_common_version_both_say_who_has_to_upgrade(
     one, two = make(0, dialler), make(1, listener)
     async with running(one) as first, running(two) as second:
         for links in (one, two):
-            links.set_roster((entry(0, first), entry(1, second)))
+            links.update_peer_set((entry(0, first), entry(1, second)))
         await until(lambda: one.counters.dials >= 3)
         assert one.peers() == two.peers() == ()
         assert one.refused == {two.me: explain_refusal(dialler, listener)}
@@ -105,8 +105,8 @@ async def test_without_a_common_version_both_say_who_has_to_upgrade(
         assert ("upgrade this node" in ours, "upgrade that node" in theirs) == (dialler == OURS,) * 2
         # It is tried again for ever, and said once.
         assert len([record for record in caplog.records if "upgrade" in record.message]) == 2
-        two.set_roster(())
-        one.set_roster(())
+        two.update_peer_set(())
+        one.update_peer_set(())
         assert one.refused == {}
 
 
@@ -121,10 +121,10 @@ async def test_a_peer_of_a_release_without_hello_speaks_the_first_version(
         async def say_nothing(connection: object) -> None:
             await trio.lowlevel.checkpoint()
 
-        monkeypatch.setattr(nodes[old], "_say_hello", say_nothing)
+        monkeypatch.setattr(nodes[old], "_exchange_hellos", say_nothing)
         async with running(nodes[0]) as first, running(nodes[1]) as second:
             for links in nodes.values():
-                links.set_roster((entry(0, first), entry(1, second)))
+                links.update_peer_set((entry(0, first), entry(1, second)))
             await wait_for(nodes[new], PeerUp(PEERS[old]))
             assert nodes[new].hello_of(PEERS[old]) == UNSPOKEN
             assert not nodes[new].is_newer(PEERS[old])

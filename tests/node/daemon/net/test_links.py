@@ -53,9 +53,9 @@ def entry(number: int, *addresses: Address, validator: bool = True) -> PeerEntry
 async def linked_pair(keepalive: Keepalive | None = None) -> AsyncIterator[tuple[Links, Links]]:
     one, two = make_links(0, keepalive=keepalive), make_links(1, keepalive=keepalive)
     async with running(one) as address_one, running(two) as address_two:
-        roster = (entry(0, address_one), entry(1, address_two))
-        one.set_roster(roster)
-        two.set_roster(roster)
+        peer_set = (entry(0, address_one), entry(1, address_two))
+        one.update_peer_set(peer_set)
+        two.update_peer_set(peer_set)
         await wait_for(one, PeerUp(PEERS[1]))
         await wait_for(two, PeerUp(PEERS[0]))
         yield one, two
@@ -175,9 +175,9 @@ async def test_a_peer_that_takes_no_votes_is_cut() -> None:
 async def test_broadcast_reaches_validators_only() -> None:
     one, two, three = (make_links(number) for number in range(3))
     async with running(one) as at_one, running(two) as at_two, running(three) as at_three:
-        roster = (entry(0, at_one), entry(1, at_two), entry(2, at_three, validator=False))
+        peer_set = (entry(0, at_one), entry(1, at_two), entry(2, at_three, validator=False))
         for links in (one, two, three):
-            links.set_roster(roster)
+            links.update_peer_set(peer_set)
         await wait_for(one, PeerUp(PEERS[1]))
         await until(lambda: len(one.peers()) == 2)
         assert one.broadcast(Channel.BULK, b"to all") == 1
@@ -189,9 +189,9 @@ async def test_broadcast_reaches_validators_only() -> None:
 async def test_a_node_that_cannot_be_reached_dials() -> None:
     one, two = make_links(0), make_links(1)
     async with running(one) as at_one, running(two):
-        roster = (entry(0, at_one), entry(1))  # two is greater, but has no address
-        one.set_roster(roster)
-        two.set_roster(roster)
+        peer_set = (entry(0, at_one), entry(1))  # two is greater, but has no address
+        one.update_peer_set(peer_set)
+        two.update_peer_set(peer_set)
         await wait_for(one, PeerUp(two.me))
 
 
@@ -204,9 +204,9 @@ async def test_addresses_may_be_ipv6_or_names(host: str) -> None:
     except OSError:
         pytest.skip("this machine has no IPv6")
     async with running(one) as at_one, serving(two) as addresses:
-        roster = (entry(0, at_one), entry(1, Address(host, addresses[0].port)))
-        one.set_roster(roster)
-        two.set_roster(roster)
+        peer_set = (entry(0, at_one), entry(1, Address(host, addresses[0].port)))
+        one.update_peer_set(peer_set)
+        two.update_peer_set(peer_set)
         await wait_for(one, PeerUp(two.me))
 
 
@@ -214,9 +214,9 @@ async def test_every_address_of_a_peer_is_tried() -> None:
     one, two = make_links(0), make_links(1)
     async with running(one) as at_one, running(two) as at_two:
         dead = Address("127.0.0.1", 9)
-        roster = (entry(0, at_one), entry(1, dead, at_two))
-        one.set_roster(roster)
-        two.set_roster(roster)
+        peer_set = (entry(0, at_one), entry(1, dead, at_two))
+        one.update_peer_set(peer_set)
+        two.update_peer_set(peer_set)
         await wait_for(one, PeerUp(two.me))
 
 
@@ -225,13 +225,13 @@ async def test_a_restarted_peer_comes_back() -> None:
     async with running(one) as at_one:
         two = make_links(1)
         async with running(two) as at_two:
-            roster = (entry(0, at_one), entry(1, at_two))
-            one.set_roster(roster)
-            two.set_roster(roster)
+            peer_set = (entry(0, at_one), entry(1, at_two))
+            one.update_peer_set(peer_set)
+            two.update_peer_set(peer_set)
             await wait_for(one, PeerUp(two.me))
         await wait_for(one, PeerDown(two.me, ""))
         assert not one.send(two.me, Channel.VOTE, b"lost")
-        again = Links(SECRETS[1], (at_two,), roster)
+        again = Links(SECRETS[1], (at_two,), peer_set)
         async with running(again):
             await wait_for(one, PeerUp(two.me))
             await wait_for(again, PeerUp(one.me))
@@ -241,7 +241,7 @@ async def test_a_restarted_peer_comes_back() -> None:
 
 async def test_who_leaves_the_roster_is_cut() -> None:
     async with linked_pair() as (one, two):
-        one.set_roster(())
+        one.update_peer_set(())
         await wait_for(two, PeerDown(one.me, ""))
         assert one.peers() == ()
 
@@ -258,11 +258,11 @@ async def test_a_taken_port_is_an_operation_error() -> None:
 async def test_a_second_instance_with_the_same_key_replaces_the_first() -> None:
     one, two = make_links(1), make_links(0)
     async with running(one) as at_one, running(two) as at_two:
-        roster = (entry(1, at_one), entry(0, at_two))
-        one.set_roster(roster)
-        two.set_roster(roster)
+        peer_set = (entry(1, at_one), entry(0, at_two))
+        one.update_peer_set(peer_set)
+        two.update_peer_set(peer_set)
         await wait_for(one, PeerUp(two.me))
-        twin = Links(SECRETS[0], ANY_PORT, roster)
+        twin = Links(SECRETS[0], ANY_PORT, peer_set)
         async with running(twin):
             await wait_for(twin, PeerUp(one.me))
             await wait_for(one, PeerDown(two.me, ""))

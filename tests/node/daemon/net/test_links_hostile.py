@@ -75,7 +75,7 @@ async def test_one_lane_alone_is_no_link(monkeypatch: pytest.MonkeyPatch) -> Non
 async def test_who_leaves_the_roster_is_cut_even_without_a_lane() -> None:
     async with attacked() as (ours, _, connection):
         await trio.sleep(0.1)
-        ours.set_roster(())
+        ours.update_peer_set(())
         await connection.closed.wait()
 
 

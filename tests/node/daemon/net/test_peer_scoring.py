@@ -10,7 +10,7 @@ from node.daemon.net.peer_scoring import (
     POINTS_MAX,
     SUSPECT_POINTS,
     WRONG_POINTS,
-    Offences,
+    PeerScores,
     Rate,
 )
 from node.daemon.net.transport import PeerId
@@ -20,7 +20,7 @@ RATES = {1: Rate(10, 20), 2: Rate(100, 100)}
 
 
 def test_a_burst_and_then_the_rate() -> None:
-    offences = Offences(RATES)
+    offences = PeerScores(RATES)
     assert [offences.allows(LIAR, 1, 0.0) for _ in range(21)] == [True] * 20 + [False]
     assert all(offences.allows(HONEST, 1, 0.0) and offences.allows(LIAR, 2, 0.0) for _ in range(20))
     assert not offences.allows(LIAR, 1, 0.09)
@@ -31,14 +31,14 @@ def test_a_burst_and_then_the_rate() -> None:
 
 @pytest.mark.parametrize(("short", "is_cut"), [(1, False), (0, True)])
 def test_points_up_to_the_limit(short: int, is_cut: bool) -> None:
-    offences = Offences(RATES)
+    offences = PeerScores(RATES)
     assert not offences.note(LIAR, POINTS_MAX - 1 - short, 0.0)
     assert offences.note(LIAR, 1, 0.0) is is_cut
     assert offences.is_banned(LIAR, 0.0) is is_cut and not offences.is_banned(HONEST, 0.0)
 
 
 def test_points_are_forgiven_with_time() -> None:
-    offences = Offences(RATES)
+    offences = PeerScores(RATES)
     for second in range(1_000):
         assert not offences.note(LIAR, FORGIVEN_A_SECOND, float(second))
     seconds = (POINTS_MAX // WRONG_POINTS) * WRONG_POINTS // FORGIVEN_A_SECOND
@@ -46,7 +46,7 @@ def test_points_are_forgiven_with_time() -> None:
 
 
 def test_a_ban_ends_and_begins_anew() -> None:
-    offences = Offences(RATES)
+    offences = PeerScores(RATES)
     assert offences.note(LIAR, POINTS_MAX, 0.0)
     assert not offences.note(LIAR, POINTS_MAX, 1.0), "it is cut off already"
     assert offences.is_banned(LIAR, BAN_SECONDS - 0.01) and not offences.is_banned(LIAR, BAN_SECONDS)
@@ -54,7 +54,7 @@ def test_a_ban_ends_and_begins_anew() -> None:
 
 @pytest.mark.parametrize("kind", sorted(RATES))
 def test_ten_times_the_rate_is_cut_off_and_the_rate_is_not(kind: int) -> None:
-    offences = Offences(RATES)
+    offences = PeerScores(RATES)
     for peer, times in ((LIAR, 10), (HONEST, 1)):
         step = 1 / (RATES[kind].frames_a_second * times)
         read, cut_at = 0, None
@@ -71,7 +71,7 @@ def test_ten_times_the_rate_is_cut_off_and_the_rate_is_not(kind: int) -> None:
 
 
 def test_each_ban_is_twice_as_long_until_he_has_behaved() -> None:
-    offences, bans = Offences(RATES), []
+    offences, bans = PeerScores(RATES), []
     for _ in range(7):
         assert offences.note(LIAR, POINTS_MAX, sum(bans))
         bans.append(offences.get_ban_seconds(LIAR))
@@ -81,7 +81,7 @@ def test_each_ban_is_twice_as_long_until_he_has_behaved() -> None:
 
 
 def test_a_liar_is_suspect_before_his_ban_and_after_it() -> None:
-    offences = Offences(RATES)
+    offences = PeerScores(RATES)
     offences.note(HONEST, SUSPECT_POINTS - 1, 0.0)
     offences.note(LIAR, SUSPECT_POINTS, 0.0)
     assert offences.list_suspects(0.0) == {LIAR}

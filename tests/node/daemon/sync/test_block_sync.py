@@ -146,14 +146,14 @@ async def test_a_node_says_from_where_on_it_has_blocks_and_is_asked_for_no_other
     full = serving(tmp_path, 5)
     async with lagging(tmp_path, full) as node:
         begun, whole = node.up
-        node.sync.ask(begun, Height(5))
+        node.sync.on_height_seen(begun, Height(5))
         await trio.testing.wait_all_tasks_blocked()
         assert not node.asked(begun), "it has not said what it has"
         node.hear(begun, ChainStatus(Height(5), full.executor.head.block_id, Height(4)))
         await trio.testing.wait_all_tasks_blocked()
         assert not node.asked(begun) and node.sync.is_stranded and not node.sync.is_behind
         node.store.damaged.add(Height(2))
-        node.sync._ask_for_repairs()
+        node.sync._request_repairs()
         assert not node.asked(begun) and node.asked(whole) == [GetBlocks(Height(2), 1)]
         node.hear(whole, ChainStatus(Height(5), full.executor.head.block_id, Height(1)))
         await trio.testing.wait_all_tasks_blocked()
@@ -380,8 +380,8 @@ async def test_a_damaged_block_is_not_served_and_fetched_again_from_whoever_has_
     full.store.environment.write(lambda txn: txn.put(BLOCKS, key, bytes(bad)))
     assert len((await answer(full, GetBlocks(Height(1), 4))).blocks) == 1
     assert full.store.damaged == {2}
-    full.sync._ask_for_repairs()
-    full.sync._ask_for_repairs()
+    full.sync._request_repairs()
+    full.sync._request_repairs()
     assert [full.asked(peer) for peer in full.up] == [[GetBlocks(Height(2), 1)]] * 2
     async with trio.open_nursery() as nursery:
         nursery.start_soon(full.sync.run)

@@ -22,7 +22,7 @@ from node.daemon.sync.snapshot_sync import (
 )
 from node.store.bootstrap import found_store
 from node.store.integrity import check_store
-from node.store.previous_database import Former, set_aside
+from node.store.previous_database import PreviousDatabase, set_aside
 from node.store.snapshot_files import SnapshotFolder
 from node.store.snapshots import adopt_snapshot, create_snapshot
 from node.store.store import Store
@@ -130,7 +130,7 @@ async def test_an_empty_node_takes_the_place_of_its_peers(
 def test_a_node_that_is_to_have_all_blocks_wants_no_snapshot(empty: Node) -> None:
     assert empty.joining.holds_blocks(Height(20))
     empty.folder.path.mkdir(parents=True)
-    set_aside(empty.folder.path.parent / "store", Former(20, wants_all_blocks=True))
+    set_aside(empty.folder.path.parent / "store", PreviousDatabase(20, wants_all_blocks=True))
     assert not Node(empty.store, empty.folder).joining.holds_blocks(Height(20))
 
 

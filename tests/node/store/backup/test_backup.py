@@ -12,7 +12,7 @@ from node.cli.operator.export import write_books
 from node.common.errors import OperationError
 from node.store.backup import folder as module
 from node.store.backup.create import find_gaps, write_backup
-from node.store.backup.folder import BackupFolder, Stretch
+from node.store.backup.folder import BackupFolder, BlockRange
 from node.store.backup.restore import BLOCKS_A_WRITE_MAX, make_store, open_backup, walk_blocks
 from node.store.integrity import check_store
 from node.store.snapshot_files import SnapshotFolder
@@ -169,4 +169,4 @@ def test_a_node_that_began_with_a_snapshot_has_a_backup_too(
     ],
 )
 def test_gaps(there: list[tuple[int, int]], missing: list[tuple[int, int]]) -> None:
-    assert find_gaps([Stretch(*one) for one in there], 1, 9) == missing
+    assert find_gaps([BlockRange(*one) for one in there], 1, 9) == missing

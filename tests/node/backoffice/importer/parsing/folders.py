@@ -13,12 +13,12 @@ import openpyxl
 from node.backoffice.importer.parsing.answers_file import save_answer
 from node.backoffice.importer.parsing.context import load_known
 from node.backoffice.importer.parsing.reader import read_books
-from node.backoffice.importer.source_data import Given
+from node.backoffice.importer.source_data import ImportOptions
 from node.backoffice.terms.toml_writer import format_value
 
 SAMPLES = Path(__file__).parent.parent / "samples"
 CASES = sorted(path.name for path in SAMPLES.iterdir() if path.is_dir() and path.name[0].isdigit())
-GIVEN = Given(date(2026, 11, 30), "KES", 2, 10_000, ("Savings",), ("Normal Loan",))
+GIVEN = ImportOptions(date(2026, 11, 30), "KES", 2, 10_000, ("Savings",), ("Normal Loan",))
 MEMBERS = """
 Member No,Name,Joined,Shares,Savings
 M1,Ada Karimbu,2019-03-14,10,5000.00
@@ -34,7 +34,7 @@ class Sample:
         file = next(SAMPLES.glob(f"{case}*.expected.json"))
         self.expected, known = json.loads(file.read_text(encoding="utf-8")), load_known(file)
         products = known.savings_products, known.loan_products, known.funds
-        self.given = Given(known.cut_over, known.asset, known.decimals, known.share_par, *products)
+        self.given = ImportOptions(known.cut_over, known.asset, known.decimals, known.share_par, *products)
         self.only, self.file = known.only, file
         self.folder = shutil.copytree(SAMPLES / self.expected["case"], scratch / self.expected["case"])
 

@@ -7,7 +7,7 @@ import pytest
 
 from node.backoffice.importer.parsing import input_files, reader, sheets, workbooks
 from node.backoffice.importer.parsing.reader import read_books
-from node.backoffice.importer.parsing.reading_summary import describe_reading
+from node.backoffice.importer.parsing.result_summary import describe_reading
 from node.common.errors import OperationError
 from tests.bench.old_books_folder import write_workbook
 from tests.node.backoffice.importer.parsing.folders import GIVEN, MEMBERS, found, is_open, write_xlsx

@@ -6,7 +6,7 @@ import pytest
 
 from node.backoffice.importer.parsing.answers_file import read_answer, save_answers
 from node.backoffice.importer.parsing.json_form import to_json
-from node.backoffice.importer.parsing.reading_summary import describe_reading
+from node.backoffice.importer.parsing.result_summary import describe_reading
 from node.backoffice.importer.parsing.synonyms import HEADINGS_FILE, load_packaged
 from tests.node.backoffice.importer.parsing.folders import MEMBERS, Folder, write_csv
 

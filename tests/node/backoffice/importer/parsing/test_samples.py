@@ -8,8 +8,8 @@ from decimal import Decimal
 import pytest
 
 from node.backoffice.importer.parsing.json_form import to_json
-from node.backoffice.importer.parsing.reading_summary import describe_reading
 from node.backoffice.importer.parsing.result import Outcome
+from node.backoffice.importer.parsing.result_summary import describe_reading
 from node.backoffice.importer.parsing.sheets import name_cell
 from tests.node.backoffice.importer.parsing.folders import CASES, Sample, write_csv, write_xlsx
 

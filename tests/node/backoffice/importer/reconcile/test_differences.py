@@ -6,7 +6,7 @@ from datetime import date
 from node.backoffice.importer.reconcile.balances import Balances, Item, LoanBalances, collect_old
 from node.backoffice.importer.reconcile.differences import Numbers, Total, list_differences, sum_totals
 from node.backoffice.importer.source_data import (
-    Given,
+    ImportOptions,
     OldAccount,
     OldDeposit,
     OldLoan,
@@ -48,7 +48,7 @@ def test_an_export_gives_what_is_due_on_its_day_and_leaves_out_what_is_closed():
         OldLoan("L3", "1", "Normal", 500, DAY, None, ()),
     ]
     accounts = [OldAccount("1", "Till", 1020, 4), OldAccount("2", "Safe", 1020, 5)]
-    found = collect_old(Given(DAY, "KES", 2, 100), members, loans, accounts)
+    found = collect_old(ImportOptions(DAY, "KES", 2, 100), members, loans, accounts)
     assert found.members == {"1": owns(shares=230) + Counter({(Item.SAVINGS, "Book"): 11})}
     assert {number: one.amounts for number, one in found.loans.items()} == {
         "L1": owns(principal=160, interest=7, penalties=2),

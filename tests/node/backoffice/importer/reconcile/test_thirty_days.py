@@ -9,10 +9,10 @@ from pathlib import Path
 import pytest
 
 from node.backoffice.importer.parsing.reader import read_books
-from tests.node.backoffice.importer.at_the_office import Office
-from tests.node.backoffice.importer.invented_books import CUT_OVER, GIVEN
-from tests.node.backoffice.importer.moved_in import local_chain
-from tests.node.backoffice.importer.test_claiming import print_codes
+from tests.node.backoffice.importer.founder_machine import Office
+from tests.node.backoffice.importer.generated_records import CUT_OVER, GIVEN
+from tests.node.backoffice.importer.imported_coop import local_chain
+from tests.node.backoffice.importer.test_activation import print_codes
 
 SAVINGS, DUE = "Regular Savings", (date(2026, 12, 15), date(2027, 1, 15))
 
@@ -133,7 +133,7 @@ class Both:
     def enter(self, member, amount, call):
         """Enter cash that a member has brought on the chain."""
         self.slips += 1
-        address = self.office.home.write_address(self.office.chain.book.members[member - 1].address)
+        address = self.office.home.format_address(self.office.chain.book.members[member - 1].address)
         self.office.ok(f"--as wema -y cash in {address} {money(amount)} R-{self.slips}")
         self.office.ok(f"--as wema -y desk call '{call}'", self.codes[member].encode())
 

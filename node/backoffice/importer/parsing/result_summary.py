@@ -1,0 +1,222 @@
+"""A reading in words, for the treasurer."""
+
+from collections import Counter
+from collections.abc import Iterator, Sequence
+from textwrap import indent
+from typing import Final, NamedTuple
+
+from node.backoffice.importer.parsing.controls import TOTALS
+from node.backoffice.importer.parsing.findings import Choice, Finding, Question, printable
+from node.backoffice.importer.parsing.result import Outcome, ParseResult
+from node.backoffice.importer.parsing.trial_balance import name_class
+from node.common.amounts import format_amount
+from node.common.i18n.columns import line_up
+from node.common.i18n.message import Bilingual, join_messages, verbatim
+from node.common.i18n.translation import translate
+
+_SHOWN: Final = 20
+"""Findings of one code that are listed; `--json` has all."""
+_CHOICES_SHOWN: Final = 8
+_BANDS: Final = (0, 30, 60, 90)
+"""Last days of the bands in which late loans are summed."""
+TITLES: Final = {
+    "accounts": Bilingual("Accounts and their general ledger accounts", "科目及其归类"),
+    "skipped": Bilingual("Skipped", "跳过的内容"),
+    "notes": Bilingual("Notes", "说明"),
+    "answered": Bilingual("Answered in answers.toml", "已在 answers.toml 中回答"),
+    "questions": Bilingual("Questions", "待回答的问题"),
+    "problems": Bilingual("Problems, to be corrected in the files", "需要在文件中更正的错误"),
+}
+TOTAL_HEADS: Final = (
+    Bilingual("rows", "各行之和"),
+    Bilingual("books", "账上"),
+    Bilingual("difference", "差额"),
+)
+
+
+class TotalLine(NamedTuple):
+    """What rows sum to, what the trial balance has if there is one, and the parts of the sum by label."""
+
+    label: Bilingual
+    rows: int
+    books: int | None
+    parts: Counter[str]
+
+
+def describe_reading(reading: ParseResult, language: str = "en", *, private: bool = False) -> str:
+    """Return totals against the trial balance, then problems, questions and notes."""
+    lines = [translate(name_reading(reading), language)]
+    lines += _line_up([*_format_totals(reading)], language, right=(1, 2, 3))
+    if reading.accounts:
+        lines += ["", translate(TITLES["accounts"], language)]
+        lines += _line_up([*list_accounts(reading, private=private)], language, right=(1,))
+    for kind, findings in group_findings(reading).items():
+        if findings:
+            lines += ["", translate(TITLES[kind], language)]
+            lines += [f"  {translate(line, language)}" for line in _list_findings(findings, private)]
+    return "\n".join([*lines, "", translate(describe_outcome(reading), language)])
+
+
+def name_reading(reading: ParseResult) -> Bilingual:
+    """Say of which day the books are, and in which currency."""
+    day, asset = reading.given.cut_over, reading.given.asset
+    return Bilingual(
+        "Existing records as of {day}, in {asset}", "截至 {day} 的账目（{asset}）", day=day, asset=asset
+    )
+
+
+def group_findings(reading: ParseResult) -> dict[str, Sequence[Finding]]:
+    """Return the findings by the keys of `TITLES`, the gravest last."""
+    return {
+        "skipped": reading.skipped,
+        "notes": reading.notes,
+        "answered": reading.answered,
+        "questions": reading.questions,
+        "problems": reading.problems,
+    }
+
+
+def describe_outcome(reading: ParseResult) -> Bilingual:
+    """Return in a sentence whether books can be made, and what is next."""
+    if reading.outcome is Outcome.REFUSED:
+        return Bilingual(
+            "The opening balances cannot be built. Problems: {problems:,}; questions: {questions:,}. Correct "
+            "the files, and check them again.",
+            "还不能生成账目：有 {problems:,} 处错误、{questions:,} 个问题。请更正文件后重新读取。",
+            problems=len(reading.problems),
+            questions=len(reading.questions),
+        )
+    if reading.outcome is Outcome.QUESTIONS:
+        return Bilingual(
+            "Open questions: {count:,}. Next: coopd books answer FOLDER",
+            "还有 {count:,} 个问题。下一步：coopd books answer 文件夹",
+            count=len(reading.questions),
+        )
+    if reading.only:
+        return Bilingual(
+            "Everything was read, but control totals were not checked.", "已全部读取，没有核对总数。"
+        )
+    return Bilingual(
+        "All totals agree. Next: coopd books make FOLDER", "各项总数相符。下一步：coopd books make 文件夹"
+    )
+
+
+def describe_choice(choice: Choice, *, private: bool = False) -> Bilingual:
+    """Return an answer with its meaning."""
+    meaning = join_messages(filter(None, (choice.text, "" if private else printable(choice.shown))), " ", " ")
+    value = printable(choice.value)
+    return (
+        Bilingual("{value} ({meaning})", "{value}（{meaning}）", value=value, meaning=meaning)
+        if meaning
+        else verbatim(value)
+    )
+
+
+def count_rows(reading: ParseResult) -> list[tuple[Bilingual, str]]:
+    """Return how many members and loans were read."""
+    return [
+        (Bilingual("members", "社员"), f"{len(reading.members):,}"),
+        (Bilingual("loans", "借款笔数"), f"{len(reading.loans):,}"),
+    ]
+
+
+def list_totals(reading: ParseResult) -> list[TotalLine]:
+    """Return the control totals that are not zero on both sides."""
+    books = {control.of: control.books for control in reading.controls}
+    lines = [
+        TotalLine(total.label, reading.totals.get(of, 0), books.get(of), _split_total(reading, of))
+        for of, total in TOTALS.items()
+    ]
+    return [line for line in lines if line.rows or line.books]
+
+
+def _format_totals(reading: ParseResult) -> Iterator[Sequence[str]]:
+    def money(amount: int) -> str:
+        return format_amount(amount, reading.given.decimals)
+
+    yield from count_rows(reading)
+    if reading.controls:
+        yield "", *TOTAL_HEADS
+    for label, rows, books, parts in list_totals(reading):
+        if books is None:
+            yield label, money(rows)
+        else:
+            yield label, money(rows), money(books), money(rows - books) if rows != books else "-"
+        for name, amount in parts.items():
+            yield verbatim("  ") + name, money(amount)
+
+
+def _split_total(reading: ParseResult, of: str) -> Counter[str]:
+    """Return savings by product, and loans by the days that they are late."""
+    parts: Counter[str] = Counter()
+    for deposit in (one for member in reading.members for one in member.deposits) if of == "savings" else ():
+        parts[deposit.product] += deposit.balance
+    if of != "loans.principal":
+        return Counter({printable(name): amount for name, amount in parts.items()})
+    bands: Counter[int] = Counter()
+    for loan in reading.loans:
+        late = loan.count_days_late(reading.given.cut_over)
+        bands[sum(late > last for last in _BANDS)] += 0 if loan.is_charged_off else loan.principal
+    return Counter({_name_band(band): amount for band, amount in sorted(bands.items())})
+
+
+def _name_band(band: int) -> Bilingual:
+    if not band:
+        return Bilingual("not overdue", "未逾期")
+    if band == len(_BANDS):
+        return Bilingual("over {days} days overdue", "逾期 {days} 天以上", days=_BANDS[-1])
+    return Bilingual(
+        "{first} to {last} days overdue",
+        "逾期 {first} 至 {last} 天",
+        first=_BANDS[band - 1] + 1,
+        last=_BANDS[band],
+    )
+
+
+def list_accounts(reading: ParseResult, *, private: bool = False) -> Iterator[Sequence[str]]:
+    """Yield each account's name and balance, and the number and name of its class."""
+    for account in reading.accounts:
+        code = (
+            account.code if account.code != account.name and (account.code.isdigit() or not private) else ""
+        )
+        label = code if private else f"{code} {account.name}".strip()
+        balance = format_amount(account.balance, reading.given.decimals)
+        yield printable(label), balance, str(account.ledger_class or "?"), name_class(account.ledger_class)
+
+
+def _list_findings(findings: Sequence[Finding], private: bool) -> Iterator[Bilingual]:
+    counts: Counter[str] = Counter()
+    for finding in findings:
+        counts[finding.code] += 1
+        if counts[finding.code] > _SHOWN:
+            continue
+        line = finding.describe(private=private)
+        if not isinstance(finding, Question):
+            yield line + (f"  [{finding.code}]" if "." in finding.code else "")
+        elif finding.answer is not None:
+            yield line + f" -> {printable(str(finding.answer))}"
+        else:
+            choices = [
+                describe_choice(choice, private=private) for choice in finding.choices[:_CHOICES_SHOWN]
+            ]
+            more = ["..."] if len(finding.choices) > _CHOICES_SHOWN or finding.others else []
+            yield line
+            yield verbatim(f'    "{printable(finding.id)}" = ') + join_messages(
+                [*choices, *more], " | ", " | "
+            )
+    for code, count in counts.items():
+        if count > _SHOWN:
+            yield Bilingual(
+                "and {more:,} more of {code}; --json lists all",
+                "另有 {more:,} 条 {code}，用 --json 可以看到全部",
+                more=count - _SHOWN,
+                code=code,
+            )
+
+
+def _line_up(rows: Sequence[Sequence[str]], language: str, right: tuple[int, ...]) -> list[str]:
+    """Return rows as indented lines whose columns line up."""
+    texts = [
+        [one.zh if language == "zh" and isinstance(one, Bilingual) else one for one in row] for row in rows
+    ]
+    return indent(line_up(texts, right), "  ").splitlines()

@@ -1,0 +1,192 @@
+"""Read a recorder's table of members' points, as people and spreadsheets save it.
+
+The table has a column of member numbers and a column of points. Headings name them; a table of two columns
+needs none. Titles may stand above it, and a total below it, which must be the sum.
+"""
+
+import re
+from collections.abc import Iterator
+from functools import partial
+from pathlib import Path
+from typing import Final
+
+from node.backoffice.importer.parsing import numbers, sheets, text_files
+from node.backoffice.importer.parsing.sheets import Cell, Row, Sheet, get_cell, show
+from node.backoffice.terms.notation import Unreadable
+from node.backoffice.terms.surplus_files import name_measure
+from node.common.failure import Exit, Failure
+from node.common.i18n.message import Bilingual, join_messages
+from node.common.i18n.shared_messages import NOTHING_SIGNED, SENTENCE_ABOUT
+from node.common.i18n.translation import as_message
+from node.common.parsing import fold_name, read_file
+from protocol.params import AMOUNT_MAX, UINT32_MAX
+
+PROBLEMS_SHOWN: Final = 20
+_MEMBER: Final = re.compile(r"member(ship)?( ?(no|nr|number|id))?|no|nr|number|(社员|成员)(号|编号)?|编号")
+_POINTS: Final = ("points", "数量", "点数")
+_TOTAL: Final = re.compile(r"(grand )?totals?|sum|合计|总计")
+
+
+def parse_measure(text: str) -> str:
+    """Return the name of a measure as it is noted.
+
+    Raises:
+        Failure: it is none.
+    """
+    try:
+        return name_measure(text)
+    except Unreadable as bad:
+        raise _refused([SENTENCE_ABOUT(subject=text[:40], text=as_message(bad))]) from None
+
+
+def read_points(path: Path, measure: str, decimals: int) -> dict[int, int]:
+    """Read the points of each member, in units of so many decimals.
+
+    Raises:
+        Failure: with all rows that cannot be read.
+        BadInput: the file cannot be opened.
+    """
+    sheet = _load(path, measure)
+    first, columns = _find_columns(sheet, measure)
+    rows = [
+        (n, row, get_cell(row, columns[0]), get_cell(row, columns[1]))
+        for n, row in zip(sheet.numbers[first:], sheet.rows[first:], strict=True)
+    ]
+    mark = _find_mark([cell for _, _, _, cell in rows], sheet.separator)
+    width = len(sheet.rows[first - 1]) if first else len(columns)
+    found: dict[int, int] = {}
+    problems: list[str] = []
+    for number, row, who, cell in rows:
+        try:
+            if len(row) > width:
+                raise Unreadable(
+                    Bilingual("it has more cells than the table has columns", "单元格多于表格的列数")
+                )
+            _add_row(found, row, who, _read_units(cell, mark, decimals))
+        except Unreadable as bad:
+            where = Bilingual("{file}, row {n}", "{file} 第 {n} 行", file=path.name, n=number)
+            problems.append(SENTENCE_ABOUT(subject=where, text=as_message(bad)))
+    if problems or not found:
+        raise _refused(problems or [Bilingual("{file} has no rows.", "{file} 中没有数据。", file=path.name)])
+    return found
+
+
+def _add_row(found: dict[int, int], row: Row, who: Cell, points: int) -> None:
+    member = numbers.unwrap(fold_name(show(who))).removesuffix(".0")
+    if not member.isdecimal() and any(_TOTAL.fullmatch(_fold(cell)) for cell in row):
+        if points != sum(found.values()):
+            raise Unreadable(
+                Bilingual("the total is not the sum of the rows above", "合计与上面各行之和不符")
+            )
+    elif not member.isdecimal() or len(member) > 20 or not 0 < int(member) <= UINT32_MAX:
+        raise Unreadable(Bilingual('"{text}" is not a member number', "“{text}”不是社员号", text=member[:40]))
+    elif int(member) in found:
+        raise Unreadable(
+            Bilingual(
+                "member {n} also appears in an earlier row", "{n} 号社员在前面已经出现过", n=int(member)
+            )
+        )
+    else:
+        found[int(member)] = points
+
+
+def _read_units(cell: Cell, mark: str, decimals: int) -> int:
+    """Read points; `mark` is the decimal mark of the column, empty when nothing tells."""
+    text, units = show(cell)[:40], None
+    if isinstance(cell, float):
+        units = numbers.convert_float(cell, decimals)
+    elif cell is not None and (written := numbers.split_number(show(cell))) is not None:
+        if (written.is_open and not mark) or written.mark not in ("", mark or written.mark):
+            raise Unreadable(
+                Bilingual(
+                    "{text} is ambiguous; leave out the thousands separators",
+                    "{text} 有两种读法，请去掉千位分隔符",
+                    text=text,
+                )
+            )
+        units = numbers.compute_units(written, written.mark or mark, decimals)
+    if units is None or not 0 <= units <= AMOUNT_MAX:
+        raise Unreadable(
+            Bilingual(
+                '"{text}" is not a non-negative number with at most {decimals} decimals (--decimals)',
+                "“{text}”应为不小于 0、最多 {decimals} 位小数的数（--decimals）",
+                text=text,
+                decimals=decimals,
+            )
+        )
+    return units
+
+
+def _find_mark(cells: list[Cell], separator: str) -> str:
+    """Return the decimal mark that numbers prove; in a file of commas, 1,234 is what `coop` always reads."""
+    written = [one for cell in cells if isinstance(cell, str) and (one := numbers.split_number(cell))]
+    proven = next((one.mark for one in written if one.mark), "")
+    return proven or ("." if separator == "," and not any("." in one.digits for one in written) else "")
+
+
+def _fold(cell: Cell) -> str:
+    return " ".join(re.sub(r"[_.:#-]", " ", fold_name(show(cell))).split())
+
+
+def _find_columns(sheet: Sheet, measure: str) -> tuple[int, tuple[int, int]]:
+    """Return the place of the first row of points, and the columns of member and points."""
+    for place, row in enumerate(sheet.rows):
+        if len(found := list(_list_headings(row, measure))) == 1:
+            return place + 1, found[0]
+    if all(len(row) == 2 for row in sheet.rows) and all(
+        map(numbers.is_number, sheet.rows[0] if sheet.rows else ())
+    ):
+        return 0, (0, 1)
+    why = Bilingual(
+        '{file} has no row with one heading "member" and one heading "points" or "{measure}".',
+        "{file} 中找不到各有一列“社员号”和“数量”（或“{measure}”）的标题行。",
+        file=sheet.file,
+        measure=measure,
+    )
+    raise _refused([why])
+
+
+def _list_headings(row: Row, measure: str) -> Iterator[tuple[int, int]]:
+    """List the pairs of columns that a row can head; "member" goes ahead of a running "No."."""
+    names = {at: _fold(cell) for at, cell in enumerate(row) if cell is not None}
+    members = [at for at, name in names.items() if _MEMBER.fullmatch(name)]
+    members = [at for at in members if re.match("member|社员|成员", names[at])] or members
+    points = [at for at, name in names.items() if name in (*_POINTS, _fold(measure))]
+    return ((one, other) for one in members for other in points)
+
+
+def _is_heading(measure: str, text: str) -> bool:
+    return bool(_MEMBER.fullmatch(_fold(text))) or _fold(text) in (*_POINTS, _fold(measure))
+
+
+def _load(path: Path, measure: str) -> Sheet:
+    data = read_file(path)
+    try:
+        if data.startswith(b"PK\x03\x04"):
+            from node.backoffice.importer.parsing.workbooks import read_workbook
+
+            filled = [sheet for sheet in read_workbook(path.name, data) if sheet.rows and not sheet.is_hidden]
+            if len(filled) != 1:
+                raise sheets.Unreadable(
+                    "file.kind",
+                    Bilingual("it must have exactly one sheet with data", "须只有一张有数据的工作表"),
+                )
+            return filled[0]
+        # Numbers are the same in all encodings that are as likely.
+        encoding = next(iter(text_files.list_encodings(data)), "utf-8")
+        return text_files.read_text(path.name, data, encoding, partial(_is_heading, measure), None)
+    except sheets.Unreadable as bad:
+        raise _refused([SENTENCE_ABOUT(subject=path.name, text=bad.text)]) from None
+
+
+def _refused(problems: list[str]) -> Failure:
+    more = len(problems) - PROBLEMS_SHOWN
+    rest = [Bilingual("and {more:,} more.", "另有 {more:,} 处。", more=more)] if more > 0 else []
+    why = join_messages([*problems[:PROBLEMS_SHOWN], *rest], "\n", "\n")
+    return Failure(
+        NOTHING_SIGNED,
+        why,
+        Bilingual("correct it, then run the command again", "请更正后再输入一次"),
+        "year.points",
+        Exit.USAGE,
+    )

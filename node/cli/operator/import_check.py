@@ -1,0 +1,196 @@
+"""`coopd books read` and `coopd books answer`: check the existing records and resolve open questions."""
+
+import sys
+from collections.abc import Sequence
+from pathlib import Path
+from typing import TYPE_CHECKING, Annotated, Final, Literal
+
+from cyclopts import Parameter
+
+from node.backoffice.importer.options import GivenOptions, find_given, find_only
+from node.cli.session import session
+from node.common.failure import Exit, Failure
+from node.common.i18n.message import Bilingual
+
+if TYPE_CHECKING:
+    from node.backoffice.importer.parsing.findings import Answer, Question
+    from node.backoffice.importer.parsing.result import ParseResult
+
+Only = Literal["members", "loans", "accounts"]
+Settings = Annotated[tuple[str, ...], Parameter(negative=())]
+
+_EXITS: Final = {"ready": Exit.OK, "refused": Exit.REFUSED, "questions": Exit.QUESTIONS}
+
+
+def read(
+    folder: Path, /, *, only: Only | None = None, private: bool = False, given: GivenOptions | None = None
+) -> int:
+    """Check the files from the previous system, and show totals, problems and questions. Nothing is written.
+
+    The exit code is 0 if the files are ready, 1 if there are problems and 6 if there are open questions.
+
+    Args:
+        folder: Directory with the files as they were saved: .xlsx, .csv, .tsv, .txt.
+        only: Read only one kind of record, without control totals.
+        private: Show cell references, but no names or cell contents.
+        given: What is known ahead of the files.
+    """
+    from node.backoffice.importer.parsing.reader import read_books
+
+    options = given or GivenOptions()
+    return _show(
+        read_books(folder, find_given(folder, options), only=only or find_only(options)), private=private
+    )
+
+
+def answer(
+    folder: Path,
+    /,
+    *,
+    settings: Annotated[Settings, Parameter(name="--set")] = (),
+    only: Only | None = None,
+    private: bool = False,
+    given: GivenOptions | None = None,
+) -> int:
+    """Resolve the open questions one by one. Answers are saved in answers.toml and not asked for again.
+
+    The exit codes are the same as for `coopd books read`.
+
+    Args:
+        folder: Directory with the existing records.
+        settings: Give an answer without a prompt: "ID=ANSWER", or "CODE=ANSWER" for all open questions with
+            that code, such as "date.order=dmy". May be repeated.
+        only: Read only one kind of record, without control totals.
+        private: Show cell references, but no names or cell contents.
+        given: What is known ahead of the files.
+    """
+    from node.backoffice.importer.parsing.answers_file import save_answers
+    from node.backoffice.importer.parsing.reader import read_books
+
+    options = given or GivenOptions()
+    known, kind = find_given(folder, options), only or find_only(options)
+    reading = read_books(folder, known, only=kind)
+    if not settings and reading.questions and not sys.stdin.isatty():
+        raise _no_answer(
+            Bilingual("this session is not interactive, so questions cannot be asked.", "无人可以询问。")
+        )
+    # Answers that were written by hand are tied to what they are about.
+    save_answers(
+        folder, [(one, one.answer) for one in reading.answered if one.answer is not None], known.cut_over
+    )
+    left, passed = list(settings), set[str]()
+    while (
+        _apply(folder, reading, left) if settings else _prompt_all(folder, reading, passed, private=private)
+    ):
+        reading = read_books(folder, known, only=kind)  # An answer can lead to further questions.
+    if left:
+        raise _no_answer(
+            Bilingual(
+                "{setting!r} does not match any question for this folder.",
+                "{setting!r} 不是这个文件夹中的问题。",
+                setting=left[0],
+            )
+        )
+    return _show(reading, private=private)
+
+
+def _show(reading: "ParseResult", *, private: bool) -> int:
+    from node.backoffice.importer.parsing.json_form import to_json
+    from node.backoffice.importer.parsing.result_summary import describe_reading
+
+    terminal = session.terminal
+    value = to_json(reading, terminal.language, private=private) if terminal.json else None
+    terminal.show(value, lambda: describe_reading(reading, terminal.language, private=private))
+    return _EXITS[reading.outcome]
+
+
+def _apply(folder: Path, reading: "ParseResult", settings: list[str]) -> bool:
+    """Save and remove the settings that name a question; return whether any did."""
+    from node.backoffice.importer.parsing.answers_file import read_answer, save_answers
+
+    answers: dict[str, tuple[Question, Answer]] = {}
+    count = len(settings)
+    for setting in tuple(settings):
+        named = [
+            (one, one.id)
+            for one in (*reading.questions, *reading.answered)
+            if setting.startswith(f"{one.id}=")
+        ]
+        by_code = [
+            (one, one.code)
+            for one in reading.questions
+            if setting.startswith(f"{one.code}=") and one.id not in answers
+        ]
+        for question, key in named or by_code:
+            answers[question.id] = (
+                question,
+                read_answer(question, setting[len(key) + 1 :], reading.given.decimals),
+            )
+        if named or by_code or any(setting.startswith(f"{one.code}=") for one in reading.answered):
+            settings.remove(setting)
+    save_answers(folder, answers.values())
+    return len(settings) < count and bool(answers)
+
+
+def _prompt_all(folder: Path, reading: "ParseResult", passed: set[str], *, private: bool) -> bool:
+    """Ask what was not passed over, and save each answer at once; return whether any was given."""
+    from node.backoffice.importer.parsing.answers_file import save_answers
+
+    questions = [one for one in reading.questions if one.subject not in passed]
+    for count, question in enumerate(questions, 1):
+        sys.stderr.write(
+            f"\n{count}/{len(questions)}  {session.terminal.translate(question.describe(private=private))}\n"
+        )
+        given = _prompt(question, reading.given.decimals, private=private)
+        if given is None:
+            passed.add(question.subject)
+        else:
+            save_answers(folder, [(question, given)])
+    return any(one.subject not in passed for one in questions)
+
+
+def _prompt(question: "Question", decimals: int, *, private: bool) -> "Answer | None":
+    from node.backoffice.importer.parsing.answers_file import read_answer
+    from node.backoffice.importer.parsing.result_summary import describe_choice
+    from node.cli.prompts import Unclear, prompt_for
+    from node.common.parsing import BadInput
+
+    terminal = session.terminal
+    lines: list[str] = [describe_choice(choice, private=private) for choice in question.choices]
+    if question.others:
+        lines.append(Bilingual("or any member number", "或任一社员的编号"))
+    if question.amounts:
+        form = "; ".join(f"{name}=..." for name in question.amounts)
+        lines.append(Bilingual("or other amounts: {form}", "或另填金额：{form}", form=form))
+    sys.stderr.write(_list([terminal.translate(line) for line in lines]))
+
+    def read_typed(text: str) -> "Answer | None":
+        try:
+            return read_answer(question, text, decimals) if text else None
+        except BadInput as bad:
+            raise Unclear(bad.why) from None
+
+    prompt = Bilingual("Answer (or press Enter to skip for now)", "请回答（直接回车：以后再答）")
+    return prompt_for(terminal, "--set", terminal.translate(prompt), read_typed, None)
+
+
+def _list(lines: Sequence[str]) -> str:
+    """Return choices below each other; many short ones as a paragraph."""
+    import textwrap
+
+    if all(" " not in line and "（" not in line for line in lines):
+        return textwrap.fill("  ".join(lines), 100, initial_indent="  ", subsequent_indent="  ") + "\n"
+    return "".join(f"  {line}\n" for line in lines)
+
+
+def _no_answer(why: Bilingual) -> Failure:
+    return Failure(
+        Bilingual("An answer was not accepted.", "有回答没能采用。"),
+        why,
+        Bilingual(
+            'list the questions with coopd books read, then add --set "ID=ANSWER"',
+            '请先用 coopd books read 查看问题，再加上：--set "编号=回答"',
+        ),
+        "books.answer",
+        Exit.USAGE,
+    )

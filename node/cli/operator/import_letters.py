@@ -1,0 +1,161 @@
+"""`coopd books letters`: an activation letter with balances for each imported member."""
+
+import shlex
+from pathlib import Path
+from typing import Annotated, Final, Literal
+
+from cyclopts import Parameter
+
+from node.backoffice.importer.connection import RegistrarOptions, open_chain, open_registrar
+from node.cli.session import session
+from node.common.failure import Exit, Failure
+from node.common.i18n.message import Bilingual
+
+_NO_LETTERS: Final = Bilingual("No balance confirmation requests were created.", "没有生成开户信。")
+
+
+def letters(
+    folder: Path,
+    /,
+    *,
+    out: Path,
+    contact: str = "",
+    page: str = "",
+    order: Literal["village", "number"] = "village",
+    done: Annotated[bool, Parameter(negative=())] = False,
+    registrar: RegistrarOptions | None = None,
+) -> None:
+    """Write each member's activation letter, 500 per file. Open the files in a browser with the print key
+    shown.
+
+    Args:
+        folder: Directory from which the opening balances were built.
+        out: Directory to write the files to.
+        contact: Contact for members to call if a balance is wrong, such as "Salma, 0700 123 456".
+        page: URL of the members' page. Default: the first entry in `gateway_names`.
+        order: Sort order of the activation letters; within a village they are sorted by member number.
+        done: Erase the files and activation codes once everything is printed; the codes then exist only on
+            paper.
+    """
+    from node.backoffice.importer.activation_codes import has_codes, open_codes
+    from node.backoffice.importer.activation_letters import Sender, list_letters, write_letters
+    from node.backoffice.importer.build import check_may_draw
+    from node.backoffice.importer.opening_balances import mark_printed, read_book
+    from node.cli.operator.target_node import find_place
+    from node.common.i18n.vocabulary import choose_vocabulary
+    from node.wallet.activation_letter import complete_page
+    from node.wallet.paper_key import generate_paper_key
+
+    if done:
+        return _erase(folder, out)
+    place, terminal = find_place(), session.terminal
+    config, genesis = place.configs[0], place.genesis
+    choose_vocabulary(config.chinese_words)
+    book = read_book(folder, genesis)
+    if not has_codes(folder, genesis):
+        raise _codes_erased()
+    page = page or next(iter(config.gateway_names), "")
+    if not (page.strip() and contact.strip()):
+        raise _incomplete()
+    printer = open_registrar(place, registrar or RegistrarOptions())
+    check_may_draw(open_chain(place), printer)
+    sender = Sender(genesis, config.page_name or genesis.name, complete_page(page), contact)
+    listed = list_letters(
+        book, open_codes(folder, genesis, printer.vault), sender, by_village=order == "village"
+    )
+    key, files = generate_paper_key(), []
+    mark_printed(folder, genesis)
+    for path in write_letters(listed, out, key, terminal.language):
+        files.append(str(path))
+        terminal.note(str(path))
+    _show(folder, out, files, key, len(listed), len(book.members) - len(listed))
+
+
+def _show(folder: Path, out: Path, files: list[str], key: str, count: int, others: int) -> None:
+    said = Bilingual(
+        "Activation letters: {count:,}, in {out}. Members who need none (deceased, left, or already have a "
+        "key): {others:,}.\nPrint key: {key}\nThis key is not stored anywhere. Open each file in a browser, "
+        "enter the key and print. Then run:\ncoopd books letters {folder} --out {out} --done",
+        "已在 {out} 生成 {count:,} 封开户信。没有信的（已故、已退社或已有密钥）：{others:,} 位。\n"
+        "打印密码：{key}\n"
+        "密码不会保存。请用浏览器打开每个文件，输入密码后打印。打印完执行：\n"
+        "coopd books letters {folder} --out {out} --done",
+        count=count,
+        others=others,
+        key=key,
+        folder=shlex.quote(str(folder)),
+        out=shlex.quote(str(out)),
+    )
+    shown = {
+        "letters": count,
+        "withoutLetter": others,
+        "files": files,
+        "key": key,
+    }
+    session.terminal.show(shown, session.terminal.translate(said))
+
+
+def _erase(folder: Path, out: Path) -> None:
+    from node.backoffice.importer.activation_codes import erase_codes, has_codes
+    from node.backoffice.importer.activation_letters import erase_letters, find_last_file, find_letter_files
+    from node.backoffice.importer.opening_balances import read_book
+    from node.cli.operator.target_node import find_place
+
+    genesis, terminal = find_place().genesis, session.terminal
+    last, files = find_last_file(read_book(folder, genesis), out), find_letter_files(out)
+    if has_codes(folder, genesis) and last is not None and last not in files:
+        raise Failure(
+            Bilingual("Nothing was erased.", "没有销毁。"),
+            Bilingual(
+                "{last} is missing: not all the activation letters were written.",
+                "缺少 {last}：开户信还没有全部生成。",
+                last=last,
+            ),
+            Bilingual(
+                "check --out, or generate the activation letters again", "请核对 --out，或重新生成开户信"
+            ),
+            "letters.unfinished",
+        )
+    terminal.confirm(
+        Bilingual(
+            "Have all the activation letters been printed? The files and activation codes will be erased "
+            "permanently.",
+            "开户信都打印好了吗？文件和开户码将永久销毁。",
+        )
+    )
+    erase_codes(folder, genesis)
+    erase_letters(out)
+    said = Bilingual(
+        "The activation codes have been erased. Files erased: {count}.",
+        "已销毁开户码和 {count} 个文件。",
+        count=len(files),
+    )
+    terminal.show({"erased": len(files)}, terminal.translate(said))
+
+
+def _codes_erased() -> Failure:
+    return Failure(
+        _NO_LETTERS,
+        Bilingual("the activation codes were erased after printing.", "开户码已在打印后销毁。"),
+        Bilingual(
+            "to replace a lost activation letter, run: coop desk reissue", "补发丢失的信：coop desk reissue"
+        ),
+        "letters.erased",
+    )
+
+
+def _incomplete() -> Failure:
+    return Failure(
+        _NO_LETTERS,
+        Bilingual(
+            "an activation letter must give the address of the members' page and a contact for reporting an "
+            "incorrect balance.",
+            "信上须写明社员页面的网址，以及余额不对时找谁。",
+        ),
+        Bilingual(
+            'add: --page pay.example --contact "Salma, 0700 123 456"',
+            '请加上：--page pay.example --contact "王会计 138 0000 0000"',
+        ),
+        "letters.incomplete",
+        Exit.USAGE,
+    )

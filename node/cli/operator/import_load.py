@@ -1,0 +1,262 @@
+"""`coopd books make` and `coopd books load`: build the opening balances and submit them."""
+
+import shlex
+import sys
+from pathlib import Path
+from typing import TYPE_CHECKING, Annotated, Any, Final, NamedTuple
+
+from cyclopts import Parameter
+
+from node.backoffice.importer.connection import Gateways, RegistrarOptions, open_chain, open_registrar
+from node.backoffice.importer.options import GivenOptions, find_given
+from node.cli.session import session
+from node.common.failure import Exit, Failure
+from node.common.i18n.message import Bilingual, Template
+
+if TYPE_CHECKING:
+    from node.backoffice.importer.dry_run import Trial
+    from node.backoffice.importer.opening_balances import OpeningBook
+    from node.backoffice.importer.ports import Step
+    from node.cli.operator.target_node import TargetNode
+    from node.client.board import BoardSigner
+
+STEPS: Final = {
+    "members": Template("members: {done:,} of {total:,}", "社员：{done:,} / {total:,}"),
+    "register": Template("register: {done:,} of {total:,}", "名册：{done:,} / {total:,}"),
+    "trial": Template("dry run on a copy: {done:,} of {total:,}", "在副本上试算：{done:,} / {total:,}"),
+    "parts": Template("parts imported: {done:,} of {total:,}", "已导入：{done:,} / {total:,}"),
+}
+BEGIN_AS_BOARD: Final = Bilingual(
+    "Import these records on behalf of the board? Afterwards they can only be corrected by journal entries.",
+    "以理事会的名义导入这些账吗？导入后只能记账更正。",
+)
+
+
+class Proposal(NamedTuple):
+    """The call that begins a book, the command that proposes it, and who must type that."""
+
+    program: str
+    command: str
+    text: Bilingual
+
+
+def make(
+    folder: Path,
+    /,
+    *,
+    given: GivenOptions | None = None,
+    registrar: RegistrarOptions | None = None,
+    founding: Path | None = None,
+    again: bool = False,
+) -> None:
+    """Build the opening balances, numbers, activation codes and register from checked files. Nothing is sent.
+
+    Args:
+        folder: Directory with the existing records.
+        given: What is known ahead of the files.
+        registrar: Whose key seals register and codes.
+        founding: Directory with founding.toml and the key cards, for a node that took no part in the
+            founding.
+        again: Replace opening balances that were already proposed, or for which activation letters were
+            printed.
+    """
+    from node.backoffice.importer.build import make_book
+    from node.backoffice.importer.opening_summary import describe_book, summarize
+    from node.backoffice.importer.parsing.reader import read_books
+    from node.cli.operator.target_node import find_place
+
+    place = find_place()
+    books = read_books(folder, find_given(folder, given or GivenOptions())).books
+    if books is None:
+        raise Failure(
+            Bilingual("The opening balances were not built.", "没有生成期初账。"),
+            Bilingual(
+                "the files have unanswered questions or unresolved problems.",
+                "文件里还有没回答的问题或没改正的错误。",
+            ),
+            Bilingual(
+                "to list them, run: coopd books read {folder}",
+                "请查看：coopd books read {folder}",
+                folder=_quote(folder),
+            ),
+            "books.not_ready",
+        )
+    book = make_book(
+        folder,
+        books,
+        open_chain(place),
+        open_registrar(place, registrar or RegistrarOptions()),
+        founding=founding or find_founding(place),
+        again=again,
+        progress=_show_progress,
+    )
+    then = Bilingual(
+        "The opening balances have been prepared; nothing was sent. Next: coopd books load {folder}",
+        "期初账已生成，尚未发送。下一步：coopd books load {folder}",
+        folder=_quote(folder),
+    )
+    _show(summarize(book), [*describe_book(book), then])
+
+
+def load(
+    folder: Path,
+    /,
+    *,
+    registrar: RegistrarOptions | None = None,
+    board: Path | None = None,
+    gateway: Annotated[tuple[str, ...], Parameter(negative=())] = (),
+    dry_run: bool = False,
+) -> int:
+    """Load the opening balances onto the chain; if interrupted, run the command again.
+
+    The import is simulated on a copy before it starts. Exit code 5 means that the board or the members must
+    decide first.
+
+    Args:
+        folder: Directory with the existing records.
+        registrar: Whose key sends the parts; any account may.
+        board: Directory of the board's keys.
+        gateway: URL of another operator's gateway, used if this node fails; may be repeated.
+        dry_run: Simulate the whole import on a copy of this node's state, without signing or sending
+            anything.
+    """
+    from node.backoffice.importer.dry_run import try_book
+    from node.backoffice.importer.opening_balances import read_book
+    from node.backoffice.importer.opening_summary import describe_book, summarize
+    from node.backoffice.importer.submit import Stage, find_state, load_book
+    from node.cli.operator.target_node import find_place
+
+    place = find_place()
+    book, sender = read_book(folder, place.genesis), open_registrar(place, registrar or RegistrarOptions())
+    chain = open_chain(place, gateway)
+    if dry_run:
+        _show_trial(book, try_book(chain, book, sender.address, _show_progress))
+        return Exit.OK
+    if find_state(chain, book).stage in (Stage.NOT_BEGUN, Stage.STOPPED):
+        is_first = try_book(chain, book, sender.address, _show_progress).is_first
+        council = find_board(board or place.board, is_named=board is not None) if is_first else None
+        if council is None:
+            _request_decision(folder, chain, book, by_board=is_first)
+            return Exit.MORE_SIGNATURES
+        _begin(chain, book, council)
+    load_book(chain, book, sender, _show_progress)
+    then = Bilingual(
+        "The records have been imported, and all totals agree. Next: coopd books letters {folder} --out DIR",
+        "旧账已导入，各项合计相符。下一步：coopd books letters {folder} --out 文件夹",
+        folder=_quote(folder),
+    )
+    _show({"state": "finished", **summarize(book)}, [describe_book(book)[0], then])
+    return Exit.OK
+
+
+def find_founding(place: "TargetNode") -> Path | None:
+    """Return the folder of the founding, if this node took part in it."""
+    from node.cli.operator.found_alone import FOUNDING_FOLDER
+
+    own = place.configs[0].home / FOUNDING_FOLDER
+    return own if own.exists() else None
+
+
+def find_board(folder: Path, *, is_named: bool) -> "BoardSigner | None":
+    """Return the board, if as many of its keys are here as decide."""
+    from dataclasses import replace
+
+    from node.client.board import read_council
+
+    council = read_council(folder) if is_named or folder.exists() else None
+    if council is None or not council.is_complete:
+        return None
+    return replace(council, names=council.names[: council.threshold])
+
+
+def _begin(chain: Gateways, book: "OpeningBook", council: "BoardSigner") -> None:
+    from node.backoffice.importer.opening_summary import describe_book
+    from node.backoffice.importer.submit import make_begin
+    from node.client.board import send_as_council
+
+    terminal = session.terminal
+    terminal.note("\n".join(map(terminal.translate, describe_book(book))))
+    terminal.confirm(BEGIN_AS_BOARD)
+    send_as_council(chain.find_client(), chain.genesis, council, make_begin(chain, book))
+
+
+def write_proposal(folder: Path, chain: Gateways, book: "OpeningBook", *, by_board: bool) -> Proposal:
+    """Write the call that the board or the members must decide into the folder."""
+    from node.backoffice.importer.opening_balances import write_decision
+    from node.backoffice.importer.submit import format_call, make_begin
+
+    program = format_call(make_begin(chain, book))
+    typed = f'"$(cat {_quote(write_decision(folder, chain.genesis, program))})"'
+    if by_board:
+        command = f"coop multisig propose board {typed}"
+        who = Bilingual(
+            "The dry run succeeded. The board must start the import, but its keys are not on this machine. "
+            "Unless this is already under way, one board member should run\n  {command}\nand the others: "
+            "coop multisig approve NUMBER",
+            "试算通过。须由理事会决定开始导入，而密钥不在这里。如果还没有提议，请一位理事执行\n  {command}\n"
+            "其他理事再执行：coop multisig approve 编号",
+            command=command,
+        )
+    else:
+        command = f'coop propose books "Books of {book.cut_over}" {typed}'
+        who = Bilingual(
+            "The dry run succeeded. The co-op already has members, so they must vote on the import. Unless "
+            "this is already under way, a member should run\n  {command}\nThe vote must take effect within "
+            "31 days of the cut-over.",
+            "试算通过。本社已有社员，须由社员表决。如果还没有提案，请一位社员执行\n  {command}\n"
+            "表决须在切换日后 31 天内生效。",
+            command=command,
+        )
+    return Proposal(program, command, who)
+
+
+def _request_decision(folder: Path, chain: Gateways, book: "OpeningBook", *, by_board: bool) -> None:
+    from node.backoffice.importer.opening_summary import describe_book, summarize
+
+    program, command, who = write_proposal(folder, chain, book, by_board=by_board)
+    then = Bilingual(
+        "Then run: coopd books load {folder}", "然后再执行：coopd books load {folder}", folder=_quote(folder)
+    )
+    waits = {
+        "state": "waits",
+        "decidedBy": "board" if by_board else "members",
+        "program": program,
+        "command": command,
+    }
+    _show(waits | summarize(book), [*describe_book(book), who, then])
+
+
+def _show_trial(book: "OpeningBook", trial: "Trial") -> None:
+    from node.backoffice.importer.opening_summary import describe_book, summarize
+    from node.common.amounts import format_amount
+
+    rows = [
+        f"  {ledger_class}  {format_amount(balance, book.decimals):>22}"
+        for ledger_class, balance in trial.balances.items()
+        if balance
+    ]
+    head = Bilingual(
+        "The dry run succeeded; nothing was sent. Today's balances, by general ledger account, would be:",
+        "试算通过，没有发送。导入后今天各类余额将是：",
+    )
+    balances = {str(ledger_class): balance for ledger_class, balance in trial.balances.items()}
+    value = {"state": "tried", "gas": trial.gas, "balances": balances, **summarize(book)}
+    _show(value, [*describe_book(book), head, *rows])
+
+
+def _show_progress(step: "Step", done: int, total: int) -> None:
+    """Count on one line of a terminal, in steps of a hundredth."""
+    terminal = session.terminal
+    is_due = done == total or done % (total // 100 or 1) == 0
+    if is_due and sys.stderr.isatty() and not terminal.quiet and not terminal.json:
+        line = terminal.translate(STEPS[step](done=done, total=total))
+        sys.stderr.write(f"\r{line}" + ("\n" if done == total else ""))
+        sys.stderr.flush()
+
+
+def _show(value: dict[str, Any], lines: list[Any]) -> None:
+    session.terminal.show(value, "\n".join(map(session.terminal.translate, lines)))
+
+
+def _quote(path: Path) -> str:
+    return shlex.quote(str(path))

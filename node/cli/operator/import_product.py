@@ -1,0 +1,72 @@
+"""`coopd books product`: create a product or fund that the existing records name and the co-op lacks."""
+
+from pathlib import Path
+from typing import Literal
+
+from node.cli.session import session
+from node.common.failure import Exit, Failure
+from node.common.i18n.message import Bilingual
+from node.common.i18n.shared_messages import SIGN_AS_COUNCIL
+
+
+def product(
+    form: Literal["savings", "loan"], name: str, /, *, rate: str, like: str = "", board: Path | None = None
+) -> None:
+    """Create a product that is in the existing records but not yet in the co-op, using the board's keys.
+
+    Args:
+        form: savings or loan.
+        name: Product name, as it appears in the files.
+        rate: Annual interest rate, such as "4 %".
+        like: Template for all remaining values: book, notice, term, monthly, group; "equal principal", "equal
+            instalment", flat, "at the end". To set other values, use: coop product new
+        board: Directory of the board's keys.
+    """
+    from node.backoffice.founding.rehearsal import record_product
+    from node.backoffice.importer.chain_facts import fetch_facts
+    from node.backoffice.importer.connection import open_chain
+    from node.backoffice.terms.form import LIKE, BadTerms, describe_problems, read_terms, write_terms
+    from node.backoffice.terms.products import LOAN, SAVINGS
+    from node.backoffice.terms.toml_writer import format_table
+    from node.cli.operator.found_alone import FOUNDING_FOLDER
+    from node.cli.operator.target_node import find_place
+    from node.client.board import load_council, send_as_council
+    from node.common.parsing import fold_name
+
+    place, terminal = find_place(), session.terminal
+    chain, (kind, section) = open_chain(place), (LOAN, "loans") if form == "loan" else (SAVINGS, "savings")
+    facts = fetch_facts(chain)
+    coop = facts.make_coop()
+    if fold_name(name) in map(fold_name, facts.loans if kind is LOAN else facts.savings):
+        raise _refused(
+            Bilingual("the co-op already has a product named {name}.", "本社已有 {name}。", name=name)
+        )
+    council = load_council(board or place.board)
+    table = {"name": name, "rate": rate} | ({LIKE: like} if like else {})
+    try:
+        terms = read_terms(
+            kind, table | ({"approvals": 1} if kind is LOAN and council.size == 1 else {}), coop
+        )
+    except BadTerms as bad:
+        raise _refused(describe_problems(bad.problems)) from None
+    text = format_table(kind, write_terms(kind, terms.arguments, coop), f"[[{section}]]", terminal.translate)
+    terminal.note(text)
+    terminal.confirm(SIGN_AS_COUNCIL)
+    receipt = send_as_council(chain.find_client(), chain.genesis, council, terms.make_call(actor=0))
+    if (founding := place.configs[0].home / FOUNDING_FOLDER).exists():
+        record_product(founding, text)
+    made = {"name": name, "product": int(receipt["results"][0])}
+    said = Bilingual("{name} was created as product {product}.", "{name} 已成为 {product} 号品种。", **made)
+    terminal.show(made, terminal.translate(said))
+
+
+def _refused(why: Bilingual) -> Failure:
+    return Failure(
+        Bilingual("No product was created.", "没有新增品种。"),
+        why,
+        Bilingual(
+            "to see what is available, run: coop product list", "请查看现有品种和模板：coop product list"
+        ),
+        "terms.refused",
+        Exit.USAGE,
+    )

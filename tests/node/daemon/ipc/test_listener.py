@@ -195,7 +195,7 @@ async def test_the_gateways_client_batches_submissions_and_hears_of_commits(
         except asyncio.CancelledError:
             pass
         try:
-            await client.ask(AskStatus())
+            await client.query(AskStatus())
         except DaemonUnreachable as unreachable:
             return list(verdicts), heard, unreachable.sent
         raise AssertionError("answered without a connection")

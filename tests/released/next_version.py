@@ -5,7 +5,7 @@ As a program it is `coopd` of that version: python -m tests.released.next_versio
 
 import pytest
 
-from node.__main__ import main
+from node.__main__ import main as run_coopd
 from node.store import bootstrap, derived_data, migrations, store
 from node.store.environment import Environment, Txn
 from node.store.migrations import Step
@@ -40,6 +40,10 @@ def raise_version(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(bootstrap, "convert_store", lambda path: migrations.convert_store(path, (STEP,)))
 
 
-if __name__ == "__main__":
+def main() -> None:
     raise_version(pytest.MonkeyPatch())
+    run_coopd()
+
+
+if __name__ == "__main__":
     main()

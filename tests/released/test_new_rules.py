@@ -26,8 +26,7 @@ from protocol.contracts.voting.records import Vote
 from protocol.money import SECONDS_PER_DAY
 from tests.cluster.real_cluster import assert_same_chain, coop, coopd, own_port, wait_ready, wait_until
 from tests.protocol.calls import make_call
-from tests.released.stored_books import ARCHIVES, unpack_books
-from tests.released.test_stored_books import assert_whole
+from tests.released.stored_books import FIRST_RELEASE, assert_whole, name_of, unpack_books
 
 VOTERS = NAMES[:10]
 
@@ -35,8 +34,8 @@ VOTERS = NAMES[:10]
 @pytest.mark.cluster
 @pytest.mark.parametrize(
     "archive",
-    [pytest.param(one, marks=pytest.mark.slow if "bft" in one.name else ()) for one in ARCHIVES],
-    ids=lambda archive: archive.name.split(".")[0],
+    [pytest.param(one, marks=pytest.mark.slow if "bft" in one.name else ()) for one in FIRST_RELEASE],
+    ids=name_of,
 )
 def test_members_take_the_new_rules(archive: Path, tmp_path: Path) -> None:
     net = unpack_books(archive, tmp_path / "ln", own_port())
@@ -56,7 +55,7 @@ def test_members_take_the_new_rules(archive: Path, tmp_path: Path) -> None:
         join_with_no_block(net)
     finally:
         LocalNet.open(net.home).stop()
-    assert_whole(net)
+    assert_whole(net.home)
 
 
 class Village:

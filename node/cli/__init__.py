@@ -1,6 +1,7 @@
-"""The two programs of the command line: `coopd` for operators (`main.py`), `coop` for members (`coop.py`).
+"""The two command-line programs: `coopd` for operators (`main.py`) and `coop` for members (`coop.py`).
 
-Their commands stand in `operator/` and `member/`, which share what lies here and nothing of each other.
-Nothing here loads libp2p; `coop` does not even load the database. A command that becomes a node loads it
-inside its function.
+Their commands are in `operator/` and `member/`, which share the modules here and do not import each other.
+`commands.py` in each folder lists them, and a command is imported only when it runs. Nothing here loads
+libp2p, and `coop` does not load the database either. A command that starts a node imports it inside its
+function.
 """

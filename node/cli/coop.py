@@ -7,15 +7,15 @@ against the chain that was pinned at `coop connect`.
 import hashlib
 import os
 import sys
-from itertools import pairwise
 from pathlib import Path
 from typing import Annotated, Any
 
 from cyclopts import App, Parameter
 
 from node.cli.chinese.help_page import choose_help
+from node.cli.command_table import list_positional
+from node.cli.member.commands import TABLE
 from node.cli.member.language import recall_vocabulary
-from node.cli.member.summaries import read_summary
 from node.cli.terminal import QUIET, Terminal, check_utf8, default_language, peek_options, run_command
 from node.common.config import VERSION
 from node.common.failure import Exit, Failure
@@ -28,74 +28,14 @@ from node.wallet.home import find_wallet
 PLUGINS = "COOP_PLUGINS"
 """In the environment: distributions of the co-op's own contracts, NAME==VERSION, separated by commas."""
 
-COMMANDS = {
-    "apply": "membership:apply_for_membership",
-    "attest": "membership:attest_member",
-    "audit": "audit:audit_app",
-    "call": "calls:call_contract",
-    "call-election": "proposals:call_election",
-    "call-priorities": "proposals:call_priorities",
-    "cash": "cash:cash_app",
-    "claim": "activate:claim_account",
-    "connect": "connection:connect",
-    "contacts": "keys:contacts_app",
-    "credit": "credit:credit_app",
-    "data": "own_data:export_data",
-    "delegate": "proposals:delegate",
-    "desk": "teller:desk_app",
-    "device": "devices:device_app",
-    "docs": "documents:docs_app",
-    "draft": "drafts:draft_app",
-    "due": "due_list:show_due",
-    "escrow": "cash:escrow_app",
-    "explain": "explain:explain_transaction",
-    "export": "statements:export_statement",
-    "found": "found_cards:found_app",
-    "join": "membership:join_co_op",
-    "key": "keys:key_app",
-    "loan": "loan:loan_app",
-    "me": "overview:me",
-    "member": "membership:show_member",
-    "memo": "memos:memo_app",
-    "modules": "module_votes:list_modules",
-    "multisig": "board:multisig_app",
-    "nodes": "connection:show_nodes",
-    "notify": "notices:notify_app",
-    "order": "cash:order_app",
-    "papers": "kyc:papers_app",
-    "pay": "pay:pay",
-    "petition": "proposals:petition_app",
-    "product": "product:product_app",
-    "propose": "proposals:propose",
-    "query": "calls:query_contract",
-    "recover": "recovery:recover_app",
-    "request": "pay:request_payment",
-    "rules": "rules:rules_app",
-    "savings": "savings:savings_app",
-    "shares": "membership:shares_app",
-    "sponsor": "sponsors:sponsor_app",
-    "statement": "statements:show_statement",
-    "treasury": "board:treasury_app",
-    "tx": "transactions:tx_app",
-    "undelegate": "proposals:undelegate",
-    "verify": "verify:verify_app",
-    "vote": "votes:vote_app",
-    "year": "year:year_app",
-}
-"""Where each command stands below `member/`; it is loaded when it is typed."""
-
 SAME_WORDS = (("list", "ls", "show", "me"), ("remove", "rm"), ("help", "--help"))
 """A group of commands that lacks one of these words takes the first of the others that it has."""
-
-_VALUED = ("--home", "--rpc", "--lang", "--as", "--account", "--sponsor")
-"""Options of `launch` that take the next word."""
 
 _terminal = Terminal()
 """Prints a failure; it is there ahead of the session, which the help does not load."""
 
 app = App(name="coop", help="Manage your account in a financial co-operative.", version=VERSION)
-for command_name, place in COMMANDS.items():
-    app.command(f"node.cli.member.{place}", name=command_name)
+TABLE.register(app)
 
 
 @app.meta.default
@@ -157,12 +97,12 @@ def launch(
 
 
 def _run(tokens: tuple[str, ...]) -> Any:
-    """Run a command, and open the sealed ballots whose time has come."""
+    """Run a command, and reveal the sealed ballots that are due."""
     from node.cli.member.member_session import session
     from node.client.profile import REMINDERS
 
     options = {token.partition("=")[0].replace("_", "-") for token in tokens}
-    is_excused = tokens[:2] == ("vote", "open") or {"--dry-run", "--help"} & options
+    is_excused = tokens[:2] == ("vote", "reveal") or {"--dry-run", "--help"} & options
     if is_excused or not any((session.home.path / REMINDERS).glob("*.json")):
         return _dispatch(tokens)
     from node.cli.member.sealed_ballots import open_due_ballots
@@ -193,9 +133,7 @@ def _dispatch(tokens: tuple[str, ...]) -> Any:
 
 def _forward_help(words: list[str]) -> list[str]:
     """Let `--help` after the name of a module reach it as `help`: cyclopts would answer it first."""
-    first = next(
-        (w for last, w in pairwise(["", *words]) if not w.startswith("-") and last not in _VALUED), ""
-    )
+    first = next(iter(list_positional(words)), "")
     if "--help" not in words or first in app or first in ("", "help", "balance"):
         return words
     words = [word for word in words if word != "--help"]
@@ -214,29 +152,21 @@ def choose_language(words: list[str]) -> None:
 def main() -> None:
     """Run `coop`."""
     start_without_collecting()
-    if not any(word in app or word == "balance" for word in sys.argv[1:] if not word.startswith("-")):
-        app.register_install_completion_command(help="Complete commands and options in this shell.")
-        _add_summaries()
+    if not any(word in app or word == "balance" for word in list_positional(sys.argv[1:])):
+        TABLE.describe(app)
     choose_language(sys.argv[1:])
     run_command(lambda: _terminal, lambda: app.meta(_forward_help(sys.argv[1:]), **QUIET))
 
 
-def _add_summaries() -> None:
-    """Let the list of commands say what each one does, without loading it."""
-    app.help_format = app.meta.help_format = "plaintext"  # The page has no Markdown, which is slow to load.
-    for name, place in COMMANDS.items():
-        del app[name]
-        app.command(f"node.cli.member.{place}", name=name, help=read_summary(place))
-
-
 def _respell(tokens: tuple[str, ...]) -> tuple[str, ...]:
-    """Return a command in the words under which it is known: `help pay`, `balance`, `key list`."""
+    """Return a command line in its standard form, for example for `help pay`, `balance` or a former name."""
+    tokens = TABLE.to_current(tokens)
     match tokens:
         case ("help", *rest):
             return (*_respell(tuple(rest)), "--help")
         case ("balance", *rest):
             return ("me", *rest)
-        case (group, word, *rest) if group in COMMANDS and word not in app[group]:
+        case (group, word, *rest) if group in TABLE.commands and word not in app[group]:
             known = [one for same in SAME_WORDS if word in same for one in same if one in app[group]]
             if known and app[group].default_command is None:
                 return (group, known[0], *rest)
@@ -244,10 +174,12 @@ def _respell(tokens: tuple[str, ...]) -> tuple[str, ...]:
 
 
 def _compute_digest(tokens: tuple[str, ...]) -> str:
-    """Compute by what the same command is known again.
+    """Return the hash by which the outbox recognises a repeated command.
+
+    It is computed from the original spelling, so that it matches the entries that earlier releases saved.
 
     Raises:
         Failure: the terminal does not write UTF-8.
     """
     check_utf8(tokens)
-    return hashlib.sha256("\0".join(tokens).encode()).hexdigest()
+    return hashlib.sha256("\0".join(TABLE.to_original(tokens)).encode()).hexdigest()

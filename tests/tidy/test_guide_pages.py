@@ -44,7 +44,7 @@ def find_unknown(command: str) -> list[str]:
     """Return the subcommand and the options of a command line that its program does not have."""
     program, *words = re.sub(r"--(as|home) \S+|-y |--quiet", "", command).split()
     group = app = {"coop": coop_app, "coopd": coopd_app}[program]
-    while words and words[0] in group:
+    while words and words[0] in group and group[words[0]].show:
         group = group[words.pop(0)]
     if group.default_command is None:
         return [word for word in words[:1] if word != "help"]

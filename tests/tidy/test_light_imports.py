@@ -8,6 +8,9 @@ import pytest
 HEAVY = {
     "node.cli.coop": {"libp2p", "lmdb", "trio", "starlette", "uvicorn", "prometheus_client"},
     "node.__main__": {"libp2p", "lmdb", "trio", "starlette", "uvicorn"},
+    "node.cli.main": {"libp2p", "lmdb", "trio", "starlette", "uvicorn"},
+    "node.cli.operator.run": {"libp2p", "lmdb", "trio", "starlette", "uvicorn"},
+    "node.cli.operator.status": {"libp2p", "lmdb", "trio", "starlette", "uvicorn"},
     "node.wallet": {"libp2p", "lmdb"},
     "node.gateway.app": {"libp2p", "trio"},
 }

@@ -3,9 +3,9 @@
 import datetime
 from collections.abc import Iterator
 from pathlib import Path
-from typing import Any, Final, Literal
+from typing import Annotated, Any, Final, Literal
 
-from cyclopts import App
+from cyclopts import App, Parameter
 
 from node.cli.member import finding_commands
 from node.cli.member.actions import act, show_receipt
@@ -46,7 +46,7 @@ for command in finding_commands.COMMANDS:
 
 @audit_app.command
 def engage(
-    reader: str,
+    reader: Annotated[str, Parameter(name="AUDITOR")],
     /,
     *,
     scope: str,
@@ -164,7 +164,7 @@ def engagements() -> None:
     session.terminal.show(rows, line_up(lines) or say("No auditor has been engaged.", "还没有委托过查账。"))
 
 
-@audit_app.command
+@audit_app.command(name="access-log")
 def readers() -> None:
     """Show which auditors have read your records, on each node that you know."""
     rows = list(walk_readings())
@@ -192,7 +192,7 @@ def walk_readings() -> Iterator[dict[str, Any]]:
             page = page["next"] and client.call("audit_listReadings", address=address, before=page["next"])
 
 
-@audit_app.command
+@audit_app.command(name="confirm")
 def agree(code: str, /, *, dry_run: bool = False) -> None:
     """Confirm to the auditor that the balances in a confirmation request are correct.
 
@@ -203,7 +203,7 @@ def agree(code: str, /, *, dry_run: bool = False) -> None:
     _reply(code, agrees=True, dry_run=dry_run)
 
 
-@audit_app.command
+@audit_app.command(name="dispute")
 def differ(code: str, /, *, dry_run: bool = False) -> None:
     """Dispute the balances in a confirmation request; a treasurer must answer this finding within 14 days.
 

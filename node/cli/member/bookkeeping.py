@@ -1,9 +1,9 @@
 """`coop treasury book`: bookings by hand, of equipment, debts, and other income and cost."""
 
 import re
-from typing import Any, Final
+from typing import Annotated, Any, Final
 
-from cyclopts import App
+from cyclopts import App, Parameter
 
 from node.cli.member.actions import act, show_receipt
 from node.cli.member.member_session import say, session
@@ -22,7 +22,7 @@ from protocol.contracts.treasury.records import PaymentState
 from protocol.params import UINT32_MAX
 from protocol.vm.records import from_value, shape_of
 
-book_app = App(name="book")
+book_app = App(name="journal")
 
 _ACCOUNT: Final = re.compile(r"([0-9]{4})(?:\.([0-9]{1,10}))?")
 
@@ -79,13 +79,13 @@ def list_waiting() -> None:
 
 
 @book_app.command
-def approve(booking: int, /, *, dry_run: bool = False) -> None:
+def approve(booking: Annotated[int, Parameter(name="ENTRY")], /, *, dry_run: bool = False) -> None:
     """Approve a journal entry; the last approval posts it, unless the amount requires a delay."""
     _decide("treasury.approve_booking", booking, dry_run=dry_run)
 
 
 @book_app.command
-def reject(booking: int, /, *, dry_run: bool = False) -> None:
+def reject(booking: Annotated[int, Parameter(name="ENTRY")], /, *, dry_run: bool = False) -> None:
     """Reject a journal entry, or withdraw your own request."""
     _decide("treasury.reject_booking", booking, dry_run=dry_run)
 

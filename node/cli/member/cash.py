@@ -26,7 +26,7 @@ from protocol.vm.program import TAG_RESULT, Operator
 
 cash_app = App(name="cash", help="Deposit and withdraw cash at the counter, as a cashier or a member.")
 escrow_app = App(name="escrow", help="Hold money in escrow until the agreed conditions are met.")
-order_app = App(name="order", help="Manage standing orders: payments that are made automatically.")
+order_app = App(name="standing-order", help="Manage standing orders: payments that are made automatically.")
 
 JOB_GAS = 100_000
 NO_PARAMETERS = codec.encode(())

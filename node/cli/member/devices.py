@@ -1,9 +1,9 @@
 """`coop device`: phones and browsers that sign for an account beside the key of this machine."""
 
 import re
-from typing import Any, Final
+from typing import Annotated, Any, Final
 
-from cyclopts import App
+from cyclopts import App, Parameter
 
 from node.cli.member.actions import act, show_receipt
 from node.cli.member.member_session import say, session
@@ -81,7 +81,7 @@ def add(key: str, /, *, dry_run: bool = False) -> None:
 
 
 @device_app.command
-def remove(check: str, /, *, dry_run: bool = False) -> None:
+def remove(check: Annotated[str, Parameter(name="CODE")], /, *, dry_run: bool = False) -> None:
     """Revoke the authorisation of a phone or browser to sign for you.
 
     Args:

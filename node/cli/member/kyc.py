@@ -17,6 +17,7 @@ from cyclopts import App
 
 from node.cli.member.actions import act_and_show
 from node.cli.member.member_session import say, session
+from node.cli.member.membership import attest_member
 from node.cli.member.memos import fetch_view_key
 from node.cli.member.national_id import prompt_national_id
 from node.client.arguments import CallParser
@@ -42,8 +43,9 @@ from protocol.types import Address, Hash32, PublicKey
 KIND = "papers"
 
 papers_app = App(
-    name="papers", help="Manage members' KYC records, which are encrypted on this machine; for registrars."
+    name="kyc", help="Manage members' KYC records, which are encrypted on this machine; for registrars."
 )
+papers_app.command(attest_member, name="verify")
 
 
 def open_vault() -> Vault:
@@ -73,7 +75,7 @@ def read_secret(prompt: str) -> str:
     return session.terminal.secret(prompt) if sys.stdin.isatty() else sys.stdin.readline().strip()
 
 
-@papers_app.command
+@papers_app.command(name="store")
 def keep(member: str, file: Path, /, *, salt: str, keep_until: str, dry_run: bool = False) -> None:
     """Check ID documents against the member's commitment, encrypt them and record their retention date.
 
@@ -238,7 +240,7 @@ def share(officer: str, file: Path, /) -> None:
     )
 
 
-@papers_app.command
+@papers_app.command(name="export-member")
 def tell(member: str, file: Path, /) -> None:
     """Export all KYC records that you hold on a member, encrypted for that member to open with coop data.
 
@@ -276,7 +278,7 @@ def tell(member: str, file: Path, /) -> None:
     )
 
 
-@papers_app.command
+@papers_app.command(name="import")
 def take(file: Path, /) -> None:
     """Import a registrar's copy of the register, replacing the previous copy."""
     with disk_errors("papers.file", Bilingual("read the ID documents", "读取证件")):
@@ -297,14 +299,14 @@ def take(file: Path, /) -> None:
     )
 
 
-@papers_app.command
+@papers_app.command(name="hash")
 def tag() -> None:
     """Ask for a national ID number and show its ID hash; the same number always gives the same hash."""
     made = "0x" + open_vault().compute_tag(prompt_national_id()).hex()
     session.terminal.show({"tag": made}, made)
 
 
-@papers_app.command
+@papers_app.command(name="secret")
 def pepper(*, take: bool = False) -> None:
     """Show the ID hashing secret, to share only with the co-op's other registrars, or import theirs.
 

@@ -6,9 +6,9 @@ Everything is a call of the contracts `lending` and `security`; what they ask an
 import datetime
 from collections.abc import Iterator
 from pathlib import Path
-from typing import Any, Literal
+from typing import Annotated, Any, Literal
 
-from cyclopts import App
+from cyclopts import App, Parameter
 
 from node.cli.export_options import save_export
 from node.cli.member import loan_output as told
@@ -53,7 +53,9 @@ def products() -> None:
 
 
 @loan_app.command
-def quote(product: int, amount: str, rows: int, /, *, income: str = "") -> None:
+def quote(
+    product: int, amount: str, rows: Annotated[int, Parameter(name="INSTALMENTS")], /, *, income: str = ""
+) -> None:
     """Show what a loan would cost if it were disbursed today; nothing is signed.
 
     Args:
@@ -101,7 +103,14 @@ def _format_decision(found: dict[str, Any], words: CallParser) -> Iterator[str]:
 
 @loan_app.command(name="apply")
 def apply_for(
-    product: int, amount: str, rows: int, income: str, purpose: str, /, *, dry_run: bool = False
+    product: int,
+    amount: str,
+    rows: Annotated[int, Parameter(name="INSTALMENTS")],
+    income: str,
+    purpose: str,
+    /,
+    *,
+    dry_run: bool = False,
 ) -> None:
     """Apply for a loan; it is approved at once if the product's policy allows an automatic decision.
 
@@ -148,7 +157,7 @@ def withdraw(loan: int, /, *, dry_run: bool = False) -> None:
     act_and_show([("lending.withdraw", [str(loan)])], dry_run=dry_run)
 
 
-@loan_app.command
+@loan_app.command(name="reassess")
 def decide(loan: int, /, *, dry_run: bool = False) -> None:
     """Reassess a loan application under the product's policy."""
     act_and_show([("lending.decide", [str(loan)])], dry_run=dry_run)
@@ -205,7 +214,13 @@ def show(member: str = "", /, *, loan: int = 0) -> None:
 
 
 @loan_app.command
-def schedule(loan: int, /, *, form: Literal["text", "csv", "ics"] = "text", file: Path | None = None) -> None:
+def schedule(
+    loan: int,
+    /,
+    *,
+    form: Annotated[Literal["text", "csv", "ics"], Parameter(name="--format")] = "text",
+    file: Path | None = None,
+) -> None:
     """Show a loan's repayment schedule, or export it for a spreadsheet or calendar.
 
     Args:
@@ -252,8 +267,15 @@ def repay(loan: int, amount: str, /, *, dry_run: bool = False) -> None:
     act_and_show([("lending.repay", [str(loan), amount])], dry_run=dry_run)
 
 
-@loan_app.command
-def order(loan: int, /, *, most: str = "", until: str = "", dry_run: bool = False) -> None:
+@loan_app.command(name="autopay")
+def order(
+    loan: int,
+    /,
+    *,
+    most: Annotated[str, Parameter(name="--max")] = "",
+    until: str = "",
+    dry_run: bool = False,
+) -> None:
     """Set up automatic daily payment of the amount due on a loan, as far as your balance allows.
 
     Args:
@@ -291,7 +313,7 @@ def order(loan: int, /, *, most: str = "", until: str = "", dry_run: bool = Fals
     )
 
 
-@loan_app.command
+@loan_app.command(name="payoff")
 def prepay(loan: int, /, *, dry_run: bool = False) -> None:
     """Pay off a loan in full today."""
     actor = open_actor()
@@ -386,7 +408,7 @@ def backdate(loan: int, payment: int, date: str, /, *, dry_run: bool = False) ->
     show_receipt(act(actor, (call,), dry_run=dry_run, said=said), actor.words)
 
 
-@loan_app.command
+@loan_app.command(name="repay-charged-off")
 def recover(loan: int, amount: str, /, *, dry_run: bool = False) -> None:
     """Make a repayment on a charged-off loan, which is still owed.
 

@@ -3,9 +3,9 @@
 import json
 import secrets
 from pathlib import Path
-from typing import Final, Literal
+from typing import Annotated, Final, Literal
 
-from cyclopts import App
+from cyclopts import App, Parameter
 
 from node.cli.member.actions import act_and_show
 from node.cli.member.member_session import say, session
@@ -38,7 +38,7 @@ def apply_for_membership(
     *,
     kind: Literal["person", "organisation", "group"] = "person",
     referrer: str = NOTHING,
-    papers: Path | None = None,
+    papers: Annotated[Path | None, Parameter(name="--id-document")] = None,
     dry_run: bool = False,
 ) -> None:
     """Apply for membership. Your ID documents stay here; only their salted hash goes on the chain.

@@ -74,7 +74,7 @@ def fetch_holding(actor: Account) -> Any:
     return msgspec.to_builtins(_send_request(actor, "show").holding)
 
 
-@notify_app.command(name="hand-over")
+@notify_app.command(name="import")
 def hand_over(file: Path, /) -> None:
     """Import consenting members' addresses into the notifier, as a registrar; members' own choices prevail.
 

@@ -17,7 +17,7 @@ from protocol.contracts.voting import proposals as voting
 from protocol.contracts.voting.hearings import NO_DOCUMENT
 
 rules_app = App(
-    name="rules", help="View the contract upgrades included in this software, and put them to a vote."
+    name="upgrades", help="View the contract upgrades included in this software, and put them to a vote."
 )
 NAMED_IN_TITLE = 5
 """Subjects: a title has 128 bytes."""

@@ -118,7 +118,7 @@ def notice(account: int, amount: str, /, *, dry_run: bool = False) -> None:
     session.terminal.show(receipt, f"{said}\n{done}")
 
 
-@savings_app.command
+@savings_app.command(name="queue-withdrawal")
 def wait(account: int, amount: str, /, *, dry_run: bool = False) -> None:
     """Queue a withdrawal until there is enough liquidity; an amount of 0 cancels it.
 
@@ -142,7 +142,7 @@ def close(account: int, /, *, dry_run: bool = False) -> None:
     _act("savings.close", [str(account)], dry_run)
 
 
-@savings_app.command
+@savings_app.command(name="autosave")
 def order(
     account: int, amount: str, first: str, /, *, every: str = "month", until: str = "", dry_run: bool = False
 ) -> None:

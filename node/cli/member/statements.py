@@ -7,7 +7,9 @@ from collections.abc import Callable
 from dataclasses import replace
 from functools import cache
 from pathlib import Path
-from typing import Any
+from typing import Annotated, Any
+
+from cyclopts import Parameter
 
 from node.cli.export_options import parse_days, parse_format, save_export
 from node.cli.member.member_session import say, session
@@ -85,7 +87,7 @@ def show_statement(
 
 
 def export_statement(
-    form: str,
+    form: Annotated[str, Parameter(name="FORMAT")],
     /,
     *,
     currency: str = "",

@@ -3,9 +3,9 @@
 from collections.abc import Callable
 from dataclasses import replace
 from pathlib import Path
-from typing import Any, Final
+from typing import Annotated, Any, Final
 
-from cyclopts import App
+from cyclopts import App, Parameter
 
 from node.cli.member.actions import act, act_and_show, describe_calls, describe_receipt, show_receipt
 from node.cli.member.activate import ActivationLetter, offer_file, open_letter
@@ -49,13 +49,21 @@ COUNTER_GAS: Final = 100_000
 """For what a member does at the counter; the officer cannot try it first, since the rows are not his."""
 
 desk_app = App(
-    name="desk",
+    name="teller",
     help="Serve members at the counter: activation letters, new phones and members without a phone.",
 )
 
 
-@desk_app.command
-def letter(name: str, file: Path, /, *, papers: str = "", page: str = "", dry_run: bool = False) -> None:
+@desk_app.command(name="enrol")
+def letter(
+    name: str,
+    file: Path,
+    /,
+    *,
+    papers: Annotated[str, Parameter(name="--id-document")] = "",
+    page: str = "",
+    dry_run: bool = False,
+) -> None:
     """Enrol an applicant as a registrar, and write the activation letter for the account.
 
     Args:
@@ -84,8 +92,15 @@ def letter(name: str, file: Path, /, *, papers: str = "", page: str = "", dry_ru
     _hand_out(file, printed, account)
 
 
-@desk_app.command
-def group(name: str, /, *holders: str, needed: int = 2, papers: str = "", dry_run: bool = False) -> None:
+@desk_app.command(name="enrol-group")
+def group(
+    name: str,
+    /,
+    *holders: str,
+    needed: Annotated[int, Parameter(name="--threshold")] = 2,
+    papers: Annotated[str, Parameter(name="--id-document")] = "",
+    dry_run: bool = False,
+) -> None:
     """Enrol a group as a registrar; two of its three key holders sign for it.
 
     Args:
@@ -160,9 +175,15 @@ def confirm(member: int, /, *, dry_run: bool = False) -> None:
     act_and_show([("recovery.confirm", [_name(_find_account(open_actor(), member))])], dry_run=dry_run)
 
 
-@desk_app.command
+@desk_app.command(name="activate")
 def claim(
-    check: str = "", /, *, file: Path | None = None, name: str = "", papers: str = "", dry_run: bool = False
+    check: Annotated[str, Parameter(name="CODE")] = "",
+    /,
+    *,
+    file: Path | None = None,
+    name: str = "",
+    papers: Annotated[str, Parameter(name="--id-document")] = "",
+    dry_run: bool = False,
 ) -> None:
     """List pending activations, or approve a device with the verification code that the member shows you.
 
@@ -248,7 +269,7 @@ def pay(
     _serve([["assets.transfer", who, asset.symbol, amount, memo]], member, dry_run)
 
 
-@desk_app.command
+@desk_app.command(name="withdraw")
 def cash(
     amount: str, ref: str, /, *, currency: str = "", member: int | None = None, dry_run: bool = False
 ) -> None:
@@ -273,8 +294,13 @@ def cash(
     _act_for(actor, card, make_calls, dry_run)
 
 
-@desk_app.command
-def claim_group(*holders: str, needed: int = 2, member: int | None = None, dry_run: bool = False) -> None:
+@desk_app.command(name="activate-group")
+def claim_group(
+    *holders: str,
+    needed: Annotated[int, Parameter(name="--threshold")] = 2,
+    member: int | None = None,
+    dry_run: bool = False,
+) -> None:
     """Transfer a group's account from its activation letter to its key holders; the code then stops working.
 
     Args:

@@ -185,7 +185,7 @@ def explain(proven: Proven) -> Iterator[str]:
         yield say("result       failed: ", "结果      没有办成：") + describe_code(receipt.code)
 
 
-@verify_app.command(name="accuse")
+@verify_app.command(name="report-fork")
 def verify_accuse() -> None:
     """Send a node the evidence of forks detected here, to be included in a block of its chain."""
     client, pieces = session.client(), session.home.evidence()

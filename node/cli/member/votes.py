@@ -40,10 +40,10 @@ vote_app = App(
 )
 
 vote_app.command(seal)
-vote_app.command(open_ballot, name="open")
+vote_app.command(open_ballot, name="reveal")
 vote_app.command(vote_secretly, name="secret")
 vote_app.command(serve_as_clerk, name="clerk")
-vote_app.command(count_secret, name="count")
+vote_app.command(count_secret, name="recount")
 
 UNDECIDED: Final = ("draft", "open", "counting", "passed")
 
@@ -185,7 +185,7 @@ def _describe_ranked_ballot(proposal: int, chosen: Iterable[str]) -> str:
     )
 
 
-@vote_app.command
+@vote_app.command(name="allocate")
 def spread(proposal: int, /, *credits_of: str, dry_run: bool = False) -> None:
     """Allocate your credits to the options of a ranking proposal; n votes for one option cost n * n credits.
 
@@ -235,7 +235,7 @@ def leave(proposal: int, /, *, dry_run: bool = False) -> None:
     act_and_show([("voting.leave", [str(proposal)])], dry_run=dry_run)
 
 
-@vote_app.command
+@vote_app.command(name="eligibility")
 def may(proposal: int, who: str = NOTHING, /) -> None:
     """Show whether a member may vote on a proposal (or why not), with what weight, and how they voted.
 

@@ -24,7 +24,7 @@ from protocol.params import UINT32_MAX
 from protocol.vm.program import NO_ACTOR, TAG_RESULT, acted_by
 
 year_app = App(
-    name="year",
+    name="surplus",
     help="View your part of the year's surplus, put its distribution to a vote and choose where it is paid.",
 )
 
@@ -175,7 +175,7 @@ def rules(file: Path, /, *, dry_run: bool = False) -> None:
     _put_to_vote(actor, say("Rules for the surplus", "盈余分配规则"), (call,), dry_run=dry_run)
 
 
-@year_app.command
+@year_app.command(name="payout-to")
 def into(place: str, number: int = 0, /, *, dry_run: bool = False) -> None:
     """Choose where your surplus is paid, for all future years.
 
@@ -210,7 +210,7 @@ def claim(*, currency: str = "", dry_run: bool = False) -> None:
     act_and_show([("surplus.claim", [open_actor().words.find_asset(currency).symbol])], dry_run=dry_run)
 
 
-@year_app.command
+@year_app.command(name="record-patronage")
 def note(measure: str, year: int, file: Path, /, *, decimals: int = 0, dry_run: bool = False) -> None:
     """Record members' patronage, as a patronage recorder, from a table with the columns member and points.
 

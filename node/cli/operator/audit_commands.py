@@ -1,14 +1,15 @@
-"""`coopd audit`: samples and letters on a reader's machine; pack, log and secrets on a node's.
-
-What they do is loaded when they run.
-"""
+"""`coopd audit`: samples and confirmations on an auditor's machine; reports, logs and secrets on a node."""
 
 from pathlib import Path
 from typing import Annotated, Literal
 
 from cyclopts import App, Parameter
 
+from node.cli.operator.audit_confirmations import write_letters
+from node.cli.operator.audit_files import check_log, forget_year
 from node.cli.operator.audit_options import ReaderOptions
+from node.cli.operator.audit_pack import write_pack
+from node.cli.operator.audit_samples import generate_sample, put_seed
 
 audit_app = App(
     name="audit", help="Draw audit samples, request balance confirmations and prepare reports for regulators."
@@ -33,8 +34,6 @@ def seed(
         by: Sampling method: give an equal chance to each record, or to each monetary unit.
         day: Sample as at the end of this day. Default: today, or the last day of your engagement.
     """
-    from node.cli.operator.audit_samples import put_seed
-
     put_seed(reader or ReaderOptions(), of, size, by_amount=by == "amount", day=day)
 
 
@@ -47,12 +46,10 @@ def sample(*, out: Path, secret: str = "", currency: str = "", reader: ReaderOpt
         secret: Secret that an auditor has disclosed to you, as 0x-hex.
         currency: Currency symbol, if there are several currencies.
     """
-    from node.cli.operator.audit_samples import generate_sample
-
     generate_sample(reader or ReaderOptions(), out, secret, currency)
 
 
-@audit_app.command
+@audit_app.command(name="confirmations")
 def letters(
     sample: Path,
     /,
@@ -73,8 +70,6 @@ def letters(
         agrees: Number of a member who has confirmed the balances by post.
         differs: Number of a member who has disputed the balances by post; this raises a finding.
     """
-    from node.cli.operator.audit_confirmations import write_letters
-
     write_letters(reader or ReaderOptions(), sample, contact, day, agrees or [], differs or [])
 
 
@@ -88,26 +83,20 @@ def pack(engagement: int, /, *, until: str, out: Path, currency: str = "") -> No
         out: File to write.
         currency: Currency symbol, if there are several currencies.
     """
-    from node.cli.operator.audit_pack import write_pack
-
     write_pack(engagement, until, out, currency)
 
 
 @audit_app.command
 def log() -> None:
     """List the days of auditor access on this node, and verify each day's log against its ledger record."""
-    from node.cli.operator.audit_files import check_log
-
     check_log()
 
 
-@audit_app.command
+@audit_app.command(name="erase-pseudonyms")
 def forget(year: int, /) -> None:
     """Destroy the secret behind a year's member pseudonyms, once that year's lists need not be retained.
 
     Args:
         year: Year, such as 2026.
     """
-    from node.cli.operator.audit_files import forget_year
-
     forget_year(year)

@@ -3,7 +3,7 @@
 import os
 import time
 from pathlib import Path
-from typing import TYPE_CHECKING
+from tempfile import TemporaryDirectory
 
 from cyclopts import App
 
@@ -11,13 +11,22 @@ from node.cli.operator.rejoin import find_own
 from node.cli.operator.target_node import read_passphrase
 from node.cli.session import say, session
 from node.common.config import CONFIG_FILE, CONSENSUS_KEY, NODE_KEY, Config, load
+from node.common.errors import disk_errors
 from node.common.failure import Failure
+from node.common.files import write_whole
 from node.common.i18n.message import Bilingual
-
-if TYPE_CHECKING:
-    from node.store.backup.create import OnHeight
-    from node.store.backup.folder import BackupFolder
-    from protocol.chain.genesis import Genesis
+from node.common.plugins.loading import install_plugins
+from node.store.backup.create import OnHeight, write_backup
+from node.store.backup.folder import GENESIS, SETTINGS, BackupFolder, missing
+from node.store.backup.key_backup import read_passphrase_file, restore_keys, save_keys
+from node.store.backup.last_backup import LastBackup, save_last_backup
+from node.store.backup.restore import make_store, open_backup, walk_blocks
+from node.store.bootstrap import load_genesis
+from node.store.environment import locked
+from node.store.previous_database import PreviousDatabase, replace_store
+from node.store.store import Store
+from node.wallet.keyring import Keyring
+from protocol.chain.genesis import Genesis
 
 backup_app = App(name="backup", help="Create, verify and restore off-site backups of the ledger.")
 
@@ -33,14 +42,6 @@ def run(folder: Path, /, *, keys_passphrase: Path | None = None) -> None:
         folder: Backup location: an off-site disk, or a directory that is copied off site.
         keys_passphrase: Also back up this node's keys, encrypted with the passphrase in this file.
     """
-    from node.common.errors import disk_errors
-    from node.common.files import write_whole
-    from node.store.backup.create import write_backup
-    from node.store.backup.folder import SETTINGS, BackupFolder
-    from node.store.backup.key_backup import read_passphrase_file, save_keys
-    from node.store.backup.last_backup import LastBackup, save_last_backup
-    from node.store.store import Store
-
     os.nice(10)  # the node comes first
     config, backup = load(session.home), BackupFolder(folder.expanduser().absolute())
     passphrase = None if keys_passphrase is None else read_passphrase_file(keys_passphrase)
@@ -84,12 +85,6 @@ def verify(folder: Path, /, *, books: bool = False) -> None:
         folder: Backup directory.
         books: Also re-execute every block and compare the resulting state; this takes as long as a restore.
     """
-    from tempfile import TemporaryDirectory
-
-    from node.common.plugins.loading import install_plugins
-    from node.store.backup.folder import BackupFolder
-    from node.store.backup.restore import make_store, open_backup, walk_blocks
-
     config, backup = load(session.home), BackupFolder(folder.expanduser().absolute())
     genesis = _load_founding(config, backup)
     start, height = open_backup(backup, genesis, config.restarts), 0
@@ -138,15 +133,7 @@ def restore(folder: Path, /, *, keys_passphrase: Path | None = None) -> None:
         keys_passphrase: Also restore the keys from the backup, decrypting them with the passphrase in this
             file.
     """
-    from node.common.files import write_whole
-    from node.common.plugins.loading import install_plugins
     from node.daemon.consensus.consensus_keys import read_kept_passphrase
-    from node.store.backup.folder import GENESIS, SETTINGS, BackupFolder
-    from node.store.backup.key_backup import read_passphrase_file, restore_keys
-    from node.store.backup.restore import make_store, open_backup
-    from node.store.environment import locked
-    from node.store.previous_database import PreviousDatabase, replace_store
-    from node.wallet.keyring import Keyring
 
     config, backup = load(session.home), BackupFolder(folder.expanduser().absolute())
     genesis = _load_founding(config, backup)
@@ -210,15 +197,12 @@ def _describe_next(config: Config) -> str:
     return following
 
 
-def _load_founding(config: Config, backup: "BackupFolder") -> "Genesis":
+def _load_founding(config: Config, backup: BackupFolder) -> Genesis:
     """Return the founding document of this node, or that of the backup where there is none.
 
     Raises:
         OperationError: genesis.*; Failure: the two differ.
     """
-    from node.store.backup.folder import GENESIS, missing
-    from node.store.bootstrap import load_genesis
-
     place = backup.path / GENESIS
     if not place.exists():
         raise missing(backup)
@@ -243,7 +227,7 @@ def _load_founding(config: Config, backup: "BackupFolder") -> "Genesis":
     return own
 
 
-def _progress(what: str) -> "OnHeight":
+def _progress(what: str) -> OnHeight:
     told = time.monotonic()
 
     def note(height: int) -> None:

@@ -2,6 +2,8 @@
 
 from collections import Counter
 
+from node.cli.operator.check_machine import check_machine
+from node.cli.operator.check_public import check_public
 from node.cli.operator.finding import Finding, Level
 from node.cli.session import session
 from node.common.failure import Exit
@@ -14,12 +16,8 @@ def check(*, public: str = "") -> None:
         public: Check this URL instead, as seen from outside, such as https://books.example.coop.
     """
     if public:
-        from node.cli.operator.check_public import check_public
-
         findings = check_public(public, session.home)
     else:
-        from node.cli.operator.check_machine import check_machine
-
         findings = check_machine(session.home)
     counts = Counter(finding.level for finding in findings)
     session.terminal.show(

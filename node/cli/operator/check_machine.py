@@ -24,6 +24,10 @@ from node.common.files import REMOTE_FILE_SYSTEMS
 from node.common.i18n.message import Bilingual
 from node.common.i18n.shared_messages import MISSING_FILE, SENTENCE, SENTENCE_ABOUT
 from node.common.i18n.translation import as_message
+from node.common.ipc.messages import AskStatus
+from node.common.ipc.request import send_request
+from node.common.plugins.loading import install_plugins
+from node.wallet.keyring import Keyring
 
 DIAL_SECONDS: Final = 3.0
 MEMORY_BYTES_MIN: Final = 900 << 20
@@ -100,8 +104,6 @@ def check_program(config: Config) -> Iterator[Finding]:
             Bilingual("reinstall coopd with all its dependencies", "请重新安装 coopd 及其全部依赖"),
         )
         return
-    from node.common.plugins.loading import install_plugins
-
     install_plugins(config.plugins)
     yield fine(
         "program",
@@ -117,7 +119,6 @@ def check_program(config: Config) -> Iterator[Finding]:
 def check_keys(config: Config) -> Iterator[Finding]:
     """Look whether the keys can be opened as the start opens them, and who else could read them."""
     from node.daemon.consensus.consensus_keys import read_kept_passphrase
-    from node.wallet.keyring import Keyring
 
     passphrase, ring = read_kept_passphrase(config), Keyring(config.keys_path)
     if passphrase is not None:
@@ -189,7 +190,6 @@ def check_record(config: Config) -> Iterator[Finding]:
 def check_chain(config: Config) -> Iterator[Finding]:
     """Look at the founding document, and whether it names this node and knows where the others are."""
     from node.store.bootstrap import load_genesis
-    from node.wallet.keyring import Keyring
 
     genesis, ring = load_genesis(config.genesis_path), Keyring(config.keys_path)
     node_key, key = (ring.entry(name).public_key for name in (NODE_KEY, CONSENSUS_KEY))
@@ -483,9 +483,6 @@ def find_mount(path: Path, mountinfo: str) -> Mount:
 
 
 def _is_running(config: Config) -> bool:
-    from node.common.ipc.messages import AskStatus
-    from node.common.ipc.request import send_request
-
     with suppress(OperationError):
         send_request(config.socket_path, AskStatus())
         return True

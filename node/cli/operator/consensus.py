@@ -7,11 +7,13 @@ decides, and three blocks later, or when the council said, the old epoch seals. 
 
 import time
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated, Any, Final, Literal
+from typing import Annotated, Any, Final, Literal
 
 from cyclopts import App, Parameter
 
+from node.cli.operator.target_node import TargetNode, find_place
 from node.cli.session import say, session
+from node.client.board import load_council, send_as_council
 from node.client.next_epoch import (
     choose_validators,
     describe_remaining,
@@ -20,32 +22,23 @@ from node.client.next_epoch import (
     list_suspended,
     list_taken_over,
 )
+from node.client.rpc import RpcClient
 from node.common.failure import Exit, Failure
 from node.common.i18n.message import Bilingual
 from node.common.i18n.shared_messages import SIGN_AS_COUNCIL
 from protocol.chain.validators import EngineKind
+from protocol.contracts.registry import epochs
 from protocol.types import PublicKey
 
-if TYPE_CHECKING:
-    from node.cli.operator.target_node import TargetNode
-    from node.client.rpc import RpcClient
-
-consensus_app = App(
-    name="consensus", help="Show or change the consensus engine and the validators that certify blocks."
-)
 migrate_app = App(
     name="migrate", help="Change the consensus engine or the validators while the chain is running."
 )
-consensus_app.command(migrate_app)
 
 DELAY_UNITS: Final = {"s": 1, "m": 60, "h": 3_600, "d": 86_400}
 
 
-@consensus_app.command(name="status")
 def consensus_status() -> None:
     """Show the current epoch, any scheduled change, which nodes are ready and all earlier epochs."""
-    from node.cli.operator.target_node import find_place
-
     answer = find_place().client().call("chain_getMigration")
     session.terminal.show(answer, lambda: "\n".join([*_epoch_lines(answer), *_change_lines(answer)]))
 
@@ -53,8 +46,6 @@ def consensus_status() -> None:
 @migrate_app.command(name="status")
 def migrate_status() -> None:
     """Show the scheduled change, and which nodes are ready for a change."""
-    from node.cli.operator.target_node import find_place
-
     answer = find_place().client().call("chain_getMigration")
     shown = {name: answer[name] for name in ("height", "pending", "ready")}
     shown["restarts"] = [item for item in answer["epochs"] if item["isRestart"]]
@@ -81,8 +72,6 @@ def migrate_propose(
         at_height: Last block of the current epoch. Default: the earliest possible.
         board: Directory of the board's keys.
     """
-    from node.cli.operator.target_node import find_place
-
     place = find_place()
     client = place.client()
     answer = client.call("chain_getMigration")
@@ -124,8 +113,8 @@ def migrate_propose(
 
 
 def decide(
-    place: "TargetNode",
-    client: "RpcClient",
+    place: TargetNode,
+    client: RpcClient,
     answer: dict[str, Any],
     engine: str,
     chosen: list[dict[str, Any]],
@@ -138,9 +127,6 @@ def decide(
     Raises:
         Failure: refused, the keys are not here, or the outcome is unknown.
     """
-    from node.client.board import load_council, send_as_council
-    from protocol.contracts.registry import epochs
-
     council = load_council(board or place.board)
     was, names = answer["epoch"]["protocol"].upper(), ", ".join(one["operator"] for one in chosen)
     session.terminal.note(
@@ -208,8 +194,6 @@ def migrate_program(
         add: Same as for propose.
         remove: Same as for propose.
     """
-    from node.cli.operator.target_node import find_place
-
     answer = find_place().client().call("chain_getMigration")
     chosen = choose_validators(answer, engine, add, remove)
     keys = ",".join(f'"{key}"' for key in sorted(one["consensusKey"] for one in chosen))
@@ -226,10 +210,6 @@ def migrate_cancel(*, board: Path | None = None) -> None:
     Args:
         board: Directory of the board's keys.
     """
-    from node.cli.operator.target_node import find_place
-    from node.client.board import load_council, send_as_council
-    from protocol.contracts.registry import epochs
-
     place = find_place()
     client = place.client()
     answer = client.call("chain_getMigration")
@@ -281,8 +261,6 @@ def migrate_dry_run(
         add: Same as for propose.
         remove: Same as for propose.
     """
-    from node.cli.operator.target_node import find_place
-
     client = find_place().client()
     answer = client.call("chain_getMigration")
     chosen = list_chosen(answer, add, remove)

@@ -8,9 +8,20 @@ from typing import Annotated, Any
 
 from cyclopts import App, Parameter
 
+from node.cli.operator.target_node import client_of, find_place, read_passphrase
 from node.cli.session import say, session
+from node.client.board import load_council, send_as_council, send_call
+from node.client.transactions import sign_transaction
+from node.common.config import NODE_KEY
 from node.common.failure import Exit, Failure
 from node.common.i18n.message import Bilingual
+from node.common.i18n.rule_changes import list_newer, report_newer
+from node.common.plugins.loading import find_installed, load
+from node.wallet.keyring import Keyring
+from protocol.builtins import LATER_VERSIONS
+from protocol.contracts.policies import address_of_key
+from protocol.contracts.registry import upgrades
+from protocol.modules import MODULES
 from protocol.types import Hash32
 from protocol.vm.contract import Contract
 
@@ -49,8 +60,6 @@ def contract_ls(*, builtin: bool = False) -> None:
     Args:
         builtin: List the upgrades of built-in contracts in this release instead.
     """
-    from node.cli.operator.target_node import find_place
-
     rows = [
         {
             "contract": int(contract.id),
@@ -76,12 +85,9 @@ def contract_ls(*, builtin: bool = False) -> None:
     )
 
 
-@contract_app.command(name="newer")
+@contract_app.command(name="upgrades")
 def contract_newer() -> None:
     """Show the contract upgrades included in this software, and what they change."""
-    from node.cli.operator.target_node import find_place
-    from node.common.i18n.rule_changes import list_newer, report_newer
-
     found, terminal = list_newer(find_place().client().call), session.terminal
     terminal.show(*report_newer(found, lambda en, zh: zh if terminal.language == "zh" else en))
 
@@ -96,10 +102,6 @@ def contract_decide(number: int, version: int, /, *, from_height: int = 0, board
         from_height: First block that runs the version. Default: the earliest possible.
         board: Directory of the board's keys.
     """
-    from node.cli.operator.target_node import find_place
-    from node.client.board import load_council, send_as_council
-    from protocol.contracts.registry import upgrades
-
     place = find_place()
     fingerprint, package = bytes(32), ""
     if version:
@@ -139,10 +141,6 @@ def contract_cancel(number: int, /, *, board: Path | None = None) -> None:
         number: Contract number.
         board: Directory of the board's keys.
     """
-    from node.cli.operator.target_node import find_place
-    from node.client.board import load_council, send_as_council
-    from protocol.contracts.registry import upgrades
-
     place = find_place()
     council = load_council(board or place.board)
     session.terminal.confirm(
@@ -169,14 +167,6 @@ def contract_cancel(number: int, /, *, board: Path | None = None) -> None:
 @contract_app.command(name="installed")
 def contract_installed(number: int, version: int, /) -> None:
     """Declare that a contract version is installed, signing with the key of each node on this machine."""
-    from node.cli.operator.target_node import client_of, find_place, read_passphrase
-    from node.client.board import send_call
-    from node.client.transactions import sign_transaction
-    from node.common.config import NODE_KEY
-    from node.wallet.keyring import Keyring
-    from protocol.contracts.policies import address_of_key
-    from protocol.contracts.registry import upgrades
-
     place, said = find_place(), list[dict[str, Any]]()
     genesis = place.genesis
     for config in place.configs:
@@ -207,10 +197,6 @@ def contract_installed(number: int, version: int, /) -> None:
 
 def _list_versions(plugins: tuple[str, ...]) -> list[tuple[Contract, str]]:
     """List what a chain can decide to run, each with its package; empty: it comes with this program."""
-    from node.common.plugins.loading import find_installed, load
-    from protocol.builtins import LATER_VERSIONS
-    from protocol.modules import MODULES
-
     of_plugins = [(one, source.package) for source in map(find_installed, plugins) for one in load(source)]
     return [*of_plugins, *[(one, "") for one in (*LATER_VERSIONS, *MODULES)]]
 

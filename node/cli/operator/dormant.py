@@ -1,13 +1,23 @@
 """`coopd year silent`: members who have signed nothing for years, and whose money lies unfetched."""
 
 from contextlib import closing
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
+from node.cli.operator.target_node import find_place
 from node.cli.session import say, session
+from node.common.amounts import format_amount
+from node.common.i18n.columns import line_up
+from node.common.journal.postings import format_day
+from node.common.parsing import read_number
+from node.store.store import Store
+from protocol.contracts import auth
+from protocol.contracts.assets.records import ASSETS
+from protocol.contracts.ledger.accounts import ACCOUNT
 from protocol.contracts.ledger.chart import Chart
-
-if TYPE_CHECKING:
-    from protocol.vm.view import View
+from protocol.contracts.members.records import MEMBERS
+from protocol.contracts.surplus.records import CLAIMS
+from protocol.money import add_months, compute_day
+from protocol.vm.view import View
 
 
 class Silent(NamedTuple):
@@ -30,16 +40,6 @@ def silent(*, years: str = "2") -> None:
     Args:
         years: Minimum number of years without activity.
     """
-    from node.cli.operator.target_node import find_place
-    from node.common.amounts import format_amount
-    from node.common.i18n.columns import line_up
-    from node.common.journal.postings import format_day
-    from node.common.parsing import read_number
-    from node.store.store import Store
-    from protocol.contracts.assets.records import ASSETS
-    from protocol.money import add_months, compute_day
-    from protocol.vm.view import View
-
     months = 12 * read_number(years, 0, 50, "--years")
     with (
         closing(Store.open(find_place().configs[0].store_path, readonly=True)) as store,
@@ -77,14 +77,8 @@ def silent(*, years: str = "2") -> None:
     )
 
 
-def list_silent(view: "View", last_day: int, utc_offset_seconds: int) -> list[Silent]:
+def list_silent(view: View, last_day: int, utc_offset_seconds: int) -> list[Silent]:
     """List who has money and was last heard of on a day or earlier, by member."""
-    from protocol.contracts import auth
-    from protocol.contracts.ledger.accounts import ACCOUNT
-    from protocol.contracts.members.records import MEMBERS
-    from protocol.contracts.surplus.records import CLAIMS
-    from protocol.money import compute_day
-
     newest = {
         row.account: (int(MEMBERS.parts(key)[0]), row) for key, row in MEMBERS.scan(view) if row.joined_day
     }

@@ -4,14 +4,19 @@ from collections.abc import Callable
 from contextlib import closing
 from functools import partial
 from pathlib import Path
-from typing import Final
+from typing import Annotated, Final
+
+from cyclopts import Parameter
 
 from node.backoffice.accounting.formats import REPORTS, Writer, Written
 from node.backoffice.accounting.source import Options, open_source, refuse
+from node.backoffice.importer.connection import RegistrarOptions, open_registrar
 from node.cli.export_options import parse_days, parse_format, save_export
+from node.cli.operator.target_node import find_place
 from node.cli.session import say, session
 from node.common.i18n.message import Bilingual
 from node.common.i18n.translation import speak
+from node.common.i18n.vocabulary import choose_vocabulary
 from node.common.parsing import BadInput, fold_name
 from node.store.journal import find_first_whole_day
 from node.store.store import Store
@@ -22,6 +27,50 @@ JOURNAL: Final = "journal"
 _NO_OPTIONS: Final = Options()
 _OPTIONS_OF_ONE: Final = {"account": "statement", "plan": "plan", "budget": "results"}
 """Options that one report alone reads."""
+
+
+def export(
+    form: Annotated[str, Parameter(name="FORMAT")],
+    /,
+    *,
+    out: Path,
+    report: str = "",
+    from_day: str = "",
+    to_day: str = "",
+    currency: str = "",
+    account: str = "",
+    plan: int = 0,
+    budget: Path | None = None,
+    settings: Path | None = None,
+    names: bool = False,
+    wallet: Path | None = None,
+    key: Annotated[str | None, Parameter(name="--as")] = None,
+) -> None:
+    """Export the journal or another accounting report to a file, from a stopped or running node.
+
+    Args:
+        form: csv or xlsx; for the first three reports also beancount and saf-t; for a statement also
+            beancount, ofx and camt053.
+        out: File to write.
+        report: journal, ledger, trial-balance, results, balance-sheet, balances, late-loans, tax, plan or
+            statement. Default: journal.
+        from_day: First day, such as 2026-07-01.
+        to_day: Last day.
+        currency: Currency symbol. Default: the first currency, or all currencies for the journal.
+        account: Account for a statement: an address, or ADDRESS/CLASS/SUB as in the journal.
+        plan: Number of the distribution plan. Default: the declared plan, or else the latest.
+        budget: File with the budgeted income, for the income statement.
+        settings: File with the company details and standard accounts, for saf-t.
+        names: Show members by name, from the register on this machine.
+        wallet: Directory of your keys, as used by `coop`. Default: the founder's, or else COOP_HOME.
+        key: Name of the registrar's key, if there are several keys.
+    """
+    place = find_place()
+    config = place.configs[0]
+    choose_vocabulary(config.chinese_words)
+    find_name = open_names(open_registrar(place, RegistrarOptions(wallet, key)).vault) if names else None
+    options = Options(config.home, currency, find_name, account, plan, budget, settings)
+    export_books(config.store_path, form, out, from_day, to_day, report, options)
 
 
 def export_books(

@@ -5,6 +5,16 @@ from typing import Annotated
 
 from cyclopts import App, Parameter
 
+from node.cli.found_output import check, show_checked
+from node.cli.operator.found_alone import Keys, found
+from node.cli.operator.found_questions import Said
+from node.cli.operator.found_several import (
+    accept_as_operator,
+    begin,
+    make_document,
+    own_public_keys,
+    write_operator_card,
+)
 from node.cli.session import session
 from node.common.config import load
 
@@ -48,9 +58,6 @@ def found_alone(
         rehearsal: Create a chain for rehearsing the data migration; with --again and no answers, the last
             terms are reused.
     """
-    from node.cli.operator.found_alone import Keys, found
-    from node.cli.operator.found_questions import Said
-
     said = Said(name, kind, currency, decimals, zone, offset, share_price, chain)
     found(
         load(session.home),
@@ -95,9 +102,6 @@ def new(
         threshold: Number of board members needed for a decision. Default: more than half.
         operators: Name of an operator, as on its key card; repeat for each operator.
     """
-    from node.cli.operator.found_questions import Said
-    from node.cli.operator.found_several import begin
-
     said = Said(name, kind, currency, decimals, zone, offset, share_price, chain)
     begin(folder, said, board, threshold, operators)
 
@@ -112,8 +116,6 @@ def card(*, host: str, port: int | None = None, name: str = "", out: Path = Path
         name: Name of the operator. Default: the name given to `coopd init`.
         out: Directory to write the key card to.
     """
-    from node.cli.operator.found_several import write_operator_card
-
     config = load(session.home)
     write_operator_card(config, name or config.operator, host, port or config.listen_port, out)
 
@@ -126,21 +128,16 @@ def make(folder: Path, /, *, dry_run: bool = False) -> None:
         folder: Founding directory.
         dry_run: Show the result without writing anything.
     """
-    from node.cli.operator.found_several import make_document
-
     make_document(folder, dry_run=dry_run)
 
 
-@found_app.command
-def check(folder: Path, /) -> None:
+@found_app.command(name="check")
+def check_genesis(folder: Path, /) -> None:
     """Rebuild the genesis file, compare it with genesis.bin and check that it contains this node's keys.
 
     Args:
         folder: Founding directory, as it was sent to you.
     """
-    from node.cli.found_output import check, show_checked
-    from node.cli.operator.found_several import own_public_keys
-
     checked = check(session.terminal, folder, own_public_keys(load(session.home)))
     show_checked(session.terminal, folder, checked)
 
@@ -153,6 +150,4 @@ def accept(folder: Path, /, *, number: str | None = None) -> None:
         folder: Founding directory, as it was sent to you.
         number: Genesis fingerprint, as you heard it on the phone. If omitted, you are asked for it.
     """
-    from node.cli.operator.found_several import accept_as_operator
-
     accept_as_operator(load(session.home), folder, number)

@@ -24,7 +24,10 @@ from node.common.errors import OperationError
 from node.common.failure import Exit, Failure
 from node.common.files import write_whole
 from node.common.i18n.message import Bilingual
+from node.common.ipc.messages import AskStatus
+from node.common.ipc.request import send_request as ask_daemon
 from node.common.parsing import read_passphrase_text
+from node.store.store import Store
 from node.wallet.home import CONNECTION_FILE, DEFAULT_KEY_FILE, FOUNDER_FOLDER, find_wallet
 from node.wallet.keyring import Keyring
 from node.wallet.phrase import Language, Phrase, new_phrase
@@ -97,9 +100,6 @@ def found(config: Config, said: Said, keys: Keys, *, trial: bool, again: bool, r
 
 def _check_free(config: Config, *, again: bool) -> None:
     """Check that no chain is lost here."""
-    from node.common.ipc.messages import AskStatus
-    from node.common.ipc.request import send_request as ask_daemon
-
     if not config.genesis_path.exists():
         return
     try:
@@ -139,8 +139,6 @@ def _check_free(config: Config, *, again: bool) -> None:
 
 
 def _count_blocks(config: Config) -> int:
-    from node.store.store import Store
-
     if not config.store_path.exists():
         return 0
     store = Store.open(config.store_path, readonly=True)

@@ -2,18 +2,47 @@
 
 import shlex
 import sys
+from dataclasses import replace
+from datetime import datetime, timedelta, timezone
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated, Any, Final
+from typing import Annotated, Any, Final
 
+import msgspec
 from cyclopts import Parameter
 
+from node.backoffice.importer.archive import (
+    ARCHIVE_BYTES_MAX,
+    erase_archived,
+    find_archive,
+    list_open_copies,
+    pack,
+    read_files,
+    save_archive,
+    unpack,
+    write_files,
+)
 from node.backoffice.importer.connection import RegistrarOptions, open_chain, open_registrar
+from node.backoffice.importer.opening_balances import BOOK_FILE, find_opening_folder, read_book
+from node.backoffice.importer.options import GivenOptions, find_given
+from node.backoffice.importer.parsing.answers_file import list_answered_cards
+from node.backoffice.importer.parsing.findings import list_some, printable
+from node.backoffice.importer.parsing.json_form import to_json
+from node.backoffice.importer.parsing.reader import read_books
+from node.backoffice.importer.parsing.result_summary import describe_reading
+from node.backoffice.importer.reconcile.balances import has_same_balances
+from node.backoffice.importer.reconcile.export_folder import ANSWER_FILES
+from node.backoffice.importer.reconcile.run_log import CSV_FILE
+from node.backoffice.importer.submit import Stage, find_state
+from node.cli.operator.target_node import TargetNode, find_place
 from node.cli.session import session
+from node.client.board import send_call
+from node.client.transactions import sign_transaction
 from node.common.failure import Exit, Failure
 from node.common.i18n.message import Bilingual
-
-if TYPE_CHECKING:
-    from node.cli.operator.target_node import TargetNode
+from node.common.parsing import read_file
+from node.wallet.paper_key import generate_paper_key, parse_paper_key
+from protocol.contracts import documents
+from protocol.crypto import sha256
 
 DOCUMENT_KIND: Final = "old books"
 KEPT_SECONDS: Final = 3_653 * 86_400
@@ -42,8 +71,6 @@ def seal(
         folder: Directory from which the records were imported.
         erase: Erase the unencrypted copies of files that are already archived; asks for the archive key.
     """
-    from node.cli.operator.target_node import find_place
-
     place, terminal = find_place(), session.terminal
     if erase:
         return _erase(folder, place, _prompt_key(_KEY_QUESTION))
@@ -63,13 +90,6 @@ def unseal(
             verified.
         offline: Do not contact a node; show the hash so that you can look it up elsewhere.
     """
-    from datetime import datetime, timedelta, timezone
-
-    from node.backoffice.importer.archive import ARCHIVE_BYTES_MAX, unpack, write_files
-    from node.cli.operator.target_node import find_place
-    from node.common.parsing import read_file
-    from protocol.crypto import sha256
-
     sealed = read_file(archive, 2 * ARCHIVE_BYTES_MAX)
     digest, record, files = "0x" + sha256(sealed).hex(), None, {}
     said = Bilingual(
@@ -99,15 +119,7 @@ def unseal(
     )
 
 
-def _seal(folder: Path, place: "TargetNode", options: RegistrarOptions) -> None:
-    from node.backoffice.importer.archive import pack, save_archive
-    from node.backoffice.importer.opening_balances import find_opening_folder
-    from node.client.board import send_call
-    from node.client.transactions import sign_transaction
-    from node.wallet.paper_key import generate_paper_key
-    from protocol.contracts import documents
-    from protocol.crypto import sha256
-
+def _seal(folder: Path, place: TargetNode, options: RegistrarOptions) -> None:
     genesis, chain, terminal = place.genesis, open_chain(place), session.terminal
     files, keeper, key = _collect(folder, place), open_registrar(place, options), generate_paper_key()
     sealed = pack(files, key)
@@ -154,24 +166,8 @@ def _seal(folder: Path, place: "TargetNode", options: RegistrarOptions) -> None:
     terminal.show(shown | {"files": list(files)}, terminal.translate(said))
 
 
-def _collect(folder: Path, place: "TargetNode") -> dict[str, bytes]:
+def _collect(folder: Path, place: TargetNode) -> dict[str, bytes]:
     """Read what goes into the archive, unless the files are no longer those that were loaded."""
-    from dataclasses import replace
-
-    import msgspec
-
-    from node.backoffice.importer.archive import list_open_copies, read_files
-    from node.backoffice.importer.opening_balances import BOOK_FILE, find_opening_folder, read_book
-    from node.backoffice.importer.options import GivenOptions, find_given
-    from node.backoffice.importer.parsing.answers_file import list_answered_cards
-    from node.backoffice.importer.parsing.json_form import to_json
-    from node.backoffice.importer.parsing.reader import read_books
-    from node.backoffice.importer.parsing.result_summary import describe_reading
-    from node.backoffice.importer.reconcile.balances import has_same_balances
-    from node.backoffice.importer.reconcile.export_folder import ANSWER_FILES
-    from node.backoffice.importer.reconcile.run_log import CSV_FILE
-    from node.backoffice.importer.submit import Stage, find_state
-
     book, language = read_book(folder, place.genesis), session.terminal.language
     if find_state(open_chain(place), book).stage is not Stage.FINISHED:
         why = Bilingual("these records have not been imported yet.", "这些旧账还没有导入完。")
@@ -206,11 +202,7 @@ def _collect(folder: Path, place: "TargetNode") -> dict[str, bytes]:
     }
 
 
-def _erase(folder: Path, place: "TargetNode", typed: str) -> None:
-    from node.backoffice.importer.archive import erase_archived, find_archive, list_open_copies
-    from node.backoffice.importer.opening_balances import find_opening_folder
-    from node.backoffice.importer.parsing.findings import list_some, printable
-
+def _erase(folder: Path, place: TargetNode, typed: str) -> None:
     path, sealed, files = find_archive(find_opening_folder(folder, place.genesis), _check_key(typed))
     _find_record(place, path, sealed)
     copies = list_open_copies(folder)
@@ -233,9 +225,7 @@ def _erase(folder: Path, place: "TargetNode", typed: str) -> None:
     )
 
 
-def _find_record(place: "TargetNode", path: Path, sealed: bytes) -> dict[str, Any]:
-    from protocol.crypto import sha256
-
+def _find_record(place: TargetNode, path: Path, sealed: bytes) -> dict[str, Any]:
     digest = "0x" + sha256(sealed).hex()
     record: dict[str, Any] | None = open_chain(place).call("docs_find", commitment=digest)["value"]
     if record is None:
@@ -259,8 +249,6 @@ def _prompt_key(question: Bilingual) -> str:
 
 
 def _check_key(typed: str) -> str:
-    from node.wallet.paper_key import parse_paper_key
-
     if (key := parse_paper_key(typed)) is None:
         raise Failure(
             Bilingual("This key was mistyped.", "密码输入有误。"),

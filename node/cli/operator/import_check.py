@@ -1,20 +1,25 @@
 """`coopd books read` and `coopd books answer`: check the existing records and resolve open questions."""
 
 import sys
+import textwrap
 from collections.abc import Sequence
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated, Final, Literal
+from typing import Annotated, Final, Literal
 
 from cyclopts import Parameter
 
 from node.backoffice.importer.options import GivenOptions, find_given, find_only
+from node.backoffice.importer.parsing.answers_file import read_answer, save_answers
+from node.backoffice.importer.parsing.findings import Answer, Question
+from node.backoffice.importer.parsing.json_form import to_json
+from node.backoffice.importer.parsing.reader import read_books
+from node.backoffice.importer.parsing.result import ParseResult
+from node.backoffice.importer.parsing.result_summary import describe_choice, describe_reading
+from node.cli.prompts import Unclear, prompt_for
 from node.cli.session import session
 from node.common.failure import Exit, Failure
 from node.common.i18n.message import Bilingual
-
-if TYPE_CHECKING:
-    from node.backoffice.importer.parsing.findings import Answer, Question
-    from node.backoffice.importer.parsing.result import ParseResult
+from node.common.parsing import BadInput
 
 Only = Literal["members", "loans", "accounts"]
 Settings = Annotated[tuple[str, ...], Parameter(negative=())]
@@ -35,8 +40,6 @@ def read(
         private: Show cell references, but no names or cell contents.
         given: What is known ahead of the files.
     """
-    from node.backoffice.importer.parsing.reader import read_books
-
     options = given or GivenOptions()
     return _show(
         read_books(folder, find_given(folder, options), only=only or find_only(options)), private=private
@@ -64,9 +67,6 @@ def answer(
         private: Show cell references, but no names or cell contents.
         given: What is known ahead of the files.
     """
-    from node.backoffice.importer.parsing.answers_file import save_answers
-    from node.backoffice.importer.parsing.reader import read_books
-
     options = given or GivenOptions()
     known, kind = find_given(folder, options), only or find_only(options)
     reading = read_books(folder, known, only=kind)
@@ -94,20 +94,15 @@ def answer(
     return _show(reading, private=private)
 
 
-def _show(reading: "ParseResult", *, private: bool) -> int:
-    from node.backoffice.importer.parsing.json_form import to_json
-    from node.backoffice.importer.parsing.result_summary import describe_reading
-
+def _show(reading: ParseResult, *, private: bool) -> int:
     terminal = session.terminal
     value = to_json(reading, terminal.language, private=private) if terminal.json else None
     terminal.show(value, lambda: describe_reading(reading, terminal.language, private=private))
     return _EXITS[reading.outcome]
 
 
-def _apply(folder: Path, reading: "ParseResult", settings: list[str]) -> bool:
+def _apply(folder: Path, reading: ParseResult, settings: list[str]) -> bool:
     """Save and remove the settings that name a question; return whether any did."""
-    from node.backoffice.importer.parsing.answers_file import read_answer, save_answers
-
     answers: dict[str, tuple[Question, Answer]] = {}
     count = len(settings)
     for setting in tuple(settings):
@@ -132,10 +127,8 @@ def _apply(folder: Path, reading: "ParseResult", settings: list[str]) -> bool:
     return len(settings) < count and bool(answers)
 
 
-def _prompt_all(folder: Path, reading: "ParseResult", passed: set[str], *, private: bool) -> bool:
+def _prompt_all(folder: Path, reading: ParseResult, passed: set[str], *, private: bool) -> bool:
     """Ask what was not passed over, and save each answer at once; return whether any was given."""
-    from node.backoffice.importer.parsing.answers_file import save_answers
-
     questions = [one for one in reading.questions if one.subject not in passed]
     for count, question in enumerate(questions, 1):
         sys.stderr.write(
@@ -149,12 +142,7 @@ def _prompt_all(folder: Path, reading: "ParseResult", passed: set[str], *, priva
     return any(one.subject not in passed for one in questions)
 
 
-def _prompt(question: "Question", decimals: int, *, private: bool) -> "Answer | None":
-    from node.backoffice.importer.parsing.answers_file import read_answer
-    from node.backoffice.importer.parsing.result_summary import describe_choice
-    from node.cli.prompts import Unclear, prompt_for
-    from node.common.parsing import BadInput
-
+def _prompt(question: Question, decimals: int, *, private: bool) -> Answer | None:
     terminal = session.terminal
     lines: list[str] = [describe_choice(choice, private=private) for choice in question.choices]
     if question.others:
@@ -164,7 +152,7 @@ def _prompt(question: "Question", decimals: int, *, private: bool) -> "Answer | 
         lines.append(Bilingual("or other amounts: {form}", "或另填金额：{form}", form=form))
     sys.stderr.write(_list([terminal.translate(line) for line in lines]))
 
-    def read_typed(text: str) -> "Answer | None":
+    def read_typed(text: str) -> Answer | None:
         try:
             return read_answer(question, text, decimals) if text else None
         except BadInput as bad:
@@ -176,8 +164,6 @@ def _prompt(question: "Question", decimals: int, *, private: bool) -> "Answer | 
 
 def _list(lines: Sequence[str]) -> str:
     """Return choices below each other; many short ones as a paragraph."""
-    import textwrap
-
     if all(" " not in line and "（" not in line for line in lines):
         return textwrap.fill("  ".join(lines), 100, initial_indent="  ", subsequent_indent="  ") + "\n"
     return "".join(f"  {line}\n" for line in lines)

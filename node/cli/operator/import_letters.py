@@ -6,10 +6,25 @@ from typing import Annotated, Final, Literal
 
 from cyclopts import Parameter
 
+from node.backoffice.importer.activation_codes import erase_codes, has_codes, open_codes
+from node.backoffice.importer.activation_letters import (
+    Sender,
+    erase_letters,
+    find_last_file,
+    find_letter_files,
+    list_letters,
+    write_letters,
+)
+from node.backoffice.importer.build import check_may_draw
 from node.backoffice.importer.connection import RegistrarOptions, open_chain, open_registrar
+from node.backoffice.importer.opening_balances import mark_printed, read_book
+from node.cli.operator.target_node import find_place
 from node.cli.session import session
 from node.common.failure import Exit, Failure
 from node.common.i18n.message import Bilingual
+from node.common.i18n.vocabulary import choose_vocabulary
+from node.wallet.activation_letter import complete_page
+from node.wallet.paper_key import generate_paper_key
 
 _NO_LETTERS: Final = Bilingual("No balance confirmation requests were created.", "没有生成开户信。")
 
@@ -37,15 +52,6 @@ def letters(
         done: Erase the files and activation codes once everything is printed; the codes then exist only on
             paper.
     """
-    from node.backoffice.importer.activation_codes import has_codes, open_codes
-    from node.backoffice.importer.activation_letters import Sender, list_letters, write_letters
-    from node.backoffice.importer.build import check_may_draw
-    from node.backoffice.importer.opening_balances import mark_printed, read_book
-    from node.cli.operator.target_node import find_place
-    from node.common.i18n.vocabulary import choose_vocabulary
-    from node.wallet.activation_letter import complete_page
-    from node.wallet.paper_key import generate_paper_key
-
     if done:
         return _erase(folder, out)
     place, terminal = find_place(), session.terminal
@@ -96,11 +102,6 @@ def _show(folder: Path, out: Path, files: list[str], key: str, count: int, other
 
 
 def _erase(folder: Path, out: Path) -> None:
-    from node.backoffice.importer.activation_codes import erase_codes, has_codes
-    from node.backoffice.importer.activation_letters import erase_letters, find_last_file, find_letter_files
-    from node.backoffice.importer.opening_balances import read_book
-    from node.cli.operator.target_node import find_place
-
     genesis, terminal = find_place().genesis, session.terminal
     last, files = find_last_file(read_book(folder, genesis), out), find_letter_files(out)
     if has_codes(folder, genesis) and last is not None and last not in files:

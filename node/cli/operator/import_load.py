@@ -2,23 +2,28 @@
 
 import shlex
 import sys
+from dataclasses import replace
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated, Any, Final, NamedTuple
+from typing import Annotated, Any, Final, NamedTuple
 
 from cyclopts import Parameter
 
+from node.backoffice.importer.build import make_book
 from node.backoffice.importer.connection import Gateways, RegistrarOptions, open_chain, open_registrar
+from node.backoffice.importer.dry_run import Trial, try_book
+from node.backoffice.importer.opening_balances import OpeningBook, read_book, write_decision
+from node.backoffice.importer.opening_summary import describe_book, summarize
 from node.backoffice.importer.options import GivenOptions, find_given
+from node.backoffice.importer.parsing.reader import read_books
+from node.backoffice.importer.ports import Step
+from node.backoffice.importer.submit import Stage, find_state, format_call, load_book, make_begin
+from node.cli.operator.found_alone import FOUNDING_FOLDER
+from node.cli.operator.target_node import TargetNode, find_place
 from node.cli.session import session
+from node.client.board import BoardSigner, read_council, send_as_council
+from node.common.amounts import format_amount
 from node.common.failure import Exit, Failure
 from node.common.i18n.message import Bilingual, Template
-
-if TYPE_CHECKING:
-    from node.backoffice.importer.dry_run import Trial
-    from node.backoffice.importer.opening_balances import OpeningBook
-    from node.backoffice.importer.ports import Step
-    from node.cli.operator.target_node import TargetNode
-    from node.client.board import BoardSigner
 
 STEPS: Final = {
     "members": Template("members: {done:,} of {total:,}", "社员：{done:,} / {total:,}"),
@@ -60,11 +65,6 @@ def make(
         again: Replace opening balances that were already proposed, or for which activation letters were
             printed.
     """
-    from node.backoffice.importer.build import make_book
-    from node.backoffice.importer.opening_summary import describe_book, summarize
-    from node.backoffice.importer.parsing.reader import read_books
-    from node.cli.operator.target_node import find_place
-
     place = find_place()
     books = read_books(folder, find_given(folder, given or GivenOptions())).books
     if books is None:
@@ -120,12 +120,6 @@ def load(
         dry_run: Simulate the whole import on a copy of this node's state, without signing or sending
             anything.
     """
-    from node.backoffice.importer.dry_run import try_book
-    from node.backoffice.importer.opening_balances import read_book
-    from node.backoffice.importer.opening_summary import describe_book, summarize
-    from node.backoffice.importer.submit import Stage, find_state, load_book
-    from node.cli.operator.target_node import find_place
-
     place = find_place()
     book, sender = read_book(folder, place.genesis), open_registrar(place, registrar or RegistrarOptions())
     chain = open_chain(place, gateway)
@@ -149,42 +143,29 @@ def load(
     return Exit.OK
 
 
-def find_founding(place: "TargetNode") -> Path | None:
+def find_founding(place: TargetNode) -> Path | None:
     """Return the folder of the founding, if this node took part in it."""
-    from node.cli.operator.found_alone import FOUNDING_FOLDER
-
     own = place.configs[0].home / FOUNDING_FOLDER
     return own if own.exists() else None
 
 
-def find_board(folder: Path, *, is_named: bool) -> "BoardSigner | None":
+def find_board(folder: Path, *, is_named: bool) -> BoardSigner | None:
     """Return the board, if as many of its keys are here as decide."""
-    from dataclasses import replace
-
-    from node.client.board import read_council
-
     council = read_council(folder) if is_named or folder.exists() else None
     if council is None or not council.is_complete:
         return None
     return replace(council, names=council.names[: council.threshold])
 
 
-def _begin(chain: Gateways, book: "OpeningBook", council: "BoardSigner") -> None:
-    from node.backoffice.importer.opening_summary import describe_book
-    from node.backoffice.importer.submit import make_begin
-    from node.client.board import send_as_council
-
+def _begin(chain: Gateways, book: OpeningBook, council: BoardSigner) -> None:
     terminal = session.terminal
     terminal.note("\n".join(map(terminal.translate, describe_book(book))))
     terminal.confirm(BEGIN_AS_BOARD)
     send_as_council(chain.find_client(), chain.genesis, council, make_begin(chain, book))
 
 
-def write_proposal(folder: Path, chain: Gateways, book: "OpeningBook", *, by_board: bool) -> Proposal:
+def write_proposal(folder: Path, chain: Gateways, book: OpeningBook, *, by_board: bool) -> Proposal:
     """Write the call that the board or the members must decide into the folder."""
-    from node.backoffice.importer.opening_balances import write_decision
-    from node.backoffice.importer.submit import format_call, make_begin
-
     program = format_call(make_begin(chain, book))
     typed = f'"$(cat {_quote(write_decision(folder, chain.genesis, program))})"'
     if by_board:
@@ -210,9 +191,7 @@ def write_proposal(folder: Path, chain: Gateways, book: "OpeningBook", *, by_boa
     return Proposal(program, command, who)
 
 
-def _request_decision(folder: Path, chain: Gateways, book: "OpeningBook", *, by_board: bool) -> None:
-    from node.backoffice.importer.opening_summary import describe_book, summarize
-
+def _request_decision(folder: Path, chain: Gateways, book: OpeningBook, *, by_board: bool) -> None:
     program, command, who = write_proposal(folder, chain, book, by_board=by_board)
     then = Bilingual(
         "Then run: coopd books load {folder}", "然后再执行：coopd books load {folder}", folder=_quote(folder)
@@ -226,10 +205,7 @@ def _request_decision(folder: Path, chain: Gateways, book: "OpeningBook", *, by_
     _show(waits | summarize(book), [*describe_book(book), who, then])
 
 
-def _show_trial(book: "OpeningBook", trial: "Trial") -> None:
-    from node.backoffice.importer.opening_summary import describe_book, summarize
-    from node.common.amounts import format_amount
-
+def _show_trial(book: OpeningBook, trial: Trial) -> None:
     rows = [
         f"  {ledger_class}  {format_amount(balance, book.decimals):>22}"
         for ledger_class, balance in trial.balances.items()
@@ -244,7 +220,7 @@ def _show_trial(book: "OpeningBook", trial: "Trial") -> None:
     _show(value, [*describe_book(book), head, *rows])
 
 
-def _show_progress(step: "Step", done: int, total: int) -> None:
+def _show_progress(step: Step, done: int, total: int) -> None:
     """Count on one line of a terminal, in steps of a hundredth."""
     terminal = session.terminal
     is_due = done == total or done % (total // 100 or 1) == 0

@@ -3,10 +3,20 @@
 from pathlib import Path
 from typing import Literal
 
+from node.backoffice.founding.rehearsal import record_product
+from node.backoffice.importer.chain_facts import fetch_facts
+from node.backoffice.importer.connection import open_chain
+from node.backoffice.terms.form import LIKE, BadTerms, describe_problems, read_terms, write_terms
+from node.backoffice.terms.products import LOAN, SAVINGS
+from node.backoffice.terms.toml_writer import format_table
+from node.cli.operator.found_alone import FOUNDING_FOLDER
+from node.cli.operator.target_node import find_place
 from node.cli.session import session
+from node.client.board import load_council, send_as_council
 from node.common.failure import Exit, Failure
 from node.common.i18n.message import Bilingual
 from node.common.i18n.shared_messages import SIGN_AS_COUNCIL
+from node.common.parsing import fold_name
 
 
 def product(
@@ -22,17 +32,6 @@ def product(
             instalment", flat, "at the end". To set other values, use: coop product new
         board: Directory of the board's keys.
     """
-    from node.backoffice.founding.rehearsal import record_product
-    from node.backoffice.importer.chain_facts import fetch_facts
-    from node.backoffice.importer.connection import open_chain
-    from node.backoffice.terms.form import LIKE, BadTerms, describe_problems, read_terms, write_terms
-    from node.backoffice.terms.products import LOAN, SAVINGS
-    from node.backoffice.terms.toml_writer import format_table
-    from node.cli.operator.found_alone import FOUNDING_FOLDER
-    from node.cli.operator.target_node import find_place
-    from node.client.board import load_council, send_as_council
-    from node.common.parsing import fold_name
-
     place, terminal = find_place(), session.terminal
     chain, (kind, section) = open_chain(place), (LOAN, "loans") if form == "loan" else (SAVINGS, "savings")
     facts = fetch_facts(chain)

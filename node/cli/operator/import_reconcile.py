@@ -1,15 +1,31 @@
 """`coopd books compare`: reconcile a day's export of the previous system with the chain."""
 
+from contextlib import closing
+from dataclasses import replace
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated
+from typing import Annotated
 
 from cyclopts import Parameter
 
+from node.backoffice.importer.opening_balances import read_book
+from node.backoffice.importer.options import GivenOptions, find_given
+from node.backoffice.importer.parsing.reader import read_books
+from node.backoffice.importer.reconcile.comparison import Remarks, compare_day
+from node.backoffice.importer.reconcile.day_end import find_today
+from node.backoffice.importer.reconcile.day_report import (
+    Report,
+    describe_head,
+    list_remarks,
+    list_rows,
+    write_json,
+)
+from node.backoffice.importer.reconcile.export_folder import copy_answers, find_export_day
+from node.cli.operator.target_node import find_place
 from node.cli.session import session
 from node.common.failure import Exit
-
-if TYPE_CHECKING:
-    from node.backoffice.importer.reconcile.day_report import Report
+from node.common.i18n.columns import line_up
+from node.common.i18n.vocabulary import choose_vocabulary
+from node.store.store import Store
 
 Words = Annotated[tuple[str, ...], Parameter(negative=())]
 
@@ -43,20 +59,6 @@ def compare(
         same: Match a new member whose numbers differ between the systems, such as M-0051=53; the match is
             saved.
     """
-    from contextlib import closing
-    from dataclasses import replace
-
-    from node.backoffice.importer.opening_balances import read_book
-    from node.backoffice.importer.options import GivenOptions, find_given
-    from node.backoffice.importer.parsing.reader import read_books
-    from node.backoffice.importer.reconcile.comparison import Remarks, compare_day
-    from node.backoffice.importer.reconcile.day_end import find_today
-    from node.backoffice.importer.reconcile.day_report import write_json
-    from node.backoffice.importer.reconcile.export_folder import copy_answers, find_export_day
-    from node.cli.operator.target_node import find_place
-    from node.common.i18n.vocabulary import choose_vocabulary
-    from node.store.store import Store
-
     place, export = find_place(), export or folder
     config, book = place.configs[0], read_book(folder, place.genesis)
     choose_vocabulary(config.chinese_words)
@@ -70,10 +72,7 @@ def compare(
     return Exit.OK if report.summary.is_clean else Exit.REFUSED
 
 
-def _describe(report: "Report", export: Path) -> str:
-    from node.backoffice.importer.reconcile.day_report import describe_head, list_remarks, list_rows
-    from node.common.i18n.columns import line_up
-
+def _describe(report: Report, export: Path) -> str:
     translate = session.terminal.translate
     table = line_up([list(map(translate, row)) for row in list_rows(report)], right=(3, 5))
     rows = [f"  {row}" for row in table.splitlines()]

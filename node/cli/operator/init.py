@@ -4,17 +4,16 @@ import secrets
 from collections.abc import Mapping
 from dataclasses import replace
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from node.cli.session import say, session
 from node.common.config import CONFIG_FILE, CONSENSUS_KEY, NODE_KEY, Config, load, render
 from node.common.failure import Failure
+from node.common.files import write_whole
 from node.common.i18n.message import Bilingual
 from node.common.parsing import read_file
+from node.wallet.keyring import Keyring
 from protocol.chain.genesis import GENESIS_BYTES_MAX
-
-if TYPE_CHECKING:
-    from protocol.crypto import SecretKey
+from protocol.crypto import SecretKey
 
 
 def init(*, name: str = "", genesis: Path | None = None) -> None:
@@ -59,16 +58,14 @@ def init(*, name: str = "", genesis: Path | None = None) -> None:
     )
 
 
-def make_node_folder(config: Config, drawn: "Mapping[str, SecretKey] | None" = None) -> dict[str, str]:
+def make_node_folder(config: Config, drawn: Mapping[str, SecretKey] | None = None) -> dict[str, str]:
     """Make settings, keys, signing record and token; returns the public keys by name.
 
     Args:
         drawn: the secret keys by name, when they are there already.
     """
-    from node.common.files import write_whole
     from node.daemon.consensus.consensus_keys import read_kept_passphrase
     from node.daemon.consensus.signer import Signer
-    from node.wallet.keyring import Keyring
 
     passphrase = read_kept_passphrase(config)
     config.home.mkdir(mode=0o700, parents=True, exist_ok=True)
@@ -81,17 +78,13 @@ def make_node_folder(config: Config, drawn: "Mapping[str, SecretKey] | None" = N
     return {entry.name: entry.public_key.hex() for entry in entries}
 
 
-def generate_node_keys() -> "dict[str, SecretKey]":
+def generate_node_keys() -> dict[str, SecretKey]:
     """Draw the two secret keys of a node."""
-    from protocol.crypto import SecretKey
-
     return {name: SecretKey(secrets.token_bytes(32)) for name in (NODE_KEY, CONSENSUS_KEY)}
 
 
 def make_token(config: Config) -> Path:
     """Make a new token for the gateway."""
-    from node.common.files import write_whole
-
     config.home.mkdir(mode=0o700, parents=True, exist_ok=True)
     write_whole(config.token_path, secrets.token_urlsafe(32).encode() + b"\n")
     return config.token_path

@@ -1,27 +1,32 @@
-"""`coopd keys show|seal|unseal`: the keys of this node, and the passphrase under which they lie.
+"""`coopd keys`: the keys of this node, their passphrase, and the gateway token.
 
 Every key is opened before any is written, and each is written whole. So a crash leaves some keys in the new
 form and some in the old one, and the same command, given again, brings them all to the new one.
 """
 
 from pathlib import Path
-from typing import TYPE_CHECKING
 
+from cyclopts import App
+
+from node.cli.operator.init import make_token
+from node.cli.operator.target_node import read_passphrase
 from node.cli.session import say, session
-from node.common.config import CONFIG_FILE, NODE_KEY, Config, load
+from node.common.config import CONFIG_FILE, CONSENSUS_KEY, NODE_KEY, Config, load
 from node.common.errors import OperationError
 from node.common.i18n.message import Bilingual
+from node.wallet.keyring import Keyring
+from protocol.addresses import choose_hrp, format_address
+from protocol.chain.genesis import decode_genesis
+from protocol.contracts.policies import address_of_key
+from protocol.crypto import SecretKey
+from protocol.types import PublicKey
 
-if TYPE_CHECKING:
-    from node.wallet.keyring import Keyring
-    from protocol.crypto import SecretKey
-    from protocol.types import PublicKey
+keys_app = App(name="keys", help="Manage this node's keys.")
 
 
+@keys_app.command(name="show")
 def keys_show() -> None:
     """Show this node's public keys and account address."""
-    from node.wallet.keyring import Keyring
-
     config = load(session.home)
     ring = Keyring(config.keys_path)
     entries = [ring.entry(name) for name in ring.names()]
@@ -40,6 +45,7 @@ def keys_show() -> None:
     session.terminal.show(shown, "\n".join(lines) or say("no keys yet: coopd init", "还没有密钥：coopd init"))
 
 
+@keys_app.command(name="encrypt")
 def keys_seal(*, new_passphrase: Path | None = None) -> None:
     """Encrypt this node's keys with a passphrase, or change the passphrase.
 
@@ -49,7 +55,6 @@ def keys_seal(*, new_passphrase: Path | None = None) -> None:
     Args:
         new_passphrase: File to read the new passphrase from, instead of asking for it.
     """
-    from node.cli.operator.target_node import read_passphrase
     from node.daemon.consensus.consensus_keys import read_kept_passphrase, read_passphrase_file
 
     config = load(session.home)
@@ -82,10 +87,9 @@ def keys_seal(*, new_passphrase: Path | None = None) -> None:
         )
 
 
+@keys_app.command(name="decrypt")
 def keys_unseal() -> None:
     """Decrypt this node's keys permanently, so that anyone who can read the files can sign."""
-    from node.cli.operator.target_node import read_passphrase
-
     config = load(session.home)
     old = read_passphrase(config)
     session.terminal.confirm(
@@ -100,14 +104,46 @@ def keys_unseal() -> None:
     )
 
 
+@keys_app.command(name="token")
+def keys_token() -> None:
+    """Generate a new gateway token; the old one stops working when the gateway restarts."""
+    path = make_token(load(session.home))
+    session.terminal.show({"file": str(path)}, say("The token is in {path}", "令牌在 {path}", path=path))
+
+
+@keys_app.command(name="adopt")
+def keys_adopt(*, after: int) -> None:
+    """Initialise the signing state for this consensus key; no other copy of the key may be in use.
+
+    Args:
+        after: Latest block height of the network; nothing at or below it will be signed.
+    """
+    from node.daemon.consensus.signer import Signer
+
+    config = load(session.home)
+    session.terminal.confirm(
+        Bilingual(
+            "Are you sure that no other copy of this key is running anywhere?",
+            "请确认：这把密钥没有在别的机器上使用。确认并继续吗？",
+        )
+    )
+    Signer.create(config.guard_path, Keyring(config.keys_path).entry(CONSENSUS_KEY).public_key, after)
+    session.terminal.show(
+        {"after": after},
+        say(
+            "This node will only sign above height {after:,}",
+            "本节点只在高度 {after:,} 之上签名",
+            after=after,
+        ),
+    )
+
+
 def _rewrite(config: Config, known: tuple[str | None, ...], passphrase: str | None) -> list[str]:
     """Bring all keys of a node under one passphrase, or under none; return their names.
 
     Raises:
         OperationError: key.wrong_passphrase and others; nothing was written then.
     """
-    from node.wallet.keyring import Keyring
-
     rings = (Keyring(config.keys_path), Keyring(config.consensus_path))
     opened = [(ring, name, _open(ring, name, known)) for ring in rings for name in ring.names()]
     # Who opens the keys asks for a passphrase when the node key is sealed: so that is the first one to be
@@ -118,7 +154,7 @@ def _rewrite(config: Config, known: tuple[str | None, ...], passphrase: str | No
     return [name for _, name, _ in opened]
 
 
-def _open(ring: "Keyring", name: str, known: tuple[str | None, ...]) -> "SecretKey":
+def _open(ring: Keyring, name: str, known: tuple[str | None, ...]) -> SecretKey:
     """Open a key by the first passphrase that fits."""
     *others, last = known
     for passphrase in others:
@@ -130,12 +166,8 @@ def _open(ring: "Keyring", name: str, known: tuple[str | None, ...]) -> "SecretK
     return ring.load(name, last)
 
 
-def _address_of(config: Config, public_key: "PublicKey") -> str:
+def _address_of(config: Config, public_key: PublicKey) -> str:
     """Return the address of a key on the chain of this node; as on a real one when it has none yet."""
-    from protocol.addresses import choose_hrp, format_address
-    from protocol.chain.genesis import decode_genesis
-    from protocol.contracts.policies import address_of_key
-
     path = config.genesis_path
     is_dev = path.exists() and decode_genesis(path.read_bytes()).is_dev
     return format_address(address_of_key(public_key), choose_hrp(is_dev))

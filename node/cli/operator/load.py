@@ -5,12 +5,16 @@ from typing import Literal
 
 from cyclopts import App
 
+from node.cli.operator.target_node import localnet_home
 from node.cli.session import session
 from node.common.failure import Exit, Failure
 from node.common.i18n.message import Bilingual
 from node.common.i18n.shared_messages import NOTHING_SENT
+from node.devtools.localnet.cluster import LocalNet
+from node.devtools.localnet.load.failover import run_failover
+from node.devtools.localnet.load.run import run_load
 
-load_app = App(name="load", help="Benchmark a cluster under load.")
+load_app = App(name="bench", help="Benchmark a cluster under load.")
 
 
 @load_app.command
@@ -30,10 +34,6 @@ def run(
         outstanding: Maximum number of uncommitted transfers at any one time.
         batch: Number of transfers per JSON-RPC batch.
     """
-    from node.cli.operator.localnet import localnet_home
-    from node.devtools.localnet.cluster import LocalNet
-    from node.devtools.localnet.load.run import run_load
-
     if not (0 < seconds < math.inf and tps >= 0 and 1 <= batch <= outstanding):
         raise Failure(
             NOTHING_SENT,
@@ -66,10 +66,6 @@ def failover(*, how: Literal["kill", "pause", "cut", "handover"] = "kill", round
         how: How to take down the leader: kill -9, pause it, partition it or ask it to hand over.
         rounds: Number of rounds.
     """
-    from node.cli.operator.localnet import localnet_home
-    from node.devtools.localnet.cluster import LocalNet
-    from node.devtools.localnet.load.failover import run_failover
-
     report = run_failover(LocalNet.open(localnet_home()), how, rounds, _note)
     session.terminal.show(report, session.terminal.translate(report.to_text()))
 

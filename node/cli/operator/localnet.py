@@ -2,7 +2,6 @@
 
 import contextlib
 import datetime
-import os
 import shutil
 import signal
 import sys
@@ -10,21 +9,29 @@ import threading
 import time
 from collections.abc import Iterator
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated, Any, Literal
+from typing import Annotated, Any, Literal
 
 from cyclopts import App, Parameter
 
 from node.cli.operator.node_roles import ROLES
+from node.cli.operator.target_node import default_localnet_home, localnet_home
 from node.cli.session import say, session
-from node.common.config import DEFAULT_HOME
+from node.client.rpc import RpcClient
 from node.common.failure import Exit, Failure
 from node.common.i18n.columns import pad
 from node.common.i18n.message import Bilingual
 from node.common.i18n.shared_messages import NO_CLUSTER_MADE, NONE
-
-if TYPE_CHECKING:
-    from node.common.ipc.messages import Status
-    from node.devtools.localnet.cluster import LocalNet
+from node.common.ipc.messages import Status
+from node.common.parsing import BadInput, normalise, parse_moment
+from node.devtools.localnet import faults
+from node.devtools.localnet.cluster import STATE_FILE, LocalNet, is_free
+from node.devtools.localnet.demo_genesis import UTC_OFFSET_SECONDS
+from node.devtools.localnet.processes import is_alive, is_paused, reap, stop_all
+from node.devtools.localnet.scenarios import SCENARIOS
+from node.devtools.localnet.time_travel import advance as advance_clocks
+from node.devtools.localnet.time_travel import compute_now_ms, send_clock_offset
+from protocol.chain.validators import EngineKind
+from protocol.params import BFT_VALIDATORS_MIN, HEARTBEAT_BLOCK_SECONDS
 
 localnet_app = App(name="localnet", help="Run a demo co-operative with several nodes on this machine.")
 
@@ -33,15 +40,6 @@ LISTEN_SECONDS = 30.0
 RAFT_NODES = 3
 STATES = {"down": "已停止", "paused": "已暂停", "starting": "启动中", "up": "运行中"}
 NOT_MOVED = Bilingual("The clocks were not advanced.", "时钟没有移动。")
-
-
-def localnet_home() -> Path:
-    """Return the folder of the local cluster: --home, COOPD_LOCALNET, or the default one."""
-    return session.home.expanduser().absolute() if session.home else _default_home()
-
-
-def _default_home() -> Path:
-    return Path(os.environ.get("COOPD_LOCALNET") or f"{DEFAULT_HOME}/localnet").expanduser().absolute()
 
 
 @localnet_app.command
@@ -70,10 +68,6 @@ def up(
         scenario: Scenario to start with: village (fifty members) or plain (three members and a cashier).
         founded: Found the co-op at a future date, such as 2046-01-31T09:00, and run its clocks from there.
     """
-    from node.devtools.localnet.cluster import STATE_FILE, LocalNet
-    from protocol.chain.validators import EngineKind
-    from protocol.params import BFT_VALIDATORS_MIN
-
     if raft and bft:
         raise Failure(
             NO_CLUSTER_MADE,
@@ -124,8 +118,6 @@ def status() -> None:
 @localnet_app.command
 def kill(node: str, /) -> None:
     """Kill a node immediately, as a power cut would."""
-    from node.devtools.localnet import faults
-
     faults.kill(_open().node(node))
     session.terminal.show(
         {"node": node, "killed": True}, say("{node} has been killed", "{node} 已强行结束", node=node)
@@ -135,8 +127,6 @@ def kill(node: str, /) -> None:
 @localnet_app.command
 def pause(node: str, /) -> None:
     """Pause a node; `resume` lets it continue."""
-    from node.devtools.localnet import faults
-
     faults.pause(_open().node(node))
     session.terminal.show({"node": node, "paused": True}, say("{node} is paused", "{node} 已暂停", node=node))
 
@@ -144,8 +134,6 @@ def pause(node: str, /) -> None:
 @localnet_app.command
 def resume(node: str, /) -> None:
     """Resume a paused node."""
-    from node.devtools.localnet import faults
-
     faults.resume(_open().node(node))
     session.terminal.show(
         {"node": node, "paused": False}, say("{node} has resumed", "{node} 继续运行", node=node)
@@ -159,10 +147,6 @@ def restart(node: str, /, *, gateway: bool = True) -> None:
     Args:
         gateway: Also restart the node's gateway, which reads the same settings.
     """
-    from node.devtools.localnet.cluster import is_free
-    from node.devtools.localnet.processes import stop_all
-    from node.devtools.localnet.time_travel import send_clock_offset
-
     net = _open()
     found = net.node(node)
     stop_all([p for p in (found.daemon, found.gateway if gateway else None) if p is not None])
@@ -187,11 +171,6 @@ def advance(what: str, /, *, steps: int = 0) -> None:
         steps: Maximum number of steps; fewer are faster. Anything that falls due within a step runs at its
             end.
     """
-    from node.client.rpc import RpcClient
-    from node.devtools.localnet.processes import is_alive
-    from node.devtools.localnet.time_travel import advance as advance_clocks
-    from node.devtools.localnet.time_travel import compute_now_ms
-
     net = _open()
     offset = net.genesis.utc_offset_seconds
     now_ms = compute_now_ms(net)
@@ -241,8 +220,6 @@ def parse_time_ms(text: str, now_ms: int, utc_offset_seconds: int, refusal: Bili
     Raises:
         Failure: it is neither.
     """
-    from node.common.parsing import BadInput, normalise, parse_moment
-
     text = normalise(text)
     number, unit = text[:-1], {"s": 1, "m": 60, "h": 3_600, "d": 86_400, "w": 7 * 86_400}.get(text[-1:])
     if unit is not None and number.isascii() and number.isdecimal() and len(number) <= 9:
@@ -271,8 +248,6 @@ def _parse_founding_ms(text: str) -> int:
     Raises:
         Failure: it is no time, or has passed.
     """
-    from node.devtools.localnet.demo_genesis import UTC_OFFSET_SECONDS
-
     if not text:
         return 0
     now_ms = time.time_ns() // 1_000_000
@@ -298,11 +273,9 @@ def format_time(seconds: int, utc_offset_seconds: int) -> str:
     return f"{datetime.datetime.fromtimestamp(seconds, zone):%Y-%m-%d %H:%M}"
 
 
-@localnet_app.command
+@localnet_app.command(name="partition")
 def cut(*nodes: str) -> None:
     """Partition some nodes from all the others; `heal` reconnects them."""
-    from node.devtools.localnet import faults
-
     net = _open()
     faults.cut(net, [net.node(name) for name in nodes])
     session.terminal.show(
@@ -314,8 +287,6 @@ def cut(*nodes: str) -> None:
 @localnet_app.command
 def heal() -> None:
     """Heal a network partition, so that all nodes can communicate again."""
-    from node.devtools.localnet import faults
-
     faults.heal(_open())
     session.terminal.show({"healed": True}, say("all nodes can reach each other", "所有节点已恢复互通"))
 
@@ -359,15 +330,11 @@ def logs(node: str, /, *, lines: int = 20) -> None:
     session.terminal.show({"log": text}, "\n".join(text))
 
 
-def _open() -> "LocalNet":
-    from node.devtools.localnet.cluster import LocalNet
-
+def _open() -> LocalNet:
     return LocalNet.open(localnet_home())
 
 
 def _row(node: Any) -> dict[str, Any]:
-    from node.devtools.localnet.processes import is_alive, is_paused
-
     status = None if is_paused(node.daemon) else node.status()
     state = "down"
     if is_alive(node.daemon):
@@ -404,21 +371,17 @@ def _describe_row(row: dict[str, Any]) -> str:
     )
 
 
-def _await_first_block(net: "LocalNet") -> None:
+def _await_first_block(net: LocalNet) -> None:
     """Wait until every node has the first block and every gateway listens, then a while until all go on.
 
     Raises:
         Failure: no block came, or a node has ended.
     """
-    from node.devtools.localnet.cluster import is_free
-    from node.devtools.localnet.processes import is_alive
-    from node.devtools.localnet.time_travel import compute_now_ms
-    from protocol.params import HEARTBEAT_BLOCK_SECONDS
 
     def has_ended() -> bool:
         return not all(is_alive(node.daemon) and is_alive(node.gateway) for node in net.state.nodes)
 
-    def has_begun(found: "list[Status | None]") -> bool:
+    def has_begun(found: list[Status | None]) -> bool:
         return all(status is not None and status.height > 0 for status in found) and not any(
             is_free(node.gateway_port) for node in net.state.nodes
         )
@@ -433,7 +396,7 @@ def _await_first_block(net: "LocalNet") -> None:
     )
 
 
-def _not_started(net: "LocalNet") -> Failure:
+def _not_started(net: LocalNet) -> Failure:
     said = ""
     for log in [Path(node.home, name) for name in ("gateway.log", "node.log") for node in net.state.nodes]:
         lines = log.read_text(errors="replace").splitlines() if log.exists() else []
@@ -454,7 +417,7 @@ def _not_started(net: "LocalNet") -> Failure:
     )
 
 
-def _screen_json(net: "LocalNet") -> dict[str, Any]:
+def _screen_json(net: LocalNet) -> dict[str, Any]:
     return {
         "home": str(net.home),
         "page": net.state.nodes[0].page,
@@ -464,11 +427,9 @@ def _screen_json(net: "LocalNet") -> dict[str, Any]:
     }
 
 
-def _screen(net: "LocalNet", wanted_port: int, took: float, *, detach: bool) -> str:
-    from node.devtools.localnet.scenarios import SCENARIOS
-
+def _screen(net: LocalNet, wanted_port: int, took: float, *, detach: bool) -> str:
     first, spare = net.state.nodes[0], _find_spare(net)
-    coopd = _program("coopd") + ("" if net.home == _default_home() else f" --home {net.home}")
+    coopd = _program("coopd") + ("" if net.home == default_localnet_home() else f" --home {net.home}")
     status = first.status()
     lines = [
         say("The members' page: {page}", "社员网页：{page}", page=first.page),
@@ -509,10 +470,8 @@ def _screen(net: "LocalNet", wanted_port: int, took: float, *, detach: bool) -> 
     return "\n".join(lines)
 
 
-def _list_surprises(net: "LocalNet", wanted_port: int) -> Iterator[str]:
+def _list_surprises(net: LocalNet, wanted_port: int) -> Iterator[str]:
     """Say where ports and clocks are not what the user expects."""
-    from node.devtools.localnet.time_travel import compute_now_ms
-
     if net.state.base_port != wanted_port:
         yield say(
             "  The ports from {wanted} upwards were in use, so the cluster uses {port} upwards.",
@@ -540,17 +499,15 @@ def _list_examples(coop: str, coopd: str) -> list[str]:
     ]
 
 
-def _find_spare(net: "LocalNet") -> list[str]:
+def _find_spare(net: LocalNet) -> list[str]:
     """Return the nodes that are no validators of the present epoch."""
-    from node.client.rpc import RpcClient
-
     client = RpcClient(net.state.nodes[0].url)
     validators = {one["operator"] for one in client.call("node_getInfo")["operators"]}
     client.close()
     return [node.name for node in net.state.nodes if node.name not in validators]
 
 
-def _crew(net: "LocalNet", status: "Status | None", spare: list[str]) -> str:
+def _crew(net: LocalNet, status: Status | None, spare: list[str]) -> str:
     """Say how many nodes certify, by which engine, and how many only follow."""
     if status is None:
         return say("{count} nodes", "{count} 个节点", count=len(net.state.nodes))
@@ -578,11 +535,8 @@ def _catch_interrupts() -> threading.Event:
     return interrupted
 
 
-def _stay(net: "LocalNet", interrupted: threading.Event) -> None:
+def _stay(net: LocalNet, interrupted: threading.Event) -> None:
     """Stay in the foreground until interrupted, then end everything that runs, also what was restarted."""
-    from node.devtools.localnet.cluster import LocalNet
-    from node.devtools.localnet.processes import reap
-
     while not interrupted.wait(0.2):
         reap()
         if not net.home.exists():
@@ -591,7 +545,7 @@ def _stay(net: "LocalNet", interrupted: threading.Event) -> None:
     LocalNet.open(net.home).stop()
 
 
-def _runs_already(net: "LocalNet") -> Failure:
+def _runs_already(net: LocalNet) -> Failure:
     return Failure(
         Bilingual("The cluster is already running.", "集群已在运行。"),
         Bilingual(

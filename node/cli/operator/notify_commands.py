@@ -1,21 +1,35 @@
 """`coopd notify`: run the notifier, try it, and see what did not arrive."""
 
+import secrets
+import sys
+import time
 from collections.abc import Callable
+from dataclasses import replace
 from functools import partial
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from cyclopts import App
 
+from node.backoffice.notifier.channels import Undelivered, deliver
+from node.backoffice.notifier.database import open_notice_book
+from node.backoffice.notifier.notifier import Notifier
+from node.backoffice.notifier.settings import (
+    SETTINGS_FILE,
+    NotifySettings,
+    guess_channel,
+    load_notify_settings,
+)
+from node.backoffice.notifier.templates import Notification, write_test
+from node.cli.operator.systemd_unit import make_notifier_unit
+from node.cli.operator.target_node import client_of
 from node.cli.session import say, session
+from node.client.rpc import ASK_ANOTHER, RpcClient
 from node.common.config import find_home, load
 from node.common.failure import Exit, Failure, slug_of
 from node.common.i18n.message import Bilingual
 from node.common.i18n.shared_messages import SENTENCE
-
-if TYPE_CHECKING:
-    from node.backoffice.notifier.settings import NotifySettings
-    from node.backoffice.notifier.templates import Notification
-    from node.client.rpc import RpcClient
+from node.common.log import get_logger, set_up
+from node.wallet.subscription import Contact
 
 PAUSE_SECONDS: Final = 2
 """Between two rounds when nothing waits."""
@@ -33,14 +47,6 @@ def run_notifier(*, once: bool = False, dry_run: bool = False) -> None:
         once: Process everything that is pending now, then exit.
         dry_run: Show the pending notifications, without sending or recording anything.
     """
-    import time
-
-    from node.backoffice.notifier.channels import deliver
-    from node.backoffice.notifier.database import open_notice_book
-    from node.backoffice.notifier.notifier import Notifier
-    from node.client.rpc import ASK_ANOTHER
-    from node.common.log import get_logger, set_up
-
     settings = _load_settings()
     if dry_run:
         _show_waiting(settings)
@@ -65,16 +71,10 @@ def run_notifier(*, once: bool = False, dry_run: bool = False) -> None:
             time.sleep(PAUSE_SECONDS)
 
 
-def _show_waiting(settings: "NotifySettings") -> None:
-    import sys
-    from dataclasses import replace
-
-    from node.backoffice.notifier.database import open_notice_book
-    from node.backoffice.notifier.notifier import Notifier
-
+def _show_waiting(settings: NotifySettings) -> None:
     letters: list[dict[str, str]] = []
 
-    def collect(letter: "Notification", _: Callable[[], None]) -> None:
+    def collect(letter: Notification, _: Callable[[], None]) -> None:
         letters.append({"channel": letter.to.channel, "subject": letter.subject})
 
     unbounded = replace(settings, quiet=(0, 0), letters_a_minute=sys.maxsize)
@@ -97,13 +97,6 @@ def send_test(address: str, /) -> None:
     Args:
         address: Recipient; an address with @ is sent by e-mail, and any other to the webhook.
     """
-    import secrets
-
-    from node.backoffice.notifier.channels import Undelivered, deliver
-    from node.backoffice.notifier.settings import guess_channel
-    from node.backoffice.notifier.templates import write_test
-    from node.wallet.subscription import Contact
-
     contact = Contact(guess_channel(address), address, "zh" if session.terminal.language == "zh" else "en")
     try:
         if not contact.is_valid:
@@ -130,8 +123,6 @@ def show_status() -> None:
     """Count addresses and notifications, and list those that may not have arrived; exits with 1 if there are
     any.
     """
-    from node.backoffice.notifier.database import open_notice_book
-
     with open_notice_book(_load_settings().folder, is_copy=True) as book:
         found = book.summarise()
     head = say(
@@ -153,22 +144,15 @@ def show_service(*, user: str = "") -> None:
     Args:
         user: User that runs the service. Default: the owner of the data directory.
     """
-    from node.cli.operator.systemd_unit import make_notifier_unit
-
     text = make_notifier_unit(_load_settings().folder.parent, user)
     session.terminal.show({"unit": text}, text)
 
 
-def _load_settings() -> "NotifySettings":
-    from node.backoffice.notifier.settings import SETTINGS_FILE, load_notify_settings
-
+def _load_settings() -> NotifySettings:
     return load_notify_settings((session.home or find_home("coopd")).expanduser().absolute() / SETTINGS_FILE)
 
 
-def _connect(settings: "NotifySettings") -> "RpcClient":
-    from node.cli.operator.target_node import client_of
-    from node.client.rpc import RpcClient
-
+def _connect(settings: NotifySettings) -> RpcClient:
     if settings.gateway:
         return RpcClient(settings.gateway, settings.token, session.terminal.language)
     return client_of(load(session.home))

@@ -8,10 +8,13 @@ from typing import Any
 
 from cyclopts import App
 
+from node.cli.operator.target_node import find_place
 from node.cli.session import say, session
+from node.client.board import load_council, send_as_council
 from node.common.failure import Exit, Failure
 from node.common.i18n.message import Bilingual, join_messages
 from node.common.i18n.shared_messages import NAME_ONE, SIGN_AS_COUNCIL
+from protocol.contracts.registry import values
 
 params_app = App(name="params", help="Show and change the chain's parameters.")
 
@@ -44,10 +47,6 @@ def params_set(name: str, value: int, /, *, from_height: int = 0, board: Path | 
         from_height: First block that uses the new value. Default: the earliest possible.
         board: Directory of the board's keys.
     """
-    from node.cli.operator.target_node import find_place
-    from node.client.board import load_council, send_as_council
-    from protocol.contracts.registry import values
-
     place = find_place()
     client = place.client()
     row = find_row(_fetch_parameters(), name)
@@ -81,8 +80,6 @@ def params_set(name: str, value: int, /, *, from_height: int = 0, board: Path | 
 
 
 def _fetch_parameters() -> list[dict[str, Any]]:
-    from node.cli.operator.target_node import find_place
-
     answer = find_place().client().call("registry_parameters")
     rows: list[dict[str, Any]] = answer["value"]
     return rows

@@ -8,6 +8,7 @@ from cyclopts import App
 
 from node.cli.session import say, session
 from node.common.config import CONFIG_FILE, Config, load
+from node.daemon.monitoring.dashboard import make_dashboard
 
 prometheus_app = App(name="prometheus", help="Monitor this node with Prometheus and Grafana.")
 
@@ -54,8 +55,6 @@ def rules() -> None:
 @prometheus_app.command
 def dashboard() -> None:
     """Print a dashboard to import into Grafana (Dashboards, New, Import)."""
-    from node.daemon.monitoring.dashboard import make_dashboard
-
     made = make_dashboard()
     session.terminal.show(made, json.dumps(made, indent=2))
 

@@ -12,6 +12,8 @@ from node.cli.session import say, session
 from node.common.config import CONFIG_FILE, Config, load
 from node.common.failure import Exit, Failure
 from node.common.i18n.message import Bilingual
+from node.gateway.dispatch import TRUSTED_LIMITS
+from node.gateway.sign_in import HOST_BYTES_MAX
 
 _LABEL: Final = r"[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?"
 _HOST: Final = re.compile(rf"{_LABEL}(\.{_LABEL})+", re.ASCII)
@@ -139,8 +141,6 @@ def parse_host_name(text: str) -> str:
     Raises:
         Failure: it is no host name.
     """
-    from node.gateway.sign_in import HOST_BYTES_MAX
-
     try:
         host = text.strip().encode("idna").decode("ascii").lower()
     except UnicodeError:
@@ -161,8 +161,6 @@ def parse_host_name(text: str) -> str:
 
 def render_proxy(server: str, config: Config, host: str, certificate: Path | None, key: Path | None) -> str:
     """Return the configuration of nginx or Caddy in front of a gateway."""
-    from node.gateway.dispatch import TRUSTED_LIMITS
-
     local = {"0.0.0.0": "127.0.0.1", "::": "[::1]"}.get(config.gateway_host, config.gateway_host)
     values = {
         "name": host,

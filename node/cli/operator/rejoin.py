@@ -16,6 +16,12 @@ from node.common.errors import OperationError
 from node.common.failure import Failure
 from node.common.i18n.message import Bilingual, join_messages
 from node.common.i18n.shared_messages import NOBODY
+from node.daemon.consensus.signer import SignKind, load_newest_height
+from node.store.bootstrap import load_genesis
+from node.store.environment import locked
+from node.store.previous_database import PreviousDatabase, former_path, set_aside
+from node.store.store import Store
+from node.wallet.keyring import Keyring
 from protocol.errors import Rejected
 from protocol.types import Height
 
@@ -50,8 +56,6 @@ def rejoin(*, from_snapshot: bool = False, accept_loss: bool = False) -> None:
         accept_loss: Continue even if no peer has reached this node's height. Payments in blocks that only
             this node has are lost, unless another copy is found.
     """
-    from node.store.bootstrap import load_genesis
-
     config = load(session.home)
     load_genesis(config.genesis_path)
     own, answers = find_own(config), _query_peers(config)
@@ -92,9 +96,6 @@ def find_own(config: Config) -> Own:
     Raises:
         OperationError: `store.locked`: it runs.
     """
-    from node.store.environment import locked
-    from node.store.store import Store
-
     with locked(config.store_path):
         pass
     if not config.store_path.exists():
@@ -110,8 +111,6 @@ def find_own(config: Config) -> Own:
 
 def _find_signed_height(config: Config) -> Height:
     """Return the height that a node had when it voted last; 0 when it never did, or nobody knows."""
-    from node.daemon.consensus.signer import SignKind, load_newest_height
-
     voted = 0
     for guard in (config.guard_path, *config.consensus_path.glob("*.sign_state")):
         with suppress(OperationError):
@@ -124,7 +123,6 @@ def _query_peers(config: Config) -> "tuple[PeerAnswer, ...]":
     import trio
 
     from node.daemon.sync.peer_heights import query_peers
-    from node.wallet.keyring import Keyring
 
     node_key = Keyring(config.keys_path).load(NODE_KEY, read_passphrase(config))
     if config.peers:
@@ -139,9 +137,6 @@ def _query_peers(config: Config) -> "tuple[PeerAnswer, ...]":
 
 
 def _begin_anew(config: Config, own: Own, *, wants_all_blocks: bool) -> None:
-    from node.store.environment import locked
-    from node.store.previous_database import PreviousDatabase, former_path, set_aside
-
     if own.is_there:
         kept = former_path(config.store_path)
         session.terminal.confirm(

@@ -1,9 +1,14 @@
-"""`coopd relay`; its work is done in `relay.py`, which is loaded when it runs."""
+"""`coopd relay`: run the relay of payments between two co-ops."""
 
+import time
 from typing import Final
 
+from node.backoffice.relay import NOT_CONNECTED, Relay
+from node.cli.operator.target_node import client_of, find_place, read_passphrase
 from node.cli.session import session
+from node.common.config import NODE_KEY
 from node.common.failure import Failure, slug_of
+from node.wallet.keyring import Keyring
 
 ROUND_SECONDS: Final = 5.0
 
@@ -18,13 +23,6 @@ def relay(url: str, /, *, once: bool = False) -> None:
         url: Gateway of the other co-op.
         once: Process everything that is ready now, then exit.
     """
-    import time
-
-    from node.backoffice.relay import NOT_CONNECTED, Relay
-    from node.cli.operator.target_node import client_of, find_place, read_passphrase
-    from node.common.config import NODE_KEY
-    from node.wallet.keyring import Keyring
-
     place = find_place()
     config = place.configs[0]
     key = Keyring(config.keys_path).load(NODE_KEY, read_passphrase(config))

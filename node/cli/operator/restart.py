@@ -9,22 +9,40 @@ A node that comes to that block later crosses by itself once its operator accept
 
 from dataclasses import replace
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated, Any, Final, Literal
+from typing import Annotated, Any, Final, Literal
 
 from cyclopts import App, Parameter
 
 from node.cli.session import say, session
+from node.client.board import read_council
+from node.common.config import Config, load
 from node.common.errors import OperationError
 from node.common.files import write_whole
 from node.common.i18n.columns import pad
 from node.common.i18n.message import Bilingual
 from node.common.i18n.shared_messages import SENTENCE
 from node.common.i18n.translation import as_message
-
-if TYPE_CHECKING:
-    from node.common.config import Config
-    from node.store.store import Store
-    from protocol.chain.restart import Restart
+from node.common.log import get_logger
+from node.store.bootstrap import open_store
+from node.store.store import Store
+from protocol import crypto
+from protocol.chain.block import decode_block
+from protocol.chain.restart import (
+    RESTART_BYTES_MAX,
+    Restart,
+    check_restart,
+    check_signatures,
+    decode_restart,
+    make_record,
+)
+from protocol.chain.transaction import decode_signed
+from protocol.chain.validators import EngineKind, read_epoch
+from protocol.consensus.safety import RaftSafety, decode_safety
+from protocol.contracts import auth, policies
+from protocol.contracts.policies import read_policy
+from protocol.contracts.registry.records import COUNCIL
+from protocol.errors import Rejected
+from protocol.vm.view import View
 
 restart_app = App(
     name="restart",
@@ -56,11 +74,6 @@ def propose(
         keep: Operator from the current epoch that continues as a validator; may be repeated.
         board: Directory of the board's account.
     """
-    from node.client.board import read_council
-    from node.store.bootstrap import open_store
-    from protocol.chain.restart import Restart, check_restart, make_record
-    from protocol.chain.validators import EngineKind, read_epoch
-
     council, config = read_council(board), _config()
     store = open_store(config)
     try:
@@ -109,9 +122,6 @@ def sign(file: Path, /, *, board: Path) -> None:
         file: Restart record file; the signatures are added to it.
         board: Directory of the board's keys.
     """
-    from node.client.board import read_council
-    from protocol import crypto
-
     council, restart = read_council(board), _read(file)
     if council.address != restart.council or not council.names:
         raise OperationError(
@@ -176,9 +186,6 @@ def apply(file: Path, /, *, accept: str) -> None:
         file: Restart record file.
         accept: Hash of the restart record, as published by the co-operative.
     """
-    from node.common.log import get_logger
-    from node.store.bootstrap import open_store
-
     restart = _read(file)
     if accept.removeprefix("0x") != restart.record.compute_hash().hex():
         raise _refused(
@@ -201,7 +208,7 @@ def apply(file: Path, /, *, accept: str) -> None:
     )
 
 
-def check_fits(restart: "Restart", store: "Store") -> None:
+def check_fits(restart: Restart, store: Store) -> None:
     """Check that a restart stands on the newest block of a store, and that the council of its state signed.
 
     The certificate in it is not looked at: header and state must be those that this node certified itself.
@@ -209,12 +216,6 @@ def check_fits(restart: "Restart", store: "Store") -> None:
     Raises:
         OperationError: `restart.refused`.
     """
-    from protocol.chain.restart import check_restart, check_signatures
-    from protocol.contracts import auth
-    from protocol.contracts.registry.records import COUNCIL
-    from protocol.errors import Rejected
-    from protocol.vm.view import View
-
     head, header = store.head(), restart.header
     if header.genesis_hash != store.genesis().compute_hash():
         raise _refused(Bilingual("it belongs to a different chain.", "它属于另一本账。"))
@@ -243,13 +244,11 @@ def check_fits(restart: "Restart", store: "Store") -> None:
         raise _refused(SENTENCE(text=as_message(refusal.detail))) from refusal
 
 
-def _config() -> "Config":
-    from node.common.config import load
-
+def _config() -> Config:
     return load(session.home)
 
 
-def _find_votes(config: "Config", newest: int) -> list[str]:
+def _find_votes(config: Config, newest: int) -> list[str]:
     """Say which keys of this node voted above a height."""
     from node.daemon.consensus.consensus_keys import OwnKeys
     from node.daemon.consensus.signer import SignKind, load_newest_height
@@ -282,13 +281,8 @@ def _find_votes(config: "Config", newest: int) -> list[str]:
     return found
 
 
-def find_promises(config: "Config", store: "Store") -> list[str]:
+def find_promises(config: Config, store: Store) -> list[str]:
     """Say what this node promised above its newest certified block: such a block may be final elsewhere."""
-    from protocol.chain.block import decode_block
-    from protocol.chain.transaction import decode_signed
-    from protocol.consensus.safety import RaftSafety, decode_safety
-    from protocol.errors import Rejected
-
     head, data, genesis_hash = store.head(), store.load_safety(), store.genesis().compute_hash()
     found = []
     try:
@@ -328,11 +322,7 @@ def find_promises(config: "Config", store: "Store") -> list[str]:
     return found
 
 
-def _read(file: Path) -> "Restart":
-    from protocol.chain.restart import RESTART_BYTES_MAX, decode_restart
-    from protocol.contracts.policies import read_policy
-    from protocol.errors import Rejected
-
+def _read(file: Path) -> Restart:
     try:
         with file.open("rb") as opened:
             restart = decode_restart(opened.read(RESTART_BYTES_MAX + 1))
@@ -362,16 +352,13 @@ def _refused(why: Bilingual) -> OperationError:
     )
 
 
-def _show(restart: "Restart", then: str) -> None:
+def _show(restart: Restart, then: str) -> None:
     shown = _describe(restart)
     session.terminal.show(shown, "\n".join([*_lines(shown), then]))
 
 
-def _describe(restart: "Restart") -> dict[str, Any]:
+def _describe(restart: Restart) -> dict[str, Any]:
     """Say what a restart says and who signed it, by the first policy of the council; the state's counts."""
-    from protocol import crypto
-    from protocol.contracts import policies
-
     header, record, digest = restart.header, restart.record, restart.compute_digest()
     policy = policies.read_policy(restart.policy)
     keys = policies.list_keys(policy)

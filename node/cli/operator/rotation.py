@@ -8,22 +8,21 @@ has signed nothing is taken up, not made a second time.
 
 import time
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated, Any, Final
+from typing import Annotated, Any, Final
 
 from cyclopts import Parameter
 
 from node.cli.operator.consensus import decide
+from node.cli.operator.target_node import TargetNode, find_place, own_keys
 from node.cli.operator.validator import report_ready
 from node.cli.session import say, session
 from node.client.next_epoch import list_chosen, list_obstacles, list_suspended
+from node.client.rpc import RpcClient
+from node.common.config import NODE_KEY, Config
 from node.common.failure import Exit, Failure
 from node.common.i18n.message import Bilingual
-
-if TYPE_CHECKING:
-    from node.cli.operator.target_node import TargetNode
-    from node.client.rpc import RpcClient
-    from node.common.config import Config
-    from node.daemon.consensus.consensus_keys import OwnKey
+from node.daemon.consensus.consensus_keys import OwnKey
+from node.wallet.keyring import Keyring
 
 SHOWN_DIGITS: Final = 16
 ASK_SECONDS: Final = 0.1
@@ -47,8 +46,6 @@ def validator_rotate(
         node: In a local cluster, apply to this node only; may be repeated.
         board: Directory of the board's keys.
     """
-    from node.cli.operator.target_node import find_place
-
     place = find_place()
     client = place.client()
     answer = client.call("chain_getMigration")
@@ -104,7 +101,7 @@ def validator_rotate(
     session.terminal.show(shown, "\n".join(lines))
 
 
-def _choose_rotating(place: "TargetNode", node: tuple[str, ...], names: dict[str, Any]) -> list["Config"]:
+def _choose_rotating(place: TargetNode, node: tuple[str, ...], names: dict[str, Any]) -> list["Config"]:
     """Return the validators here that get a fresh key.
 
     Raises:
@@ -137,8 +134,6 @@ def _choose_rotating(place: "TargetNode", node: tuple[str, ...], names: dict[str
 
 def validator_ls() -> None:
     """Show the validators and their keys, and the consensus keys of the nodes on this machine."""
-    from node.cli.operator.target_node import find_place, own_keys
-
     place = find_place()
     answer = place.client().call("chain_getMigration")
     pending = answer["pending"]
@@ -167,7 +162,7 @@ def validator_ls() -> None:
     session.terminal.show(shown, "\n".join(lines))
 
 
-def _describe_state(key: "OwnKey", *, is_running: bool, is_coming: bool) -> Bilingual:
+def _describe_state(key: OwnKey, *, is_running: bool, is_coming: bool) -> Bilingual:
     if is_running:
         state = Bilingual("signs", "正在签名")
     elif is_coming:
@@ -179,17 +174,15 @@ def _describe_state(key: "OwnKey", *, is_running: bool, is_coming: bool) -> Bili
     return state + Bilingual(", but has no signing state, so it cannot sign", "，但没有签名记录：不会签名")
 
 
-def _take_fresh(config: "Config", answer: dict[str, Any]) -> "OwnKey":
+def _take_fresh(config: Config, answer: dict[str, Any]) -> OwnKey:
     """Return a key that was made before and has signed nothing, or make one."""
-    from node.cli.operator.target_node import own_keys
-
     keys = own_keys(config)
     running = {one["consensusKey"][2:] for one in answer["epoch"]["validators"]}
     waiting = [key for key in keys.list() if key.is_fresh and key.public_key.hex() not in running]
     return waiting[-1] if waiting else keys.create()
 
 
-def _migration_at(client: "RpcClient", height: int) -> dict[str, Any]:
+def _migration_at(client: RpcClient, height: int) -> dict[str, Any]:
     """Ask a node that may lag behind those that took the transactions, when it has their blocks."""
     until = time.monotonic() + LAG_TIMEOUT_SECONDS
     while True:
@@ -200,7 +193,7 @@ def _migration_at(client: "RpcClient", height: int) -> dict[str, Any]:
 
 
 def _renew_others(
-    place: "TargetNode", answer: dict[str, Any], rotating: list["Config"]
+    place: TargetNode, answer: dict[str, Any], rotating: list["Config"]
 ) -> list[dict[str, Any]]:
     """Let the other validators whose nodes are here say that they are ready, unless they did not long ago."""
     running = {one["nodeKey"]: one["consensusKey"] for one in answer["epoch"]["validators"]}
@@ -213,8 +206,5 @@ def _renew_others(
     return found
 
 
-def _node_key(config: "Config") -> str:
-    from node.common.config import NODE_KEY
-    from node.wallet.keyring import Keyring
-
+def _node_key(config: Config) -> str:
     return "0x" + Keyring(config.keys_path).entry(NODE_KEY).public_key.hex()

@@ -2,7 +2,7 @@
 
 import os
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from cyclopts import App
 
@@ -10,11 +10,11 @@ from node.cli.session import say, session
 from node.common.config import load
 from node.common.errors import OperationError
 from node.common.i18n.message import Bilingual
-
-if TYPE_CHECKING:
-    from node.store.snapshot_files import SnapshotFolder
-    from node.store.snapshots import Progress, Verified
-    from protocol.sync.snapshot import Manifest
+from node.store.bootstrap import load_genesis
+from node.store.snapshot_files import SnapshotFolder
+from node.store.snapshots import Progress, Verified, check_rows, create_snapshot, open_snapshot, restore_store
+from node.store.store import Store
+from protocol.sync.snapshot import Manifest
 
 snapshot_app = App(
     name="snapshot", help="Manage state snapshots, which let a new node start without replaying every block."
@@ -28,10 +28,6 @@ def create(*, height: int | None = None) -> None:
     Args:
         height: Block height of the snapshot. Default: the latest.
     """
-    from node.store.snapshot_files import SnapshotFolder
-    from node.store.snapshots import create_snapshot
-    from node.store.store import Store
-
     os.nice(10)  # the node comes first
     config = load(session.home)
     folder = SnapshotFolder(config.snapshots_path)
@@ -46,8 +42,6 @@ def create(*, height: int | None = None) -> None:
 @snapshot_app.command(name="ls")
 def list_() -> None:
     """List this node's snapshots."""
-    from node.store.snapshot_files import SnapshotFolder
-
     folder = SnapshotFolder(load(session.home).snapshots_path)
     manifests = [folder.load_manifest(height) for height in folder.heights()]
     session.terminal.show(
@@ -66,8 +60,6 @@ def verify(height: int | None = None, /, *, source: Path | None = None, block: s
         source: Snapshot directory. Default: this node's.
         block: Block ID that the snapshot must have, obtained from a source that you trust.
     """
-    from node.store.snapshots import check_rows
-
     folder, verified = _open(height, source, block)
     check_rows(verified, folder, _progress(say("checked", "已核对")))
     _show(verified.manifest, folder.place(verified.manifest.height), say("Snapshot verified:", "核对无误："))
@@ -82,8 +74,6 @@ def restore(height: int | None = None, /, *, source: Path | None = None, block: 
         source: Snapshot directory. Default: this node's.
         block: Block ID that the snapshot must have, obtained from a source that you trust.
     """
-    from node.store.snapshots import restore_store
-
     config = load(session.home)
     folder, verified = _open(height, source, block)
     restore_store(verified, folder, config.store_path, _progress(say("restored", "已恢复")))
@@ -98,11 +88,7 @@ def restore(height: int | None = None, /, *, source: Path | None = None, block: 
     )
 
 
-def _open(height: int | None, source: Path | None, block: str) -> "tuple[SnapshotFolder, Verified]":
-    from node.store.bootstrap import load_genesis
-    from node.store.snapshot_files import SnapshotFolder
-    from node.store.snapshots import open_snapshot
-
+def _open(height: int | None, source: Path | None, block: str) -> tuple[SnapshotFolder, Verified]:
     config = load(session.home)
     genesis = load_genesis(config.genesis_path)
     folder = SnapshotFolder(config.snapshots_path if source is None else source)
@@ -138,7 +124,7 @@ def _open(height: int | None, source: Path | None, block: str) -> "tuple[Snapsho
     return folder, verified
 
 
-def _progress(what: str) -> "Progress":
+def _progress(what: str) -> Progress:
     def note(done: int, total: int) -> None:
         if done == total or done % 64 == 0:
             session.terminal.note(
@@ -154,11 +140,11 @@ def _progress(what: str) -> "Progress":
     return note
 
 
-def _show(manifest: "Manifest", place: Path, what: str, then: str = "") -> None:
+def _show(manifest: Manifest, place: Path, what: str, then: str = "") -> None:
     session.terminal.show(_form(manifest, place), f"{what} {_line(manifest)}\n  {place}\n{then}")
 
 
-def _form(manifest: "Manifest", place: Path) -> dict[str, Any]:
+def _form(manifest: Manifest, place: Path) -> dict[str, Any]:
     return {
         "height": manifest.height,
         "block": "0x" + manifest.block_id.hex(),
@@ -171,7 +157,7 @@ def _form(manifest: "Manifest", place: Path) -> dict[str, Any]:
     }
 
 
-def _line(manifest: "Manifest") -> str:
+def _line(manifest: Manifest) -> str:
     return say(
         "height {height:,}   {rows:,} rows   {chunks:,} chunks   {size:,} bytes   epoch {epoch}  "
         " state {root}...",

@@ -1,19 +1,19 @@
 """`coopd status` and `coopd health`: the state of the node on this machine."""
 
 from collections.abc import Sequence
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from node.cli.operator.node_roles import ROLES
+from node.cli.operator.target_node import client_of
 from node.cli.session import say, session
 from node.common.config import load
 from node.common.errors import OperationError
 from node.common.failure import Exit, Failure
 from node.common.i18n.message import Bilingual
 from node.common.i18n.translation import translate
+from node.common.ipc.messages import AskNetwork, AskStatus, Network, NodeState, Status
+from node.common.ipc.request import send_request
 from protocol.errors import Rejected
-
-if TYPE_CHECKING:
-    from node.common.ipc.messages import Network, NodeState, Status
 
 _ALARMS_SECONDS: Final = 3
 
@@ -53,29 +53,23 @@ def health() -> None:
         raise SystemExit(Exit.REFUSED)
 
 
-def fetch_status() -> "Status":
+def fetch_status() -> Status:
     """Ask the node on this machine how it is.
 
     Raises:
         OperationError: ipc.unreachable.
     """
-    from node.common.ipc.messages import AskStatus, Status
-    from node.common.ipc.request import send_request
-
     answer = send_request(load(session.home).socket_path, AskStatus())
     assert isinstance(answer, Status)
     return answer
 
 
-def fetch_network() -> "Network":
+def fetch_network() -> Network:
     """Ask the node on this machine what it knows of the others; to be called when it has answered before.
 
     Raises:
         Failure: it is of an older release.
     """
-    from node.common.ipc.messages import AskNetwork, Network
-    from node.common.ipc.request import send_request
-
     try:
         answer = send_request(load(session.home).socket_path, AskNetwork())
     except (OperationError, Rejected):
@@ -98,8 +92,6 @@ def fetch_network() -> "Network":
 
 def _fetch_alarms() -> list[dict[str, Any]] | None:
     """Ask the gateway which limits of the books are crossed; None when it does not say so soon."""
-    from node.cli.operator.target_node import client_of
-
     client = client_of(load(session.home))
     client.timeout = _ALARMS_SECONDS
     try:
@@ -121,12 +113,12 @@ def _format_alarms(alarms: list[dict[str, Any]] | None) -> list[str]:
     ]
 
 
-def list_warnings(status: "Status", language: str) -> list[str]:
+def list_warnings(status: Status, language: str) -> list[str]:
     """Return the warnings of a node in a language, `zh` or any other for English."""
     return [translate(text, language) for text in status.warnings]
 
 
-def node_json(node: "NodeState") -> dict[str, Any]:
+def node_json(node: NodeState) -> dict[str, Any]:
     """Return what is known of one node, as `--json` prints it."""
     return {
         "operator": node.operator,
@@ -141,7 +133,7 @@ def node_json(node: "NodeState") -> dict[str, Any]:
     }
 
 
-def _format_programs(nodes: "Sequence[NodeState]") -> str:
+def _format_programs(nodes: Sequence[NodeState]) -> str:
     """Write which program each other node runs; one of the first release does not tell."""
     return say("nodes: ", "其他节点：") + ", ".join(
         f"{node.operator or node.node_key.hex()[:12]} "
@@ -155,7 +147,7 @@ def _format_programs(nodes: "Sequence[NodeState]") -> str:
     )
 
 
-def status_json(status: "Status") -> dict[str, Any]:
+def status_json(status: Status) -> dict[str, Any]:
     """Return what `coopd status --json` prints."""
     names = (
         "operator",
@@ -187,7 +179,7 @@ def status_json(status: "Status") -> dict[str, Any]:
     }
 
 
-def status_text(status: "Status") -> str:
+def status_text(status: Status) -> str:
     """Write how a node is on one screen."""
     synced = (
         say("synced", "已同步")

@@ -4,22 +4,32 @@ A folder is that of one node, or that of a local cluster; without one it is the 
 local cluster of this user. It knows folders and addresses, not what is asked there.
 """
 
+import os
 from dataclasses import dataclass
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from node.cli.operator.localnet import localnet_home
 from node.cli.session import session
 from node.client.rpc import RpcClient
-from node.common.config import CONFIG_FILE, CONSENSUS_KEY, NODE_KEY, Config, find_home, load, read_token
+from node.common.config import (
+    CONFIG_FILE,
+    CONSENSUS_KEY,
+    DEFAULT_HOME,
+    NODE_KEY,
+    Config,
+    find_home,
+    load,
+    read_token,
+)
 from node.common.failure import Exit, Failure
 from node.common.i18n.message import Bilingual
 from node.wallet.home import FOUNDER_FOLDER, find_wallet
+from node.wallet.keyring import Keyring
 from protocol.chain.genesis import Genesis, decode_genesis
+from protocol.crypto import SecretKey
 
 if TYPE_CHECKING:
     from node.daemon.consensus.consensus_keys import OwnKeys
-    from protocol.crypto import SecretKey
 
 BOARD_FOLDER = "board"
 BOARD_FILE = "account.json"
@@ -89,6 +99,16 @@ class _OwnGateway(RpcClient):
     )
 
 
+def localnet_home() -> Path:
+    """Return the folder of the local cluster: --home, COOPD_LOCALNET, or the default one."""
+    return session.home.expanduser().absolute() if session.home else default_localnet_home()
+
+
+def default_localnet_home() -> Path:
+    """Return the directory of the local cluster when --home is not given."""
+    return Path(os.environ.get("COOPD_LOCALNET") or f"{DEFAULT_HOME}/localnet").expanduser().absolute()
+
+
 def find_place() -> TargetNode:
     """Find what --home means, or what there is without it.
 
@@ -133,8 +153,6 @@ def own_keys(config: Config) -> "OwnKeys":
 
 def own_secrets(config: Config) -> "dict[str, SecretKey]":
     """Open the two keys of a node; asks for the passphrase when they are sealed."""
-    from node.wallet.keyring import Keyring
-
     passphrase = read_passphrase(config)
     return {name: Keyring(config.keys_path).load(name, passphrase) for name in (NODE_KEY, CONSENSUS_KEY)}
 
@@ -142,7 +160,6 @@ def own_secrets(config: Config) -> "dict[str, SecretKey]":
 def read_passphrase(config: Config) -> str | None:
     """Return the passphrase of a node's keys: of its file, or typed; None when they lie open."""
     from node.daemon.consensus.consensus_keys import read_kept_passphrase
-    from node.wallet.keyring import Keyring
 
     if not Keyring(config.keys_path).entry(NODE_KEY).encrypted:
         return None

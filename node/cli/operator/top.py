@@ -6,10 +6,17 @@ is asked. Nothing needs colour to be understood.
 
 import select
 import sys
+import termios
 import time
+import tty
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
-from typing import TYPE_CHECKING, Any, Final, NamedTuple
+from typing import Any, Final, NamedTuple
+
+from rich.console import Console, Group, RenderableType
+from rich.live import Live
+from rich.table import Table
+from rich.text import Text
 
 from node.cli.operator.node_roles import ROLES
 from node.cli.operator.status import fetch_network, fetch_status, list_warnings, node_json, status_json
@@ -17,11 +24,7 @@ from node.cli.session import session
 from node.common.errors import OperationError
 from node.common.failure import Failure
 from node.common.i18n.translation import translate
-
-if TYPE_CHECKING:
-    from rich.console import RenderableType
-
-    from node.common.ipc.messages import BlockState, Network, NodeState, Status
+from node.common.ipc.messages import BlockState, Network, NodeState, Status
 
 REFRESH_SECONDS: Final = 1.0
 RATE_SECONDS: Final = 60
@@ -66,8 +69,8 @@ CHINESE: Final = {
 class NetworkStatus(NamedTuple):
     """What a node said of itself and of the network at one moment."""
 
-    status: "Status"
-    network: "Network"
+    status: Status
+    network: Network
     now_ms: int
 
 
@@ -77,8 +80,6 @@ def top(*, once: bool = False) -> None:
     Args:
         once: Print the status once and exit, which is also the behaviour without a terminal or with --json.
     """
-    from rich.console import Console
-
     picture = take_picture()
     if once or session.terminal.json or not sys.stdout.isatty():
         console = Console(width=None if sys.stdout.isatty() else 80, highlight=False)
@@ -118,7 +119,7 @@ def picture_json(picture: NetworkStatus) -> dict[str, Any]:
     }
 
 
-def compute_rate(blocks: "Sequence[BlockState]", now_ms: int) -> float:
+def compute_rate(blocks: Sequence[BlockState], now_ms: int) -> float:
     """Return the transactions a second of the last minute, or of the known blocks when it had more."""
     if not blocks:
         return 0.0
@@ -131,7 +132,7 @@ def compute_rate(blocks: "Sequence[BlockState]", now_ms: int) -> float:
     return sum(block.transactions for block in blocks[1:]) / seconds
 
 
-def mark_blocks(operator: str, blocks: "Sequence[BlockState]") -> str:
+def mark_blocks(operator: str, blocks: Sequence[BlockState]) -> str:
     """Return one mark a block: an operator proposed it, signed it, or stands in no certificate of it."""
     return "".join(
         PROPOSED if operator == block.proposer else SIGNED if operator in block.signers else UNSEEN
@@ -139,11 +140,8 @@ def mark_blocks(operator: str, blocks: "Sequence[BlockState]") -> str:
     )
 
 
-def draw(picture: NetworkStatus, width: int, language: str) -> "RenderableType":
+def draw(picture: NetworkStatus, width: int, language: str) -> RenderableType:
     """Draw a picture for a terminal of so many columns."""
-    from rich.console import Group
-    from rich.table import Table
-    from rich.text import Text
 
     def say(text: str) -> str:
         return CHINESE.get(text, text) if language == "zh" else text
@@ -182,7 +180,7 @@ def draw(picture: NetworkStatus, width: int, language: str) -> "RenderableType":
     return Group(*lines, table, Text(), legend, *warnings)
 
 
-def _cells(node: "NodeState", say: Callable[[str], str]) -> tuple[str, ...]:
+def _cells(node: NodeState, say: Callable[[str], str]) -> tuple[str, ...]:
     return (
         node.operator or node.node_key.hex()[:12],
         say(node.role if node.is_connected else "away"),
@@ -198,10 +196,6 @@ def _number(height: int) -> str:
 
 def _watch(console: Any, picture: NetworkStatus) -> None:
     """Draw anew each second until somebody types q."""
-    from rich.console import Group
-    from rich.live import Live
-    from rich.text import Text
-
     language = session.terminal.language
     hint = Text(CHINESE["q ends"] if language == "zh" else "q ends", "dim")
     trouble = Text()
@@ -219,11 +213,8 @@ def _watch(console: Any, picture: NetworkStatus) -> None:
 
 
 @contextmanager
-def _keys() -> "Iterator[Callable[[float], str]]":
+def _keys() -> Iterator[Callable[[float], str]]:
     """Read single keys while it lasts; what it gives waits so many seconds and returns "" without one."""
-    import termios
-    import tty
-
     if not sys.stdin.isatty():
 
         def wait(seconds: float) -> str:

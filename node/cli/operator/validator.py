@@ -4,37 +4,39 @@ A fresh key for it is `rotation.py`; which engine and validators certify is `con
 """
 
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated, Any, Final
+from typing import Annotated, Any, Final
 
-from cyclopts import App, Parameter
+from cyclopts import Parameter
 
+from node.cli.operator.target_node import client_of, find_place, own_keys, read_passphrase
 from node.cli.session import say, session
+from node.client.board import load_council, send_as_council, send_call
+from node.client.rpc import RpcClient
+from node.client.transactions import sign_transaction
+from node.common.config import NODE_KEY, VERSION, Config
 from node.common.errors import OperationError
 from node.common.failure import Exit, Failure, failure_of_error, slug_of
 from node.common.i18n.message import Bilingual
 from node.common.i18n.shared_messages import NAME_ONE, NOBODY
+from node.daemon.consensus.consensus_keys import OwnKey, OwnKeys
+from node.wallet.keyring import Keyring
+from protocol import crypto
+from protocol.chain.genesis import decode_genesis
 from protocol.chain.validators import EngineKind
-
-if TYPE_CHECKING:
-    from node.client.rpc import RpcClient
-    from node.common.config import Config
-    from node.daemon.consensus.consensus_keys import OwnKey, OwnKeys
-
-validator_app = App(name="validator", help="Manage this node as a validator.")
+from protocol.contracts.policies import address_of_key
+from protocol.contracts.registry import conduct, epochs
+from protocol.contracts.registry.epochs import compute_ready_digest
 
 LAG_BLOCKS_MAX: Final = 10
 """Further behind, a node is still catching up."""
 
 
-@validator_app.command(name="ready")
 def validator_ready(*, node: Annotated[tuple[str, ...], Parameter(negative=())] = ()) -> None:
     """Declare this node ready to join a future epoch, signing with its consensus key.
 
     Args:
         node: In a local cluster, apply to this node only; may be repeated.
     """
-    from node.cli.operator.target_node import find_place
-
     configs = find_place().configs
     unknown = sorted(set(node) - {config.operator for config in configs})
     if unknown:
@@ -80,16 +82,12 @@ def validator_ready(*, node: Annotated[tuple[str, ...], Parameter(negative=())] 
         raise failure
 
 
-@validator_app.command(name="evidence")
 def validator_evidence() -> None:
     """Show which validators have broken the signing rules, according to the evidence on the chain."""
-    from node.cli.operator.target_node import find_place
-
     answer = find_place().client().call("chain_getEvidence")
     session.terminal.show(answer, lambda: "\n".join(evidence_lines(answer)))
 
 
-@validator_app.command(name="lift")
 def validator_lift(operator: str, /, *, board: Path | None = None) -> None:
     """Reinstate an operator by clearing all its convictions, using the board's keys.
 
@@ -97,10 +95,6 @@ def validator_lift(operator: str, /, *, board: Path | None = None) -> None:
         operator: Operator that may take part in future epochs again.
         board: Directory of the board's keys.
     """
-    from node.cli.operator.target_node import find_place
-    from node.client.board import load_council, send_as_council
-    from protocol.contracts.registry import conduct
-
     place = find_place()
     client = place.client()
     answer = client.call("chain_getEvidence")
@@ -183,23 +177,12 @@ def evidence_lines(answer: dict[str, Any]) -> list[str]:
     return lines
 
 
-def report_ready(config: "Config", key: "OwnKey | None" = None) -> dict[str, Any]:
+def report_ready(config: Config, key: OwnKey | None = None) -> dict[str, Any]:
     """Say that a node could take part in a next epoch, under the key that it signs with, or under another.
 
     Raises:
         Failure: it lags, has no key that may sign, or it is refused.
     """
-    from node.cli.operator.target_node import client_of, own_keys, read_passphrase
-    from node.client.board import send_call
-    from node.client.transactions import sign_transaction
-    from node.common.config import NODE_KEY, VERSION
-    from node.wallet.keyring import Keyring
-    from protocol import crypto
-    from protocol.chain.genesis import decode_genesis
-    from protocol.contracts.policies import address_of_key
-    from protocol.contracts.registry import epochs
-    from protocol.contracts.registry.epochs import compute_ready_digest
-
     client = client_of(config)
     status = client.call("node_getStatus")
     if status["targetHeight"] - status["height"] > LAG_BLOCKS_MAX:
@@ -234,7 +217,7 @@ def report_ready(config: "Config", key: "OwnKey | None" = None) -> dict[str, Any
     return {"operator": config.operator, "height": receipt["height"], "consensusKey": "0x" + public_key.hex()}
 
 
-def _choose_key(config: "Config", keys: "OwnKeys", client: "RpcClient") -> "OwnKey":
+def _choose_key(config: Config, keys: OwnKeys, client: RpcClient) -> OwnKey:
     """Return the key with which a node signs now, else the newest one that may sign."""
     running = {one["consensusKey"] for one in client.call("chain_getMigration")["epoch"]["validators"]}
     usable = [key for key in keys.list() if key.may_sign]

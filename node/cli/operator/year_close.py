@@ -5,8 +5,12 @@ from typing import Annotated
 
 from cyclopts import Parameter
 
+from node.backoffice.accounting.year_end import load_standing
+from node.cli.operator.board_access import send_as_board
+from node.cli.operator.target_node import find_place
 from node.cli.session import say, session
 from node.common.i18n.message import Bilingual
+from protocol.contracts.treasury.closing import close_year
 
 
 def show_year(*, currency: str = "") -> None:
@@ -15,9 +19,6 @@ def show_year(*, currency: str = "") -> None:
     Args:
         currency: Currency symbol. Default: the chain's first currency.
     """
-    from node.backoffice.accounting.year_end import load_standing
-    from node.cli.operator.target_node import find_place
-
     standing = load_standing(find_place().configs[0], currency)
     session.terminal.show(
         standing.to_json(), lambda: f"{standing.describe()}\n{standing.describe_next_step()}"
@@ -40,11 +41,6 @@ def close(
         wallet: Directory of your keys, as used by `coop`. Default: the founder's, or else COOP_HOME.
         key: Name of your key, if you have several.
     """
-    from node.backoffice.accounting.year_end import load_standing
-    from node.cli.operator.board_access import send_as_board
-    from node.cli.operator.target_node import find_place
-    from protocol.contracts.treasury.closing import close_year
-
     place = find_place()
     standing = load_standing(place.configs[0], currency, year)
     session.terminal.note(standing.describe())

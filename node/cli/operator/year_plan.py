@@ -6,9 +6,13 @@ from typing import Annotated, Final
 
 from cyclopts import Parameter
 
+from node.backoffice.surplus.preview import describe_trial, run_trial, trial_json
+from node.cli.operator.board_access import send_as_board
+from node.cli.operator.target_node import find_place
 from node.cli.session import say, session
 from node.client.rpc import RpcClient
 from node.common.i18n.message import Bilingual
+from protocol.contracts.surplus import plans
 
 CONFIRM_SECONDS: Final = 900
 """So long the command waits for the nodes; they go on without it."""
@@ -20,9 +24,6 @@ def try_plan(file: Path, /) -> None:
     Args:
         file: File with the distribution plan, as described in docs/year/surplus.md.
     """
-    from node.backoffice.surplus.preview import describe_trial, run_trial, trial_json
-    from node.cli.operator.target_node import find_place
-
     trial = run_trial(find_place().configs[0], file)
     session.terminal.show(trial_json(trial), lambda: describe_trial(trial))
 
@@ -38,11 +39,6 @@ def plan(
         wallet: Directory of your keys, as used by `coop`. Default: the founder's, or else COOP_HOME.
         key: Name of your key, if you have several.
     """
-    from node.backoffice.surplus.preview import describe_trial, run_trial
-    from node.cli.operator.board_access import send_as_board
-    from node.cli.operator.target_node import find_place
-    from protocol.contracts.surplus import plans
-
     place = find_place()
     trial = run_trial(place.configs[0], file)
     session.terminal.note(describe_trial(trial))

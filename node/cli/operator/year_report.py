@@ -1,17 +1,25 @@
 """`coopd year report`: the annual report as a page to print, and its proofs beside it."""
 
 from pathlib import Path
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
+import msgspec
+from msgspec.structs import astuple
+
+from node.backoffice.annual_report.build import make_basis, prove_records, state_year_ends
+from node.backoffice.annual_report.proofs import Proofs, find_proofs_file, render_report
+from node.backoffice.risk.budget import load_budget
+from node.backoffice.risk.day_balances import Books
+from node.backoffice.risk.portfolio import CurrentLoans
 from node.cli.session import say, session
+from node.client.json_values import to_hex
 from node.common.config import VERSION, Config, load
 from node.common.errors import OperationError, disk_errors
 from node.common.i18n.message import Bilingual
 from node.common.parsing import BadInput, fold_name, read_number
-
-if TYPE_CHECKING:
-    from node.backoffice.annual_report.proofs import Proofs
-    from node.backoffice.risk.day_balances import Books
+from node.gateway.methods.epochs import seal_form
+from node.store.store import Store
+from protocol.contracts.assets.records import ASSETS
 
 _NOT_WRITTEN: Final = Bilingual("No report was written.", "没有生成报告。")
 _HAND_OUT: Final = (
@@ -58,12 +66,6 @@ def write_annual_report(
         OperationError: report.no_year, report.few_savers, export.disk; a name that cannot be used; those of
             store and budget.
     """
-    import msgspec
-
-    from node.backoffice.annual_report.proofs import find_proofs_file, render_report
-    from node.backoffice.risk.day_balances import Books
-    from node.store.store import Store
-
     if out.suffix.lower() not in (".html", ".htm"):
         raise _not_written(
             Bilingual("{out} is not the name of an HTML file.", "{out} 不是网页文件的名称。", out=out),
@@ -97,16 +99,7 @@ def write_annual_report(
     )
 
 
-def _make_proofs(config: Config, books: "Books", asset: int, year: int, budget: Path | None) -> "Proofs":
-    from msgspec.structs import astuple
-
-    from node.backoffice.annual_report.build import make_basis, prove_records, state_year_ends
-    from node.backoffice.annual_report.proofs import Proofs
-    from node.backoffice.risk.budget import load_budget
-    from node.backoffice.risk.portfolio import CurrentLoans
-    from node.client.json_values import to_hex
-    from node.gateway.methods.epochs import seal_form
-
+def _make_proofs(config: Config, books: Books, asset: int, year: int, budget: Path | None) -> Proofs:
     stated = state_year_ends(books, asset, year, CurrentLoans(asset).catch_up(books))
     basis = make_basis(books, asset, year, stated, load_budget(books.view, config.home, asset, year, budget))
     with books.store.sound() as chain:
@@ -128,9 +121,7 @@ def _make_proofs(config: Config, books: "Books", asset: int, year: int, budget: 
     )
 
 
-def _find_asset(books: "Books", currency: str) -> int:
-    from protocol.contracts.assets.records import ASSETS
-
+def _find_asset(books: Books, currency: str) -> int:
     numbers: dict[str, int] = {row.symbol: ASSETS.parts(key)[0] for key, row in ASSETS.scan(books.view)}
     for symbol, number in numbers.items():
         if not currency or fold_name(symbol) == fold_name(currency):

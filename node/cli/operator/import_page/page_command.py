@@ -1,19 +1,20 @@
 """`coopd books page`: open the keys in the terminal, then serve the page until Ctrl-C."""
 
+from contextlib import suppress
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated, Final
+from typing import Annotated, Final
 
 from cyclopts import Parameter
 
 from node.backoffice.importer.connection import RegistrarOptions, open_chain, open_registrar
 from node.backoffice.importer.options import GivenOptions
+from node.backoffice.importer.workbench import Destination, Workbench
 from node.cli.operator.import_load import find_board, find_founding
+from node.cli.operator.target_node import find_place
 from node.cli.session import session
 from node.common.failure import Failure, slug_of
 from node.common.i18n.message import Bilingual
-
-if TYPE_CHECKING:
-    from node.backoffice.importer.workbench import Destination
+from node.common.i18n.vocabulary import choose_vocabulary
 
 _FOLDER: Final = Path("old-books")
 
@@ -39,9 +40,6 @@ def page(
         board: Directory of the board's keys.
         gateway: URL of another operator's gateway, used if this node fails; may be repeated.
     """
-    from contextlib import suppress
-
-    from node.backoffice.importer.workbench import Workbench
     from node.cli.operator.import_page.local_server import BooksServer
 
     folder = folder.expanduser().absolute()
@@ -61,12 +59,8 @@ def page(
 
 def _open_destination(
     options: RegistrarOptions, founding: Path | None, board: Path | None, gateways: tuple[str, ...]
-) -> "Destination | Failure":
+) -> Destination | Failure:
     """Without a node the files can still be read, as by `coopd books read`."""
-    from node.backoffice.importer.workbench import Destination
-    from node.cli.operator.target_node import find_place
-    from node.common.i18n.vocabulary import choose_vocabulary
-
     try:
         place = find_place()
     except Failure as failure:

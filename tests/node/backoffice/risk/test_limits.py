@@ -10,7 +10,7 @@ from node.backoffice.risk.day_balances import Books, NoJournal
 from node.backoffice.risk.exposures import list_ageing
 from node.backoffice.risk.limits import Alarm, Watcher
 from node.backoffice.risk.portfolio import CurrentLoans, PastLoans
-from node.cli.operator.indicator_tables import show_watch
+from node.cli.operator.indicators import show_watch
 from node.cli.session import session
 from node.cli.terminal import Terminal
 from node.common.parsing import BadInput

@@ -17,7 +17,7 @@ from node.common.i18n.sentences import load_table
 def list_pages(group: App, *path: str) -> Iterator[tuple[str, ...]]:
     yield path
     for name in group:
-        if not name.startswith("-"):
+        if not name.startswith("-") and group[name].show:
             yield from list_pages(group[name], *path, name)
 
 
@@ -25,8 +25,10 @@ def test_every_paragraph_has_its_chinese_and_none_is_left_over(monkeypatch: pyte
     chinese, table = ChineseHelp(), load_table("help", Path(help_page.__file__).parent)
     console = Console()
     monkeypatch.setattr(console, "print", lambda *_, **__: None)  # Drawing takes most of the time.
-    for app in (coop.app, main.app):
+    for app, commands in ((coop.app, coop.TABLE), (main.app, main.TABLE)):
+        commands.describe(app)
         for one in (app, app.meta):
+            one.help_format = None
             monkeypatch.setattr(one, "help_formatter", chinese)
         for page in list(list_pages(app)):
             app.meta.help_print(page, console=console)

@@ -9,8 +9,6 @@ from threading import Thread
 
 import pytest
 
-from node.cli.coop import COMMANDS, app
-from node.cli.member.summaries import read_summary
 from tests.node.cli.member.member_shell import Village
 
 HEAVY = {
@@ -61,11 +59,6 @@ def test_the_help_says_what_each_command_does_and_loads_none() -> None:
     page, loaded = run("--lang", "en", "--help")
     assert "Loans: what" in page
     assert not loaded & {*HEAVY, "protocol.contracts", "protocol.chain", "node.cli.member.member_session"}
-
-
-def test_the_summary_of_each_command_is_the_first_paragraph_of_its_help() -> None:
-    for name, place in COMMANDS.items():
-        assert read_summary(place) == app[name].help.partition("\n\n")[0]
 
 
 def test_a_balance_and_a_payment_load_no_contract_that_they_do_not_use(url: str) -> None:

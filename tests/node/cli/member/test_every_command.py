@@ -6,11 +6,13 @@ from collections.abc import Iterator
 from functools import reduce
 from operator import getitem
 from pathlib import Path
+from typing import Annotated, get_args, get_origin
 
 import pytest
 from cyclopts import App
 
-from node.cli.coop import COMMANDS, app
+from node.cli.coop import app
+from node.cli.member.commands import TABLE
 from tests.node.cli.member.member_shell import Village
 
 BAD_NUMBERS = ("-1", "0", "9" * 30, "4000000000", "３")
@@ -32,11 +34,19 @@ GOOD = {
 SAMPLE = 120
 
 
+def without_metadata(one: inspect.Parameter) -> inspect.Parameter:
+    is_annotated = get_origin(one.annotation) is Annotated
+    return one.replace(annotation=get_args(one.annotation)[0]) if is_annotated else one
+
+
 def list_commands(group: App, words: list[str]) -> Iterator[tuple[list[str], list[inspect.Parameter]]]:
     if group.default_command is not None:
-        yield words, list(inspect.signature(group.default_command).parameters.values())
+        yield (
+            words,
+            [without_metadata(one) for one in inspect.signature(group.default_command).parameters.values()],
+        )
     for name in group:
-        if not name.startswith("-"):
+        if not name.startswith("-") and group[name].show:
             yield from list_commands(group[name], [*words, name])
 
 
@@ -49,6 +59,8 @@ def choose_good(one: inspect.Parameter) -> str:
 
 def list_lines(name: str) -> Iterator[list[str]]:
     for words, parameters in list_commands(app[name], [name]):
+        arguments = reduce(getitem, words, app).assemble_argument_collection()
+        names = {argument.field_info.name: argument.name for argument in arguments if argument.names}
         parameters = [one for one in parameters if one.annotation is not bool]
         for bad in parameters:
             for value in BAD_NUMBERS if bad.annotation in (int, int | None) else BAD_TEXTS:
@@ -58,7 +70,7 @@ def list_lines(name: str) -> Iterator[list[str]]:
                     if one.kind < one.KEYWORD_ONLY:
                         line.append(text)
                     elif one is bad or (one.default is one.empty and one.kind is one.KEYWORD_ONLY):
-                        line += [f"--{one.name.replace('_', '-')}", text]
+                        line += [names[one.name], text]
                 yield line
 
 
@@ -79,13 +91,13 @@ def find_faults(typed: Village, lines: list[list[str]]) -> str:
 
 
 def test_a_sample_of_badly_typed_values(typed_at_node: Village) -> None:
-    lines = [line for name in COMMANDS for line in list_lines(name)]
+    lines = [line for name in TABLE.commands for line in list_lines(name)]
     faults = find_faults(typed_at_node, random.Random(1).sample(lines, SAMPLE))
     assert not faults, faults
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("name", COMMANDS)
+@pytest.mark.parametrize("name", TABLE.commands)
 def test_every_argument_with_every_bad_value(typed_at_node: Village, name: str) -> None:
     faults = find_faults(typed_at_node, list(list_lines(name)))
     assert not faults, faults
@@ -106,7 +118,7 @@ def test_a_command_that_acts_can_be_tried_first() -> None:
         command = reduce(getitem, words, app).default_command
         return bool({"act", "act_and_show", "make_order", "place_order"} & set(command.__code__.co_names))
 
-    commands = [one for name in COMMANDS for one in list_commands(app[name], [name])]
+    commands = [one for name in TABLE.commands for one in list_commands(app[name], [name])]
     assert not [
         words for words, given in commands if signs(words) and "dry_run" not in [p.name for p in given]
     ]

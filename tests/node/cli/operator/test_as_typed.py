@@ -32,6 +32,8 @@ def typed(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Callable[[str], tu
     for owner, name in ((session, "terminal"), (session, "home"), (main.app, "help_formatter")):
         monkeypatch.setattr(owner, name, getattr(owner, name))
     monkeypatch.setattr(main.app.meta, "help_formatter", None)
+    for app in (main.app, main.app.meta):
+        monkeypatch.setattr(app, "help_format", app.help_format)
     monkeypatch.setattr("os.nice", lambda more: more)
     monkeypatch.setenv("PYTHONSAFEPATH", "1")
     monkeypatch.chdir(tmp_path)

@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from node.cli.operator import target_node, validator
+from node.cli.operator import validator
 from node.cli.operator.validator import LAG_BLOCKS_MAX, report_ready, validator_ready
 from node.cli.terminal import render_failure
 from node.common.config import Config
@@ -19,8 +19,8 @@ def test_who_lags_by_more_blocks_is_not_ready(
     behind: int, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     client: Any = SimpleNamespace(call=lambda _: {"height": 100, "targetHeight": 100 + behind})
-    monkeypatch.setattr(target_node, "client_of", lambda _: client)
-    monkeypatch.setattr(target_node, "read_passphrase", lambda _: None)
+    monkeypatch.setattr(validator, "client_of", lambda _: client)
+    monkeypatch.setattr(validator, "read_passphrase", lambda _: None)
     with pytest.raises((Failure, OperationError)) as refused:
         report_ready(Config(tmp_path))
     lags = isinstance(refused.value, Failure) and refused.value.label == "registry.not_synced"
@@ -36,7 +36,7 @@ def test_one_node_that_is_down_keeps_no_other_from_saying_it(
         return {"operator": config.operator, "height": 7}
 
     nodes = [SimpleNamespace(operator=name) for name in ("n1", "n2", "n3")]
-    monkeypatch.setattr(target_node, "find_place", lambda: SimpleNamespace(configs=nodes))
+    monkeypatch.setattr(validator, "find_place", lambda: SimpleNamespace(configs=nodes))
     monkeypatch.setattr(validator, "report_ready", say)
     with pytest.raises(Failure) as refused:
         validator_ready()

@@ -1,0 +1,125 @@
+"""The commands of `coop` by task, and their former spellings, which keep working."""
+
+from cyclopts import App
+
+from node.cli.command_table import CommandTable
+
+SECTIONS = {
+    "Everyday banking": {
+        "me": "overview:me",
+        "due": "due_list:show_due",
+        "pay": "pay:pay",
+        "request": "pay:request_payment",
+        "standing-order": "cash:order_app",
+        "cash": "cash:cash_app",
+        "statement": "statements:show_statement",
+        "export": "statements:export_statement",
+        "savings": "savings:savings_app",
+        "loan": "loan:loan_app",
+        "credit": "credit:credit_app",
+        "shares": "membership:shares_app",
+        "surplus": "year:year_app",
+        "escrow": "cash:escrow_app",
+        "contacts": "keys:contacts_app",
+        "memo": "memos:memo_app",
+        "notify": "notices:notify_app",
+        "activate": "activate:claim_account",
+        "apply": "membership:apply_for_membership",
+        "join": "membership:join_co_op",
+        "export-data": "own_data:export_data",
+    },
+    "Voting": {
+        "vote": "votes:vote_app",
+        "propose": "proposals:propose",
+        "petition": "proposals:petition_app",
+        "delegate": "proposals:delegate",
+        "undelegate": "proposals:undelegate",
+        "call-election": "proposals:call_election",
+        "call-priorities": "proposals:call_priorities",
+        "modules": "module_votes:list_modules",
+        "upgrades": "rules:rules_app",
+    },
+    "Staff": {
+        "teller": "teller:desk_app",
+        "kyc": "kyc:papers_app",
+        "member": "membership:show_member",
+        "docs": "documents:docs_app",
+    },
+    "Board and audit": {
+        "treasury": "board:treasury_app",
+        "product": "product:product_app",
+        "multisig": "board:multisig_app",
+        "draft": "drafts:draft_app",
+        "audit": "audit:audit_app",
+        "found": "found_cards:found_app",
+    },
+    "Keys and connection": {
+        "connect": "connection:connect",
+        "nodes": "connection:show_nodes",
+        "key": "keys:key_app",
+        "device": "devices:device_app",
+        "recover": "recovery:recover_app",
+    },
+    "Advanced": {
+        "tx": "transactions:tx_app",
+        "explain": "explain:explain_transaction",
+        "verify": "verify:verify_app",
+        "sponsor": "sponsors:sponsor_app",
+        "call": "calls:call_contract",
+        "query": "calls:query_contract",
+    },
+}
+
+ALIASES = {
+    "apply --papers": "apply --id-document",
+    "audit agree": "audit confirm",
+    "audit differ": "audit dispute",
+    "audit readers": "audit access-log",
+    "claim": "activate",
+    "data": "export-data",
+    "desk": "teller",
+    "teller letter": "teller enrol",
+    "teller enrol --papers": "teller enrol --id-document",
+    "teller group": "teller enrol-group",
+    "teller enrol-group --needed": "teller enrol-group --threshold",
+    "teller enrol-group --papers": "teller enrol-group --id-document",
+    "teller claim": "teller activate",
+    "teller activate --papers": "teller activate --id-document",
+    "teller claim-group": "teller activate-group",
+    "teller activate-group --needed": "teller activate-group --threshold",
+    "teller cash": "teller withdraw",
+    "loan decide": "loan reassess",
+    "loan order": "loan autopay",
+    "loan autopay --most": "loan autopay --max",
+    "loan prepay": "loan payoff",
+    "loan recover": "loan repay-charged-off",
+    "loan schedule --form": "loan schedule --format",
+    "notify hand-over": "notify import",
+    "order": "standing-order",
+    "papers": "kyc",
+    "attest": "kyc verify",
+    "kyc keep": "kyc store",
+    "kyc pepper": "kyc secret",
+    "kyc tag": "kyc hash",
+    "kyc take": "kyc import",
+    "kyc tell": "kyc export-member",
+    "rules": "upgrades",
+    "savings order": "savings autosave",
+    "savings wait": "savings queue-withdrawal",
+    "treasury book": "treasury journal",
+    "verify accuse": "verify report-fork",
+    "vote count": "vote recount",
+    "vote may": "vote eligibility",
+    "vote open": "vote reveal",
+    "vote spread": "vote allocate",
+    "year": "surplus",
+    "surplus into": "surplus payout-to",
+    "surplus note": "surplus record-patronage",
+}
+
+TABLE = CommandTable(__name__, SECTIONS, ALIASES)
+
+
+def __getattr__(name: str) -> App:
+    """Load a command for cyclopts."""
+    return TABLE.load(name)

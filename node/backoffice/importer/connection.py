@@ -30,8 +30,8 @@ class RegistrarOptions:
     """Options of every command that needs the registrar's key.
 
     Args:
-        wallet: Folder of your keys, as `coop` has it; the founder's without it, else COOP_HOME.
-        key: Name of the registrar's key, where there are several.
+        wallet: Directory of your keys, as used by `coop`. Default: the founder's, or else COOP_HOME.
+        key: Name of the registrar's key, if there are several keys.
     """
 
     wallet: Path | None = None

@@ -65,7 +65,7 @@ def engage(
         from_day: First day of the records that may be read.
         to_day: Last day of the records that may be read.
         until: Last day of access, as a date or such as +60d; at most 400 days from now.
-        kind: Kind of auditor, by whom they work for.
+        kind: Kind of auditor, according to who employs them.
         propose: Put the decision to a members' vote instead.
         dry_run: Show what would happen, without signing or sending anything.
     """

@@ -37,7 +37,7 @@ from protocol.params import POLICY_LEAVES_MAX
 treasury_app = App(name="treasury", help="Manage the co-op's funds, budget and payments.")
 treasury_app.command(book_app)
 multisig_app = App(
-    name="multisig", help="Propose and approve programs for accounts that need several signatures."
+    name="multisig", help="Propose and approve actions for accounts that need several signatures."
 )
 
 STATES = {

@@ -119,7 +119,7 @@ def create_order(
     payee: str, amount: str, first: str, /, *, every: str = "month", until: str = "", memo: str = NOTHING,
     currency: str = "", dry_run: bool = False,
 ) -> None:  # fmt: skip
-    """Set up a recurring payment; a grant to yourself sets the amount, and a scheduled job sets the dates.
+    """Set up a recurring payment of a fixed amount.
 
     Args:
         payee: Contact or address.

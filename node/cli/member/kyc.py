@@ -77,7 +77,7 @@ def read_secret(prompt: str) -> str:
 
 @papers_app.command(name="store")
 def keep(member: str, file: Path, /, *, salt: str, keep_until: str, dry_run: bool = False) -> None:
-    """Check ID documents against the member's commitment, encrypt them and record their retention date.
+    """Check ID documents against the application's hash, encrypt them and record their retention date.
 
     Args:
         member: Member name or number.

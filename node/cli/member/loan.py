@@ -281,7 +281,7 @@ def order(
     Args:
         loan: Number of your own or another member's loan; see coop loan show.
         most: Maximum to pay on any one day, such as 600. Default: the amount due.
-        until: End date. Default: 30 days after the last instalment. See coop order list, cancel.
+        until: End date. Default: 30 days after the last instalment. To cancel earlier: coop standing-order
         dry_run: Show what would happen, without signing or sending anything.
     """
     actor = open_actor()

@@ -146,7 +146,7 @@ def close(account: int, /, *, dry_run: bool = False) -> None:
 def order(
     account: int, amount: str, first: str, /, *, every: str = "month", until: str = "", dry_run: bool = False
 ) -> None:
-    """Set up a recurring deposit; see also coop order list and cancel.
+    """Set up a recurring deposit, which you can list and cancel with coop standing-order.
 
     Args:
         account: Savings account number; see coop savings show.

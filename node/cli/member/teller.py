@@ -64,7 +64,7 @@ def letter(
     page: str = "",
     dry_run: bool = False,
 ) -> None:
-    """Enrol an applicant as a registrar, and write the activation letter for the account.
+    """Enrol an applicant and write the account's activation letter; for registrars.
 
     Args:
         name: Name for the activation letter and your encrypted register; it is not sent anywhere.
@@ -101,7 +101,7 @@ def group(
     papers: Annotated[str, Parameter(name="--id-document")] = "",
     dry_run: bool = False,
 ) -> None:
-    """Enrol a group as a registrar; two of its three key holders sign for it.
+    """Enrol a group for which two of three key holders sign; for registrars.
 
     Args:
         name: Name for your encrypted register; it is not sent anywhere.
@@ -273,7 +273,7 @@ def pay(
 def cash(
     amount: str, ref: str, /, *, currency: str = "", member: int | None = None, dry_run: bool = False
 ) -> None:
-    """Pay cash, as a cashier, to a member without a phone who enters the activation code; prints a slip.
+    """Pay out cash to a member without a phone, who enters the activation code; for cashiers.
 
     Args:
         amount: As in 25 or 25.50.
@@ -325,7 +325,7 @@ def claim_group(
 
 @desk_app.command(name="call")
 def call_for(first: str, /, *further: str, member: int | None = None, dry_run: bool = False) -> None:
-    """Make any other calls, all or none, for a member without a phone: members.pay_fee 'shares.buy 1 5'.
+    """Run other calls as one transaction for a member without a phone: members.pay_fee 'shares.buy 1 5'.
 
     Args:
         first: Method and arguments, as in a proposal; omit the member's own account.

@@ -226,7 +226,7 @@ def object_to(proposal: int, /, *, dry_run: bool = False) -> None:
 
 @vote_app.command
 def leave(proposal: int, /, *, dry_run: bool = False) -> None:
-    """Leave the co-op with all unpledged shares over a passed proposal you voted against, if its type allows.
+    """Leave the co-op and redeem your unpledged shares after being outvoted, if the proposal type allows.
 
     Args:
         proposal: Its number.

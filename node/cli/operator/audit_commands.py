@@ -60,8 +60,7 @@ def letters(
     differs: Annotated[list[int] | None, Parameter(negative=())] = None,
     reader: ReaderOptions | None = None,
 ) -> None:
-    """Write balance confirmation requests for a sample; run it again to see replies and write second
-    requests.
+    """Write balance confirmation requests for a sample; run it again for replies and second requests.
 
     Args:
         sample: Sample file; the requests and a list of them are written next to it.

@@ -49,8 +49,8 @@ def export(
     """Export the journal or another accounting report to a file, from a stopped or running node.
 
     Args:
-        form: csv or xlsx; for the first three reports also beancount and saf-t; for a statement also
-            beancount, ofx and camt053.
+        form: csv or xlsx; for the journal, ledger and trial balance also beancount and saf-t; for a statement
+            also beancount, ofx and camt053.
         out: File to write.
         report: journal, ledger, trial-balance, results, balance-sheet, balances, late-loans, tax, plan or
             statement. Default: journal.

@@ -64,8 +64,7 @@ def seal(
     erase: Annotated[bool, Parameter(negative=())] = False,
     registrar: RegistrarOptions | None = None,
 ) -> None:
-    """Archive the files, answers, report and opening balances, encrypted with a key for the safe; record the
-    hash.
+    """Save the import's files and results in an encrypted archive, and record its hash on the ledger.
 
     Args:
         folder: Directory from which the records were imported.

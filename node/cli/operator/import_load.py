@@ -54,7 +54,7 @@ def make(
     founding: Path | None = None,
     again: bool = False,
 ) -> None:
-    """Build the opening balances, numbers, activation codes and register from checked files. Nothing is sent.
+    """Build the opening balances, member numbers, activation codes and register. Nothing is sent.
 
     Args:
         folder: Directory with the existing records.

@@ -17,13 +17,12 @@ from cyclopts import App
 
 from node.cli.member.actions import act_and_show
 from node.cli.member.member_session import say, session
-from node.cli.member.membership import attest_member
 from node.cli.member.memos import fetch_view_key
 from node.cli.member.national_id import prompt_national_id
-from node.client.arguments import CallParser
+from node.client.arguments import NOTHING, CallParser
 from node.client.json_values import from_hex
 from node.client.rpc import RpcClient
-from node.client.submit import open_words, query_all, run_query
+from node.client.submit import open_actor, open_words, query_all, run_query
 from node.common.errors import OperationError, disk_errors
 from node.common.failure import Failure
 from node.common.files import write_new, write_over
@@ -45,7 +44,6 @@ KIND = "papers"
 papers_app = App(
     name="kyc", help="Manage members' KYC records, which are encrypted on this machine; for registrars."
 )
-papers_app.command(attest_member, name="verify")
 
 
 def open_vault() -> Vault:
@@ -73,6 +71,37 @@ def find_entries(commitments: list[bytes]) -> dict[bytes, Entry]:
 def read_secret(prompt: str) -> str:
     """Read a line that must not stand in the history of a shell: typed unseen, or from standard input."""
     return session.terminal.secret(prompt) if sys.stdin.isatty() else sys.stdin.readline().strip()
+
+
+@papers_app.command(name="verify")
+def attest_member(
+    member: str,
+    /,
+    *,
+    level: int = 1,
+    until: str = "",
+    tag: str = "",
+    evidence: str = NOTHING,
+    dry_run: bool = False,
+) -> None:
+    """Verify a member's identity (KYC) as a registrar; only hashes are recorded.
+
+    Args:
+        member: Member name or number.
+        tag: ID hash (keyed hash of the national ID number): 0x-hex or @FILE. If omitted, you are asked for
+            the number.
+        level: KYC verification level.
+        until: Last day of validity, such as 2030-01-31. Default: three years from now.
+        evidence: Hash of the evidence that was checked: 0x-hex or @FILE.
+        dry_run: Show what would happen, without signing or sending anything.
+    """
+    actor = open_actor()
+    offset = actor.genesis.utc_offset_seconds
+    last = actor.words.seconds(until) if until else actor.words.now + 3 * 366 * 86_400
+    day = (last + offset) // 86_400
+    if not tag:
+        tag = "0x" + open_vault().compute_tag(prompt_national_id()).hex()
+    act_and_show([("members.attest_kyc", [member, str(level), str(day), evidence, tag])], dry_run=dry_run)
 
 
 @papers_app.command(name="store")

@@ -1,4 +1,4 @@
-"""`coop apply`, `join`, `attest`, `member` and `shares`."""
+"""`coop apply`, `join`, `member` and `shares`."""
 
 import json
 import secrets
@@ -11,7 +11,7 @@ from node.cli.member.actions import act_and_show
 from node.cli.member.member_session import say, session
 from node.client.arguments import NOTHING
 from node.client.describe.values import format_role
-from node.client.submit import open_actor, open_words, query_all, run_query
+from node.client.submit import open_words, query_all, run_query
 from node.common.files import write_whole
 from node.common.journal.memo_text import format_line
 from node.common.parsing import digest_file
@@ -58,39 +58,6 @@ def apply_for_membership(
         dry_run=dry_run,
         keep=lambda: write_whole(file, json.dumps(kept).encode()),
     )
-
-
-def attest_member(
-    member: str,
-    /,
-    *,
-    level: int = 1,
-    until: str = "",
-    tag: str = "",
-    evidence: str = NOTHING,
-    dry_run: bool = False,
-) -> None:
-    """Verify a member's identity (KYC) as a registrar; only hashes are recorded.
-
-    Args:
-        member: Member name or number.
-        tag: ID hash (keyed hash of the national ID number): 0x-hex or @FILE. If omitted, you are asked for
-            the number.
-        level: KYC verification level.
-        until: Last day of validity, such as 2030-01-31. Default: three years from now.
-        evidence: Hash of the evidence that was checked: 0x-hex or @FILE.
-        dry_run: Show what would happen, without signing or sending anything.
-    """
-    actor = open_actor()
-    offset = actor.genesis.utc_offset_seconds
-    last = actor.words.seconds(until) if until else actor.words.now + 3 * 366 * 86_400
-    day = (last + offset) // 86_400
-    if not tag:
-        from node.cli.member.kyc import open_vault
-        from node.cli.member.national_id import prompt_national_id
-
-        tag = "0x" + open_vault().compute_tag(prompt_national_id()).hex()
-    act_and_show([("members.attest_kyc", [member, str(level), str(day), evidence, tag])], dry_run=dry_run)
 
 
 def join_co_op(shares: int = 0, /, *, share_class: int = 1, dry_run: bool = False) -> None:

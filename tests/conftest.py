@@ -1,4 +1,4 @@
-"""What every test shares: how Hypothesis searches, which tests run first, and a node's garbage collector."""
+"""What every test shares: how Hypothesis searches, and a node's garbage collector."""
 
 import gc
 import os
@@ -15,13 +15,7 @@ settings.register_profile(
 )
 settings.register_profile("ci", settings.get_profile("local"), derandomize=True)
 settings.load_profile("ci" if os.environ.get("CI") else "local")
-
-LONGEST = ("tests/cluster/", "tests/web/", "tests/packaging/", "tests/nemesis/")
-
-
-def pytest_collection_modifyitems(items):
-    """Begin with the tests on real processes, so that no worker runs one of them alone at the end."""
-    items.sort(key=lambda item: not item.nodeid.startswith(LONGEST))
+settings.register_profile("fast", settings.default, max_examples=20)  # scripts/test uses it for the fast tier
 
 
 def pytest_collection_finish():

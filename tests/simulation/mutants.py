@@ -16,6 +16,7 @@ from queue import SimpleQueue
 from tests.simulation.planted import MUTANTS, Mutant
 from tests.simulation.planted_ahead import AHEAD
 from tests.simulation.planted_around import AROUND
+from tests.tiers.commit import list_changed
 
 ROOT = Path(__file__).parents[2]
 COPIED = (
@@ -28,6 +29,8 @@ COPIED = (
 )
 SINGLE_FILES = ("tests/conftest.py", "pyproject.toml")
 CHECK_SECONDS_MAX = 120
+PLANTED = (*MUTANTS, *AHEAD, *AROUND)
+SHARDS = 10
 
 
 def run_check(folder: Path, *checks: str) -> bool:
@@ -93,13 +96,27 @@ def is_caught(mutant: Mutant, folders: "SimpleQueue[Path]") -> bool:
         folders.put(folder)
 
 
+def choose(names: list[str], changed: set[str] | None, shard: int | None) -> list[Mutant]:
+    """Return the mutants that match a name, a changed file or the shard; all if none of these is given."""
+    if not names and changed is None and shard is None:
+        return list(PLANTED)
+    return [
+        mutant
+        for number, mutant in enumerate(PLANTED)
+        if any(name in mutant.name for name in names)
+        or {mutant.file, mutant.check.partition("::")[0]} & (changed or set())
+        or (shard is not None and number % SHARDS == shard % SHARDS)
+    ]
+
+
 def main() -> int:
     parser = argparse.ArgumentParser(prog="scripts/mutants", description=__doc__)
-    parser.add_argument("names", nargs="*", help="parts of names; all when none is given")
+    parser.add_argument("names", nargs="*", help="parts of names")
+    parser.add_argument("--changed", action="store_true", help="those in files that differ from HEAD~1")
+    parser.add_argument("--shard", type=int, help=f"one of {SHARDS} shares; the number wraps around")
     parser.add_argument("--jobs", type=int, default=os.cpu_count() or 1, help="at once; one a core if unset")
     options = parser.parse_args()
-    planted = (*MUTANTS, *AHEAD, *AROUND)
-    chosen = [m for m in planted if not options.names or any(name in m.name for name in options.names)]
+    chosen = choose(options.names, list_changed() if options.changed else None, options.shard)
     survivors = 0
     with tempfile.TemporaryDirectory() as temporary, ThreadPoolExecutor(options.jobs) as pool:
         folders: SimpleQueue[Path] = SimpleQueue()

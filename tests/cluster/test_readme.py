@@ -1,9 +1,8 @@
-"""Every command of the README, run as it stands there, on a cluster of its own."""
+"""Runs the README's quick start and the first steps of the operators' guide exactly as they are written."""
 
 import os
 import re
 import signal
-import subprocess
 import sys
 import time
 from pathlib import Path
@@ -11,40 +10,35 @@ from pathlib import Path
 import pytest
 
 from node.devtools.localnet.cluster import LocalNet
+from tests.cluster.quick_start import ROOT, find_block, pay_and_verify, read_quick_start, run_in_shell
 from tests.cluster.test_found_alone import PASSPHRASE, environ_of, read_status
 from tests.cluster.typist import Typist
 from tests.patience import PATIENCE_SECONDS
 
 pytestmark = pytest.mark.cluster
 
-ROOT = Path(__file__).parents[2]
-DEFAULT_HOME = "~/.local/share/coopd/localnet"
+
+def build_environment(home: Path) -> dict[str, str]:
+    """Return the environment of a new user, which has none of this machine's settings for coopd."""
+    kept = {name: value for name, value in os.environ.items() if not name.startswith(("COOP", "XDG_"))}
+    return kept | {"HOME": str(home), "NO_COLOR": "1", "LANG": "C.UTF-8", "LC_ALL": "C.UTF-8"}
 
 
-def _blocks() -> list[str]:
-    text = (ROOT / "README.md").read_text(encoding="utf-8")
-    return re.findall(r"```console\n(.*?)```", text, re.DOTALL)
+@pytest.mark.smoke
+def test_the_quick_start_of_the_readme(tmp_path: Path) -> None:
+    start, second_terminal = read_quick_start()
+    pay_and_verify(start, second_terminal, ROOT, build_environment(tmp_path))
 
 
-def test_the_commands_of_the_readme(net: LocalNet) -> None:
-    """What stands between the doors runs on a cluster that is up; tests/packaging runs the first block."""
-    _, _, first, *blocks, last = _blocks()
-    assert first == "./scripts/localnet\n" and last == "./scripts/test\n"
-    script = "set -e\n" + "".join(blocks).replace(DEFAULT_HOME, str(net.home))
-    assert str(net.member_home) in script
-    script = script.replace(".venv/bin/", f"{Path(sys.executable).parent}/")
-    done = subprocess.run(
-        ["sh", "-c", script],
-        cwd=ROOT,
-        env={**os.environ, "COOPD_LOCALNET": str(net.home), "NO_COLOR": "1", "LANG": "C.UTF-8"},
-        capture_output=True,
-        text=True,
-        timeout=PATIENCE_SECONDS,
-    )
-    assert done.returncode == 0, done.stdout + done.stderr
-    assert "The receipt is valid. No node was trusted for this." in done.stdout
-    assert done.stdout.count("committed tx1") == 2
-    assert done.stdout.splitlines()[-3].startswith("n1")
+def test_the_demo_survives_the_loss_of_a_node_as_the_guide_says(net: LocalNet, tmp_path: Path) -> None:
+    environment = build_environment(tmp_path) | {
+        "COOPD_LOCALNET": str(net.home),
+        "COOP_HOME": str(net.member_home),
+        "PATH": f"{Path(sys.executable).parent}:{os.environ['PATH']}",
+    }
+    shown = run_in_shell(find_block("coopd localnet kill"), tmp_path, environment)
+    assert shown.count("committed tx1") == 1
+    assert [line.split()[0] for line in shown.splitlines()[-3:]] == ["n1", "n2", "n3"]
 
 
 def _sign(member: Typist, who: str) -> None:
@@ -58,23 +52,23 @@ def _found(founder: Typist) -> None:
         "Name of the co-operative: ": "Lakeside SACCO",
         "producers' co-op [2]: ": "",
         "Currency (three letters)": "KES",
-        "Digits after the point [2]: ": "",
+        "Decimal places [2]: ": "",
         "Time zone [Africa/Nairobi]: ": "",
         "Price of one share, KES [500]: ": "",
-        "Who are you (one word)": "wema",
-        "until there are others): ": PASSPHRASE,
-        "The same once more: ": PASSPHRASE,
-        "Found it like this? [y/N] ": "y",
+        "Your name (one word)": "wema",
+        "until others join the board): ": PASSPHRASE,
+        "Repeat the passphrase: ": PASSPHRASE,
+        "Found the co-op with these settings? [y/N] ": "y",
     }.items():
         founder.answer(question, answer)
-    words = dict(re.findall(r"(\d+) ([a-z]+)", founder.answer("two of them are asked for: ", "")))
+    words = dict(re.findall(r"(\d+) ([a-z]+)", founder.answer("two of them: ", "")))
     for place in ("3", "9"):
-        founder.answer(f"Word {place} of them: ", words[place])
+        founder.answer(f"Word number {place}: ", words[place])
 
 
-def test_a_newcomer_founds_a_co_op_with_the_readme_alone(tmp_path: Path) -> None:
+def test_a_newcomer_founds_a_co_op_with_the_guide_alone(tmp_path: Path) -> None:
     """Two terminals, an empty home folder, and the commands as they stand."""
-    lines = _blocks()[1].splitlines()
+    lines = find_block("coopd found\n").splitlines()
     assert lines[:2] == ["coopd found", "coopd run"]
     environ = {
         **environ_of(tmp_path),

@@ -2,7 +2,6 @@
 
 import json
 import os
-import re
 import subprocess
 import sys
 import zipfile
@@ -13,6 +12,7 @@ import pytest
 
 from node.common.config import VERSION
 from node.gateway.page_files import load_page
+from tests.cluster.quick_start import find_block
 from tests.cluster.real_cluster import own_port, wait_until
 from tests.packaging.conftest import ROOT
 
@@ -61,10 +61,9 @@ def machine(release: Path, tmp_path_factory: pytest.TempPathFactory) -> Iterator
     machine.run(".local/bin/coopd localnet down || true")
 
 
-def test_the_commands_of_the_readme_install_it_and_make_blocks(machine: Machine) -> None:
-    text = (ROOT / "README.md").read_text(encoding="utf-8")
-    commands = re.findall(r"```console\n(.*?)```", text, re.DOTALL)[0]
-    assert "coopd-*.pyz" in commands and "localnet up" in commands
+def test_the_commands_of_the_guide_install_it_and_make_blocks(machine: Machine) -> None:
+    commands = find_block("python3 coopd-*.pyz")
+    assert "localnet up" in commands
     # Who runs the tests as root shall not find it below /usr/local.
     commands = commands.replace(".pyz", f".pyz --prefix {machine.prefix}").replace(" up", " up --detach")
     done = machine.run(

@@ -1,0 +1,60 @@
+"""Installed by pip outside the checkout, from a wheel or a git URL, coopd runs the README's quick start."""
+
+import json
+import platform
+import runpy
+import shutil
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+
+from tests.cluster.quick_start import pay_and_verify, read_quick_start, run_in_shell
+from tests.cluster.real_cluster import own_port
+from tests.packaging.conftest import ROOT
+from tests.system_tools import find_tool
+from tests.tidy.conftest import list_tracked
+
+pytestmark = pytest.mark.cluster
+
+
+def fetch_build_wheels() -> Path:
+    """Return a folder with the locked build backend, which pip needs to build coopd from its source."""
+    package = runpy.run_path(str(ROOT / "scripts/package"))
+    lock, python = package["pick"](["hatchling"]), "{}.{}".format(*sys.version_info)
+    return package["fetch_wheels"](lock, python, platform.machine(), package["fetch_tools"](lock))
+
+
+def make_repository(folder: Path) -> Path:
+    """Commit the project to a new repository, so that uncommitted changes are tested as well."""
+    for name in list_tracked(ROOT):
+        (folder / name).parent.mkdir(parents=True, exist_ok=True)
+        shutil.copy(ROOT / name, folder / name)
+    git = [find_tool("git", "git"), "-c", "user.name=Test", "-c", "user.email=test@example.org"]
+    for command in (["init"], ["add", "--all"], ["commit", "--no-gpg-sign", "--message", "Test"]):
+        subprocess.run([*git, *command], cwd=folder, capture_output=True, check=True)
+    return folder
+
+
+@pytest.mark.parametrize("source", ["wheel", "git"])
+def test_the_quick_start_runs_from_an_installation_by_pip(release: Path, tmp_path: Path, source: str) -> None:
+    wheels, home = release.with_name("wheels"), tmp_path / "home"
+    if source == "wheel":
+        wanted, origin = [next(wheels.glob("coopd-*.whl"))], "archive_info"
+    else:
+        url = f"git+{make_repository(tmp_path / 'repository').as_uri()}"
+        wanted, origin = ["--find-links", fetch_build_wheels(), url], "vcs_info"
+    subprocess.run([sys.executable, "-m", "venv", "--without-pip", home / ".venv"], check=True)
+    pip = [sys.executable, "-m", "pip", "--python", home / ".venv/bin/python", "install", "--no-compile"]
+    done = subprocess.run(
+        [*pip, "--no-index", "--find-links", wheels, *wanted], cwd=home, capture_output=True, text=True
+    )
+    assert done.returncode == 0, done.stdout + done.stderr
+    (installed,) = home.glob(".venv/lib/python*/site-packages/coopd-*/direct_url.json")
+    assert origin in json.loads(installed.read_text())
+
+    environment = {"HOME": str(home), "PATH": str(home / ".venv/bin"), "LANG": "C.UTF-8"}
+    imported = run_in_shell("python -c 'import node.cli; print(node.cli.__file__)'", home, environment)
+    assert Path(imported.strip()).is_relative_to(home)
+    pay_and_verify(f"coopd localnet up --port {own_port()}", read_quick_start()[1], home, environment)

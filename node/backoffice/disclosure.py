@@ -12,13 +12,13 @@ from typing import Final, TypeVar
 
 from node.common.errors import OperationError, disk_errors
 from node.common.files import write_new
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 
 K = TypeVar("K")
 
 GROUP_MEMBERS_MIN: Final = 5
 """Of fewer members no total is told."""
-FEWER: Final = Bilingual("fewer than 5", "不足 5 位")
+FEWER: Final = _("fewer than 5")
 """What stands in the place of such a total."""
 
 YEAR_NUMBERS: Final = 10**6
@@ -80,9 +80,7 @@ def load_year_secret(home: Path, year: int) -> bytes:
         OperationError: privacy.disk, privacy.secret.
     """
     path = find_year_secret(home, year)
-    with disk_errors(
-        "privacy.disk", Bilingual("read the secret for the annual pseudonyms", "读取年度编号密钥")
-    ):
+    with disk_errors("privacy.disk", _("read the secret for the annual pseudonyms")):
         if not path.exists():
             path.parent.mkdir(mode=0o700, exist_ok=True)
             with suppress(FileExistsError):
@@ -91,15 +89,8 @@ def load_year_secret(home: Path, year: int) -> bytes:
     if len(secret) != YEAR_SECRET_BYTES:
         raise OperationError(
             "privacy.secret",
-            Bilingual(
-                "The annual pseudonyms for {year} are not available.",
-                "无法生成 {year} 年的社员编号。",
-                year=year,
-            ),
-            Bilingual("{path} was destroyed or damaged.", "{path} 已销毁或损坏。", path=path),
-            Bilingual(
-                "copy it from another node, or delete it, which gives all members new pseudonyms",
-                "请从其他节点复制；或删除它，所有人将得到新编号",
-            ),
+            _("The annual pseudonyms for {year} are not available.", year=year),
+            _("{path} was destroyed or damaged.", path=path),
+            _("copy it from another node, or delete it, which gives all members new pseudonyms"),
         )
     return secret

@@ -20,7 +20,7 @@ from node.client.rpc import ASK_ANOTHER, RpcClient
 from node.client.transactions import build_transaction, read_clock, send, sign_transaction
 from node.common.amounts import format_amount
 from node.common.failure import Failure, slug_of
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import Message, _
 from node.wallet.sign_in_proof import sign_proof
 from protocol import codec
 from protocol.addresses import choose_hrp, format_address
@@ -113,10 +113,7 @@ class Certified:
 class _OtherGateway(RpcClient):
     """The gateway of the other co-op, which nobody here can start."""
 
-    when_silent = Bilingual(
-        "check the address or contact the other co-op; the relay will retry, and nothing is lost",
-        "请核对地址，或告知对方合作社；中继会继续尝试，汇款不会丢失",
-    )
+    when_silent = _("check the address or contact the other co-op; the relay will retry, and nothing is lost")
 
 
 class Side:
@@ -131,7 +128,7 @@ class Side:
 
     def read_epochs(self) -> None:
         """Fetch the seals that are new."""
-        for _ in range(SEAL_PAGES):
+        for __ in range(SEAL_PAGES):
             page = _call(self.client, _Seals, "chain_getEpochs", first=len(self.records))
             for seal in page.seals:
                 record = read_epoch(codec.decode(from_hex(seal.record), EPOCH_BYTES_MAX))
@@ -164,7 +161,7 @@ class Side:
     def _to_final(self, header: str, certificate: str) -> Certified:
         decoded = decode_header(from_hex(header))
         if decoded.epoch >= len(self.records):
-            raise _unusable(self.client, Bilingual("epoch {number}", "第 {number} 届", number=decoded.epoch))
+            raise _unusable(self.client, _("epoch {number}", number=decoded.epoch))
         record = codec.encode(self.records[decoded.epoch].to_value())
         return Certified(decoded, SignedHeader(from_hex(header), from_hex(certificate), record))
 
@@ -187,10 +184,9 @@ class Side:
             self._read_receipt(send(self.client, sign_transaction(self.genesis, tx, self._key)))
         except Failure as failure:
             if slug_of(failure) == "tx.no_quota":
-                failure.do = Bilingual(
+                failure.do = _(
                     "wait for the free quota to refill, or pay money into {account}, which the relay uses to "
                     "buy gas on that chain",
-                    "请等免费额度恢复，或给中继在那里的账号存钱，用来购买 gas：{account}",
                     account=self.account,
                 )
             raise
@@ -289,23 +285,22 @@ class Relay:
                 there.run(final, _update(their, final), call)
             except Failure as failure:
                 if slug_of(failure) == "bridge.short":  # The receipt has minor units and no currency.
-                    failure.what = Bilingual(
+                    failure.what = _(
                         "The bridge module's account at the other co-op holds less than {amount}.",
-                        "对方的备付金不足 {amount}。",
                         amount=format_amount(packet.amount, packet.decimals, packet.symbol),
                     )
                 raise
-            self._say(number, "delivered", Bilingual("payment {n}: delivered", "汇款 {n}：已解付", n=number))
+            self._say(number, "delivered", _("payment {n}: delivered", n=number))
             paid, outcome_proof, outcome = there.fetch(RECEIVED, here.chain, number)
         paid_at = None if paid is None else paid.time
         call = bridge.prove.instruction(number, paid_at, outcome.header.height, outcome_proof)
         here.run(outcome, _update(own, outcome), call)
         if paid is None:
-            self._say(number, "back", Bilingual("payment {n}: refunded", "汇款 {n}：已退回", n=number))
+            self._say(number, "back", _("payment {n}: refunded", n=number))
         else:
-            self._say(number, "done", Bilingual("payment {n}: completed", "汇款 {n}：已到账", n=number))
+            self._say(number, "done", _("payment {n}: completed", n=number))
 
-    def _say(self, number: int, step: str, text: Bilingual) -> None:
+    def _say(self, number: int, step: str, text: Message) -> None:
         self._terminal.show({"packet": number, "step": step}, self._terminal.translate(text))
 
 
@@ -344,29 +339,22 @@ def _convert(client: RpcClient, answer: object, form: type[T]) -> T:
 
 def _unusable(client: RpcClient, what: str) -> Failure:
     return Failure(
-        Bilingual("The node's response cannot be used.", "节点的应答不可用。"),
-        Bilingual("{url}: {what}.", "{url}：{what}。", url=client.url, what=what),
-        Bilingual("check that the address is that of a coopd gateway", "请核对地址：那里是 coopd 网关吗？"),
+        _("The node's response cannot be used."),
+        _("{url}: {what}.", url=client.url, what=what),
+        _("check that the address is that of a coopd gateway"),
         "rpc.unusable",
     )
 
 
 def _not_trusted(side: Side, other: Side, link: _Link) -> Failure:
     return Failure(
-        Bilingual(
-            "{name} does not currently trust {other}.",
-            "{name} 现在不信任 {other}。",
-            name=side.genesis.name,
-            other=other.genesis.name,
-        ),
-        Bilingual(
+        _("{name} does not currently trust {other}.", name=side.genesis.name, other=other.genesis.name),
+        _(
             "it has not been heard from for 30 days, has contradicted itself or was restarted, or a vote "
-            "specified the wrong epoch.",
-            "对方 30 天没有消息、账目前后矛盾或由人工重新启动，也可能是表决写错了本届运营方的校验码。",
+            "specified the wrong epoch."
         ),
-        Bilingual(
+        _(
             "ask its officers to confirm this hash, then propose: coop bridge trust {peer} {epoch} MOST",
-            "请对方负责人确认这个校验码，再提交表决：coop bridge trust {peer} {epoch} MOST",
             peer=str(link.peer),
             epoch=to_hex(other.records[-1].compute_hash()),
         ),
@@ -376,25 +364,17 @@ def _not_trusted(side: Side, other: Side, link: _Link) -> Failure:
 
 def _not_connected(side: Side, other: Side) -> Failure:
     return Failure(
-        Bilingual(
-            "{name} is not connected to {other}.",
-            "{name} 还没有与 {other} 连通。",
-            name=side.genesis.name,
-            other=other.genesis.name,
-        ),
-        Bilingual(
+        _("{name} is not connected to {other}.", name=side.genesis.name, other=other.genesis.name),
+        _(
             "a vote must specify its chain and epoch. Its officers need this co-op's hashes, {chain} and "
             "{epoch}, and must open an account for this relay, {account}.",
-            "须由表决指定对方的账本和本届运营方。请把本方的校验码 {chain} 和 {epoch} 告知对方负责人，"
-            "并请对方为本中继开户：{account}。",
             chain=to_hex(side.chain),
             epoch=to_hex(side.records[-1].compute_hash()),
             account=other.account,
         ),
-        Bilingual(
+        _(
             "compare these with the hashes that they give you, then run: coop bridge connect TITLE {chain} "
             "{epoch} MOST",
-            "请与对方告知的校验码核对，再提交表决：coop bridge connect TITLE {chain} {epoch} MOST",
             chain=to_hex(other.chain),
             epoch=to_hex(other.records[-1].compute_hash()),
         ),

@@ -19,7 +19,7 @@ from node.cli.member.language import recall_vocabulary
 from node.cli.terminal import QUIET, Terminal, check_utf8, default_language, peek_options, run_command
 from node.common.config import VERSION
 from node.common.failure import Exit, Failure
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.i18n.shared_messages import CHECK_THE_FILE, SENTENCE
 from node.common.i18n.translation import as_message
 from node.common.process.garbage_collection import start_without_collecting
@@ -87,7 +87,7 @@ def launch(
         if error.filename is None:
             raise
         raise Failure(
-            Bilingual("{file} cannot be used.", "无法使用 {file}。", file=str(error.filename)[-200:]),
+            _("{file} cannot be used.", file=str(error.filename)[-200:]),
             SENTENCE(text=as_message(error.strerror)),
             CHECK_THE_FILE,
             "cli.bad_file",

@@ -5,7 +5,7 @@ from collections.abc import Collection
 from pathlib import Path
 
 from node.common.errors import disk_errors
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.journal.model import Days
 from node.common.parsing import BadInput, fold_name, parse_date
 
@@ -20,9 +20,9 @@ def parse_format(text: str, forms: Collection[str]) -> str:
     if form not in forms:
         raise BadInput(
             "cli.usage",
-            Bilingual("Nothing was exported.", "没有导出。"),
-            Bilingual("there is no format {text!r}.", "没有 {text!r} 这种格式。", text=text[:20]),
-            Bilingual("use {names}", "请用 {names}", names=", ".join(forms)),
+            _("Nothing was exported."),
+            _("there is no format {text!r}.", text=text[:20]),
+            _("use {names}", names=", ".join(forms)),
         )
     return form
 
@@ -39,14 +39,9 @@ def parse_days(from_day: str, to_day: str, today: str) -> Days:
     if first and last and first > last:
         raise BadInput(
             "cli.bad_date",
-            Bilingual("The period ends before it begins.", "起止日期颠倒了。"),
-            Bilingual(
-                "it begins on {first}, after its end on {last}.",
-                "开始日期 {first} 晚于结束日期 {last}。",
-                first=first,
-                last=last,
-            ),
-            Bilingual("swap --from-day and --to-day", "请对调 --from-day 和 --to-day"),
+            _("The period ends before it begins."),
+            _("it begins on {first}, after its end on {last}.", first=first, last=last),
+            _("swap --from-day and --to-day"),
         )
     return Days.between(first, last)
 
@@ -57,5 +52,5 @@ def save_export(path: Path, content: str | bytes) -> None:
     Raises:
         OperationError: export.disk.
     """
-    with disk_errors("export.disk", Bilingual("write the export", "写入导出文件")):
+    with disk_errors("export.disk", _("write the export")):
         path.write_bytes(content.encode() if isinstance(content, str) else content)

@@ -11,7 +11,7 @@ from node.cli.prompts import Unclear, prompt_for
 from node.cli.terminal import Terminal
 from node.common.error_catalog import label_of
 from node.common.failure import Failure
-from node.common.i18n.message import Bilingual, join_messages
+from node.common.i18n.message import _, join_messages
 from node.common.i18n.shared_messages import ABOUT
 
 if TYPE_CHECKING:
@@ -40,11 +40,11 @@ def check(terminal: Terminal, folder: Path, own_keys: "Mapping[str, PublicKey]")
 
 def show_checked(terminal: Terminal, folder: Path, checked: "Checked") -> None:
     """Show summary, number, and who one is."""
-    from node.backoffice.founding.texts import say
+    from node.backoffice.founding.texts import tr
 
-    who = [say(terminal.language, f"you_{card.purpose}", card.name) for card in checked.own]
+    who = [tr(terminal.language, f"you_{card.purpose}", card.name) for card in checked.own]
     value = {"you": [{"name": card.name, "purpose": card.purpose} for card in checked.own]}
-    show_founding(terminal, checked.founding, value, [*who, say(terminal.language, "read_out", folder)])
+    show_founding(terminal, checked.founding, value, [*who, tr(terminal.language, "read_out", folder)])
 
 
 def accept(
@@ -60,14 +60,14 @@ def accept(
         Failure: it is not the number of this folder.
     """
     from node.backoffice.founding.ceremony import accept_number
-    from node.backoffice.founding.texts import say
+    from node.backoffice.founding.texts import tr
 
     def read(text: str) -> str:
         if not text:
-            raise Unclear(Bilingual("a 40-digit number", "40 位数字"))
+            raise Unclear(_("a 40-digit number"))
         return text
 
-    typed = prompt_for(terminal, "--number", say(terminal.language, "ask_number"), read, number)
+    typed = prompt_for(terminal, "--number", tr(terminal.language, "ask_number"), read, number)
     try:
         secret = load(checked.own[0].key)
         return accept_number(folder, checked, typed, secret, datetime.now(UTC).date().isoformat())
@@ -80,7 +80,7 @@ def show_founding(
 ) -> None:
     """Show what is founded in words, with its number."""
     from node.backoffice.founding.summary import describe_founding
-    from node.backoffice.founding.texts import say
+    from node.backoffice.founding.texts import tr
 
     lines = describe_founding(founding, terminal.language)
     value = {
@@ -90,31 +90,21 @@ def show_founding(
         "summary": lines,
         **more,
     }
-    number = f"{say(terminal.language, 'number')}   {founding.number}"
+    number = f"{tr(terminal.language, 'number')}   {founding.number}"
     terminal.show(value, "\n".join(["\n  ".join(lines), "", number, *following]))
 
 
 def failure_of_founding(refused: FoundingRefused) -> Failure:
     """Return the three lines for all faults of a founding, each on a line of its own."""
     lines = [ABOUT(subject=one.place, text=one.why) if one.place else one.why for one in refused.faults]
-    what = Bilingual(
-        "This genesis file cannot be used: one problem must be corrected.",
-        "这份创立文件不能用：有一处需要更正。",
-    )
+    what = _("This genesis file cannot be used: one problem must be corrected.")
     if len(lines) > 1:
-        what = Bilingual(
-            "This genesis file cannot be used: {count} problems must be corrected.",
-            "这份创立文件不能用：有 {count} 处需要更正。",
-            count=len(lines),
-        )
+        what = _("This genesis file cannot be used: {count} problems must be corrected.", count=len(lines))
     slug = refused.faults[0].slug
-    do = Bilingual("correct it, then run the command again", "请更正后再运行一次")
+    do = _("correct it, then run the command again", "found output")
     if slug in NOT_TO_START:
         what, do = (
-            Bilingual(
-                "Do not start: this does not match what the others have.",
-                "请不要启动：这与别人手里的不一致。",
-            ),
-            Bilingual("call them and compare the directories", "请打电话与其他人核对文件夹"),
+            _("Do not start: this does not match what the others have."),
+            _("call them and compare the directories"),
         )
-    return Failure(what, join_messages(lines, "\n", "\n"), do, label_of(slug))
+    return Failure(what, join_messages(lines, "\n"), do, label_of(slug))

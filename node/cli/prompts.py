@@ -6,7 +6,7 @@ from typing import TypeVar
 
 from node.cli.terminal import Terminal
 from node.common.failure import Exit, Failure
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.i18n.translation import as_message, translate
 
 T = TypeVar("T")
@@ -39,33 +39,24 @@ def prompt_for(
         try:
             return read(usual if given is None else given)
         except Unclear as wanted:
-            why = Bilingual(
+            why = _(
                 "{option} is {given!r}; expected {wanted}.",
-                "{option} 写的是 {given!r}；应为 {wanted}。",
                 option=option,
                 given=given,
                 wanted=as_message(wanted),
             )
             raise Failure(
-                Bilingual("The answer cannot be read.", "无法识别这项回答。"),
+                _("The answer cannot be read."),
                 why,
-                Bilingual("correct it", "请更正"),
+                _("correct it"),
                 "cli.usage",
                 Exit.USAGE,
             ) from None
     if is_silent:
         raise Failure(
-            Bilingual("An answer is missing.", "还缺一项回答。"),
-            Bilingual(
-                "there is no terminal to ask at, and {option} was not given.",
-                "无人可以询问，也没有给出 {option}。",
-                option=option,
-            ),
-            Bilingual(
-                "add {option}, or run the command in a terminal",
-                "请加上 {option}，或在终端中输入命令",
-                option=option,
-            ),
+            _("An answer is missing."),
+            _("there is no terminal to ask at, and {option} was not given.", option=option),
+            _("add {option}, or run the command in a terminal", option=option),
             "cli.usage",
             Exit.USAGE,
         )

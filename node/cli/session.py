@@ -3,8 +3,7 @@
 from pathlib import Path
 
 from node.cli.terminal import Terminal, default_language
-from node.common.i18n.message import Bilingual
-from node.common.i18n.translation import speak
+from node.common.i18n.message import Translator
 
 
 class Session:
@@ -18,10 +17,6 @@ class Session:
 session = Session()
 
 
-def say(english: str, chinese: str, /, **values: object) -> str:
-    """Return a sentence in the operator's language; values that are no messages stay as they are."""
-    terminal = session.terminal
-    said = {
-        gap: terminal.translate(one) if isinstance(one, Bilingual) else one for gap, one in values.items()
-    }
-    return speak(terminal.language)(english, chinese, **said)
+def tr(text: str, context: str = "", /, **values: object) -> str:
+    """Return a text in the language of the terminal, with its placeholders filled."""
+    return Translator(session.terminal.language)(text, context, **values)

@@ -16,7 +16,7 @@ import msgspec
 
 from node.common.errors import OperationError
 from node.common.failure import Exit, Failure, failure_of_error, failure_of_rejection
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import Message, _
 from node.common.i18n.shared_messages import NO_KEY_SAVED, NOTHING_SIGNED, SENTENCE, SENTENCE_ABOUT
 from node.common.i18n.translation import as_message, translate
 from node.common.parsing import normalise
@@ -35,7 +35,7 @@ QUIET: Final[dict[str, Any]] = {
 DEBUG: Final = "COOPD_DEBUG"
 """With this in the environment, a fault of the program shows its traceback."""
 
-UNREADABLE_COMMAND: Final = Bilingual("The command cannot be read.", "无法识别这个命令。")
+UNREADABLE_COMMAND: Final = _("The command cannot be read.")
 BAD_PATH: Final = frozenset({errno.EACCES, errno.EISDIR, errno.ENAMETOOLONG, errno.ENOTDIR, errno.EROFS})
 """What the system says of a path that was chosen badly; no fault of the program."""
 
@@ -71,7 +71,7 @@ class Terminal:
         """Return a message in the language of the terminal."""
         return translate(text, self.language)
 
-    def confirm(self, question: Bilingual) -> None:
+    def confirm(self, question: Message) -> None:
         """Ask before something is signed.
 
         Raises:
@@ -82,11 +82,8 @@ class Terminal:
         if not sys.stdin.isatty():
             raise Failure(
                 NOTHING_SIGNED,
-                Bilingual(
-                    "confirmation is not possible: standard input is not a terminal.",
-                    "无人可以确认：标准输入不是终端。",
-                ),
-                Bilingual("add --yes to let a script sign", "若允许脚本签名，请加 --yes"),
+                _("confirmation is not possible: standard input is not a terminal."),
+                _("add --yes to let a script sign"),
                 "cli.not_confirmed",
             )
         how = "输入“是”确认，直接回车取消：" if self.language == "zh" else " [y/N] "
@@ -95,8 +92,8 @@ class Terminal:
         if normalise(sys.stdin.readline()).lower().rstrip(".") not in ("y", "yes", "是", "是的", "确认"):
             raise Failure(
                 NOTHING_SIGNED,
-                Bilingual("you answered no.", "您没有确认，所以没有签名。"),
-                Bilingual("run it again to sign", "如要签名请再运行一次"),
+                _("you answered no."),
+                _("run it again to sign"),
                 "cli.not_confirmed",
             )
 
@@ -109,13 +106,12 @@ class Terminal:
             return getpass.getpass(self.translate(prompt).rstrip(":： ") + colon)
         except EOFError:
             raise Failure(
-                Bilingual("Nothing was done: a secret is missing.", "没有执行：缺少要输入的内容。"),
-                Bilingual(
+                _("Nothing was done: a secret is missing."),
+                _(
                     "{prompt}: there is no terminal to enter it at.",
-                    "{prompt}：没有人可以输入。",
                     prompt=self.translate(prompt).rstrip(":： "),
                 ),
-                Bilingual("run the command on a terminal", "请在终端上运行这条命令"),
+                _("run the command on a terminal"),
                 "cli.no_secret",
                 Exit.USAGE,
             ) from None
@@ -126,12 +122,12 @@ class Terminal:
         Raises:
             Failure: the two differ, or nobody is there to type it.
         """
-        first = self.secret(Bilingual("new passphrase", "新口令"))
-        if self.secret(Bilingual("again", "再次输入")) != first:
+        first = self.secret(_("new passphrase"))
+        if self.secret(_("again")) != first:
             raise Failure(
                 NO_KEY_SAVED,
-                Bilingual("the two passphrases differ.", "两次口令不同。"),
-                Bilingual("try again", "请重试"),
+                _("the two passphrases differ."),
+                _("try again"),
                 "key.passphrase",
             )
         return first
@@ -231,7 +227,7 @@ def _failure_of_typing(error: "CycloptsError") -> Failure:
     return Failure(
         UNREADABLE_COMMAND,
         as_message(error),
-        Bilingual("see: {names} --help", "请看：{names} --help", names=" ".join(words)),
+        _("see: {names} --help", names=" ".join(words)),
         "cli.usage",
         Exit.USAGE,
     )
@@ -239,9 +235,9 @@ def _failure_of_typing(error: "CycloptsError") -> Failure:
 
 def _failure_of_path(error: OSError) -> Failure:
     return Failure(
-        Bilingual("{path} cannot be used.", "无法使用 {path}。", path=error.filename),
+        _("{path} cannot be used.", path=error.filename),
         SENTENCE(text=as_message(error.strerror)),
-        Bilingual("check the name and its permissions", "请核对名称和访问权限"),
+        _("check the name and its permissions"),
         "cli.bad_file",
         Exit.USAGE,
     )
@@ -256,21 +252,17 @@ def check_utf8(words: Iterable[str]) -> None:
     try:
         "".join(words).encode()
     except UnicodeEncodeError:
-        why = Bilingual("it has bytes that are not UTF-8.", "其中有不是 UTF-8 的字符。")
-        do = Bilingual("set your terminal to UTF-8", "请把终端的编码设为 UTF-8")
+        why = _("it has bytes that are not UTF-8.")
+        do = _("set your terminal to UTF-8")
         raise Failure(UNREADABLE_COMMAND, why, do, "cli.usage", Exit.USAGE) from None
 
 
 def failure_of_bug(bug: Exception) -> Failure:
     """Return the failure for an exception that nothing expects."""
     return Failure(
-        Bilingual("An internal error occurred.", "程序自身出错。"),
+        _("An internal error occurred."),
         SENTENCE_ABOUT(subject=type(bug).__name__, text=str(bug)[:300]),
-        Bilingual(
-            "run the command again with {debug}=1 in the environment and report what it prints",
-            "请设环境变量 {debug}=1 再运行一次，并报告其输出",
-            debug=DEBUG,
-        ),
+        _("run the command again with {debug}=1 in the environment and report what it prints", debug=DEBUG),
         "cli.bug",
         is_applied_unknown=True,
     )
@@ -291,7 +283,7 @@ def default_language() -> str:
 
 
 def _encode_message(value: object) -> str:
-    assert isinstance(value, Bilingual), f"{type(value).__name__} has no JSON"
+    assert isinstance(value, Message), f"{type(value).__name__} has no JSON"
     return str(value)
 
 

@@ -16,7 +16,7 @@ from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 import msgspec
 
-from node.cli.member.member_session import is_chinese, say, session
+from node.cli.member.member_session import is_chinese, session, tr
 from node.client.instructions import name_call
 from node.client.json_values import AMOUNT_NAMES, camel, from_hex, kind_value
 from node.client.known_contracts import get_contract
@@ -27,7 +27,7 @@ from node.client.rpc import RpcClient
 from node.client.transactions import Asset
 from node.common.amounts import format_amount
 from node.common.failure import Exit, Failure
-from node.common.i18n.message import Bilingual, join_messages, verbatim
+from node.common.i18n.message import Message, _, join_messages, two_texts
 from node.common.i18n.shared_messages import NOTHING_SIGNED, SENTENCE
 from node.common.parsing import (
     BadInput,
@@ -127,16 +127,14 @@ class CallParser:
         if len(given) != len(fields):
             typed = [f for index, f in enumerate(fields) if owner is None or index != at]
             raise _refused(
-                Bilingual(
+                _(
                     "{name} takes {count} arguments, but {texts} were given",
-                    "{name} 需要 {count} 个参数，输入了 {texts} 个",
                     name=name,
                     count=len(typed),
                     texts=len(texts),
                 ),
-                Bilingual(
+                _(
                     "for example: coop call {name} {method} {names}",
-                    "例如：coop call {name} {method} {names}",
                     name=contract.name,
                     method=method.name,
                     names=" ".join(f.name.upper() for f in typed),
@@ -182,7 +180,7 @@ class CallParser:
         try:
             value = self._read(Field(field.name, kind, field.doc), text, known)
         except (BadInput, NoMember) as bad:
-            why = Bilingual("{name}: ", "", name=field.name) + bad.why
+            why = Message("{name}: ", "", name=field.name) + bad.why
             raise Failure(bad.what, why, bad.do, "cli.usage", Exit.USAGE) from None
         except (ValueError, OSError, Rejected, msgspec.MsgspecError) as bad:
             raise _misfit(field, kind, text, f" ({bad})") from None
@@ -278,11 +276,11 @@ class CallParser:
         found = self.client.call("members_byAccount", account=self.home.format_address(address))["value"]
         if found is None:
             name = self.home.name_of(address)
-            why = Bilingual("{name} is not a member yet.", "{name} 还不是社员。", name=name)
+            why = _("{name} is not a member yet.", name=name)
             raise NoMember(
-                Bilingual("There is no such member.", "没有找到这位社员。"),
+                _("There is no such member."),
                 why,
-                Bilingual("apply with: coop apply", "请申请：coop apply"),
+                _("apply with: coop apply"),
                 "cli.nothing",
             )
         return int(found["member"])
@@ -327,8 +325,8 @@ class CallParser:
             if normalise(symbol).upper() in ("", asset.symbol):
                 return asset
         raise _refused(
-            Bilingual("there is no currency {symbol}", "没有币种 {symbol}", symbol=symbol[:20]),
-            Bilingual("see: coop query assets assets 0", "请看：coop query assets assets 0"),
+            _("there is no currency {symbol}", symbol=symbol[:20]),
+            _("see: coop query assets assets 0"),
         )
 
     def format_time(self, seconds: int) -> str:
@@ -337,7 +335,7 @@ class CallParser:
             at = datetime.datetime.fromtimestamp(seconds, self.zone)
         except (ValueError, OverflowError, OSError):
             return f"{seconds:,}"  # beyond the calendar
-        return say("{at:%Y-%m-%d %H:%M}", "{at.year}年{at.month}月{at.day}日 {at:%H:%M}", at=at)
+        return tr("{at:%Y-%m-%d %H:%M}", at=at)
 
     def _all_assets(self) -> dict[int, Asset]:
         if not self._assets:
@@ -366,13 +364,10 @@ def parse_memo(text: str) -> bytes:
     """
     memo = text.encode()
     if len(memo) > MEMO_BYTES_MAX:
-        why = Bilingual(
-            "a memo can have at most {most} bytes; yours has {has:,}.",
-            "附言最多 {most} 字节，这条有 {has:,} 字节；一个汉字占 3 字节。",
-            most=MEMO_BYTES_MAX,
-            has=len(memo),
+        why = _(
+            "a memo can have at most {most} bytes; yours has {has:,}.", most=MEMO_BYTES_MAX, has=len(memo)
         )
-        raise Failure(NOTHING_SIGNED, why, Bilingual("shorten it", "请写短一些"), "cli.long_memo", Exit.USAGE)
+        raise Failure(NOTHING_SIGNED, why, _("shorten it"), "cli.long_memo", Exit.USAGE)
     return memo
 
 
@@ -404,8 +399,8 @@ def split_call(text: str) -> list[str]:
         if words := shlex.split(text):
             return words
     raise _refused(
-        Bilingual("a call is empty, or a quote in it is not closed", "有一项是空的，或引号没有配对"),
-        Bilingual("for example: 'shares.buy 1 5'", "例如：'shares.buy 1 5'"),
+        _("a call is empty, or a quote in it is not closed"),
+        _("for example: 'shares.buy 1 5'"),
     )
 
 
@@ -424,10 +419,8 @@ def find_contract(name: str) -> "Contract":
     if found is None:
         close = join_messages(get_close_matches(name, sorted(session.contracts().by_name)))
         raise _refused(
-            Bilingual("there is no contract {name}", "没有合约 {name}", name=name[:40]),
-            Bilingual("closest matches: {close}", "相近的有：{close}", close=close)
-            if close
-            else Bilingual("see: coop call --help", "请看：coop call --help"),
+            _("there is no contract {name}", name=name[:40]),
+            _("closest matches: {close}", close=close) if close else _("see: coop call --help"),
         )
     return found
 
@@ -445,13 +438,8 @@ def find_method(name: str) -> FoundMethod:
             return FoundMethod(contract, method)
     names = ", ".join(method.name for method in contract.methods)
     raise _refused(
-        Bilingual(
-            "{name} has no method {wanted}",
-            "{name} 没有方法 {wanted}",
-            name=contract.name,
-            wanted=wanted[:40],
-        ),
-        Bilingual("available: {names}", "可用：{names}", names=names),
+        _("{name} has no method {wanted}", name=contract.name, wanted=wanted[:40]),
+        _("available: {names}", names=names),
     )
 
 
@@ -459,25 +447,25 @@ def explain_kind(kind: Kind) -> str:
     """Say how a value of a kind is typed."""
     match kind:
         case Maybe(kind=inner):
-            return explain_kind(inner) + say(", or -", "，没有则写 -")
+            return explain_kind(inner) + tr(", or -")
         case Data(name="address"):
-            return say("a contact or an address", "联系人或账号")
+            return tr("a contact or an address")
         case Data(name="hash"):
-            return say("0x-hex, or @FILE for the hash of a file", "0x 开头的校验码，或 @文件")
+            return tr("0x-hex, or @FILE for the hash of a file")
         case Data(name=name) if name.startswith("program"):
-            return say("calls such as ", "要办的事，例如 ") + "'treasury.approve 3; assets.set_status CNY 1'"
+            return tr("calls such as ") + "'treasury.approve 3; assets.set_status CNY 1'"
         case Integer(name=name) if name in AMOUNT_NAMES:
-            return say("an amount such as 25.50", "金额，例如 25.50")
+            return tr("an amount such as 25.50")
         case Integer(name="seconds"):
-            return say("3d, +3d from now, or a date", "3d、+3d（从现在起）或日期")
+            return tr("3d, +3d from now, or a date")
         case Integer(name="member" | "asset" as name):
-            return say("{name}: number or name", "编号或名称", name=name)
+            return tr("{name}: number or name", name=name)
         case Many() | Fields() | Anything():
             return f"JSON of {kind.name[:60]}"
         case Integer():
-            return say("{kind.name}", "{kind.low:,} 到 {kind.high:,} 的整数", kind=kind)
+            return tr("{kind.name}", kind=kind)
         case Flag():
-            return say(kind.name, "是或否")
+            return tr(kind.name, "是或否")
         case _:
             return kind.name
 
@@ -493,20 +481,15 @@ def read_plain(value: Any) -> Value:
 
 def _misfit(field: Field, kind: Kind, text: str, cause: str = "") -> Failure:
     """Refuse a text that is no value of its field; the causes and texts of the schemas are English."""
-    why = Bilingual(
-        "{name}: {text!r} is no {kind}{cause}",
-        "参数 {name} 不能是 {text!r}",
-        name=field.name,
-        text=text[:60],
-        kind=kind.name,
-        cause=cause,
+    why = _(
+        "{name}: {text!r} is no {kind}{cause}", name=field.name, text=text[:60], kind=kind.name, cause=cause
     )
-    return _refused(why, verbatim(field.doc or "see: coop call --help", f"请填写：{explain_kind(kind)}"))
+    return _refused(why, two_texts(field.doc or "see: coop call --help", f"请填写：{explain_kind(kind)}"))
 
 
-def _refused(why: Bilingual, how: Bilingual) -> Failure:
+def _refused(why: Message, how: Message) -> Failure:
     return Failure(
-        Bilingual("This cannot be sent.", "无法发送。"),
+        _("This cannot be sent."),
         SENTENCE(text=why),
         how,
         "cli.usage",

@@ -12,11 +12,11 @@ from typing import Any, Final, NoReturn
 
 import msgspec
 
-from node.cli.session import say, session
+from node.cli.session import session, tr
 from node.client.rpc import RpcClient
 from node.client.transactions import build_transaction, read_clock, send, sign_transaction
 from node.common.failure import Exit, Failure, failure_of_entry
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.parsing import read_json_file
 from node.common.rpc_errors import failure_of_receipt
 from node.wallet.keyring import Keyring
@@ -86,28 +86,21 @@ def load_council(home: Path) -> BoardSigner:
     council = read_council(home)
     if not council.names:
         raise Failure(
-            Bilingual(
-                "Nothing was signed: none of the board's keys is here.", "没有签名：这里没有理事会的密钥。"
-            ),
-            Bilingual(
+            _("Nothing was signed: none of the board's keys is here."),
+            _(
                 "rule: {threshold} of {size} keys must sign; none of them is in {path}.",
-                "规则：{size} 把密钥中须 {threshold} 把；{path} 中一把也没有。",
                 threshold=council.threshold,
                 size=council.size,
                 path=home / "keys",
             ),
-            Bilingual(
-                "put a key there, or run the command on a machine that has one",
-                "请把一个密钥放到那里，或到有密钥的地方作决定",
-            ),
+            _("put a key there, or run the command on a machine that has one"),
             "E1112 tx.needs_signatures",
             Exit.MORE_SIGNATURES,
         )
     council = replace(council, names=council.names[: council.threshold])
     session.terminal.note(
-        say(
+        tr(
             "Using the board's keys {names}, in {folder}:",
-            "将使用理事会的密钥 {names}，位于 {folder}：",
             names=", ".join(council.names),
             folder=home / "keys",
         )
@@ -127,15 +120,9 @@ def read_council(home: Path) -> BoardSigner:
         keys = tuple(bytes.fromhex(key) for key in account.keys)
     except ValueError:
         raise Failure(
-            Bilingual(
-                "Nothing was signed: the board's keys are not here.",
-                "没有签名：理事会的密钥不在这里。",
-            ),
-            Bilingual("{path} is missing or cannot be read.", "{path} 不存在或无法读取。", path=path),
-            Bilingual(
-                "specify the directory with the board's keys: --board DIR",
-                "请指定理事会密钥的文件夹：--board DIR",
-            ),
+            _("Nothing was signed: the board's keys are not here."),
+            _("{path} is missing or cannot be read.", path=path),
+            _("specify the directory with the board's keys: --board DIR"),
             "council.missing",
             Exit.USAGE,
         ) from None
@@ -202,12 +189,9 @@ def _propose_to_others(
     others = council.threshold - 1
     session.terminal.show(
         {"id": receipt["id"], "height": receipt["height"], "pending": pending, "approvalsMissing": others},
-        say(
+        tr(
             "Proposed as program {pending} with the key {name}: {others} more of the {size} keys must "
             "approve within {days} days.\nEach key holder runs: coop multisig approve {pending}",
-            "已用密钥 {name} 提出 {pending} 号待签事项：{size} 把密钥中还须 {others} 把在 {days} 天内"
-            "同意。\n"
-            "请他们各自输入：coop multisig approve {pending}",
             pending=pending,
             name=name,
             others=others,
@@ -224,19 +208,15 @@ def _find_proposer(client: RpcClient, genesis: Genesis, council: BoardSigner) ->
         if _fetch_account(client, genesis, address_of_key(council.ring.entry(name).public_key)) is not None:
             return name
     raise Failure(
-        Bilingual("Nothing was signed: more keys are needed.", "没有签名：还需要更多密钥。"),
-        Bilingual(
+        _("Nothing was signed: more keys are needed."),
+        _(
             "rule: {threshold} of {size} keys must sign; none of the {count} on this machine has an account "
             "to propose from.",
-            "规则：{size} 把密钥中须 {threshold} 把；这里有 {count} 把，但都没有可用来提议的账户。",
             threshold=council.threshold,
             size=council.size,
             count=len(council.names),
         ),
-        Bilingual(
-            "ask the registrar to open that account, or bring the other keys here",
-            "请让登记员开户，或把其他密钥带来",
-        ),
+        _("ask the registrar to open that account, or bring the other keys here"),
         "E1112 tx.needs_signatures",
         Exit.MORE_SIGNATURES,
     )
@@ -250,13 +230,7 @@ def _fetch_account(client: RpcClient, genesis: Genesis, address: Address) -> Any
 def open_key(ring: Keyring, name: str) -> SecretKey:
     """Open a key; asks for its passphrase when it is sealed."""
     sealed = ring.entry(name).encrypted
-    passphrase = (
-        session.terminal.secret(
-            Bilingual("passphrase of {name}", "请输入密钥 {name} 的密码（不显示）", name=name)
-        )
-        if sealed
-        else None
-    )
+    passphrase = session.terminal.secret(_("passphrase of {name}", name=name)) if sealed else None
     return ring.load(name, passphrase)
 
 

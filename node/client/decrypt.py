@@ -6,7 +6,7 @@ from pathlib import Path
 from node.cli.member.member_session import session
 from node.common.errors import disk_errors
 from node.common.failure import Failure
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.wallet.envelopes import open_envelope
 from node.wallet.memo import derive_view_key
 
@@ -24,17 +24,13 @@ def open_own_envelope(file: Path) -> bytes:
     Raises:
         Failure: envelope.not_for_you.
     """
-    with disk_errors("export.disk", Bilingual("read the encrypted file", "读取加密文件")):
+    with disk_errors("export.disk", _("read the encrypted file")):
         content = try_envelope(file.read_bytes())
     if content is None:
         raise Failure(
-            Bilingual("{file} cannot be decrypted.", "打不开 {file}。", file=file),
-            Bilingual(
-                "it was modified, or is encrypted for another recipient.", "它被改动过，或是给别人的。"
-            ),
-            Bilingual(
-                "specify the key with --as, or ask for the file again", "请用 --as 指定密钥，或重新索取"
-            ),
+            _("{file} cannot be decrypted.", file=file),
+            _("it was modified, or is encrypted for another recipient."),
+            _("specify the key with --as, or ask for the file again"),
             "envelope.not_for_you",
         )
     return content

@@ -9,7 +9,7 @@ from typing import Final, NamedTuple
 
 from node.client.rpc import RpcClient
 from node.common.failure import Failure
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 
 LOOK_SECONDS: Final = 10.0
 """How long a gateway may take to say how it is."""
@@ -114,18 +114,8 @@ def check_chain(url: str, served: str, pinned: str) -> None:
     """
     if served != pinned:
         raise Failure(
-            Bilingual(
-                "Not connected: this node serves a different chain from yours.",
-                "未连接：这个节点属于另一本账。",
-            ),
-            Bilingual(
-                "{url} has a different genesis; it may be the wrong node.",
-                "{url} 的创世与这里的不同；连错节点就会是这样。",
-                url=url,
-            ),
-            Bilingual(
-                "check the address; to change the chain on purpose: coop connect URL --replace",
-                "请核对地址；如确要换一本账：coop connect URL --replace",
-            ),
+            _("Not connected: this node serves a different chain from yours."),
+            _("{url} has a different genesis; it may be the wrong node.", url=url),
+            _("check the address; to change the chain on purpose: coop connect URL --replace"),
             "member.other_chain",
         )

@@ -7,7 +7,7 @@ numbers are JSON numbers below 2^53 and strings above.
 import re
 from typing import Any, Final, assert_never, cast
 
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.i18n.shared_messages import HEX_NEEDED
 from protocol.addresses import format_address, parse_address
 from protocol.codec import Value
@@ -106,7 +106,7 @@ def kind_value(kind: Kind, given: Any, hrp: str, name: str) -> Value:
     if not kind.holds(value):
         raise Rejected(
             Code.TYPE,
-            Bilingual("{name}: not of kind {kind}", "{name} 不属于类型 {kind}", name=name, kind=kind.name),
+            _("{name}: not of kind {kind}", name=name, kind=kind.name),
         )
     return value
 
@@ -129,11 +129,7 @@ def _read(kind: Kind, given: Any, hrp: str, name: str) -> Value:
             if not isinstance(given, str) or not _AMOUNT.fullmatch(given):
                 raise Rejected(
                     Code.TYPE,
-                    Bilingual(
-                        "{name}: an amount must be a decimal string of minor units",
-                        "{name} 须写成十进制文字，以最小单位计",
-                        name=name,
-                    ),
+                    _("{name}: an amount must be a decimal string of minor units", name=name),
                 )
             return int(given)
         case Data(name="address") if isinstance(given, str) and not given.startswith("0x"):
@@ -203,7 +199,7 @@ def parse_network_address(text: str, hrp: str) -> Address:
     if found != hrp:
         raise Rejected(
             Code.BAD_ADDRESS,
-            Bilingual("an address on this network begins with {hrp}1", "本社的账号以 {hrp}1 开头", hrp=hrp),
+            _("an address on this network begins with {hrp}1", hrp=hrp),
         )
     return address
 

@@ -8,7 +8,7 @@ from typing import Any, Final
 
 from node.client.rpc import RpcClient
 from node.common.failure import Failure
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from protocol.params import QUERY_ITEMS_MAX
 from protocol.vm.kinds import Field
 
@@ -76,17 +76,8 @@ def check_list_length(method: str, rows: list[Any]) -> None:
     """
     if len(rows) > LIST_ROWS_MAX:
         raise Failure(
-            Bilingual("The list is too long to be shown in full.", "列表过长，无法全部显示。"),
-            Bilingual(
-                "{method}: more than the limit of {most:,} entries.",
-                "{method}：超过上限 {most:,} 行。",
-                method=method,
-                most=LIST_ROWS_MAX,
-            ),
-            Bilingual(
-                "ask for it page by page: coop query {method}",
-                "请逐页查询：coop query {method}",
-                method=method.replace("_", " ", 1),
-            ),
+            _("The list is too long to be shown in full."),
+            _("{method}: more than the limit of {most:,} entries.", method=method, most=LIST_ROWS_MAX),
+            _("ask for it page by page: coop query {method}", method=method.replace("_", " ", 1)),
             "cli.list_too_long",
         )

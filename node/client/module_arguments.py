@@ -5,13 +5,13 @@ import unicodedata
 from collections.abc import Mapping, Sequence
 from typing import Final
 
-from node.cli.member.member_session import say, session
+from node.cli.member.member_session import session, tr
 from node.client.arguments import NOTHING, CallParser, explain_kind
 from node.client.describe.module_context import list_objects, open_speaker
 from node.client.describe.module_formatter import AMOUNTS, PERCENT_DIGITS, ModuleTexts
 from node.client.describe.schema import Given, Scope, find_object, is_optional, leave_out, list_actions
 from node.common.failure import Exit, Failure
-from node.common.i18n.message import Bilingual, verbatim
+from node.common.i18n.message import Message, _, verbatim
 from node.common.i18n.shared_messages import SENTENCE
 from node.common.journal.memo_text import format_line
 from node.common.parsing import BadInput, fold_name, normalise, parse_amount
@@ -121,12 +121,11 @@ class ArgumentReader:
     def _find_asset(self, field: Field, scope: Scope) -> int | None:
         asset = self.speaker.find_asset(field.kind, scope)
         if asset is None and self.words.has_currencies():
-            why = Bilingual(
+            why = _(
                 "the currency of {name} cannot be determined: you cannot see the record that it belongs to",
-                "看不到相关的记录，无法确定{name}的币种",
                 name=self.speaker.name(field.name),
             )
-            raise refuse(why, Bilingual("see: coop {name}", "请看：coop {name}", name=self.module.name))
+            raise refuse(why, _("see: coop {name}", name=self.module.name))
         return asset
 
     def _find_object(self, name: str, text: str) -> int | None:
@@ -147,9 +146,9 @@ class ArgumentReader:
 
     def _misfit(self, field: Field, text: str) -> Failure:
         name = self.speaker.name(field.name)
-        why = Bilingual("{name} cannot be {text!r}", "{name}不能是 {text!r}", name=name, text=text[:60])
+        why = _("{name} cannot be {text!r}", name=name, text=text[:60])
         how = explain_argument(self.speaker, field.kind)
-        return refuse(why, Bilingual("enter {how}", "请填写：{how}", how=how))
+        return refuse(why, _("enter {how}", how=how))
 
 
 def _has_amounts(kind: Kind) -> bool:
@@ -166,20 +165,13 @@ def _choose(called: str, text: str, titles: dict[int, str]) -> int:
     if len(fitting) == 1:
         return fitting[0]
     why = (
-        Bilingual(
-            "more than one {called} is called {text!r}",
-            "叫 {text!r} 的{called}不止一个",
-            called=called,
-            text=text[:80],
-        )
+        _("more than one {called} is called {text!r}", called=called, text=text[:80])
         if fitting
-        else Bilingual(
-            "no {called} is called {text!r}", "没有叫 {text!r} 的{called}", called=called, text=text[:80]
-        )
+        else _("no {called} is called {text!r}", called=called, text=text[:80])
     )
     offered = ", ".join(f'{n} "{format_line(titles[n])}"' for n in [*(fitting or titles)][:OFFERED_MAX])
-    how = Bilingual("enter the number of one of these: {offered}", "请改填编号：{offered}", offered=offered)
-    raise refuse(why, how if offered else Bilingual("wait until there is one", "现在一个也没有"))
+    how = _("enter the number of one of these: {offered}", offered=offered)
+    raise refuse(why, how if offered else _("wait until there is one"))
 
 
 def explain_argument(wording: ModuleTexts, kind: Kind) -> str:
@@ -187,33 +179,31 @@ def explain_argument(wording: ModuleTexts, kind: Kind) -> str:
     match kind := bare(kind):
         case Many(kind=inner, high=high):
             each = explain_argument(wording, inner)
-            return say(
-                "up to {n}, separated by commas: {each}", "最多 {n} 项，用逗号隔开：{each}", n=high, each=each
-            )
+            return tr("up to {n}, separated by commas: {each}", n=high, each=each)
         case Fields(fields=fields):
             return ":".join(wording.name(field.name).upper() for field in fields)
         case Number() | Integer(name="fund"):
-            return say("its title or number", "名称或编号")
+            return tr("its title or number")
         case Named():
-            return say(", ", "、").join(map(wording.state, kind.words.values()))
+            return tr(", ").join(map(wording.state, kind.words.values()))
         case Integer(name=name) if name in PERCENT_DIGITS:
-            return say("a percentage, such as 2.5%", "百分比，例如 2.5%")
+            return tr("a percentage, such as 2.5%")
         case Integer(name="day"):
-            return say("a date, or +3d from now", "日期，或 +3d（从现在起）")
+            return tr("a date, or +3d from now")
         case Integer(name="asset"):
-            return say("the symbol of a currency", "币种代码")
+            return tr("the symbol of a currency")
         case Integer(name=name, low=low, high=high) if name not in (*AMOUNTS, "seconds"):
-            return say("{low:,} to {high:,}", "{low:,} 到 {high:,} 的整数", low=low, high=high)
+            return tr("{low:,} to {high:,}", "module arguments", low=low, high=high)
         case Text(high=high):
-            return say("text of at most {n} bytes", "文字，最多 {n} 字节", n=high)
+            return tr("text of at most {n} bytes", n=high)
         case Data(name="seal"):
-            return say("a secret phrase, to be entered again later", "暗语，以后要再输入一次")
+            return tr("a secret phrase, to be entered again later")
         case Flag():
-            return say("yes or no", "是或否")
+            return tr("yes or no")
     return explain_kind(kind)
 
 
-def refuse(why: Bilingual, how: Bilingual) -> Failure:
+def refuse(why: Message, how: Message) -> Failure:
     """Return the failure for a command of a module that cannot be read."""
-    what = Bilingual("This cannot be sent.", "无法发送。")
+    what = _("This cannot be sent.")
     return Failure(what, SENTENCE(text=why), how, "cli.usage", Exit.USAGE)

@@ -19,7 +19,7 @@ from node.client.rpc import NOT_YOURS, RpcClient
 from node.common.errors import disk_errors
 from node.common.failure import Failure, slug_of
 from node.common.files import sync, write_whole
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.i18n.shared_messages import SENTENCE, UNREADABLE_FILE
 from node.common.i18n.translation import as_message
 from node.common.parsing import BadInput, read_json_file
@@ -130,7 +130,7 @@ class Outbox:
         Raises:
             OperationError: member.disk.
         """
-        with disk_errors("member.disk", Bilingual("save the signed transaction", "保存已签名的业务")):
+        with disk_errors("member.disk", _("save the signed transaction")):
             for folder in (self._folder.parent, self._folder):
                 if not folder.is_dir():
                     folder.mkdir(mode=0o700, exist_ok=True)
@@ -155,10 +155,7 @@ class Outbox:
         except (ValueError, Rejected) as broken:
             if not file.exists():
                 return None  # Another command has got its answer just now.
-            do = Bilingual(
-                "check with coop statement whether it went through; then remove the file",
-                "请先用 coop statement 查看是否已入账，再删除这个文件",
-            )
+            do = _("check with coop statement whether it went through; then remove the file")
             raise BadInput(
                 "cli.bad_file", UNREADABLE_FILE(path=file), SENTENCE(text=as_message(broken)), do
             ) from None

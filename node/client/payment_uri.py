@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from typing import Final
 from urllib.parse import unquote
 
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.journal.memo_text import format_line
 from protocol.addresses import parse_address
 from protocol.codec import is_text
@@ -86,7 +86,7 @@ def _parse_query(query: str) -> dict[str, str]:
         try:
             text = unicodedata.normalize("NFC", unquote(raw, errors="strict"))
         except UnicodeDecodeError:
-            raise BadPaymentUri(Bilingual("{name} is not UTF-8", "{name} 不是 UTF-8", name=name)) from None
+            raise BadPaymentUri(_("{name} is not UTF-8", name=name)) from None
         # The payer reads it before signing: beyond the rule of the chain, nothing may turn the line around.
         is_plain = is_text(text, 4 * TEXT_CHARS_MAX) and format_line(text) == text
         if not separator or name in values or not 0 < len(text) <= TEXT_CHARS_MAX or not is_plain:

@@ -18,7 +18,7 @@ import msgspec
 from node.common.errors import OperationError, disk_errors
 from node.common.failure import Exit, Failure
 from node.common.files import write_whole
-from node.common.i18n.message import Bilingual, join_messages
+from node.common.i18n.message import Message, _, join_messages
 from node.common.i18n.shared_messages import NOTHING_SIGNED, SENTENCE, SENTENCE_ABOUT, UNREADABLE_FILE
 from node.common.i18n.translation import as_message
 from node.common.parsing import (
@@ -98,19 +98,9 @@ class Profile:
         document = genesis.encode()
         if file.exists() and file.read_bytes() != document and not replace:
             raise Failure(
-                Bilingual(
-                    "Not connected: this node serves a different chain from yours.",
-                    "未连接：这个节点属于另一本账。",
-                ),
-                Bilingual(
-                    "{file} pins a different genesis; this may be the wrong node.",
-                    "{file} 固定的是另一创世；连错节点就会是这样。",
-                    file=file,
-                ),
-                Bilingual(
-                    "check the address; to change the chain on purpose: coop connect URL --replace",
-                    "请核对地址；如确要换一本账：coop connect URL --replace",
-                ),
+                _("Not connected: this node serves a different chain from yours."),
+                _("{file} pins a different genesis; this may be the wrong node.", file=file),
+                _("check the address; to change the chain on purpose: coop connect URL --replace"),
                 "member.other_chain",
             )
         if file.exists() and file.read_bytes() != document:
@@ -123,7 +113,7 @@ class Profile:
         return (self.path / "genesis.bin").exists()
 
     def _write(self, file: Path, data: bytes) -> None:
-        with disk_errors("member.disk", Bilingual("save the file", "保存文件")):
+        with disk_errors("member.disk", _("save the file")):
             file.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
             write_whole(file, data)
 
@@ -151,10 +141,7 @@ class Profile:
         except Rejected:
             raise _damaged(
                 file,
-                Bilingual(
-                    "restore it from a backup, or: coop connect URL --replace",
-                    "请从备份恢复，或输入：coop connect URL --replace",
-                ),
+                _("restore it from a backup, or: coop connect URL --replace"),
             ) from None
 
     def epochs(self) -> "EpochChain":
@@ -172,12 +159,11 @@ class Profile:
             return EpochChain.restore(genesis, _load_json(file, Seen))
         except (BadInput, Rejected) as broken:
             raise Failure(
-                Bilingual("The saved proofs for this chain cannot be read.", "之前对这本账的证明无法读取。"),
+                _("The saved proofs for this chain cannot be read."),
                 SENTENCE_ABOUT(subject=file, text=as_message(broken)),
-                Bilingual(
+                _(
                     "restore it from a backup, or remove it; if you remove it, a node could hide a fork from "
-                    "you",
-                    "请从备份恢复，或将其删除；没有它，就看不出服务器给您的是不是另一本账",
+                    "you"
                 ),
                 "member.epochs_damaged",
             ) from None
@@ -233,11 +219,7 @@ class Profile:
         except Rejected:
             raise _damaged(
                 self._account_file(name),
-                Bilingual(
-                    "remove it, then: coop --as {name} key use ACCOUNT",
-                    "请删除这个文件，再输入：coop --as {name} key use 账号",
-                    name=name,
-                ),
+                _("remove it, then: coop --as {name} key use ACCOUNT", name=name),
             ) from None
 
     def save_account(self, name: str, account: Address) -> None:
@@ -266,34 +248,25 @@ class Profile:
                 names = {fold_name(known): known for known in (*contacts, *keys)}
                 close = [names[near] for near in get_close_matches(fold_name(who), sorted(names))]
                 raise Failure(
-                    Bilingual("There is nobody called {who} here.", "这里没有叫 {who} 的人。", who=who[:40]),
-                    Bilingual("closest matches: {names}.", "相近的有：{names}。", names=join_messages(close))
+                    _("There is nobody called {who} here.", who=who[:40]),
+                    _("closest matches: {names}.", names=join_messages(close))
                     if close
-                    else Bilingual("no contact or key has that name.", "没有这个名字的联系人或密钥。"),
-                    Bilingual(
-                        "enter the address, or add it: coop contacts add {who} ADDRESS",
-                        "请输入账号，或添加联系人：coop contacts add {who} ADDRESS",
-                        who=who[:40],
-                    ),
+                    else _("no contact or key has that name."),
+                    _("enter the address, or add it: coop contacts add {who} ADDRESS", who=who[:40]),
                     "member.no_contact",
                 ) from None
             raise Failure(
-                Bilingual("The address is not valid.", "账号无效。"),
+                _("The address is not valid."),
                 SENTENCE(text=as_message(rejected.detail)),
-                Bilingual("copy it again; a typing error is likely", "请重新复制，可能输入有误"),
+                _("copy it again; a typing error is likely"),
                 "E1130 auth.bad_address",
                 Exit.USAGE,
             ) from None
         if hrp != chain.hrp:
             raise Failure(
-                Bilingual("The address belongs to another network.", "这不是本社的账号。"),
-                Bilingual(
-                    "it begins with {hrp}1, but addresses here begin with {chain}1.",
-                    "它以 {hrp}1 开头，这里的账号以 {chain}1 开头。",
-                    hrp=hrp,
-                    chain=chain.hrp,
-                ),
-                Bilingual("ask for an address at this co-operative", "请索取本社的账号"),
+                _("The address belongs to another network."),
+                _("it begins with {hrp}1, but addresses here begin with {chain}1.", hrp=hrp, chain=chain.hrp),
+                _("ask for an address at this co-operative"),
                 "E1130 auth.bad_address",
             )
         return address
@@ -329,15 +302,8 @@ class Profile:
                 return PublicKey(key)
         raise Failure(
             NOTHING_SIGNED,
-            Bilingual(
-                "{text!r} is not a public key, and no key here has that name.",
-                "{text!r} 不是公钥，本机也没有这个名称的密钥。",
-                text=text[:70],
-            ),
-            Bilingual(
-                "copy the 0x and 66 characters that its owner sees with: coop key show",
-                "请抄全 0x 和后面的 66 个字符；本人可以这样查看：coop key show",
-            ),
+            _("{text!r} is not a public key, and no key here has that name.", text=text[:70]),
+            _("copy the 0x and 66 characters that its owner sees with: coop key show"),
             "cli.bad_key",
             Exit.USAGE,
         )
@@ -376,23 +342,16 @@ class Profile:
             return chosen
         if not names:
             raise Failure(
-                Bilingual("There is no key here.", "这里没有密钥。"),
-                Bilingual("{path} is empty.", "{path} 是空的。", path=self.path / "keys"),
-                Bilingual(
-                    "create one: coop key new NAME, or coop key recover NAME",
-                    "请新建：coop key new NAME，或 coop key recover NAME",
-                ),
+                _("There is no key here."),
+                _("{path} is empty.", path=self.path / "keys"),
+                _("create one: coop key new NAME, or coop key recover NAME"),
                 "member.no_key",
                 Exit.USAGE,
             )
         raise Failure(
-            Bilingual("Which key should be used?", "用哪个密钥？"),
-            Bilingual("there are several: {names}.", "有多个：{names}。", names=join_messages(names)),
-            Bilingual(
-                "choose one, for example: coop --as {names} me",
-                "请指定一个，例如：coop --as {names} me",
-                names=names[0],
-            ),
+            _("Which key should be used?"),
+            _("there are several: {names}.", names=join_messages(names)),
+            _("choose one, for example: coop --as {names} me", names=names[0]),
             "member.which_key",
             Exit.USAGE,
         )
@@ -437,28 +396,25 @@ def _decode_chain(document: bytes) -> Chain:
 
 def _load_json(file: Path, shape: type[T]) -> T:
     """Read a file that grows with use, so that no size of it is a wrong one."""
-    with disk_errors("member.disk", Bilingual("read the file", "读取文件")):
+    with disk_errors("member.disk", _("read the file")):
         data = file.read_bytes()
     return decode_json(decode_text(data, str(file)), shape, str(file))
 
 
-def _damaged(file: Path, do: Bilingual) -> BadInput:
+def _damaged(file: Path, do: Message) -> BadInput:
     return BadInput(
         "cli.bad_file",
         UNREADABLE_FILE(path=file),
-        Bilingual("its content is damaged.", "文件内容已损坏。"),
+        _("its content is damaged."),
         do,
     )
 
 
 def _not_connected(path: Path) -> Failure:
     return Failure(
-        Bilingual("Not connected to a co-operative yet.", "尚未连接合作社。"),
-        Bilingual("{path} contains no chain.", "{path} 中没有账本。", path=path),
-        Bilingual(
-            "connect to a node: coop connect http://127.0.0.1:9500",
-            "请连接节点：coop connect http://127.0.0.1:9500",
-        ),
+        _("Not connected to a co-operative yet."),
+        _("{path} contains no chain.", path=path),
+        _("connect to a node: coop connect http://127.0.0.1:9500"),
         "member.not_connected",
         Exit.USAGE,
     )

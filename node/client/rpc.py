@@ -15,7 +15,7 @@ from urllib.parse import urlsplit
 import msgspec
 
 from node.common.failure import Exit, Failure, failure_of_rpc, slug_of
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import Message, _
 from node.common.i18n.shared_messages import SENTENCE_ABOUT
 
 ANSWER_BYTES_MAX: Final = 64 * 1024 * 1024
@@ -62,10 +62,7 @@ class RpcClient:
         when_silent: what people are told to do when it does not answer.
     """
 
-    when_silent = Bilingual(
-        "check that it is running (coopd status), or connect to another one: coop connect URL",
-        "请确认它在运行（coopd status），或连接另一个：coop connect URL",
-    )
+    when_silent = _("check that it is running (coopd status), or connect to another one: coop connect URL")
 
     def __init__(
         self,
@@ -139,7 +136,7 @@ class RpcClient:
         if isinstance(answer, dict) and isinstance(answer.get("error"), dict):
             raise failure_of_rpc(answer["error"], self._language)
         if not isinstance(answer, dict) or "result" not in answer:
-            raise self._unusable(Bilingual("its answer is not JSON-RPC", "应答不是 JSON-RPC"), sends)
+            raise self._unusable(_("its answer is not JSON-RPC"), sends)
         return answer["result"]
 
     def get(self, path: str) -> bytes:
@@ -173,7 +170,7 @@ class RpcClient:
             self._connection.close()
             refused = isinstance(failure, ConnectionRefusedError | socket.gaierror)
             raise Failure(
-                Bilingual("The node does not answer.", "节点没有应答。"),
+                _("The node does not answer."),
                 SENTENCE_ABOUT(subject=self.url, text=str(failure) or type(failure).__name__),
                 self.when_silent,
                 "rpc.unreachable",
@@ -183,11 +180,7 @@ class RpcClient:
         if len(data) > ANSWER_BYTES_MAX:
             self._connection.close()  # what is left of the answer would stand before the next one
             raise self._unusable(
-                Bilingual(
-                    "its answer exceeds the limit of {most:,} bytes",
-                    "应答超过上限 {most:,} 字节",
-                    most=ANSWER_BYTES_MAX,
-                ),
+                _("its answer exceeds the limit of {most:,} bytes", most=ANSWER_BYTES_MAX),
                 sends,
             )
         return response.status, data
@@ -197,18 +190,14 @@ class RpcClient:
         try:
             return msgspec.json.decode(data)
         except (msgspec.DecodeError, UnicodeDecodeError):
-            raise self._unusable(
-                Bilingual("HTTP {status}, and no JSON", "HTTP {status}，且不是 JSON", status=status), sends
-            ) from None
+            raise self._unusable(_("HTTP {status}, and no JSON", status=status), sends) from None
 
-    def _unusable(self, why: Bilingual, sends: bool) -> Failure:
+    def _unusable(self, why: Message, sends: bool) -> Failure:
         """A proxy that answers with a page of its own may have passed the transaction on."""
         return Failure(
-            Bilingual("The node's response cannot be used.", "节点的应答不可用。"),
+            _("The node's response cannot be used."),
             SENTENCE_ABOUT(subject=self.url, text=why),
-            Bilingual(
-                "check that the address is that of a coopd gateway", "请核对地址：那里是 coopd 网关吗？"
-            ),
+            _("check that the address is that of a coopd gateway"),
             "rpc.unusable",
             Exit.UNKNOWN if sends else Exit.UNREACHABLE,
             is_applied_unknown=sends,
@@ -245,11 +234,9 @@ def _parse_address(url: str) -> _Address:
     except ValueError:
         pass  # a port or a name that cannot be
     raise Failure(
-        Bilingual("The address of the node is not usable.", "节点地址不可用。"),
-        Bilingual("{url!r} is not http://host:port.", "{url!r} 不是 http://主机:端口。", url=url[:80]),
-        Bilingual(
-            "for example: coop connect http://127.0.0.1:9500", "请写成：coop connect http://127.0.0.1:9500"
-        ),
+        _("The address of the node is not usable."),
+        _("{url!r} is not http://host:port.", url=url[:80]),
+        _("for example: coop connect http://127.0.0.1:9500"),
         "cli.bad_url",
         Exit.USAGE,
     )

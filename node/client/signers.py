@@ -2,13 +2,13 @@
 
 from typing import Any, Final
 
-from node.cli.member.member_session import say, session
+from node.cli.member.member_session import session, tr
 from node.client.arguments import read_plain
 from node.client.instructions import name_call
 from node.client.json_values import to_hex
 from node.client.rpc import FIND_KEY, WRONG_KEY, RpcClient
 from node.common.failure import Failure, slug_of
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from protocol import crypto
 from protocol.codec import Value
 from protocol.contracts.policies import address_of_key, list_keys, read_policy
@@ -83,18 +83,16 @@ def _list_sole_keys(argument: Value) -> list[bytes]:
 
 def describe_usage() -> str:
     """Say what somebody types whose key was given an older account."""
-    return say(
-        "If this key replaces another one: coop key use ACCOUNT", "如果这是换来的新密钥：coop key use 原账号"
-    )
+    return tr("If this key replaces another one: coop key use ACCOUNT")
 
 
 def not_opened(address: Address) -> Failure:
     """Return the refusal for somebody whose account does not exist yet."""
     text = session.home.format_address(address)
     return Failure(
-        Bilingual("The co-op has not opened your account yet.", "本社还没有为您开户。"),
-        Bilingual("a new key has no account. ", "新密钥还没有账户。") + describe_usage(),
-        Bilingual("give the registrar or a cashier this address: ", "请把这个账号交给登记员或出纳：") + text,
+        _("The co-op has not opened your account yet."),
+        _("a new key has no account. ") + describe_usage(),
+        _("give the registrar or a cashier this address: ") + text,
         label_of_refusal("ledger.no_account"),
     )
 
@@ -103,17 +101,8 @@ def not_signer(name: str, address: Address) -> Failure:
     """Return the refusal for a key that is none of an account."""
     account = session.home.format_address(address)
     return Failure(
-        Bilingual(
-            "The key {name} does not sign for this account.", "密钥 {name} 不能为这个账户签名。", name=name
-        ),
-        Bilingual(
-            "{account} has other keys: this one was replaced, or is not in effect yet.",
-            "{account} 用的是别的密钥：这一把已被换掉，或还没有生效。",
-            account=account,
-        ),
-        Bilingual(
-            "wait until the recovery is complete, or choose another key with --as: coop key show",
-            "请等找回账户的等待期结束，或用 --as 换一把密钥：coop key show",
-        ),
+        _("The key {name} does not sign for this account.", name=name),
+        _("{account} has other keys: this one was replaced, or is not in effect yet.", account=account),
+        _("wait until the recovery is complete, or choose another key with --as: coop key show"),
         "member.other_key",
     )

@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from node.cli.member.member_session import say, session
+from node.cli.member.member_session import session, tr
 from node.client.arguments import CallParser
 from node.client.gas import TRIAL_GAS_BOUGHT, TRIAL_GAS_MIN, GasTerms
 from node.client.known_contracts import BUILTIN_NAMES
@@ -21,7 +21,7 @@ from node.client.signers import is_signer, not_opened, not_signer
 from node.client.transactions import build_transaction, read_clock, read_time, send, sign_transaction
 from node.common.errors import OperationError
 from node.common.failure import Exit, Failure, failure_of_error, slug_of
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.i18n.shared_messages import NOTHING_SIGNED
 from protocol.addresses import format_address
 from protocol.chain.genesis import Genesis
@@ -126,20 +126,16 @@ def warn_of_equal(actor: Account, actors: tuple[Address, ...], calls: tuple[Valu
             outbox.remove(one.signed.id)
             continue
         is_open, cure = standing is TxStatus.OPEN, f"coop tx resend {one.ref}"
-        why = say("an identical transaction was sent before, and ", "此前已提交过一笔相同的业务，")
-        why += say("is still pending.", "还没有结果。") if is_open else say("was completed.", "已经入账。")
-        warning = say(
-            "Warning: {why} This is a second one. For the first: ",
-            "注意：{why}现在签的是第二笔。查看第一笔：",
-            why=why,
-        )
+        why = tr("an identical transaction was sent before, and ")
+        why += tr("is still pending.") if is_open else tr("was completed.")
+        warning = tr("Warning: {why} This is a second one. For the first: ", why=why)
         terminal.warn(warning + cure)
 
 
 def sign(actor: Account, calls: tuple[Value, ...], terms: GasTerms, gas: int) -> SignedTransaction:
     """Ask, and sign; the life of the transaction begins once the member has answered."""
     announce_fee(terms, gas, actor.words)
-    session.terminal.confirm(Bilingual("Sign and send?", "确认无误并签名吗？"))
+    session.terminal.confirm(_("Sign and send?"))
     secret = session.load_key(actor.name)
     built = build_transaction(
         actor.genesis, actor.address, calls, now=read_clock(actor.client, actor.genesis)
@@ -161,11 +157,7 @@ def send_once(actor: Account, signed: SignedTransaction) -> "tuple[dict[str, Any
     outbox, one = Outbox(session.home), Unanswered(signed, record)
     outbox.save(one)
     session.has_sent = True
-    session.terminal.note(
-        session.terminal.translate(
-            Bilingual("sent      {ref}  waiting", "已提交    {ref}  等待入账", ref=one.ref)
-        )
-    )
+    session.terminal.note(session.terminal.translate(_("sent      {ref}  waiting", ref=one.ref)))
     try:
         receipt = send(actor.client, signed)
     except Failure as failure:
@@ -191,10 +183,9 @@ def settle(words: CallParser, one: Unanswered, receipt: dict[str, Any]) -> "tupl
     try:
         proven = prove(words.client, one.signed.id, one.record.transaction, session.home.epochs())
     except (Failure, OperationError) as error:
-        said = say(
+        said = tr(
             "the node reports {ref} as committed at height {height:,}, but there is a problem with its "
             "receipt:",
-            "服务器说 {ref} 已入账（账页 {height:,}），但回执有问题：",
             **receipt,
         )
         session.terminal.note(said)
@@ -219,10 +210,7 @@ def _refuse(receipt: dict[str, Any], words: CallParser) -> Failure:
 
 def leave_open(failure: Failure, one: Unanswered) -> Failure:
     """Return a failure as one after which a transaction may still be done, with the one safe way on."""
-    do = Bilingual(
-        "do not sign it again; to resend the same transaction, run: ",
-        "请不要再付一次。原样重发，只会办理一次：",
-    )
+    do = _("do not sign it again; to resend the same transaction, run: ")
     do += f"coop tx resend {one.ref}"
     return Failure(failure.what, failure.why, do, failure.label, Exit.UNKNOWN, is_applied_unknown=True)
 
@@ -260,16 +248,8 @@ def _find_granted_gas(actor: Account, sponsor: Address) -> int:
             return max(TRIAL_GAS_MIN, int(row["gas"]) - int(row["gasUsed"]))
     raise Failure(
         NOTHING_SIGNED,
-        Bilingual(
-            "{who} does not sponsor gas for {name}.",
-            "{who} 没有为 {name} 代付手续费。",
-            who=session.home.name_of(sponsor),
-            name=actor.name,
-        ),
-        Bilingual(
-            "ask them to run: coop sponsor give NAME; or leave out --sponsor",
-            "请向其索取：coop sponsor give NAME；或去掉 --sponsor",
-        ),
+        _("{who} does not sponsor gas for {name}.", who=session.home.name_of(sponsor), name=actor.name),
+        _("ask them to run: coop sponsor give NAME; or leave out --sponsor"),
         "gas.no_sponsor",
     )
 
@@ -278,9 +258,8 @@ def announce_fee(terms: GasTerms, gas_limit: int, words: CallParser) -> None:
     """Say before it is signed what the gas of a program costs, when it costs anything."""
     fee = terms.compute_fee(gas_limit)
     if fee:
-        said = say(
+        said = tr(
             "fee       {fee}, for {gas:,} gas above the free quota",
-            "手续费 {fee}（超出免费额度的部分）",
             fee=words.format_amount(fee, terms.asset),
             gas=gas_limit - terms.free,
         )
@@ -307,15 +286,9 @@ def run_query(client: RpcClient, method: str, **params: Any) -> Any:
     if value is None:
         shown = ", ".join(f"{name} {given}" for name, given in params.items())
         raise Failure(
-            Bilingual("There is no item with that number or name.", "没有这个编号或名称。"),
-            Bilingual(
-                "{method}: {shown}.",
-                "没有找到 {values}（{method}）。",
-                method=method,
-                shown=shown,
-                values="、".join(map(str, params.values())),
-            ),
-            Bilingual("check it", "请核对"),
+            _("There is no item with that number or name."),
+            _("{method}: {shown}.", method=method, shown=shown, values="、".join(map(str, params.values()))),
+            _("check it"),
             "cli.nothing",
         )
     return value

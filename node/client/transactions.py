@@ -11,7 +11,7 @@ from typing import Any, Final
 
 from node.client.rpc import RpcClient
 from node.common.failure import Failure
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.i18n.shared_messages import NONE
 from node.common.parsing import fits_currency, normalise, parse_amount
 from protocol.chain.genesis import Genesis
@@ -55,11 +55,9 @@ def find_asset(client: RpcClient, symbol: str | None, amount: str = "") -> Asset
             return Asset(int(item["asset"]), str(item["symbol"]), int(item["decimals"]))
     names = ", ".join(str(item["symbol"]) for item in found) or NONE
     raise Failure(
-        Bilingual(
-            "There is no currency{named} here.", "这里没有币种{named}。", named=f" {symbol}" if symbol else ""
-        ),
-        Bilingual("this chain has: {names}.", "这本账有：{names}。", names=names),
-        Bilingual("use one of them", "请用其中之一"),
+        _("There is no currency{named} here.", named=f" {symbol}" if symbol else ""),
+        _("this chain has: {names}.", names=names),
+        _("use one of them"),
         "E1233 ledger.asset",
     )
 

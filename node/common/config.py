@@ -15,7 +15,7 @@ from types import MappingProxyType
 from typing import Any, Final, NoReturn
 
 from node.common.errors import OperationError
-from node.common.i18n.message import Bilingual, join_messages
+from node.common.i18n.message import _, join_messages
 from node.common.i18n.shared_messages import A_TEXT, ABOUT, CORRECT_THE_LINE, SENTENCE
 from node.common.i18n.translation import as_message
 from node.common.i18n.vocabulary import LICENSED, VOCABULARIES
@@ -289,7 +289,7 @@ def _read_file(path: Path) -> dict[str, Any]:
     except (ValueError, RecursionError) as failure:
         raise OperationError(
             "config.unreadable",
-            Bilingual("{path} is not valid TOML.", "{path} 不是 TOML。", path=path),
+            _("{path} is not valid TOML.", path=path),
             SENTENCE(text=as_message(failure)),
             CORRECT_THE_LINE,
         ) from failure
@@ -322,15 +322,11 @@ def _merge(config: Config, values: Mapping[str, Any], origin: str) -> Config:
             close = [key for key in known if key[:4] == name[:4]]
             raise OperationError(
                 "config.unknown_key",
-                Bilingual("The setting {name!r} is unknown.", "未知的设置 {name!r}。", name=name),
-                Bilingual("it appears in {origin}.", "出现在 {origin}。", origin=origin),
-                Bilingual(
-                    "did you mean {names}?", "您是指 {names} 吗？", names=join_messages(close, " or ", " 或 ")
-                )
+                _("The setting {name!r} is unknown.", name=name),
+                _("it appears in {origin}.", origin=origin),
+                _("did you mean {names}?", names=join_messages(close, _(" or ", "separator")))
                 if close
-                else Bilingual(
-                    "remove it, or see: coopd config default", "请删除，或查看：coopd config default"
-                ),
+                else _("remove it, or see: coopd config default"),
             )
         changes[name] = (
             _check_peers(value, origin)
@@ -343,15 +339,13 @@ def _merge(config: Config, values: Mapping[str, Any], origin: str) -> Config:
 def _check(default: Any, name: str, value: Any, origin: str) -> Any:
     if isinstance(default, tuple):
         if not isinstance(value, list | tuple) or not all(isinstance(item, str) for item in value):
-            _refuse(name, value, origin, Bilingual("a list of strings", "文字的列表"))
+            _refuse(name, value, origin, _("a list of strings"))
         if name == "accepted_restarts" and not all(_RESTART_HASH.fullmatch(item) for item in value):
             _refuse(
                 name,
                 value,
                 origin,
-                Bilingual(
-                    "a list of hashes, each of 64 hexadecimal digits", "校验码的列表，每个 64 位十六进制"
-                ),
+                _("a list of hashes, each of 64 hexadecimal digits"),
             )
         return tuple(value)
     if type(value) is not type(default):
@@ -361,26 +355,21 @@ def _check(default: Any, name: str, value: Any, origin: str) -> Any:
             origin,
             {
                 str: A_TEXT,
-                int: Bilingual("a whole number", "一个整数"),
-                bool: Bilingual("true or false", "true 或 false"),
+                int: _("a whole number"),
+                bool: _("true or false"),
             }[type(default)],
         )
     if name.endswith("_port") and value != default and not 1 <= value <= 65_535:
-        _refuse(name, value, origin, Bilingual("a port, 1 to 65535", "端口，1 至 65535"))
+        _refuse(name, value, origin, _("a port, 1 to 65535"))
     if name in _BOUNDS and not _BOUNDS[name][0] <= value <= _BOUNDS[name][1]:
         _refuse(
             name,
             value,
             origin,
-            Bilingual(
-                "a number from {bounds} to {name}",
-                "{bounds} 至 {name} 的数",
-                bounds=_BOUNDS[name][0],
-                name=_BOUNDS[name][1],
-            ),
+            _("a number from {bounds} to {name}", bounds=_BOUNDS[name][0], name=_BOUNDS[name][1]),
         )
     if name in _CHOICES and value not in _CHOICES[name]:
-        _refuse(name, value, origin, join_messages(_CHOICES[name], " or ", " 或 "))
+        _refuse(name, value, origin, join_messages(_CHOICES[name], _(" or ", "separator")))
     return value
 
 
@@ -407,9 +396,7 @@ def _check_peers(value: Any, origin: str) -> tuple[Peer, ...]:
             "peers",
             type(value).__name__,
             origin,
-            Bilingual(
-                "at most {peers_max} [[peers]] tables", "最多 {peers_max} 个 [[peers]]", peers_max=PEERS_MAX
-            ),
+            _("at most {peers_max} [[peers]] tables", peers_max=PEERS_MAX),
         )
     return tuple(
         _check_peer(entry, f"peers, block {number}", origin) for number, entry in enumerate(value, 1)
@@ -421,11 +408,9 @@ def _check_peer(entry: Any, name: str, origin: str) -> Peer:
     if not isinstance(entry, dict) or set(entry) != set(wanted):
         _refuse(
             name,
-            Bilingual("its keys", "其中的项目"),
+            _("its keys"),
             origin,
-            Bilingual(
-                "a table with operator, node_key, host and port", "含 operator、node_key、host 和 port 的一段"
-            ),
+            _("a table with operator, node_key, host and port"),
         )
     for key, kind in wanted.items():
         if type(entry[key]) is not kind:
@@ -433,7 +418,7 @@ def _check_peer(entry: Any, name: str, origin: str) -> Peer:
                 ABOUT(subject=name, text=key),
                 entry[key],
                 origin,
-                Bilingual("a whole number", "一个整数") if kind is int else A_TEXT,
+                _("a whole number") if kind is int else A_TEXT,
             )
     from protocol.crypto import is_public_key  # here, so that commands start without the curve library
 
@@ -443,14 +428,14 @@ def _check_peer(entry: Any, name: str, origin: str) -> Peer:
             f"{name}: node_key",
             text,
             origin,
-            Bilingual("a compressed public key, 66 hexadecimal digits", "压缩公钥，66 位十六进制"),
+            _("a compressed public key, 66 hexadecimal digits"),
         )
     if not 1 <= entry["port"] <= 65_535:
         _refuse(
             f"{name}: port",
             entry["port"],
             origin,
-            Bilingual("a port, 1 to 65535", "端口，1 至 65535"),
+            _("a port, 1 to 65535"),
         )
     return Peer(entry["operator"], PublicKey(bytes.fromhex(text)), entry["host"], entry["port"])
 
@@ -458,15 +443,14 @@ def _check_peer(entry: Any, name: str, origin: str) -> Peer:
 def _refuse(name: str, value: Any, origin: str, wanted: str) -> NoReturn:
     raise OperationError(
         "config.bad_value",
-        Bilingual("The setting {name} is invalid.", "设置 {name} 不被接受。", name=name),
-        Bilingual(
+        _("The setting {name} is invalid.", name=name),
+        _(
             "{origin} sets it to {value!r}; it must be {wanted}.",
-            "{origin} 写的是 {value!r}；应为 {wanted}。",
             origin=origin,
             value=str(value)[:80],
             wanted=wanted,
         ),
-        Bilingual("correct it, or remove it to use the default", "请更正，或删除以用默认值"),
+        _("correct it, or remove it to use the default"),
     )
 
 

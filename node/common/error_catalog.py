@@ -15,7 +15,7 @@ from dataclasses import dataclass
 from enum import Enum
 from typing import Final
 
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import Message
 from node.common.i18n.translation import as_message, is_english
 from node.common.i18n.vocabulary import reword
 from protocol.builtins import BUILTINS, LATER_VERSIONS, REGISTRY
@@ -80,7 +80,7 @@ def fill(entry: Entry, language: str, params: dict[str, object]) -> Text:
     text, values = entry.en, _Filling(params)
     if language == "zh":
         text = entry.zh
-        values.update({name: value.zh for name, value in params.items() if isinstance(value, Bilingual)})
+        values.update({name: value.zh for name, value in params.items() if isinstance(value, Message)})
         if "detail" in params:
             values["detail"] = _describe_detail(as_message(params["detail"]))
     why = text.why
@@ -89,7 +89,7 @@ def fill(entry: Entry, language: str, params: dict[str, object]) -> Text:
     return Text(*(reword(line).format_map(values) for line in (text.what, why, text.fix)))
 
 
-def _describe_detail(english: Bilingual) -> str:
+def _describe_detail(english: Message) -> str:
     """Return a detail in Chinese; what a decoder says to programmers is quoted whole."""
     chinese = english.zh
     return f"技术说明的原文是“{english}”" if is_english(chinese) else chinese

@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from typing import TypeVar
 
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import Message, _
 from node.common.i18n.shared_messages import SENTENCE_ABOUT
 from node.common.i18n.translation import as_message
 
@@ -25,7 +25,7 @@ class OperationError(Exception):
         do: a command or a step that helps.
     """
 
-    def __init__(self, slug: str, what: Bilingual, why: Bilingual, do: Bilingual) -> None:
+    def __init__(self, slug: str, what: Message, why: Message, do: Message) -> None:
         super().__init__(f"{what} Why: {why} Do: {do}")
         self.slug = slug
         self.what = what
@@ -34,7 +34,7 @@ class OperationError(Exception):
 
 
 @contextmanager
-def disk_errors(slug: str, action: Bilingual) -> Iterator[None]:
+def disk_errors(slug: str, action: Message) -> Iterator[None]:
     """Turn what a disk refuses into `OperationError`.
 
     Args:
@@ -45,12 +45,12 @@ def disk_errors(slug: str, action: Bilingual) -> Iterator[None]:
     except OSError as failure:
         raise OperationError(
             slug,
-            Bilingual("Could not {action}.", "无法 {action}。", action=action),
+            _("Could not {action}.", action=action),
             SENTENCE_ABOUT(
-                subject=failure.filename or Bilingual("the disk", "磁盘"),
+                subject=failure.filename or _("the disk"),
                 text=as_message(failure.strerror or type(failure).__name__),
             ),
-            Bilingual("check the path, its owner and the free disk space", "请检查路径、所有者和剩余空间"),
+            _("check the path, its owner and the free disk space"),
         ) from failure
 
 

@@ -4,7 +4,7 @@ from enum import IntEnum
 from typing import TYPE_CHECKING, Any, Final
 
 from node.common.errors import OperationError
-from node.common.i18n.message import Bilingual, verbatim
+from node.common.i18n.message import Message, verbatim
 from node.common.i18n.translation import as_message
 from node.common.parsing import BadInput
 from protocol.errors import Rejected
@@ -37,9 +37,9 @@ class Failure(Exception):
 
     def __init__(
         self,
-        what: Bilingual,
-        why: Bilingual,
-        do: Bilingual,
+        what: Message,
+        why: Message,
+        do: Message,
         label: str,
         code: Exit = Exit.REFUSED,
         *,

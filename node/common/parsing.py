@@ -16,7 +16,7 @@ from typing import Any, Final, TypeVar
 import msgspec
 
 from node.common.errors import OperationError
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import Message, _
 from node.common.i18n.shared_messages import CHECK_THE_FILE, CORRECT_THE_LINE, SENTENCE, UNREADABLE_FILE
 from node.common.i18n.translation import as_message
 from protocol.params import AMOUNT_MAX
@@ -96,46 +96,20 @@ def parse_date(text: str, today: datetime.date | None = None) -> datetime.date:
     found = next(filter(None, (re.fullmatch(form, plain) for form in _DATES)), None)
     if found is None:
         if re.fullmatch(r"([0-9]{1,2}[-/.年月]){1,2}[0-9]{1,2}[日号.]?", plain):
-            raise _bad_date(
-                Bilingual(
-                    "{text} does not have a four-digit year.", "{text} 缺少四位数的年份。", text=_quote(text)
-                )
-            )
-        raise _bad_date(Bilingual("{text} is not a date.", "{text} 不是日期。", text=_quote(text)))
+            raise _bad_date(_("{text} does not have a four-digit year.", text=_quote(text)))
+        raise _bad_date(_("{text} is not a date.", text=_quote(text)))
     year, month, day = int(found["year"]), _number_of_month(found["month"]), int(found["day"])
     if "either" in found.groupdict() and 0 < day <= len(_MONTHS) and month not in (0, day):
         if month <= len(_MONTHS):
             one, other = f"{year}-{month:02d}-{day:02d}", f"{year}-{day:02d}-{month:02d}"
-            raise _bad_date(
-                Bilingual(
-                    "{text} can mean {one} or {other}.",
-                    "{text} 可能指 {one}，也可能指 {other}。",
-                    text=_quote(text),
-                    one=one,
-                    other=other,
-                )
-            )
+            raise _bad_date(_("{text} can mean {one} or {other}.", text=_quote(text), one=one, other=other))
         month, day = day, month
     if not 0 < month <= len(_MONTHS):
-        raise _bad_date(
-            Bilingual(
-                "{text}: there is no month {month}.",
-                "{text}：没有 {month} 这个月份。",
-                text=_quote(text),
-                month=found["month"],
-            )
-        )
+        raise _bad_date(_("{text}: there is no month {month}.", text=_quote(text), month=found["month"]))
     try:
         return datetime.date(year, month, day)
     except ValueError:
-        raise _bad_date(
-            Bilingual(
-                "{text}: that month has no day {day}.",
-                "{text}：那个月没有 {day} 日。",
-                text=_quote(text),
-                day=day,
-            )
-        ) from None
+        raise _bad_date(_("{text}: that month has no day {day}.", text=_quote(text), day=day)) from None
 
 
 def parse_moment(text: str, utc_offset_seconds: int, now: int | None = None) -> int:
@@ -160,13 +134,7 @@ def parse_moment(text: str, utc_offset_seconds: int, now: int | None = None) -> 
     try:
         time = datetime.time.fromisoformat(clock)
     except ValueError:
-        raise _bad_date(
-            Bilingual(
-                "{clock} is not a time between 00:00 and 23:59.",
-                "{clock} 不是 00:00 到 23:59 之间的时间。",
-                clock=_quote(clock),
-            )
-        ) from None
+        raise _bad_date(_("{clock} is not a time between 00:00 and 23:59.", clock=_quote(clock))) from None
     return int(datetime.datetime.combine(day, time, time.tzinfo or zone).timestamp())
 
 
@@ -176,14 +144,12 @@ def _number_of_month(text: str) -> int:
     return next((number for number, name in enumerate(_MONTHS, 1) if name.startswith(text)), 0)
 
 
-def _bad_date(why: Bilingual) -> BadInput:
+def _bad_date(why: Message) -> BadInput:
     return BadInput(
         "cli.bad_date",
-        Bilingual("The date cannot be read.", "无法识别这个日期。"),
+        _("The date cannot be read."),
         why,
-        Bilingual(
-            "enter the year, month and day, for example 2040-04-01", "请按年月日输入，例如：2040-04-01"
-        ),
+        _("enter the year, month and day, for example 2040-04-01"),
     )
 
 
@@ -215,37 +181,20 @@ def parse_amount(text: str, decimals: int, currency: str = "", *, may_be_zero: b
     if not found or not number:
         if meant := respell_amount(text):
             raise _bad_amount(
-                Bilingual(
-                    "{text} is ambiguous; did you mean {meant}?",
-                    "{text} 有两种读法，您是指 {meant} 吗？",
-                    text=_quote(text),
-                    meant=_quote(meant),
-                )
+                _("{text} is ambiguous; did you mean {meant}?", text=_quote(text), meant=_quote(meant))
             )
-        raise _bad_amount(
-            Bilingual(
-                "{text} is not an amount such as 25 or 25.50.",
-                "{text} 不是 25 或 25.50 这样的金额。",
-                text=_quote(text),
-            )
-        )
+        raise _bad_amount(_("{text} is not an amount such as 25 or 25.50.", text=_quote(text)))
     if not fits_currency(text, currency):
         raise _bad_amount(
-            Bilingual(
-                "{text} is in a currency other than {currency}.",
-                "{text} 的币种不是 {currency}。",
-                text=_quote(text),
-                currency=currency or "-",
-            )
+            _("{text} is in a currency other than {currency}.", text=_quote(text), currency=currency or "-")
         )
     part = number["part"] or ""
     if may_be_zero and not re.search("[1-9]", found["number"]):
         return 0
     if len(part) > decimals:
         raise _bad_amount(
-            Bilingual(
+            _(
                 "{text} has {count} decimals, but the currency has {decimals}.",
-                "{text} 有 {count} 位小数，这个币种只有 {decimals} 位。",
                 text=_quote(text),
                 count=len(part),
                 decimals=decimals,
@@ -254,14 +203,10 @@ def parse_amount(text: str, decimals: int, currency: str = "", *, may_be_zero: b
     minor = _bounded(number["whole"] + part.ljust(decimals, "0"), AMOUNT_MAX)
     if minor is None:
         raise _bad_amount(
-            Bilingual(
-                "{text} is not an amount: it is more than the books can hold.",
-                "{text} 超出了账本能记的最大金额。",
-                text=_quote(text),
-            )
+            _("{text} is not an amount: it is more than the books can hold.", text=_quote(text))
         )
     if not minor:
-        raise _bad_amount(Bilingual("an amount must be above zero.", "金额须大于零。"))
+        raise _bad_amount(_("an amount must be above zero."))
     return minor
 
 
@@ -304,15 +249,14 @@ def read_number(text: str | int, least: int = 0, most: int = 2**64 - 1, name: st
         typed = f"{name} {_quote(str(text))}".lstrip()
         raise BadInput(
             "cli.bad_number",
-            Bilingual("The number cannot be used.", "这个数字不能用。"),
-            Bilingual(
+            _("The number cannot be used."),
+            _(
                 "{typed} is not a whole number from {least:,} to {most:,}.",
-                "{typed} 不是 {least:,} 到 {most:,} 之间的整数。",
                 typed=typed,
                 least=least,
                 most=most,
             ),
-            Bilingual("enter a number in that range", "请输入这个范围内的数字"),
+            _("enter a number in that range"),
         )
     return number
 
@@ -323,12 +267,12 @@ def _bounded(grouped: str, most: int) -> int | None:
     return int(digits) if len(digits) <= len(str(most)) and int(digits) <= most else None
 
 
-def _bad_amount(why: Bilingual) -> BadInput:
+def _bad_amount(why: Message) -> BadInput:
     return BadInput(
         "cli.bad_amount",
-        Bilingual("The amount cannot be read.", "无法识别金额。"),
+        _("The amount cannot be read."),
         why,
-        Bilingual("enter an amount such as 25, 25.50 or 25CNY", "请写成 25、25.50 或 25CNY"),
+        _("enter an amount such as 25, 25.50 or 25CNY"),
     )
 
 
@@ -343,15 +287,9 @@ def parse_name(text: str) -> str:
     """
     name = " ".join(unicodedata.normalize("NFC", text.translate(_UNSEEN)).split())
     if not name:
-        raise _bad_name(Bilingual("a name cannot be empty.", "名字不能为空。"))
+        raise _bad_name(_("a name cannot be empty."))
     if any(unicodedata.category(sign) in ("Cc", "Cs") for sign in name):
-        raise _bad_name(
-            Bilingual(
-                "{text} contains a character that cannot be displayed.",
-                "{text} 含有无法显示的字符。",
-                text=_quote(text),
-            )
-        )
+        raise _bad_name(_("{text} contains a character that cannot be displayed.", text=_quote(text)))
     return name
 
 
@@ -372,9 +310,8 @@ def find_name(text: str, names: Iterable[str]) -> str | None:
         return text
     if len(fitting) > 1:
         raise _bad_name(
-            Bilingual(
+            _(
                 "{text} can mean {fitting!r} or {other!r}.",
-                "{text} 可能指 {fitting!r}，也可能指 {other!r}。",
                 text=_quote(text),
                 fitting=fitting[0],
                 other=fitting[1],
@@ -383,12 +320,12 @@ def find_name(text: str, names: Iterable[str]) -> str | None:
     return fitting[0] if fitting else None
 
 
-def _bad_name(why: Bilingual) -> BadInput:
+def _bad_name(why: Message) -> BadInput:
     return BadInput(
         "cli.bad_name",
-        Bilingual("The name cannot be used.", "这个名字不能用。"),
+        _("The name cannot be used."),
         why,
-        Bilingual("check the name and enter it again", "请核对名字后重新输入"),
+        _("check the name and enter it again"),
     )
 
 
@@ -418,12 +355,8 @@ def decode_text(data: bytes, name: str) -> str:
         line = data[: failure.start].decode(encoding).count("\n") + 1
         raise _bad_file(
             name,
-            Bilingual(
-                "line {line} contains a character that is not UTF-8.",
-                "第 {line} 行有不是 UTF-8 的字符。",
-                line=line,
-            ),
-            Bilingual("save it again as UTF-8", "请另存为 UTF-8 编码"),
+            _("line {line} contains a character that is not UTF-8.", line=line),
+            _("save it again as UTF-8"),
         ) from None
 
 
@@ -441,10 +374,8 @@ def read_file(path: Path, bytes_max: int = FILE_BYTES_MAX) -> bytes:
     if len(data) > bytes_max:
         raise _bad_file(
             path,
-            Bilingual(
-                "it has more than {bytes_max:,} bytes.", "文件超过 {bytes_max:,} 字节。", bytes_max=bytes_max
-            ),
-            Bilingual("check that it is the right file", "请确认是正确的文件"),
+            _("it has more than {bytes_max:,} bytes.", bytes_max=bytes_max),
+            _("check that it is the right file"),
         )
     return data
 
@@ -498,12 +429,12 @@ def decode_json(text: str, shape: type[T], name: str) -> T:
 
     def refuse_twins(pairs: list[tuple[str, Any]]) -> None:
         seen: set[str] = set()
-        for key, _ in pairs:
+        for key, __ in pairs:
             if key in seen:
                 raise _bad_file(
                     name,
-                    Bilingual("{key} appears in it twice.", "{key} 出现了两次。", key=_quote(key)),
-                    Bilingual("keep one of the two", "请只保留一个"),
+                    _("{key} appears in it twice.", key=_quote(key)),
+                    _("keep one of the two"),
                 )
             seen.add(key)
 
@@ -516,14 +447,13 @@ def decode_json(text: str, shape: type[T], name: str) -> T:
             line = before.count("\n") + 1
             raise _bad_file(
                 name,
-                Bilingual("line {line} has an extra comma.", "第 {line} 行多了一个逗号。", line=line),
+                _("line {line} has an extra comma.", line=line),
                 CORRECT_THE_LINE,
             ) from None
         raise _bad_file(
             name,
-            Bilingual(
+            _(
                 "it is not valid JSON at line {lineno}, column {colno}.",
-                "第 {lineno} 行第 {colno} 列不符合 JSON 格式。",
                 lineno=failure.lineno,
                 colno=failure.colno,
             ),
@@ -532,14 +462,10 @@ def decode_json(text: str, shape: type[T], name: str) -> T:
     except (msgspec.DecodeError, RecursionError, UnicodeError) as failure:
         raise _bad_file(
             name,
-            Bilingual(
-                "its contents are not what was expected ({failure}).",
-                "文件的内容不对（{failure}）。",
-                failure=as_message(failure),
-            ),
-            Bilingual("check that it is the right file", "请确认是正确的文件"),
+            _("its contents are not what was expected ({failure}).", failure=as_message(failure)),
+            _("check that it is the right file"),
         ) from None
 
 
-def _bad_file(name: Path | str, why: Bilingual, do: Bilingual) -> BadInput:
+def _bad_file(name: Path | str, why: Message, do: Message) -> BadInput:
     return BadInput("cli.bad_file", UNREADABLE_FILE(path=name), why, do)

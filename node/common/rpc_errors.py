@@ -4,7 +4,7 @@ from collections.abc import Callable
 from typing import Any, Final
 
 from node.common.error_catalog import Entry, by_code, by_slug, fill
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import Message, _
 from node.common.i18n.percent import write_percent
 from protocol.chain.receipt import Receipt
 from protocol.errors import Rejected
@@ -47,9 +47,7 @@ class RpcFailure(Exception):
 
 def failure_of_rejection(code: int, detail: str, **params: Any) -> RpcFailure:
     """Return the failure for a kernel code, as a node answers a transaction."""
-    return RpcFailure(
-        by_code(code).slug, detail=detail or Bilingual("no detail", "没有更多说明"), code=int(code), **params
-    )
+    return RpcFailure(by_code(code).slug, detail=detail or _("no detail"), code=int(code), **params)
 
 
 def failure_of(rejected: Rejected) -> RpcFailure:
@@ -66,9 +64,9 @@ def failure_of_receipt(receipt: Receipt, registry: Registry) -> RpcFailure:
     limit = room_left(limit)
     return RpcFailure(
         by_code(receipt.code).slug,
-        detail=(meaning.rstrip(".") or Bilingual("rule {rule}", "规则 {rule}", rule=rule))
+        detail=(meaning.rstrip(".") or _("rule {rule}", rule=rule))
         if rule or meaning
-        else Bilingual("no rule specified", "没有指明规则"),
+        else _("no rule specified"),
         code=int(receipt.code),
         rule=rule or "-",
         limit=_plain(limit),
@@ -113,7 +111,7 @@ def error_object(entry: Entry, params: dict[str, Any], language: str) -> dict[st
 
 def encode_params(params: dict[str, Any]) -> dict[str, Any]:
     """Return the parameters of a failure as JSON has them: a message is its English."""
-    return {name: str(value) if isinstance(value, Bilingual) else value for name, value in params.items()}
+    return {name: str(value) if isinstance(value, Message) else value for name, value in params.items()}
 
 
 def _plain(value: int | str | bytes | None) -> str:

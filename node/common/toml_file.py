@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import Any, Final, TypeAlias
 
 from node.common.errors import OperationError
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.i18n.shared_messages import CORRECT_THE_LINE, SENTENCE
 from node.common.i18n.translation import as_message
 from node.common.parsing import BadInput, read_text_file
@@ -54,11 +54,7 @@ class TomlFile:
     def locate(self, *path: str | int) -> str:
         """Return where a key stands, as in `founding.toml, line 24`."""
         line = self.find_line(*path)
-        return (
-            self.name
-            if line is None
-            else Bilingual("{name}, line {line}", "{name} 第 {line} 行", name=self.name, line=line)
-        )
+        return self.name if line is None else _("{name}, line {line}", name=self.name, line=line)
 
 
 def read_toml_file(path: Path) -> TomlFile:
@@ -83,7 +79,7 @@ def _parse(name: str, text: str) -> dict[str, Any]:
         except (ValueError, RecursionError):
             raise OperationError(
                 "terms.toml",
-                Bilingual("{name} is not valid TOML.", "{name} 不是 TOML。", name=name),
+                _("{name} is not valid TOML.", name=name),
                 SENTENCE(text=as_message(failure)),
                 CORRECT_THE_LINE,
             ) from failure

@@ -20,7 +20,7 @@ import trio
 from node.common.clock import Clock, SystemClock
 from node.common.config import NODE_KEY, Config, is_loopback, load
 from node.common.errors import OperationError, first_of
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.i18n.translation import as_message
 from node.common.log import get_logger, operators
 from node.common.plugins.loading import install_plugins
@@ -322,38 +322,28 @@ class Daemon:
             if data is not None and find_version(data) not in (None, SAFETY_VERSION):
                 raise OperationError(
                     "safety.other_version",
-                    Bilingual(
+                    _(
                         "Node did not start: this validator's consensus state was written by another version "
-                        "of coopd.",
-                        "节点未启动：这位验证者的承诺由另一版本写成。",
+                        "of coopd."
                     ),
-                    Bilingual(
+                    _(
                         "the state has format version {data}, but this coopd reads version {version}.",
-                        "记录为版本 {data}，本程序读取版本 {version}。",
                         data=find_version(data),
                         version=SAFETY_VERSION,
                     ),
-                    Bilingual(
+                    _(
                         "run the version that wrote it until its epoch has ended, or give the validator a "
-                        "new key.",
-                        "请运行写它的版本直到本届结束，或换新密钥。",
+                        "new key."
                     ),
                 ) from refusal
             raise OperationError(
                 "safety.damaged",
-                Bilingual(
-                    "Node did not start: this validator's consensus state cannot be read.",
-                    "节点未启动：无法读取这位验证者的承诺记录。",
-                ),
-                Bilingual(
+                _("Node did not start: this validator's consensus state cannot be read."),
+                _(
                     "{detail}: the block that it has committed to is unknown.",
-                    "{detail}：不知它支持哪个区块。",
                     detail=as_message(refusal.detail),
                 ),
-                Bilingual(
-                    "check the disk; then run the node without validating, and give the validator a new key.",
-                    "请检查磁盘；然后以不验证方式运行节点，并为验证者换新密钥。",
-                ),
+                _("check the disk; then run the node without validating, and give the validator a new key."),
             ) from refusal
 
     # --- the driver's `Listener`

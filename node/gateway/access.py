@@ -24,7 +24,7 @@ from ipaddress import IPv6Address, ip_address
 from typing import Final
 
 from node.common.config import is_loopback
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import Message, _
 from node.gateway.sign_in import SCHEME, Proof
 
 LOCAL_NAMES: Final = frozenset({"localhost", "127.0.0.1", "[::1]"})
@@ -59,59 +59,47 @@ class Denied:
     """Refuse a request: HTTP status, why, and what the caller or the operator can do."""
 
     status: int
-    why: Bilingual
-    do: Bilingual
+    why: Message
+    do: Message
 
 
 OTHER_NAME: Final = Denied(
     403,
-    Bilingual("this gateway does not accept that host name", "本网关没有这个主机名"),
-    Bilingual(
-        "its operator can add it to gateway_names in coopd.toml",
-        "运营方可将它加入 coopd.toml 的 gateway_names",
-    ),
+    _("this gateway does not accept that host name"),
+    _("its operator can add it to gateway_names in coopd.toml"),
 )
 _OTHER_ORIGIN: Final = Denied(
     403,
-    Bilingual("this origin may not call the gateway", "这个网页来源不能调用本网关"),
-    Bilingual(
-        "its operator can add it to gateway_origins in coopd.toml",
-        "运营方可将它加入 coopd.toml 的 gateway_origins",
-    ),
+    _("this origin may not call the gateway"),
+    _("its operator can add it to gateway_origins in coopd.toml"),
 )
 _NO_JSON: Final = Denied(
     415,
-    Bilingual("the content type must be application/json", "内容类型须为 application/json"),
-    Bilingual(
-        "send the header Content-Type: application/json", "请发送请求头 Content-Type: application/json"
-    ),
+    _("the content type must be application/json"),
+    _("send the header Content-Type: application/json"),
 )
 _NOT_OPEN: Final = Denied(
     401,
-    Bilingual("this gateway is not open to remote callers", "本网关没有对外开放"),
-    Bilingual(
+    _("this gateway is not open to remote callers"),
+    _(
         "send the node's token (gateway.token in its data directory) as Authorization: Bearer TOKEN, or ask "
-        "its operator to set gateway_open = true",
-        "请以 Authorization: Bearer TOKEN 出示节点令牌（节点文件夹中的 gateway.token），或请运营方设置 "
-        "gateway_open = true",
+        "its operator to set gateway_open = true"
     ),
 )
 _WRONG_TOKEN: Final = Denied(
     401,
-    Bilingual("the token is wrong", "令牌不对"),
-    Bilingual(
+    _("the token is wrong"),
+    _(
         "send the contents of gateway.token in the node's data directory; a new token takes effect once the "
-        "node has reloaded",
-        "请出示节点文件夹中 gateway.token 的内容；节点重新载入设置后，新令牌才生效",
+        "node has reloaded"
     ),
 )
 METRICS_CLOSED: Final = Denied(
     401,
-    Bilingual("the node's metrics are not public", "节点的运行指标不公开"),
-    Bilingual(
+    _("the node's metrics are not public"),
+    _(
         "configure Prometheus to send the node's token, or set metrics_port in coopd.toml and scrape "
-        "127.0.0.1 on that port",
-        "请让 Prometheus 出示节点令牌，或在 coopd.toml 设置 metrics_port，并从 127.0.0.1 的这个端口抓取",
+        "127.0.0.1 on that port"
     ),
 )
 

@@ -19,7 +19,7 @@ import uvloop
 
 from node.common.config import Config, is_loopback, read_token
 from node.common.errors import OperationError
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.i18n.shared_messages import SENTENCE_ABOUT
 from node.common.i18n.translation import as_message
 from node.common.i18n.vocabulary import choose_vocabulary
@@ -83,20 +83,13 @@ def load_access_policy(config: Config) -> AccessPolicy:
     if not is_loopback(config.gateway_host) and token is None:
         raise OperationError(
             "gateway.no_token",
-            Bilingual(
-                "The gateway did not start: it would be open to the network without a token.",
-                "网关未启动：没有令牌就会对网络开放。",
-            ),
-            Bilingual(
+            _("The gateway did not start: it would be open to the network without a token."),
+            _(
                 "gateway_host is {gateway_host}, and {token_path} is missing.",
-                "gateway_host 为 {gateway_host}，而 {token_path} 不存在。",
                 gateway_host=config.gateway_host,
                 token_path=config.token_path,
             ),
-            Bilingual(
-                "create one with: coopd keys token, or set gateway_host to 127.0.0.1",
-                "请生成：coopd keys token，或将 gateway_host 设为 127.0.0.1",
-            ),
+            _("create one with: coopd keys token, or set gateway_host to 127.0.0.1"),
         )
     origins = [parse_origin(text) for text in config.gateway_origins]
     names = {parse_origin(text).partition("://")[2] for text in config.gateway_names}
@@ -212,22 +205,15 @@ def _read_token(path: Path) -> str | None:
     except OSError as failure:
         raise OperationError(
             "gateway.no_token",
-            Bilingual("The gateway did not start: its token cannot be read.", "网关未启动：无法读取令牌。"),
+            _("The gateway did not start: its token cannot be read."),
             SENTENCE_ABOUT(subject=path, text=as_message(failure.strerror)),
-            Bilingual("check the owner and mode of {path}", "请检查 {path} 的所有者和权限", path=path),
+            _("check the owner and mode of {path}", path=path),
         ) from failure
     if mode & 0o077:
         raise OperationError(
             "gateway.token_mode",
-            Bilingual(
-                "The gateway did not start: other users of this machine can read its token.",
-                "网关未启动：本机其他人可读其令牌。",
-            ),
-            Bilingual("{path} has mode {mode:o}.", "{path} 的权限为 {mode:o}。", path=path, mode=mode),
-            Bilingual(
-                "chmod 600 {path}, or create a new token: coopd keys token",
-                "请执行 chmod 600 {path}，或重新生成：coopd keys token",
-                path=path,
-            ),
+            _("The gateway did not start: other users of this machine can read its token."),
+            _("{path} has mode {mode:o}.", path=path, mode=mode),
+            _("chmod 600 {path}, or create a new token: coopd keys token", path=path),
         )
     return token

@@ -11,7 +11,7 @@ from contextlib import nullcontext, suppress
 from pathlib import Path
 from typing import Final
 
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.ipc.framing import FrameReader
 from node.common.ipc.messages import (
     SUBMIT_TXS_MAX,
@@ -93,7 +93,7 @@ class DaemonClient:
         try:
             async with asyncio.timeout(ANSWER_TIMEOUT_SECONDS), place:
                 if self._writer is None:
-                    raise DaemonUnreachable(Bilingual("no connection", "没有连接"), sent=False)
+                    raise DaemonUnreachable(_("no connection"), sent=False)
                 waiting = self._waiting[request_id] = asyncio.get_running_loop().create_future()
                 self._writer.write(encode_message(request_id, request))
                 await self._writer.drain()
@@ -150,11 +150,11 @@ class DaemonClient:
             try:
                 verdicts = await self.submit_many(tuple(raw for raw, _ in part))
             except (DaemonUnreachable, Rejected) as failure:
-                for _, future in part:
+                for __, future in part:
                     if not future.done():
                         future.set_exception(failure)
                 continue
-            for (_, future), verdict in zip(part, verdicts, strict=True):
+            for (__, future), verdict in zip(part, verdicts, strict=True):
                 if not future.done():
                     future.set_result(verdict)
 

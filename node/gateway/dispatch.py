@@ -15,7 +15,7 @@ from typing import Any, Final, Generic, TypeVar
 
 import msgspec
 
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.i18n.translation import as_message
 from node.common.rpc_errors import RpcFailure, error_object, failure_of
 from node.gateway.json_text import BadJson, count_values, parse_json, write_json
@@ -189,9 +189,7 @@ class Dispatcher(Generic[C]):
         except VersionsMissing as missing:
             failure = RpcFailure(
                 "chain.upgrade_missing",
-                detail=Bilingual(
-                    "it runs contract {missing}", "账本正在使用合约 {missing}", missing=as_message(missing)
-                ),
+                detail=_("it runs contract {missing}", missing=as_message(missing)),
             )
         except Exception as bug:
             self._on_bug(reply.method, bug)
@@ -237,7 +235,7 @@ def _read_body(body: bytes, limits: Limits, work: Work) -> Any:
     except BadJson as bad:
         raise RpcFailure("rpc.parse", detail=as_message(bad)) from None
     if value == []:
-        raise RpcFailure("rpc.invalid_request", detail=Bilingual("the batch is empty", "批量请求是空的"))
+        raise RpcFailure("rpc.invalid_request", detail=_("the batch is empty"))
     if isinstance(value, list) and len(value) > limits.batch_max:
         raise _too_large(len(value), "calls", limits.batch_max)
     char_bytes = 1 if body.isascii() and b"\\" not in body else 4  # one wide character widens a whole string
@@ -258,9 +256,8 @@ def convert_params(kind: type[msgspec.Struct], given: Any) -> msgspec.Struct:
         if len(given) > len(names):
             raise RpcFailure(
                 "rpc.bad_params",
-                detail=Bilingual(
+                detail=_(
                     "{count} params were given, but at most {names} are accepted",
-                    "有 {count} 个参数，最多 {names} 个",
                     count=len(given),
                     names=len(names),
                 ),
@@ -279,29 +276,21 @@ def convert_params(kind: type[msgspec.Struct], given: Any) -> msgspec.Struct:
 def _read_id(call: Any) -> tuple[str | int | None, bool]:
     """Return the id, and whether the call is a notification; refuse what is no request."""
     if not isinstance(call, dict):
-        raise RpcFailure(
-            "rpc.invalid_request", detail=Bilingual("a call must be an object", "调用须是一个对象")
-        )
+        raise RpcFailure("rpc.invalid_request", detail=_("a call must be an object"))
     # A bad id cannot be echoed; everything else that is wrong still has its id.
     call_id = call.get("id")
     if not (call_id is None or isinstance(call_id, str) or type(call_id) is int):
         raise RpcFailure(
             "rpc.invalid_request",
-            detail=Bilingual("an id must be a string, an integer or null", "id 须是文字、整数或 null"),
+            detail=_("an id must be a string, an integer or null"),
         )
     if isinstance(call_id, str) and len(call_id) > ID_CHARS_MAX:
         raise RpcFailure(
             "rpc.invalid_request",
-            detail=Bilingual(
-                "an id must have at most {id_chars_max} characters",
-                "id 最多 {id_chars_max} 个字符",
-                id_chars_max=ID_CHARS_MAX,
-            ),
+            detail=_("an id must have at most {id_chars_max} characters", id_chars_max=ID_CHARS_MAX),
         )
     if type(call_id) is int and not INTEGER_ID_MIN <= call_id <= INTEGER_ID_MAX:
-        raise RpcFailure(
-            "rpc.invalid_request", detail=Bilingual("an id must fit in 64 bits", "id 不能超过 64 位")
-        )
+        raise RpcFailure("rpc.invalid_request", detail=_("an id must fit in 64 bits"))
     if call.get("jsonrpc") != "2.0" or not isinstance(call.get("method"), str):
         raise _Malformed(call_id)
     if not isinstance(call.get("params", {}), dict | list):
@@ -315,10 +304,7 @@ class _Malformed(RpcFailure):
     def __init__(self, call_id: str | int | None) -> None:
         super().__init__(
             "rpc.invalid_request",
-            detail=Bilingual(
-                "jsonrpc is not 2.0, or method or params is invalid",
-                "jsonrpc 不是 2.0，或 method、params 有误",
-            ),
+            detail=_("jsonrpc is not 2.0, or method or params is invalid"),
         )
         self.call_id = call_id
 

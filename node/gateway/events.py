@@ -18,7 +18,7 @@ from typing import Any, Final, Self, TypeAlias
 import msgspec
 
 from node.client.json_values import parse_network_address, to_hex
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.rpc_errors import RpcFailure
 from node.gateway.json_text import write_json
 from node.gateway.redaction import find_own_part
@@ -114,7 +114,7 @@ def decode_cursor(text: str) -> Cursor:
     if not found or int(found[2]) > INDEX_MAX:
         raise RpcFailure(
             "rpc.bad_params",
-            detail=Bilingual("a cursor must have the form height.index", "游标的写法是 height.index"),
+            detail=_("a cursor must have the form height.index"),
         )
     return Cursor(int(found[1]), int(found[2]))
 

@@ -12,7 +12,7 @@ from typing import Any, Final, NoReturn
 
 import msgspec
 
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 
 JSON_DEPTH_MAX: Final = 16
 INTEGER_CHARS_MAX: Final = 20
@@ -81,7 +81,7 @@ def _explain(failure: Exception) -> str:
 
 
 def _refuse_constant(name: str) -> NoReturn:
-    raise BadJson(Bilingual("{name} is not valid JSON", "{name} 不是 JSON", name=name))
+    raise BadJson(_("{name} is not valid JSON", name=name))
 
 
 def _parse_integer(text: str) -> int:

@@ -18,7 +18,7 @@ from node.backoffice.audit.access_log import ReadLog
 from node.backoffice.audit.populations import Holding
 from node.backoffice.audit.sampling import Population
 from node.client.json_values import parse_network_address, to_hex
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.i18n.translation import as_message
 from node.common.ipc.messages import Admin, Answer, Request, Verdict
 from node.common.rpc_errors import RpcFailure, failure_of_rejection
@@ -231,11 +231,7 @@ def _failure_of_silence(failure: DaemonUnreachable) -> RpcFailure:
     slug = "node.unreachable" if failure.sent else "node.not_ready"
     return RpcFailure(
         slug,
-        detail=Bilingual(
-            "the daemon is not responding ({failure})",
-            "记账程序没有应答（{failure}）",
-            failure=as_message(failure),
-        ),
+        detail=_("the daemon is not responding ({failure})", failure=as_message(failure)),
     )
 
 
@@ -282,9 +278,7 @@ class Call:
             case _:
                 raise RpcFailure(
                     "rpc.bad_params",
-                    detail=Bilingual(
-                        "at must be a height, latest or earliest", "at 须是高度、latest 或 earliest"
-                    ),
+                    detail=_("at must be a height, latest or earliest"),
                 )
 
     def state_height_of(self, at: int | str | None) -> Height:

@@ -10,7 +10,7 @@ from dataclasses import replace
 from typing import Final
 
 from node.common.errors import OperationError
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.store.environment import Txn
 from node.store.records import BlockCommit, Head, decode_head
 from node.store.tables import BLOCK_HEIGHTS, BLOCKS, CERTIFICATES, EPOCHS, HEADERS, META
@@ -233,18 +233,9 @@ def load_served(txn: Txn, height: int) -> tuple[bytes, bytes] | None:
     if fault is not None:
         raise BlockDamaged(
             "store.block_damaged",
-            Bilingual(
-                "Stored block {height} does not match the block that was committed.",
-                "已存的区块 {height} 与当时确认的不同。",
-                height=height,
-            ),
-            Bilingual(
-                "{fault}: the data on the disk has changed.", "{fault}：磁盘上的数据变了。", fault=fault
-            ),
-            Bilingual(
-                "let the node fetch the block again from its peers, and check the disk.",
-                "请让节点从其他节点重新获取这个区块，并检查磁盘。",
-            ),
+            _("Stored block {height} does not match the block that was committed.", height=height),
+            _("{fault}: the data on the disk has changed.", fault=fault),
+            _("let the node fetch the block again from its peers, and check the disk."),
         )
     assert block is not None and certificate is not None
     return block, certificate

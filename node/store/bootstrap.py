@@ -5,7 +5,7 @@ from pathlib import Path
 from node.common.config import Config
 from node.common.errors import OperationError
 from node.common.files import REMOTE_FILE_SYSTEMS, find_file_system
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.i18n.shared_messages import MISSING_FILE, SENTENCE_ABOUT
 from node.common.i18n.translation import as_message
 from node.common.log import get_logger
@@ -34,17 +34,13 @@ def open_store(config: Config) -> Store:
         store.close()
         raise OperationError(
             "genesis.other",
-            Bilingual(
-                "Node did not start: the data directory contains a different chain.",
-                "节点未启动：数据文件夹中是另一本账。",
-            ),
-            Bilingual(
+            _("Node did not start: the data directory contains a different chain."),
+            _(
                 "{genesis_path} is not the genesis file of {store_path}.",
-                "{genesis_path} 不是 {store_path} 的创世。",
                 genesis_path=config.genesis_path,
                 store_path=config.store_path,
             ),
-            Bilingual("use a separate data directory for each chain", "每本账请用单独的数据文件夹"),
+            _("use a separate data directory for each chain"),
         )
     return store
 
@@ -83,17 +79,14 @@ def load_genesis(path: Path) -> Genesis:
     except FileNotFoundError:
         raise OperationError(
             "genesis.missing",
-            Bilingual("Node did not start: it has no chain.", "节点未启动：没有账本。"),
+            _("Node did not start: it has no chain."),
             MISSING_FILE(path=path),
-            Bilingual(
-                "copy the co-op's genesis.bin there, or create a local chain: coopd localnet up",
-                "请把合作社的 genesis.bin 复制到那里，或建本地账本：coopd localnet up",
-            ),
+            _("copy the co-op's genesis.bin there, or create a local chain: coopd localnet up"),
         ) from None
     except Rejected as refusal:
         raise OperationError(
             "genesis.malformed",
-            Bilingual("Node did not start: its genesis file cannot be read.", "节点未启动：无法读取创世。"),
+            _("Node did not start: its genesis file cannot be read."),
             SENTENCE_ABOUT(subject=path, text=as_message(refusal)),
-            Bilingual("copy the co-op's genesis.bin there again", "请重新复制合作社的 genesis.bin"),
+            _("copy the co-op's genesis.bin there again"),
         ) from refusal

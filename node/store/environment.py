@@ -32,7 +32,7 @@ import lmdb
 
 from node.common.errors import OperationError
 from node.common.files import sync
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.i18n.shared_messages import SENTENCE_ABOUT
 from node.common.i18n.translation import as_message
 from node.store.tables import META, Schema
@@ -214,12 +214,9 @@ class Environment:
             if path.exists():
                 raise OperationError(
                     "store.exists",
-                    Bilingual("There is already a database in {path}.", "{path} 中已有数据库。", path=path),
-                    Bilingual("creating a new one would overwrite the chain.", "新建会覆盖现有的账本。"),
-                    Bilingual(
-                        "use the existing database, or choose another directory.",
-                        "请使用现有的，或另选文件夹。",
-                    ),
+                    _("There is already a database in {path}.", path=path),
+                    _("creating a new one would overwrite the chain."),
+                    _("use the existing database, or choose another directory."),
                 )
             draft = path.with_name(path.name + ".draft")
             shutil.rmtree(draft, ignore_errors=True)
@@ -263,15 +260,9 @@ class Environment:
         if not (path / DATA_FILE).is_file():
             raise OperationError(
                 "store.missing",
-                Bilingual("There is no database in {path}.", "{path} 中没有数据库。", path=path),
-                Bilingual(
-                    "this node has not been set up, or it uses a different data directory.",
-                    "这个节点未设置，或数据文件夹不对。",
-                ),
-                Bilingual(
-                    "set up the node first, or specify its data directory.",
-                    "请先设置节点，或指定数据文件夹。",
-                ),
+                _("There is no database in {path}.", path=path),
+                _("this node has not been set up, or it uses a different data directory."),
+                _("set up the node first, or specify its data directory."),
             )
         lock = None if readonly else _take_lock(path)
         try:
@@ -431,9 +422,9 @@ def _read_version(raw: lmdb.Environment, path: Path) -> int:
     if row is None:
         raise StorageBroken(
             "store.foreign",
-            Bilingual("{path} is not a coopd database.", "{path} 不是本程序的数据库。", path=path),
-            Bilingual("it does not record which version wrote it.", "其中没有写明由哪个版本写入。"),
-            Bilingual("specify the correct data directory.", "请指定正确的数据文件夹。"),
+            _("{path} is not a coopd database.", path=path),
+            _("it does not record which version wrote it."),
+            _("specify the correct data directory."),
         )
     return int.from_bytes(row, "big")
 
@@ -443,41 +434,26 @@ def _check_schema(raw: lmdb.Environment, schema: Schema, path: Path) -> None:
     if found > schema.version:
         raise OperationError(
             "store.newer",
-            Bilingual(
-                "The database in {path} was written by a newer version of coopd.",
-                "{path} 中的数据库由更新的版本写成。",
-                path=path,
-            ),
-            Bilingual(
+            _("The database in {path} was written by a newer version of coopd.", path=path),
+            _(
                 "it has schema {found}, but this version only supports schemas up to {version}.",
-                "其结构为 {found}，本版本最高支持 {version}。",
                 found=found,
                 version=schema.version,
             ),
-            Bilingual(
-                "run the newer version again, or restore a backup made by the older version.",
-                "请运行较新版本，或从旧版本的备份开始。",
-            ),
+            _("run the newer version again, or restore a backup made by the older version."),
         )
     if found < schema.version:
         raise OperationError(
             "store.older",
-            Bilingual(
-                "The database in {path} was written by an older version of coopd.",
-                "{path} 中的数据库由较旧的版本写成。",
-                path=path,
-            ),
-            Bilingual(
+            _("The database in {path} was written by an older version of coopd.", path=path),
+            _(
                 "it has schema {found}, but this version needs {version}.",
-                "其结构为 {found}，本版本需要 {version}。",
                 found=found,
                 version=schema.version,
             ),
-            Bilingual(
+            _(
                 "start the node, which will convert the database. If it cannot, run the older version, make "
-                "a backup with it, and restore that backup: coopd backup restore",
-                "请启动节点，它会转换数据库。如果不能转换，请运行旧版本做一份备份，再恢复：coopd backup "
-                "restore",
+                "a backup with it, and restore that backup: coopd backup restore"
             ),
         )
 
@@ -505,16 +481,9 @@ def _take_lock(path: Path) -> int:
         os.close(handle)
         raise OperationError(
             "store.locked",
-            Bilingual(
-                "Another process is using the database in {path}.",
-                "另一进程正使用 {path} 中的数据库。",
-                path=path,
-            ),
-            Bilingual("two writers would corrupt it.", "两个写者会毁坏它。"),
-            Bilingual(
-                "stop the other node, or give this one its own data directory.",
-                "请停止另一节点，或给本节点单独的数据文件夹。",
-            ),
+            _("Another process is using the database in {path}.", path=path),
+            _("two writers would corrupt it."),
+            _("stop the other node, or give this one its own data directory."),
         ) from None
     return handle
 
@@ -534,52 +503,34 @@ def _refuse(failure: lmdb.Error, path: Path) -> NoReturn:
     if isinstance(failure, lmdb.MapFullError):
         raise StorageBroken(
             "store.map_full",
-            Bilingual(
-                "The database in {path} has reached {map_bytes} GiB.",
-                "{path} 中的数据库已达 {map_bytes} GiB。",
-                path=path,
-                map_bytes=MAP_BYTES >> 30,
-            ),
-            Bilingual("that is the largest size that this version supports.", "这是本版本支持的上限。"),
-            Bilingual(
-                "run a version that supports a larger database; no data has been lost.",
-                "请改用上限更高的版本；数据都会保留。",
-            ),
+            _("The database in {path} has reached {map_bytes} GiB.", path=path, map_bytes=MAP_BYTES >> 30),
+            _("that is the largest size that this version supports."),
+            _("run a version that supports a larger database; no data has been lost."),
         ) from failure
     if isinstance(failure, lmdb.ReadersFullError):
         raise OperationError(
             "store.readers_full",
-            Bilingual("The database has no free slot for another read transaction.", "数据库已无读者空位。"),
-            Bilingual(
-                "{readers_max} read transactions are already open.",
-                "有 {readers_max} 个读者在工作。",
-                readers_max=READERS_MAX,
-            ),
-            Bilingual(
-                "try again; if the problem persists, restart the node.", "请重试；若仍是这样，请重启节点。"
-            ),
+            _("The database has no free slot for another read transaction."),
+            _("{readers_max} read transactions are already open.", readers_max=READERS_MAX),
+            _("try again; if the problem persists, restart the node."),
         ) from failure
     raise StorageBroken(
         "store.broken",
-        Bilingual("The database in {path} failed.", "{path} 中的数据库出错。", path=path),
+        _("The database in {path} failed.", path=path),
         SENTENCE_ABOUT(subject=type(failure).__name__, text=as_message(failure)),
-        Bilingual(
-            "check the disk, then restart the node; it will check the database first.",
-            "请检查磁盘，再启动节点；节点会先检查数据库。",
-        ),
+        _("check the disk, then restart the node; it will check the database first."),
     ) from failure
 
 
 def _disk_low(path: Path, free_bytes: int) -> OperationError:
     return OperationError(
         "store.disk_low",
-        Bilingual("The node stopped writing: the disk is almost full.", "节点停止写入：磁盘将满。"),
-        Bilingual(
+        _("The node stopped writing: the disk is almost full."),
+        _(
             "{free_bytes} MiB are free for {path}, but {least} MiB are needed.",
-            "{path} 剩余 {free_bytes} MiB，需要 {least} MiB。",
             free_bytes=free_bytes >> 20,
             path=path,
             least=DISK_FREE_BYTES_MIN >> 20,
         ),
-        Bilingual("free some space; the node will resume automatically.", "请腾出空间；节点会自行继续。"),
+        _("free some space; the node will resume automatically."),
     )

@@ -14,7 +14,7 @@ from typing import TypeVar
 
 from node.common.config import VERSION
 from node.common.errors import OperationError
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.journal.job_proof import HISTORY_KEY, JobProof
 from node.store.history import list_journal_rows
 from node.store.records import BlockCommit, Head
@@ -133,7 +133,7 @@ class Executor:
         if self.tree.root != self.head.state_root:
             raise state_damaged(
                 self.head.height,
-                Bilingual("its root does not match the root in the block", "它的根与区块中的不符"),
+                _("its root does not match the root in the block"),
             )
         self._require_versions()
 
@@ -414,21 +414,16 @@ def explain_missing(state: StateReader, missing: Versions) -> OperationError:
     names = ", ".join(_name_version(state, number, version) for number, version in missing)
     return OperationError(
         "upgrade.missing",
-        Bilingual(
-            "Node stopped: the next block needs a different version of a contract.",
-            "节点停止：下一区块需要另一版本的合约。",
-        ),
-        Bilingual(
+        _("Node stopped: the next block needs a different version of a contract."),
+        _(
             "the co-operative adopted contract {names}; this node, {version}, does not have that exact "
             "version.",
-            "合作社决定了合约 {names}；本节点 {version} 没有这个版本。",
             names=names,
             version=VERSION,
         ),
-        Bilingual(
+        _(
             "install it (a plugin must also be listed in the plugins setting), then start the node, which "
-            "will resume",
-            "请安装它（插件还须写入设置 plugins），再启动节点，即可继续",
+            "will resume"
         ),
     )
 

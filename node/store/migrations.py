@@ -13,7 +13,7 @@ from typing import Final, NamedTuple
 
 from node.common.errors import OperationError
 from node.common.files import sync
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.log import get_logger
 from node.store.blocks import load_head
 from node.store.environment import DATA_FILE, DISK_FREE_BYTES_MIN, Environment, free_disk_bytes, locked
@@ -96,19 +96,12 @@ def _check_space(path: Path, disk_free: Callable[[Path], int]) -> None:
     if free < needed:
         raise OperationError(
             "store.disk_low",
-            Bilingual(
-                "Node did not start: there is not enough disk space to convert its database.",
-                "节点未启动：磁盘空间不够转换数据库。",
-            ),
-            Bilingual(
+            _("Node did not start: there is not enough disk space to convert its database."),
+            _(
                 "{free} MiB are free for {path}, but {needed} MiB are needed.",
-                "{path} 剩余 {free} MiB，需要 {needed} MiB。",
                 free=free >> 20,
                 path=path,
                 needed=needed >> 20,
             ),
-            Bilingual(
-                "free some space and start the node again; until then, you can still run the older version",
-                "请腾出空间再启动；在这之前旧版本仍可运行",
-            ),
+            _("free some space and start the node again; until then, you can still run the older version"),
         )

@@ -17,7 +17,7 @@ from typing import Final
 
 from node.common.errors import OperationError
 from node.common.files import sync, write_part, write_whole
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import Message, _
 from node.common.i18n.shared_messages import ABOUT, NONE, SENTENCE
 from node.common.i18n.translation import as_message
 from protocol.errors import Rejected
@@ -73,9 +73,7 @@ class SnapshotFolder:
         try:
             return decode_manifest(self._read(height, _MANIFEST))
         except Rejected as refusal:
-            raise damaged(
-                height, Bilingual("its manifest: {refusal}", "其清单：{refusal}", refusal=as_message(refusal))
-            ) from refusal
+            raise damaged(height, _("its manifest: {refusal}", refusal=as_message(refusal))) from refusal
 
     def load_anchor(self, height: int) -> Anchor:
         """Read what a snapshot stands on.
@@ -86,9 +84,7 @@ class SnapshotFolder:
         try:
             return decode_anchor(self._read(height, _ANCHOR))
         except Rejected as refusal:
-            raise damaged(
-                height, Bilingual("its anchor: {refusal}", "其锚：{refusal}", refusal=as_message(refusal))
-            ) from refusal
+            raise damaged(height, _("its anchor: {refusal}", refusal=as_message(refusal))) from refusal
 
     def load_chunk(self, height: int, digest: Hash32) -> bytes:
         """Read a chunk.
@@ -175,21 +171,13 @@ class SnapshotFolder:
                 raise damaged(height, ABOUT(subject=name, text=as_message(failure.strerror))) from failure
             raise OperationError(
                 "snapshot.missing",
-                Bilingual(
-                    "There is no snapshot at height {height:,}.",
-                    "没有高度 {height:,} 的快照。",
-                    height=height,
-                ),
-                Bilingual(
+                _("There is no snapshot at height {height:,}.", height=height),
+                _(
                     "{path} contains: {names}.",
-                    "{path} 中有：{names}。",
                     path=self.path,
                     names=", ".join(map(str, self.heights())) or NONE,
                 ),
-                Bilingual(
-                    "list them: coopd snapshot ls, or create one: coopd snapshot create",
-                    "列出：coopd snapshot ls，或制作：coopd snapshot create",
-                ),
+                _("list them: coopd snapshot ls, or create one: coopd snapshot create"),
             ) from None
 
 
@@ -198,18 +186,11 @@ def chunk_name(digest: Hash32) -> str:
     return digest.hex() + ".chunk"
 
 
-def damaged(height: int, why: Bilingual) -> OperationError:
+def damaged(height: int, why: Message) -> OperationError:
     """Return the error of a snapshot that is not what it says."""
     return OperationError(
         "snapshot.damaged",
-        Bilingual(
-            "The snapshot at height {height:,} failed verification.",
-            "高度 {height:,} 的快照与其声明不符。",
-            height=height,
-        ),
+        _("The snapshot at height {height:,} failed verification.", height=height),
         SENTENCE(text=why),
-        Bilingual(
-            "do not use it; create a new one: coopd snapshot create, or obtain another copy",
-            "请勿使用；重新制作：coopd snapshot create，或另取一份",
-        ),
+        _("do not use it; create a new one: coopd snapshot create, or obtain another copy"),
     )

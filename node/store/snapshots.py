@@ -13,7 +13,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from node.common.errors import OperationError
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.i18n.translation import as_message
 from node.store.snapshot_anchor import load_anchor
 from node.store.snapshot_files import SnapshotFolder, damaged
@@ -48,22 +48,14 @@ def create_snapshot(store: Store, folder: SnapshotFolder, height: int | None = N
         if state is None or anchor is None:
             raise OperationError(
                 "snapshot.unavailable",
-                Bilingual(
-                    "No snapshot was created at height {height:,}.",
-                    "没有制作高度 {height:,} 的快照。",
-                    height=height,
-                ),
-                Bilingual(
+                _("No snapshot was created at height {height:,}.", height=height),
+                _(
                     "the chain ends at {height:,}, and states are kept from height {oldest:,} on; genesis "
                     "needs no snapshot.",
-                    "账本止于 {height:,}，状态自高度 {oldest:,} 起保存；创世无需快照。",
                     height=view.height,
                     oldest=view.oldest(),
                 ),
-                Bilingual(
-                    "choose a height in that range, or omit it to use the latest",
-                    "请选其间的高度，或不填以取最新",
-                ),
+                _("choose a height in that range, or omit it to use the latest"),
             )
         rows = [make_row(key, value) for key, value in state.scan(b"")]
     rows.sort()
@@ -104,9 +96,8 @@ class Verified:
             except Rejected as refusal:
                 raise damaged(
                     height,
-                    Bilingual(
+                    _(
                         "chunk {at} of {count}: {refusal}",
-                        "第 {at} 块（共 {count} 块）：{refusal}",
                         at=at,
                         count=len(chunks),
                         refusal=as_message(refusal),
@@ -115,9 +106,8 @@ class Verified:
             if len(data) != entry.size_bytes:
                 raise damaged(
                     height,
-                    Bilingual(
+                    _(
                         "chunk {at} has {count} bytes, which does not match the manifest",
-                        "第 {at} 块有 {count} 字节，与清单不符",
                         at=at,
                         count=len(data),
                     ),
@@ -143,7 +133,7 @@ def open_snapshot(
         if anchor.header.height != height:
             raise damaged(
                 height,
-                Bilingual("its height is {height:,}", "它的高度是 {height:,}", height=anchor.header.height),
+                _("its height is {height:,}", height=anchor.header.height),
             )
         check_anchor(genesis, anchor, accepted=accepted)
         return Verified(genesis, manifest, anchor, check_manifest(manifest, anchor.header))
@@ -161,11 +151,7 @@ def check_rows(verified: Verified, folder: SnapshotFolder, on_chunk: Progress | 
     if rows != verified.manifest.rows:
         raise damaged(
             verified.manifest.height,
-            Bilingual(
-                "it has {rows:,} rows, which does not match the manifest",
-                "共 {rows:,} 行，与清单不符",
-                rows=rows,
-            ),
+            _("it has {rows:,} rows, which does not match the manifest", rows=rows),
         )
 
 
@@ -186,11 +172,7 @@ def adopt_snapshot(store: Store, folder: SnapshotFolder, manifest: Manifest, anc
                 folder.drop_incoming(entry.digest)
                 raise damaged(
                     manifest.height,
-                    Bilingual(
-                        "a downloaded chunk: {refusal}",
-                        "获取的一块：{refusal}",
-                        refusal=as_message(refusal),
-                    ),
+                    _("a downloaded chunk: {refusal}", refusal=as_message(refusal)),
                 ) from refusal
 
     store.adopt(anchor, read)

@@ -10,7 +10,7 @@ from itertools import islice
 from typing import Final
 
 from node.common.errors import OperationError
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import Message, _
 from node.store.blocks import height_key, load_head
 from node.store.environment import Txn
 from node.store.packing import Changes, pack_changes
@@ -73,24 +73,15 @@ class StateView:
         return self.head.height if first is None else Height(int.from_bytes(first, "big") - 1)
 
 
-def state_damaged(height: int, why: Bilingual) -> OperationError:
+def state_damaged(height: int, why: Message) -> OperationError:
     """Make the error of a state that is not the one of the head: the node must end."""
     return OperationError(
         "store.state_damaged",
-        Bilingual(
-            "The node is stopping: the books on its disk do not match those that were committed.",
-            "节点停止：磁盘上的账目与已提交的不符。",
-        ),
-        Bilingual(
-            "state at height {height}: {why}; the data on the disk has changed.",
-            "高度 {height} 的状态：{why}；磁盘字节已改变。",
-            height=height,
-            why=why,
-        ),
-        Bilingual(
+        _("The node is stopping: the books on its disk do not match those that were committed."),
+        _("state at height {height}: {why}; the data on the disk has changed.", height=height, why=why),
+        _(
             "check the disk, then run: coopd rejoin, which checks with the peers first. If this is the only "
-            "node: coopd backup restore",
-            "请检查磁盘，然后运行 coopd rejoin（它会先询问其他节点）。只有一个节点时：coopd backup restore",
+            "node: coopd backup restore"
         ),
     )
 

@@ -16,7 +16,7 @@ from struct import error as StructError
 from typing import Final
 
 from node.common.errors import OperationError
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.i18n.translation import as_message
 from node.common.journal.job_proof import (
     HISTORY_KEY,
@@ -61,20 +61,9 @@ class RowDamaged(OperationError):
     def __init__(self, height: int, fault: str) -> None:
         super().__init__(
             "store.row_damaged",
-            Bilingual(
-                "The stored data for block {height:,} does not match what was committed.",
-                "区块 {height:,} 已存的内容与当时确认的不同。",
-                height=height,
-            ),
-            Bilingual(
-                "{fault}: the data on the disk has changed.",
-                "{fault}：磁盘上的数据变了。",
-                fault=as_message(fault),
-            ),
-            Bilingual(
-                "use another gateway; let the node fetch the block again, and check the disk.",
-                "请换一个网关；让节点重新获取这个区块，并检查磁盘。",
-            ),
+            _("The stored data for block {height:,} does not match what was committed.", height=height),
+            _("{fault}: the data on the disk has changed.", fault=as_message(fault)),
+            _("use another gateway; let the node fetch the block again, and check the disk."),
         )
         self.height = height
         self.fault = fault

@@ -4,16 +4,14 @@ from collections.abc import Sequence
 from html import escape
 from typing import Final, NamedTuple
 
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import Message, _
 from node.common.i18n.translation import translate
 
-_TITLE: Final = Bilingual("Your account", "开户信")
-_NOTE: Final = Bilingual(
+_TITLE: Final = _("Your account")
+_NOTE: Final = _(
     "Keep this activation letter at home: you need it to recover your account if you lose your phone. If you "
     "have no phone, use it as your card at the counter. A teller who has seen the code could use it again, "
-    "so ask for a slip each time and check it against your statement.",
-    "请把这封信放在家里。手机丢了，可以凭它找回账户。没有手机，可以凭它在柜台办理。"
-    "见过开户码的柜台有可能再次使用它。请每次索取单据，并核对对账单。",
+    "so ask for a slip each time and check it against your statement."
 )
 _DOCUMENT: Final = """\
 <!doctype html>
@@ -57,7 +55,7 @@ class OpeningBalances(NamedTuple):
     old_number: str
     village: str
     day: str
-    rows: Sequence[tuple[Bilingual, str]]
+    rows: Sequence[tuple[Message, str]]
     contact: str
 
 
@@ -101,29 +99,20 @@ def _render_sheet(letter: PrintedLetter, weave: str, language: str) -> str:
         return escape(translate(text, language))
 
     opening, balances = letter.opening, ""
-    member = Bilingual("Member number {member}", "社员号 {member}", member=letter.member or "…")
+    member = _("Member number {member}", member=letter.member or "…")
     if opening is not None:
         if opening.old_number not in ("", str(letter.member)):
-            member += Bilingual(" (previously {number})", "（原编号 {number}）", number=opening.old_number)
+            member += _(" (previously {number})", number=opening.old_number)
         if opening.village:
-            member += Bilingual(", {village}", "，{village}", village=opening.village)
-        caption = Bilingual("Your balances at the end of {day}", "截至 {day} 您的余额", day=opening.day)
+            member += _(", {village}", village=opening.village)
+        caption = _("Your balances at the end of {day}", day=opening.day)
         rows = "".join([f"<tr><td>{write(what)}<td>{escape(amount)}" for what, amount in opening.rows])
-        wrong = Bilingual(
-            "If a balance is wrong, call: {contact}", "余额不对，请联系：{contact}", contact=opening.contact
-        )
+        wrong = _("If a balance is wrong, call: {contact}", contact=opening.contact)
         balances = f"<table><caption>{write(caption)}</caption>{rows}</table><p>{write(wrong)}</p>"
     steps = (
-        Bilingual(
-            "Scan this with your phone, or open {page} and enter the activation code.",
-            "请用手机扫码，或打开 {page} 输入开户码。",
-            page=letter.page,
-        ),
-        Bilingual(
-            "The page must show the same woven pattern as this activation letter.",
-            "页面上的花纹应当和这封信的一样。",
-        ),
-        Bilingual("Show your phone and your ID documents at the counter.", "请到柜台出示手机和证件。"),
+        _("Scan this with your phone, or open {page} and enter the activation code.", page=letter.page),
+        _("The page must show the same woven pattern as this activation letter."),
+        _("Show your phone and your ID documents at the counter."),
     )
     return _SHEET.format(
         title=write(_TITLE),

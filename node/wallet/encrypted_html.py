@@ -5,7 +5,7 @@ import gzip
 from html import escape
 from typing import Final
 
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import Message, _
 from node.common.i18n.translation import translate
 from node.wallet.paper_key import NONCE_BYTES, seal
 
@@ -38,13 +38,13 @@ document.forms[0].onsubmit = async (event) => {{
 """
 
 
-def seal_page(document: str, title: Bilingual, key: str, language: str) -> str:
+def seal_page(document: str, title: Message, key: str, language: str) -> str:
     """Return the page that opens a document for whoever types the key."""
     texts = {
         "title": title,
-        "question": Bilingual("Print key:", "打印密码："),
-        "button": Bilingual("Open", "打开"),
-        "wrong": Bilingual("This key does not open the file.", "这个密码打不开本文件。"),
+        "question": _("Print key:"),
+        "button": _("Open"),
+        "wrong": _("This key does not open the file."),
     }
     return _PAGE.format(
         language=language,

@@ -22,7 +22,7 @@ import msgspec
 
 from node.common.errors import OperationError, disk_errors
 from node.common.files import sync, wipe, write_new, write_over
-from node.common.i18n.message import Bilingual, join_messages
+from node.common.i18n.message import Message, _, join_messages
 from node.common.i18n.shared_messages import MISSING_FILE, NO_KEY_SAVED, NONE, SENTENCE
 from node.common.parsing import BadInput, decode_text
 from node.wallet.derivation import compute_member_key
@@ -92,7 +92,7 @@ class Keyring:
 
     def names(self) -> tuple[str, ...]:
         """List the keys of the folder, sorted; none when there is no folder."""
-        with disk_errors("key.disk", Bilingual("list the keys", "列出密钥")):
+        with disk_errors("key.disk", _("list the keys")):
             if not self._path.exists():
                 return ()
             found = [
@@ -122,12 +122,11 @@ class Keyring:
         elif passphrase is None:
             raise _refused(
                 "passphrase",
-                Bilingual("The key {name} was not opened.", "密钥 {name} 没有打开。", name=name),
-                Bilingual("it is encrypted.", "它已加密。"),
-                Bilingual(
+                _("The key {name} was not opened.", name=name),
+                _("it is encrypted."),
+                _(
                     "give its passphrase; a node reads it from the file that passphrase_file names in "
-                    "coopd.toml",
-                    "请给出口令；节点从 coopd.toml 中 passphrase_file 指定的文件读取",
+                    "coopd.toml"
                 ),
             )
         else:
@@ -135,7 +134,7 @@ class Keyring:
 
             secret = keystore.decrypt(document, passphrase)
         if public_key_of(secret) != _public_key(key_file):
-            raise _malformed(Bilingual("its public key does not match its secret key", "公钥与私钥不符"))
+            raise _malformed(_("its public key does not match its secret key"))
         return secret
 
     def destroy(self, name: str) -> None:
@@ -145,16 +144,16 @@ class Keyring:
             OperationError: key.missing, key.name, key.disk.
         """
         path = self._file(name)
-        with disk_errors("key.disk", Bilingual("destroy the key {name}", "销毁密钥 {name}", name=name)):
+        with disk_errors("key.disk", _("destroy the key {name}", name=name)):
             try:
                 path.rename(path.with_suffix(_DESTROYED))
             except FileNotFoundError:
                 why = MISSING_FILE(path=path)
                 raise _refused(
                     "missing",
-                    Bilingual("No key was destroyed.", "没有销毁密钥。"),
+                    _("No key was destroyed."),
                     why,
-                    Bilingual("see: coopd keys show", "请看：coopd keys show"),
+                    _("see: coopd keys show"),
                 ) from None
             sync(self._path)
         self.finish_destroying()
@@ -165,7 +164,7 @@ class Keyring:
         Raises:
             OperationError: key.disk.
         """
-        with disk_errors("key.disk", Bilingual("destroy a key", "销毁密钥")):
+        with disk_errors("key.disk", _("destroy a key")):
             for path in self._path.glob(f"*{_DESTROYED}"):
                 wipe(path)
 
@@ -177,20 +176,14 @@ class Keyring:
         """
         path = self._file(name)
         document = self._write(secret, passphrase)
-        with disk_errors("key.disk", Bilingual("save the key {name}", "保存密钥 {name}", name=name)):
+        with disk_errors("key.disk", _("save the key {name}", name=name)):
             self._path.mkdir(mode=0o700, parents=True, exist_ok=True)
             self._check_folder()
             try:
                 write_new(path, document)
             except FileExistsError:
-                why = Bilingual(
-                    "{path} exists, and a key is never overwritten.",
-                    "{path} 已存在，密钥从不覆盖。",
-                    path=path,
-                )
-                raise _refused(
-                    "exists", NO_KEY_SAVED, why, Bilingual("choose another name", "请换一个名字")
-                ) from None
+                why = _("{path} exists, and a key is never overwritten.", path=path)
+                raise _refused("exists", NO_KEY_SAVED, why, _("choose another name")) from None
         return KeyEntry(name, public_key_of(secret), passphrase is not None)
 
     def replace(self, name: str, secret: SecretKey, passphrase: str | None) -> None:
@@ -203,7 +196,7 @@ class Keyring:
             "the place of a key is for that key alone"
         )
         document = self._write(secret, passphrase)
-        with disk_errors("key.disk", Bilingual("save the key {name}", "保存密钥 {name}", name=name)):
+        with disk_errors("key.disk", _("save the key {name}", name=name)):
             write_over(self._file(name), document)
 
     def _write(self, secret: SecretKey, passphrase: str | None) -> bytes:
@@ -212,8 +205,8 @@ class Keyring:
             raise _refused(
                 "passphrase",
                 NO_KEY_SAVED,
-                Bilingual("the passphrase is empty.", "口令为空。"),
-                Bilingual("choose a passphrase", "请设定口令"),
+                _("the passphrase is empty."),
+                _("choose a passphrase"),
             )
         fields: dict[str, object]
         if passphrase is None:
@@ -229,47 +222,38 @@ class Keyring:
 
     def _read(self, name: str) -> tuple[_KeyFile, bytes]:
         path = self._file(name)
-        with disk_errors("key.disk", Bilingual("read the key {name}", "读取密钥 {name}", name=name)):
+        with disk_errors("key.disk", _("read the key {name}", name=name)):
             try:
                 document = _read_private(path)
             except FileNotFoundError:
                 known = join_messages(self.names()) or NONE
-                what = Bilingual("There is no key named {name}.", "没有名为 {name} 的密钥。", name=name)
-                why = Bilingual(
-                    "{path} contains: {known}.", "{path} 中有：{known}。", path=self._path, known=known
-                )
+                what = _("There is no key named {name}.", name=name)
+                why = _("{path} contains: {known}.", path=self._path, known=known)
                 raise _refused(
                     "missing",
                     what,
                     why,
-                    Bilingual(
-                        "choose one of them, or: coop key new {name}",
-                        "请从中指定一个，或：coop key new {name}",
-                        name=name,
-                    ),
+                    _("choose one of them, or: coop key new {name}", name=name),
                 ) from None
             self._check_folder()
         try:
             document = decode_text(document, name).encode()
             return msgspec.json.decode(document, type=_KeyFile), document
         except (msgspec.MsgspecError, BadInput):
-            raise _malformed(
-                Bilingual("it is not a coop or coopd key file", "不是本程序的密钥文件")
-            ) from None
+            raise _malformed(_("it is not a coop or coopd key file")) from None
 
     def _file(self, name: str) -> Path:
         if not _NAME.fullmatch(name):
-            why = Bilingual(
+            why = _(
                 "a name must have 1 to {most} characters from a-z, 0-9, - and _, and cannot start with - or "
                 "_.",
-                "名字为 1 到 {most} 个 a-z、0-9、- 或 _ 字符，不以 - 或 _ 开头。",
                 most=NAME_CHARS_MAX,
             )
             raise _refused(
                 "name",
-                Bilingual("This cannot be the name of a key.", "这不能作密钥名。"),
+                _("This cannot be the name of a key."),
                 why,
-                Bilingual("choose another name", "请换一个名字"),
+                _("choose another name"),
             )
         return self._path / f"{name}{_SUFFIX}"
 
@@ -283,29 +267,26 @@ def _read_private(path: Path) -> bytes:
     with open(os.open(path, os.O_RDONLY | os.O_CLOEXEC | os.O_NONBLOCK), "rb") as file:
         mode = os.fstat(file.fileno()).st_mode
         if not stat.S_ISREG(mode):
-            raise _malformed(Bilingual("it is not a regular file", "不是普通文件"))
+            raise _malformed(_("it is not a regular file"))
         _check_mode(path, mode, 0o077, "600")
         document = file.read(KEY_FILE_BYTES_MAX + 1)
     if len(document) > KEY_FILE_BYTES_MAX:
-        raise _malformed(
-            Bilingual("it is longer than {most:,} bytes", "长于 {most:,} 字节", most=KEY_FILE_BYTES_MAX)
-        )
+        raise _malformed(_("it is longer than {most:,} bytes", most=KEY_FILE_BYTES_MAX))
     return document
 
 
 def _check_mode(path: Path, mode: int, forbidden: int, wanted: str) -> None:
     if mode & forbidden:
-        why = Bilingual(
+        why = _(
             "{path} has mode {mode:o}: other users of this machine can access the key.",
-            "{path} 的权限为 {mode:o}：本机其他人可接触密钥。",
             path=path,
             mode=stat.S_IMODE(mode),
         )
         raise _refused(
             "mode",
-            Bilingual("The key was not touched.", "没有动用密钥。"),
+            _("The key was not touched."),
             why,
-            Bilingual("chmod {wanted} {path}", "请执行 chmod {wanted} {path}", wanted=wanted, path=path),
+            _("chmod {wanted} {path}", wanted=wanted, path=path),
         )
 
 
@@ -315,7 +296,7 @@ def _public_key(key_file: _KeyFile) -> PublicKey:
     except ValueError:
         data = b""
     if not is_public_key(data):
-        raise _malformed(Bilingual("its public key is not valid", "公钥无效"))
+        raise _malformed(_("its public key is not valid"))
     return PublicKey(data)
 
 
@@ -323,15 +304,13 @@ def _read_plain(key_file: _KeyFile) -> SecretKey:
     try:
         return SecretKey(bytes.fromhex(key_file.secret_key))
     except (ValueError, Rejected):
-        raise _malformed(Bilingual("it does not contain a secret key", "其内容不是私钥")) from None
+        raise _malformed(_("it does not contain a secret key")) from None
 
 
-def _malformed(why: Bilingual) -> OperationError:
-    do = Bilingual("restore the file, or recover the key from its phrase", "请恢复文件，或用助记词找回密钥")
-    return _refused(
-        "malformed", Bilingual("The key file cannot be read.", "无法读取密钥文件。"), SENTENCE(text=why), do
-    )
+def _malformed(why: Message) -> OperationError:
+    do = _("restore the file, or recover the key from its phrase")
+    return _refused("malformed", _("The key file cannot be read."), SENTENCE(text=why), do)
 
 
-def _refused(kind: str, what: Bilingual, why: Bilingual, do: Bilingual) -> OperationError:
+def _refused(kind: str, what: Message, why: Message, do: Message) -> OperationError:
     return OperationError(f"key.{kind}", what, why, do)

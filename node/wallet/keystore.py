@@ -28,7 +28,7 @@ from cryptography.hazmat.primitives.asymmetric.ec import SECP256K1, EllipticCurv
 from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
 
 from node.common.errors import OperationError
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import Message, _
 from node.common.i18n.shared_messages import SENTENCE
 from node.common.parsing import BadInput, decode_text
 from protocol.crypto import SecretKey
@@ -134,36 +134,23 @@ def decrypt(document: bytes, passphrase: str) -> SecretKey:
     else:
         raise OperationError(
             "key.wrong_passphrase",
-            Bilingual("The key was not opened.", "密钥没有打开。"),
-            Bilingual(
-                "the passphrase is wrong for this key, or the file was modified.",
-                "口令不符，或文件已被改动。",
-            ),
-            Bilingual(
-                "try again; without the passphrase, recover the key from its phrase",
-                "请重试；没有口令时请用助记词找回",
-            ),
+            _("The key was not opened."),
+            _("the passphrase is wrong for this key, or the file was modified."),
+            _("try again; without the passphrase, recover the key from its phrase"),
         )
     try:
         return SecretKey(_aes_ctr(key, iv, ciphertext))
     except Rejected:
-        raise _malformed(Bilingual("it does not contain a secret key", "其内容不是私钥")) from None
+        raise _malformed(_("it does not contain a secret key")) from None
 
 
 def _read(document: bytes) -> _Crypto:
     if len(document) > DOCUMENT_BYTES_MAX:
-        raise _malformed(
-            Bilingual("it is longer than {most:,} bytes", "长于 {most:,} 字节", most=DOCUMENT_BYTES_MAX)
-        )
+        raise _malformed(_("it is longer than {most:,} bytes", most=DOCUMENT_BYTES_MAX))
     try:
         return msgspec.json.decode(decode_text(document, "key"), type=_Document).crypto
     except (msgspec.MsgspecError, BadInput):
-        raise _malformed(
-            Bilingual(
-                "it is not a version 3 Web3 Secret Storage document with aes-128-ctr",
-                "不是 Web3 Secret Storage 第 3 版 aes-128-ctr 文件",
-            )
-        ) from None
+        raise _malformed(_("it is not a version 3 Web3 Secret Storage document with aes-128-ctr")) from None
 
 
 def _derive(crypto: _Crypto, passphrase: bytes) -> bytes:
@@ -173,28 +160,18 @@ def _derive(crypto: _Crypto, passphrase: bytes) -> bytes:
         return _derive_pbkdf2(msgspec.convert(crypto.kdfparams, _Pbkdf2), passphrase)
     except msgspec.ValidationError:
         raise _malformed(
-            Bilingual(
-                "the parameters of {kdf} are incomplete or not supported",
-                "{kdf} 的参数不全，或本程序不读取",
-                kdf=crypto.kdf,
-            )
+            _("the parameters of {kdf} are incomplete or not supported", kdf=crypto.kdf)
         ) from None
 
 
 def _derive_scrypt(params: _Scrypt, passphrase: bytes) -> bytes:
     n, r, p = params.n, params.r, params.p
     if n < 2 or n & (n - 1) or r < 1 or p < 1:
-        raise _malformed(
-            Bilingual(
-                "scrypt requires n to be a power of two above 1, and r and p to be at least 1",
-                "scrypt 的 n 须为大于 1 的二的幂，r 与 p 至少为 1",
-            )
-        )
+        raise _malformed(_("scrypt requires n to be a power of two above 1, and r and p to be at least 1"))
     if 128 * n * r > SCRYPT_MEMORY_BYTES_MAX or p > SCRYPT_LANES_MAX:
         raise _malformed(
-            Bilingual(
+            _(
                 "scrypt asks for more than {most} MiB or {scrypt_lanes_max} lanes",
-                "scrypt 要求超过 {most} MiB 或 {scrypt_lanes_max} 条通道",
                 most=SCRYPT_MEMORY_BYTES_MAX >> 20,
                 scrypt_lanes_max=SCRYPT_LANES_MAX,
             )
@@ -205,12 +182,7 @@ def _derive_scrypt(params: _Scrypt, passphrase: bytes) -> bytes:
 def _derive_pbkdf2(params: _Pbkdf2, passphrase: bytes) -> bytes:
     if not 1 <= params.c <= PBKDF2_ROUNDS_MAX:
         raise _malformed(
-            Bilingual(
-                "pbkdf2 asks for {c} rounds; 1 to {most:,} are allowed",
-                "pbkdf2 要求 {c} 轮；允许 1 到 {most:,}",
-                c=params.c,
-                most=PBKDF2_ROUNDS_MAX,
-            )
+            _("pbkdf2 asks for {c} rounds; 1 to {most:,} are allowed", c=params.c, most=PBKDF2_ROUNDS_MAX)
         )
     return hashlib.pbkdf2_hmac("sha256", passphrase, _hex(params.salt), params.c, _DERIVED_BYTES)
 
@@ -249,16 +221,16 @@ def _hex(text: str, size_bytes: int | None = None) -> bytes:
     try:
         data = bytes.fromhex(text)
     except ValueError:
-        raise _malformed(Bilingual("a field is not hexadecimal", "有字段不是十六进制")) from None
+        raise _malformed(_("a field is not hexadecimal")) from None
     if len(data) > SALT_BYTES_MAX or size_bytes not in (None, len(data)):
-        raise _malformed(Bilingual("a field has the wrong length", "有字段长度不对"))
+        raise _malformed(_("a field has the wrong length"))
     return data
 
 
-def _malformed(why: Bilingual) -> OperationError:
+def _malformed(why: Message) -> OperationError:
     return OperationError(
         "key.malformed",
-        Bilingual("The key file cannot be read.", "无法读取密钥文件。"),
+        _("The key file cannot be read."),
         SENTENCE(text=why),
-        Bilingual("restore the file, or recover the key", "请恢复文件，或找回密钥"),
+        _("restore the file, or recover the key"),
     )

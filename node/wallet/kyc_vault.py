@@ -31,7 +31,7 @@ from cryptography.hazmat.primitives.ciphers.aead import AESGCM
 
 from node.common.errors import OperationError, disk_errors
 from node.common.files import wipe, write_unsynced, write_whole
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import Message, _
 from node.common.i18n.shared_messages import KEEP_THE_PAPERS, MISSING_FILE, SENTENCE
 from protocol import codec, crypto
 from protocol.codec import Reader
@@ -115,9 +115,9 @@ class Vault:
         if not plain:
             raise _refused(
                 "number",
-                Bilingual("No ID hash was created.", "没有生成查重码。"),
-                Bilingual("the number has neither digits nor letters.", "这个号码既无数字也无字母。"),
-                Bilingual("enter it as it appears on the ID document", "请照证件上的写法输入"),
+                _("No ID hash was created."),
+                _("the number has neither digits nor letters."),
+                _("enter it as it appears on the ID document"),
             )
         return self.make_tagger()(number)
 
@@ -141,28 +141,24 @@ class Vault:
         """
         path = self._folder / "pepper"
         if len(pepper) != PEPPER_BYTES:
-            why = Bilingual(
+            why = _(
                 "it must have {pepper_bytes} bytes; this one has {count}.",
-                "应有 {pepper_bytes} 字节；这里有 {count} 字节。",
                 pepper_bytes=PEPPER_BYTES,
                 count=len(pepper),
             )
             raise _refused(
                 "pepper",
-                Bilingual("This is not an ID hashing secret.", "这不是查重密钥。"),
+                _("This is not an ID hashing secret."),
                 why,
-                Bilingual("copy it again: coop papers pepper", "请重新复制：coop papers pepper"),
+                _("copy it again: coop papers pepper"),
             )
         if path.exists() and self._unseal_own(path, b"pepper") != pepper:
-            why = Bilingual(
+            why = _(
                 "{path} contains a different one: the ID hashes made with it would no longer match.",
-                "{path} 中另有一个：用它生成的查重码将不再匹配。",
                 path=path,
             )
-            do = Bilingual("keep it, or move that file away manually", "请保留它，或手工移走这份文件")
-            raise _refused(
-                "pepper", Bilingual("The ID hashing secret was not replaced.", "没有更换查重密钥。"), why, do
-            )
+            do = _("keep it, or move that file away manually")
+            raise _refused("pepper", _("The ID hashing secret was not replaced."), why, do)
         self._write(path, _seal(self._key, pepper, b"pepper"))
 
     # --- records
@@ -174,17 +170,16 @@ class Vault:
             OperationError: papers.too_large, papers.disk.
         """
         if len(papers.content) > PAPERS_BYTES_MAX:
-            why = Bilingual(
+            why = _(
                 "they have {count:,} bytes; the limit is {most:,}.",
-                "共 {count:,} 字节，上限 {most:,}。",
                 count=len(papers.content),
                 most=PAPERS_BYTES_MAX,
             )
             raise _refused(
                 "too_large",
-                Bilingual("The ID documents were not stored.", "没有保存证件。"),
+                _("The ID documents were not stored."),
                 why,
-                Bilingual("scan them at a lower resolution", "请缩小扫描件"),
+                _("scan them at a lower resolution"),
             )
         for path, data in self._seal_record(papers):
             self._write(path, data)
@@ -229,9 +224,9 @@ class Vault:
             member, name = fields.integer(0, UINT32_MAX), fields.text(NAME_BYTES_MAX)
             papers = KycRecord(member, name, fields.data_up_to(SALT_BYTES), record[end:])
         except Rejected:
-            raise _damaged(Bilingual("its fields cannot be read", "无法读取其字段")) from None
+            raise _damaged(_("its fields cannot be read")) from None
         if papers.compute_commitment() != commitment:
-            raise _damaged(Bilingual("it belongs to another commitment", "它属于另一个校验码"))
+            raise _damaged(_("it belongs to another commitment"))
         return papers
 
     def has(self, commitment: bytes) -> bool:
@@ -249,7 +244,7 @@ class Vault:
         Raises:
             OperationError: papers.disk.
         """
-        with disk_errors("papers.disk", Bilingual("erase the ID documents", "销毁证件")):
+        with disk_errors("papers.disk", _("erase the ID documents")):
             for suffix in ("key", "box"):
                 path = self._path(commitment, suffix)
                 if path.exists():
@@ -289,32 +284,25 @@ class Vault:
             raise
 
     def _unseal(self, key: bytes, path: Path, bound: bytes, *, any_size: bool = False) -> bytes:
-        with disk_errors("papers.disk", Bilingual("read the ID documents", "读取证件")):
+        with disk_errors("papers.disk", _("read the ID documents")):
             try:
                 with path.open("rb") as file:
                     data = file.read(None if any_size else _FILE_BYTES_MAX)
             except FileNotFoundError:
-                do = Bilingual(
+                do = _(
                     "specify other documents, or look on the machine where they were handed in: coop papers "
-                    "list",
-                    "请指定其他证件，或到提交处查看：coop papers list",
+                    "list"
                 )
                 raise _refused(
                     "missing",
-                    Bilingual("There are no such ID documents here.", "这里没有这些证件。"),
+                    _("There are no such ID documents here."),
                     MISSING_FILE(path=path),
                     do,
                 ) from None
         try:
             return AESGCM(key).decrypt(data[:_NONCE_BYTES], data[_NONCE_BYTES:], bound)
         except (InvalidTag, ValueError):
-            raise _damaged(
-                Bilingual(
-                    "{path} was modified, or was encrypted with another key",
-                    "{path} 被改动，或由另一密钥密封",
-                    path=path,
-                )
-            ) from None
+            raise _damaged(_("{path} was modified, or was encrypted with another key", path=path)) from None
 
 
 def _seal(key: bytes, data: bytes, bound: bytes) -> bytes:
@@ -322,18 +310,15 @@ def _seal(key: bytes, data: bytes, bound: bytes) -> bytes:
     return nonce + AESGCM(key).encrypt(nonce, data, bound)
 
 
-def _damaged(why: Bilingual) -> OperationError:
-    do = Bilingual(
-        "restore the directory, or ask the member for the ID documents again",
-        "请恢复文件夹，或请社员重新提交证件",
-    )
+def _damaged(why: Message) -> OperationError:
+    do = _("restore the directory, or ask the member for the ID documents again")
     return _refused(
         "damaged",
-        Bilingual("The ID documents cannot be decrypted.", "无法打开证件。"),
+        _("The ID documents cannot be decrypted."),
         SENTENCE(text=why),
         do,
     )
 
 
-def _refused(kind: str, what: Bilingual, why: Bilingual, do: Bilingual) -> OperationError:
+def _refused(kind: str, what: Message, why: Message, do: Message) -> OperationError:
     return OperationError(f"papers.{kind}", what, why, do)

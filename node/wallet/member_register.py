@@ -14,7 +14,7 @@ from cryptography.exceptions import InvalidTag
 from cryptography.hazmat.primitives.ciphers.aead import AESGCM
 
 from node.common.errors import OperationError
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.wallet.kyc_vault import SALT_BYTES, KycRecord
 from protocol import crypto
 from protocol.crypto import PUBLIC_KEY_BYTES, Domain, SecretKey
@@ -68,13 +68,9 @@ def open_copy(copy: bytes, view_secret: SecretKey) -> tuple[Address, dict[bytes,
     except (InvalidTag, Rejected, ValueError):
         raise OperationError(
             "papers.copy",
-            Bilingual("The copy of the register cannot be decrypted.", "名册副本打不开。"),
-            Bilingual(
-                "it was modified, or is encrypted for another recipient.", "它被改动过，或是给别人的。"
-            ),
-            Bilingual(
-                "ask the registrar for a new one: coop papers share", "请登记员重新生成：coop papers share"
-            ),
+            _("The copy of the register cannot be decrypted."),
+            _("it was modified, or is encrypted for another recipient."),
+            _("ask the registrar for a new one: coop papers share"),
         ) from None
     return Address(head[:_REGISTRAR_BYTES]), {
         crypto.sha256(one): read_entry(one[SALT_BYTES:]) for one in salted

@@ -20,7 +20,7 @@ from cryptography.hazmat.primitives.ciphers.aead import AESGCM
 from cryptography.hazmat.primitives.keywrap import InvalidUnwrap, aes_key_unwrap, aes_key_wrap
 
 from node.common.errors import OperationError
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import Message, _
 from node.common.i18n.shared_messages import SENTENCE
 from node.common.journal.memo_text import SEALED_PREFIX
 from protocol import crypto
@@ -65,30 +65,26 @@ def seal(text: str, payer: Address, payee: Address, readers: tuple[PublicKey, ..
     if not 1 <= len(readers) <= READERS_MAX:
         raise OperationError(
             "memo.readers",
-            Bilingual("The memo was not encrypted.", "附言没有加密。"),
-            Bilingual(
+            _("The memo was not encrypted."),
+            _(
                 "it has {count} recipients; 1 to {readers_max} are allowed.",
-                "有 {count} 个读者；可有 1 到 {readers_max} 个。",
                 count=len(readers),
                 readers_max=READERS_MAX,
             ),
-            Bilingual(
-                "name the payer, the payee and at most one auditor", "请指定付款人、收款人及至多一名审计员"
-            ),
+            _("name the payer, the payee and at most one auditor"),
         )
     plain, limit = text.encode(), compute_text_bytes_max(len(readers))
     if len(plain) > limit:
         raise OperationError(
             "memo.too_long",
-            Bilingual("The memo was not encrypted.", "附言没有加密。"),
-            Bilingual(
+            _("The memo was not encrypted."),
+            _(
                 "it has {count} bytes; with {readers} recipients the limit is {limit}.",
-                "有 {count} 字节；{readers} 个读者时最多 {limit}。",
                 count=len(plain),
                 readers=len(readers),
                 limit=limit,
             ),
-            Bilingual("shorten the memo", "请写短些"),
+            _("shorten the memo"),
         )
     ephemeral, key = SecretKey(secrets.token_bytes(32)), secrets.token_bytes(KEY_BYTES)
     head = PREFIX + bytes([len(readers)]) + crypto.public_key_of(ephemeral)
@@ -105,11 +101,11 @@ def open_memo(memo: bytes, view_secret: SecretKey, payer: Address, payee: Addres
     count = memo[len(PREFIX)] if len(memo) > _HEAD_BYTES and is_private(memo) else 0
     end = _HEAD_BYTES + count * WRAPPED_BYTES
     if not 1 <= count <= READERS_MAX or len(memo) < end + TAG_BYTES:
-        raise _damaged(Bilingual("it is not in the format of an encrypted memo", "格式不是加密附言"))
+        raise _damaged(_("it is not in the format of an encrypted memo"))
     try:
         wrap = _compute_wrap(view_secret, PublicKey(memo[len(PREFIX) + 1 : _HEAD_BYTES]))
     except Rejected:
-        raise _damaged(Bilingual("it contains no public key", "其中没有公钥")) from None
+        raise _damaged(_("it contains no public key")) from None
     for at in range(_HEAD_BYTES, end, WRAPPED_BYTES):
         try:
             key = aes_key_unwrap(wrap, memo[at : at + WRAPPED_BYTES])
@@ -118,9 +114,7 @@ def open_memo(memo: bytes, view_secret: SecretKey, payer: Address, payee: Addres
         try:
             return AESGCM(key).decrypt(_NONCE, memo[end:], memo[:end] + payer + payee).decode()
         except (InvalidTag, UnicodeDecodeError):
-            raise _damaged(
-                Bilingual("it was changed, or belongs to another payment", "它被改动，或属于另一笔付款")
-            ) from None
+            raise _damaged(_("it was changed, or belongs to another payment")) from None
     return None
 
 
@@ -128,10 +122,10 @@ def _compute_wrap(secret: SecretKey, public_key: PublicKey) -> bytes:
     return crypto.digest(Domain.MEMO_WRAP, crypto.exchange(secret, public_key))
 
 
-def _damaged(why: Bilingual) -> OperationError:
+def _damaged(why: Message) -> OperationError:
     return OperationError(
         "memo.damaged",
-        Bilingual("The memo cannot be decrypted.", "附言无法打开。"),
+        _("The memo cannot be decrypted."),
         SENTENCE(text=why),
-        Bilingual("ask the payer what it said", "请向付款人询问内容"),
+        _("ask the payer what it said"),
     )

@@ -15,7 +15,7 @@ from functools import cache
 from typing import TYPE_CHECKING, BinaryIO, Final, NoReturn
 
 from node.common.errors import OperationError
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import Message, _
 from node.common.parsing import FILE_BYTES_MAX, decode_text, fold_name
 
 if TYPE_CHECKING:
@@ -81,31 +81,21 @@ def read_phrase(text: str) -> Phrase:
     if len(words) not in WORD_COUNTS:
         raise _refused(
             "word_count",
-            Bilingual("it has {count} words.", "有 {count} 个词。", count=len(words)),
-            Bilingual("enter all 12, 15, 18, 21 or 24 words", "请输入全部 12、15、18、21 或 24 个词"),
+            _("it has {count} words.", count=len(words)),
+            _("enter all 12, 15, 18, 21 or 24 words"),
         )
     book = _book(language)
     known = frozenset(book.wordlist)
     wrong = [str(position) for position, word in enumerate(words, 1) if word not in known]
     if wrong:
-        why = Bilingual(
-            "not in the {value} word list: word {names}.",
-            "不在 {value} 词表中：第 {names} 个词。",
-            value=language.value,
-            names=", ".join(wrong),
-        )
-        raise _refused(
-            "word", why, Bilingual("compare these words with what you wrote down", "请与您抄写的内容核对")
-        )
+        why = _("not in the {value} word list: word {names}.", value=language.value, names=", ".join(wrong))
+        raise _refused("word", why, _("compare these words with what you wrote down"))
     joined = " ".join(words)
     if not book.check(joined):
         raise _refused(
             "checksum",
-            Bilingual(
-                "all the words are known, but they do not form a valid phrase.",
-                "每个词都认识，但合不成一组。",
-            ),
-            Bilingual("check their order", "请检查顺序"),
+            _("all the words are known, but they do not form a valid phrase."),
+            _("check their order"),
         )
     return Phrase(joined, language)
 
@@ -142,10 +132,8 @@ def _split(text: str) -> tuple[list[str], Language]:
     return [one for _, one in found], Language.CHINESE if is_chinese else Language.ENGLISH
 
 
-def _refused(kind: str, why: Bilingual, do: Bilingual) -> OperationError:
-    return OperationError(
-        f"phrase.{kind}", Bilingual("The recovery phrase was not accepted.", "助记词不被接受。"), why, do
-    )
+def _refused(kind: str, why: Message, do: Message) -> OperationError:
+    return OperationError(f"phrase.{kind}", _("The recovery phrase was not accepted."), why, do)
 
 
 @cache

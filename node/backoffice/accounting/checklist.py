@@ -6,7 +6,7 @@ from itertools import takewhile
 from typing import Final, NamedTuple
 
 from node.backoffice.risk.day_balances import Books
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import Message, _
 from node.common.journal.model import format_amount
 from node.common.journal.postings import format_day
 from protocol.addresses import choose_hrp, format_address
@@ -35,7 +35,7 @@ class Missing(NamedTuple):
     """
 
     kind: str
-    what: Bilingual
+    what: Message
     command: str
 
 
@@ -53,9 +53,8 @@ def _check_statements(books: Books, asset: int, year: int) -> Iterator[Missing]:
     last_day = books.find_midnight(get_calendar(books.view).compute_last_day(year))
     rows = [row for _, row in CUSTODIANS.scan(books.view, asset)]
     if old := [row for row in rows if row.as_of < last_day]:
-        what = Bilingual(
+        what = _(
             "Bank accounts without an attested statement dated on or after the last day of the year: {n}",
-            "尚无年末或此后对账单证明的银行账户：{n} 个",
             n=len(old),
         )
         yield Missing("statements", what, "coop call assets attest")
@@ -67,10 +66,9 @@ def _compare_statement(books: Books, asset: int, keeper: Address, row: Custodian
     """Compare the newest statement with the books of its time, where this node has their rows."""
     who = format_address(keeper, choose_hrp(books.genesis.is_dev))
     if row.is_short:
-        what = Bilingual(
+        what = _(
             "The bank account of {who} is treated as having a shortfall until an auditor confirms a "
             "statement that covers the book balance",
-            "{who} 保管的银行账户少于账面，须由审计员确认一份足额的对账单",
             who=who,
         )
         yield Missing("short", what, "coop call assets confirm_attestation")
@@ -83,10 +81,9 @@ def _compare_statement(books: Books, asset: int, keeper: Address, row: Custodian
     booked = compute_books(books.view, keeper, asset) - sum(one.signed for one in since)
     if abs(row.attested - booked) > row.tolerance:
         decimals = get_asset(books.view, asset).decimals
-        what = Bilingual(
+        what = _(
             "The bank account of {who} had a statement balance of {attested} on {day}, but a book balance of "
             "{booked}",
-            "{who} 保管的银行账户 {day} 的对账单余额为 {attested}，账面为 {booked}",
             who=who,
             day=format_day(day),
             attested=format_amount(row.attested, decimals),
@@ -98,24 +95,21 @@ def _compare_statement(books: Books, asset: int, keeper: Address, row: Custodian
 def _check_old_books(view: View, asset: int, year: int) -> Iterator[Missing]:
     book = [None, *[row for _, row in BOOKS.scan(view) if row.asset == asset]][-1]
     if book is not None and book.state == BookState.OPEN:
-        what = Bilingual(
+        what = _(
             "Opening balances are being imported ({done:,} of {parts:,} parts so far); no year can be closed "
             "until the import ends",
-            "旧账正在导入，共 {parts:,} 部分，已导入 {done:,} 部分；其间不能结账",
             done=book.done,
             parts=book.parts,
         )
     elif book is not None and book.state == BookState.STOPPED and book.done:
-        what = Bilingual(
+        what = _(
             "The import of opening balances was stopped after {done:,} of {parts:,} parts",
-            "旧账导入已中止，共 {parts:,} 部分，已导入 {done:,} 部分",
             done=book.done,
             parts=book.parts,
         )
     elif amount := _format_year_end(view, asset, Chart.OPENING_BALANCE, year):
-        what = Bilingual(
+        what = _(
             "The import of opening balances is incomplete by {amount} (general ledger account 3990)",
-            "旧账还差 {amount} 没有导入（科目 3990）",
             amount=amount,
         )
     else:
@@ -129,49 +123,34 @@ def _check_waiting(view: View, asset: int, year: int) -> Iterator[Missing]:
         booking = BOOKINGS.get(view, BOOKINGS.key(number))
         if booking is not None and (booking.entry.asset, booking.entry.year) == (asset, year):
             bookings.append(number)
-    for _, number in PAYMENTS.scan_index(view, OPEN_PAYMENTS):
+    for __, number in PAYMENTS.scan_index(view, OPEN_PAYMENTS):
         payment = PAYMENTS.get(view, PAYMENTS.key(number))
         line = payment and get_line(view, payment.line)
         if line and line.year <= year and get_fund(view, line.fund).asset == asset:
             payments.append(number)
     if bookings:
-        what = Bilingual(
-            "Journal entries for the year that have not been posted: no. {numbers}",
-            "属于该年度、尚未入账的记账申请：{numbers} 号",
-            numbers=_join(bookings),
+        what = _(
+            "Journal entries for the year that have not been posted: no. {numbers}", numbers=_join(bookings)
         )
         yield Missing("bookings", what, "coop treasury book list")
     if payments:
-        what = Bilingual(
+        what = _(
             "Unpaid bills from the year's budget, which are not yet counted as its expenses: no. {numbers}",
-            "该年度预算中尚未支付、因而不计入其成本的付款申请：{numbers} 号",
             numbers=_join(payments),
         )
         yield Missing("bills", what, f"coop treasury book 5020 2110 AMOUNT --year {year}")
     if findings := [number for _, number in FINDINGS.scan_index(view, UNSETTLED)]:
-        what = Bilingual(
-            "Open audit findings: no. {numbers}",
-            "尚未了结的审计发现：{numbers} 号",
-            numbers=_join(findings),
-        )
+        what = _("Open audit findings: no. {numbers}", numbers=_join(findings))
         yield Missing("findings", what, "coop audit findings")
 
 
 def _check_classes(view: View, asset: int, year: int) -> Iterator[Missing]:
     find = partial(_format_year_end, view, asset, year=year)
     if (amount := find(GeneralClass.EQUIPMENT)) and not _is_written_down(view, asset, year):
-        what = Bilingual(
-            "Equipment of {amount} was not depreciated during the year",
-            "固定资产 {amount} 本年度未计提折旧",
-            amount=amount,
-        )
+        what = _("Equipment of {amount} was not depreciated during the year", amount=amount)
         yield Missing("depreciation", what, f"coop treasury book 5020 1510 AMOUNT --year {year}")
     if amount := find(GeneralClass.SUSPENSE):
-        what = Bilingual(
-            "{amount} is still in suspense (general ledger account 2190)",
-            "还有 {amount} 待查（科目 2190）",
-            amount=amount,
-        )
+        what = _("{amount} is still in suspense (general ledger account 2190)", amount=amount)
         yield Missing("suspense", what, "coopd export csv --report ledger --out FILE")
 
 

@@ -7,7 +7,7 @@ from node.backoffice.risk.day_balances import Sums
 from node.client.exports.beancount import name_asset, name_class_account, quote
 from node.client.exports.class_names import name_class
 from node.client.exports.report_table import Cell, Table, make_columns
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.journal.postings import format_day
 
 _COLUMNS: Final = make_columns(
@@ -49,14 +49,13 @@ def load_trial_balance(source: Source) -> list[ClassRow]:
         if (old.debits + new.debits, old.credits + new.credits) != closing:
             raise refuse(
                 "export.differs",
-                Bilingual(
+                _(
                     "the journal of general ledger account {class_} does not add up to the ledger's total "
                     "for {day}.",
-                    "科目 {class_} 的明细相加，与账本在 {day} 的合计不符。",
                     class_=class_,
                     day=format_day(last),
                 ),
-                Bilingual("check this node: coopd db check --books", "请检查本节点：coopd db check --books"),
+                _("check this node: coopd db check --books"),
             )
         rows.append(ClassRow(class_, old.debits - old.credits, *new))
     return [row for row in rows if row.opening or row.debits or row.credits]
@@ -64,14 +63,14 @@ def load_trial_balance(source: Source) -> list[ClassRow]:
 
 def tabulate_trial_balance(source: Source) -> Table:
     """Return the trial balance with its sums, which are 0 for both balances."""
-    say, rows = source.place.say, list[tuple[Cell, ...]]()
+    tr, rows = source.place.tr, list[tuple[Cell, ...]]()
     totals = [0] * 4
     for row in load_trial_balance(source):
         amounts = (row.opening, row.debits, row.credits, row.closing)
         totals = [total + amount for total, amount in zip(totals, amounts, strict=True)]
-        rows.append((row.class_, name_class(row.class_, say), *map(source.figure, amounts)))
-    rows.append((None, say("total", "合计"), *map(source.figure, totals)))
-    return Table(say("Trial balance", "试算平衡表"), _COLUMNS, rows)
+        rows.append((row.class_, name_class(row.class_, tr), *map(source.figure, amounts)))
+    rows.append((None, tr("total"), *map(source.figure, totals)))
+    return Table(tr("Trial balance"), _COLUMNS, rows)
 
 
 def format_beancount(source: Source) -> str:
@@ -86,12 +85,12 @@ def format_beancount(source: Source) -> str:
         f"{first} commodity {symbol}",
     ]
     for class_, name in names.items():
-        lines += [f"{first} open {name}", f"  name: {quote(name_class(class_, place.say))}"]
+        lines += [f"{first} open {name}", f"  name: {quote(name_class(class_, place.tr))}"]
     for day, words, legs in (
-        (first, place.say("opening balance", "期初余额"), [(row.class_, row.opening) for row in rows]),
+        (first, place.tr("opening balance"), [(row.class_, row.opening) for row in rows]),
         (
             last,
-            place.say("debits and credits", "本期发生额"),
+            place.tr("debits and credits"),
             [(row.class_, amount) for row in rows for amount in (row.debits, -row.credits)],
         ),
     ):

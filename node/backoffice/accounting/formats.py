@@ -30,14 +30,14 @@ def _write_table(tabulate: Callable[[Source], Table], form: str, source: Source)
             count += 1
             yield row
 
-    counted, say = replace(table, rows=walk_rows()), source.place.say
+    counted, tr = replace(table, rows=walk_rows()), source.place.tr
     if form == "csv":
         return Written(csv.format_table(counted), count)
     from node.client.exports import xlsx  # openpyxl takes longer to load than most reports to write
 
-    about: list[tuple[str, Cell]] = [(say("currency", "币种"), source.place.asset(source.asset).symbol)]
-    about += [] if source.days.first is None else [(say("first day", "开始日期"), date_of(source.days.first))]
-    about += [(say("last day", "结束日期"), date_of(source.last_day))]
+    about: list[tuple[str, Cell]] = [(tr("currency"), source.place.asset(source.asset).symbol)]
+    about += [] if source.days.first is None else [(tr("first day"), date_of(source.days.first))]
+    about += [(tr("last day"), date_of(source.last_day))]
     return Written(xlsx.write_table(counted, source.place, about), count)
 
 

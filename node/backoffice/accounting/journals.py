@@ -19,7 +19,7 @@ from node.client.exports.descriptions import describe, describe_memo, name_party
 from node.client.exports.remarks import add_remarks
 from node.client.exports.report_table import Cell, Table, make_columns
 from node.common.errors import OperationError
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.journal.model import AccountExport, ExportContext, format_ref
 from node.common.journal.postings import Posting, format_day, read_record
 from node.store.journal import by_place, find_first_whole_day, read_receipt, walk_moves
@@ -104,14 +104,14 @@ def name_owners(source: Source) -> ExportContext:
         if number is None:
             return place.owner(owner)
         name = find_name(get_member(view, number).kyc_commit) if find_name else ""
-        return f"{place.say('member {n}', '{n} 号社员', n=number)} {name}".rstrip()
+        return f"{place.tr('member {n}', n=number)} {name}".rstrip()
 
     return replace(place, name_of=cache(name_of))
 
 
 def tabulate_ledger(source: Source) -> Table:
     """Return the general ledger: by class and account the opening balance, each posting, and the closing."""
-    place, say = name_owners(source), source.place.say
+    place, tr = name_owners(source), source.place.tr
     currency = replace(source.options, currency=place.asset(source.asset).symbol)
     journal, moved = load_journal(replace(source, options=currency)), defaultdict(list)
     for move in journal.moves:
@@ -121,12 +121,12 @@ def tabulate_ledger(source: Source) -> Table:
 
     def walk_rows(account: bytes) -> Iterator[tuple[Cell, ...]]:
         class_, balance = AccountName.from_key(account).class_, journal.openings[account]
-        head = (class_, name_class(class_, say), place.account(account), name_party(account, place))
+        head = (class_, name_class(class_, tr), place.account(account), name_party(account, place))
 
         def edge(day: int, words: str) -> tuple[Cell, ...]:
             return *head, date_of(day), None, words, None, None, None, source.figure(balance), None, None
 
-        yield edge(source.first_day, say("opening balance", "期初余额"))
+        yield edge(source.first_day, tr("opening balance"))
         for move, debited, contra in moved[account]:
             balance += debited
             sides = [source.figure(side) if side > 0 else None for side in (debited, -debited)]
@@ -141,12 +141,10 @@ def tabulate_ledger(source: Source) -> Table:
                 source.figure(balance),
                 *words,
             )
-        yield edge(source.last_day, say("closing balance", "期末余额"))
+        yield edge(source.last_day, tr("closing balance"))
 
     ordered = sorted(accounts, key=lambda account: (account[20:22], account))
-    return Table(
-        say("General ledger", "明细分类账"), _LEDGER, (row for one in ordered for row in walk_rows(one))
-    )
+    return Table(tr("General ledger"), _LEDGER, (row for one in ordered for row in walk_rows(one)))
 
 
 def load_statement(source: Source) -> AccountExport:
@@ -174,11 +172,10 @@ def _read_account(source: Source) -> bytes:
             return account
     raise refuse(
         "export.account",
-        Bilingual("there is no account {text!r}.", "没有 {text!r} 这个账户。", text=text[:80]),
-        Bilingual(
+        _("there is no account {text!r}.", text=text[:80]),
+        _(
             "specify it with --account: an address for its current account, or ADDRESS/CLASS/SUB as shown in "
-            "the journal",
-            "请用 --account 指定：地址表示其可用余额，或照日记账写成 地址/科目/明细号",
+            "the journal"
         ),
     )
 
@@ -186,18 +183,13 @@ def _read_account(source: Source) -> bytes:
 def _days_missing(first_day: str) -> OperationError:
     return OperationError(
         "export.incomplete",
-        Bilingual(
-            "Nothing was exported: this node does not have the earliest days.",
-            "没有导出：本节点没有最初几天的账目。",
-        ),
-        Bilingual(
+        _("Nothing was exported: this node does not have the earliest days."),
+        _(
             "it started from a snapshot, so its records are complete only from {first_day}.",
-            "它从快照开始，账目自 {first_day} 起完整。",
             first_day=first_day,
         ),
-        Bilingual(
+        _(
             "export from a node that has all blocks, or start from that day: --from-day {first_day}",
-            "请在有全部区块的节点上导出，或从该日开始：--from-day {first_day}",
             first_day=first_day,
         ),
     )

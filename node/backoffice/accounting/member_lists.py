@@ -15,7 +15,7 @@ from node.backoffice.risk.portfolio import CurrentLoans, PastLoans, Portfolio, l
 from node.backoffice.surplus.allocation import compute_list
 from node.backoffice.surplus.balances import Year
 from node.client.exports.report_table import Cell, Column, Table, make_columns
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.journal.postings import owner_of
 from protocol.contracts.ledger.accounts import ACCOUNT, AccountName, account_key
 from protocol.contracts.ledger.chart import Chart, PostingCode
@@ -55,7 +55,7 @@ def tabulate_balances(source: Source) -> Table:
     """Return what each member has and owes at the end of the last day; the sums are those of the classes."""
     day, saver_of = source.last_day, _make_saver_finder(source)
     held: dict[int, Counter[int]] = defaultdict(Counter)
-    for key, _ in source.books.state.scan(ACCOUNT.prefix):
+    for key, __ in source.books.state.scan(ACCOUNT.prefix):
         name = AccountName.from_key(key[len(ACCOUNT.prefix) :])
         is_free = name.class_ == Chart.FREE_BALANCE
         if name.asset != source.asset or not (is_free or (name.owner, name.class_) in _HELD):
@@ -68,7 +68,7 @@ def tabulate_balances(source: Source) -> Table:
                 held[member][1 + _HELD.index((name.owner, name.class_))] += balance
     for member, owed in (+_load_portfolio(source).owed).items():
         held[member][1 + len(_HELD)] += owed
-    return _tabulate_sums(source, source.place.say("Balances of members", "社员余额表"), _BALANCES, held)
+    return _tabulate_sums(source, source.place.tr("Balances of members"), _BALANCES, held)
 
 
 def tabulate_late_loans(source: Source) -> Table:
@@ -87,7 +87,7 @@ def tabulate_late_loans(source: Source) -> Table:
         days_late="逾期天数",
         principal="贷款本金",
     )
-    return _tabulate(source, source.place.say("Late loans", "逾期贷款"), columns, rows, day)
+    return _tabulate(source, source.place.tr("Late loans"), columns, rows, day)
 
 
 def tabulate_tax(source: Source) -> Table:
@@ -103,13 +103,13 @@ def tabulate_tax(source: Source) -> Table:
     columns = make_columns(
         interest="税前利息", tax_on_interest="利息税", tax_on_surplus="盈余返还代扣税", tax="代扣合计"
     )
-    return _tabulate_sums(source, source.place.say("Tax kept back", "代扣税款"), columns, kept)
+    return _tabulate_sums(source, source.place.tr("Tax kept back"), columns, kept)
 
 
 def _walk_interest(source: Source) -> Iterator[tuple[int, int, int]]:
     """Yield member, interest and tax of each crediting with tax: the leg after the tax names the account."""
     saver_of = _make_saver_finder(source)
-    for key, _ in savings.PRODUCTS.scan(source.books.view):
+    for key, __ in savings.PRODUCTS.scan(source.books.view):
         owed = account_key(
             savings.ADDRESS_OF, Chart.INTEREST_PAYABLE, source.asset, *savings.PRODUCTS.parts(key)
         )
@@ -137,13 +137,12 @@ def tabulate_plan(source: Source) -> Table:
     if plan.summary not in (None, payout.summary):
         raise refuse(
             "export.differs",
-            Bilingual(
+            _(
                 "the allocation that this node computes differs from the one confirmed for distribution plan "
                 "{plan}.",
-                "本节点算出的清单与 {plan} 号方案已确认的不同。",
                 plan=number,
             ),
-            Bilingual("check this node: coopd db check --books", "请检查本节点：coopd db check --books"),
+            _("check this node: coopd db check --books"),
         )
     lines = plan.terms.lines
     rows: Iterable[_Row] = (
@@ -153,7 +152,7 @@ def tabulate_plan(source: Source) -> Table:
     columns = make_columns(
         line="项目", points="计算基数", gross="税前金额", tax="代扣税", kept="转为股金", paid="实发"
     )
-    title = source.place.say("Plan {plan}", "{plan} 号分配方案", plan=number)
+    title = source.place.tr("Plan {plan}", plan=number)
     return _tabulate(source, title, columns, rows, plan.last_day)
 
 
@@ -170,14 +169,12 @@ def _find_plan(source: Source) -> tuple[int, surplus.Plan]:
     if not fitting:
         raise refuse(
             "export.plan",
-            Bilingual(
+            _(
                 "there is no such distribution plan in this currency, or its patronage has since been "
-                "recorded again.",
-                "这个币种没有这个方案，或它所依据的记录数量已有改动。",
+                "recorded again."
             ),
-            Bilingual(
+            _(
                 "specify one of these with --plan: {numbers}",
-                "请用 --plan 指定其中之一：{numbers}",
                 numbers=", ".join(str(number) for number, _ in plans[-20:]) or "-",
             ),
         )
@@ -214,7 +211,7 @@ def _tabulate_sums(
     rows = [(member, [source.figure(amounts[at]) for at in places]) for member, amounts in sums.items()]
     table = _tabulate(source, title, columns, rows, source.last_day)
     totals = [source.figure(sum(amounts[at] for amounts in sums.values())) for at in places]
-    return Table(title, table.columns, [*table.rows, (None, source.place.say("total", "合计"), *totals)])
+    return Table(title, table.columns, [*table.rows, (None, source.place.tr("total"), *totals)])
 
 
 def _tabulate(source: Source, title: str, columns: Sequence[Column], rows: Iterable[_Row], day: int) -> Table:
@@ -226,7 +223,7 @@ def _tabulate(source: Source, title: str, columns: Sequence[Column], rows: Itera
     listed: list[tuple[Cell, ...]] = []
     for member, cells in sorted(rows, key=lambda row: (row[0] == NOBODY, numbers.get(row[0], 0))):
         if member == NOBODY:
-            listed.append((None, source.place.say("others", "其他"), *cells))
+            listed.append((None, source.place.tr("others"), *cells))
         else:
             listed.append(
                 (numbers[member], find_name(members[member].kyc_commit) if find_name else None, *cells)

@@ -17,7 +17,7 @@ from node.client.exports.class_names import name_class
 from node.client.exports.descriptions import describe
 from node.common.config import VERSION
 from node.common.errors import OperationError
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import Message, _
 from node.common.i18n.shared_messages import CORRECT_THE_LINE
 from node.common.journal.postings import Posting, asset_of, class_of, format_day
 from node.common.toml_file import TomlFile, read_toml_file
@@ -57,7 +57,7 @@ def load_settings(own: Path | None) -> Settings:
     for file in map(read_toml_file, filter(None, (USUAL, own))):
         for section, table in file.table.items():
             if section not in ("company", "accounts") or not isinstance(table, dict):
-                raise _wrong(file, Bilingual("[company] or [accounts]", "[company] 或 [accounts]"), section)
+                raise _wrong(file, _("[company] or [accounts]"), section)
             for key, value in table.items():
                 _check_setting(file, section, key, value)
         said = file.table.get("company", {})
@@ -70,22 +70,19 @@ def load_settings(own: Path | None) -> Settings:
 def _check_setting(file: TomlFile, section: str, key: str, value: object) -> None:
     if section == "company":
         if not (key in _COMPANY and isinstance(value, str) and re.fullmatch(_COMPANY[key], value)):
-            wanted = Bilingual(
-                "name, registration_number, contact or country, as text within the length limits of SAF-T",
-                "name、registration_number、contact 或 country，内容是 SAF-T 容得下的文字",
+            wanted = _(
+                "name, registration_number, contact or country, as text within the length limits of SAF-T"
             )
             raise _wrong(file, wanted, section, key)
         return
     match value:
         case [str(category), str(code)] if _CLASS.fullmatch(key) and len(category) <= 256 and len(code) <= 35:
             return
-    raise _wrong(file, Bilingual('1010 = ["category", "code"]', '1010 = ["类别", "代码"]'), section, key)
+    raise _wrong(file, _('1010 = ["category", "code"]'), section, key)
 
 
-def _wrong(file: TomlFile, wanted: Bilingual, *path: str) -> OperationError:
-    why = Bilingual(
-        "{where}: expected {wanted}.", "{where}：应为 {wanted}。", where=file.locate(*path), wanted=wanted
-    )
+def _wrong(file: TomlFile, wanted: Message, *path: str) -> OperationError:
+    why = _("{where}: expected {wanted}.", where=file.locate(*path), wanted=wanted)
     return refuse("export.settings", why, CORRECT_THE_LINE)
 
 
@@ -138,16 +135,12 @@ def _add_account(source: Source, ledger: ET.Element, row: ClassRow, settings: Se
     if grouping is None:
         raise refuse(
             "export.settings",
-            Bilingual(
-                "general ledger account {n} is not mapped to a standard account.",
-                "科目 {n} 没有对应的标准科目。",
-                n=row.class_,
-            ),
-            Bilingual("add a line for it under [accounts]", "请在 [accounts] 下为它添加一行"),
+            _("general ledger account {n} is not mapped to a standard account.", n=row.class_),
+            _("add a line for it under [accounts]"),
         )
     account = add(ledger, "Account")
     add(account, "AccountID", str(row.class_))
-    add(account, "AccountDescription", name_class(row.class_, source.place.say))
+    add(account, "AccountDescription", name_class(row.class_, source.place.tr))
     add(account, "GroupingCategory", clean_text(grouping[0], 256))
     add(account, "GroupingCode", clean_text(grouping[1], 35))
     add(account, "AccountType", "GL")
@@ -193,14 +186,13 @@ def _format_amount(source: Source, minor: int) -> str:
     if figure.decimals > DECIMALS_MAX or minor >= 10**DIGITS_MAX:
         raise refuse(
             "export.form",
-            Bilingual(
+            _(
                 "SAF-T allows {digits} digits with {decimals} decimal places, and {amount} has more.",
-                "SAF-T 最多容纳 {digits} 位数字、{decimals} 位小数，{amount} 超出了。",
                 digits=DIGITS_MAX,
                 decimals=DECIMALS_MAX,
                 amount=str(figure),
             ),
-            Bilingual("use csv", "请用 csv"),
+            _("use csv"),
         )
     return str(figure)
 

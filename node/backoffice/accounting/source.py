@@ -11,8 +11,7 @@ from pathlib import Path
 from node.backoffice.risk.day_balances import Books
 from node.client.exports.report_table import Figure
 from node.common.errors import OperationError
-from node.common.i18n.message import Bilingual
-from node.common.i18n.translation import Say
+from node.common.i18n.message import Message, Translator, _
 from node.common.journal.model import Asset, Days, ExportContext
 from node.common.journal.postings import Posting, format_day, read_record
 from node.store.environment import Peek
@@ -24,9 +23,9 @@ from protocol.contracts.members.records import MEMBERS, Member
 from protocol.types import Address
 
 
-def refuse(slug: str, why: Bilingual, do: Bilingual) -> OperationError:
+def refuse(slug: str, why: Message, do: Message) -> OperationError:
     """Return the error of an export that cannot be made."""
-    return OperationError(slug, Bilingual("Nothing was exported.", "没有导出。"), why, do)
+    return OperationError(slug, _("Nothing was exported."), why, do)
 
 
 @dataclass(frozen=True)
@@ -72,8 +71,8 @@ class Source:
         symbols = ", ".join(asset.symbol for asset in self.place.assets.values())
         raise refuse(
             "export.currency",
-            Bilingual("there is no currency {text!r}.", "没有 {text!r} 这个币种。", text=wanted[:20]),
-            Bilingual("use {names}", "请用 {names}", names=symbols),
+            _("there is no currency {text!r}.", text=wanted[:20]),
+            _("use {names}", names=symbols),
         )
 
     @property
@@ -125,7 +124,7 @@ class Source:
 
 @contextmanager
 def open_source(
-    store: Store, say: Say, read_days: Callable[[str], Days], options: Options
+    store: Store, tr: Translator, read_days: Callable[[str], Days], options: Options
 ) -> Iterator[Source]:
     """Open the books at the newest block.
 
@@ -143,7 +142,7 @@ def open_source(
             state.head.height,
             state.head.time_ms // 1_000,
             genesis.compute_hash(),
-            say,
+            tr,
         )
         yield Source(books, peek, place, read_days(place.day(place.time)), options)
 

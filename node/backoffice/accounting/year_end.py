@@ -8,12 +8,12 @@ from typing import Any
 from node.backoffice.accounting.checklist import Missing, list_missing
 from node.backoffice.accounting.source import Options, Source, open_source
 from node.backoffice.surplus.plan_states import find_refusal, find_votes
-from node.cli.session import say, session
+from node.cli.session import session, tr
 from node.common.amounts import format_amount
 from node.common.config import Config
 from node.common.error_catalog import by_code, fill
 from node.common.failure import Failure
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.i18n.vocabulary import choose_vocabulary
 from node.common.journal.model import ALL_DAYS
 from node.common.journal.postings import format_day
@@ -70,17 +70,12 @@ class YearEndStatus:
     def describe(self) -> str:
         """Say what the year has brought, and what is missing."""
         if self.is_closed:
-            state = say("is closed", "已结账")
+            state = tr("is closed")
         else:
-            state = (
-                say("has ended but is not closed", "已结束，尚未结账")
-                if self.is_over
-                else say("is in progress", "进行中")
-            )
+            state = tr("has ended but is not closed") if self.is_over else tr("is in progress")
         lines = [
-            say(
+            tr(
                 "{year} ({first} to {last}) {state}. Net result: {result}",
-                "{year} 年度（{first} 至 {last}）{state}。盈余：{result}",
                 year=self.year,
                 first=format_day(self.first_day),
                 last=format_day(self.last_day),
@@ -92,10 +87,8 @@ class YearEndStatus:
             lines += [f"  - {session.terminal.translate(one.what)}", f"      {one.command}"]
         if self.is_over and not self.is_closed:
             lines.append(
-                say(
+                tr(
                     "Until that year is closed, bills for it that arrived later can still be posted to it: "
-                    "coop treasury book 5020 2110 AMOUNT --year {year}",
-                    "此后收到的该年度账单，结账前仍可记入该年度："
                     "coop treasury book 5020 2110 AMOUNT --year {year}",
                     year=self.year,
                 )
@@ -105,25 +98,21 @@ class YearEndStatus:
     def describe_next_step(self) -> str:
         """Say what comes next."""
         if not self.is_over:
-            return say(
-                "It can be closed on or after {day}.", "{day} 起可以结账。", day=format_day(self.last_day + 1)
-            )
+            return tr("It can be closed on or after {day}.", day=format_day(self.last_day + 1))
         if not self.is_closed:
-            return say("Next: coopd year close {year}", "下一步：coopd year close {year}", year=self.year)
+            return tr("Next: coopd year close {year}", year=self.year)
         if self.plan is None:
-            return say("Next: coopd year try plan.toml", "下一步：coopd year try plan.toml")
+            return tr("Next: coopd year try plan.toml")
         number, plan = self.plan
         if self.refusal:
-            return say(
+            return tr(
                 "Distribution plan {n} can no longer be paid. {why} Next: coopd year try plan.toml",
-                "{n} 号方案已无法发放。{why}下一步：coopd year try plan.toml",
                 n=number,
                 why=fill(by_code(self.refusal), session.terminal.language, {}).what,
             )
         if self.proposal is not None and plan.state == PlanState.CONFIRMED:
-            return say(
+            return tr(
                 "Members are voting on distribution plan {n}: coop vote show {proposal}",
-                "{n} 号方案已交社员表决：coop vote show {proposal}",
                 n=number,
                 proposal=self.proposal,
             )
@@ -142,7 +131,7 @@ class YearEndStatus:
             ),
             PlanState.PAID: ("Distribution plan {n} has been paid.", "{n} 号方案已发放完毕。"),
         }[plan.state]
-        return say(*words, n=number, paid=plan.parts_paid, parts=plan.summary.parts if plan.summary else 0)
+        return tr(*words, n=number, paid=plan.parts_paid, parts=plan.summary.parts if plan.summary else 0)
 
 
 def load_standing(config: Config, currency: str, to_close: int | None = None) -> YearEndStatus:
@@ -155,22 +144,14 @@ def load_standing(config: Config, currency: str, to_close: int | None = None) ->
     choose_vocabulary(config.chinese_words)
     with (
         closing(Store.open(config.store_path, readonly=True)) as store,
-        open_source(store, say, lambda _: ALL_DAYS, Options(currency=currency)) as source,
+        open_source(store, tr, lambda _: ALL_DAYS, Options(currency=currency)) as source,
     ):
         view, place = source.books.view, source.place
         if dict(get_versions(view)).get(TREASURY, 1) < YEARS_VERSION:
             raise Failure(
-                Bilingual(
-                    "This co-op cannot yet close a year on the basis of its own twelve months.",
-                    "本社还不能按月份结算年度。",
-                ),
-                Bilingual(
-                    "it is running the first version of the treasury contract.", "财务规则还是第 1 版。"
-                ),
-                Bilingual(
-                    "ask the members to approve the contract upgrades: coop rules propose",
-                    "请由社员表决采用新规则：coop rules propose",
-                ),
+                _("This co-op cannot yet close a year on the basis of its own twelve months."),
+                _("it is running the first version of the treasury contract."),
+                _("ask the members to approve the contract upgrades: coop rules propose"),
                 "year.old_rules",
             )
         context = QueryContext(view, Seconds(place.time), None, place.utc_offset_seconds)
@@ -208,26 +189,16 @@ def _check_closable(years: YearsAnswer, year: int) -> int:
     if year == years.to_close:
         return year
     if year >= years.running:
-        why = Bilingual(
-            "it has not ended: the current year is {n}.",
-            "这个年度还没有结束：现在是 {n} 年度。",
-            n=years.running,
-        )
+        why = _("it has not ended: the current year is {n}.", n=years.running)
     elif years.closed and year <= years.closed:
-        why = Bilingual(
-            "the years up to {n} are already closed.", "{n} 年及以前的年度已经结账。", n=years.closed
-        )
+        why = _("the years up to {n} are already closed.", n=years.closed)
     else:
-        why = Bilingual(
-            "years must be closed in order, and {n} is next.",
-            "须按顺序结账，下一个是 {n} 年。",
-            n=years.to_close,
-        )
-    what = Bilingual("{year} was not closed.", "没有结清 {year} 年的账目。", year=year)
+        why = _("years must be closed in order, and {n} is next.", n=years.to_close)
+    what = _("{year} was not closed.", year=year)
     raise Failure(
         what,
         why,
-        Bilingual("to see what needs to be done, run: coopd year", "请查看待办事项：coopd year"),
+        _("to see what needs to be done, run: coopd year"),
         "year.not_next",
     )
 

@@ -13,7 +13,7 @@ from node.backoffice.risk.budget import load_budget, read_planned_income
 from node.backoffice.risk.day_balances import find_month_end
 from node.client.exports.class_names import name_class
 from node.client.exports.report_table import Cell, Figure, Table, make_columns
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.journal.postings import format_day
 from protocol.contracts.ledger.accounts import account_key, compute_balance
 from protocol.contracts.ledger.chart import Chart
@@ -35,19 +35,15 @@ def tabulate_results(source: Source) -> Table:
     Raises:
         OperationError: export.period; those of the budget; books.no_journal.
     """
-    say, calendar, last = source.place.say, get_calendar(source.books.view), source.last_day
+    tr, calendar, last = source.place.tr, get_calendar(source.books.view), source.last_day
     year = calendar.compute_year(last)
     first = calendar.compute_first_day(year) if source.days.first is None else source.days.first
     if calendar.compute_year(first) != year:
         raise refuse(
             "export.period",
-            Bilingual(
-                "an income statement must cover a period within one financial year.",
-                "损益表只能列一个会计年度之内的数字。",
-            ),
-            Bilingual(
+            _("an income statement must cover a period within one financial year."),
+            _(
                 "omit --from-day, or specify a day from {first} to {last}",
-                "请去掉 --from-day，或改用 {first} 至 {last} 之间的日期",
                 first=format_day(calendar.compute_first_day(year)),
                 last=format_day(last),
             ),
@@ -60,10 +56,10 @@ def tabulate_results(source: Source) -> Table:
         planned[Chart.EXPENSES] = sum(line.amount for line in lines.values())
     rows: list[tuple[Cell, ...]] = []
     totals: list[tuple[int, int, int | None]] = []
-    for leading, words in ((4, say("income", "收入合计")), (5, say("cost", "支出合计"))):
+    for leading, words in ((4, tr("income")), (5, tr("cost"))):
         classes = sorted(one for one in {*now, *before, *planned} if one // 1_000 == leading)
         for one in classes:
-            rows.append(_compare(source, one, name_class(one, say), now[one], before[one], planned.get(one)))
+            rows.append(_compare(source, one, name_class(one, tr), now[one], before[one], planned.get(one)))
             rows += _walk_lines(source, lines if one == Chart.EXPENSES else {}, first)
         budget = [planned[one] for one in classes if one in planned]
         totals.append(
@@ -72,10 +68,8 @@ def tabulate_results(source: Source) -> Table:
         rows.append(_compare(source, None, words, *totals[-1]))
     (income, old_income, planned_income), (cost, old_cost, planned_cost) = totals
     planned_result = None if planned_income is None else planned_income - (planned_cost or 0)
-    rows.append(
-        _compare(source, None, say("result", "盈余"), income - cost, old_income - old_cost, planned_result)
-    )
-    return Table(say("Results", "损益表"), (*_BESIDE_LAST_YEAR, *_BESIDE_BUDGET), rows)
+    rows.append(_compare(source, None, tr("result"), income - cost, old_income - old_cost, planned_result))
+    return Table(tr("Results"), (*_BESIDE_LAST_YEAR, *_BESIDE_BUDGET), rows)
 
 
 def tabulate_balance_sheet(source: Source) -> Table:
@@ -84,7 +78,7 @@ def tabulate_balance_sheet(source: Source) -> Table:
     Raises:
         OperationError: books.no_journal.
     """
-    say, rows = source.place.say, list[tuple[Cell, ...]]()
+    tr, rows = source.place.tr, list[tuple[Cell, ...]]()
     (now, result), (before, old_result) = (
         _load_sheet(source, d) for d in (source.last_day, _year_before(source.last_day))
     )
@@ -92,23 +86,23 @@ def tabulate_balance_sheet(source: Source) -> Table:
     def add(class_: int | None, words: str, amount: int, last_year: int) -> None:
         rows.append(_compare(source, class_, words, amount, last_year, None)[: len(_BESIDE_LAST_YEAR)])
 
-    sums = (say("assets", "资产合计"), say("liabilities", "负债合计"), say("equity", "所有者权益合计"))
+    sums = (tr("assets"), tr("liabilities"), tr("equity"))
     for leading, words in enumerate(sums, 1):
         classes = sorted(
             one for one in {*now, *before} if one // 1_000 == leading and (now[one] or before[one])
         )
         for one in classes:
-            add(one, name_class(one, say), now[one], before[one])
+            add(one, name_class(one, tr), now[one], before[one])
         more, old_more = (result, old_result) if leading == 3 else (0, 0)
         if leading == 3:
-            add(None, say("result of the year", "本年盈余"), result, old_result)
+            add(None, tr("result of the year"), result, old_result)
         add(
             None,
             words,
             sum(now[one] for one in classes) + more,
             sum(before[one] for one in classes) + old_more,
         )
-    return Table(say("Balance sheet", "资产负债表"), _BESIDE_LAST_YEAR, rows)
+    return Table(tr("Balance sheet"), _BESIDE_LAST_YEAR, rows)
 
 
 def _load_planned_income(source: Source, year: int) -> dict[int, int]:
@@ -177,7 +171,7 @@ def _walk_lines(source: Source, lines: Mapping[int, Line], first: int) -> Iterat
     for number, line in lines.items():
         account = account_key(ADDRESS_OF, Chart.EXPENSES, source.asset, number)
         spent = source.find_balance(account, source.last_day) - source.find_balance(account, first - 1)
-        words = source.place.say("of it: {name}", "其中：{name}", name=line.name)
+        words = source.place.tr("of it: {name}", name=line.name)
         yield _compare(source, None, words, spent, None, line.amount)
 
 

@@ -12,7 +12,7 @@ from msgspec import Meta, Struct
 
 from node.backoffice.risk.budget import BudgetFile, PlannedIncome, read_planned_income
 from node.common.errors import OperationError
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from protocol.chain.genesis import Genesis
 from protocol.contracts.assets.records import ASSETS
 from protocol.contracts.audit import records as audit
@@ -201,16 +201,11 @@ def check_year(year: int, ended: range) -> None:
     if year not in ended:
         raise OperationError(
             "report.no_year",
-            Bilingual("There is no report for {year}.", "没有 {year} 年度的报告。", year=year),
-            Bilingual(
-                "the years {a} to {b} have ended.", "已结束的是 {a} 至 {b} 年度。", a=ended[0], b=ended[-1]
-            )
+            _("There is no report for {year}.", year=year),
+            _("the years {a} to {b} have ended.", a=ended[0], b=ended[-1])
             if ended
-            else Bilingual("no financial year has ended on this ledger yet.", "这本账还没有结束的年度。"),
-            Bilingual(
-                "specify a year that has ended; for the current year, run: coopd watch",
-                "请填已结束的年度；查看本年度的情况：coopd watch",
-            ),
+            else _("no financial year has ended on this ledger yet."),
+            _("specify a year that has ended; for the current year, run: coopd watch"),
         )
 
 
@@ -230,12 +225,9 @@ def _read_year(view: View, basis: Basis, year: int, stated: Stated, founded: int
     if sum(closing.values()):
         raise OperationError(
             "report.unbalanced",
-            Bilingual("The figures for {year} do not balance.", "{year} 年度的账不平。", year=year),
-            Bilingual("a general ledger account is missing from them.", "其中少了一个科目。"),
-            Bilingual(
-                "generate the report again; if the problem persists, run: coopd db check",
-                "请重新生成报告；若仍是这样：coopd db check",
-            ),
+            _("The figures for {year} do not balance.", year=year),
+            _("a general ledger account is missing from them."),
+            _("generate the report again; if the problem persists, run: coopd db check"),
         )
     closed = treasury.YEARS.get(view, treasury.YEARS.key(asset, year))
     results: dict[int, int] | None = None

@@ -14,7 +14,7 @@ from msgspec import Meta, Struct
 
 from node.backoffice.annual_report.figures import Basis, read_figures
 from node.backoffice.annual_report.render import Sheet, make_sheet, render_html
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import Message, _
 from node.common.i18n.vocabulary import choose_vocabulary
 from protocol.chain.block import Header
 from protocol.chain.genesis import Genesis
@@ -90,12 +90,12 @@ def render_report(proofs: Proofs, genesis: Genesis, header: Header) -> tuple[She
     """
     for one in proofs.records:
         if not verify_state(header.state_root, one.key, one.value, StateProof(one.page, one.siblings)):
-            raise _unproven(Bilingual("a record does not match the ledger", "有一条记录与账本不符"))
+            raise _unproven(_("a record does not match the ledger"))
     values = {one.key: one.value for one in proofs.records}
 
     def get(key: bytes) -> bytes | None:
         if key not in values:
-            raise _unproven(Bilingual("a record that the figures need is missing", "缺少计算所需的一条记录"))
+            raise _unproven(_("a record that the figures need is missing"))
         return values[key]
 
     choose_vocabulary(proofs.chinese_words)
@@ -126,5 +126,5 @@ def _quote(text: str) -> str:
     return "".join(sign if sign.isprintable() else "?" for sign in text[:_QUOTED_SIGNS])
 
 
-def _unproven(detail: Bilingual) -> Rejected:
+def _unproven(detail: Message) -> Rejected:
     return Rejected(Code.BAD_PROOF, detail)

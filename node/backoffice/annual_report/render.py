@@ -11,8 +11,7 @@ from msgspec import Struct
 from node.backoffice.annual_report.figures import Figures
 from node.backoffice.annual_report.sections import STATED, list_sections
 from node.common.i18n.dates import say_day
-from node.common.i18n.message import Bilingual
-from node.common.i18n.translation import Say, speak
+from node.common.i18n.message import Message, Translator
 from node.wallet.activation_letter import render_weave
 from protocol.money import compute_day
 
@@ -107,9 +106,9 @@ def make_sheet(figures: Figures, height: int, language: str) -> Sheet:
     """Put the figures of the state at a height into words."""
 
     def words(text: str) -> str:
-        return text.zh if language == "zh" and isinstance(text, Bilingual) else str(text)
+        return text.zh if language == "zh" and isinstance(text, Message) else str(text)
 
-    say, year = speak(language), figures.years[0]
+    tr, year = Translator(language), figures.years[0]
     sections = [
         SheetSection(
             words(section.title),
@@ -124,49 +123,42 @@ def make_sheet(figures: Figures, height: int, language: str) -> Sheet:
         )
         for letter, section in zip("ABCDEFGHI", list_sections(figures), strict=True)
     ]
-    period = say(
+    period = tr(
         "From {first} to {last}. What we own and owe is as of the last day. Amounts are in {currency}.",
-        "{first}至{last}。资产和负债是最后一天的数。金额单位：{currency}。",
-        first=_format_day(figures.first_day, say),
-        last=_format_day(figures.last_day, say),
+        first=_format_day(figures.first_day, tr),
+        last=_format_day(figures.last_day, tr),
         currency="元" if (language, figures.currency) == ("zh", "CNY") else figures.currency,
     )
-    draft = say(
-        "A draft: the year is not closed, and its figures may change.", "草稿：本年还没有结账，数字可能变动。"
-    )
-    title = say("Annual report {year}", "{year} 年度报告", year=year.number)
+    draft = tr("A draft: the year is not closed, and its figures may change.")
+    title = tr("Annual report {year}", year=year.number)
     is_any_stated = any(row.label.endswith(STATED) for section in sections for row in section.rows)
-    notes = _list_notes(figures, height, say, is_any_stated=is_any_stated)
+    notes = _list_notes(figures, height, tr, is_any_stated=is_any_stated)
     return Sheet(year.number, title, period, "" if year.is_closed else draft, sections, notes)
 
 
-def _format_day(day: int, say: Say) -> str:
+def _format_day(day: int, tr: Translator) -> str:
     words = say_day(day)
-    return say(words, words.zh)
+    return tr(words, words.zh)
 
 
-def _list_notes(figures: Figures, height: int, say: Say, *, is_any_stated: bool) -> list[str]:
+def _list_notes(figures: Figures, height: int, tr: Translator, *, is_any_stated: bool) -> list[str]:
     genesis = figures.genesis
     source, stated, check = [
-        say(
+        tr(
             "From the books {chain} ({hash}) as the operators signed them on {day}, in block {height:,}. "
             "Budget and findings are as of that day.",
-            "数字取自账本 {chain}（{hash}）第 {height:,} 页，运营方于 {day}签名确认。"
-            "预算和审计的情况截至这一天。",
             chain=genesis.name,
             hash=genesis.compute_hash().hex()[:16],
-            day=_format_day(compute_day(figures.time, genesis.utc_offset_seconds), say),
+            day=_format_day(compute_day(figures.time, genesis.utc_offset_seconds), tr),
             height=height,
         ),
-        say(
+        tr(
             "{sign} Not proven: it comes from members' own records, which only auditors can check.",
-            "{sign} 这些数字来自社员个人的记录，不附证明，以编制人所报为准；审计员可以查核。",
             sign=STATED,
         ),
-        say(
+        tr(
             "Anybody can check the numbers with the report's two files; a wrong one is named by its "
-            "mark, such as B1: coop verify report",
-            "任何人都可以用报告文件和证明文件核对数字，不符的按编号（如 B1）指出：coop verify report",
+            "mark, such as B1: coop verify report"
         ),
     ]
     return [source, check, stated] if is_any_stated else [source, check]

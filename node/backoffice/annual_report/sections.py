@@ -6,7 +6,7 @@ from typing import Final, NamedTuple, TypeAlias
 from node.backoffice.annual_report.figures import Figures, Sharing, Year
 from node.backoffice.disclosure import FEWER
 from node.backoffice.risk.indicators import Ratio
-from node.common.i18n.message import Bilingual, join_messages, verbatim
+from node.common.i18n.message import Message, _, declared, join_messages, two_texts, verbatim
 from node.common.i18n.percent import PPM, write_percent
 from node.common.journal.model import format_amount
 from node.common.journal.postings import format_day
@@ -22,71 +22,71 @@ STATED: Final = "†"
 _STATED: Final = f"\N{NO-BREAK SPACE}{STATED}"
 
 _INCOME: Final = (
-    (Bilingual("Interest on loans", "贷款利息收入"), (Chart.INTEREST_INCOME,)),
-    (Bilingual("Fees", "入社费和手续费"), (Chart.FEE_INCOME,)),
-    (Bilingual("Penalties for paying late", "罚息收入"), (Chart.PENALTY_INCOME,)),
-    (Bilingual("Lost loans that came back", "收回已核销的贷款"), (Chart.RECOVERIES,)),
+    (_("Interest on loans"), (Chart.INTEREST_INCOME,)),
+    (_("Fees"), (Chart.FEE_INCOME,)),
+    (_("Penalties for paying late"), (Chart.PENALTY_INCOME,)),
+    (_("Lost loans that came back"), (Chart.RECOVERIES,)),
 )
-_OTHER_INCOME: Final = Bilingual("Other income", "其他收入")
-_ALL_INCOME: Final = Bilingual("All income", "收入合计")
+_OTHER_INCOME: Final = _("Other income")
+_ALL_INCOME: Final = _("All income")
 _COSTS: Final = (
-    (Bilingual("Interest to savers and lenders", "付出的利息"), (Chart.INTEREST_COST,)),
-    (Bilingual("Running the co-op", "日常开支"), (Chart.EXPENSES,)),
-    (Bilingual("Newly set aside for bad loans", "本年提取的贷款损失准备"), (Chart.PROVISIONS,)),
+    (_("Interest to savers and lenders"), (Chart.INTEREST_COST,)),
+    (_("Running the co-op"), (Chart.EXPENSES,)),
+    (_("Newly set aside for bad loans"), (Chart.PROVISIONS,)),
 )
 _COSTS_WITH_FEW_SAVERS: Final = (
     (
-        Bilingual("Interest, and running the co-op", "付出的利息和日常开支"),
+        _("Interest, and running the co-op"),
         (Chart.INTEREST_COST, Chart.EXPENSES),
     ),
     _COSTS[-1],
 )
 _ASSETS: Final = (
-    (Bilingual("At the bank and in the tills", "银行存款和库存现金"), (Chart.BANK, Chart.CASH)),
-    (Bilingual("Lent to members", "社员贷款"), (Chart.LOANS,)),
+    (_("At the bank and in the tills"), (Chart.BANK, Chart.CASH)),
+    (_("Lent to members"), (Chart.LOANS,)),
     (
-        Bilingual("Interest still to come in", "还没收到的利息"),
+        _("Interest still to come in"),
         (Chart.INTEREST_RECEIVABLE, Chart.PENALTIES_RECEIVABLE),
     ),
-    (Bilingual("Less: set aside for bad loans", "减：贷款损失准备"), (Chart.LOSS_ALLOWANCE,)),
-    (Bilingual("Investments", "对外投资"), (Chart.INVESTMENTS,)),
-    (Bilingual("Buildings and equipment", "房屋和设备"), (Chart.EQUIPMENT,)),
+    (_("Less: set aside for bad loans"), (Chart.LOSS_ALLOWANCE,)),
+    (_("Investments"), (Chart.INVESTMENTS,)),
+    (_("Buildings and equipment"), (Chart.EQUIPMENT,)),
 )
 _DEBTS: Final = (
     (
-        Bilingual("Members' balances, savings", "社员的余额和存款"),
+        _("Members' balances, savings"),
         (Chart.FREE_BALANCE, Chart.SAVINGS, Chart.TERM_DEPOSITS, Chart.INTEREST_PAYABLE),
     ),
-    (Bilingual("To be paid out to members", "还没付给社员的款"), (Chart.DUE_TO_MEMBERS,)),
-    (Bilingual("Tax", "应交税费"), (Chart.TAX_PAYABLE,)),
-    (Bilingual("Bills", "应付款"), (Chart.PAYABLES,)),
-    (Bilingual("Borrowed from others", "向外借入的钱"), (Chart.BORROWINGS,)),
+    (_("To be paid out to members"), (Chart.DUE_TO_MEMBERS,)),
+    (_("Tax"), (Chart.TAX_PAYABLE,)),
+    (_("Bills"), (Chart.PAYABLES,)),
+    (_("Borrowed from others"), (Chart.BORROWINGS,)),
 )
 _OWED_TO_MEMBERS: Final = (*_DEBTS[0][1], *_DEBTS[1][1])
 _EQUITY: Final = (
-    (Bilingual("Members' shares", "股金"), (Chart.SHARE_CAPITAL,)),
-    (Bilingual("The reserve", "公积金"), (Chart.RESERVES,)),
-    (Bilingual("Funds for a purpose", "专项资金"), (Chart.FUNDS,)),
+    (_("Members' shares"), (Chart.SHARE_CAPITAL,)),
+    (_("The reserve"), (Chart.RESERVES,)),
+    (_("Funds for a purpose"), (Chart.FUNDS,)),
 )
-_OUTCOMES: Final[dict[int, Bilingual]] = {
-    ProposalState.PASSED: Bilingual("passed, waits", "已通过待执行"),
-    ProposalState.EXECUTED: Bilingual("passed", "已通过"),
-    ProposalState.REJECTED: Bilingual("rejected", "未通过"),
-    ProposalState.NO_QUORUM: Bilingual("too few voted", "投票人数不足"),
-    ProposalState.VETOED: Bilingual("stopped by a veto", "被叫停"),
-    ProposalState.LAPSED: Bilingual("not carried out", "过期未执行"),
-    ProposalState.COUNTING: Bilingual("being counted", "计票中"),
+_OUTCOMES: Final[dict[int, Message]] = {
+    ProposalState.PASSED: _("passed, waits"),
+    ProposalState.EXECUTED: _("passed"),
+    ProposalState.REJECTED: _("rejected"),
+    ProposalState.NO_QUORUM: _("too few voted"),
+    ProposalState.VETOED: _("stopped by a veto"),
+    ProposalState.LAPSED: _("not carried out"),
+    ProposalState.COUNTING: _("being counted"),
 }
-_WEIGHTS: Final[dict[int, Bilingual]] = {
-    Weight.REMARK: Bilingual("a remark", "建议"),
-    Weight.MINOR: Bilingual("minor", "一般问题"),
-    Weight.MAJOR: Bilingual("major", "重大问题"),
+_WEIGHTS: Final[dict[int, Message]] = {
+    Weight.REMARK: _("a remark"),
+    Weight.MINOR: _("minor"),
+    Weight.MAJOR: _("major"),
 }
-_FINDING_STATES: Final[dict[int, Bilingual]] = {
-    FindingState.OPEN: Bilingual("open", "等待答复"),
-    FindingState.ANSWERED: Bilingual("answered", "已答复"),
-    FindingState.CLOSED: Bilingual("closed", "已了结"),
-    FindingState.ACCEPTED: Bilingual("members accept it", "社员表决接受"),
+_FINDING_STATES: Final[dict[int, Message]] = {
+    FindingState.OPEN: _("open"),
+    FindingState.ANSWERED: _("answered"),
+    FindingState.CLOSED: _("closed"),
+    FindingState.ACCEPTED: _("members accept it"),
 }
 _OFFICES: Final = {
     "board": "理事会",
@@ -119,7 +119,7 @@ class Section(NamedTuple):
         text: stands under the rows, or in their place.
     """
 
-    title: Bilingual
+    title: Message
     heads: tuple[str, ...]
     rows: list[Row]
     text: str = ""
@@ -168,8 +168,8 @@ def _shared(value: Callable[[Sharing], int]) -> _Value:
 
 def _describe_line(line: surplus.Line) -> str:
     if not line.rate_ppm:
-        return Bilingual("shared by each member's part", "按每位社员的份额分配")
-    return Bilingual("at {rate}", "按 {rate} 计", rate=write_percent(line.rate_ppm, PPM, decimals=0))
+        return _("shared by each member's part")
+    return _("at {rate}", rate=write_percent(line.rate_ppm, PPM, decimals=0))
 
 
 class _Report:
@@ -195,10 +195,10 @@ class _Report:
 
     def _rows_by_class(
         self,
-        named: Sequence[tuple[Bilingual, tuple[int, ...]]],
+        named: Sequence[tuple[Message, tuple[int, ...]]],
         columns: Sequence[dict[int, int] | None],
-        other: Bilingual,
-        total: Bilingual,
+        other: Message,
+        total: Message,
     ) -> Iterator[Row]:
         """Yield the rows that have a name, one for all other classes, and their total."""
         every = {one for column in columns for one in column or ()}
@@ -214,29 +214,25 @@ class _Report:
     def describe_summary(self) -> Section:
         """Four numbers."""
         to_members = -sum(self._year.closing.get(one, 0) for one in _OWED_TO_MEMBERS)
-        owed = Bilingual("{sum} of it to members", "其中社员的钱 {sum}", sum=self._write(to_members))
+        owed = _("{sum} of it to members", sum=self._write(to_members))
         if to_members and to_members == -_sum_closing(self._year, 2):
-            owed = Bilingual("all of it is members' money", "全部是社员的钱")
-        undecided = Bilingual("not decided yet", "还没有表决")
-        got = Bilingual("together, before tax", "合计，含税") if self._year.sharing else undecided
-        earned = (
-            Bilingual("a loss", "本年亏损")
-            if self._year.result < 0
-            else Bilingual("the surplus", "收入减去全部支出")
-        )
-        members = Bilingual("Members", "正式社员人数")
+            owed = _("all of it is members' money")
+        undecided = _("not decided yet")
+        got = _("together, before tax") if self._year.sharing else undecided
+        earned = _("a loss") if self._year.result < 0 else _("the surplus")
+        members = _("Members")
         is_stated = any(year and year.are_members_stated for year in self._figures.years)
         rows = [
-            self._row(Bilingual("Earned after all costs", "本年盈余"), lambda year: year.result, earned),
-            self._row(Bilingual("Members got", "分给社员"), _shared(_sum_gross), got),
-            self._row(Bilingual("The co-op owes", "本社负债合计"), lambda year: -_sum_closing(year, 2), owed),
+            self._row(_("Earned after all costs"), lambda year: year.result, earned),
+            self._row(_("Members got"), _shared(_sum_gross), got),
+            self._row(_("The co-op owes"), lambda year: -_sum_closing(year, 2), owed),
             self._row(
                 members + _STATED if is_stated else members,
                 _format_members,
-                Bilingual("active, on the last day", "年末人数"),
+                _("active, on the last day"),
             ),
         ]
-        return Section(Bilingual("The year in short", "一年概况"), self._years, rows)
+        return Section(_("The year in short"), self._years, rows)
 
     def describe_income(self) -> Section:
         """Income and cost."""
@@ -247,33 +243,26 @@ class _Report:
             *self._rows_by_class(
                 _COSTS_WITH_FEW_SAVERS if self._figures.basis.has_few_savers else _COSTS,
                 self._by_year(lambda year: _select_results(year, 5)),
-                Bilingual("Other costs", "其他支出"),
-                Bilingual("All costs", "支出合计"),
+                _("Other costs"),
+                _("All costs"),
             ),
             self._row(
-                Bilingual("Left over: the surplus", "收入减支出：本年盈余"),
+                _("Left over: the surplus"),
                 lambda year: year.result,
                 style="total",
             ),
         ]
-        loss = Bilingual("A number below zero is a loss.", "负数表示亏损。")
+        loss = _("A number below zero is a loss.")
         is_loss = any(year and year.result < 0 for year in self._figures.years)
-        return Section(
-            Bilingual("What did we earn?", "我们赚了多少？"), self._years, rows, loss if is_loss else ""
-        )
+        return Section(_("What did we earn?"), self._years, rows, loss if is_loss else "")
 
     def describe_distribution(self) -> Section:
         """The way of the surplus."""
-        title = Bilingual("Who got it?", "盈余分给了谁？")
+        title = _("Who got it?")
         text = (
-            Bilingual(
-                "Your own part is on the members' page, or: coop year",
-                "您自己分到多少，请看社员网页，或输入：coop year",
-            )
+            _("Your own part is on the members' page, or: coop year")
             if self._year.sharing
-            else Bilingual(
-                "Members have not decided on this year's surplus.", "社员还没有表决本年盈余怎样分配。"
-            )
+            else _("Members have not decided on this year's surplus.")
         )
         if not any(year and year.sharing for year in self._figures.years):
             return Section(title, (), [], text)
@@ -291,39 +280,37 @@ class _Report:
             line.name: "" for year in self._figures.years if year for line, _ in _list_lines(year.sharing)
         }
         return [
-            self._row(Bilingual("The surplus", "本年盈余"), lambda year: year.result),
+            self._row(_("The surplus"), lambda year: year.result),
             *self._row_if_any(
-                Bilingual("Members' part among the costs", "已列入支出、分给社员的部分"),
+                _("Members' part among the costs"),
                 sum_lines(lambda line, sums: sums.gross * line.cost),
             ),
             *self._row_if_any(
-                Bilingual("From earlier years and funds", "以前年度结转和动用的专项资金"),
+                _("From earlier years and funds"),
                 _shared(lambda one: one.steps.carried),
             ),
             self._row(
-                Bilingual("To share out", "可以分配的"),
+                _("To share out"),
                 _shared(lambda one: one.steps.result + one.steps.carried),
                 style="total",
             ),
             *[self._row(name, of_name(name), note) for name, note in (names | notes).items()],
-            self._row(Bilingual("Members got in all", "分给社员合计"), _shared(_sum_gross), style="total"),
+            self._row(_("Members got in all"), _shared(_sum_gross), style="total"),
             *self._row_if_any(
-                Bilingual("of it tax, kept back", "其中：代扣的税"),
+                _("of it tax, kept back"),
                 sum_lines(lambda _, sums: sums.tax),
                 "part",
             ),
             *self._row_if_any(
-                Bilingual("of it as new shares", "其中：转为股金"),
+                _("of it as new shares"),
                 sum_lines(lambda _, sums: sums.kept),
                 "part",
             ),
             *self._row_if_any(
-                Bilingual("Into the reserve and funds", "提取公积金和专项资金"),
+                _("Into the reserve and funds"),
                 _shared(lambda one: one.steps.result + one.steps.carried - _sum_gross(one) - one.steps.left),
             ),
-            self._row(
-                Bilingual("Stays for later years", "留到以后年度"), _shared(lambda one: one.steps.left)
-            ),
+            self._row(_("Stays for later years"), _shared(lambda one: one.steps.left)),
         ]
 
     def describe_assets(self) -> Section:
@@ -333,10 +320,10 @@ class _Report:
             self._by_year(
                 lambda year: {one: balance for one, balance in year.closing.items() if one // 1_000 == 1}
             ),
-            Bilingual("Other things", "其他资产"),
-            Bilingual("We own in all", "资产合计"),
+            _("Other things"),
+            _("We own in all"),
         )
-        return Section(Bilingual("What do we own?", "本社有多少资产？"), self._years, list(rows))
+        return Section(_("What do we own?"), self._years, list(rows))
 
     def describe_liabilities(self) -> Section:
         """Debts, and what is left when they are paid."""
@@ -356,28 +343,24 @@ class _Report:
             *self._rows_by_class(
                 _DEBTS,
                 credited(2),
-                Bilingual("Other debts", "其他负债"),
-                Bilingual("We owe in all", "负债合计"),
+                _("Other debts"),
+                _("We owe in all"),
             ),
             *self._rows_by_class(
                 _EQUITY,
                 credited(3, 4, 5),
-                Bilingual("Surplus not yet shared out", "当时还没分配的盈余"),
-                Bilingual("Ours, if all debts were paid", "还清负债后剩下的"),
+                _("Surplus not yet shared out"),
+                _("Ours, if all debts were paid"),
             ),
-            self._row(Bilingual("Owned for each 100 owed", "每 100 负债对应的资产"), cover),
+            self._row(_("Owned for each 100 owed"), cover),
         ]
-        return Section(
-            Bilingual("What do we owe, and what is ours?", "本社欠多少，剩多少？"), self._years, rows
-        )
+        return Section(_("What do we owe, and what is ours?"), self._years, rows)
 
     def describe_arrears(self) -> Section:
         """Late loans beside the allowance."""
-        title = Bilingual("Who pays late, and what is set aside?", "逾期多少，准备了多少？")
+        title = _("Who pays late, and what is set aside?")
         if not any(year and year.closing.get(Chart.LOANS) for year in self._figures.years):
-            return Section(
-                title, (), [], Bilingual("No loan was out at the end of the year.", "年末没有贷款。")
-            )
+            return Section(title, (), [], _("No loan was out at the end of the year."))
 
         def part(year: Year) -> str | None:
             bp = (
@@ -388,49 +371,44 @@ class _Report:
             return None if bp is None else write_percent(bp)
 
         rows = [
+            self._row(_("Lent to members"), lambda year: year.closing.get(Chart.LOANS, 0)),
             self._row(
-                Bilingual("Lent to members", "社员贷款"), lambda year: year.closing.get(Chart.LOANS, 0)
-            ),
-            self._row(
-                Bilingual("of it over 30 days late", "其中：逾期 30 天以上") + _STATED,
+                _("of it over 30 days late") + _STATED,
                 lambda year: FEWER if year.stated.is_late_of_few else year.stated.late,
                 style="part",
             ),
-            *self._row_if_any(Bilingual("as a part of all loans", "占全部贷款") + _STATED, part, "part"),
+            *self._row_if_any(_("as a part of all loans") + _STATED, part, "part"),
             self._row(
-                Bilingual("Set aside for bad loans", "贷款损失准备"),
+                _("Set aside for bad loans"),
                 lambda year: -year.closing.get(Chart.LOSS_ALLOWANCE, 0),
             ),
         ]
-        few = Bilingual("What fewer than 5 members owe is not told.", "不足 5 位社员的欠款不公布。")
+        few = _("What fewer than 5 members owe is not told.")
         return Section(title, self._years, rows, few if any(FEWER in row.cells for row in rows) else "")
 
     def describe_budget(self) -> Section:
         """Planned income, and the lines of the budget."""
         title, planned = (
-            Bilingual("What did we plan, and what came?", "计划多少，实际多少？"),
+            _("What did we plan, and what came?"),
             self._figures.planned_income,
         )
         rows, texts = list[Row](), list[str]()
         if planned:
             rows += self._list_planned_income(planned.amounts)
             day = format_day(planned.day)
-            texts.append(
-                Bilingual("Planned income was put on record on {day}.", "计划收入于 {day} 登记。", day=day)
-            )
+            texts.append(_("Planned income was put on record on {day}.", day=day))
         if self._year.budget:
             rows += self._list_budget_lines()
             texts.append(
-                Bilingual(
+                _(
                     "Spending counts for the year of its budget. "
-                    "What was given back no longer counts as planned.",
-                    "支出计入所属预算的年度。已收回的额度不计入预算。",
+                    "What was given back no longer counts as planned."
                 )
             )
         if not rows:
-            return Section(title, (), [], Bilingual("The year had no budget.", "本年没有预算。"))
-        heads = (Bilingual("planned", "计划"), Bilingual("actual", "实际"), self._years[1])
-        return Section(title, heads, rows, join_messages(texts, " ", ""))
+            return Section(title, (), [], _("The year had no budget."))
+        heads = (_("planned"), _("actual"), self._years[1])
+        return Section(title, heads, rows, join_messages(texts, declared(" ", "")))
 
     def _list_planned_income(self, planned: dict[int, int]) -> Iterator[Row]:
         columns = [planned, *self._by_year(lambda year: _select_results(year, 4))]
@@ -442,7 +420,7 @@ class _Report:
         spent_earlier = [name for name, (_, spent) in earlier.items() if spent]
         rows = [
             Row(
-                Bilingual("Spent on {name}", "支出：{name}", name=name),
+                _("Spent on {name}", name=name),
                 tuple(map(self._write, (*amounts, earlier.get(name, (0, None))[1]))),
             )
             for name, amounts in (dict.fromkeys(spent_earlier, (None, None)) | year.budget).items()
@@ -450,57 +428,48 @@ class _Report:
         planned, spent = map(sum, zip(*year.budget.values(), strict=True))
         spent_before = sum(spent for _, spent in earlier.values()) if earlier else None
         totals = tuple(map(self._write, (planned, spent, spent_before)))
-        return [*rows, Row(Bilingual("All spending by budget", "预算支出合计"), totals, style="total")]
+        return [*rows, Row(_("All spending by budget"), totals, style="total")]
 
     def describe_decisions(self) -> Section:
         """The votes that ended in the year."""
-        title, rows = Bilingual("What did we decide?", "我们决定了什么？"), []
+        title, rows = _("What did we decide?"), []
         for proposal, tally in self._figures.decisions:
             is_yes_or_no = proposal.kind == ProposalKind.PROGRAM
             votes = (f"{tally.yes:,}", f"{tally.no:,}") if is_yes_or_no else (NOTHING, NOTHING)
             is_counted = not is_yes_or_no and proposal.state == ProposalState.EXECUTED
-            outcome = Bilingual("counted", "已计票") if is_counted else _OUTCOMES[proposal.state]
+            outcome = _("counted") if is_counted else _OUTCOMES[proposal.state]
             rows.append(
                 Row(proposal.title, votes, verbatim(f"{self._format_day(proposal.ends)} · ") + outcome)
             )
-        heads = (Bilingual("yes", "赞成"), Bilingual("no", "反对"))
-        return Section(
-            title, heads, rows, "" if rows else Bilingual("No vote ended in the year.", "本年没有表决。")
-        )
+        heads = (_("yes", "sections"), _("no", "sections"))
+        return Section(title, heads, rows, "" if rows else _("No vote ended in the year."))
 
     def describe_findings(self) -> Section:
         """Findings as they stand on the day of the report."""
         objections = self._figures.objections
         rows = [self._describe_finding(*one) for one in self._figures.findings.items()]
         if objections:
-            label = Bilingual("Members' objections, all years", "社员对本人账目的异议，历年合计")
+            label = _("Members' objections, all years")
             rows.append(Row(label, (f"{len(objections):,}",)))
         if overdue := sum(0 < one.due < self._figures.time for one in objections):
-            label = Bilingual("of them not answered in time", "其中：过期未答复")
+            label = _("of them not answered in time")
             rows.append(Row(label, (f"{overdue:,}",), style="warning"))
-        none = Bilingual(
-            "No finding of an auditor is on record for the year.", "本年没有登记审计员发现的问题。"
-        )
-        title = Bilingual("What did auditors find, and what was done?", "审计发现了什么，处理得怎样？")
-        where = Bilingual(
-            "The supervisors can tell you what a finding says.", "问题的具体内容，请向监事会查询。"
-        )
+        none = _("No finding of an auditor is on record for the year.")
+        title = _("What did auditors find, and what was done?")
+        where = _("The supervisors can tell you what a finding says.")
         return Section(title, ("",), rows, where if self._figures.findings else none)
 
     def _describe_finding(self, number: int, finding: Finding) -> Row:
         is_overdue = finding.is_overdue(self._figures.time)
-        note = Bilingual(
+        note = _(
             "raised {raised}; {owner} to answer by {due}",
-            "{raised} 提出，{owner}应在 {due} 前答复",
             raised=self._format_day(finding.raised),
-            owner=verbatim(finding.owner, _OFFICES.get(finding.owner, f"{finding.owner} ")),
+            owner=two_texts(finding.owner, _OFFICES.get(finding.owner, f"{finding.owner} ")),
             due=self._format_day(finding.due),
         )
         return Row(
-            Bilingual(
-                "Finding {n}, {weight}", "第 {n} 项，{weight}", n=number, weight=_WEIGHTS[finding.weight]
-            ),
-            (Bilingual("overdue", "过期未答复") if is_overdue else _FINDING_STATES[finding.state],),
+            _("Finding {n}, {weight}", n=number, weight=_WEIGHTS[finding.weight]),
+            (_("overdue") if is_overdue else _FINDING_STATES[finding.state],),
             note,
             "warning" if is_overdue else "",
         )

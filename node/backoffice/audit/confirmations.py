@@ -7,7 +7,7 @@ from typing import Final, Literal, TypeAlias
 import msgspec
 
 from node.backoffice.audit.reply_codes import ReplyCode
-from node.common.i18n.translation import speak
+from node.common.i18n.message import Translator
 from node.common.i18n.vocabulary import reword
 
 SECOND_LETTER_SECONDS: Final = 14 * 86_400
@@ -72,7 +72,7 @@ def render_letters(
     Args:
         sender: name of the co-op, and where answers by post go.
     """
-    say, (coop, contact) = speak(language), sender
+    tr, (coop, contact) = Translator(language), sender
     sheets = []
     for letter in letters:
         code = book.format_code(letter)
@@ -80,36 +80,29 @@ def render_letters(
         if len(letter.written) > 1:
             heading = ("Balance confirmation request (reminder)", "对账函（第二次）")
         lines = [
-            say(
-                "To member {n} {name}",
-                "致 {n} 号社员 {name}",
-                n=letter.member,
-                name=names.get(letter.member, ""),
-            ),
-            say(
+            tr("To member {n} {name}", n=letter.member, name=names.get(letter.member, "")),
+            tr(
                 "I am auditing the accounts of {coop}. According to its records, your balances at the end of "
                 "{day} were:",
-                "本人受托审计 {coop} 的账目。账上记载，您在 {day} 日终有：",
                 coop=coop,
                 day=book.day,
             ),
         ]
         rows = [
-            f"<tr><td>{escape(say(en, reword(zh)))}<td>{escape(letter.amounts[name])}"
+            f"<tr><td>{escape(tr(en, reword(zh)))}<td>{escape(letter.amounts[name])}"
             for name, (en, zh) in _LABELS.items()
             if name in letter.amounts
         ]
-        by_post = say(
+        by_post = tr(
             "Alternatively, tick one box, sign this sheet and send it directly to me, not to the co-op: "
             "{contact}",
-            "也可以勾选一项并签名，把这张纸直接寄给审计员，不要交给柜台：{contact}",
             contact=contact,
         )
         sheets.append(
-            f"<section><h1>{say(*heading)}</h1>{''.join(f'<p>{escape(line)}' for line in lines)}"
+            f"<section><h1>{tr(*heading)}</h1>{''.join(f'<p>{escape(line)}' for line in lines)}"
             f"<table>{''.join(rows)}</table>"
-            f"<p>☐ {say('These balances are correct:', '核对无误：')} <code>coop audit agree {code}</code>"
-            f"<p>☐ {say('These balances are not correct:', '核对不符：')} <code>coop audit differ "
+            f"<p>☐ {tr('These balances are correct:')} <code>coop audit agree {code}</code>"
+            f"<p>☐ {tr('These balances are not correct:')} <code>coop audit differ "
             f"{code}</code>"
             f"<p>{escape(by_post)}</section>"
         )

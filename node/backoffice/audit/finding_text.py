@@ -4,7 +4,7 @@ import secrets
 from typing import Final
 
 from node.common.errors import OperationError
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.i18n.shared_messages import NOTHING_SIGNED
 
 WORDS_BYTES_MAX: Final = 8_000
@@ -22,13 +22,12 @@ def salt_words(text: str) -> bytes:
         raise OperationError(
             "finding.words",
             NOTHING_SIGNED,
-            Bilingual(
+            _(
                 "the text is {count:,} bytes long; it must be 1 to {most:,} bytes.",
-                "内容有 {count:,} 字节，应为 1 至 {most:,} 字节。",
                 count=len(plain),
                 most=WORDS_BYTES_MAX,
             ),
-            Bilingual("describe briefly what is wrong, or what was done", "请简要写明问题或处理情况"),
+            _("describe briefly what is wrong, or what was done"),
         )
     return secrets.token_bytes(SALT_BYTES) + plain
 

@@ -9,7 +9,7 @@ import secrets
 from typing import Final, NamedTuple, Self
 
 from node.common.errors import OperationError
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.parsing import normalise
 
 _LETTERS: Final = 10**10
@@ -41,17 +41,9 @@ class ReplyCode(NamedTuple):
                 return code
         raise OperationError(
             "letter.code",
-            Bilingual(
-                "This is not the code of a balance confirmation request addressed to you.",
-                "这不是给您的对账函上的回复码。",
-            ),
-            Bilingual(
-                "a digit is wrong, or the request was sent to another member.", "有数字不对，或这是别人的信。"
-            ),
-            Bilingual(
-                "enter the code as printed on the request, for example 1-4821-7730-1942",
-                "请照信上输入，例如 1-4821-7730-1942",
-            ),
+            _("This is not the code of a balance confirmation request addressed to you."),
+            _("a digit is wrong, or the request was sent to another member."),
+            _("enter the code as printed on the request, for example 1-4821-7730-1942"),
         )
 
     def write(self) -> str:

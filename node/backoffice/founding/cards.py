@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from typing import Any, Final
 
 from node.backoffice.founding.problems import Fault, FoundingRefused
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import Message, _
 from node.common.toml_file import TomlFile
 from protocol import codec, crypto
 from protocol.chain.validators import OPERATOR_BYTES_MAX
@@ -119,11 +119,7 @@ def read_card(file: TomlFile) -> Card:
         crypto.verify(key, card.compute_digest(), signature)
         for key, signature in zip(card.keys, signatures, strict=False)
     ):
-        why = Bilingual(
-            "the key card was changed after it was signed; ask {name} for a new one",
-            "签名后被改动过；请 {name} 重新提供",
-            name=card.name,
-        )
+        why = _("the key card was changed after it was signed; ask {name} for a new one", name=card.name)
         raise FoundingRefused([Fault("found.card_signature", file.name, why)])
     return card
 
@@ -137,11 +133,7 @@ class _Fields:
         if self._left.pop("form", None) != FORM:
             raise self._refuse(
                 "form",
-                Bilingual(
-                    "its format is not {form}; ask for a key card made with this version",
-                    "格式不是第 {form} 版；请对方用同一版本重新制作",
-                    form=FORM,
-                ),
+                _("its format is not {form}; ask for a key card made with this version", form=FORM),
             )
 
     def text(self, name: str, allowed: re.Pattern[str] | tuple[str, ...]) -> str:
@@ -175,17 +167,11 @@ class _Fields:
         for name in self._left:
             raise self._refuse(
                 name,
-                Bilingual(
-                    "{name} is not a field of a key card", "卡片中不应有 {name} 这一项", name=name[:40]
-                ),
+                _("{name} is not a field of a key card", name=name[:40]),
             )
 
-    def _refuse(self, name: str, why: Bilingual | None = None) -> FoundingRefused:
-        why = why or Bilingual(
-            "{name} is missing or cannot be read; ask for the key card again",
-            "缺少 {name} 或无法识别；请对方重新提供",
-            name=name,
-        )
+    def _refuse(self, name: str, why: Message | None = None) -> FoundingRefused:
+        why = why or _("{name} is missing or cannot be read; ask for the key card again", name=name)
         return FoundingRefused([Fault("found.card", self._file.locate(name), why)])
 
 

@@ -21,7 +21,7 @@ from node.backoffice.founding.genesis import (
 from node.backoffice.founding.problems import Fault, FoundingRefused
 from node.common.errors import disk_errors
 from node.common.files import write_whole
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import Message, _
 from protocol import codec, crypto
 from protocol.crypto import Domain, SecretKey
 from protocol.types import PublicKey
@@ -51,16 +51,13 @@ def check_folder(folder: Path, own_keys: Mapping[str, PublicKey], now_ms: int) -
         FoundingRefused: found.other_bytes, found.not_yours, and all that `make_founding` finds.
     """
     founding = make_founding(folder, now_ms)
-    with disk_errors(
-        "found.disk", Bilingual("read {genesis_file}", "读取 {genesis_file}", genesis_file=GENESIS_FILE)
-    ):
+    with disk_errors("found.disk", _("read {genesis_file}", genesis_file=GENESIS_FILE)):
         path = folder / GENESIS_FILE
         found = path.read_bytes() if path.exists() else b""
     if found != founding.genesis.encode():
-        why = Bilingual(
+        why = _(
             "it does not match founding.toml and the key cards: one of these files was changed after it was "
-            "built",
-            "与 founding.toml 和卡片算出的结果不一致：生成后有文件被改动过",
+            "built"
         )
         raise FoundingRefused([Fault("found.other_bytes", GENESIS_FILE, why)])
     named = _list_named(founding)
@@ -78,10 +75,9 @@ def accept_number(folder: Path, checked: Checked, typed: str, secret: SecretKey,
     """
     number, card = checked.founding.number, checked.own[0]
     if not is_same_number(typed, number):
-        why = Bilingual(
+        why = _(
             "the genesis fingerprint you entered does not match this folder: do not start, and call the "
-            "other founders",
-            "输入的创立号与这个文件夹不符：请不要启动，先打电话给其他人",
+            "other founders"
         )
         raise FoundingRefused([Fault("found.number", "", why)])
     genesis_hash = checked.founding.genesis.compute_hash()
@@ -98,7 +94,7 @@ def accept_number(folder: Path, checked: Checked, typed: str, secret: SecretKey,
         f'signature = "{signature.hex()}"',
     ]
     path = folder / f"{card.name}.accepted.toml"
-    with disk_errors("found.disk", Bilingual("write {name}", "写入 {name}", name=path.name)):
+    with disk_errors("found.disk", _("write {name}", name=path.name)):
         write_whole(path, ("\n".join(lines) + "\n").encode())
     return path
 
@@ -106,7 +102,7 @@ def accept_number(folder: Path, checked: Checked, typed: str, secret: SecretKey,
 def save_folder(folder: Path, founding: Founding, target: Path) -> None:
     """Copy what a founding was made from, so that a node knows its people when old books come."""
     names = [FOUNDING_FILE, *filter(None, [founding.plan.bylaws])]
-    with disk_errors("found.disk", Bilingual("write {name}", "写入 {name}", name=target)):
+    with disk_errors("found.disk", _("write {name}", name=target)):
         names += [f"{CARDS_FOLDER}/{path.name}" for path in (folder / CARDS_FOLDER).glob("*.toml")]
         (target / CARDS_FOLDER).mkdir(mode=0o700, parents=True, exist_ok=True)
         for name in names:
@@ -122,16 +118,12 @@ def _list_named(founding: Founding) -> list[Card]:
     return named + [card for card in officers if card is not None and card not in named]
 
 
-def _describe_stranger(named: list[Card], own_keys: Mapping[str, PublicKey]) -> Bilingual:
+def _describe_stranger(named: list[Card], own_keys: Mapping[str, PublicKey]) -> Message:
     for card in named:
         if card.name in own_keys or set(card.keys) & set(own_keys.values()):
-            return Bilingual(
+            return _(
                 "it lists {name} with a key that is not yours: the key card was replaced; call the other "
                 "founders",
-                "里面 {name} 的密钥不是您的：卡片被换过，请打电话给其他人",
                 name=card.name,
             )
-    return Bilingual(
-        "it contains none of your keys; is your key card in the cards folder?",
-        "里面没有您的密钥；您的卡片在 cards 文件夹中吗？",
-    )
+    return _("it contains none of your keys; is your key card in the cards folder?")

@@ -20,7 +20,7 @@ from node.backoffice.founding.programs import People, Program, make_programs
 from node.backoffice.founding.sections import ENGINES, OFFICES, VERSIONS
 from node.backoffice.terms.form import Terms
 from node.common.errors import OperationError, disk_errors
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.i18n.translation import as_message
 from node.common.toml_file import read_toml_file
 from protocol.chain.genesis import Genesis, pin_versions
@@ -82,9 +82,8 @@ def make_document(
     _find_missing(plan, people, faults)
     begins: datetime | None = plan.begins  # None where a fault was found.
     if begins is not None and begins.timestamp() * 1_000 > now_ms:
-        why = Bilingual(
+        why = _(
             "{isoformat} is in the future; the first block would carry that timestamp",
-            "{isoformat} 还没有到；第一个区块会记成那个时间",
             isoformat=begins.isoformat(),
         )
         faults.append(Fault("found.begins", plan.file.locate("begins"), why))
@@ -137,18 +136,13 @@ def _find_refused(genesis: Genesis, programs: Sequence[Program]) -> list[Fault]:
                     Fault(
                         "found.program",
                         FOUNDING_FILE,
-                        Bilingual(
-                            "the chain rejects it: {detail}",
-                            "不符合账本规定：{detail}",
-                            detail=as_message(rejected.detail),
-                        ),
+                        _("the chain rejects it: {detail}", detail=as_message(rejected.detail)),
                     )
                 )
                 return faults
             program = left.pop(int(found[1]))
-            why = Bilingual(
+            why = _(
                 "{name}: the contract rejects it: {found}",
-                "{name}：不符合合约规定：{found}",
                 name=program.name,
                 found=_describe_reason(found[2]),
             )
@@ -164,19 +158,13 @@ def _describe_reason(text: str) -> str:
     return (
         text
         if found is None
-        else Bilingual(
-            "{rule}, limit {limit}, actual {actual}",
-            "{rule}，规定为 {limit}，这里是 {actual}",
-            rule=found[1],
-            limit=found[2],
-            actual=found[3],
-        )
+        else _("{rule}, limit {limit}, actual {actual}", rule=found[1], limit=found[2], actual=found[3])
     )
 
 
 def _read_cards(folder: Path, faults: list[Fault]) -> list[tuple[str, Card]]:
     """Read all cards, in order of their file names."""
-    with disk_errors("found.disk", Bilingual("read the key cards", "读取卡片")):
+    with disk_errors("found.disk", _("read the key cards")):
         paths = sorted((folder / CARDS_FOLDER).glob("*.toml"))
     cards = []
     for path in paths:
@@ -199,9 +187,8 @@ def _collect_cards(cards: Sequence[tuple[str, Card]], faults: list[Fault]) -> di
                 Fault(
                     "found.card_twice",
                     place,
-                    Bilingual(
+                    _(
                         "there is already another {purpose} key card for {name}",
-                        "{name} 已另有一张 {purpose} 卡片",
                         purpose=card.purpose,
                         name=card.name,
                     ),
@@ -215,12 +202,7 @@ def _collect_cards(cards: Sequence[tuple[str, Card]], faults: list[Fault]) -> di
                     Fault(
                         "found.card_twice",
                         place,
-                        Bilingual(
-                            "{name} and {card} have the same key",
-                            "{name} 和 {card} 的密钥相同",
-                            name=other.name,
-                            card=card.name,
-                        ),
+                        _("{name} and {card} have the same key", name=other.name, card=card.name),
                     )
                 )
     return found
@@ -230,28 +212,17 @@ def _find_missing(plan: Plan, people: People, faults: list[Fault]) -> None:
     """Find who is named in the plan and has brought no card."""
     for name in plan.operators.validators or ():
         if (OPERATOR, name) not in people.cards:
-            why = Bilingual(
-                "operator {name}: cards/ has no {name}.{operator}.toml",
-                "运营方 {name}：cards/ 中没有 {name}.{operator}.toml",
-                name=name,
-                operator=OPERATOR,
-            )
+            why = _("operator {name}: cards/ has no {name}.{operator}.toml", name=name, operator=OPERATOR)
             faults.append(Fault("found.missing_card", plan.file.locate("operators", "validators"), why))
     for name in plan.board.members or ():
         if (BOARD, name) not in people.cards:
-            why = Bilingual(
-                "board member {name}: cards/ has no {name}.{board}.toml",
-                "理事 {name}：cards/ 中没有 {name}.{board}.toml",
-                name=name,
-                board=BOARD,
-            )
+            why = _("board member {name}: cards/ has no {name}.{board}.toml", name=name, board=BOARD)
             faults.append(Fault("found.missing_card", plan.file.locate("board", "members"), why))
     for office, names in plan.offices.items():
         for name in names or ():
             if people.find_officer(name) is None:
-                why = Bilingual(
+                why = _(
                     "{office} {name}: cards/ has no {name}.{officer}.toml",
-                    "{office} {name}：cards/ 中没有 {name}.{officer}.toml",
                     office=office,
                     name=name,
                     officer=OFFICER,
@@ -264,11 +235,11 @@ def _read_bylaws(folder: Path, plan: Plan, faults: list[Fault]) -> Hash32 | None
         return None
     path = folder / plan.bylaws
     if Path(plan.bylaws).name != plan.bylaws or not path.is_file():
-        why = Bilingual("this folder has no file {bylaws}", "文件夹中没有 {bylaws}", bylaws=plan.bylaws)
+        why = _("this folder has no file {bylaws}", bylaws=plan.bylaws)
         faults.append(Fault("found.bylaws", plan.file.locate("bylaws"), why))
         return None
     with (
-        disk_errors("found.disk", Bilingual("read {bylaws}", "读取 {bylaws}", bylaws=plan.bylaws)),
+        disk_errors("found.disk", _("read {bylaws}", bylaws=plan.bylaws)),
         path.open("rb") as file,
     ):
         return Hash32(hashlib.file_digest(file, "sha256").digest())

@@ -14,7 +14,7 @@ from node.backoffice.founding.value_formats import Names, read_keys
 from node.backoffice.terms.context import KINDS, Coop, Currency
 from node.backoffice.terms.form import Form, Key
 from node.backoffice.terms.notation import Money, Unreadable
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import Message, _
 from node.common.toml_file import TomlFile
 from protocol.params import BFT_VALIDATORS_MIN, VALIDATORS_MAX
 
@@ -128,7 +128,7 @@ def find_table(file: TomlFile, faults: list[Fault], name: str) -> dict[str, Any]
         Fault(
             "found.key",
             file.locate(name),
-            Bilingual("[{name}] is missing or is not a table", "缺少 [{name}] 一节，或写法不对", name=name),
+            _("[{name}] is missing or is not a table", name=name),
         )
     )
     return {}
@@ -150,31 +150,28 @@ def _make_coop(file: TomlFile, faults: list[Fault], kind: str | None, money: dic
 def _check_people(plan: Plan, faults: list[Fault]) -> None:
     """Find numbers of people with which nothing can be decided."""
 
-    def refuse(slug: str, section: str, key: str, why: Bilingual) -> None:
+    def refuse(slug: str, section: str, key: str, why: Message) -> None:
         faults.append(Fault(slug, plan.file.locate(section, key), why))
 
     board, operators = plan.board, plan.operators
     members, count = len(board.members or ()), len(operators.validators or ())
     if members < (board.threshold or 1):
-        why = Bilingual(
+        why = _(
             "a threshold of {threshold} out of {members} can never be reached",
-            "总共 {members} 人，永远凑不齐 {threshold} 人",
             threshold=board.threshold or 1,
             members=members,
         )
         refuse("found.threshold", "board", "threshold", why)
     if not 1 <= count <= VALIDATORS_MAX:
-        why = Bilingual(
+        why = _(
             "a chain needs 1 to {most} operators, but the file lists {count}",
-            "运营方须有 1 至 {most} 家，这里有 {count} 家",
             most=VALIDATORS_MAX,
             count=count,
         )
         refuse("found.engine", "operators", "validators", why)
     elif operators.engine == "bft" and count < BFT_VALIDATORS_MIN:
-        why = Bilingual(
+        why = _(
             "bft needs at least {least} operators, but the file lists {count}",
-            "bft 至少需要 {least} 家运营方，这里有 {count} 家",
             least=BFT_VALIDATORS_MIN,
             count=count,
         )

@@ -3,7 +3,7 @@
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import Message
 
 
 @dataclass(frozen=True, slots=True)
@@ -18,7 +18,7 @@ class Fault:
 
     slug: str
     place: str
-    why: Bilingual
+    why: Message
 
 
 class FoundingRefused(Exception):

@@ -10,7 +10,7 @@ from node.backoffice.founding.problems import Fault, FoundingRefused
 from node.backoffice.founding.sections import LISTS
 from node.common.errors import disk_errors
 from node.common.files import write_whole
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.toml_file import read_toml_file
 from protocol.params import CHAIN_NAME_BYTES_MAX
 
@@ -61,5 +61,5 @@ def read_earlier(folder: Path) -> Earlier | None:
 def record_product(folder: Path, table: str) -> None:
     """Add the table of a new product to a founding folder, for the next rehearsal."""
     path = folder / ADDED_FILE
-    with disk_errors("found.disk", Bilingual("save the file", "保存文件")):
+    with disk_errors("found.disk", _("save the file")):
         write_whole(path, (path.read_bytes() if path.exists() else b"") + table.encode() + b"\n")

@@ -12,7 +12,7 @@ from node.backoffice.terms.form import Form, Key
 from node.backoffice.terms.governance import ADMISSION, CASHIER, FUND, SECURITY, TIERS
 from node.backoffice.terms.notation import Notation, Words, YesNo
 from node.backoffice.terms.products import LOAN, SAVINGS, SHARES
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from protocol.builtins import REGISTRY
 from protocol.chain.validators import EngineKind
 from protocol.contracts import opening
@@ -69,18 +69,14 @@ TOP: Final = _section(
     ("kind", OneOf(KINDS), ", ".join(KINDS)),
     (
         "name",
-        Shaped(r"[^\x00-\x1f]{1,64}", Bilingual("a name of 1 to 64 characters", "1 至 64 个字符的名称")),
+        Shaped(r"[^\x00-\x1f]{1,64}", _("a name of 1 to 64 characters")),
         "of the co-operative",
     ),
     (
         "chain",
         Shaped(
             _CHAIN,
-            Bilingual(
-                "3 to {most} characters from a-z, 0-9 and -",
-                "3 至 {most} 个字符，只用 a-z、0-9 和 -",
-                most=CHAIN_NAME_BYTES_MAX,
-            ),
+            _("3 to {most} characters from a-z, 0-9 and -", most=CHAIN_NAME_BYTES_MAX),
         ),
         "short name; wallets show it",
     ),
@@ -95,7 +91,7 @@ CURRENCY: Final = _section(
     "currency",
     (
         "symbol",
-        Shaped(rf"[A-Z0-9]{{1,{SYMBOL_CHARS_MAX}}}", Bilingual("a code such as KES", "一个代码，例如 CNY")),
+        Shaped(rf"[A-Z0-9]{{1,{SYMBOL_CHARS_MAX}}}", _("a code such as KES")),
         "code",
     ),
     ("decimals", Number(0, ASSET_DECIMALS_MAX), "digits after the point"),

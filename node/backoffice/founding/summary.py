@@ -7,7 +7,7 @@ from node.backoffice.founding.genesis import Founding
 from node.backoffice.founding.plan import Plan
 from node.backoffice.founding.plan_writer import format_founding
 from node.backoffice.founding.sections import VERSIONS
-from node.backoffice.founding.texts import KINDS, say
+from node.backoffice.founding.texts import KINDS, tr
 from node.backoffice.terms.form import Terms, write_terms
 from node.backoffice.terms.notation import Money
 from node.backoffice.terms.products import LOAN, SAVINGS
@@ -31,24 +31,24 @@ def describe_founding(founding: Founding, language: str) -> list[str]:
     plan = founding.plan
     table = plan.file.table
     shares, cash = table["shares"], table["cashiers"]
-    lines = [say(language, "begins", plan.name, _format_time(plan, language), _format_place(plan))]
-    lines += [say(language, "trial")] if plan.trial else []
+    lines = [tr(language, "begins", plan.name, _format_time(plan, language), _format_place(plan))]
+    lines += [tr(language, "trial")] if plan.trial else []
     lines += [_describe_operators(founding, language), _describe_board(plan, language)]
     counts = [f"{shares[name]:,}" for name in ("least", "most")]
-    lines.append(say(language, "shares", *counts, shares["price"]))
+    lines.append(tr(language, "shares", *counts, shares["price"]))
     entry_fee = table["admission"]["entry_fee"]
     if any(Money().read(entry_fee, plan.coop)):
-        lines.append(say(language, "entry_fee", entry_fee))
+        lines.append(tr(language, "entry_fee", entry_fee))
     for terms in founding.products:
         if terms.form is SAVINGS:
             written = write_terms(SAVINGS, terms.arguments, plan.coop)
-            lines.append(say(language, "savings", written["name"], _format_rate(written["rate"], language)))
+            lines.append(tr(language, "savings", written["name"], _format_rate(written["rate"], language)))
         elif terms.form is LOAN:
             lines.append(_describe_loan(plan, terms, language))
     limits = [cash[name] for name in ("most_cash", "most_in_a_day", "second_person_above")]
-    lines.append(say(language, "cashiers", *limits))
+    lines.append(tr(language, "cashiers", *limits))
     kind = KINDS[plan.kind][language == "zh"]
-    return lines + [say(language, "unusual", kind, *one) for one in list_unusual(plan)]
+    return lines + [tr(language, "unusual", kind, *one) for one in list_unusual(plan)]
 
 
 def list_unusual(plan: Plan) -> list[tuple[str, str, str]]:
@@ -79,15 +79,15 @@ def _describe_operators(founding: Founding, language: str) -> str:
     record = founding.genesis.epoch
     names, count = ", ".join(founding.plan.operators.validators), len(record.validators)
     if count == 1:
-        return say(language, "one_operator", names)
+        return tr(language, "one_operator", names)
     spare = count - record.quorum
     lying = (
-        say(language, "may_lie", (count - 1) // 3)
+        tr(language, "may_lie", (count - 1) // 3)
         if record.engine is EngineKind.BFT
-        else say(language, "none_may_lie")
+        else tr(language, "none_may_lie")
     )
     return (
-        say(language, "operators", count, names, record.quorum, spare)
+        tr(language, "operators", count, names, record.quorum, spare)
         + (" " if language != "zh" else "")
         + lying
     )
@@ -96,8 +96,8 @@ def _describe_operators(founding: Founding, language: str) -> str:
 def _describe_board(plan: Plan, language: str) -> str:
     names = plan.board.members
     if len(names) == 1:
-        return say(language, "one_on_board", names[0])
-    return say(language, "board", len(names), plan.board.threshold, ", ".join(names))
+        return tr(language, "one_on_board", names[0])
+    return tr(language, "board", len(names), plan.board.threshold, ", ".join(names))
 
 
 def _describe_loan(plan: Plan, terms: Terms, language: str) -> str:
@@ -112,7 +112,7 @@ def _describe_loan(plan: Plan, terms: Terms, language: str) -> str:
     shown: list[Any] = [
         format_amount(minor, plan.coop.currency.decimals) for minor in (principal, *sums, *ends)
     ]
-    return say(language, "loan", shown[0], count, product.name, *shown[1:])
+    return tr(language, "loan", shown[0], count, product.name, *shown[1:])
 
 
 def _format_rate(rate: Any, language: str) -> str:

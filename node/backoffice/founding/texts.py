@@ -161,6 +161,6 @@ KINDS: Final = {
 }
 
 
-def say(language: str, name: str, *values: object) -> str:
+def tr(language: str, name: str, *values: object) -> str:
     """Return a text in a language, `zh` or any other for English, with its values in place."""
     return WORDS[name][language == "zh"].format(*values)

@@ -11,7 +11,7 @@ from node.backoffice.founding.problems import Fault
 from node.backoffice.terms.context import Coop
 from node.backoffice.terms.form import Key
 from node.backoffice.terms.notation import Count, Money, Unreadable, Values, Words
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.i18n.shared_messages import ONE_OF
 from node.common.i18n.translation import as_message
 from node.common.toml_file import TomlFile
@@ -29,14 +29,7 @@ class Number:
     def read(self, written: Any, coop: Coop) -> Values:
         (found,) = Count().read(written, coop)
         if not isinstance(found, int) or not self.least <= found <= self.most:
-            raise Unreadable(
-                Bilingual(
-                    "a whole number from {least:,} to {most:,}",
-                    "{least:,} 至 {most:,} 的整数",
-                    least=self.least,
-                    most=self.most,
-                )
-            )
+            raise Unreadable(_("a whole number from {least:,} to {most:,}", least=self.least, most=self.most))
         return (found,)
 
     def write(self, values: Values, coop: Coop) -> Any:
@@ -92,24 +85,12 @@ class Names:
 
     def read(self, written: Any, coop: Coop) -> Values:
         if not isinstance(written, list) or not all(isinstance(item, str) for item in written):
-            raise Unreadable(
-                Bilingual('a list of names, such as ["wema", "omari"]', '名字的列表，例如 ["wema", "omari"]')
-            )
+            raise Unreadable(_('a list of names, such as ["wema", "omari"]'))
         for at, name in enumerate(written):
             if name in written[:at]:
-                raise Unreadable(
-                    Bilingual(
-                        "each name only once: {name} appears twice",
-                        "每个名字只写一次：{name} 出现了两次",
-                        name=name[:40],
-                    )
-                )
+                raise Unreadable(_("each name only once: {name} appears twice", name=name[:40]))
             if self.allowed and name not in self.allowed:
-                raise Unreadable(
-                    Bilingual(
-                        "names from this list: {names}", "这些名称：{names}", names=", ".join(self.allowed)
-                    )
-                )
+                raise Unreadable(_("names from this list: {names}", names=", ".join(self.allowed)))
         return (tuple(sorted(written)),)
 
     def write(self, values: Values, coop: Coop) -> Any:
@@ -122,9 +103,7 @@ class Days:
 
     def read(self, written: Any, coop: Coop) -> Values:
         if not isinstance(written, list) or not all(type(item) is date for item in written):
-            raise Unreadable(
-                Bilingual("a list of dates, such as [2026-12-25]", "日期的列表，例如 [2026-12-25]")
-            )
+            raise Unreadable(_("a list of dates, such as [2026-12-25]"))
         return (tuple(sorted({(item - EPOCH_DAY).days for item in written})),)
 
     def write(self, values: Values, coop: Coop) -> Any:
@@ -136,12 +115,7 @@ class Moment:
 
     def read(self, written: Any, coop: Coop) -> Values:
         if not isinstance(written, datetime) or written.tzinfo is None:
-            raise Unreadable(
-                Bilingual(
-                    "a time with its UTC offset, such as 2026-12-01T06:00:00+03:00",
-                    "带时差的时间，例如 2026-12-01T06:00:00+03:00",
-                )
-            )
+            raise Unreadable(_("a time with its UTC offset, such as 2026-12-01T06:00:00+03:00"))
         return (written,)  # type: ignore[return-value]
 
     def write(self, values: Values, coop: Coop) -> Any:
@@ -167,7 +141,7 @@ def read_keys(
                 Fault(
                     "found.key",
                     file.locate(*path),
-                    Bilingual("{title} is missing", "{title} 不存在", title=title),
+                    _("{title} is missing", title=title),
                 )
             )
             continue
@@ -175,9 +149,8 @@ def read_keys(
             read[name] = notation.read(table[name], coop)[0]
         except Unreadable as wanted:
             slug = "found.amount" if isinstance(notation, Money) else "found.value"
-            why = Bilingual(
+            why = _(
                 "{title} is {table!r}; expected {wanted}",
-                "{title} 写的是 {table!r}；应为 {wanted}",
                 title=title,
                 table=str(table[name])[:60],
                 wanted=as_message(wanted),
@@ -190,7 +163,7 @@ def read_keys(
                 Fault(
                     "found.key",
                     file.locate(*path, name),
-                    Bilingual("{title} is not a known key here", "这里没有 {title} 这一项", title=title),
+                    _("{title} is not a known key here", title=title),
                 )
             )
     return read

@@ -13,7 +13,7 @@ import msgspec
 from node.backoffice.importer.opening_balances import find_opening_folder
 from node.common.errors import disk_errors
 from node.common.files import wipe, write_over, write_whole
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.wallet.activation import generate_code
 from node.wallet.kyc_vault import SALT_BYTES, Vault
 from protocol.chain.genesis import Genesis
@@ -61,14 +61,14 @@ def seal_codes(folder: Path, genesis: Genesis, vault: Vault, addressees: Mapping
     """Write the addressees in the place of those before."""
     path = _path(folder, genesis)
     sealed = vault.seal(msgspec.msgpack.encode(addressees), genesis.compute_hash())
-    with disk_errors("books.disk", Bilingual("write the activation codes", "写入开户码")):
+    with disk_errors("books.disk", _("write the activation codes")):
         path.parent.mkdir(mode=0o700, exist_ok=True)
         (write_over if path.exists() else write_whole)(path, sealed)
 
 
 def erase_codes(folder: Path, genesis: Genesis) -> None:
     """Destroy the codes: from then on only the letters have them."""
-    with disk_errors("books.disk", Bilingual("erase the activation codes", "销毁开户码")):
+    with disk_errors("books.disk", _("erase the activation codes")):
         if has_codes(folder, genesis):
             wipe(_path(folder, genesis))
 

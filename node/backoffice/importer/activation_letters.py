@@ -12,7 +12,7 @@ from node.backoffice.importer.source_data import OldStanding
 from node.common.amounts import format_amount
 from node.common.errors import disk_errors
 from node.common.files import wipe, write_whole
-from node.common.i18n.message import Bilingual, verbatim
+from node.common.i18n.message import Message, _, verbatim
 from node.common.parsing import fold_name
 from node.wallet.activation import format_code
 from node.wallet.activation_letter import OpeningBalances, PrintedLetter, render_letters
@@ -72,14 +72,9 @@ def write_letters(letters: Sequence[PrintedLetter], out: Path, key: str, languag
     erase_letters(out)
     for number, first in enumerate(range(0, len(letters), LETTERS_A_FILE_MAX), 1):
         batch, path = letters[first : first + LETTERS_A_FILE_MAX], _name_file(out, number)
-        title = Bilingual(
-            "Activation letters {first:,} to {last:,}",
-            "第 {first:,} 至 {last:,} 封开户信",
-            first=first + 1,
-            last=first + len(batch),
-        )
+        title = _("Activation letters {first:,} to {last:,}", first=first + 1, last=first + len(batch))
         page = seal_page(render_letters(batch, language), title, key, language)
-        with disk_errors("letters.disk", Bilingual("write the activation letters", "写入开户信")):
+        with disk_errors("letters.disk", _("write the activation letters")):
             out.mkdir(mode=0o700, parents=True, exist_ok=True)
             write_whole(path, page.encode())
         yield path
@@ -104,7 +99,7 @@ def erase_letters(out: Path) -> None:
     Raises:
         OperationError: letters.disk.
     """
-    with disk_errors("letters.disk", Bilingual("erase the activation letters", "销毁开户信")):
+    with disk_errors("letters.disk", _("erase the activation letters")):
         for path in find_letter_files(out):
             wipe(path)
 
@@ -120,23 +115,21 @@ def _name_file(out: Path, number: int) -> Path:
 
 def _list_balances(
     book: OpeningBook, member: MovedMember, loans: Sequence[MovedLoan]
-) -> list[tuple[Bilingual, int]]:
-    shares = Bilingual("Shares: {count:,}", "股金（{count:,} 股）", count=member.shares)
-    rows = [(Bilingual("Paid towards the next share", "下一股已缴"), member.share_instalment)]
+) -> list[tuple[Message, int]]:
+    shares = _("Shares: {count:,}", count=member.shares)
+    rows = [(_("Paid towards the next share"), member.share_instalment)]
     for deposit in member.deposits:
-        earned = Bilingual(
-            "{name}: interest not yet credited", "{name}：还没入账的利息", name=deposit.product
-        )
+        earned = _("{name}: interest not yet credited", name=deposit.product)
         rows += [(verbatim(deposit.product), deposit.balance), (earned, deposit.interest)]
     rows += [
-        (Bilingual("Current account", "可用余额"), member.free_balance),
-        (Bilingual("Overdrawn: you owe", "透支，您应归还"), member.owed),
+        (_("Current account"), member.free_balance),
+        (_("Overdrawn: you owe"), member.owed),
     ]
     for loan in loans:
-        named = Bilingual("Loan {number}", "贷款 {number}", number=loan.old_number)
+        named = _("Loan {number}", number=loan.old_number)
         rows += [
-            (named + Bilingual(": outstanding principal", "：未还本金"), loan.principal),
-            (named + Bilingual(": interest due", "：到期未还利息"), loan.interest),
-            (named + Bilingual(": penalties", "：罚息"), loan.penalties),
+            (named + _(": outstanding principal"), loan.principal),
+            (named + _(": interest due"), loan.interest),
+            (named + _(": penalties"), loan.penalties),
         ]
     return [(shares, member.shares * book.share_par), *[row for row in rows if row[1]]]

@@ -11,7 +11,7 @@ from node.backoffice.importer.parsing.findings import printable
 from node.backoffice.importer.parsing.input_files import list_input
 from node.common.errors import OperationError, disk_errors
 from node.common.files import wipe, write_new
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.wallet import paper_key
 from protocol.crypto import sha256
 
@@ -27,7 +27,7 @@ The SHA-256 of this whole file is on record in the co-op's ledger: coop query do
 ARCHIVE_BYTES_MAX: Final = 1_000_000_000
 """Of all files together, unpacked; they are held in memory."""
 
-_NOT_OPENED: Final = Bilingual("The archive was not opened.", "没有打开档案。")
+_NOT_OPENED: Final = _("The archive was not opened.")
 
 
 def pack(files: Mapping[str, bytes], key: str) -> bytes:
@@ -52,13 +52,8 @@ def unpack(archive: bytes, key: str) -> dict[str, bytes]:
         raise OperationError(
             "archive.key",
             _NOT_OPENED,
-            Bilingual(
-                "the key belongs to another archive, or the file has been modified.",
-                "密码属于另一份档案，或文件被改动过。",
-            ),
-            Bilingual(
-                "find the matching key, or another copy of the archive", "请找另一个密码，或另一份副本"
-            ),
+            _("the key belongs to another archive, or the file has been modified."),
+            _("find the matching key, or another copy of the archive"),
         )
     try:
         with zipfile.ZipFile(io.BytesIO(packed)) as files:
@@ -80,14 +75,9 @@ def check_size(size: int) -> None:
     if size > ARCHIVE_BYTES_MAX:
         raise OperationError(
             "archive.size",
-            Bilingual("The files are too large for an archive.", "文件太大，不能放进一份档案。"),
-            Bilingual(
-                "they total {size:,} bytes; the limit is {most:,}.",
-                "共 {size:,} 字节，上限 {most:,}。",
-                size=size,
-                most=ARCHIVE_BYTES_MAX,
-            ),
-            Bilingual("keep only the records to be imported in the folder", "请只把账簿留在文件夹里"),
+            _("The files are too large for an archive."),
+            _("they total {size:,} bytes; the limit is {most:,}.", size=size, most=ARCHIVE_BYTES_MAX),
+            _("keep only the records to be imported in the folder"),
         )
 
 
@@ -97,7 +87,7 @@ def read_files(folder: Path, paths: list[Path]) -> dict[str, bytes]:
     Raises:
         OperationError: archive.disk, archive.size.
     """
-    with disk_errors("archive.disk", Bilingual("read the existing records", "读取旧账")):
+    with disk_errors("archive.disk", _("read the existing records")):
         check_size(sum(path.stat().st_size for path in paths))
         files = {}
         for path in paths:
@@ -120,7 +110,7 @@ def save_archive(folder: Path, archive: bytes) -> Path:
         OperationError: archive.disk.
     """
     path = folder / f"old-books-{sha256(archive).hex()[:8]}{SUFFIX}"
-    with disk_errors("archive.disk", Bilingual("write the archive", "写入档案")):
+    with disk_errors("archive.disk", _("write the archive")):
         write_new(path, archive)
     return path
 
@@ -132,22 +122,15 @@ def find_archive(folder: Path, key: str) -> tuple[Path, bytes, dict[str, bytes]]
         OperationError: archive.key, archive.disk.
     """
     for path in sorted(folder.glob(f"*{SUFFIX}")):
-        with disk_errors("archive.disk", Bilingual("read the archive", "读取档案")):
+        with disk_errors("archive.disk", _("read the archive")):
             archive = path.read_bytes()
         with suppress(OperationError):
             return path, archive, unpack(archive, key)
     raise OperationError(
         "archive.key",
         _NOT_OPENED,
-        Bilingual(
-            "{folder} contains no archive that this key can decrypt.",
-            "{folder} 中没有这个密码能打开的档案。",
-            folder=folder,
-        ),
-        Bilingual(
-            "restore the archive, or create it again: coopd books seal",
-            "请把档案放回，或重新加密保存：coopd books seal",
-        ),
+        _("{folder} contains no archive that this key can decrypt.", folder=folder),
+        _("restore the archive, or create it again: coopd books seal"),
     )
 
 
@@ -157,7 +140,7 @@ def write_files(files: Mapping[str, bytes], out: Path) -> None:
     Raises:
         OperationError: archive.disk.
     """
-    with disk_errors("archive.disk", Bilingual("write the extracted records", "写出旧账")):
+    with disk_errors("archive.disk", _("write the extracted records")):
         for name, content in files.items():
             (out / name).parent.mkdir(mode=0o700, parents=True, exist_ok=True)
             write_new(out / name, content)
@@ -170,7 +153,7 @@ def erase_archived(paths: list[Path], files: Mapping[str, bytes]) -> Iterator[Pa
         OperationError: archive.disk.
     """
     contents = set(files.values())
-    with disk_errors("archive.disk", Bilingual("erase the unencrypted copies", "销毁未加密的副本")):
+    with disk_errors("archive.disk", _("erase the unencrypted copies")):
         for path in paths:
             if path.read_bytes() in contents:
                 # Writing over a link would destroy a file elsewhere.
@@ -190,11 +173,6 @@ def _malformed() -> OperationError:
     return OperationError(
         "archive.malformed",
         _NOT_OPENED,
-        Bilingual(
-            "this is not an archive of the previous system's records, or it has been modified.",
-            "这不是旧账档案，或它被改动过。",
-        ),
-        Bilingual(
-            "specify the file created by: coopd books seal", "请指定这条命令生成的文件：coopd books seal"
-        ),
+        _("this is not an archive of the previous system's records, or it has been modified."),
+        _("specify the file created by: coopd books seal"),
     )

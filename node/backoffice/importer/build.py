@@ -25,14 +25,14 @@ from node.backoffice.importer.submit import Stage, check_cut_over, find_state
 from node.client.json_values import to_hex
 from node.common.amounts import format_amount
 from node.common.errors import OperationError
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.wallet.activation import derive_letter_key, generate_code
 from protocol.addresses import parse_address
 from protocol.contracts.auth import REGISTRAR
 
 T = TypeVar("T")
 
-_NOT_MADE: Final = Bilingual("The opening balances were not built.", "没有生成期初账。")
+_NOT_MADE: Final = _("The opening balances were not built.")
 
 
 def make_book(
@@ -98,15 +98,9 @@ def check_may_draw(chain: Chain, registrar: Registrar) -> None:
     if registrar.address in officers and len(officers) > 1:
         raise OperationError(
             "desk.draws_code",
-            Bilingual("No activation codes were generated or shown.", "没有生成或显示开户码。"),
-            Bilingual(
-                "you are a teller (the desk role): with the codes, you could act as any member on your own.",
-                "您担任柜台职务，知道开户码就能独自动用所有社员的账户。",
-            ),
-            Bilingual(
-                "ask a colleague who does not have that role: --wallet DIR --as NAME",
-                "请交给不担任这个职务的同事：--wallet 文件夹 --as 密钥名",
-            ),
+            _("No activation codes were generated or shown."),
+            _("you are a teller (the desk role): with the codes, you could act as any member on your own."),
+            _("ask a colleague who does not have that role: --wallet DIR --as NAME"),
         )
 
 
@@ -117,15 +111,8 @@ def _check_office(chain: Chain, registrar: Registrar) -> None:
         raise OperationError(
             "books.registrar",
             _NOT_MADE,
-            Bilingual(
-                "names and KYC records must go to a registrar, and {address} is not one.",
-                "姓名和证件须交登记员保管，而 {address} 不是登记员。",
-                address=address,
-            ),
-            Bilingual(
-                "specify a registrar's key: --wallet DIR --as NAME",
-                "请指定登记员的密钥：--wallet 文件夹 --as 密钥名",
-            ),
+            _("names and KYC records must go to a registrar, and {address} is not one.", address=address),
+            _("specify a registrar's key: --wallet DIR --as NAME"),
         )
 
 
@@ -134,14 +121,10 @@ def _read_founders(chain: Chain, folder: Path | None) -> Founders:
     if folder is None:
         if chain.genesis.is_dev:
             raise refuse_chain(
-                Bilingual(
-                    "it is a development chain, whose keys may be public.",
-                    "这是开发用的账本，密钥可能是公开的。",
-                ),
-                Bilingual(
+                _("it is a development chain, whose keys may be public."),
+                _(
                     "create a rehearsal chain: coopd found --rehearsal; or specify this chain's founding "
-                    "folder: --founding DIR",
-                    "请另建一本演练账：coopd found --rehearsal；或指定它的创立文件夹：--founding 文件夹",
+                    "folder: --founding DIR"
                 ),
             )
         return Founders({})
@@ -163,15 +146,11 @@ def _read_founding(chain: Chain, folder: Path) -> Founding:
         founding = None
     if founding is None or founding.genesis != chain.genesis:
         raise refuse_chain(
-            Bilingual(
+            _(
                 "{file} and its key cards are not those that the chain was founded with.",
-                "{file} 及其卡片与创立时的不一致。",
                 file=folder / FOUNDING_FILE,
             ),
-            Bilingual(
-                "specify the founding folder as it was accepted: --founding DIR",
-                "请指定当时接受的创立文件夹：--founding 文件夹",
-            ),
+            _("specify the founding folder as it was accepted: --founding DIR"),
         )
     return founding
 
@@ -179,9 +158,8 @@ def _read_founding(chain: Chain, folder: Path) -> Founding:
 def _check_given(given: ImportOptions, facts: CoopFacts) -> None:
     decimals = facts.currency.decimals
     if (given.decimals, given.share_par) != (decimals, facts.share_par):
-        why = Bilingual(
+        why = _(
             "the files were read with a share price of {read}, but the share price on the chain is {own}",
-            "读取文件时每股按 {read} 计，账本上每股为 {own}",
             read=format_amount(given.share_par, given.decimals),
             own=format_amount(facts.share_par, decimals),
         )
@@ -198,36 +176,27 @@ def _begun(folder: Path) -> OperationError:
     return OperationError(
         "books.begun",
         _NOT_MADE,
-        Bilingual(
-            "the chain has already started importing the existing opening balances.",
-            "账本已经开始导入现有的期初账。",
-        ),
-        Bilingual(
+        _("the chain has already started importing the existing opening balances."),
+        _(
             "continue the import: coopd books load {folder}; afterwards, make corrections with journal "
             "entries",
-            "请继续导入：coopd books load {folder}；有错请在导入后记账更正",
             folder=folder,
         ),
     )
 
 
 def _in_use(*, is_printed: bool) -> OperationError:
-    printed = Bilingual(
+    printed = _(
         "the new opening balances would differ from those on the activation letters already printed: the "
-        "codes would stay valid, but the numbers and balances on the letters might be wrong.",
-        "新的期初账与已打印的开户信不同：开户码仍然有效，但信上的编号和余额可能不对。",
+        "codes would stay valid, but the numbers and balances on the letters might be wrong."
     )
-    proposed = Bilingual(
+    proposed = _(
         "the new opening balances would differ from those that the board or the members were asked to "
-        "approve.",
-        "新的期初账与已提请理事会或社员决定的那一份不同。",
+        "approve."
     )
     return OperationError(
         "books.in_use",
         _NOT_MADE,
         printed if is_printed else proposed,
-        Bilingual(
-            "withdraw the activation letters or the proposal, then add --again",
-            "请先收回开户信或撤回提议，再加上 --again",
-        ),
+        _("withdraw the activation letters or the proposal, then add --again"),
     )

@@ -6,7 +6,7 @@ from typing import Any, NamedTuple
 from node.backoffice.importer.ports import Chain
 from node.backoffice.terms.context import KINDS, Coop, Currency
 from node.common.errors import OperationError
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import Message, _
 from protocol.addresses import parse_address
 from protocol.contracts import opening
 from protocol.contracts.savings.records import ProductKind
@@ -59,17 +59,14 @@ def fetch_facts(chain: Chain, symbol: str | None = None) -> CoopFacts:
         int(one["contract"]) == opening.CONTRACT.id for one in chain.call("registry_versions")["value"]
     ):
         raise refuse_chain(
-            Bilingual("it does not run the contract opening.", "它还没有启用 opening 合约。"),
-            Bilingual(
-                "adopt the contract upgrades first: coopd contract newer",
-                "请先启用新规则：coopd contract newer",
-            ),
+            _("it does not run the contract opening."),
+            _("adopt the contract upgrades first: coopd contract newer"),
         )
     assets = [row for row in _fetch_pages(chain, "assets_assets", "asset") if symbol in (None, row["symbol"])]
     if not assets:
         raise refuse_chain(
-            Bilingual("it has no currency {symbol}.", "它没有币种 {symbol}。", symbol=symbol or "-"),
-            Bilingual("import the records in the co-op's currency", "请按本社的币种读取旧账"),
+            _("it has no currency {symbol}.", symbol=symbol or "-"),
+            _("import the records in the co-op's currency"),
         )
     currency = Currency(int(assets[0]["asset"]), assets[0]["symbol"], int(assets[0]["decimals"]))
 
@@ -95,11 +92,11 @@ def fetch_facts(chain: Chain, symbol: str | None = None) -> CoopFacts:
     )
 
 
-def refuse_chain(why: Bilingual, do: Bilingual) -> OperationError:
+def refuse_chain(why: Message, do: Message) -> OperationError:
     """Return the error of a chain that cannot take books."""
     return OperationError(
         "books.chain",
-        Bilingual("Existing records cannot be imported into this chain.", "不能向这本账导入旧账。"),
+        _("Existing records cannot be imported into this chain."),
         why,
         do,
     )

@@ -13,7 +13,7 @@ from node.client.rpc import ASK_ANOTHER, RpcClient
 from node.client.transactions import read_clock
 from node.common.errors import OperationError
 from node.common.failure import Exit, Failure, slug_of
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from protocol.types import Height
 from protocol.vm.view import MemoryState
 
@@ -139,17 +139,9 @@ def open_named_key(wallet: Path, key: str | None) -> "tuple[Address, SecretKey]"
     name = names[0] if len(names) == 1 and not key else find_name(wanted, names)
     if name is None:
         raise Failure(
-            Bilingual("Your key was not found.", "没有找到您的密钥。"),
-            Bilingual(
-                "{path} contains these keys: {names}.",
-                "{path} 中的密钥有：{names}。",
-                path=wallet / "keys",
-                names=", ".join(names) or "-",
-            ),
-            Bilingual(
-                "specify the wallet and the key: --wallet DIR --as NAME",
-                "请指定：--wallet 文件夹 --as 密钥名",
-            ),
+            _("Your key was not found."),
+            _("{path} contains these keys: {names}.", path=wallet / "keys", names=", ".join(names) or "-"),
+            _("specify the wallet and the key: --wallet DIR --as NAME"),
             "books.no_key",
             Exit.USAGE,
         )

@@ -17,7 +17,7 @@ from node.backoffice.importer.submit import (
     name_step,
     refuse_step,
 )
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import Message, _
 from protocol import codec
 from protocol.builtins import REGISTRY
 from protocol.chain.receipt import Receipt
@@ -69,7 +69,7 @@ def try_book(chain: Chain, book: OpeningBook, sender: Address, progress: Progres
     if not auth.is_open(copy.view, sender):
         missing = Outcome(Code.NO_ACCOUNT, (), None, Reason("auth.account", None, sender))
         raise refuse_step(
-            Bilingual("the key that would submit the opening balances", "用来发送期初账的密钥"),
+            _("the key that would submit the opening balances"),
             _as_receipt(missing),
         )
     if state.stage in (Stage.NOT_BEGUN, Stage.STOPPED):
@@ -77,7 +77,7 @@ def try_book(chain: Chain, book: OpeningBook, sender: Address, progress: Progres
             codec.encode(((), (acted_by(NO_ACTOR, make_begin(chain, book)),))), system=GOV.name
         )
         if outcome.code != Code.OK:
-            raise refuse_step(Bilingual("the start of the import", "期初账的开始"), _as_receipt(outcome))
+            raise refuse_step(_("the start of the import"), _as_receipt(outcome))
     number = state.number or opening.COUNTER.get_count(copy.view, "books")
     row = opening.BOOKS.get(copy.view, opening.BOOKS.key(number))
     assert row is not None, "it is begun"
@@ -123,7 +123,7 @@ class _Copy:
         self.view, self._height = View(self._state), Height(self._height + 1)
 
 
-def _name_row(book: OpeningBook, step: int, copy: _Copy) -> Bilingual | None:
+def _name_row(book: OpeningBook, step: int, copy: _Copy) -> Message | None:
     """Run a part that has failed once more, to say at which member or loan."""
     if step == len(book.parts):
         return None
@@ -132,14 +132,14 @@ def _name_row(book: OpeningBook, step: int, copy: _Copy) -> Bilingual | None:
     match None if at is None else program[1][at]:
         case (lending.take_over.contract, lending.take_over.id, _, (number, *_)):
             old = next(loan.old_number for loan in book.loans if loan.number == number)
-            return Bilingual("loan {old}", "贷款 {old}", old=old)
+            return _("loan {old}", old=old)
         case (
             (members.take_over.contract, members.take_over.id, _, (number, *_))
             | (shares.take_over.contract, shares.take_over.id, _, (number, *_))
             | (savings.take_over.contract, savings.take_over.id, _, (_, number, *_))
         ):
             old = next(member.old_number for member in book.members if member.number == number)
-            return Bilingual("member {old}", "社员 {old}", old=old)
+            return _("member {old}", old=old)
     return None
 
 

@@ -29,7 +29,7 @@ from node.backoffice.importer.source_data import (
 )
 from node.common.amounts import format_amount
 from node.common.errors import OperationError
-from node.common.i18n.message import Bilingual, Template, join_messages
+from node.common.i18n.message import Message, _, join_messages
 from node.wallet.activation import derive_letter_key, letter_policy
 from node.wallet.kyc_vault import KycRecord, Vault, plain_number, shape_name
 from node.wallet.member_register import Entry
@@ -77,64 +77,40 @@ _STATUS: Final = {
     OldStanding.DECEASED: MemberStatus.DECEASED,
     OldStanding.CLOSED: MemberStatus.EXITED,
 }
-_NO_CARD: Final = Template(
-    "there is no key card for {name} in the founding files: specify their folder with --founding",
-    "创立文件中没有 {name} 的卡片：请用 --founding 指定创立文件夹",
+_NO_CARD: Final = _(
+    "there is no key card for {name} in the founding files: specify their folder with --founding"
 )
-_NO_SAVINGS: Final = Template(
-    'there is no savings product {name}: coopd books product savings "{name}" --rate RATE',
-    '没有存款品种 {name}：coopd books product savings "{name}" --rate 利率',
-)
-_NO_LOAN: Final = Template(
-    'there is no loan product {name}: coopd books product loan "{name}" --rate RATE',
-    '没有贷款品种 {name}：coopd books product loan "{name}" --rate 利率',
-)
-_NO_FUND: Final = Template("there is no fund {name}", "没有专项资金 {name}")
-_NO_CUSTODIAN: Final = Bilingual(
-    "no custodian is responsible for the money at the bank", "银行里的钱还没有保管人"
-)
-_NO_CASHIER: Final = Bilingual("there is no cashier to hold the cash", "还没有出纳来保管现金")
-_NO_END: Final = Template(
+_NO_SAVINGS: Final = _('there is no savings product {name}: coopd books product savings "{name}" --rate RATE')
+_NO_LOAN: Final = _('there is no loan product {name}: coopd books product loan "{name}" --rate RATE')
+_NO_FUND: Final = _("there is no fund {name}")
+_NO_CUSTODIAN: Final = _("no custodian is responsible for the money at the bank")
+_NO_CASHIER: Final = _("there is no cashier to hold the cash")
+_NO_END: Final = _(
     "{member}: {product} is a fixed-term product, but the files give neither a start date nor a maturity "
-    "date for this deposit",
-    "{member}：{product} 是定期，但文件里既没有存入日，也没有到期日",
+    "date for this deposit"
 )
-_NO_TERM: Final = Template(
-    "{member}: this deposit has a maturity date, but {product} is not a fixed-term product",
-    "{member}：这笔有到期日，但 {product} 不是定期",
+_NO_TERM: Final = _("{member}: this deposit has a maturity date, but {product} is not a fixed-term product")
+_MANY_ROWS: Final = _("{loan}: {count} unpaid instalments, the limit is {most}")
+_MANY_GUARANTORS: Final = _("{loan}: {count} guarantors, the limit is {most}")
+_MANY_PLEDGES: Final = _("{loan}: {count} items of collateral, the limit is {most}")
+_OVERDRAWN: Final = _(
+    "general ledger account {ledger_class} is negative; an overdraft belongs in 2120, a deficit in 3050"
 )
-_MANY_ROWS: Final = Template(
-    "{loan}: {count} unpaid instalments, the limit is {most}", "{loan}：未还 {count} 期，上限 {most} 期"
-)
-_MANY_GUARANTORS: Final = Template(
-    "{loan}: {count} guarantors, the limit is {most}", "{loan}：担保人 {count} 位，上限 {most} 位"
-)
-_MANY_PLEDGES: Final = Template(
-    "{loan}: {count} items of collateral, the limit is {most}", "{loan}：抵押物 {count} 件，上限 {most} 件"
-)
-_OVERDRAWN: Final = Template(
-    "general ledger account {ledger_class} is negative; an overdraft belongs in 2120, a deficit in 3050",
-    "{ledger_class} 类余额为负；透支应归入 2120，亏损应归入 3050",
-)
-_DIFFERS: Final = Template(
+_DIFFERS: Final = _(
     "general ledger account {ledger_class}: the detail records total {rows}, but the trial balance shows "
-    "{books}",
-    "{ledger_class} 类：明细合计 {rows}，试算平衡表为 {books}",
+    "{books}"
 )
 
 
-def refuse_books(reasons: list[Bilingual]) -> OperationError:
+def refuse_books(reasons: list[Message]) -> OperationError:
     """Return the error of books that the chain cannot take as they are."""
     more = len(reasons) - MISFITS_SHOWN_MAX
-    rest = [Bilingual("and {more:,} more", "另有 {more:,} 处", more=more)] if more > 0 else []
+    rest = [_("and {more:,} more", more=more)] if more > 0 else []
     return OperationError(
         "books.misfit",
-        Bilingual(
-            "The opening balances were not built: the chain cannot accept these records.",
-            "没有生成期初账：旧账与账本不符。",
-        ),
-        join_messages([*reasons[:MISFITS_SHOWN_MAX], *rest], "\n", "\n"),
-        Bilingual("correct each problem, then build them again", "请逐项解决后重新生成"),
+        _("The opening balances were not built: the chain cannot accept these records."),
+        join_messages([*reasons[:MISFITS_SHOWN_MAX], *rest], "\n"),
+        _("correct each problem, then build them again"),
     )
 
 
@@ -187,7 +163,7 @@ class Conversion:
         self._locked: Counter[int] = Counter()
         self._totals: Counter[int] = Counter()
         self._notes: defaultdict[Note, list[str]] = defaultdict(list)
-        self._misfits: dict[Bilingual, None] = {}
+        self._misfits: dict[Message, None] = {}
 
     def make_book(self, on_member: Callable[[int], None]) -> OpeningBook:
         """Return the book; `on_member` is told how many members are done.
@@ -198,7 +174,7 @@ class Conversion:
         parts = cut_parts(self._convert(on_member))
         self._compare_totals()
         if not parts:
-            self._refuse(Bilingual("the existing records are empty", "旧账是空的"))
+            self._refuse(_("the existing records are empty"))
         if self._misfits:
             raise refuse_books(list(self._misfits))
         currency = self._facts.currency
@@ -499,10 +475,10 @@ class Conversion:
     def _list(self, ledger_class: int) -> list[OldAccount]:
         return [one for one in self._books.accounts if one.ledger_class == ledger_class and one.balance]
 
-    def _find(self, known: Mapping[str, T], name: str, lacking: Template) -> T | None:
+    def _find(self, known: Mapping[str, T], name: str, lacking: Message) -> T | None:
         if name not in known:
             self._refuse(lacking(name=name))
         return known.get(name)
 
-    def _refuse(self, why: Bilingual) -> None:
+    def _refuse(self, why: Message) -> None:
         self._misfits[why] = None

@@ -19,7 +19,7 @@ import msgspec
 from node.backoffice.importer.source_data import OldStanding
 from node.common.errors import OperationError, disk_errors
 from node.common.files import write_whole
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from protocol import crypto
 from protocol.chain.genesis import Genesis
 from protocol.merkle.proof import list_root
@@ -154,30 +154,19 @@ def read_book(folder: Path, genesis: Genesis) -> OpeningBook:
     if not path.exists():
         raise OperationError(
             "books.not_made",
-            Bilingual(
-                "There are no opening balances for {chain}.", "还没有 {chain} 的期初账。", chain=genesis.name
-            ),
-            Bilingual("{path} does not exist.", "{path} 不存在。", path=path),
-            Bilingual(
-                "build them: coopd books make {folder}", "请先生成：coopd books make {folder}", folder=folder
-            ),
+            _("There are no opening balances for {chain}.", chain=genesis.name),
+            _("{path} does not exist.", path=path),
+            _("build them: coopd books make {folder}", folder=folder),
         )
-    with disk_errors("books.disk", Bilingual("read the opening balances", "读取期初账")):
+    with disk_errors("books.disk", _("read the opening balances")):
         data = path.read_bytes()
     start = len(_HEADER) + _DIGEST_BYTES
     if data[:start] != _HEADER + crypto.sha256(data[start:]):
         raise OperationError(
             "books.damaged",
-            Bilingual("The opening balances cannot be read.", "无法读取期初账。"),
-            Bilingual(
-                "{path} has been modified, or was created by another release.",
-                "{path} 被改动过，或由别的版本生成。",
-                path=path,
-            ),
-            Bilingual(
-                "restore the file; or, if the import has not started, delete it and build it again",
-                "请恢复这个文件；如果尚未开始导入，也可删除后重新生成",
-            ),
+            _("The opening balances cannot be read."),
+            _("{path} has been modified, or was created by another release.", path=path),
+            _("restore the file; or, if the import has not started, delete it and build it again"),
         )
     return msgspec.msgpack.decode(data[start:], type=OpeningBook)
 
@@ -185,13 +174,13 @@ def read_book(folder: Path, genesis: Genesis) -> OpeningBook:
 def write_book(folder: Path, genesis: Genesis, book: OpeningBook) -> None:
     """Write a book, or replace the one that has the same root."""
     place, data = find_opening_folder(folder, genesis), msgspec.msgpack.encode(book)
-    with disk_errors("books.disk", Bilingual("write the opening balances", "写入期初账")):
+    with disk_errors("books.disk", _("write the opening balances")):
         write_whole(place / BOOK_FILE, _HEADER + crypto.sha256(data) + data)
 
 
 def remove_book(folder: Path, genesis: Genesis) -> None:
     """Remove a book, and what says that it is in use; its codes stay."""
-    with disk_errors("books.disk", Bilingual("write the opening balances", "写入期初账")):
+    with disk_errors("books.disk", _("write the opening balances")):
         for name in (BOOK_FILE, DECISION_FILE, PRINTED_FILE):
             (find_opening_folder(folder, genesis) / name).unlink(missing_ok=True)
 
@@ -199,7 +188,7 @@ def remove_book(folder: Path, genesis: Genesis) -> None:
 def write_decision(folder: Path, genesis: Genesis, program: str) -> Path:
     """Write the call that others shall decide, as `coop` reads it; returns the file."""
     path = find_opening_folder(folder, genesis) / DECISION_FILE
-    with disk_errors("books.disk", Bilingual("write the opening balances", "写入期初账")):
+    with disk_errors("books.disk", _("write the opening balances")):
         write_whole(path, program.encode() + b"\n")
     return path
 
@@ -211,7 +200,7 @@ def is_proposed(folder: Path, genesis: Genesis) -> bool:
 
 def mark_printed(folder: Path, genesis: Genesis) -> None:
     """Note that letters show this book's numbers and balances, so that `make` keeps them unless told."""
-    with disk_errors("books.disk", Bilingual("write the opening balances", "写入期初账")):
+    with disk_errors("books.disk", _("write the opening balances")):
         write_whole(find_opening_folder(folder, genesis) / PRINTED_FILE, b"")
 
 

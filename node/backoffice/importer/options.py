@@ -8,7 +8,7 @@ from cyclopts import Parameter
 
 from node.cli.session import session
 from node.common.failure import Exit, Failure
-from node.common.i18n.message import Bilingual, verbatim
+from node.common.i18n.message import Message, _, verbatim
 
 if TYPE_CHECKING:
     from node.backoffice.importer.parsing.context import Known
@@ -160,18 +160,11 @@ def _fetch_from_chain(place: "TargetNode", asset: str | None) -> "Known":
     )
 
 
-def _not_given(option: Bilingual) -> Failure:
+def _not_given(option: Message) -> Failure:
     return Failure(
-        Bilingual("The existing records cannot be read yet.", "还不能读取旧账。"),
-        Bilingual(
-            "no co-op has been founded here, and {option} was not given.",
-            "这里还没有创立合作社，也没有给出 {option}。",
-            option=option,
-        ),
-        Bilingual(
-            "found the co-op first: coopd found; or add --currency KES --share-price 500.00, or --given FILE",
-            "请先创立：coopd found；或加上 --currency CNY --share-price 1000.00，或 --given 文件",
-        ),
+        _("The existing records cannot be read yet."),
+        _("no co-op has been founded here, and {option} was not given.", option=option),
+        _("found the co-op first: coopd found; or add --currency KES --share-price 500.00, or --given FILE"),
         "books.given",
         Exit.USAGE,
     )

@@ -18,7 +18,7 @@ from node.backoffice.importer.ports import Chain, Progress, Registrar, Step, ign
 from node.client.json_values import from_hex, kind_json, to_hex
 from node.common.error_catalog import fill
 from node.common.errors import OperationError
-from node.common.i18n.message import Bilingual, verbatim
+from node.common.i18n.message import Message, _, two_texts
 from node.common.rpc_errors import failure_of_receipt
 from protocol.addresses import HRP_MAIN
 from protocol.builtins import REGISTRY
@@ -85,21 +85,13 @@ def check_cut_over(chain: Chain, cut_over: date) -> None:
     """
     back = compute_day(chain.read_clock(), chain.genesis.utc_offset_seconds) - count_days(cut_over)
     if not 0 <= back <= opening.CUT_OVER_DAYS_MAX:
-        ahead = Bilingual("that day is in the future.", "这一天还没有到。")
-        old = Bilingual(
-            "that was {back:,} days ago; the limit is {most}.",
-            "已过去 {back:,} 天，上限 {most} 天。",
-            back=back,
-            most=opening.CUT_OVER_DAYS_MAX,
-        )
+        ahead = _("that day is in the future.")
+        old = _("that was {back:,} days ago; the limit is {most}.", back=back, most=opening.CUT_OVER_DAYS_MAX)
         raise OperationError(
             "books.day",
-            Bilingual("Records as of {day} cannot be imported.", "不能导入截至 {day} 的旧账。", day=cut_over),
+            _("Records as of {day} cannot be imported.", day=cut_over),
             ahead if back < 0 else old,
-            Bilingual(
-                "export the records again, as of a day within the past month",
-                "请重新导出最近一个月内某一天的旧账",
-            ),
+            _("export the records again, as of a day within the past month"),
         )
 
 
@@ -164,7 +156,7 @@ def load_book(
                 raise _not_open()
             if sender.send(state.parts_done):
                 return
-            why = Bilingual("the parts are arriving out of order.", "各部分没有按顺序到达。")
+            why = _("the parts are arriving out of order.")
         except OperationError as error:
             if error.slug not in _PASSING:
                 raise
@@ -174,15 +166,15 @@ def load_book(
         time.sleep(PAUSE_SECONDS)
 
 
-def refuse_step(subject: Bilingual, receipt: Receipt) -> OperationError:
+def refuse_step(subject: Message, receipt: Receipt) -> OperationError:
     """Return the error of a call of the book that failed."""
     failure = failure_of_receipt(receipt, REGISTRY)
     english, chinese = (fill(failure.entry, language, failure.params) for language in ("en", "zh"))
     return OperationError(
         "books.refused",
-        Bilingual("The chain rejected {subject}.", "账本不接受{subject}。", subject=subject),
-        verbatim(f"{english.what} {english.why}", chinese.what + chinese.why),
-        verbatim(english.fix, chinese.fix),
+        _("The chain rejected {subject}.", subject=subject),
+        two_texts(f"{english.what} {english.why}", chinese.what + chinese.why),
+        two_texts(english.fix, chinese.fix),
     )
 
 
@@ -230,13 +222,11 @@ class _Sender:
         return to_hex(assemble(tx, self._genesis_hash, (signature,)).raw)
 
 
-def name_step(step: int, parts: int) -> Bilingual:
+def name_step(step: int, parts: int) -> Message:
     """Say which step of a book this is."""
     if step == parts:
-        return Bilingual("the totals of the opening balances", "期初账的合计数")
-    return Bilingual(
-        "part {part:,} of {parts:,}", "第 {part:,} 部分（共 {parts:,} 部分）", part=step + 1, parts=parts
-    )
+        return _("the totals of the opening balances")
+    return _("part {part:,} of {parts:,}", part=step + 1, parts=parts)
 
 
 def _find_state(chain: Chain, root: Hash32) -> BookState:
@@ -260,19 +250,13 @@ def _span(numbers: list[int]) -> Span:
 
 
 def _not_open() -> OperationError:
-    return _stalled(Bilingual("the import has not started, or was stopped.", "期初账尚未开始，或已被中止。"))
+    return _stalled(_("the import has not started, or was stopped."))
 
 
-def _stalled(why: Bilingual) -> OperationError:
+def _stalled(why: Message) -> OperationError:
     return OperationError(
         "books.stalled",
-        Bilingual(
-            "The import has paused; the parts already imported are kept.",
-            "导入已暂停；已导入的部分不受影响。",
-        ),
+        _("The import has paused; the parts already imported are kept."),
         why,
-        Bilingual(
-            "check coopd status, then continue: coopd books load FOLDER",
-            "请先查看 coopd status，然后继续：coopd books load 文件夹",
-        ),
+        _("check coopd status, then continue: coopd books load FOLDER"),
     )

@@ -8,13 +8,13 @@ from node.backoffice.importer.parsing.findings import printable
 from node.backoffice.importer.parsing.input_files import is_input
 from node.common.errors import OperationError, disk_errors
 from node.common.files import write_whole
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 
 FILES_MAX: Final = 200
 NAME_BYTES_MAX: Final = 230
 """In UTF-8. File systems take 255, and the draft of a file has a longer name."""
 
-_NOT_TAKEN: Final = Bilingual("The file was not accepted.", "文件没有收下。")
+_NOT_TAKEN: Final = _("The file was not accepted.")
 
 
 class Upload(NamedTuple):
@@ -27,7 +27,7 @@ class Upload(NamedTuple):
 
 def list_uploads(folder: Path) -> tuple[Upload, ...]:
     """Return the files on which a reading depends, by name."""
-    with disk_errors("books.disk", Bilingual("list the files of existing records", "列出旧账文件")):
+    with disk_errors("books.disk", _("list the files of existing records")):
         paths = sorted(folder.iterdir()) if folder.exists() else []
         stats = {path.name: path.stat() for path in paths if _is_read(path.name) and path.is_file()}
     return tuple(Upload(name, stat.st_size, stat.st_ctime_ns) for name, stat in stats.items())
@@ -44,27 +44,18 @@ def save_upload(folder: Path, name: str, content: bytes) -> None:
         raise OperationError(
             "books.file_name",
             _NOT_TAKEN,
-            Bilingual(
-                "files with this name or of this type are never read.", "这种名字或类型的文件不会读取。"
-            ),
-            Bilingual(
-                "if it contains records to import, save it as .xlsx or .csv",
-                "如果里面是账目，请另存为 .xlsx 或 .csv",
-            ),
+            _("files with this name or of this type are never read."),
+            _("if it contains records to import, save it as .xlsx or .csv"),
         )
     others = {one.name for one in list_uploads(folder)} - {name, ANSWERS_FILE}
     if name != ANSWERS_FILE and len(others) >= FILES_MAX:
         raise OperationError(
             "books.too_many",
             _NOT_TAKEN,
-            Bilingual(
-                "the folder already contains the maximum of {most} files.",
-                "文件夹已有 {most} 个文件，达到上限。",
-                most=FILES_MAX,
-            ),
-            Bilingual("remove the files that contain no records to import", "请删除与账目无关的文件"),
+            _("the folder already contains the maximum of {most} files.", most=FILES_MAX),
+            _("remove the files that contain no records to import"),
         )
-    with disk_errors("books.disk", Bilingual("save the file", "保存文件")):
+    with disk_errors("books.disk", _("save the file")):
         folder.mkdir(mode=0o700, parents=True, exist_ok=True)
         write_whole(path, content)
 
@@ -75,7 +66,7 @@ def remove_upload(folder: Path, name: str) -> None:
     Raises:
         OperationError: books.file_name, books.disk.
     """
-    with disk_errors("books.disk", Bilingual("remove the file", "删除文件")):
+    with disk_errors("books.disk", _("remove the file")):
         _find_path(folder, name).unlink(missing_ok=True)
 
 
@@ -89,14 +80,13 @@ def _find_path(folder: Path, name: str) -> Path:
     if not is_plain or len(name.encode()) > NAME_BYTES_MAX:
         raise OperationError(
             "books.file_name",
-            Bilingual("This file name cannot be used.", "这个文件名不能用。"),
-            Bilingual(
+            _("This file name cannot be used."),
+            _(
                 '"{name}" must be 1 to {most} bytes long, must not contain / or \\, and must not start with '
                 "a dot.",
-                "“{name}”须为 1 至 {most} 字节，不含 / 和 \\，不以点开头。",
                 name=printable(name[:80]),
                 most=NAME_BYTES_MAX,
             ),
-            Bilingual("give the file a short, plain name", "请给文件改一个简短的名字"),
+            _("give the file a short, plain name"),
         )
     return folder / name

@@ -32,7 +32,7 @@ from node.client.board import BoardSigner, send_as_council
 from node.client.json_values import to_hex
 from node.common.errors import OperationError
 from node.common.failure import Failure, failure_of_error
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import Message, _
 from node.common.parsing import parse_date
 
 
@@ -242,11 +242,9 @@ class Workbench:
     def _alone(self, *, changes_files: bool = False) -> Iterator[None]:
         with self._busy:
             if self.task is not None:
-                raise _not_now(Bilingual("another step is still running.", "上一步还在进行。"))
+                raise _not_now(_("another step is still running."))
             if changes_files and self.is_begun:
-                raise _not_now(
-                    Bilingual("the import of these records has already started.", "这些账已经开始导入。")
-                )
+                raise _not_now(_("the import of these records has already started."))
             self.failure = None
             yield
 
@@ -272,15 +270,13 @@ class Workbench:
 
 
 def _outdated() -> OperationError:
-    return _not_now(
-        Bilingual("the folder has changed since the page was loaded.", "页面显示之后，文件夹有了变动。")
-    )
+    return _not_now(_("the folder has changed since the page was loaded."))
 
 
-def _not_now(why: Bilingual) -> OperationError:
+def _not_now(why: Message) -> OperationError:
     return OperationError(
         "books.not_now",
-        Bilingual("Nothing was done.", "没有执行。"),
+        _("Nothing was done."),
         why,
-        Bilingual("go back: the page shows the current status", "请返回，页面会显示最新的情况"),
+        _("go back: the page shows the current status"),
     )

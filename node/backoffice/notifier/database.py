@@ -15,7 +15,7 @@ from typing import Any, Final, NamedTuple
 
 from node.common.errors import OperationError, disk_errors
 from node.common.files import write_new
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.i18n.shared_messages import SENTENCE_ABOUT
 from node.wallet.subscription import Contact, Holding, generate_key, open_box, seal_box
 from protocol.crypto import SecretKey
@@ -103,7 +103,7 @@ class NoticeBook:
             return None
         contact = open_box(row[0], Contact, self.key, account)
         if contact is None:
-            raise _damaged(account, Bilingual("the key does not decrypt its address", "密钥打不开它的地址"))
+            raise _damaged(account, _("the key does not decrypt its address"))
         return Subscriber(account, contact, row[1])
 
     def find_own_word(self, account: str) -> int | None:
@@ -224,9 +224,7 @@ def open_notice_book(folder: Path, *, is_copy: bool = False) -> Iterator[NoticeB
     path, key_path = folder / "book.sqlite", folder / "notifier.key"
     try:
         with ExitStack() as stack:
-            with disk_errors(
-                "notify.disk", Bilingual("open the notifier's directory", "打开通知程序的文件夹")
-            ):
+            with disk_errors("notify.disk", _("open the notifier's directory")):
                 if not is_copy:
                     _claim(folder, stack)
                     if not path.exists():
@@ -253,9 +251,9 @@ def _claim(folder: Path, stack: ExitStack) -> None:
     except BlockingIOError:
         raise OperationError(
             "notify.running",
-            Bilingual("A notifier is already running.", "已有一个通知程序在运行。"),
-            Bilingual("another process is using {folder}.", "另一个进程正在使用 {folder}。", folder=folder),
-            Bilingual("check its status: coopd notify status", "请查看它的情况：coopd notify status"),
+            _("A notifier is already running."),
+            _("another process is using {folder}.", folder=folder),
+            _("check its status: coopd notify status"),
         ) from None
 
 
@@ -263,17 +261,16 @@ def _load_key(path: Path) -> SecretKey:
     try:
         return SecretKey(path.read_bytes())
     except Rejected:
-        raise _damaged(str(path), Bilingual("it is not a key", "不是密钥")) from None
+        raise _damaged(str(path), _("it is not a key")) from None
 
 
 def _damaged(subject: str, why: str) -> OperationError:
     return OperationError(
         "notify.damaged",
-        Bilingual("The notifier's records cannot be used.", "通知程序的记录无法使用。"),
+        _("The notifier's records cannot be used."),
         SENTENCE_ABOUT(subject=subject, text=why),
-        Bilingual(
+        _(
             "check the disk; restore the directory `notify`, or remove it and ask members to register their "
-            "addresses again",
-            "请检查磁盘；恢复 notify 文件夹，或删除它，再请大家重新登记地址",
+            "addresses again"
         ),
     )

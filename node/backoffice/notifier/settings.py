@@ -10,7 +10,7 @@ from urllib.parse import SplitResult, urlsplit
 
 from node.common.config import is_loopback
 from node.common.errors import OperationError
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.i18n.shared_messages import CORRECT_THE_LINE, SENTENCE_ABOUT
 from node.common.parsing import BadInput, normalise, read_number, read_passphrase_text
 from node.common.toml_file import TomlFile, read_toml_file
@@ -91,7 +91,7 @@ def load_notify_settings(path: Path) -> NotifySettings:
     top = _Table(read_toml_file(path), path.parent)
     mail, webhook = top.table("mail"), top.table("webhook")
     if mail is None and webhook is None:
-        top.refuse("mail", Bilingual("it needs `mail`, `webhook` or both", "须有 `mail` 或 `webhook`"))
+        top.refuse("mail", _("it needs `mail`, `webhook` or both"))
     return NotifySettings(
         path.parent / "notify",
         top.url("gateway").geturl() if "gateway" in top.values else "",
@@ -113,13 +113,13 @@ class _Table:
         for key in self.values:
             if key not in _KEYS[path]:
                 known = ", ".join(_KEYS[path])
-                self.refuse(key, Bilingual("it must be one of {known}", "只能是 {known}", known=known))
+                self.refuse(key, _("it must be one of {known}", known=known))
 
     def refuse(self, key: str, why: str) -> NoReturn:
         path = (*self._path, key)
         raise OperationError(
             "notify.settings",
-            Bilingual("{place} cannot be used.", "{place} 不能使用。", place=self._file.locate(*path)),
+            _("{place} cannot be used.", place=self._file.locate(*path)),
             SENTENCE_ABOUT(subject=repr(".".join(path)[:60]), text=why),
             CORRECT_THE_LINE,
         )
@@ -128,17 +128,15 @@ class _Table:
         if key not in self.values:
             return None
         if not isinstance(self.values[key], dict):
-            self.refuse(key, Bilingual("it must be a table, such as {{ ... }}", "须写成表，形如 {{ ... }}"))
+            self.refuse(key, _("it must be a table, such as {{ ... }}"))
         return _Table(self._file, self._folder, key)
 
     def text(self, key: str, default: str | None = None) -> str:
         value = self.values.get(key, default)
         if value is None:
-            self.refuse(key, Bilingual("it is missing", "缺少这一项"))
+            self.refuse(key, _("it is missing"))
         if not isinstance(value, str) or not value.isprintable():
-            self.refuse(
-                key, Bilingual("it must be a line of text in quotation marks", "须是带引号的一行文字")
-            )
+            self.refuse(key, _("it must be a line of text in quotation marks"))
         return value.strip()
 
     def number(self, key: str, default: int, most: int) -> int:
@@ -154,12 +152,10 @@ class _Table:
         except BadInput as bad:
             self.refuse(key, bad.what + " " + bad.why.without_stop())
         if stat.S_IMODE(path.stat().st_mode) & 0o077:
-            why = Bilingual("others can read it: chmod 600 {path}", "别人也能读：chmod 600 {path}", path=path)
+            why = _("others can read it: chmod 600 {path}", path=path)
             self.refuse(key, why)
         if not (secret and secret.isascii() and secret.isprintable()):
-            self.refuse(
-                key, Bilingual("{path} must contain one line of ASCII", "{path} 须是一行 ASCII", path=path)
-            )
+            self.refuse(key, _("{path} must contain one line of ASCII", path=path))
         return secret
 
     def url(self, key: str) -> SplitResult:
@@ -170,11 +166,9 @@ class _Table:
         except ValueError:
             is_plain = False
         if not (is_plain and url.scheme in ("http", "https") and _HOST.fullmatch(url.hostname or "")):
-            self.refuse(
-                key, Bilingual("it must be a URL such as https://host/path", "须形如 https://host/path")
-            )
+            self.refuse(key, _("it must be a URL such as https://host/path"))
         if url.scheme == "http" and not is_loopback(url.hostname or ""):
-            self.refuse(key, Bilingual("https is required to reach another machine", "别的机器须用 https"))
+            self.refuse(key, _("https is required to reach another machine"))
         return url
 
     def tls(self) -> ssl.SSLContext:
@@ -183,17 +177,17 @@ class _Table:
         try:
             return ssl.create_default_context(cafile=self._folder / name if name else None)
         except OSError:
-            self.refuse("ca_file", Bilingual("it is not a PEM certificate file", "不是 PEM 证书文件"))
+            self.refuse("ca_file", _("it is not a PEM certificate file"))
 
 
 def _read_mail(table: _Table) -> MailServer:
     host, sender, user = table.text("host"), table.text("from"), table.text("user", "")
     if not _HOST.fullmatch(host):
-        table.refuse("host", Bilingual("it must be a host name such as mail.example", "须形如 mail.example"))
+        table.refuse("host", _("it must be a host name such as mail.example"))
     if not Contact("mail", sender).is_valid:
-        table.refuse("from", Bilingual("it is not an e-mail address", "不是邮箱地址"))
+        table.refuse("from", _("it is not an e-mail address"))
     if not user.isascii() or ("password_file" in table.values and not user):
-        table.refuse("user", Bilingual("a password needs a user, in ASCII", "有密码就须有用户名（ASCII）"))
+        table.refuse("user", _("a password needs a user, in ASCII"))
     tls = None if is_loopback(host) and "ca_file" not in table.values else table.tls()
     password = table.secret("password_file") if user else ""
     return MailServer(host, table.number("port", 587, 65_535), sender, tls, user, password)
@@ -202,9 +196,7 @@ def _read_mail(table: _Table) -> MailServer:
 def _read_webhook(table: _Table) -> Webhook:
     url, secret = table.url("url"), table.secret("secret_file")
     if len(secret) < SECRET_CHARS_MIN:
-        why = Bilingual(
-            "a secret must have at least {n} characters", "密钥至少 {n} 个字符", n=SECRET_CHARS_MIN
-        )
+        why = _("a secret must have at least {n} characters", n=SECRET_CHARS_MIN)
         table.refuse("secret_file", why)
     return Webhook(url, table.tls() if url.scheme == "https" else None, secret.encode())
 
@@ -212,7 +204,7 @@ def _read_webhook(table: _Table) -> Webhook:
 def _read_quiet(top: _Table) -> tuple[int, int]:
     found = re.fullmatch(rf"{_CLOCK} *[-\u2013\u2014~] *{_CLOCK}", normalise(top.text("quiet", "0:00-0:00")))
     if found is None:
-        top.refuse("quiet", Bilingual("it must be a range such as 20:00-07:00", "须形如 20:00-07:00"))
+        top.refuse("quiet", _("it must be a range such as 20:00-07:00"))
     first_hour, first_minute, end_hour, end_minute = map(int, found.groups())
     return first_hour * 60 + first_minute, end_hour * 60 + end_minute
 
@@ -220,14 +212,12 @@ def _read_quiet(top: _Table) -> tuple[int, int]:
 def _read_operator(top: _Table) -> Contact | None:
     address, language = top.text("operator", ""), top.text("language", "en")
     if language not in ("en", "zh"):
-        top.refuse("language", Bilingual("it is en or zh", "须是 en 或 zh"))
+        top.refuse("language", _("it is en or zh"))
     contact = Contact(guess_channel(address), address, "zh" if language == "zh" else "en", has_detail=True)
     if address and not (contact.is_valid and contact.channel in top.values):
         top.refuse(
             "operator",
-            Bilingual(
-                "it is not an address that the channels in this file can send to", "按本文件的设置发不到这里"
-            ),
+            _("it is not an address that the channels in this file can send to"),
         )
     return contact if address else None
 

@@ -4,7 +4,7 @@ from collections.abc import Sequence
 from typing import Any, NamedTuple
 
 from node.common.i18n.dates import say_day
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.i18n.translation import translate
 from node.common.journal.memo_text import format_line
 from node.wallet.subscription import Contact
@@ -34,16 +34,12 @@ def write_letter(
     """Write one letter about some items of `member_getDue`."""
     name, soonest = format_line(sender.name), min(item["time"] for item in items)
     if any(item["isUrgent"] for item in items):
-        subject = Bilingual(
-            "Something at {name} needs your attention now", "{name} 有件事请您马上查看", name=name
-        )
+        subject = _("Something at {name} needs your attention now", name=name)
     elif soonest > sender.now:
         day = say_day(compute_day(soonest, sender.utc_offset_seconds))
-        subject = Bilingual(
-            "Something is due at {name} on {day}", "{name} 有件事 {day} 到期", name=name, day=day
-        )
+        subject = _("Something is due at {name} on {day}", name=name, day=day)
     else:
-        subject = Bilingual("Something is waiting for you at {name}", "{name} 有件事等您查看", name=name)
+        subject = _("Something is waiting for you at {name}", name=name)
     colon = "：" if to.language == "zh" else ": "
     lines = [colon.join(filter(None, (item["text"], item["command"]))) for item in items if to.has_detail]
     said = translate(subject, to.language)
@@ -52,14 +48,11 @@ def write_letter(
 
 def write_test(letter_id: str, to: Contact) -> Notification:
     """Write the letter by which an operator sees that letters arrive."""
-    said = translate(Bilingual("A test of coopd notify", "coopd notify 的测试信"), to.language)
+    said = translate(_("A test of coopd notify"), to.language)
     return Notification(letter_id, to, said, said)
 
 
 def format_footer(language: str) -> str:
     """Return what stands below each mail."""
-    footer = Bilingual(
-        "We never ask for a key or a recovery phrase. To stop these notifications: coop notify off",
-        "本社不会向您索要密钥或恢复词。不想再收信，请输入：coop notify off",
-    )
+    footer = _("We never ask for a key or a recovery phrase. To stop these notifications: coop notify off")
     return translate(footer, language)

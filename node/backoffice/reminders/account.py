@@ -5,7 +5,7 @@ from typing import Final, NamedTuple
 
 from node.backoffice.reminders.reminder import Reminder, StateAtTime
 from node.common.i18n.dates import say_day
-from node.common.i18n.message import Bilingual, Template
+from node.common.i18n.message import _
 from protocol.contracts import auth, recovery, sched
 from protocol.contracts.lending import records as lending
 from protocol.contracts.lending.posting import open_book
@@ -22,10 +22,8 @@ INSTALMENT_DAYS: Final = 3
 """So long before its day an instalment is told."""
 SAVINGS_DAYS: Final = 7
 """So long before and after its day the end of a term or of a notice is listed."""
-_TERM_ENDS: Final = Template("Savings {n}: the term ends on {day}", "{n} 号账户的定期于 {day} 到期")
-_NOTICE_ENDS: Final = Template(
-    "Savings {n}: the amount you gave notice for is available from {day}", "{n} 号账户通知的钱 {day} 起可取"
-)
+_TERM_ENDS: Final = _("Savings {n}: the term ends on {day}")
+_NOTICE_ENDS: Final = _("Savings {n}: the amount you gave notice for is available from {day}")
 
 
 class Owner(NamedTuple):
@@ -75,18 +73,14 @@ def get_key_version(view: View, account: Address) -> int:
 
 def _list_key_changes(at: StateAtTime, owner: Owner) -> Iterator[Reminder]:
     if row := recovery.RECOVERIES.get(at.view, recovery.RECOVERIES.key(owner.account)):
-        text = Bilingual(
+        text = _(
             "Another key takes over this account on {time}. If you did not ask for it",
-            "这个账户将于 {time} 改用新密钥。如果不是您本人的意思，请马上输入",
             time=at.format_time(row.ready_at),
         )
         yield Reminder("recovery", str(row.job), "begun", text, "coop recover stop", row.ready_at, True)
     version = get_key_version(at.view, owner.account)
     if owner.key_version is not None and version > owner.key_version:
-        text = Bilingual(
-            "The keys of this account were changed. If that was not you, tell a teller at once",
-            "这个账户的密钥已经更换。如果不是您本人办的，请马上告诉柜台",
-        )
+        text = _("The keys of this account were changed. If that was not you, tell a teller at once")
         yield Reminder("key", str(version), "changed", text, is_urgent=True)
 
 
@@ -95,7 +89,7 @@ def _list_instalments(at: StateAtTime, owner: Owner) -> Iterator[Reminder]:
     if owner.member is None:
         return
     view = at.view
-    for _, number in lending.LOANS.scan_index(view, lending.BY_MEMBER, owner.member):
+    for __, number in lending.LOANS.scan_index(view, lending.BY_MEMBER, owner.member):
         loan = lending.get_loan(view, number)
         if loan.status != lending.LoanStatus.ACTIVE:
             continue
@@ -110,9 +104,8 @@ def _list_instalments(at: StateAtTime, owner: Owner) -> Iterator[Reminder]:
         coming = next((row for row in unpaid if row.due_day > at.today), None)
         is_near = coming is not None and coming.due_day - at.today <= INSTALMENT_DAYS
         if coming is not None and (is_near or not due):
-            text = Bilingual(
+            text = _(
                 "Loan {loan}: next instalment {sum} on {day}",
-                "{loan} 号贷款：下一期 {sum}，{day} 到期",
                 loan=number,
                 sum=at.format_amount(coming.owed, product.asset),
                 day=say_day(coming.due_day),
@@ -127,14 +120,13 @@ def _make_due(
 ) -> Reminder:
     """Return what a loan is owed now: told on the day of each instalment, and with each notice."""
     oldest = unpaid_days[0]
-    text = Bilingual(
+    text = _(
         "Loan {loan}: {sum} due since {day}",
-        "{loan} 号贷款：应还 {sum}，{day} 已到期",
         loan=number,
         sum=at.format_amount(due, asset),
         day=say_day(oldest),
     )
-    command = Bilingual("coop loan repay {loan} AMOUNT", "coop loan repay {loan} 金额", loan=number)
+    command = _("coop loan repay {loan} AMOUNT", loan=number)
     facts = _name_loan(number, due, oldest)
     newest = max([day for day in unpaid_days if day <= at.today], default=oldest)
     if notices:
@@ -152,9 +144,8 @@ def _list_guarantees(at: StateAtTime, owner: Owner) -> Iterator[Reminder]:
         if not (guarantee.is_active and stored and stored.state.notices):
             continue
         if lending.get_loan(at.view, number).status == lending.LoanStatus.ACTIVE:
-            text = Bilingual(
+            text = _(
                 "Loan {loan} of member {member}, which you guarantee, is overdue",
-                "您担保的 {loan} 号贷款（{member} 号社员）已经逾期",
                 loan=number,
                 member=guarantee.borrower,
             )
@@ -165,7 +156,7 @@ def _list_guarantees(at: StateAtTime, owner: Owner) -> Iterator[Reminder]:
 def _list_savings(at: StateAtTime, owner: Owner) -> Iterator[Reminder]:
     if owner.member is None:
         return
-    for _, number in savings.ACCOUNTS.scan_index(at.view, savings.BY_MEMBER, owner.member):
+    for __, number in savings.ACCOUNTS.scan_index(at.view, savings.BY_MEMBER, owner.member):
         account = savings.ACCOUNTS.get(at.view, savings.ACCOUNTS.key(number))
         assert account is not None, "the index names it"
         notice_day = account.notice_day if account.notice else 0
@@ -177,25 +168,23 @@ def _list_savings(at: StateAtTime, owner: Owner) -> Iterator[Reminder]:
 
 def list_quarantined(view: View, owner: Address) -> Iterator[tuple[int, sched.Job]]:
     """List the jobs of an account that run no more until somebody retries them."""
-    for _, number in sched.JOBS.scan_index(view, sched.BY_OWNER, owner):
+    for __, number in sched.JOBS.scan_index(view, sched.BY_OWNER, owner):
         if (job := sched.get_job(view, number)) and not job.is_waiting:
             yield number, job
 
 
 def _list_orders(at: StateAtTime, owner: Owner) -> Iterator[Reminder]:
     for number, job in list_quarantined(at.view, owner.account):
-        text = Bilingual("Standing order {n} has failed and stopped", "{n} 号自动转账因出错停用", n=number)
+        text = _("Standing order {n} has failed and stopped", n=number)
         command = f"coop order retry {number}"
         yield Reminder("order", f"{number}.{job.runs}", "stopped", text, command, facts={"job": number})
 
 
 def _list_claims(at: StateAtTime, owner: Owner) -> Iterator[Reminder]:
     for key, claim in surplus.CLAIMS.scan(at.view, owner.account):
-        _, asset, plan = surplus.CLAIMS.parts(key)
-        text = Bilingual(
-            "{sum} of the surplus is waiting for you to collect",
-            "有 {sum} 盈余等您领取",
-            sum=at.format_amount(claim.amount, asset),
+        __, asset, plan = surplus.CLAIMS.parts(key)
+        text = _(
+            "{sum} of the surplus is waiting for you to collect", sum=at.format_amount(claim.amount, asset)
         )
         yield Reminder("claim", str(plan), "waits", text, "coop year claim", facts={"plan": plan})
 

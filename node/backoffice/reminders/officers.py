@@ -8,7 +8,7 @@ from node.backoffice.reminders.reminder import OPERATORS, Reminder, SharedRemind
 from node.backoffice.reminders.votes import list_votes
 from node.backoffice.risk.descriptions import describe_alarm
 from node.backoffice.risk.limits import Watch
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import Message, _
 from node.common.journal.memo_text import format_line
 from protocol.contracts import auth, policies, sched
 from protocol.contracts.audit import records as audit
@@ -96,7 +96,7 @@ def may_decide(view: View, officer: Address, loan: Loan) -> bool:
 
 
 def _make_work(
-    at: StateAtTime, kind: str, number: int, text: Bilingual, command: str, officers: Iterable[Address]
+    at: StateAtTime, kind: str, number: int, text: Message, command: str, officers: Iterable[Address]
 ) -> SharedReminder:
     """Return work that waits: its stage is the day, so it is told at once, and then once a day."""
     matter = Reminder(kind, str(number), f"day {at.today}", text, command, facts={kind: number})
@@ -105,13 +105,12 @@ def _make_work(
 
 def _list_payments(at: StateAtTime) -> Iterator[SharedReminder]:
     view, table = at.view, treasury.PAYMENTS
-    for _, number in table.scan_index(view, treasury.OPEN_PAYMENTS, treasury.PaymentState.REQUESTED):
+    for __, number in table.scan_index(view, treasury.OPEN_PAYMENTS, treasury.PaymentState.REQUESTED):
         payment = table.get(view, table.key(number))
         assert payment is not None, "the index names it"
         asset = treasury.get_fund(view, treasury.get_line(view, payment.line).fund).asset
-        text = Bilingual(
+        text = _(
             "Payment {n} of {sum} is awaiting your approval",
-            "{n} 号付款（{sum}）等您审批",
             n=number,
             sum=at.format_amount(payment.amount, asset),
         )
@@ -125,7 +124,7 @@ def _list_applications(at: StateAtTime, numbers: Iterable[int]) -> Iterator[Shar
     view = at.view
     for number in numbers:
         loan = get_loan(view, number)
-        text = Bilingual("Loan {n} is awaiting your decision", "{n} 号贷款等您审批", n=number)
+        text = _("Loan {n} is awaiting your decision", n=number)
         officers = [
             one
             for one in at.list_holders(get_product(view, loan.product).committee)
@@ -136,7 +135,7 @@ def _list_applications(at: StateAtTime, numbers: Iterable[int]) -> Iterator[Shar
 
 def _list_pending(at: StateAtTime) -> Iterator[SharedReminder]:
     view, table = at.view, multisig.PENDINGS
-    for _, number in table.scan_index(view, multisig.BY_ACCOUNT):
+    for __, number in table.scan_index(view, multisig.BY_ACCOUNT):
         pending = table.get(view, table.key(number))
         assert pending is not None, "the index names it"
         if pending.ready_at or pending.expires < at.now:
@@ -145,7 +144,7 @@ def _list_pending(at: StateAtTime) -> Iterator[SharedReminder]:
         if version == pending.policy_version:
             rule = find_rule(view, number, pending.account)
             signers = set(_list_signers(at, policies.read_policy(rule.policy) if rule else policy))
-            text = Bilingual("Program {n} is awaiting your signature", "待签事项 {n} 等您签名", n=number)
+            text = _("Program {n} is awaiting your signature", n=number)
             command = f"coop multisig show {number}"
             yield _make_work(at, "pending", number, text, command, signers - set(pending.approvals))
 
@@ -165,28 +164,21 @@ def _list_signers(at: StateAtTime, policy: policies.Policy) -> Iterator[Address]
 
 def _list_findings(at: StateAtTime) -> Iterator[SharedReminder]:
     """List an open finding for its owner, an answered one for who raised it, an overdue one for all."""
-    for *_, number in audit.FINDINGS.scan_index(at.view, audit.UNSETTLED):
+    for *__, number in audit.FINDINGS.scan_index(at.view, audit.UNSETTLED):
         finding = audit.FINDINGS.get(at.view, audit.FINDINGS.key(number))
         assert finding is not None, "the index names it"
         command, day = f"coop audit show {number}", at.format_day_of(finding.due)
         if finding.state == audit.FindingState.ANSWERED:
-            text = Bilingual("Finding {n} has been answered", "{n} 号审计问题已有答复", n=number)
+            text = _("Finding {n} has been answered", n=number)
             stage = f"answered {finding.changed}"
             matter = Reminder("finding", str(number), stage, text, command, facts={"finding": number})
             yield SharedReminder(matter, frozenset({finding.raised_by}))
         elif finding.is_overdue(at.now):
-            text = Bilingual(
-                "Finding {n} has been overdue since {day}",
-                "{n} 号审计问题应在 {day} 前答复，已逾期",
-                n=number,
-                day=day,
-            )
+            text = _("Finding {n} has been overdue since {day}", n=number, day=day)
             told = at.list_holders(finding.owner, BOARD) | {finding.raised_by}
             yield _make_work(at, "overdue", number, text, command, told)
         else:
-            text = Bilingual(
-                "Answer finding {n} by {day}", "请在 {day} 前答复 {n} 号审计问题", n=number, day=day
-            )
+            text = _("Answer finding {n} by {day}", n=number, day=day)
             yield _make_work(at, "finding", number, text, command, at.list_holders(finding.owner))
 
 
@@ -196,11 +188,10 @@ def _list_offices(at: StateAtTime) -> Iterator[SharedReminder]:
             holder, role = OFFICES.parts(key)
             assert isinstance(holder, bytes) and isinstance(role, str)
             member = find_by_account(at.view, Address(holder))
-            text = Bilingual(
+            text = _(
                 "The role {role}{whose} ends on {day}",
-                "{whose}职务（{role}）于 {day} 到期",
                 role=format_line(role),
-                whose=Bilingual(" of member {n}", "{n} 号社员的", n=member) if member else "",
+                whose=_(" of member {n}", n=member) if member else "",
                 day=at.format_day_of(office.term_end),
             )
             subject = f"{holder.hex()}.{role}.{office.term_end}"
@@ -209,14 +200,10 @@ def _list_offices(at: StateAtTime) -> Iterator[SharedReminder]:
 
 
 def _list_paid(at: StateAtTime) -> Iterator[SharedReminder]:
-    for _, declaration in surplus.DECLARATIONS.scan(at.view):
+    for __, declaration in surplus.DECLARATIONS.scan(at.view):
         plan = surplus.get_plan(at.view, declaration.plan)
         if plan.state == surplus.PlanState.PAID and at.today <= plan.declared_day + SURPLUS_DAYS:
-            text = Bilingual(
-                "The surplus of {year} has been paid; see your part",
-                "{year} 年的盈余已经发放，请查看您的那一份",
-                year=plan.terms.year,
-            )
+            text = _("The surplus of {year} has been paid; see your part", year=plan.terms.year)
             time, facts = at.begin_of(plan.declared_day), {"plan": declaration.plan}
             matter = Reminder("surplus", str(declaration.plan), "paid", text, "coop year", time, facts=facts)
             yield SharedReminder(matter, concerns=lambda view, member: True)
@@ -225,12 +212,7 @@ def _list_paid(at: StateAtTime) -> Iterator[SharedReminder]:
 def _list_jobs(at: StateAtTime) -> Iterator[SharedReminder]:
     for contract in at.registry.by_id.values():
         for number, job in list_quarantined(at.view, contract.address):
-            text = Bilingual(
-                "Job {n} of {contract} is quarantined",
-                "{contract} 的 {n} 号定时任务因出错停用",
-                n=number,
-                contract=contract.name,
-            )
+            text = _("Job {n} of {contract} is quarantined", n=number, contract=contract.name)
             command = f"coop query sched job {number}"
             matter = Reminder("job", f"{number}.{job.runs}", "stopped", text, command, facts={"job": number})
             yield SharedReminder(matter, at.list_holders(sched.SCHEDULER) | {OPERATORS})
@@ -238,7 +220,7 @@ def _list_jobs(at: StateAtTime) -> Iterator[SharedReminder]:
 
 def _list_missing(at: StateAtTime, operators: Iterable[str]) -> Iterator[SharedReminder]:
     for name in operators:
-        text = Bilingual("The node of {name} is unreachable", "连不上 {name} 的节点", name=format_line(name))
+        text = _("The node of {name} is unreachable", name=format_line(name))
         matter = Reminder("operator", name, f"day {at.today}", text, "coopd status", is_urgent=True)
         yield SharedReminder(matter, frozenset({OPERATORS}))
 

@@ -6,7 +6,7 @@ from functools import cached_property
 from typing import Final, NamedTuple
 
 from node.common.i18n.dates import say_day, say_time
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import Message
 from protocol.contracts import auth
 from protocol.money import compute_day, compute_midnight
 from protocol.types import Address
@@ -35,7 +35,7 @@ class Reminder:
     kind: str
     subject: str
     stage: str
-    text: Bilingual
+    text: Message
     command: str = ""
     time: int = 0
     is_urgent: bool = False
@@ -92,10 +92,10 @@ class StateAtTime:
         """Return when a day begins."""
         return compute_midnight(day, self.utc_offset_seconds)
 
-    def format_time(self, seconds: int) -> Bilingual:
+    def format_time(self, seconds: int) -> Message:
         """Write a time as the co-op's clocks show it."""
         return say_time(seconds, self.utc_offset_seconds)
 
-    def format_day_of(self, seconds: int) -> Bilingual:
+    def format_day_of(self, seconds: int) -> Message:
         """Write the day on which a time lies."""
         return say_day(compute_day(seconds, self.utc_offset_seconds))

@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from typing import Final
 
 from node.backoffice.reminders.reminder import Reminder, SharedReminder, StateAtTime
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.journal.memo_text import format_line
 from protocol.contracts.voting import records as v
 from protocol.contracts.voting import secret_records as secret
@@ -22,7 +22,7 @@ QUORUM_SECONDS: Final = 3 * SECONDS_PER_DAY
 
 def list_votes(at: StateAtTime) -> Iterator[SharedReminder]:
     """List the matters of all open proposals."""
-    for _, number in v.PROPOSALS.scan_index(at.view, v.BY_STATE, v.ProposalState.OPEN):
+    for __, number in v.PROPOSALS.scan_index(at.view, v.BY_STATE, v.ProposalState.OPEN):
         proposal, policy = v.get_proposal(at.view, number), v.get_frozen(at.view, number)
         poll = secret.find_poll(at.view, number)
         until = proposal.ends - (0 if poll is None else secret.TOKENS_END_SECONDS)
@@ -45,12 +45,7 @@ def _list_calls_to_vote(
 
     title, command = format_line(proposal.title), f"coop vote show {number}"
     facts: dict[str, int | str] = {"proposal": number, "title": title}
-    text = Bilingual(
-        'Vote on "{title}" by {until}',
-        "“{title}”等您投票，{until} 截止",
-        title=title,
-        until=at.format_time(until),
-    )
+    text = _('Vote on "{title}" by {until}', title=title, until=at.format_time(until))
     stage = "ends soon" if until - at.now <= ENDS_SOON_SECONDS else "begun"
     yield SharedReminder(
         Reminder("vote", str(number), stage, text, command, until, facts=facts), concerns=has_to_vote
@@ -58,12 +53,7 @@ def _list_calls_to_vote(
     quorum = v.get_threshold(at.view, policy, proposal).count_quorum(proposal.electorate)
     missing = quorum - v.get_tally(at.view, number).total.cast
     if missing > 0 and until - at.now <= QUORUM_SECONDS:
-        text = Bilingual(
-            'Quorum not reached for "{title}": {missing:,} more must vote',
-            "“{title}”的投票人数还不够，还差 {missing:,} 票",
-            title=title,
-            missing=missing,
-        )
+        text = _('Quorum not reached for "{title}": {missing:,} more must vote', title=title, missing=missing)
         matter = Reminder("quorum", str(number), "missing", text, command, until, facts=facts)
         yield SharedReminder(matter, concerns=has_to_vote)
 
@@ -83,18 +73,12 @@ def _list_secret_steps(
         [one.account for one in poll.clerks],
     )
     if poll.askers:
-        text = Bilingual(
-            'Tokens for "{title}" are awaiting your signature', "“{title}”的票等您签名", title=title
-        )
+        text = _('Tokens for "{title}" are awaiting your signature', title=title)
         busy = frozenset(
             one for place, one in enumerate(clerks) if any(secret.UNSIGNED.scan(at.view, number, place))
         )
     else:
-        text = Bilingual(
-            '"{title}" is a secret ballot and needs clerks',
-            "“{title}”是无记名投票，需要监票人",
-            title=title,
-        )
+        text = _('"{title}" is a secret ballot and needs clerks', title=title)
         busy = at.list_holders(poll.office) - set(clerks) if len(clerks) < secret.CLERKS_MAX else frozenset()
     is_last_day = at.now >= proposal.ends - secret.TOKENS_END_SECONDS
     stage = "last day" if is_last_day else f"day {at.today}"
@@ -102,9 +86,8 @@ def _list_secret_steps(
     yield SharedReminder(
         Reminder("clerk", subject, stage, text, f"coop vote clerk {number}", facts=facts), busy
     )
-    text = Bilingual(
+    text = _(
         'Your secret ballot on "{title}" is signed. If you have not yet submitted it, do so before {until}',
-        "“{title}”的票已签好。还没有投的，请在 {until} 前投出",
         title=title,
         until=at.format_time(proposal.ends),
     )
@@ -119,9 +102,8 @@ def _make_opening(at: StateAtTime, number: int, proposal: v.Proposal, policy: v.
         return v.SEALED_BALLOTS.get(view, v.SEALED_BALLOTS.key(number, member)) is not None
 
     until = closing_time(proposal, policy)
-    text = Bilingual(
+    text = _(
         'Reveal your sealed ballot on "{title}" between {ends} and {until}',
-        "“{title}”的密封票须在 {ends} 至 {until} 拆封",
         title=format_line(proposal.title),
         ends=at.format_time(proposal.ends),
         until=at.format_time(until),

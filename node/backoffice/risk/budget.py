@@ -13,7 +13,7 @@ from typing import Annotated, Final
 from msgspec import Meta, Struct
 
 from node.common.errors import OperationError
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import Message, _
 from node.common.i18n.shared_messages import CORRECT_THE_LINE
 from node.common.parsing import BadInput, decode_text, parse_amount, read_file
 from node.common.toml_file import TomlFile
@@ -27,7 +27,7 @@ KEPT_FILE: Final = "budget-{year}.toml"
 """In the folder of a node: the plan for the first currency, where no file is named."""
 BUDGET_BYTES_MAX: Final = 64 * 1024
 _FIRST_ASSET: Final = 1
-_NOT_USED: Final = Bilingual("The planned income cannot be used.", "计划收入的文件不能使用。")
+_NOT_USED: Final = _("The planned income cannot be used.")
 
 
 class BudgetFile(Struct, frozen=True, forbid_unknown_fields=True):
@@ -70,13 +70,11 @@ def read_planned_income(
     file = TomlFile(budget.name, decode_text(budget.content, budget.name))
     income = file.table.get("income")
     for key in file.table.keys() - {"year", "income"}:
-        raise _wrong(
-            file, Bilingual("only `year` and [income] belong here", "这里只能有 year 和 [income]"), key
-        )
+        raise _wrong(file, _("only `year` and [income] belong here"), key)
     if str(file.table.get("year")) != str(year):
-        raise _wrong(file, Bilingual("write year = {year}", "应写 year = {year}", year=year), "year")
+        raise _wrong(file, _("write year = {year}", year=year), "year")
     if not isinstance(income, dict):
-        raise _wrong(file, Bilingual("[income] is missing", "缺少 [income] 一节"), "income")
+        raise _wrong(file, _("[income] is missing"), "income")
     amounts = dict(_read_line(view, asset, file, key, value) for key, value in income.items())
     document = DOCUMENTS.get(view, DOCUMENTS.key(budget.document))
     if document is not None and document.commitment == sha256(budget.content).digest():
@@ -86,16 +84,10 @@ def read_planned_income(
     raise OperationError(
         "export.budget_record",
         _NOT_USED,
-        Bilingual(
-            "{name} had not been recorded on the ledger by the end of {year}.",
-            "{name} 不是在 {year} 年度结束前登记过的文件。",
-            name=budget.name,
-            year=year,
-        ),
-        Bilingual(
+        _("{name} had not been recorded on the ledger by the end of {year}.", name=budget.name, year=year),
+        _(
             "specify the file as it was then; if the year has not ended, record it: coop call docs register "
             "YOU @{name} budget 0",
-            "请使用当时的文件；年度未结束的可以先登记：coop call docs register YOU @{name} budget 0",
             name=budget.name,
         ),
     )
@@ -107,18 +99,18 @@ def _read_line(view: View, asset: int, file: TomlFile, key: str, value: object) 
     if not (re.fullmatch("4[0-9]{3}", key) and is_income_or_cost(int(key))):
         raise _wrong(
             file,
-            Bilingual("specify a general ledger account for income, such as 4010", "应写收入科目，例如 4010"),
+            _("specify a general ledger account for income, such as 4010"),
             "income",
             key,
         )
     if not isinstance(value, str):
-        raise _wrong(file, Bilingual("write the amount in quotes", "金额应写在引号里"), "income", key)
+        raise _wrong(file, _("write the amount in quotes"), "income", key)
     try:
         return int(key), parse_amount(value, currency.decimals, currency.symbol, may_be_zero=True)
     except BadInput as bad:
         raise _wrong(file, bad.why, "income", key) from bad
 
 
-def _wrong(file: TomlFile, why: Bilingual, *path: str) -> OperationError:
-    where = Bilingual("{where}: {why}", "{where}：{why}", where=file.locate(*path), why=why)
+def _wrong(file: TomlFile, why: Message, *path: str) -> OperationError:
+    where = _("{where}: {why}", where=file.locate(*path), why=why)
     return OperationError("export.budget", _NOT_USED, where, CORRECT_THE_LINE)

@@ -10,7 +10,7 @@ from collections.abc import Callable, Iterator
 from typing import Final, NamedTuple, TypeAlias
 
 from node.common.errors import OperationError
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import Message, _
 from node.common.journal.postings import Posting, decode_posting, format_day, read_record
 from node.store.state import StateView
 from node.store.store import Store
@@ -29,14 +29,12 @@ _PAGE_ROWS: Final = 1_000
 class NoJournal(OperationError):
     """This node lacks the rows that tell of a day."""
 
-    def __init__(self, day: int, why: Bilingual, first_day: int) -> None:
+    def __init__(self, day: int, why: Message, first_day: int) -> None:
         super().__init__(
             "books.no_journal",
-            Bilingual(
-                "This node has no records for {day}.", "本节点查不到 {day} 的账。", day=format_day(day)
-            ),
+            _("This node has no records for {day}.", day=format_day(day)),
             why,
-            Bilingual("specify {day} or a later day", "请改用 {day} 及以后的日期", day=format_day(first_day)),
+            _("specify {day} or a later day", day=format_day(first_day)),
         )
 
 
@@ -97,11 +95,11 @@ class Books:
         Raises:
             NoJournal: the day lies before what this node has.
         """
-        year, month, _ = date_from_days(day)
+        year, month, __ = date_from_days(day)
         later = self.sum_days(asset, day + 1, find_month_end(day))
         found = {}
-        for key, _ in TOTAL.scan(self.view, asset):
-            _, account_class = TOTAL.parts(key)
+        for key, __ in TOTAL.scan(self.view, asset):
+            __, account_class = TOTAL.parts(key)
             closing = find_closing(self.view, asset, account_class, year * 100 + month)
             debits, credits = later.get(account_class, Sums())
             found[account_class] = Sums(closing.debits - debits, closing.credits - credits)
@@ -147,7 +145,7 @@ class Books:
         """
         if self._base and day < self.first_day:
             first = format_day(self.first_day)
-            why = Bilingual("it started from a snapshot on {day}.", "它在 {day} 从快照开始。", day=first)
+            why = _("it started from a snapshot on {day}.", day=first)
             raise NoJournal(day, why, self.first_day)
 
     def _walk_rows(self, asset: int, first_day: int, last_day: int) -> Iterator[tuple[int, int, int]]:

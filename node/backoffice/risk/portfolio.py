@@ -13,7 +13,7 @@ from operator import attrgetter
 from typing import NamedTuple
 
 from node.backoffice.risk.day_balances import Books, NoJournal
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.journal.postings import Posting, format_day
 from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.lending.product_records import PRODUCTS, Product, ledger_key
@@ -153,7 +153,7 @@ class PastLoans:
             debt = Debt(record.member, record.product, 0, DAY_NEVER)
         if loan not in self._arrears:
             self._arrears[loan] = list(_walk_arrears(self._books.view, loan, self._products[debt.product]))
-            for _, end in self._arrears[loan]:
+            for __, end in self._arrears[loan]:
                 if end <= day:
                     heappush(self._ends, (-end, loan))
         unpaid_day = min((due for due, end in self._arrears[loan] if end > day), default=DAY_NEVER)
@@ -166,7 +166,7 @@ def _walk_arrears(view: View, loan: int, product: Product) -> Iterator[tuple[int
     rows = INSTALMENTS.scan(view, loan)
     for schedule in range(record.reschedules, -1, -1):
         first: Instalment | None = None
-        for _, row in rows:
+        for __, row in rows:
             first = first or row
             until = min(row.paid_day if row.is_paid else DAY_NEVER, end)
             if until > row.due_day:
@@ -181,9 +181,5 @@ def _walk_arrears(view: View, loan: int, product: Product) -> Iterator[tuple[int
 
 
 def _brought_in(day: int, opening_day: int) -> NoJournal:
-    why = Bilingual(
-        "the loans were imported from the previous system on {day}.",
-        "贷款在 {day} 才从旧账转入。",
-        day=format_day(opening_day),
-    )
+    why = _("the loans were imported from the previous system on {day}.", day=format_day(opening_day))
     return NoJournal(day, why, opening_day)

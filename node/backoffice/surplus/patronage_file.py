@@ -15,7 +15,7 @@ from node.backoffice.importer.parsing.sheets import Cell, Row, Sheet, get_cell, 
 from node.backoffice.terms.notation import Unreadable
 from node.backoffice.terms.surplus_files import name_measure
 from node.common.failure import Exit, Failure
-from node.common.i18n.message import Bilingual, join_messages
+from node.common.i18n.message import _, join_messages
 from node.common.i18n.shared_messages import NOTHING_SIGNED, SENTENCE_ABOUT
 from node.common.i18n.translation import as_message
 from node.common.parsing import fold_name, read_file
@@ -59,15 +59,13 @@ def read_points(path: Path, measure: str, decimals: int) -> dict[int, int]:
     for number, row, who, cell in rows:
         try:
             if len(row) > width:
-                raise Unreadable(
-                    Bilingual("it has more cells than the table has columns", "单元格多于表格的列数")
-                )
+                raise Unreadable(_("it has more cells than the table has columns"))
             _add_row(found, row, who, _read_units(cell, mark, decimals))
         except Unreadable as bad:
-            where = Bilingual("{file}, row {n}", "{file} 第 {n} 行", file=path.name, n=number)
+            where = _("{file}, row {n}", file=path.name, n=number)
             problems.append(SENTENCE_ABOUT(subject=where, text=as_message(bad)))
     if problems or not found:
-        raise _refused(problems or [Bilingual("{file} has no rows.", "{file} 中没有数据。", file=path.name)])
+        raise _refused(problems or [_("{file} has no rows.", file=path.name)])
     return found
 
 
@@ -75,17 +73,11 @@ def _add_row(found: dict[int, int], row: Row, who: Cell, points: int) -> None:
     member = numbers.unwrap(fold_name(show(who))).removesuffix(".0")
     if not member.isdecimal() and any(_TOTAL.fullmatch(_fold(cell)) for cell in row):
         if points != sum(found.values()):
-            raise Unreadable(
-                Bilingual("the total is not the sum of the rows above", "合计与上面各行之和不符")
-            )
+            raise Unreadable(_("the total is not the sum of the rows above"))
     elif not member.isdecimal() or len(member) > 20 or not 0 < int(member) <= UINT32_MAX:
-        raise Unreadable(Bilingual('"{text}" is not a member number', "“{text}”不是社员号", text=member[:40]))
+        raise Unreadable(_('"{text}" is not a member number', text=member[:40]))
     elif int(member) in found:
-        raise Unreadable(
-            Bilingual(
-                "member {n} also appears in an earlier row", "{n} 号社员在前面已经出现过", n=int(member)
-            )
-        )
+        raise Unreadable(_("member {n} also appears in an earlier row", n=int(member)))
     else:
         found[int(member)] = points
 
@@ -97,19 +89,12 @@ def _read_units(cell: Cell, mark: str, decimals: int) -> int:
         units = numbers.convert_float(cell, decimals)
     elif cell is not None and (written := numbers.split_number(show(cell))) is not None:
         if (written.is_open and not mark) or written.mark not in ("", mark or written.mark):
-            raise Unreadable(
-                Bilingual(
-                    "{text} is ambiguous; leave out the thousands separators",
-                    "{text} 有两种读法，请去掉千位分隔符",
-                    text=text,
-                )
-            )
+            raise Unreadable(_("{text} is ambiguous; leave out the thousands separators", text=text))
         units = numbers.compute_units(written, written.mark or mark, decimals)
     if units is None or not 0 <= units <= AMOUNT_MAX:
         raise Unreadable(
-            Bilingual(
+            _(
                 '"{text}" is not a non-negative number with at most {decimals} decimals (--decimals)',
-                "“{text}”应为不小于 0、最多 {decimals} 位小数的数（--decimals）",
                 text=text,
                 decimals=decimals,
             )
@@ -137,9 +122,8 @@ def _find_columns(sheet: Sheet, measure: str) -> tuple[int, tuple[int, int]]:
         map(numbers.is_number, sheet.rows[0] if sheet.rows else ())
     ):
         return 0, (0, 1)
-    why = Bilingual(
+    why = _(
         '{file} has no row with one heading "member" and one heading "points" or "{measure}".',
-        "{file} 中找不到各有一列“社员号”和“数量”（或“{measure}”）的标题行。",
         file=sheet.file,
         measure=measure,
     )
@@ -169,7 +153,7 @@ def _load(path: Path, measure: str) -> Sheet:
             if len(filled) != 1:
                 raise sheets.Unreadable(
                     "file.kind",
-                    Bilingual("it must have exactly one sheet with data", "须只有一张有数据的工作表"),
+                    _("it must have exactly one sheet with data"),
                 )
             return filled[0]
         # Numbers are the same in all encodings that are as likely.
@@ -181,12 +165,12 @@ def _load(path: Path, measure: str) -> Sheet:
 
 def _refused(problems: list[str]) -> Failure:
     more = len(problems) - PROBLEMS_SHOWN
-    rest = [Bilingual("and {more:,} more.", "另有 {more:,} 处。", more=more)] if more > 0 else []
-    why = join_messages([*problems[:PROBLEMS_SHOWN], *rest], "\n", "\n")
+    rest = [_("and {more:,} more.", more=more)] if more > 0 else []
+    why = join_messages([*problems[:PROBLEMS_SHOWN], *rest], "\n")
     return Failure(
         NOTHING_SIGNED,
         why,
-        Bilingual("correct it, then run the command again", "请更正后再输入一次"),
+        _("correct it, then run the command again"),
         "year.points",
         Exit.USAGE,
     )

@@ -15,14 +15,14 @@ from node.backoffice.surplus.stored_journal import find_height_before
 from node.backoffice.terms.context import Coop, Currency, Existing
 from node.backoffice.terms.form import BadTerms, describe_problems
 from node.backoffice.terms.surplus_files import read_plan
-from node.cli.session import say, session
+from node.cli.session import session, tr
 from node.client.json_values import record_json
 from node.common.amounts import format_amount
 from node.common.config import Config
 from node.common.error_catalog import by_code
 from node.common.failure import Exit, Failure, failure_of_entry
 from node.common.i18n.columns import line_up
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.i18n.percent import BP, PPM, write_percent
 from node.common.i18n.vocabulary import choose_vocabulary
 from node.common.journal.memo_text import format_line
@@ -48,7 +48,7 @@ from protocol.vm.view import View
 EXAMPLES: Final = 5
 """Members who are shown, from the one who gets least to the one who gets most."""
 
-_NOTHING_PLANNED: Final = Bilingual("No distribution plan was created.", "没有制定方案。")
+_NOTHING_PLANNED: Final = _("No distribution plan was created.")
 _KEYS: Final = {"surplus.cap_ppm": "rate", "surplus.cap_of_pool": "pool", "surplus.kept_bp": "kept"}
 """The key of a line that a rule is about; for other rules the line itself is named."""
 
@@ -116,10 +116,7 @@ def _read(file: TomlFile, coop: Coop) -> Terms:
     try:
         return read_plan(file, coop)
     except BadTerms as bad:
-        do = Bilingual(
-            "correct each of them; docs/year/surplus.md has an example of a distribution plan",
-            "请逐项更正；示例见 docs/year/surplus.zh.md",
-        )
+        do = _("correct each of them; docs/year/surplus.md has an example of a distribution plan")
         raise Failure(
             _NOTHING_PLANNED, describe_problems(bad.problems), do, "terms.refused", Exit.USAGE
         ) from None
@@ -135,8 +132,8 @@ def _refused(failed: CallFailed, money: Money, file: TomlFile, line: int | None 
     path: KeyPath = ("year",) if rule == "surplus.year" else ()
     if line is not None:
         path = ("line", line, _KEYS.get(rule, ""))
-    why = Bilingual("{what} {why}", "{what}{why}", what=said.what, why=said.why)
-    do = Bilingual("{where}: {do}", "{where}：{do}", where=file.locate(*path), do=said.do)
+    why = _("{what} {why}", what=said.what, why=said.why)
+    do = _("{where}: {do}", where=file.locate(*path), do=said.do)
     return Failure(_NOTHING_PLANNED, why, do, said.label)
 
 
@@ -150,15 +147,8 @@ def _describe_bound(rule: str, value: int | str | bytes | None, money: Money) ->
 def _lacks_rows(year: int) -> Failure:
     return Failure(
         _NOTHING_PLANNED,
-        Bilingual(
-            "this node was started from a snapshot, and is missing entries for {year}.",
-            "本节点从快照开始，缺少 {year} 年度的分录。",
-            year=year,
-        ),
-        Bilingual(
-            "run the same command on a node that has all the blocks for that year",
-            "请到有这一年全部区块的节点上操作",
-        ),
+        _("this node was started from a snapshot, and is missing entries for {year}.", year=year),
+        _("run the same command on a node that has all the blocks for that year"),
         "E0370 books.no_journal",
     )
 
@@ -196,17 +186,13 @@ def _parse_address(text: str) -> Address:
     try:
         return parse_address(text)[1]
     except Rejected:
-        raise ValueError(Bilingual("a full address: coop contacts", "完整的账号：coop contacts")) from None
+        raise ValueError(_("a full address: coop contacts")) from None
 
 
 def describe_trial(trial: Trial) -> str:
     """Say what all lines give, what stays, and what some members get."""
     terms, sums, money = trial.terms, trial.payout.summary.sums, trial.money
-    heading = say(
-        "{year}|members|amount|tax|as shares|paid",
-        "{year} 年度|人数|金额|代扣税|转为股金|实付",
-        year=terms.year,
-    )
+    heading = tr("{year}|members|amount|tax|as shares|paid", year=terms.year)
     totals = [
         [format_line(line.name), f"{one.rows:,}", *map(money, (one.gross, one.tax, one.kept, one.paid))]
         for line, one in zip(terms.lines, sums, strict=True)
@@ -215,8 +201,8 @@ def describe_trial(trial: Trial) -> str:
     chosen = _choose_examples(trial.payout)
     examples = [
         [
-            say("member {n}", "{n} 号社员", n=row.member),
-            *format_row(terms.lines[row.line - 1], row, sums[row.line - 1].points, trial.days, money, say),
+            tr("member {n}", n=row.member),
+            *format_row(terms.lines[row.line - 1], row, sums[row.line - 1].points, trial.days, money, tr),
         ]
         for row in trial.payout.rows
         if row.member in chosen
@@ -231,10 +217,9 @@ def describe_trial(trial: Trial) -> str:
 
 
 def _describe_breach(one: Crossed) -> str:
-    return say(
+    return tr(
         "Paying it would breach the limit of {limit} on {name}, which would go from {now} to {then} (coopd "
         "watch).",
-        "发放后 {name} 将越过限值 {limit}：从 {now} 变为 {then}（coopd watch）。",
         name=one.name,
         **{
             key: "-" if bp is None else session.terminal.translate(write_percent(bp))

@@ -17,7 +17,7 @@ from node.client.submit import Account
 from node.client.verify.epochs import parse_hex
 from node.client.verify.statements import check_record_proof, fetch_statement
 from node.common.failure import Failure, failure_of_rejection
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.journal.postings import Posting, class_of, owner_of
 from protocol.contracts.ledger.accounts import AccountName, account_key
 from protocol.contracts.ledger.chart import Chart, PostingCode
@@ -176,9 +176,7 @@ def _check_row(given: dict[str, Any], summary: Summary, members: list[int]) -> R
 def _not_proven() -> Rejected:
     return Rejected(
         Code.BAD_PROOF,
-        Bilingual(
-            "surplus: this is not the allocation that the operators confirmed", "这不是运营方确认的分配清单"
-        ),
+        _("surplus: this is not the allocation that the operators confirmed"),
     )
 
 
@@ -211,20 +209,13 @@ def _check_line(
     ):
         return False
     raise Failure(
-        Bilingual(
-            "Your part of the surplus does not agree with your statements.",
-            "清单上您的盈余与您的对账单不符。",
-        ),
-        Bilingual(
+        _("Your part of the surplus does not agree with your statements."),
+        _(
             "in line {line} the allocation uses a patronage of {listed:,}, but your statements give {own:,}.",
-            "方案第 {line} 项按 {listed:,} 计算，您的对账单是 {own:,}。",
             line=number,
             listed=sum(row.points for row in listed),
             own=sum(row.points for row in expected),
         ),
-        Bilingual(
-            "ask another operator (--rpc); if the result is the same, tell the supervisors",
-            "请换一家运营方再查（--rpc）；如果仍然不符，请告诉监事会",
-        ),
+        _("ask another operator (--rpc); if the result is the same, tell the supervisors"),
         "year.differs",
     )

@@ -5,7 +5,7 @@ from dataclasses import dataclass, field, replace
 from typing import Final, NamedTuple
 
 from node.backoffice.terms.templates import number_votes
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from protocol.builtins import LATEST
 from protocol.codec import Value
 from protocol.types import Address
@@ -41,7 +41,7 @@ def _find_nothing(form: str, name: str) -> Existing | None:
 
 
 def _find_nobody(name: str) -> Address:
-    raise ValueError(Bilingual("a known name: {name} is unknown", "已知的名称：没有 {name}", name=name))
+    raise ValueError(_("a known name: {name} is unknown", name=name))
 
 
 def _name_nobody(address: Address) -> str:

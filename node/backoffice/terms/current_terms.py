@@ -11,7 +11,7 @@ from node.client.arguments import CallParser, find_method
 from node.client.json_values import camel, kind_value
 from node.client.submit import query_all, run_query
 from node.common.failure import Failure
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from protocol.addresses import format_address
 from protocol.contracts.voting.secret_records import BallotKind
 from protocol.types import Address
@@ -154,9 +154,7 @@ def _find_address(name: str) -> Address:
     try:
         return session.home.find_address(name)
     except Failure as nobody:
-        raise ValueError(
-            Bilingual("a contact or an address: {what}", "联系人或账号：{what}", what=nobody.what)
-        ) from None
+        raise ValueError(_("a contact or an address: {what}", what=nobody.what)) from None
 
 
 def _name_address(address: Address) -> str:

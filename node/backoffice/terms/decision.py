@@ -24,7 +24,7 @@ from node.backoffice.terms.form import (
 )
 from node.backoffice.terms.notation import Unreadable
 from node.backoffice.terms.templates import list_templates
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 
 
 class Difference(NamedTuple):
@@ -71,9 +71,7 @@ def decide(form: Form, table: Mapping[str, Any], coop: Coop, locate: Locate = lo
     wanted = str(table[CHANGES])
     existing = coop.find_existing(form.name, wanted)
     if existing is None:
-        right = Bilingual(
-            "the name of an existing {title} of this co-op", "本社已有的{title}的名称", title=form.title
-        )
+        right = _("the name of an existing {title} of this co-op", title=form.title)
         raise BadTerms((Problem("terms.value", locate(CHANGES), form.name, CHANGES, f'"{wanted}"', right),))
     before = write_terms(form, existing.arguments, coop)
     given = {key: value for key, value in table.items() if key not in (CHANGES, LIKE)}
@@ -139,11 +137,8 @@ def _list_steps(terms: Terms, existing: Existing, coop: Coop, locate: Locate) ->
     before = Terms(form, terms.contract, terms.method, existing.arguments).values
     changed = {name for name, value in terms.values.items() if value != before[name]}
     changed -= {field.name for field in method.arguments}
-    right = Bilingual(
-        "this value cannot be changed: to create a new {title}, omit {key}",
-        "这一项不能改动；要新设{title}请去掉 {key} 一行",
-        title=form.title,
-        key=CHANGES,
+    right = _(
+        "this value cannot be changed: to create a new {title}, omit {key}", title=form.title, key=CHANGES
     )
     problems = [
         Problem("terms.fixed", locate(key.name), f"{form.name} {existing.name}", key.name, "", right)

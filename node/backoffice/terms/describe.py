@@ -8,14 +8,14 @@ from node.backoffice.terms.current_terms import open_coop
 from node.backoffice.terms.decision import Decision, recognise
 from node.backoffice.terms.form import Form, Terms
 from node.backoffice.terms.toml_writer import describe_value
-from node.cli.member.member_session import say, session
+from node.cli.member.member_session import session, tr
 from node.client.arguments import CallParser
 from node.client.describe.calls import describe_call
 from node.client.describe.module_proposals import explain_adoption
 from node.client.describe.values import quote
 from node.client.instructions import list_calls, name_call, unwrap
 from node.client.lookups import find_title
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.i18n.rule_changes import explain_upgrade, format_changes
 from node.common.i18n.shared_messages import ABOUT
 from node.common.journal.memo_text import format_line
@@ -32,7 +32,7 @@ def describe_program(raw: bytes, words: CallParser) -> list[str]:
     """Write what a stored program does: of a decision with many values those that differ, else the call."""
     lines, name_type = [], partial(find_title, words.client, "proposal type")
     for call in list_calls(raw):
-        changes = format_changes(explain_upgrade(call) or explain_adoption(call, name_type), say)
+        changes = format_changes(explain_upgrade(call) or explain_adoption(call, name_type), tr)
         lines += changes or _describe_named(call, words) or [describe_call(call, words)]
     return [f"  {format_line(line)}" for line in lines]
 
@@ -48,7 +48,7 @@ def _describe_named(call: Value, words: CallParser) -> list[str]:
         typed = Terms(form, found.contract, found.method, values)
         if typed.name == form.closed_by:
             closed = open_coop(words).find_existing(form.name, str(found.arguments["product"]))
-            return [] if closed is None else [_name(form, closed.name) + say(", closed", "（不再接受申请）")]
+            return [] if closed is None else [_name(form, closed.name) + tr(", closed")]
         if typed.name in (form.method, form.set_by) and len(form.keys) > KEYS_SHORT:
             decision = recognise(typed, open_coop(words))
             return [] if decision is None else describe_decision(decision)
@@ -59,25 +59,19 @@ def describe_decision(decision: Decision) -> list[str]:
     """Say what is decided, and in which values it differs from what it is like."""
     is_change = decision.changed is not None
     title = _title(decision)
-    like = say(", based on {like}", "（参照 {like}）", like=quote(decision.like))
-    lines = [title + (say(", changed", "（改动）") if is_change else like)]
+    like = tr(", based on {like}", like=quote(decision.like))
+    lines = [title + (tr(", changed") if is_change else like)]
     for key, value, usual in decision.differences:
         lines.append(f"  {key.name:<18} " + _label(_format_change(value, usual), key.doc))
     if is_change and decision.form.closed_by:
-        lines.append(
-            "  "
-            + say(
-                "It replaces the old one; existing loans keep their terms.",
-                "新的代替旧的；已有贷款条件不变。",
-            )
-        )
+        lines.append("  " + tr("It replaces the old one; existing loans keep their terms."))
     return lines
 
 
 def _title(decision: Decision) -> str:
     if decision.changed is not None:
         return _name(decision.form, decision.changed.name)
-    return _label(Bilingual("New ", "新设") + decision.form.title, decision.name).rstrip(":： ")
+    return _label(_("New ") + decision.form.title, decision.name).rstrip(":： ")
 
 
 def _name(form: Form, name: str) -> str:
@@ -88,15 +82,15 @@ def _name(form: Form, name: str) -> str:
 def _format_change(value: Any, usual: Any) -> str:
     """Write a value and what it was; of a list what comes and goes."""
     if usual is None:
-        return describe_value(value) or say("none", "无")
+        return describe_value(value) or tr("none")
     if isinstance(value, list) and isinstance(usual, list) and set(value) != set(usual):
         parts = (
-            (say("with ", "增加 "), [item for item in value if item not in usual]),
-            (say("without ", "去掉 "), [item for item in usual if item not in value]),
+            (tr("with "), [item for item in value if item not in usual]),
+            (tr("without "), [item for item in usual if item not in value]),
         )
         return "; ".join([text + describe_value(items) for text, items in parts if items])
-    now, was = [describe_value(one) or say("none", "无") for one in (value, usual)]
-    return say("{now} instead of {was}", "{now}（原为 {was}）", now=now, was=was)
+    now, was = [describe_value(one) or tr("none") for one in (value, usual)]
+    return tr("{now} instead of {was}", now=now, was=was)
 
 
 def _label(subject: str, text: str) -> str:

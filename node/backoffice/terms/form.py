@@ -13,7 +13,7 @@ from typing import Any, Final, NamedTuple
 from node.backoffice.terms.context import Coop
 from node.backoffice.terms.notation import Notation, Unreadable, Values
 from node.backoffice.terms.templates import find_template, list_templates, list_usual
-from node.common.i18n.message import Bilingual, join_messages
+from node.common.i18n.message import Message, _, join_messages
 from node.common.i18n.shared_messages import ONE_OF
 from node.common.i18n.translation import as_message
 from protocol.codec import Value
@@ -129,21 +129,17 @@ class Problem:
     found: str
     right: str
 
-    def describe(self) -> Bilingual:
+    def describe(self) -> Message:
         """Say on one line where the problem is and what would be right."""
         said = (
-            Bilingual(
-                "{found}; expected {right}", "{found}；应为 {right}", found=self.found, right=self.right
-            )
-            if self.found
-            else self.right
+            _("{found}; expected {right}", found=self.found, right=self.right) if self.found else self.right
         )
-        return join_messages(filter(None, (self.where, self.table, self.key, said)), ": ", "：")
+        return join_messages(filter(None, (self.where, self.table, self.key, said)), _(": ", "separator"))
 
 
-def describe_problems(problems: Iterable[Problem]) -> Bilingual:
+def describe_problems(problems: Iterable[Problem]) -> Message:
     """Describe problems, one a line."""
-    return join_messages([problem.describe() for problem in problems], "\n", "\n")
+    return join_messages([problem.describe() for problem in problems], "\n")
 
 
 class BadTerms(Exception):
@@ -205,7 +201,7 @@ def read_terms(
                 "terms.unknown_key",
                 name,
                 None,
-                Bilingual("no such key; {close}", "没有这一项；{close}", close=_suggest(close, form)),
+                _("no such key; {close}", close=_suggest(close, form)),
             )
     values: dict[str, Value] = {}
     contract, method = form.find_method(coop)
@@ -213,7 +209,7 @@ def read_terms(
     for key in sorted(form.keys, key=lambda key: key.name != CURRENCY):
         name, written = given.get(key.name, (key.name, template.get(key.name)))
         if written is None:
-            right = Bilingual("it is missing: {doc}", "缺少这一项（{doc}）", doc=key.doc)
+            right = _("it is missing: {doc}", doc=key.doc)
             refuse("terms.missing", name, None, right)
             continue
         try:
@@ -268,29 +264,21 @@ def _check(key: Key, fields: list[Field], values: Values, coop: Coop) -> None:
         match field.kind:
             case Integer(low=low, high=high) if len(fields) == 1:
                 least, most = (key.notation.write((bound,), coop) for bound in (low, high))
-                raise Unreadable(Bilingual("{least} to {most}", "{least} 至 {most}", least=least, most=most))
+                raise Unreadable(_("{least} to {most}", least=least, most=most))
             case Integer(low=low, high=high):
-                raise Unreadable(Bilingual("{low:,} to {high:,}", "{low:,} 至 {high:,}", low=low, high=high))
+                raise Unreadable(_("{low:,} to {high:,}", low=low, high=high))
             case Text(high=high):
-                raise Unreadable(
-                    Bilingual("text of at most {high} bytes", "最多 {high} 字节的文字", high=high)
-                )
+                raise Unreadable(_("text of at most {high} bytes", high=high))
             case Many(low=low, high=high):
-                raise Unreadable(
-                    Bilingual(
-                        "a list of {low} to {high} items", "{low} 至 {high} 项的列表", low=low, high=high
-                    )
-                )
+                raise Unreadable(_("a list of {low} to {high} items", low=low, high=high))
         raise Unreadable(field.kind.name)
 
 
 def _suggest(close: list[str], form: Form) -> str:
     return (
-        Bilingual("did you mean {close}?", "您是指 {close} 吗？", close=close[0])
+        _("did you mean {close}?", close=close[0])
         if close
-        else Bilingual(
-            "the valid keys are {names}", "可用的有 {names}", names=", ".join(key.name for key in form.keys)
-        )
+        else _("the valid keys are {names}", names=", ".join(key.name for key in form.keys))
     )
 
 

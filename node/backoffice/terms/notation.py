@@ -11,7 +11,7 @@ from typing import Any, Final, Protocol, TypeAlias
 
 from node.backoffice.terms.context import Coop
 from node.common.amounts import format_amount
-from node.common.i18n.message import Bilingual, join_messages
+from node.common.i18n.message import _, join_messages
 from node.common.i18n.percent import BP, write_percent
 from node.common.i18n.shared_messages import A_TEXT, ONE_OF
 from node.common.parsing import BadInput, fold_name, normalise, parse_amount, respell_amount
@@ -88,7 +88,7 @@ class Count:
     def read(self, written: Any, coop: Coop) -> Values:
         text = read_text(written)
         if not re.fullmatch(_WHOLE, text):
-            raise Unreadable(Bilingual("a whole number", "一个整数"))
+            raise Unreadable(_("a whole number"))
         return (int(text.replace(",", "")),)
 
     def write(self, values: Values, coop: Coop) -> Any:
@@ -102,7 +102,7 @@ class YesNo:
     def read(self, written: Any, coop: Coop) -> Values:
         found = written if isinstance(written, bool) else _YES.get(read_text(written).lower())
         if found is None:
-            raise Unreadable(Bilingual("true or false", "true 或 false"))
+            raise Unreadable(_("true or false"))
         return (found,)
 
     def write(self, values: Values, coop: Coop) -> Any:
@@ -120,32 +120,17 @@ class Money:
         if shares := _SHARES.fullmatch(text):
             return (int(shares[1].replace(",", "")) * coop.share_price,)
         if right := respell_amount(text):
-            raise Unreadable(
-                Bilingual(
-                    '"{right}": as written, the amount is ambiguous',
-                    '"{right}"（现在的写法有两种读法）',
-                    right=right,
-                )
-            )
+            raise Unreadable(_('"{right}": as written, the amount is ambiguous', right=right))
         try:
             return (parse_amount(text, currency.decimals, currency.symbol, may_be_zero=True),)
         except BadInput:
             digits = (
-                Bilingual(
-                    "with at most {count} decimal places",
-                    "、最多 {count} 位小数的",
-                    count=currency.decimals,
-                )
+                _("with at most {count} decimal places", count=currency.decimals)
                 if currency.decimals
-                else Bilingual("whole", "的整数")
+                else _("whole")
             )
             raise Unreadable(
-                Bilingual(
-                    'an amount in {symbol}, {digits}, such as "2,500"',
-                    '以 {symbol} 计{digits}金额，例如 "2,500"',
-                    symbol=currency.symbol,
-                    digits=digits,
-                )
+                _('an amount in {symbol}, {digits}, such as "2,500"', symbol=currency.symbol, digits=digits)
             ) from None
 
     def write(self, values: Values, coop: Coop) -> Any:
@@ -171,20 +156,12 @@ class Percent:
         if not found:
             plain = re.fullmatch(r"([0-9]+)(?:[.,]([0-9]+))? ?%?", text)
             right = "" if plain is None else f"{plain[1]}{'.' if plain[2] else ''}{plain[2] or ''} %"
-            raise Unreadable(
-                f'"{right}"' if right else Bilingual('a rate such as "4.5 %"', '一个比率，例如 "4.5 %"')
-            )
+            raise Unreadable(f'"{right}"' if right else _('a rate such as "4.5 %"'))
         part = (found[2] or "").rstrip("0")
         unit = self.unit * (1 if found[3] == "%" else 100)
         digits = len(str(unit)) - 1
         if len(part) > digits:
-            raise Unreadable(
-                Bilingual(
-                    "a rate with at most {digits} decimal places",
-                    "最多 {digits} 位小数的比率",
-                    digits=digits,
-                )
-            )
+            raise Unreadable(_("a rate with at most {digits} decimal places", digits=digits))
         return (int(found[1].replace(",", "")) * unit + int(part.ljust(digits, "0") or "0"),)
 
     def write(self, values: Values, coop: Coop) -> Any:
@@ -217,9 +194,8 @@ class Proportion:
                     return (bp,)
         examples = ", ".join(['"' + f"{words} 2/3".strip() + '"' for words in self.fractions])
         raise Unreadable(
-            Bilingual(
+            _(
                 "a fraction such as {examples}, with a denominator of at most {most}",
-                "分数，如 {examples}，分母最大为 {most}",
                 examples=examples,
                 most=DENOMINATOR_MAX,
             )
@@ -253,10 +229,9 @@ class Span:
             if text == "0":
                 return (0,)
             raise Unreadable(
-                Bilingual(
+                _(
                     'a duration in {names}, such as "3 days"',
-                    '一段时间（{names}），例如 "3 days"',
-                    names=join_messages([f"{unit}s" for unit in self.units], " or ", " 或 "),
+                    names=join_messages([f"{unit}s" for unit in self.units], _(" or ", "separator")),
                 )
             )
         return (int(found[1].replace(",", "")) * self.units[word],)
@@ -295,9 +270,7 @@ class Range:
         if not isinstance(pair, list):
             pair = [pair]
         if not 1 <= len(pair) <= 2:
-            raise Unreadable(
-                Bilingual("a minimum and a maximum, such as [1, 48]", "最少和最多，例如 [1, 48]")
-            )
+            raise Unreadable(_("a minimum and a maximum, such as [1, 48]"))
         return (*Count().read(pair[0], coop), *Count().read(pair[-1], coop))
 
     def write(self, values: Values, coop: Coop) -> Any:
@@ -315,10 +288,9 @@ class Period:
         word = "" if found is None else _UNITS.get(found[2], found[2].removesuffix("s"))
         if found is None or word not in self.units:
             raise Unreadable(
-                Bilingual(
+                _(
                     'a period in {names}, as in "1 month"',
-                    '一个周期（{names}），例如 "1 month"',
-                    names=join_messages([f"{unit}s" for unit in self.units], " or ", " 或 "),
+                    names=join_messages([f"{unit}s" for unit in self.units], _(" or ", "separator")),
                 )
             )
         return int(found[1].replace(",", "")), int(self.units[word])
@@ -337,7 +309,7 @@ class Each:
     def read(self, written: Any, coop: Coop) -> Values:
         items = [part for part in written.split(",") if part.strip()] if isinstance(written, str) else written
         if not isinstance(items, list):
-            raise Unreadable(Bilingual("a list", "一个列表"))
+            raise Unreadable(_("a list"))
         return (tuple([self.item.read(item, coop)[0] for item in items]),)
 
     def write(self, values: Values, coop: Coop) -> Any:
@@ -393,7 +365,7 @@ class Named:
         for name, number in known.items():
             if fold_name(text) == fold_name(name):
                 return (number,)
-        raise Unreadable(ONE_OF(names=", ".join(known) or Bilingual("none exist yet", "还没有")))
+        raise Unreadable(ONE_OF(names=", ".join(known) or _("none exist yet")))
 
     def write(self, values: Values, coop: Coop) -> Any:
         known: Mapping[str, int] = getattr(coop, self.numbers)
@@ -422,17 +394,12 @@ class MethodName:
     """A method of a contract, as in "treasury.allot"."""
 
     def read(self, written: Any, coop: Coop) -> Values:
-        contract, _, name = read_text(written).partition(".")
+        contract, __, name = read_text(written).partition(".")
         found = coop.registry.by_name.get(contract)
         for method in () if found is None else found.methods:
             if found is not None and method.name == name:
                 return ((found.id, method.id),)
-        raise Unreadable(
-            Bilingual(
-                'a method such as "treasury.allot": see coop call',
-                '一个方法，例如 "treasury.allot"；见 coop call',
-            )
-        )
+        raise Unreadable(_('a method such as "treasury.allot": see coop call'))
 
     def write(self, values: Values, coop: Coop) -> Any:
         found = coop.registry.methods.get(values[0])  # type: ignore[arg-type]

@@ -27,7 +27,7 @@ from node.cli.member.member_session import session
 from node.client.arguments import CallParser, pin_program
 from node.client.submit import run_query
 from node.common.failure import Exit, Failure
-from node.common.i18n.message import Bilingual, join_messages
+from node.common.i18n.message import Message, _, join_messages
 from node.common.i18n.shared_messages import NAME_ONE, SENTENCE, SENTENCE_ABOUT
 from node.common.parsing import find_name, read_number
 from node.common.toml_file import TomlFile, read_toml_file
@@ -82,8 +82,8 @@ def find_form(name: str) -> Form:
     form = FORMS.get(name.lower()) or SECTIONS.get(name.lower())
     if form is None:
         raise _refused(
-            Bilingual("there is nothing called {name}", "没有叫 {name} 的项目", name=name[:40]),
-            Bilingual("choose one of: {names}", "请从中选一项：{names}", names=", ".join(FORMS)),
+            _("there is nothing called {name}", name=name[:40]),
+            _("choose one of: {names}", names=", ".join(FORMS)),
         )
     return form
 
@@ -94,7 +94,7 @@ def find_named(text: str, coop: Coop) -> tuple[Form, Existing]:
     Raises:
         Failure: there is none, or there are several.
     """
-    first, _, rest = text.partition(" ")
+    first, __, rest = text.partition(" ")
     if first.lower() in FORMS or first.lower() in SECTIONS:
         form = find_form(first)
         existing = coop.find_existing(form.name, rest)
@@ -105,11 +105,11 @@ def find_named(text: str, coop: Coop) -> tuple[Form, Existing]:
         return found[0]
     names = ", ".join([f"{form.name} {known.number}" for form, known in found])
     raise Failure(
-        Bilingual("Several items have that number or name.", "有几项用同一个编号或名称。")
+        _("Several items have that number or name.")
         if found
-        else Bilingual("There is no item with that number or name.", "没有这个编号或名称。"),
+        else _("There is no item with that number or name."),
         SENTENCE_ABOUT(subject=text[:60], text=names) if names else SENTENCE(text=text[:60]),
-        Bilingual("specify one of them: coop product list", "请指明是哪一项：coop product list"),
+        _("specify one of them: coop product list"),
         "cli.nothing",
     )
 
@@ -125,11 +125,8 @@ def read_shown(words: CallParser, asked: Asked, program: str) -> list[Decision]:
     """
     if program:
         raise _refused(
-            Bilingual(
-                "calls cannot be combined with items that are decided by name",
-                "既写了调用，又写了按名称决定的内容",
-            ),
-            Bilingual("propose the calls separately", "请把调用单独提出"),
+            _("calls cannot be combined with items that are decided by name"),
+            _("propose the calls separately"),
         )
     decisions = read_decisions(words, asked)
     lines = [line for decision in decisions for line in describe_decision(decision)]
@@ -153,8 +150,8 @@ def read_decisions(words: CallParser, asked: Asked) -> list[Decision]:
         raise failure_of_terms(problems)
     if not any(decision.differences or decision.changed is None for decision in found):
         raise _refused(
-            Bilingual("it does not differ from the current terms", "内容与现行规定完全相同"),
-            Bilingual("change a value", "请改动一个值"),
+            _("it does not differ from the current terms"),
+            _("change a value"),
         )
     return found
 
@@ -163,11 +160,8 @@ def _list_tables(asked: Asked, coop: Coop, problems: list[Problem]) -> Iterator[
     if asked.file is not None:
         if asked.new or asked.change or asked.values:
             raise _refused(
-                Bilingual("a file must contain the whole decision", "文件中已写明全部内容"),
-                Bilingual(
-                    "leave out --new, --change and the options that go with them",
-                    "请去掉 --new、--change 及其后的选项",
-                ),
+                _("a file must contain the whole decision"),
+                _("leave out --new, --change and the options that go with them"),
             )
         yield from _list_sections(read_toml_file(asked.file), problems)
         return
@@ -175,20 +169,13 @@ def _list_tables(asked: Asked, coop: Coop, problems: list[Problem]) -> Iterator[
     if bool(asked.new) == bool(asked.change):
         unknown = ", ".join([f"--{name.replace('_', '-')}" for name in table])
         why = (
-            Bilingual(
-                "you did not specify which item {unknown} applies to",
-                "没有写明 {unknown} 属于哪一项",
-                unknown=unknown,
-            )
+            _("you did not specify which item {unknown} applies to", unknown=unknown)
             if unknown
-            else Bilingual("it cannot be both a new item and a change", "不能既新设又改动")
+            else _("it cannot be both a new item and a change")
         )
         raise _refused(
             why,
-            Bilingual(
-                'for example: coop propose --new loan --name "School Fees" --rate "4 %"',
-                '例如：coop propose --new loan --name "School Fees" --rate "4 %"',
-            ),
+            _('for example: coop propose --new loan --name "School Fees" --rate "4 %"'),
         )
     if asked.new:
         yield find_form(asked.new), table, locate_nothing
@@ -204,9 +191,7 @@ def _list_sections(
     for name, content in file.table.items():
         tables = content if isinstance(content, list) else [content]
         if name not in SECTIONS or not all(isinstance(table, dict) for table in tables):
-            right = Bilingual(
-                "one of these sections: {names}", "应为其中一节：{names}", names=", ".join(SECTIONS)
-            )
+            right = _("one of these sections: {names}", names=", ".join(SECTIONS))
             problems.append(Problem("terms.unknown_key", file.locate(name), "", name, "", right))
             continue
         for at, table in enumerate(tables):
@@ -244,8 +229,8 @@ def find_type(words: CallParser, kind: str) -> int:
         return types[name]
     names = join_messages(types)
     raise Failure(
-        Bilingual("There is no such proposal type.", "没有这类提案。"),
-        Bilingual("available: {names}.", "现有：{names}。", names=names),
+        _("There is no such proposal type."),
+        _("available: {names}.", names=names),
         NAME_ONE,
         "cli.nothing",
     )
@@ -269,12 +254,8 @@ def find_vote_for(words: CallParser, needed: Mapping[tuple[int, int], str]) -> s
             return str(row["type"])
     names = ", ".join(sorted(needed.values()))
     raise _refused(
-        Bilingual(
-            "no single proposal type covers all of these: {names}",
-            "没有一种表决能同时决定：{names}",
-            names=names,
-        ),
-        Bilingual("split them into several proposals", "请分成几项提案"),
+        _("no single proposal type covers all of these: {names}", names=names),
+        _("split them into several proposals"),
     )
 
 
@@ -289,19 +270,13 @@ def check_account(words: CallParser, account: Address, decisions: list[Decision]
     for step in [step for found in decisions for step in found.steps]:
         offices = {known.name for known in step.method.capabilities if isinstance(known, Role)}
         if not offices & held:
-            who = Bilingual("a vote of the members", "社员表决")
+            who = _("a vote of the members")
             if offices:
-                who = (
-                    Bilingual("{offices} or ", "{offices} 或", offices=join_messages(sorted(offices), " or "))
-                    + who
-                )
+                who = _("{offices} or ", offices=join_messages(sorted(offices), " or ")) + who
             raise Failure(
-                Bilingual("This account cannot decide it.", "这个账号不能决定此事。"),
-                Bilingual("{name} requires {who}.", "{name} 须由 {who} 决定。", name=step.name, who=who),
-                Bilingual(
-                    "put it to a vote of the members: coop propose",
-                    "请把同样的内容提交社员表决：coop propose",
-                ),
+                _("This account cannot decide it."),
+                _("{name} requires {who}.", name=step.name, who=who),
+                _("put it to a vote of the members: coop propose"),
                 "cli.not_allowed",
             )
 
@@ -309,20 +284,17 @@ def check_account(words: CallParser, account: Address, decisions: list[Decision]
 def failure_of_terms(problems: list[Problem]) -> Failure:
     """Return the failure for values that cannot be used."""
     return Failure(
-        Bilingual("This cannot be decided.", "这些内容还不能用来决定。"),
+        _("This cannot be decided."),
         describe_problems(problems),
-        Bilingual(
-            "correct each of them; to see all keys: coop product new loan",
-            "请逐项更正；全部项目见：coop product new loan",
-        ),
+        _("correct each of them; to see all keys: coop product new loan"),
         "terms.refused",
         Exit.USAGE,
     )
 
 
-def _refused(why: Bilingual, how: Bilingual) -> Failure:
+def _refused(why: Message, how: Message) -> Failure:
     return Failure(
-        Bilingual("Nothing was decided.", "没有作出任何决定。"),
+        _("Nothing was decided."),
         SENTENCE(text=why),
         how,
         "cli.usage",

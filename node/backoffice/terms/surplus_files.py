@@ -20,7 +20,7 @@ from node.backoffice.terms.notation import (
     YesNo,
     read_text,
 )
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.i18n.percent import BP, PPM
 from node.common.i18n.translation import as_message
 from node.common.parsing import fold_name
@@ -55,9 +55,8 @@ _HELD: Final = re.compile(
     r"(shares|savings)\b ?(.*?)[ ,:]*(daily|month[ -]end|lowest of month)", re.IGNORECASE
 )
 _MOVED: Final = re.compile(r"paid (to|by) (.+)", re.IGNORECASE)
-_MEASURES: Final = Bilingual(
+_MEASURES: Final = _(
     "one of {measures}; daily may be replaced by {samples}",
-    "{measures} 之一；daily（每日余额）也可换成月末余额或每月最低余额：{samples}",
     samples='"month end", "lowest of month"',
     measures='"shares 1, daily", "savings, daily", "savings 2, daily", "loan interest", "paid to ADDRESS", '
     '"paid by ADDRESS", "noted NAME"',
@@ -73,9 +72,7 @@ def name_measure(text: str) -> str:
     """
     name = fold_name(text)
     if not name or not Text("measure", MEASURE_BYTES_MAX).holds(name):
-        raise Unreadable(
-            Bilingual("a name of 1 to {most} bytes", "1 至 {most} 字节的名称", most=MEASURE_BYTES_MAX)
-        )
+        raise Unreadable(_("a name of 1 to {most} bytes", most=MEASURE_BYTES_MAX))
     return name
 
 
@@ -111,7 +108,7 @@ def _find_product(name: str, coop: Coop) -> int:
     found = coop.find_existing("savings", name)
     if found is None:
         names = ", ".join(coop.list_existing("savings")) or "-"
-        raise Unreadable(Bilingual("a savings product: {names}", "一种存款产品：{names}", names=names))
+        raise Unreadable(_("a savings product: {names}", names=names))
     return found.number
 
 
@@ -166,11 +163,9 @@ class _Reading:
             (value,) = notation.read(written, self.coop)
             if isinstance(kind, Integer) and not kind.holds(value):
                 least, most = (notation.write((bound,), self.coop) for bound in (kind.low, kind.high))
-                raise Unreadable(Bilingual("{least} to {most}", "{least} 至 {most}", least=least, most=most))
+                raise Unreadable(_("{least} to {most}", least=least, most=most))
             if isinstance(kind, Text) and not kind.holds(value):
-                raise Unreadable(
-                    Bilingual("text of at most {high} bytes", "最多 {high} 字节的文字", high=kind.high)
-                )
+                raise Unreadable(_("text of at most {high} bytes", high=kind.high))
         except Unreadable as bad:
             self.refuse("terms.value", path, written, as_message(bad))
             return None
@@ -193,18 +188,14 @@ class _Reading:
                 values[field] = self.read((*path, key), written, notation, kinds[field])
             elif key not in others:
                 names = ", ".join(get_close_matches(key.lower(), [*keys, *others], 1) or [*keys, *others])
-                right = Bilingual(
-                    "no such key here; the valid keys are: {names}",
-                    "这里没有这一项；可用：{names}",
-                    names=names,
-                )
+                right = _("no such key here; the valid keys are: {names}", names=names)
                 self.refuse("terms.unknown_key", (*path, key), None, right)
         return values
 
     def require(self, path: KeyPath, table: Mapping[str, Any], *keys: str) -> None:
         for key in keys:
             if key not in table:
-                self.refuse("terms.missing", (*path, key), None, Bilingual("it is missing", "缺少这一项"))
+                self.refuse("terms.missing", (*path, key), None, _("it is missing"))
 
     def list_tables(self, key: str, most: int) -> list[dict[str, Any]]:
         """Return the tables that each begin with [[key]]."""
@@ -212,12 +203,7 @@ class _Reading:
         tables = found if isinstance(found, list) else [found]
         if len(tables) <= most and all(isinstance(table, dict) for table in tables):
             return tables
-        right = Bilingual(
-            "at most {most} tables that begin with [[{key}]]",
-            "最多 {most} 段，每段以 [[{key}]] 开头",
-            most=most,
-            key=key,
-        )
+        right = _("at most {most} tables that begin with [[{key}]]", most=most, key=key)
         self.refuse("terms.value", (key, most) if len(tables) > most else (key,), None, right)
         return []
 
@@ -253,9 +239,7 @@ def _read_line(reading: _Reading, at: int, table: dict[str, Any]) -> dict[str, A
     values = reading.read_table(path, table, keys, Line)
     given = [key for key in ("rate", "pool") if key in table]
     if len(given) != 1 or values[keys[given[0]][0]] == 0:
-        right = Bilingual(
-            "either rate or pool, with a value above 0", "rate（比率）与 pool（总额）须填且只填一项，并大于 0"
-        )
+        right = _("either rate or pool, with a value above 0")
         reading.refuse("terms.value", (*path, given[-1] if given else "rate"), None, right)
     return values
 
@@ -263,9 +247,7 @@ def _read_line(reading: _Reading, at: int, table: dict[str, Any]) -> dict[str, A
 def _read_funds(reading: _Reading) -> tuple[FundShare, ...]:
     table = reading.file.table.get("funds", {})
     if not isinstance(table, dict) or len(table) > FUNDS_MAX:
-        right = Bilingual(
-            "a [funds] table of at most {most} lines", "[funds] 之下最多 {most} 行", most=FUNDS_MAX
-        )
+        right = _("a [funds] table of at most {most} lines", most=FUNDS_MAX)
         reading.refuse("terms.value", ("funds",), None, right)
         return ()
     amount = shape_of(FundShare).fields[1].kind
@@ -287,10 +269,7 @@ def read_rules(file: TomlFile, coop: Coop) -> tuple[int, Rules]:
     reading, table = _Reading(file, coop), file.table
     others = ("currency", "reserve", "unclaimed_to_fund", "unclaimed_to_account")
     if not table:  # Else a file that was not saved would end all rules.
-        right = Bilingual(
-            'the file is empty; to have no rules at all, write by_use = "0 %"',
-            '文件是空的；如果不要任何规则，请写 by_use = "0 %"',
-        )
+        right = _('the file is empty; to have no rules at all, write by_use = "0 %"')
         reading.refuse("terms.missing", ("by_use",), None, right)
     values = reading.read_table((), table, _RULES, Rules, others)
     reserves = []

@@ -11,7 +11,7 @@ LINE_COLUMNS = 100
 """Length from which a list is broken."""
 
 
-def format_table(form: Form, table: dict[str, Any], header: str = "", say: Callable[[str], str] = str) -> str:
+def format_table(form: Form, table: dict[str, Any], header: str = "", tr: Callable[[str], str] = str) -> str:
     """Write a table of a form.
 
     Args:
@@ -26,10 +26,10 @@ def format_table(form: Form, table: dict[str, Any], header: str = "", say: Calla
         if key.name in table:
             line = f"{key.name} = {format_value(table[key.name])}"
             if len(line) <= COMMENT_COLUMN:
-                lines.append(f"{line:<{COMMENT_COLUMN}} # {say(key.doc)}")
+                lines.append(f"{line:<{COMMENT_COLUMN}} # {tr(key.doc)}")
             else:
                 lines += [
-                    f"# {say(key.doc)}",
+                    f"# {tr(key.doc)}",
                     line if len(line) <= LINE_COLUMNS else _break(key.name, table[key.name]),
                 ]
     return "\n".join(lines) + "\n"

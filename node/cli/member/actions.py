@@ -6,12 +6,12 @@
 from collections.abc import Callable
 from typing import Any, Final
 
-from node.cli.member.member_session import is_chinese, say, session
+from node.cli.member.member_session import is_chinese, session, tr
 from node.client.arguments import CallParser
 from node.client.instructions import list_calls
 from node.client.signers import record_new_keys
 from node.client.submit import Account, deliver, find_gas_terms, open_actor, sign, simulate, warn_of_equal
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.i18n.sentences import join
 from protocol.chain.transaction import Transaction
 from protocol.codec import Value
@@ -62,7 +62,7 @@ def _describe_program(actor: Account, calls: tuple[Value, ...], trial: dict[str,
 
     if session.terminal.yes and not is_chinese():
         return ""
-    lines = [join(say("", "将"), describe_call(call, actor.words, actor.address)) for call in calls]
+    lines = [join(tr("", "将"), describe_call(call, actor.words, actor.address)) for call in calls]
     return "\n".join([*lines, *describe_sums(trial["events"], actor.words)])
 
 
@@ -103,18 +103,10 @@ def describe_receipt(receipt: dict[str, Any], words: CallParser) -> list[str]:
 
     lines = [describe_event(event, words) for event in receipt["events"] if event["contract"] != BOOKS]
     if not receipt["proven"]:
-        would = say(
-            "It would succeed, using {gas:,} gas. Nothing was signed or sent.",
-            "试算可以办理；没有签名，也没有提交。",
-            gas=receipt["gas"],
-        )
-        return [*[say("", "（试算）") + line for line in lines], would]
+        would = tr("It would succeed, using {gas:,} gas. Nothing was signed or sent.", gas=receipt["gas"])
+        return [*[tr("", "（试算）") + line for line in lines], would]
     returned = [value for value in receipt["results"] if value not in (True, None)]
     if returned and not lines:
-        lines = [say("returned ", "结果：") + ", ".join(map(str, returned))]
-    done = Bilingual(
-        "Done in block {height:,}; the receipt is verified and saved.",
-        "已入账（区块 {height:,}），回执已核对并保存。",
-        height=receipt["height"],
-    )
+        lines = [tr("returned ") + ", ".join(map(str, returned))]
+    done = _("Done in block {height:,}; the receipt is verified and saved.", height=receipt["height"])
     return [*lines, session.terminal.translate(done)]

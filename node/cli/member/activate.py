@@ -12,7 +12,7 @@ from node.client.json_values import to_hex
 from node.client.transactions import build_transaction, read_time
 from node.common.failure import Exit, Failure
 from node.common.files import write_new
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.i18n.shared_messages import NAME_A_NEW_FILE, NOTHING_SIGNED, SENTENCE_ABOUT
 from node.common.i18n.translation import as_message
 from node.common.parsing import BadInput, read_text_file
@@ -77,15 +77,12 @@ def open_letter(typed: str, member: int | None) -> ActivationLetter:
     """
     home = session.home
     chain = home.chain().genesis.name
-    code = parse_code(chain, typed or read_secret(Bilingual("activation code", "信上的开户码")))
+    code = parse_code(chain, typed or read_secret(_("activation code")))
     if code is None:
         raise Failure(
-            Bilingual("This activation code has a typing error.", "开户码输入有误。"),
-            Bilingual(
-                "its last four characters do not match the rest, or it belongs to another co-op.",
-                "最后四位与前面的不符，或它属于别的合作社。",
-            ),
-            Bilingual("compare it with the activation letter, character by character", "请对照信件逐位检查"),
+            _("This activation code has a typing error."),
+            _("its last four characters do not match the rest, or it belongs to another co-op."),
+            _("compare it with the activation letter, character by character"),
             "claim.code",
             Exit.USAGE,
         )
@@ -135,10 +132,7 @@ def claim_account(
             write_new(out, "".join([tx + "\n" for tx in txs]).encode())
         except OSError as error:
             raise Failure(
-                Bilingual(
-                    "The activation request is pending at this gateway, but its file was not written.",
-                    "开通申请已交到这个网关，但文件没有写成。",
-                ),
+                _("The activation request is pending at this gateway, but its file was not written."),
                 SENTENCE_ABOUT(subject=out, text=as_message(error.strerror)),
                 NAME_A_NEW_FILE,
                 "claim.file",
@@ -147,10 +141,9 @@ def claim_account(
     terminal.show(
         {"name": name, "address": address, "check": check},
         terminal.translate(
-            Bilingual(
+            _(
                 "Give the teller the verification code {check}. Once the teller has confirmed it, run: coop "
                 "--as {name} me",
-                "请把核对号 {check} 告诉柜台。柜台确认后：coop --as {name} me",
                 check=check,
                 name=name,
             )
@@ -162,17 +155,14 @@ def offer_file(file: Path) -> None:
     """Hand to the gateway what `coop claim --out` has written, however a mail has wrapped its lines."""
     try:
         txs = re.findall(r"0x(?:[0-9a-f]{2})+", "".join(read_text_file(file).split()))
-        why = Bilingual("it contains no activation request", "里面没有开通申请")
+        why = _("it contains no activation request")
     except BadInput as error:
         txs, why = [], as_message(error)
     if not txs:
         raise Failure(
             NOTHING_SIGNED,
             SENTENCE_ABOUT(subject=file, text=why),
-            Bilingual(
-                "ask the member for the file written by: coop claim --out FILE",
-                "请向社员索取 coop claim --out FILE 生成的文件",
-            ),
+            _("ask the member for the file written by: coop claim --out FILE"),
             "claim.file",
             Exit.USAGE,
         )

@@ -3,11 +3,11 @@
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from node.cli.member.member_session import say, session
+from node.cli.member.member_session import session, tr
 from node.client.verify.epochs import Seal, parse_proof
 from node.common.config import VERSION
 from node.common.failure import Failure
-from node.common.i18n.message import Bilingual, verbatim
+from node.common.i18n.message import _, two_texts
 
 if TYPE_CHECKING:
     from node.backoffice.annual_report.proofs import WrongLine, WrongNumber
@@ -41,23 +41,16 @@ def verify_report(report: Path, /, *, proofs: Path | None = None, accept_raft: b
     stated = [row.mark for row in rows if row.label.endswith(STATED)]
     count = sum(cell != NOTHING for row in rows if row.mark not in stated for cell in row.cells)
     signers = [record.validators[at].operator for at in final.certificate.signer_indexes()]
-    comma = say(", ", "、")
-    unproven = say(
-        "Not verified, and marked {sign}: {marks}",
-        "带 {sign} 的数字没有证明：{marks}",
-        sign=STATED,
-        marks=comma.join(stated),
-    )
+    comma = tr(", ")
+    unproven = tr("Not verified, and marked {sign}: {marks}", sign=STATED, marks=comma.join(stated))
     lines = [
-        say(
+        tr(
             "The report for {year} agrees with the books: {count} figures are verified.",
-            "{year} 年度报告与账本相符：{count} 个数字已核对。",
             year=sheet.year,
             count=count,
         ),
-        say(
+        tr(
             "Block {height:,} is final: {n} of {all} operators signed it: {who}",
-            "第 {height:,} 页账已确定，{all} 家运营方中有 {n} 家签名确认：{who}",
             height=final.header.height,
             n=len(signers),
             all=len(record.validators),
@@ -73,34 +66,18 @@ def verify_report(report: Path, /, *, proofs: Path | None = None, accept_raft: b
 def _refuse(difference: "WrongNumber | WrongLine", program: str) -> Failure:
     from node.backoffice.annual_report.proofs import WrongNumber
 
-    do = Bilingual(
-        "ask for the originals of both files again; if the problem persists, tell the supervisors",
-        "请重新索取原始的两个文件；若仍是这样，请告诉监事会",
-    )
+    do = _("ask for the originals of both files again; if the problem persists, tell the supervisors")
     if program != VERSION:
-        do = Bilingual(
-            "check it with version {program}, which produced it, or ask for a new report",
-            "报告由 {program} 版生成；请用同一版本核对，或索取新的报告",
-            program=program,
-        )
+        do = _("check it with version {program}, which produced it, or ask for a new report", program=program)
     if isinstance(difference, WrongNumber):
-        what = Bilingual(
-            "Figure {mark} does not agree with the books.", "数字 {mark} 与账本不符。", mark=difference.mark
-        )
-        why = Bilingual(
+        what = _("Figure {mark} does not agree with the books.", mark=difference.mark)
+        why = _(
             "{place}: the page has {shown}, the books have {proven}.",
-            "{place}：报告上是 {shown}，账本上是 {proven}。",
             place=" · ".join(filter(None, (difference.label, difference.head))),
-            shown=difference.shown or verbatim("nothing", "空白"),
+            shown=difference.shown or two_texts("nothing", "空白"),
             proven=difference.proven,
         )
     else:
-        what = Bilingual(
-            "The page does not match the one generated from the books.", "报告与按账本生成的不一致。"
-        )
-        why = Bilingual(
-            "line {one.line} has {one.shown!r} instead of {one.proven!r}.",
-            "第 {one.line} 行是 {one.shown!r}，应为 {one.proven!r}。",
-            one=difference,
-        )
+        what = _("The page does not match the one generated from the books.")
+        why = _("line {one.line} has {one.shown!r} instead of {one.proven!r}.", one=difference)
     return Failure(what, why, do, "report.differs")

@@ -9,7 +9,7 @@ from cyclopts import App, Parameter
 
 from node.cli.member import finding_commands
 from node.cli.member.actions import act, show_receipt
-from node.cli.member.member_session import say, session
+from node.cli.member.member_session import session, tr
 from node.client.arguments import CallParser, pin_program
 from node.client.decrypt import open_own_envelope
 from node.client.describe.values import format_choice, format_day, name_of
@@ -18,7 +18,7 @@ from node.common.errors import disk_errors
 from node.common.failure import Exit, Failure
 from node.common.files import write_new
 from node.common.i18n.columns import line_up
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.i18n.shared_messages import NOTHING_SIGNED
 from node.common.parsing import normalise, parse_date, read_number
 from protocol.addresses import parse_address
@@ -113,7 +113,7 @@ def _decide(
         contract, method = session.contracts().methods[call[:2]]  # type: ignore[index]
         kind = int(find_vote_for(actor.words, {(contract.id, method.id): f"{contract.name}.{method.name}"}))
         program = pin_program((acted_by(NO_ACTOR, call),))
-        call = propose.instruction(actor.address, kind, say(*title), NO_DOCUMENT, program)
+        call = propose.instruction(actor.address, kind, tr(*title), NO_DOCUMENT, program)
     show_receipt(act(actor, (call,), dry_run=dry_run), actor.words)
 
 
@@ -127,8 +127,8 @@ def _parse_scope(text: str) -> int:
     if not names or not names <= SCOPES.keys():
         raise Failure(
             NOTHING_SIGNED,
-            Bilingual("{text!r} is not a scope.", "{text!r} 不是查账范围。", text=text[:60]),
-            Bilingual("choose from: {names}", "请从中选择：{names}", names=",".join(SCOPES)),
+            _("{text!r} is not a scope.", text=text[:60]),
+            _("choose from: {names}", names=",".join(SCOPES)),
             "cli.usage",
             Exit.USAGE,
         )
@@ -146,7 +146,7 @@ def engagements() -> None:
     lines = []
     for row in rows:
         terms = row["terms"]
-        scope = say(", ", "、").join(say(en, zh) for en, (bit, zh) in SCOPES.items() if terms["scope"] & bit)
+        scope = tr(", ").join(tr(en, zh) for en, (bit, zh) in SCOPES.items() if terms["scope"] & bit)
         last = row["ended"] or terms["until"]
         state = ("until {time}", "有效至 {time}")
         if row["ended"] or last < words.now:
@@ -158,10 +158,10 @@ def engagements() -> None:
                 format_choice("reader kind", ReaderKind.words()[terms["kind"]]),
                 scope,
                 f"{format_day(terms['firstDay'])} - {format_day(terms['lastDay'])}",
-                say(*state, time=words.format_time(last)),
+                tr(*state, time=words.format_time(last)),
             )
         )
-    session.terminal.show(rows, line_up(lines) or say("No auditor has been engaged.", "还没有委托过查账。"))
+    session.terminal.show(rows, line_up(lines) or tr("No auditor has been engaged."))
 
 
 @audit_app.command(name="access-log")
@@ -172,15 +172,13 @@ def readers() -> None:
         (
             row["day"],
             name_of(parse_address(row["reader"])[1]),
-            say("engagement {engagement}", "{engagement} 号审计委托", **row),
-            say("{method}, {calls:,} x", "{method}，{calls:,} 次", **row),
+            tr("engagement {engagement}", **row),
+            tr("{method}, {calls:,} x", **row),
             row["node"],
         )
         for row in rows
     ]
-    session.terminal.show(
-        rows, line_up(lines) or say("No auditor has accessed your records.", "没有人查过您的账。")
-    )
+    session.terminal.show(rows, line_up(lines) or tr("No auditor has accessed your records."))
 
 
 def walk_readings() -> Iterator[dict[str, Any]]:
@@ -232,6 +230,6 @@ def open_pack(file: Path, out: Path, /) -> None:
         out: File to write; it must not already exist.
     """
     content = open_own_envelope(file)
-    with disk_errors("export.disk", Bilingual("write the export", "写入导出文件")):
+    with disk_errors("export.disk", _("write the export")):
         write_new(out, content)
-    session.terminal.show({"file": str(out)}, say("The reports are in {file}", "报表已写入 {file}", file=out))
+    session.terminal.show({"file": str(out)}, tr("The reports are in {file}", file=out))

@@ -12,7 +12,7 @@ from node.cli.member.actions import act, act_and_show, show_receipt
 from node.cli.member.bookkeeping import book_app
 from node.cli.member.calls import format_answer
 from node.cli.member.keys import add_contact
-from node.cli.member.member_session import say, session
+from node.cli.member.member_session import session, tr
 from node.client.arguments import NOTHING, CallParser
 from node.client.board import BoardAccount
 from node.client.instructions import list_calls
@@ -21,7 +21,7 @@ from node.common.amounts import format_amount
 from node.common.failure import Exit, Failure
 from node.common.files import write_whole
 from node.common.i18n.columns import pad
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.i18n.shared_messages import NOTHING_PROPOSED
 from node.common.journal.memo_text import format_line
 from node.common.parsing import find_name, parse_name, read_json_file
@@ -98,17 +98,16 @@ def show(payment: int, /) -> None:
     fund = run_query(client, "treasury_fund", fund=line["fund"])
     names = [session.home.name_of(session.home.find_address(a)) for a in row["approvals"]]
     payee = session.home.name_of(session.home.find_address(row["payee"]))
-    text = say(
+    text = tr(
         "payment {payment}: {amount} to {payee} from {line}: {state}",
-        "{payment} 号付款：从“{line}”付给 {payee} {amount}，{state}",
         payment=payment,
         amount=words.format_amount(int(row["amount"]), fund["asset"]),
         payee=payee,
         line=format_line(line["name"]),
-        state=say(*STATES[row["state"]], due=words.format_time(row["due"])),
+        state=tr(*STATES[row["state"]], due=words.format_time(row["due"])),
     )
     if names:
-        text += say("; approved by ", "；审批人：") + say(", ", "、").join(names)
+        text += tr("; approved by ") + tr(", ").join(names)
     session.terminal.show(row, text)
 
 
@@ -123,13 +122,9 @@ def budget(fund: int = 1, /) -> None:
     def money(amount: str | int) -> str:
         return f"{format_amount(int(amount), asset.decimals):>12}"
 
-    lines = [
-        format_line(found["name"])
-        + say(": ", "：")
-        + words.format_amount(int(found["balance"]), asset.number)
-    ]
-    headings = "".join([pad(say(*heading), 12, is_right=True) for heading in BUDGET])
-    lines.append(f"  {pad(say('line', '预算项目'), 18)}{headings}")
+    lines = [format_line(found["name"]) + tr(": ") + words.format_amount(int(found["balance"]), asset.number)]
+    headings = "".join([pad(tr(*heading), 12, is_right=True) for heading in BUDGET])
+    lines.append(f"  {pad(tr('line'), 18)}{headings}")
     for row in rows:
         left = int(row["amount"]) - int(row["spent"]) - int(row["committed"])
         amounts = (row["amount"], row["spent"], row["committed"], left)
@@ -144,15 +139,11 @@ def report(*, currency: str = "") -> None:
     asset = words.find_asset(currency)
     found = run_query(client, "treasury_report", asset=asset.number)
     lines = [
-        pad(say(name, chinese), 12)
+        pad(tr(name, chinese), 12)
         + pad(words.format_amount(int(found[name]), asset.number), 24, is_right=True)
         for name, chinese in REPORT.items()
     ]
-    lines.append(
-        say("The books balance.", "账目平衡。")
-        if found["isBalanced"]
-        else say("THE BOOKS DO NOT BALANCE.", "注意：账目不平。")
-    )
+    lines.append(tr("The books balance.") if found["isBalanced"] else tr("THE BOOKS DO NOT BALANCE."))
     session.terminal.show(found, "\n".join(lines))
 
 
@@ -172,8 +163,7 @@ def new_account(name: str, threshold: int, /, *keys: str) -> None:
     write_whole(_account_file(name), msgspec.json.encode(account))
     session.terminal.show(
         {"name": name, "address": address, **account},
-        f"{name}   {address}   "
-        + say("{least} of {all} keys", "{all} 把密钥中须 {least} 把签名", least=threshold, all=len(keys)),
+        f"{name}   {address}   " + tr("{least} of {all} keys", least=threshold, all=len(keys)),
     )
 
 
@@ -187,13 +177,12 @@ def _policy_of(threshold: int, publics: list[str]) -> Value:
         read_policy(policy)
     except Rejected:
         raise Failure(
-            Bilingual("These keys cannot form an account.", "这些密钥不能组成账户。"),
-            Bilingual(
+            _("These keys cannot form an account."),
+            _(
                 "an account needs 1 to {most} different keys, and a threshold from 1 to the number of keys.",
-                "须有 1 到 {most} 把不同的密钥；签名数至少为 1，不超过密钥数。",
                 most=POLICY_LEAVES_MAX,
             ),
-            Bilingual("for example: ", "例如：") + "coop multisig new board 2 ada bo cy",
+            _("for example: ") + "coop multisig new board 2 ada bo cy",
             "cli.usage",
             Exit.USAGE,
         ) from None
@@ -237,11 +226,8 @@ def propose(
     elif not program:
         raise Failure(
             NOTHING_PROPOSED,
-            Bilingual("you did not specify what the account should do.", "没有写明这个账号要做什么。"),
-            Bilingual(
-                "for example: coop multisig propose board --file FILE; or calls: coop call --help",
-                "例如：coop multisig propose board --file FILE；或直接写调用：coop call --help",
-            ),
+            _("you did not specify what the account should do."),
+            _("for example: coop multisig propose board --file FILE; or calls: coop call --help"),
             "cli.usage",
             Exit.USAGE,
         )
@@ -297,8 +283,8 @@ def list_pending(account: str, /) -> None:
     client, _ = _open()
     address = session.home.format_address(session.home.find_address(account))
     found = query_all(client, "multisig_open", account=address)
-    lines = [say("program {number}", "待签事项 {number}", number=number) for number in found]
-    session.terminal.show(found, "\n".join(lines) or say("nothing is pending", "没有待签事项"))
+    lines = [tr("program {number}", number=number) for number in found]
+    session.terminal.show(found, "\n".join(lines) or tr("nothing is pending"))
 
 
 def _read_pending(number: int) -> tuple[list[str], bytes]:
@@ -306,7 +292,7 @@ def _read_pending(number: int) -> tuple[list[str], bytes]:
     client, words = _open()
     raw = bytes.fromhex(str(run_query(client, "multisig_program", pending=number))[2:])
     digest = crypto.sha256(raw)
-    heading = say("program {number}:", "待签事项 {number}：", number=number)
+    heading = tr("program {number}:", number=number)
     return [heading, *describe_program(raw, words)], digest
 
 

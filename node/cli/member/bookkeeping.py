@@ -6,13 +6,13 @@ from typing import Annotated, Any, Final
 from cyclopts import App, Parameter
 
 from node.cli.member.actions import act, show_receipt
-from node.cli.member.member_session import say, session
+from node.cli.member.member_session import session, tr
 from node.client.arguments import NOTHING, CallParser
 from node.client.describe.calls import describe_call
 from node.client.json_values import kind_value
 from node.client.submit import open_actor, open_words, query_all
 from node.common.failure import Exit, Failure
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.i18n.shared_messages import NOTHING_SIGNED
 from node.common.parsing import normalise, parse_amount
 from protocol.contracts.ledger.chart import Chart
@@ -73,9 +73,7 @@ def list_waiting() -> None:
     words = open_words(session.client(), session.home.chain().genesis)
     rows = _list_waiting(words)
     lines = [_describe(row, words) for row in rows]
-    session.terminal.show(
-        rows, "\n".join(lines) or say("no journal entries are pending", "没有待办的记账申请")
-    )
+    session.terminal.show(rows, "\n".join(lines) or tr("no journal entries are pending"))
 
 
 @book_app.command
@@ -107,14 +105,9 @@ def _parse_side(text: str) -> bookings.Side:
     if account_class not in GENERAL_CLASSES or sub > UINT32_MAX:
         raise Failure(
             NOTHING_SIGNED,
-            Bilingual(
-                "{text} is not an account that accepts manual journal entries.",
-                "{text} 不是可以手工记账的科目。",
-                text=text,
-            ),
-            Bilingual(
+            _("{text} is not an account that accepts manual journal entries.", text=text),
+            _(
                 "specify a contact, or one of these general ledger accounts: {classes}",
-                "请写联系人，或以下科目之一：{classes}",
                 classes=" ".join(map(str, GENERAL_CLASSES)),
             ),
             "cli.usage",
@@ -131,15 +124,14 @@ def _describe(row: dict[str, Any], words: CallParser) -> str:
     """Write a booking as it was asked for, and how far it has come."""
     plain = kind_value(shape_of(bookings.BookingAnswer).kind, row, session.home.chain().hrp, "booking")
     record = from_value(bookings.BookingAnswer, plain).record
-    names = say(", ", "、").join(map(session.home.name_of, record.approvals)) or say("nobody yet", "暂无")
-    text = say(
+    names = tr(", ").join(map(session.home.name_of, record.approvals)) or tr("nobody yet")
+    text = tr(
         "journal entry {number} requested by {who}: {call}\n  approved by {names}",
-        "{number} 号记账申请，申请人 {who}：{call}\n  审批人：{names}",
         number=row["booking"],
         who=session.home.name_of(record.requester),
         call=describe_call(bookings.book.instruction(record.entry), words),
         names=names,
     )
     if record.state == PaymentState.APPROVED:
-        text += say("; pending until {due}", "；{due} 入账", due=words.format_time(record.due))
+        text += tr("; pending until {due}", due=words.format_time(record.due))
     return text

@@ -6,7 +6,7 @@ from cyclopts import Parameter
 
 from node.backoffice.disclosure import FEWER
 from node.cli.member.actions import act, show_receipt
-from node.cli.member.member_session import say, session
+from node.cli.member.member_session import session, tr
 from node.cli.member.module_pages import format_rows
 from node.client.arguments import CallParser, explain_kind, find_contract, find_method
 from node.client.describe.calls import describe_method, describe_purpose
@@ -16,7 +16,7 @@ from node.client.json_values import camel, kind_json, kind_value
 from node.client.module_arguments import ArgumentReader
 from node.client.submit import call_unredacted, open_actor, open_words
 from node.common.failure import Exit, Failure
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.i18n.shared_messages import NAME_ONE
 from protocol.codec import Value
 from protocol.plugin.v2 import Module
@@ -54,9 +54,9 @@ def call_contract(
         given = actor.client.call("grants_grant", grant=grant)["value"]
         if given is None:
             raise Failure(
-                Bilingual("There is no such grant.", "没有这项授权。"),
-                Bilingual("number {grant}.", "编号 {grant}。", grant=grant),
-                Bilingual("see: coop query grants by_grantee ME", "请看：coop query grants by_grantee ME"),
+                _("There is no such grant."),
+                _("number {grant}.", grant=grant),
+                _("see: coop query grants by_grantee ME"),
                 "cli.nothing",
             )
         owner = session.home.find_address(given["grantor"])
@@ -104,9 +104,7 @@ def query_contract(
     answer = call_unredacted(client, f"{contract}_{camel(found.name)}", **params)
     asset = known.get("asset")
     if "hidden" in answer:
-        why = Bilingual(
-            "Figures that cover {few} members are not shown.", "涉及{few}社员的数字没有显示。", few=FEWER
-        )
+        why = _("Figures that cover {few} members are not shown.", few=FEWER)
         session.terminal.note(session.terminal.translate(why))
     session.terminal.show(
         answer, lambda: "\n".join(format_answer(found.result, answer["value"], words, asset))
@@ -127,12 +125,12 @@ def format_answer(kind: Kind, value: Any, words: CallParser, asset: Value = None
     if isinstance(kind, Maybe):
         kind = kind.kind
     if value is None:
-        return [say("nothing", "没有")]
+        return [tr("nothing")]
     match kind:
         case Many(kind=Fields() as inner):
-            return [" | ".join(_record(inner, item, words, asset)) for item in value] or [say("none", "没有")]
+            return [" | ".join(_record(inner, item, words, asset)) for item in value] or [tr("none", "calls")]
         case Many(kind=inner):
-            return [format_value(inner, item, words, asset) for item in value] or [say("none", "没有")]
+            return [format_value(inner, item, words, asset) for item in value] or [tr("none", "calls")]
         case Fields():
             return _record(kind, value, words, asset)
         case _:
@@ -159,12 +157,8 @@ def _find_query(contract: str, name: str) -> Query:
         if name in (query.name, camel(query.name)):
             return query
     raise Failure(
-        Bilingual(
-            "{name} has no query {other}.", "{name} 没有查询 {other}。", name=found.name, other=name[:40]
-        ),
-        Bilingual(
-            "available: {names}.", "可用：{names}。", names=", ".join(query.name for query in found.queries)
-        ),
+        _("{name} has no query {other}.", name=found.name, other=name[:40]),
+        _("available: {names}.", "calls", names=", ".join(query.name for query in found.queries)),
         NAME_ONE,
         "cli.usage",
         Exit.USAGE,
@@ -173,16 +167,12 @@ def _find_query(contract: str, name: str) -> Query:
 
 def _too_many(query: Query, contract: str) -> Failure:
     names = " ".join(field.name.upper() for field in query.arguments)
-    how = Bilingual(
-        "for example: coop query {contract} {name} {names}",
-        "例如：coop query {contract} {name} {names}",
-        contract=contract,
-        name=query.name,
-        names=names,
+    how = _(
+        "for example: coop query {contract} {name} {names}", contract=contract, name=query.name, names=names
     )
     return Failure(
-        Bilingual("No query was sent.", "没有查询。"),
-        Bilingual("too many arguments.", "参数过多。"),
+        _("No query was sent."),
+        _("too many arguments."),
         how,
         "cli.usage",
         Exit.USAGE,

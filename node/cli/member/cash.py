@@ -5,7 +5,7 @@ from typing import Any
 from cyclopts import App
 
 from node.cli.member.actions import act, act_and_show, describe_receipt
-from node.cli.member.member_session import say, session
+from node.cli.member.member_session import session, tr
 from node.client.arguments import NOTHING, CallParser, find_method, pin_program
 from node.client.describe.values import name_of
 from node.client.instructions import list_calls
@@ -13,7 +13,7 @@ from node.client.json_values import from_hex
 from node.client.submit import Account, find_gas_terms, open_actor, query_all, run_query, simulate
 from node.client.transactions import parse_typed_amount
 from node.common.failure import Exit, Failure, slug_of
-from node.common.i18n.message import Bilingual, Template
+from node.common.i18n.message import _
 from node.common.parsing import fold_name
 from protocol import codec
 from protocol.codec import Value
@@ -140,7 +140,7 @@ def create_order(
     )
     if unit == UNITS["once"]:
         texts = ("Pay {amount} to {name} once, on {day}", "将于 {day} 自动付给 {name} {amount}。")
-    said = say(
+    said = tr(
         *texts,
         amount=words.format_amount(minor, asset.number),
         name=name_of(session.home.find_address(payee)),
@@ -246,21 +246,18 @@ def place_order(
 def _check_times(words: CallParser, first: int, ends: int) -> None:
     latest = words.now + JOB_AHEAD_SECONDS_MAX
     if first <= words.now:
-        why = Template("{first} is in the past: it is now {now}.", "{first} 已经过去，现在是 {now}。")
+        why = _("{first} is in the past: it is now {now}.")
     elif first > latest:
-        why = Template("{first} is too far ahead: the latest is {latest}.", "{first} 太远，最晚是 {latest}。")
+        why = _("{first} is too far ahead: the latest is {latest}.")
     elif ends and ends < first:
-        why = Template(
-            "it would end on {ends}, before it begins on {first}.",
-            "结束时间 {ends} 早于开始时间 {first}。",
-        )
+        why = _("it would end on {ends}, before it begins on {first}.")
     else:
         return
     times = {"first": first, "now": words.now, "latest": latest, "ends": ends}
     raise Failure(
-        Bilingual("No standing order was created.", "没有设立自动转账。"),
+        _("No standing order was created."),
         why(**{name: words.format_time(time) for name, time in times.items()}),
-        Bilingual("enter another date", "请换一个日期"),
+        _("enter another date"),
         "cli.bad_date",
         Exit.USAGE,
     )
@@ -274,13 +271,9 @@ def parse_unit(every: str) -> int:
             return unit
     if every not in UNITS:
         raise Failure(
-            Bilingual("No standing order was created.", "没有设立自动转账。"),
-            Bilingual(
-                "{every!r} is not once, day, week or month.",
-                "{every!r} 不是 once、day、week 或 month。",
-                every=every,
-            ),
-            Bilingual("choose one", "请选一个"),
+            _("No standing order was created."),
+            _("{every!r} is not once, day, week or month.", every=every),
+            _("choose one"),
             "cli.usage",
             Exit.USAGE,
         )
@@ -297,16 +290,15 @@ def list_orders() -> None:
         for job in query_all(actor.client, "sched_byOwner", owner=account)
     ]
     lines = [
-        say(
+        tr(
             "order {job}   next {time}   {word}   {runs} runs",
-            "{job} 号自动转账   下次 {time}   {word}   已执行 {runs} 次",
             time=actor.words.format_time(row["due"]),
-            word=say(*STATES.get(row["state"], ("-", "-"))),
+            word=tr(*STATES.get(row["state"], ("-", "-"))),
             **row,
         )
         for row in rows
     ]
-    session.terminal.show(rows, "\n".join(lines) or say("no standing orders", "没有自动转账"))
+    session.terminal.show(rows, "\n".join(lines) or tr("no standing orders"))
 
 
 @order_app.command(name="cancel")

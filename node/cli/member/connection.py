@@ -3,13 +3,13 @@
 from pathlib import Path
 from typing import Any
 
-from node.cli.member.member_session import say, session
+from node.cli.member.member_session import session, tr
 from node.client.failover import check_chain, look_at
 from node.client.profile import Connection
 from node.common.config import read_token
 from node.common.errors import disk_errors
 from node.common.failure import Exit, Failure
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.parsing import normalise
 from protocol.chain.genesis import Genesis, decode_genesis
 
@@ -37,11 +37,10 @@ def connect(url: str, /, *others: str, replace: bool = False, token_file: Path |
     operators = ", ".join(validator.operator for validator in genesis.epoch.validators)
     session.terminal.show(
         {"chain": genesis.name, "genesisHash": genesis_hash[2:], "url": url, "others": states},
-        say(
+        tr(
             "Connected to {name} at {url}\n"
             "  fingerprint {fingerprint}   compare it with what the co-operative published\n"
             "  operators   {operators}\n",
-            "已连接 {name}（{url}）\n  校验码 {fingerprint}   请与本社公布的核对\n  运营方 {operators}\n",
             name=genesis.name,
             url=url,
             fingerprint=fingerprint,
@@ -76,16 +75,13 @@ def _read_token_file(path: Path) -> str:
         OperationError: member.token: it cannot be read.
         Failure: it holds none.
     """
-    with disk_errors("member.token", Bilingual("read the token", "读取令牌")):
+    with disk_errors("member.token", _("read the token")):
         token = read_token(path)
     if token is None:
         raise Failure(
-            Bilingual("Not connected: there is no token in that file.", "未连接：这份文件中没有令牌。"),
-            Bilingual("{path} is empty.", "{path} 是空的。", path=path),
-            Bilingual(
-                "specify gateway.token in the node's data directory, or a copy of it",
-                "请指定节点文件夹中的 gateway.token，或它的副本",
-            ),
+            _("Not connected: there is no token in that file."),
+            _("{path} is empty.", path=path),
+            _("specify gateway.token in the node's data directory, or a copy of it"),
             "member.token",
             Exit.USAGE,
         )
@@ -131,11 +127,8 @@ def _describe(connection: Connection, url: str) -> dict[str, Any]:
 
 def _write(state: dict[str, Any]) -> str:
     if "error" in state:
-        return say("{url}   does not answer", "{url}   没有应答", **state)
+        return tr("{url}   does not answer", **state)
     if not state.get("sameChain", True):
-        return say("{url}   serves another chain", "{url}   属于另一本账", **state)
-    condition = say("ready", "就绪") if state["ready"] else say("not ready", "未就绪")
-    return (
-        say("{url}   {operator}   height {height:,}   ", "{url}   {operator}   账页 {height:,}   ", **state)
-        + condition
-    )
+        return tr("{url}   serves another chain", **state)
+    condition = tr("ready") if state["ready"] else tr("not ready")
+    return tr("{url}   {operator}   height {height:,}   ", **state) + condition

@@ -8,11 +8,11 @@ from typing import Any, Final
 from cyclopts import App
 
 from node.cli.member.actions import act_and_show
-from node.cli.member.member_session import say, session
+from node.cli.member.member_session import session, tr
 from node.client.describe.values import format_percent
 from node.client.submit import open_words
 from node.common.failure import Exit, Failure
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.parsing import find_name
 from protocol.addresses import format_address
 from protocol.contracts.credit.records import PART_POINTS
@@ -68,9 +68,8 @@ def me() -> None:
     lines = [f"{name}   {_format_score(found)}"]
     lines += [_format_part(part) for part in found["parts"]]
     lines.append(
-        say(
+        tr(
             "qualifies for {amount} based on your savings; adds {rate} a year to the rate of a loan",
-            "按您的存款可借 {amount}；贷款年利率加 {rate}",
             amount=words.format_amount(int(offer["amount"])),
             rate=format_percent(offer["addonPpm"]),
         )
@@ -79,13 +78,11 @@ def me() -> None:
 
 
 def _format_score(found: dict[str, Any]) -> str:
-    return say("{score:,} of 1,000 points", "信用分 {score:,}，满分 1,000", score=found["score"])
+    return tr("{score:,} of 1,000 points", score=found["score"])
 
 
 def _format_part(part: dict[str, Any]) -> str:
-    return say("  {points:>4} of {most:>3}  ", "  {points:>4} / {most:>3}  ", **part) + say(
-        *PARTS[part["part"]]
-    )
+    return tr("  {points:>4} of {most:>3}  ", **part) + tr(*PARTS[part["part"]])
 
 
 @credit_app.command
@@ -107,12 +104,12 @@ def explain(member: str = "", /) -> None:
 def explain_part(part: dict[str, Any]) -> str:
     """Say in words what a part of a score comes from."""
     if not part["evidence"]:
-        said = say(*_NONE)
+        said = tr(*_NONE)
     elif part["part"] in ("depth", "use") and not part["count"] and part["value"]:
-        said = say(*_DEBT_FREE)
+        said = tr(*_DEBT_FREE)
     else:
-        said = say(*_REASONS[part["part"]], **part)
-    return said + (say("; +{relief}", "；异议后加 {relief} 分", **part) if part["relief"] else "")
+        said = tr(*_REASONS[part["part"]], **part)
+    return said + (tr("; +{relief}", **part) if part["relief"] else "")
 
 
 @credit_app.command
@@ -124,15 +121,13 @@ def dispute(part: str, document: str, /, *, dry_run: bool = False) -> None:
         document: Supporting evidence: @FILE (only its hash is sent), or its hash as 0x-hex.
         dry_run: Show what would happen, without signing or sending anything.
     """
-    numbers = {name: n for n, (key, both) in enumerate(PARTS.items(), 1) for name in (key, *both, say(*both))}
+    numbers = {name: n for n, (key, both) in enumerate(PARTS.items(), 1) for name in (key, *both, tr(*both))}
     found = find_name(part, numbers)
     if found is None:
         raise Failure(
-            Bilingual(
-                "{part} is not a component of the credit score.", "信用分没有 {part} 这一项。", part=part
-            ),
-            Bilingual("Each component has one name.", "每一项只有一个名称。"),
-            Bilingual("one of {names}", "{names} 之一", names=", ".join(PARTS)),
+            _("{part} is not a component of the credit score.", part=part),
+            _("Each component has one name."),
+            _("one of {names}", names=", ".join(PARTS)),
             "cli.usage",
             Exit.USAGE,
         )

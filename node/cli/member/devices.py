@@ -6,13 +6,13 @@ from typing import Annotated, Any, Final
 from cyclopts import App, Parameter
 
 from node.cli.member.actions import act, show_receipt
-from node.cli.member.member_session import say, session
+from node.cli.member.member_session import session, tr
 from node.client.arguments import read_plain
 from node.client.json_values import from_hex, to_hex
 from node.client.signers import not_opened
 from node.client.submit import Account, open_actor
 from node.common.failure import Exit, Failure
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import Message, _
 from node.common.i18n.shared_messages import NOTHING_SIGNED
 from node.common.parsing import fold_name
 from node.wallet.activation import compute_check_number
@@ -22,9 +22,9 @@ from protocol.contracts import auth
 from protocol.contracts.policies import LeafTag
 
 _KINDS: Final = {
-    0: Bilingual("the coop program", "coop 程序"),
-    p256.SCHEME_DEVICE: Bilingual("browser key", "浏览器密钥"),
-    p256.SCHEME_PASSKEY: Bilingual("passkey", "指纹、人脸或锁屏密码"),
+    0: _("the coop program"),
+    p256.SCHEME_DEVICE: _("browser key"),
+    p256.SCHEME_PASSKEY: _("passkey"),
 }
 
 device_app = App(name="device", help="Manage the phones and browsers that sign for you on the members' page.")
@@ -66,15 +66,13 @@ def add(key: str, /, *, dry_run: bool = False) -> None:
     key = fold_name(key).replace(" ", "")
     if not re.fullmatch(r"0x[12][23][0-9a-f]{64}", key):
         raise _refused(
-            Bilingual("this is not a browser key.", "这不是浏览器的公钥。"),
-            Bilingual("copy all of it from the page: 0x and 66 characters", "请从页面完整复制：0x 加 66 位"),
+            _("this is not a browser key."),
+            _("copy all of it from the page: 0x and 66 characters"),
         )
     actor, public_key = open_actor(), from_hex(key)
     check = compute_check_number(public_key)
-    said = Bilingual(
-        "The device with the verification code {check} will be able to spend all your money.",
-        "核对号为 {check} 的设备将能动用您所有的钱。",
-        check=check,
+    said = _(
+        "The device with the verification code {check} will be able to spend all your money.", check=check
     )
     leaves, new = list_leaves(actor), (LeafTag.KEY, public_key, 1)
     _set_leaves(actor, leaves if new in leaves else [*leaves, new], session.terminal.translate(said), dry_run)
@@ -98,18 +96,10 @@ def remove(check: Annotated[str, Parameter(name="CODE")], /, *, dry_run: bool = 
     ]
     if kept == leaves:
         raise _refused(
-            Bilingual(
-                "no other device has the verification code {check}.",
-                "没有核对号为 {check} 的其他设备。",
-                check=check[:20],
-            ),
-            Bilingual("see: coop device ls", "请看：coop device ls"),
+            _("no other device has the verification code {check}.", check=check[:20]),
+            _("see: coop device ls"),
         )
-    said = say(
-        "The device with the verification code {n} will no longer be able to sign.",
-        "校验码为 {n} 的设备将不能再代您签名。",
-        n=check,
-    )
+    said = tr("The device with the verification code {n} will no longer be able to sign.", n=check)
     _set_leaves(actor, kept, said, dry_run)
 
 
@@ -124,8 +114,8 @@ def list_leaves(actor: Account) -> list[Any]:
     threshold, leaves = policy
     if threshold != 1:
         raise _refused(
-            Bilingual("several keys sign for this account together.", "这个账户由几把密钥共同签名。"),
-            Bilingual("see: coop multisig --help", "请看：coop multisig --help"),
+            _("several keys sign for this account together."),
+            _("see: coop multisig --help"),
         )
     return list(map(read_plain, leaves))
 
@@ -135,5 +125,5 @@ def _set_leaves(actor: Account, leaves: list[Any], said: str, dry_run: bool) -> 
     show_receipt(act(actor, (call,), said=said, dry_run=dry_run), actor.words)
 
 
-def _refused(why: Bilingual, do: Bilingual) -> Failure:
+def _refused(why: Message, do: Message) -> Failure:
     return Failure(NOTHING_SIGNED, why, do, "cli.device", Exit.USAGE)

@@ -11,13 +11,13 @@ from typing import Any, Final
 from cyclopts import App
 
 from node.cli.member.actions import act, describe_receipt, show_receipt
-from node.cli.member.member_session import say, session
+from node.cli.member.member_session import session, tr
 from node.client.arguments import split_call
 from node.client.describe.calls import describe_call, describe_sums
 from node.client.lookups import try_asking
 from node.client.submit import Account, find_gas_terms, open_actor, simulate
 from node.common.failure import Exit, Failure
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import Message, _
 from node.common.i18n.shared_messages import NOTHING_SIGNED, SENTENCE
 from node.common.journal.memo_text import format_line
 from node.common.parsing import decode_text, read_file
@@ -66,7 +66,7 @@ def _act(actor: Account, calls: tuple[Value, ...], said: str, *, dry_run: bool) 
     events = [] if dry_run else simulate(actor, calls, find_gas_terms(actor))["events"]
     lines = [
         *describe_sums(events, actor.words),
-        say("Either all of these succeed, or none does.", "以上各项一起办理。"),
+        tr("Either all of these succeed, or none does."),
     ]
     return act(actor, calls, dry_run=dry_run, said="\n".join(lines))
 
@@ -81,9 +81,8 @@ def _read_draft(actor: Account, file: Path) -> tuple[tuple[Value, ...], str]:
     lines = [(n, line.strip()) for n, line in enumerate(decode_text(raw, file.name).splitlines(), 1)]
     lines = [(number, line) for number, line in lines if line and not line.startswith("#")]
     if not 0 < len(lines) <= PROGRAM_INSTRUCTIONS_MAX:
-        why = Bilingual(
+        why = _(
             "a draft must have 1 to {most} calls; this one has {count}",
-            "草稿应有 1 至 {most} 项，这份有 {count} 项",
             most=PROGRAM_INSTRUCTIONS_MAX,
             count=len(lines),
         )
@@ -93,30 +92,28 @@ def _read_draft(actor: Account, file: Path) -> tuple[tuple[Value, ...], str]:
         try:
             calls.append(_parse_call(actor, line))
         except Failure as bad:
-            why = Bilingual("line {number}: ", "第 {number} 行：", number=number) + bad.why
+            why = _("line {number}: ", number=number) + bad.why
             raise Failure(bad.what, why, bad.do, bad.label, bad.code) from None
     return tuple(calls), "0x" + hashlib.sha256(raw).hexdigest()
 
 
 def _parse_call(actor: Account, line: str) -> Value:
     if "@" in line:
-        raise _refused(
-            Bilingual("a draft cannot refer to your files, so it cannot use @", "草稿不能用 @ 读取您的文件")
-        )
+        raise _refused(_("a draft cannot refer to your files, so it cannot use @"))
     name, *texts = split_call(line)
     return actor.words.parse_call(name, texts, actor.address)
 
 
 def _describe(actor: Account, calls: tuple[Value, ...], digest: str) -> str:
     found = try_asking(actor.client, "docs_find", commitment=digest).get("value")
-    origin = say("Draft {digest}", "草稿 {digest}", digest=digest)
+    origin = tr("Draft {digest}", digest=digest)
     if found:
         who = session.home.name_of(session.home.find_address(found["owner"]))
-        origin += say(", recorded on the ledger by {who}", "，由 {who} 登记", who=who)
+        origin += tr(", recorded on the ledger by {who}", who=who)
     said = [format_line(describe_call(call, actor.words, actor.address)) for call in calls]
     return "\n".join([origin, *[f"{number:>3}. {line}" for number, line in enumerate(said, 1)]])
 
 
-def _refused(why: Bilingual) -> Failure:
-    do = Bilingual("ask its author for another one", "请起草人重写一份")
+def _refused(why: Message) -> Failure:
+    do = _("ask its author for another one")
     return Failure(NOTHING_SIGNED, SENTENCE(text=why), do, "cli.bad_draft", Exit.USAGE)

@@ -3,7 +3,7 @@
 from pathlib import Path
 from typing import Any
 
-from node.cli.member.member_session import say, session
+from node.cli.member.member_session import session, tr
 from node.client.submit import Account, open_actor
 from node.common.files import write_whole
 from node.common.journal.memo_text import format_line
@@ -16,7 +16,7 @@ def show_due() -> None:
     seen = _load_version(file)
     answer = actor.client.call("member_getDue", address=actor.account, keyVersion=seen)
     lines = "\n".join(map(format_reminder, answer["items"]))
-    session.terminal.show(answer["items"], lines or say("Nothing is due.", "没有到期或待办的事。"))
+    session.terminal.show(answer["items"], lines or tr("Nothing is due."))
     if answer["keyVersion"] != seen:
         write_whole(file, str(int(answer["keyVersion"])).encode())
 
@@ -28,7 +28,7 @@ def fetch_reminders(actor: Account) -> list[dict[str, Any]]:
 
 def format_reminder(item: dict[str, Any]) -> str:
     """Write a matter as one line, with its command last."""
-    return format_line(say(": ", "：").join(filter(None, (item["text"], item["command"]))))
+    return format_line(tr(": ").join(filter(None, (item["text"], item["command"]))))
 
 
 def _load_version(file: Path) -> int:

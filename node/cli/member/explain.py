@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from contextlib import suppress
 from typing import Any, Final
 
-from node.cli.member.member_session import is_chinese, say, session
+from node.cli.member.member_session import is_chinese, session, tr
 from node.client.arguments import CallParser
 from node.client.describe.calls import describe_event, describe_told_call
 from node.client.describe.error_values import format_bounds
@@ -21,7 +21,7 @@ from node.client.json_values import from_hex
 from node.client.submit import open_words
 from node.common.error_catalog import by_code, fill
 from node.common.i18n.columns import pad
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.journal.memo_text import format_line
 from node.common.parsing import normalise
 from node.common.rpc_errors import room_left
@@ -51,32 +51,22 @@ def explain_transaction(tx_id: str, /) -> None:
 def describe(told: dict[str, Any], words: CallParser) -> Iterator[str]:
     """Write an explanation, one line a fact."""
     if told["kind"] == "job":
-        yield say("run of job {job} {ref}", "{job} 号定时任务 {ref}", **told)
+        yield tr("run of job {job} {ref}", **told)
     else:
-        yield say("transaction {ref}", "业务 {ref}", **told)
-    comma = say(", ", "、")
+        yield tr("transaction {ref}", **told)
+    comma = tr(", ")
     certified = comma.join(told["certifiedBy"])
-    place = say(
-        "{height:,}, position {index}, certified by {who}",
-        "第 {height:,} 页，位置 {index}，由 {who} 签名确认",
-        who=certified,
-        **told,
-    )
+    place = tr("{height:,}, position {index}, certified by {who}", who=certified, **told)
     yield _line("block", "账页", place)
     keys = [
-        say(
-            "{who} with key {key}...",
-            "{who}（密钥 {key}……）",
-            who=_name(one["actor"]),
-            key=one["publicKey"][:12],
-        )
+        tr("{who} with key {key}...", who=_name(one["actor"]), key=one["publicKey"][:12])
         for one in told["signers"]
     ]
     if not told.get("isWhole", True):
         yield _line(
             "shown",
             "范围",
-            say("only your part: the transaction also involves others", "只有您的部分，这笔业务还涉及他人"),
+            tr("only your part: the transaction also involves others"),
         )
     if keys:
         yield _line("signed by", "签名人", comma.join(keys))
@@ -95,14 +85,14 @@ def describe(told: dict[str, Any], words: CallParser) -> Iterator[str]:
         for side, chinese in (("debit", "借方"), ("credit", "贷方")):
             text, balance = _name_account(leg[side]), leg[f"{side}Balance"]
             if balance is not None:
-                text += say(", new balance ", "，之后余额 ") + words.format_amount(int(balance), leg["asset"])
+                text += tr(", new balance ") + words.format_amount(int(balance), leg["asset"])
             yield _line(f"  {side}", f"  {chinese}", text)
     for event in told["events"]:
         yield _line("said", "记录", describe_event(event, words, told["time"] // 1_000))
 
 
 def _line(english: str, chinese: str, text: str) -> str:
-    return pad(say(english, chinese), _LABEL_CELLS) + text
+    return pad(tr(english, chinese), _LABEL_CELLS) + text
 
 
 def _describe_rule(call: dict[str, Any]) -> Iterator[str]:
@@ -111,16 +101,16 @@ def _describe_rule(call: dict[str, Any]) -> Iterator[str]:
     if call["version"] is not None:
         yield _line("  version", "  规则版本", str(call["version"]))
     if call["needs"]:
-        yield _line("  needs", "  需要", say(" or ", "，或").join(map(_describe_authority, call["needs"])))
+        yield _line("  needs", "  需要", tr(" or ").join(map(_describe_authority, call["needs"])))
     yield _line("  authority", "  依据", _describe_authority(call["authority"]))
 
 
 def _describe_authority(text: str | None) -> str:
     """Say a capability as `audit_explain` names it."""
     if text is None:
-        return say("cannot be determined", "无法确定")
+        return tr("cannot be determined")
     if grant := re.fullmatch(r"grant (\d+), used by (\w+)", text):
-        return say("grant {n}, used by {who}", "{who} 使用 {n} 号授权", n=grant[1], who=_name(grant[2]))
+        return tr("grant {n}, used by {who}", n=grant[1], who=_name(grant[2]))
     if not is_chinese():
         return text
     kind, _, name = text.partition(" ")
@@ -132,7 +122,7 @@ def _describe_authority(text: str | None) -> str:
 def _describe_result(told: dict[str, Any], words: CallParser) -> Iterator[str]:
     failure = told["failure"]
     if failure is None:
-        yield _line("result", "结果", say("applied, {gas:,} gas", "已入账，计算量 {gas:,}", **told))
+        yield _line("result", "结果", tr("applied, {gas:,} gas", **told))
         return
     rule = failure["rule"] or "-"
     limit = describe_bound(rule, room_left(_read_bound(failure["limit"])), words)
@@ -140,7 +130,7 @@ def _describe_result(told: dict[str, Any], words: CallParser) -> Iterator[str]:
     params = {
         **failure,
         "rule": rule,
-        "detail": Bilingual("rule {rule}", "规则 {rule}", rule=rule),
+        "detail": _("rule {rule}", rule=rule),
         "limit": limit,
         "actual": actual,
         "asked": actual,
@@ -148,15 +138,9 @@ def _describe_result(told: dict[str, Any], words: CallParser) -> Iterator[str]:
     reason = Reason(rule, _read_bound(failure["limit"]), _read_bound(failure["actual"]))
     params |= format_bounds(failure["code"], reason, NodeBooks(words), session.terminal.language)
     text = fill(by_code(failure["code"]), session.terminal.language, params)
-    place = (
-        ""
-        if failure["instruction"] is None
-        else say(" in call {instruction}", "事项 {instruction} ", **failure)
-    )
-    yield _line(
-        "result", "结果", say("failed{place}: {what}", "{place}没有办成：{what}", place=place, what=text.what)
-    )
-    yield _line("  rule", "  规则", say("{rule}: limit {limit}, actual {actual}", "{rule}", **params))
+    place = "" if failure["instruction"] is None else tr(" in call {instruction}", **failure)
+    yield _line("result", "结果", tr("failed{place}: {what}", place=place, what=text.what))
+    yield _line("  rule", "  规则", tr("{rule}: limit {limit}, actual {actual}", **params))
     yield _line("  why", "  原因", text.why)
     yield _line("  do", "  办法", text.fix)
 
@@ -177,7 +161,7 @@ def _name(address: str) -> str:
 def _describe_code(code: int) -> str:
     """Say what a movement was, where its code alone tells it; the call names the loan or the account."""
     english, chinese = CODES.get(code, ("", ""))
-    return say(f", {english}", f"，{chinese}") if english and "{" not in english else ""
+    return tr(f", {english}", f"，{chinese}") if english and "{" not in english else ""
 
 
 def _name_account(account: str) -> str:
@@ -185,4 +169,4 @@ def _name_account(account: str) -> str:
     address, _, rest = account.partition("/")
     if not rest or rest == f"{Chart.FREE_BALANCE}/0":
         return _name(address) if rest else account
-    return say("{who}, account {rest}", "{who}，科目 {rest}", who=_name(address), rest=rest)
+    return tr("{who}, account {rest}", who=_name(address), rest=rest)

@@ -6,7 +6,7 @@ from typing import Any, Final, Literal
 
 from node.backoffice.audit.finding_text import read_words, salt_words
 from node.cli.member.actions import act, show_receipt
-from node.cli.member.member_session import say, session
+from node.cli.member.member_session import session, tr
 from node.client.arguments import CallParser
 from node.client.decrypt import try_envelope
 from node.client.describe.values import format_choice, format_role, name_of
@@ -16,7 +16,7 @@ from node.common.errors import disk_errors
 from node.common.failure import Failure
 from node.common.files import write_whole
 from node.common.i18n.columns import line_up
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.journal.memo_text import format_line
 from node.common.parsing import read_number
 from node.wallet.envelopes import seal_envelope
@@ -102,7 +102,7 @@ def findings() -> None:
     actor = open_actor()
     rows = list(walk_findings(actor))
     lines = [_describe(row, actor.words) for row in rows]
-    session.terminal.show(rows, line_up(lines) or say("No finding concerns you.", "没有与您有关的审计问题。"))
+    session.terminal.show(rows, line_up(lines) or tr("No finding concerns you."))
 
 
 def show_finding(finding: int, /) -> None:
@@ -115,16 +115,12 @@ def show_finding(finding: int, /) -> None:
     found, known = _fetch(actor, _read_finding(finding))
     row = found["finding"]
     said = {part: read_words(known[row[part]]) if row[part] in known else None for part in _PARTS}
-    missing = say(
-        "not encrypted for you; anyone who has the text can run: coop audit share {n}",
-        "还没有加密给您；请知情的人执行：coop audit share {n}",
-        n=finding,
-    )
+    missing = tr("not encrypted for you; anyone who has the text can run: coop audit share {n}", n=finding)
     lines = [line_up([_describe(row, actor.words)])]
     for part, label in _PARTS.items():
         if row[part] is not None:
             lines += [
-                say(*label) + say(":", "："),
+                tr(*label) + tr(":"),
                 *["  " + format_line(one) for one in (said[part] or missing).splitlines()],
             ]
     session.terminal.show({**row, "words": said}, "\n".join(lines))
@@ -137,9 +133,7 @@ def share_words(finding: int, /) -> None:
         finding: Finding number; see coop audit findings.
     """
     count = _hand_out(open_actor(), _read_finding(finding))
-    session.terminal.show(
-        {"envelopes": count}, say("Encrypted copies sent: {n}", "已发出 {n} 份加密内容", n=count)
-    )
+    session.terminal.show({"envelopes": count}, tr("Encrypted copies sent: {n}", n=count))
 
 
 COMMANDS: Final = (
@@ -187,14 +181,13 @@ def _describe(row: dict[str, Any], words: CallParser) -> tuple[str, ...]:
     return (
         str(row["finding"]),
         format_choice("weight", row["weight"]),
-        say("by {who}", "{who} 提出", who=name_of(parse_address(row["raisedBy"])[1])),
-        say(
+        tr("by {who}", who=name_of(parse_address(row["raisedBy"])[1])),
+        tr(
             "for {owner} to answer by {due}",
-            "{owner}须在 {due} 前答复",
             owner=format_role(row["owner"]),
             due=words.format_time(row["due"]),
         ),
-        say("OVERDUE", "已超期") if row["isOverdue"] else format_choice("finding state", row["state"]),
+        tr("OVERDUE") if row["isOverdue"] else format_choice("finding state", row["state"]),
     )
 
 
@@ -207,7 +200,7 @@ def _send_encrypted(actor: Account, call: Value, salted: bytes, dry_run: bool) -
 
     def keep() -> None:
         copy, own_key = _find_copy(to_hex(sha256(salted))), derive_view_key(session.load_key(actor.name))
-        with disk_errors("finding.disk", Bilingual("save the text", "保存内容")):
+        with disk_errors("finding.disk", _("save the text")):
             copy.parent.mkdir(mode=0o700, exist_ok=True)
             write_whole(copy, seal_envelope(salted, own_key.public_key))
 
@@ -235,9 +228,8 @@ def _hand_out(actor: Account, finding: int) -> int:
         digests = [found["finding"][part] for part in _PARTS if found["finding"][part] in known]
         for one in found["recipients"]:
             if one["viewKey"] is None and one["address"] != actor.account:
-                warning = say(
+                warning = tr(
                     "{who} cannot read it yet. Once they have run coop memo publish, run: ",
-                    "{who} 还不能阅读。请对方执行 coop memo publish，然后您执行：",
                     who=name_of(parse_address(one["address"])[1]),
                 )
                 session.terminal.warn(warning + again)
@@ -252,10 +244,7 @@ def _hand_out(actor: Account, finding: int) -> int:
                 count += bool(session.query_each_node("audit_putEnvelope", **params, envelope=envelope))
     except Failure as failure:
         if session.has_sent:
-            failure.do = (
-                Bilingual("it is recorded on the ledger; send its text with: ", "已经登记。请这样补发内容：")
-                + again
-            )
+            failure.do = _("it is recorded on the ledger; send its text with: ") + again
             failure.is_applied_unknown = True
         raise
     return count

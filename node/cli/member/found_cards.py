@@ -12,7 +12,7 @@ from node.cli.member.member_session import session
 from node.common.errors import disk_errors
 from node.common.failure import Exit, Failure
 from node.common.files import write_whole
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from protocol.addresses import choose_hrp, format_address
 from protocol.contracts.policies import compute_address
 from protocol.crypto import SecretKey
@@ -36,18 +36,17 @@ def card(
         out: Directory to write the key card to.
     """
     from node.backoffice.founding.cards import Card, format_card, is_name
-    from node.backoffice.founding.texts import say
+    from node.backoffice.founding.texts import tr
 
-    key, _ = session.me()
+    key, __ = session.me()
     if not is_name(name or key):
         raise Failure(
-            Bilingual("No key card was written.", "没有制作卡片。"),
-            Bilingual(
+            _("No key card was written."),
+            _(
                 "{name!r} cannot be used on a key card: a name must be one word of a-z, 0-9, - and _.",
-                "{name!r} 不能写在卡片上：名字是一个词，只用 a-z、0-9、- 和 _。",
                 name=name,
             ),
-            Bilingual("for example: coop found card --name wema", "例如：coop found card --name wema"),
+            _("for example: coop found card --name wema"),
             "found.card",
             Exit.USAGE,
         )
@@ -55,10 +54,10 @@ def card(
     made = datetime.now(UTC).date().isoformat()
     written = Card(name or key, purpose, secret.public_key, made)
     file = out / written.file_name
-    with disk_errors("found.disk", Bilingual("write {file}", "写入 {file}", file=file)):
+    with disk_errors("found.disk", _("write {file}", file=file)):
         write_whole(file, format_card(written, (secret,)).encode())
     terminal = session.terminal
-    terminal.show({"file": str(file), "name": written.name}, say(terminal.language, "card", file))
+    terminal.show({"file": str(file), "name": written.name}, tr(terminal.language, "card", file))
 
 
 @found_app.command(name="check")
@@ -79,7 +78,7 @@ def accept_founding(folder: Path, /, *, number: str | None = None) -> None:
         folder: Founding directory, as it was sent to you.
         number: Genesis fingerprint, as you heard it on the phone. If omitted, you are asked for it.
     """
-    from node.backoffice.founding.texts import say
+    from node.backoffice.founding.texts import tr
 
     terminal, home = session.terminal, session.home
     checked = check(terminal, folder, _own_keys())
@@ -87,19 +86,9 @@ def accept_founding(folder: Path, /, *, number: str | None = None) -> None:
     genesis = founding.genesis.encode()
     if pinned.exists() and pinned.read_bytes() != genesis:
         raise Failure(
-            Bilingual(
-                "Nothing was accepted: your keys belong to another chain.",
-                "没有接受：您的密钥属于另一本账。",
-            ),
-            Bilingual(
-                "{pinned} is the genesis file of another chain.",
-                "{pinned} 是另一本账的创立文件。",
-                pinned=pinned,
-            ),
-            Bilingual(
-                "use another directory for this co-operative: coop --home DIR",
-                "请为本社另用一个文件夹：coop --home DIR",
-            ),
+            _("Nothing was accepted: your keys belong to another chain."),
+            _("{pinned} is the genesis file of another chain.", pinned=pinned),
+            _("use another directory for this co-operative: coop --home DIR"),
             "member.other_chain",
         )
     slip = accept(terminal, folder, checked, number, _load_secret)
@@ -111,7 +100,7 @@ def accept_founding(folder: Path, /, *, number: str | None = None) -> None:
     write_whole(home.path / "account-board.json", msgspec.json.encode(account))
     write_whole(pinned, genesis)
     terminal.show(
-        {"slip": str(slip), "number": founding.number}, say(terminal.language, "accepted_person", slip)
+        {"slip": str(slip), "number": founding.number}, tr(terminal.language, "accepted_person", slip)
     )
 
 

@@ -3,7 +3,7 @@
 from contextlib import closing
 from typing import Final
 
-from node.cli.member.member_session import say, session
+from node.cli.member.member_session import session, tr
 from node.cli.member.module_pages import list_lines
 from node.client.describe.module_context import list_rows, open_speaker
 from node.client.describe.schema import flatten
@@ -13,7 +13,7 @@ from node.client.json_values import to_hex
 from node.client.rpc import RpcClient
 from node.client.submit import Account
 from node.common.failure import Failure
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.i18n.shared_messages import NOTHING_SIGNED
 from protocol.codec import Value
 from protocol.plugin.v2 import Module
@@ -43,10 +43,7 @@ def _query_other_coops(identity: Value) -> None:
     assert isinstance(identity, bytes), "it has been read as a digest"
     terminal, coops = session.terminal, session.home.other_coops()
     if not coops:
-        hint = say(
-            "No other co-op was asked about it. To add one: coop contacts add NAME https://...",
-            "没有向别的合作社查询这张发票。添加合作社：coop contacts add 名字 https://...",
-        )
+        hint = tr("No other co-op was asked about it. To add one: coop contacts add NAME https://...")
         terminal.note(hint)
     for name, url in sorted(coops.items()):
         with closing(RpcClient(url, timeout=LOOK_SECONDS)) as client:
@@ -54,25 +51,15 @@ def _query_other_coops(identity: Value) -> None:
         if is_known:
             raise Failure(
                 NOTHING_SIGNED,
-                Bilingual(
-                    "the co-op {name} also has a record of this invoice: it may be sold twice.",
-                    "合作社 {name} 也登记了这张发票，可能是重复融资。",
-                    name=name,
-                ),
-                Bilingual("ask the seller to withdraw it there", "请卖方先在那里撤回"),
+                _("the co-op {name} also has a record of this invoice: it may be sold twice.", name=name),
+                _("ask the seller to withdraw it there"),
                 "invoice.known_elsewhere",
             )
         if is_known is None:
-            said = say(
-                "Warning: {name} did not say whether it has a record of this invoice.",
-                "注意：{name} 没有答复是否登记过这张发票。",
-                name=name,
-            )
+            said = tr("Warning: {name} did not say whether it has a record of this invoice.", name=name)
             terminal.warn(said)
         else:
-            terminal.note(
-                say("{name} has no record of this invoice.", "{name} 没有登记这张发票。", name=name)
-            )
+            terminal.note(tr("{name} has no record of this invoice.", name=name))
 
 
 def _query_gateway(client: RpcClient, identity: bytes) -> bool | None:

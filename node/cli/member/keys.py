@@ -8,7 +8,7 @@ from cyclopts import App
 
 from node.cli.member.actions import act, show_receipt
 from node.cli.member.devices import list_leaves
-from node.cli.member.member_session import say, session
+from node.cli.member.member_session import session, tr
 from node.client.failover import look_at
 from node.client.json_values import to_hex
 from node.client.profile import is_address
@@ -18,7 +18,7 @@ from node.client.submit import open_actor
 from node.common.errors import OperationError
 from node.common.failure import Exit, Failure, slug_of
 from node.common.i18n.columns import pad
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import Message, _
 from node.common.i18n.shared_messages import NOTHING_SIGNED
 from node.common.parsing import find_name, normalise, parse_name
 from node.wallet.activation import compute_check_number
@@ -49,10 +49,7 @@ def key_new(name: str, /, *, chinese: bool = False, plain: bool = False) -> None
     phrase = new_phrase(Language.CHINESE if chinese else Language.ENGLISH)
     entry = session.home.keyring.recover(name, phrase, None if plain else session.terminal.new_passphrase())
     row = _describe_key(entry.name)
-    said = say(
-        "Write these words down and keep them safe; they are your key:",
-        "请抄下这些恢复词并收好，它们就是密钥：",
-    )
+    said = tr("Write these words down and keep them safe; they are your key:")
     session.terminal.show(
         {**row, "phrase": phrase.reveal()}, f"{name}   {row['address']}\n{said}\n\n  {phrase.reveal()}\n"
     )
@@ -80,10 +77,10 @@ def _read_typed_phrase() -> "Phrase":
 
     if not sys.stdin.isatty():
         return read_phrase(read_piped_phrase(sys.stdin.buffer))
-    typed = session.terminal.secret(Bilingual("recovery phrase: ", "请按顺序输入恢复词（不显示）: "))
+    typed = session.terminal.secret(_("recovery phrase: "))
     with suppress(OperationError):
         return read_phrase(typed)
-    while more := session.terminal.secret(Bilingual("more words, or Enter: ", "请接着输入，输完直接回车: ")):
+    while more := session.terminal.secret(_("more words, or Enter: ")):
         typed += f"\n{more}"
     return read_phrase(typed)
 
@@ -98,17 +95,11 @@ def key_show(name: str = "", /) -> None:
     home = session.home
     rows = [_describe_key(one) for one in ([home.pick_key(name)] if name else home.keyring.names())]
     lines = [
-        f"{row['name']:<12} {row['address']}{'' if row['sealed'] else say('   unencrypted', '   未设密码')}\n"
-        + say(
-            "  public key {publicKey}   verification code {check}",
-            "  公钥 {publicKey}   校验码 {check}",
-            **row,
-        )
+        f"{row['name']:<12} {row['address']}{'' if row['sealed'] else tr('   unencrypted')}\n"
+        + tr("  public key {publicKey}   verification code {check}", **row)
         for row in rows
     ]
-    session.terminal.show(
-        rows, "\n".join(lines) or say("no keys yet: coop key new NAME", "还没有密钥：coop key new 名称")
-    )
+    session.terminal.show(rows, "\n".join(lines) or tr("no keys yet: coop key new NAME"))
 
 
 @key_app.command(name="use")
@@ -133,9 +124,9 @@ def use_account(name: str, address: Address, *, dry_run: bool = False) -> None:
     if not dry_run:
         home.save_account(name, address)
         home.prefer_key(name)
-    said = say("The key {name} signs for {address}.", "密钥 {name} 已能为 {address} 签名。", **shown)
+    said = tr("The key {name} signs for {address}.", **shown)
     if shown["before"] != shown["address"]:
-        said += say("\nIts previous address: {before}", "\n它原来的账号：{before}", **shown)
+        said += tr("\nIts previous address: {before}", **shown)
     session.terminal.show(shown, said)
 
 
@@ -155,38 +146,33 @@ def key_rotate(new: str, /, *, alone: bool = False, dry_run: bool = False) -> No
     actor = open_actor()
     old = home.keyring.entry(actor.name).public_key
     if key == old or (name and home.account_of(name) != actor.address and not is_unused(actor.client, name)):
-        why = Bilingual("the key {name} is already in use.", "密钥 {name} 已经在用。", name=name)
-        do = Bilingual("create a new one: coop key new NAME", "请新建一把：coop key new 名称")
+        why = _("the key {name} is already in use.", name=name)
+        do = _("create a new one: coop key new NAME")
         raise Failure(NOTHING_SIGNED, why, do, "cli.bad_key", Exit.USAGE)
     others = [
         (tag, who, *rest) for tag, who, *rest in list_leaves(actor) if not alone and who not in (old, key)
     ]
-    said = say(
+    said = tr(
         "The key with the verification code {check} will sign for your account instead of {old}.",
-        "您的账户将改用校验码为 {check} 的密钥，密钥 {old} 将不能再签名。",
         check=compute_check_number(key),
         old=actor.name,
     )
     call = auth.rotate.instruction(actor.address, key)
     if others:
         call = auth.set_policy.instruction(actor.address, (1, ((LeafTag.KEY, key, 1), *others)))
-        said += say(
-            " Your other devices and your activation letter remain valid.", "其他设备和开户信仍然有效。"
-        )
+        said += tr(" Your other devices and your activation letter remain valid.")
     try:
         show_receipt(act(actor, (call,), said=said, dry_run=dry_run), actor.words)
     except Failure as failure:
         if slug_of(failure) != WRONG_KEY or not failure.is_applied_unknown:
             raise
-        session.terminal.show(
-            {"ok": True, "proven": False}, say("Only the new key can read it.", "只有新密钥才能查看回执。")
-        )
+        session.terminal.show({"ok": True, "proven": False}, tr("Only the new key can read it."))
     if dry_run:
         return
     if name:
         home.prefer_key(name)
     else:
-        there = say("On the machine that has the new key, run: ", "请在新密钥所在的机器上输入：")
+        there = tr("On the machine that has the new key, run: ")
         session.terminal.note(f"{there}coop key use {actor.account}")
 
 
@@ -216,10 +202,8 @@ def add_contact(name: str, address: Address, *, replace: bool = False) -> str:
     """
     home, name = session.home, parse_name(name)
     if is_address(name) or name.lower().startswith("coop:"):
-        why = Bilingual("an address cannot be a name.", "不能用账号当名字。")
-        raise _not_saved(
-            why, Bilingual("for example: coop contacts add bo ADDRESS", "例如：coop contacts add 阿波 账号")
-        )
+        why = _("an address cannot be a name.")
+        raise _not_saved(why, _("for example: coop contacts add bo ADDRESS"))
     text, contacts = home.format_address(address), home.contacts()
     known = find_name(name, [*contacts, *home.keyring.names()])
     if known is not None:
@@ -242,32 +226,26 @@ def _add_coop(name: str, url: str, *, replace: bool) -> None:
         with closing(RpcClient(url, language=session.terminal.language)) as client:
             served = look_at(client).genesis_hash
     except Failure as silence:
-        raise _not_saved(
-            silence.why, Bilingual("check the address with that co-op", "请向对方核对网址")
-        ) from None
+        raise _not_saved(silence.why, _("check the address with that co-op")) from None
     if served == to_hex(home.chain().genesis.compute_hash()):
-        why = Bilingual("{url} is a gateway of your own co-op.", "{url} 是本社的服务器。", url=url)
-        raise _not_saved(why, Bilingual("specify a gateway of another co-op", "请填写别的合作社的网址"))
+        why = _("{url} is a gateway of your own co-op.", url=url)
+        raise _not_saved(why, _("specify a gateway of another co-op"))
     home.save_other_coops({**coops, name: url})
     session.terminal.show({"name": name, "address": url}, f"{name}   {url}")
 
 
 def _check_replacing(name: str, before: str, now: str, *, replace: bool) -> None:
     if before != now:
-        why = Bilingual(
-            "{name} currently refers to {before}.", "{name} 原来是 {before}。", name=name, before=before
-        )
+        why = _("{name} currently refers to {before}.", name=name, before=before)
         if not (replace or session.terminal.yes):
-            do = Bilingual("choose another name, or add --yes to replace it", "请换个名字，或加上 --yes 替换")
+            do = _("choose another name, or add --yes to replace it")
             raise _not_saved(why, do)
         session.terminal.note(session.terminal.translate(why))
 
 
 def _name_taken(name: str) -> Failure:
-    why = Bilingual(
-        "{name} cannot be both a person and a co-op.", "{name} 不能既是个人又是合作社。", name=name
-    )
-    return _not_saved(why, Bilingual("choose another name", "请换个名字"))
+    why = _("{name} cannot be both a person and a co-op.", name=name)
+    return _not_saved(why, _("choose another name", "keys"))
 
 
 @contacts_app.command(name="ls")
@@ -275,7 +253,7 @@ def contacts_ls() -> None:
     """List your contacts."""
     contacts = session.home.contacts() | session.home.other_coops()
     lines = [f"{pad(name, 12)} {address}" for name, address in sorted(contacts.items())]
-    none = say("no contacts yet: coop contacts add NAME ADDRESS", "还没有联系人：coop contacts add 名字 账号")
+    none = tr("no contacts yet: coop contacts add NAME ADDRESS")
     session.terminal.show(contacts, "\n".join(lines) or none)
 
 
@@ -286,18 +264,16 @@ def contacts_rm(name: str, /) -> None:
     is_coop = find_name(name, home.other_coops()) is not None
     contacts = home.other_coops() if is_coop else home.contacts()
     known = find_name(name, contacts)
-    said = say("{name} was not a contact", "联系人中没有 {name}", name=name)
+    said = tr("{name} was not a contact", name=name)
     if known is not None:
         del contacts[known]
         (home.save_other_coops if is_coop else home.save_contacts)(contacts)
-        said = say("{name} was removed from your contacts", "已删除联系人 {name}", name=known)
+        said = tr("{name} was removed from your contacts", name=known)
     session.terminal.show({"name": name, "removed": known is not None}, said)
 
 
-def _not_saved(why: Bilingual, do: Bilingual) -> Failure:
-    return Failure(
-        Bilingual("The contact was not saved.", "没有保存联系人。"), why, do, "cli.bad_name", Exit.USAGE
-    )
+def _not_saved(why: Message, do: Message) -> Failure:
+    return Failure(_("The contact was not saved."), why, do, "cli.bad_name", Exit.USAGE)
 
 
 def _describe_key(name: str) -> dict[str, Any]:

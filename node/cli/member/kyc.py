@@ -16,7 +16,7 @@ import msgspec
 from cyclopts import App
 
 from node.cli.member.actions import act_and_show
-from node.cli.member.member_session import say, session
+from node.cli.member.member_session import session, tr
 from node.cli.member.memos import fetch_view_key
 from node.cli.member.national_id import prompt_national_id
 from node.client.arguments import NOTHING, CallParser
@@ -26,7 +26,7 @@ from node.client.submit import open_actor, open_words, query_all, run_query
 from node.common.errors import OperationError, disk_errors
 from node.common.failure import Failure
 from node.common.files import write_new, write_over
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.i18n.shared_messages import KEEP_THE_PAPERS, NAME_A_NEW_FILE, SENTENCE_ABOUT
 from node.common.i18n.translation import as_message
 from node.common.parsing import read_json_file
@@ -120,29 +120,22 @@ def keep(member: str, file: Path, /, *, salt: str, keep_until: str, dry_run: boo
         content = file.read_bytes()
     except OSError as error:
         raise Failure(
-            Bilingual("The ID documents were not stored.", "没有保存证件。"),
+            _("The ID documents were not stored."),
             SENTENCE_ABOUT(subject=file, text=as_message(error.strerror)),
-            Bilingual("check the path", "请检查路径"),
+            _("check the path"),
             "papers.file",
         ) from None
     papers = KycRecord(found["member"], shape_name(file.name), _parse_salt(salt), content)
     commitment = papers.compute_commitment()
     if "0x" + commitment.hex() != found["kycCommit"]:
         raise Failure(
-            Bilingual(
-                "These are not the ID documents that the member applied with.",
-                "与社员申请时登记的证件不一致。",
-            ),
-            Bilingual(
+            _("These are not the ID documents that the member applied with."),
+            _(
                 "the salt and the file give 0x{commitment}..., but the chain has {kyc_commit}...",
-                "随机码与文件得出 0x{commitment}...，账本上为 {kyc_commit}...",
                 commitment=commitment.hex()[:16],
                 kyc_commit=found["kycCommit"][:18],
             ),
-            Bilingual(
-                "ask for the original file, and for the salt of that application",
-                "请索取原文件及这次申请的随机码",
-            ),
+            _("ask for the original file, and for the salt of that application"),
             "papers.other",
         )
     if not dry_run:
@@ -159,14 +152,14 @@ def show(member: str, file: Path, /) -> None:
         member: Member name or number.
         file: File to write; it must not already exist.
     """
-    _, found = _find_member(member)
+    __, found = _find_member(member)
     papers = open_vault().open(from_hex(found["kycCommit"]))
     try:
         with open(os.open(file, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600), "wb") as target:
             target.write(papers.content)
     except OSError as error:
         raise Failure(
-            Bilingual("The ID documents were not written.", "没有写出证件。"),
+            _("The ID documents were not written."),
             SENTENCE_ABOUT(subject=file, text=as_message(error.strerror)),
             NAME_A_NEW_FILE,
             "papers.file",
@@ -174,9 +167,7 @@ def show(member: str, file: Path, /) -> None:
     shown = {"member": papers.member, "name": papers.name, "bytes": len(papers.content), "file": str(file)}
     session.terminal.show(
         shown,
-        say(
-            "{name} ({bytes:,} bytes) was written to {file}", "{name}（{bytes:,} 字节）已写入 {file}", **shown
-        ),
+        tr("{name} ({bytes:,} bytes) was written to {file}", **shown),
     )
 
 
@@ -190,17 +181,9 @@ def list_papers() -> None:
         papers, document = vault.open(commitment), _find_document(client, commitment)
         until = 0 if document is None else int(document["keepUntil"])
         rows.append({"member": papers.member, "name": papers.name, "keepUntil": until})
-        line = say(
-            "member {member}   {name}, {size:,} bytes",
-            "{member} 号社员   {name}，{size:,} 字节",
-            **rows[-1],
-            size=len(papers.content),
-        )
-        lines.append(
-            line
-            + (say(", kept until {day}", "，保存到 {day}", day=words.format_time(until)) if until else "")
-        )
-    session.terminal.show(rows, "\n".join(lines) or say("the vault is empty", "还没有保存证件"))
+        line = tr("member {member}   {name}, {size:,} bytes", **rows[-1], size=len(papers.content))
+        lines.append(line + (tr(", kept until {day}", day=words.format_time(until)) if until else ""))
+    session.terminal.show(rows, "\n".join(lines) or tr("the vault is empty"))
 
 
 @papers_app.command
@@ -211,7 +194,7 @@ def erase(member: str, /, *, dry_run: bool = False) -> None:
         member: Member name or number.
         dry_run: Show what would happen, without destroying, signing or sending anything.
     """
-    _, found = _find_member(member)
+    __, found = _find_member(member)
     client, vault = session.client(), open_vault()
     mine = [
         one
@@ -220,9 +203,9 @@ def erase(member: str, /, *, dry_run: bool = False) -> None:
     ]
     if not mine:
         raise Failure(
-            Bilingual("There are no ID documents for this member here.", "这里没有这位社员的证件。"),
-            Bilingual("the vault has none, or they have already been erased.", "证件库中没有，或已销毁。"),
-            Bilingual("see: coop papers list", "请看：coop papers list"),
+            _("There are no ID documents for this member here."),
+            _("the vault has none, or they have already been erased."),
+            _("see: coop papers list"),
             "papers.none",
         )
     documents = {one: _find_document(client, one) for one in mine}
@@ -240,7 +223,7 @@ def erase(member: str, /, *, dry_run: bool = False) -> None:
         if dry_run
         else ("ID documents of {member} destroyed: {count}", "已销毁 {member} 的 {count} 份证件")
     )
-    session.terminal.note(say(*said, member=member, count=len(mine)))
+    session.terminal.note(tr(*said, member=member, count=len(mine)))
 
 
 @papers_app.command
@@ -259,9 +242,8 @@ def share(officer: str, file: Path, /) -> None:
         write_new(file, seal_copy(session.me().address, records, key))
     session.terminal.show(
         {"entries": len(records), "file": str(file)},
-        say(
+        tr(
             "Entries encrypted: {count}. {officer} can import them with: coop papers take {file}",
-            "已加密 {count} 条记录。请 {officer} 执行：coop papers take {file}",
             count=len(records),
             officer=officer,
             file=file,
@@ -298,19 +280,14 @@ def tell(member: str, file: Path, /) -> None:
         write_new(file, seal_envelope(msgspec.json.encode({"registrar": own, "papers": papers}), key))
     session.terminal.show(
         {"papers": len(papers), "file": str(file)},
-        say(
-            "ID documents encrypted: {count}, in {file}",
-            "已加密 {count} 份证件，写入 {file}",
-            count=len(papers),
-            file=file,
-        ),
+        tr("ID documents encrypted: {count}, in {file}", count=len(papers), file=file),
     )
 
 
 @papers_app.command(name="import")
 def take(file: Path, /) -> None:
     """Import a registrar's copy of the register, replacing the previous copy."""
-    with disk_errors("papers.file", Bilingual("read the ID documents", "读取证件")):
+    with disk_errors("papers.file", _("read the ID documents")):
         copy = file.read_bytes()
     registrar, entries = _open_copy(copy)
     kept = _find_folder() / f"{registrar.hex()}.copy"
@@ -319,12 +296,7 @@ def take(file: Path, /) -> None:
         (write_over if kept.exists() else write_new)(kept, copy)
     session.terminal.show(
         {"entries": len(entries)},
-        say(
-            "Entries imported: {count}. Delete {file}.",
-            "已收下 {count} 条记录。请删除 {file}。",
-            count=len(entries),
-            file=file,
-        ),
+        tr("Entries imported: {count}. Delete {file}.", count=len(entries), file=file),
     )
 
 
@@ -344,14 +316,12 @@ def pepper(*, take: bool = False) -> None:
     """
     vault = open_vault()
     if take:
-        text = read_secret(Bilingual("ID hashing secret", "请输入查重密钥（不显示）"))
+        text = read_secret(_("ID hashing secret"))
         try:
             vault.set_pepper(from_hex(text))
         except Rejected:
             vault.set_pepper(b"")
-        session.terminal.show(
-            {"taken": True}, say("You now both produce the same ID hashes.", "现在两位生成的标记一样了。")
-        )
+        session.terminal.show({"taken": True}, tr("You now both produce the same ID hashes."))
         return
     shown = "0x" + vault.pepper().hex()
     session.terminal.show({"pepper": shown}, shown)
@@ -360,9 +330,9 @@ def pepper(*, take: bool = False) -> None:
 def _need_view_key(who: str, address: Address) -> PublicKey:
     if (key := fetch_view_key(session.client(), address)) is None:
         raise Failure(
-            Bilingual("The ID documents were not written.", "没有写出证件。"),
-            Bilingual("{who} has not published a view key.", "{who} 尚未公布查看密钥。", who=who),
-            Bilingual("ask them to run: coop memo publish", "请对方执行：coop memo publish"),
+            _("The ID documents were not written."),
+            _("{who} has not published a view key.", who=who),
+            _("ask them to run: coop memo publish"),
             "papers.no_view_key",
         )
     return key
@@ -380,13 +350,9 @@ def _check_may_know_names(who: str) -> None:
     scopes = [one["scope"] for one in terms if one["reader"] == address and one["until"] >= now]
     if scopes and not any(scope & Scope.NAMES for scope in scopes):
         raise Failure(
-            Bilingual("The ID documents were not written.", "没有写出证件。"),
-            Bilingual(
-                "{who} is an auditor whose engagement does not include the scope `names`.",
-                "{who} 受托查账的范围不含姓名。",
-                who=who,
-            ),
-            Bilingual("ask a supervisor: coop audit engage", "请监事办理委托：coop audit engage"),
+            _("The ID documents were not written."),
+            _("{who} is an auditor whose engagement does not include the scope `names`.", who=who),
+            _("ask a supervisor: coop audit engage"),
             "papers.no_names",
         )
 
@@ -430,15 +396,8 @@ def _parse_salt(text: str) -> bytes:
         return from_hex(text)
     except (ValueError, KeyError, Rejected):
         raise Failure(
-            Bilingual("The salt cannot be read.", "无法读取随机码。"),
-            Bilingual(
-                "{text!r} is neither 0x-hex nor a file written by `coop apply`.",
-                "{text!r} 既非 0x 十六进制，也非 `coop apply` 的文件。",
-                text=text[:60],
-            ),
-            Bilingual(
-                "ask the member for the file papers-NAME.json, and pass it as @FILE",
-                "请向社员索取文件 papers-NAME.json，并以 @FILE 指定",
-            ),
+            _("The salt cannot be read."),
+            _("{text!r} is neither 0x-hex nor a file written by `coop apply`.", text=text[:60]),
+            _("ask the member for the file papers-NAME.json, and pass it as @FILE"),
             "papers.salt",
         ) from None

@@ -14,7 +14,7 @@ from node.cli.export_options import save_export
 from node.cli.member import loan_output as told
 from node.cli.member.actions import act, act_and_show, show_receipt
 from node.cli.member.cash import place_order
-from node.cli.member.member_session import say, session
+from node.cli.member.member_session import session, tr
 from node.cli.terminal import in_language
 from node.client.arguments import CallParser, NoMember, find_method
 from node.client.describe.values import format_day
@@ -22,7 +22,7 @@ from node.client.exports.schedule import Schedule, format_csv, format_icalendar,
 from node.client.rpc import RpcClient
 from node.client.submit import call_unredacted, open_actor, open_words, query_all, run_query
 from node.common.failure import Exit, Failure
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.i18n.shared_messages import NOTHING_SIGNED
 from node.common.parsing import parse_amount, parse_date, read_number
 from protocol.codec import Value
@@ -49,7 +49,7 @@ def products() -> None:
     client, words = _open()
     rows = client.call("lending_products")["value"]
     lines = [told.format_product(row, _money(words, row["asset"])) for row in rows]
-    session.terminal.show(rows, "\n".join(lines) or say("there are no loan products yet", "还没有贷款品种"))
+    session.terminal.show(rows, "\n".join(lines) or tr("there are no loan products yet"))
 
 
 @loan_app.command
@@ -85,17 +85,15 @@ def quote(
 def _format_decision(found: dict[str, Any], words: CallParser) -> Iterator[str]:
     from node.client.describe.failures import describe_bound  # It loads all contracts.
 
-    yield say(*told.OUTCOMES[found["outcome"]])
+    yield tr(*told.OUTCOMES[found["outcome"]])
     if found["rule"] is not None:
-        yield say(
+        yield tr(
             "Rule {rule}: the limit is {limit}, here it is {actual}.",
-            "规定为 {limit}，本次为 {actual}（{rule}）。",
             rule=found["rule"],
             **{name: describe_bound(found["rule"], found[name], words) for name in ("limit", "actual")},
         )
-    yield say(
+    yield tr(
         "your score of {score:,} and your savings qualify you for {amount}",
-        "按您的信用分 {score:,} 和存款，可借 {amount}",
         score=found["score"],
         amount=_money(words)(found["carries"]),
     )
@@ -134,7 +132,7 @@ def apply_for(
         if not refused.label.endswith("lending.committee"):
             raise
         _, why, _ = in_language(refused, session.terminal.language)
-        session.terminal.note(say("Not decided yet. {why}", "还没有批准：{why}签名后等待审批。", why=why))
+        session.terminal.note(tr("Not decided yet. {why}", why=why))
         receipt = act(actor, (asked,), dry_run=dry_run)
     show_receipt(receipt, actor.words)
 
@@ -169,9 +167,8 @@ def accept(loan: int, /, *, dry_run: bool = False) -> None:
     client, words = _open()
     kept, _ = _fetch_loan(words, loan)
     offer, money = client.call("lending_offer", loan=loan, day=_today(words))["value"], _money(words)
-    head = say(
+    head = tr(
         "Borrow {amount} as loan {loan}, receive {net} after the fee, and repay in {count}:",
-        "将接受 {loan} 号贷款 {amount}，扣除手续费后到账 {net}，分 {count}归还：",
         loan=loan,
         amount=money(kept["principal"]),
         net=money(int(kept["principal"]) - int(offer["fee"])),
@@ -203,14 +200,12 @@ def show(member: str = "", /, *, loan: int = 0) -> None:
         except NoMember:
             if member:
                 raise
-            session.terminal.show(
-                [], say("no loans yet: you are not a member yet", "还没有贷款：您还不是社员")
-            )
+            session.terminal.show([], tr("no loans yet: you are not a member yet"))
             return
         numbers = [row["loan"] for row in rows]
     found = [client.call("loan_get", loan=number)["loan"] for number in numbers]
     lines = [line for one in found for line in told.format_loan(one, _money(words, one["asset"]))]
-    session.terminal.show(found, "\n".join(lines) or say("no loans", "没有贷款"))
+    session.terminal.show(found, "\n".join(lines) or tr("no loans"))
 
 
 @loan_app.command
@@ -234,7 +229,7 @@ def schedule(
     rows = parse_rows(answer["value"])
     if form == "text":
         lines = [told.format_row(number, row, _money(words)) for number, row in enumerate(rows, 1)]
-        session.terminal.show(answer["value"], "\n".join(lines) or say("not disbursed yet", "还没有放款"))
+        session.terminal.show(answer["value"], "\n".join(lines) or tr("not disbursed yet"))
         return
     if form == "ics" and not rows:
         raise _not_running(loan, kept)
@@ -243,14 +238,12 @@ def schedule(
         product["rowsMax"] if kept["reschedules"] else 0,
     )
     made = Schedule(chain, loan, asset.symbol, asset.decimals, rows, answer["height"], former)
-    text = format_csv(made) if form == "csv" else format_icalendar(made, words.now, say)
+    text = format_csv(made) if form == "csv" else format_icalendar(made, words.now, tr)
     if file is None:
         session.terminal.show({"form": form, "text": text}, text)
         return
     save_export(file, text)
-    saved = say(
-        "{count} in {file}", "{count}还款已写入 {file}", count=told.format_count(len(rows)), file=file
-    )
+    saved = tr("{count} in {file}", count=told.format_count(len(rows)), file=file)
     session.terminal.show({"form": form, "file": str(file)}, saved)
 
 
@@ -298,14 +291,13 @@ def order(
     last = compute_midnight(max(waiting[-1], first_day) + ORDER_DAYS_AFTER, offset) + ORDER_SECOND
     ends = words.last_second(until) if until else last
     contract, method = find_method("lending.pay_due")
-    said = say(
+    said = tr(
         "Pay the amount due on loan {loan} automatically each day, starting on {day}",
-        "自 {day}起，每天将从可用余额自动归还 {loan} 号贷款的到期款。",
         loan=loan,
         day=format_day(first_day),
     )
     if most:
-        said += say(", at most {amount} a day", "每天最多 {amount}。", amount=words.format_amount(at_most))
+        said += tr(", at most {amount} a day", amount=words.format_amount(at_most))
     payment: tuple[int, int, list[Value]] = (contract.id, method.id, [loan, at_most])
     caps = (Cap(asset.number, per_call=at_most, per_period=AMOUNT_MAX),)
     place_order(
@@ -327,9 +319,8 @@ def prepay(loan: int, /, *, dry_run: bool = False) -> None:
     show_receipt(receipt, actor.words)
     if not dry_run and (left := int(run_query(actor.client, "lending_state", loan=loan)["payoff"])):
         session.terminal.note(
-            say(
+            tr(
                 "A further {left} has accrued in the meantime. To pay that too: coop loan prepay {loan}",
-                "这期间又产生了 {left}。要全部还清，请再输入：coop loan prepay {loan}",
                 left=actor.words.format_amount(left),
                 loan=loan,
             )
@@ -384,21 +375,14 @@ def backdate(loan: int, payment: int, date: str, /, *, dry_run: bool = False) ->
     if dict(session.fetch_versions()).get(ID, 1) == 1:
         raise Failure(
             NOTHING_SIGNED,
-            Bilingual(
-                "value dates require version 2 of lending, which this co-op has not adopted.",
-                "贷款规则第 2 版才能改起算日，本社还没有表决通过。",
-            ),
-            Bilingual(
-                "waive the charges caused by the delay: coop loan waive",
-                "请减免因此多算的部分：coop loan waive",
-            ),
+            _("value dates require version 2 of lending, which this co-op has not adopted."),
+            _("waive the charges caused by the delay: coop loan waive"),
             "cli.usage",
             Exit.USAGE,
         )
-    said = say(
+    said = tr(
         "Set the value date of payment {payment} on loan {loan} to {day}, and recalculate interest and "
         "penalties",
-        "{loan} 号贷款的第 {payment} 笔还款将从 {day}起算，利息和罚息随之重算。",
         loan=loan,
         payment=payment,
         day=format_day(day),
@@ -427,7 +411,7 @@ def payments(loan: int, /) -> None:
     _fetch_loan(words, loan)
     rows = query_all(client, "lending_events", "event", 0, loan=loan)
     lines = [told.format_payment(row, _money(words)) for row in rows]
-    session.terminal.show(rows, "\n".join(lines) or say("no payments yet", "还没有还款记录"))
+    session.terminal.show(rows, "\n".join(lines) or tr("no payments yet"))
 
 
 @loan_app.command
@@ -480,17 +464,17 @@ def risk(currency: str = "", /) -> None:
 
 def _not_running(loan: int, kept: dict[str, Any]) -> Failure:
     what, why, do = (
-        Bilingual("Nothing is owed.", "没有欠款。"),
-        Bilingual("loan {loan} has been repaid.", "{loan} 号贷款已还清。", loan=loan),
-        Bilingual("nothing to do", "无需操作"),
+        _("Nothing is owed."),
+        _("loan {loan} has been repaid.", loan=loan),
+        _("nothing to do"),
     )
     if not kept["start"]:
-        why = Bilingual("loan {loan} has not been disbursed.", "{loan} 号贷款没有放款。", loan=loan)
+        why = _("loan {loan} has not been disbursed.", loan=loan)
     elif kept["status"] == LoanStatus.CHARGED_OFF:
         what, why, do = (
             NOTHING_SIGNED,
-            Bilingual("loan {loan} was charged off.", "{loan} 号贷款已核销，仍须归还。", loan=loan),
-            Bilingual("make a repayment with: coop loan recover", "请这样归还：coop loan recover"),
+            _("loan {loan} was charged off.", loan=loan),
+            _("make a repayment with: coop loan recover"),
         )
     return Failure(what, why, do, "cli.nothing", Exit.USAGE)
 

@@ -6,7 +6,7 @@ Is given the answers of a node, and asks for nothing.
 from collections.abc import Callable
 from typing import Any, Final, TypeAlias
 
-from node.cli.member.member_session import say
+from node.cli.member.member_session import tr
 from node.client.describe.values import format_percent, name_of
 from node.client.exports.schedule import ScheduleRow, format_date
 from node.common.i18n.columns import pad
@@ -61,30 +61,28 @@ OUTCOMES: Final = {
 
 def format_count(rows: int) -> str:
     """Write a number of instalments."""
-    return say("1 instalment" if rows == 1 else "{rows} instalments", "{rows} 期", rows=rows)
+    return tr("1 instalment" if rows == 1 else "{rows} instalments", "{rows} 期", rows=rows)
 
 
 def format_product(one: dict[str, Any], money: Money) -> str:
     """Write what can be borrowed in one line."""
-    terms = say(
+    terms = tr(
         "{low} to {high}, {least} to {most}, {rate}",
-        "{low}至 {high}，{least} 至 {most}，年利率 {rate}",
         low=money(one["principalMin"]),
         high=money(one["principalMax"]),
         least=one["rowsMin"],
         most=format_count(one["rowsMax"]),
         rate=format_percent(one["ratePpm"]),
     )
-    terms += say(", higher depending on credit score", "，按信用分上浮") if one["byScore"] else ""
-    terms += "" if one["isOpen"] else say("   closed", "   已停办")
+    terms += tr(", higher depending on credit score") if one["byScore"] else ""
+    terms += "" if one["isOpen"] else tr("   closed")
     return f"{one['product']:>3}  {pad(format_line(one['name']), 20)} {terms}"
 
 
 def format_quote(name: str, principal: int, found: dict[str, Any], money: Money) -> list[str]:
     """Write what a loan would cost, and its instalments."""
-    head = say(
+    head = tr(
         "{name}   {amount} in {count} at {rate}",
-        "{name}   {amount}，分 {count}，年利率 {rate}",
         name=format_line(name),
         amount=money(principal),
         count=format_count(len(found["rows"])),
@@ -93,10 +91,9 @@ def format_quote(name: str, principal: int, found: dict[str, Any], money: Money)
     lines = [head, *format_cost(found, found["ratePpm"], money)]
     if found["rateFromPpm"] != found["rateToPpm"]:
         lines.append(
-            say(
+            tr(
                 "  this is the rate for the best credit score; others pay up to {rate}: add --income to see "
                 "yours",
-                "  以上按最高信用分计算，年利率最高 {rate}。查看您的利率请加：--income",
                 rate=format_percent(found["rateToPpm"]),
             )
         )
@@ -106,9 +103,8 @@ def format_quote(name: str, principal: int, found: dict[str, Any], money: Money)
 def format_cost(terms: dict[str, Any], annual_ppm: int | None, money: Money) -> list[str]:
     """Write interest, fee and the yearly rate of a quote or an offer."""
     interest, fee = sum([int(row["interest"]) for row in terms["rows"]]), int(terms["fee"])
-    cost = say(
+    cost = tr(
         "  interest {interest}, fee {fee}, total {cost}",
-        "  利息 {interest}，一次性手续费 {fee}，合计 {cost}",
         interest=money(interest),
         fee=money(fee),
         cost=money(interest + fee),
@@ -118,13 +114,13 @@ def format_cost(terms: dict[str, Any], annual_ppm: int | None, money: Money) -> 
     rate = format_percent((annual_ppm + PPM_PER_BP // 2) // PPM_PER_BP * PPM_PER_BP)
     return [
         cost,
-        say("  {rate} a year, including all costs", "  贷款年化利率 {rate}，已含全部费用", rate=rate),
+        tr("  {rate} a year, including all costs", rate=rate),
     ]
 
 
 def format_instalments(rows: list[dict[str, Any]], money: Money) -> list[str]:
     """Write the instalments of a quote or an offer under their heading."""
-    head = f"  {pad(say('due on', '还款日'), 10)}  {pad(say('instalment', '应还本息'), 16, is_right=True)}"
+    head = f"  {pad(tr('due on'), 10)}  {pad(tr('instalment'), 16, is_right=True)}"
     return [
         head,
         *[_format_dated(r["dueDay"], money(int(r["principal"]) + int(r["interest"]))) for r in rows],
@@ -140,61 +136,59 @@ def format_row(number: int, row: ScheduleRow, money: Money) -> str:
     whole = row.principal + row.interest
     line = f"{number:>3}{_format_dated(row.due_day, money(whole))}"
     if row.paid == whole:
-        return line + say("   paid", "   已还")
-    return line + (say("   {left} left", "   还差 {left}", left=money(whole - row.paid)) if row.paid else "")
+        return line + tr("   paid")
+    return line + (tr("   {left} left", left=money(whole - row.paid)) if row.paid else "")
 
 
 def format_loan(one: dict[str, Any], money: Money) -> list[str]:
     """Write how a loan stands."""
     lines = [
-        say(
+        tr(
             "loan {loan}   {amount} in {count}   {status}",
-            "{loan} 号贷款   {amount}，分 {count}   {status}",
             loan=one["loan"],
             amount=money(one["principal"]),
             count=format_count(one["rows"]),
-            status=say(*STATUSES[one["status"]]),
+            status=tr(*STATUSES[one["status"]]),
         )
     ]
     if one["owed"] is not None:
-        lines.append(say("  owed     ", "  尚未归还 ") + money(one["owed"]))
+        lines.append(tr("  owed     ") + money(one["owed"]))
     elif one["status"] == "active":
-        lines.append(say("  due      ", "  到期应还 ") + money(one["due"]) + _format_late(one))
-        lines.append(say("  payoff   ", "  今天一次还清，共需 ") + money(one["payoff"]))
+        lines.append(tr("  due      ") + money(one["due"]) + _format_late(one))
+        lines.append(tr("  payoff   ") + money(one["payoff"]))
     if int(one["advance"]):
-        lines.append(say("  advance  ", "  已预先还入 ") + money(one["advance"]))
+        lines.append(tr("  advance  ") + money(one["advance"]))
     if int(one["cover"]):
-        lines.append(say("  secured by ", "  担保金额 ") + money(one["cover"]))
+        lines.append(tr("  secured by ") + money(one["cover"]))
     return lines
 
 
 def _format_late(one: dict[str, Any]) -> str:
     if not one["daysLate"]:
         return ""
-    return say(
+    return tr(
         ", 1 day overdue: {rated}, {told}"
         if one["daysLate"] == 1
         else ", {days} days overdue: {rated}, {told}",
         "，逾期 {days} 天：{rated}，{told}",
         days=one["daysLate"],
-        rated=say(*_CLASSES[min(one["loanClass"], len(_CLASSES) - 1)]),
-        told=say(*_NOTICES[one["notices"]]),
+        rated=tr(*_CLASSES[min(one["loanClass"], len(_CLASSES) - 1)]),
+        told=tr(*_NOTICES[one["notices"]]),
     )
 
 
 def format_payment(row: dict[str, Any], money: Money) -> str:
     """Write what was paid, forgiven, given back or taken."""
-    what = say(*_PAYMENTS[row["kind"]], who=name_of(parse_address(row["payer"])[1]))
-    what += say("   reversed", "   已撤销") if row["isReversed"] else ""
+    what = tr(*_PAYMENTS[row["kind"]], who=name_of(parse_address(row["payer"])[1]))
+    what += tr("   reversed") if row["isReversed"] else ""
     return f"{row['event']:>3}{_format_dated(row['day'], money(row['amount']))}  {what}"
 
 
 def format_risk(found: dict[str, Any], money: Money) -> list[str]:
     """Write the portfolio at risk."""
     lines = [
-        say(
+        tr(
             "{loans:,} loans   {out} outstanding   {aside} loss allowance   {day}",
-            "{loans:,} 笔贷款   余额 {out}   贷款损失准备 {aside}   {day}",
             loans=found["loans"],
             out=money(found["principal"]),
             aside=money(found["allowance"]),
@@ -203,21 +197,14 @@ def format_risk(found: dict[str, Any], money: Money) -> list[str]:
     ]
     for line in found["atRisk"]:
         name = ("late ", pad("全部逾期", 12)) if line["days"] == 1 else ("PAR{days}", "逾期超 {days} 天")
-        count = say("{loans:>6,} loans", "{loans:>6,} 笔", loans=line["loans"])
+        count = tr("{loans:>6,} loans", loans=line["loans"])
         out, part = (
             pad(money(line["principal"]), 18, is_right=True),
             format_percent(line["partBp"] * PPM_PER_BP),
         )
-        lines.append(f"  {say(*name, days=line['days'])}  {count}  {out}  {part:>8}")
+        lines.append(f"  {tr(*name, days=line['days'])}  {count}  {out}  {part:>8}")
     if "hidden" in found:
-        lines.append(
-            say("  lines that cover fewer than 5 members are not shown", "  不足 5 位社员的各行不显示")
-        )
+        lines.append(tr("  lines that cover fewer than 5 members are not shown"))
     if not found["isComplete"]:
-        lines.append(
-            say(
-                "  there are too many loans for one response; only some are counted",
-                "  贷款太多，这里只统计了一部分",
-            )
-        )
+        lines.append(tr("  there are too many loans for one response; only some are counted"))
     return lines

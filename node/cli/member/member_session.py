@@ -14,7 +14,7 @@ from node.client.lookups import try_asking
 from node.client.profile import Connection, Profile
 from node.client.rpc import RpcClient
 from node.common.failure import Failure
-from node.common.i18n.translation import speak
+from node.common.i18n.message import Translator
 from node.wallet.sign_in_proof import sign_proof
 from protocol.crypto import SecretKey
 from protocol.types import Address, PublicKey
@@ -183,7 +183,7 @@ class Session:
         """Open a key of this folder; its passphrase is asked for and stretched once a run."""
         entry = self.home.keyring.entry(name)
         if entry.public_key not in self._secrets:
-            asked = say("passphrase of {name}: ", "请输入密钥 {name} 的密码（不显示）: ", name=name)
+            asked = tr("passphrase of {name}: ", name=name)
             passphrase = self.terminal.secret(asked) if entry.encrypted else None
             self._secrets[entry.public_key] = self.home.keyring.load(name, passphrase)
         return self._secrets[entry.public_key]
@@ -202,6 +202,6 @@ def is_chinese() -> bool:
     return session.terminal.language == "zh"
 
 
-def say(english: str, chinese: str, /, **values: object) -> str:
-    """Return a sentence in the member's language; the values, such as names and memos, stay as they are."""
-    return speak(session.terminal.language)(english, chinese, **values)
+def tr(text: str, context: str = "", /, **values: object) -> str:
+    """Return a text in the language of the terminal, with its placeholders filled."""
+    return Translator(session.terminal.language)(text, context, **values)

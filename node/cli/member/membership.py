@@ -8,7 +8,7 @@ from typing import Annotated, Final, Literal
 from cyclopts import App, Parameter
 
 from node.cli.member.actions import act_and_show
-from node.cli.member.member_session import say, session
+from node.cli.member.member_session import session, tr
 from node.client.arguments import NOTHING
 from node.client.describe.values import format_role
 from node.client.submit import open_words, query_all, run_query
@@ -93,13 +93,13 @@ def show_member(who: str = "", /) -> None:
     name = session.home.name_of(session.home.find_address(member["account"]))
     paid, count = words.format_amount(int(member["sharesPaid"])), sum(h["count"] for h in holdings)
     lines = [
-        say("member {n}", "{n} 号社员", n=number) + f"   {name}   {say(*STATUSES[member['status']])}",
-        say("  account  {account}", "  账号  {account}", **member),
-        say("  shares   {count}, {paid} paid in", "  股金  {count} 股，已缴 {paid}", count=count, paid=paid),
+        tr("member {n}", n=number) + f"   {name}   {tr(*STATUSES[member['status']])}",
+        tr("  account  {account}", **member),
+        tr("  shares   {count}, {paid} paid in", count=count, paid=paid),
     ]
     for office in offices:
-        waits = "" if office["inEffect"] else say(" (not in effect yet)", "（还没有生效）")
-        lines.append(say("  role     ", "  职务  ") + format_role(office["role"]) + waits)
+        waits = "" if office["inEffect"] else tr(" (not in effect yet)")
+        lines.append(tr("  role     ") + format_role(office["role"]) + waits)
     value = {"member": member, "holdings": holdings, "offices": offices}
     session.terminal.show(value, "\n".join(lines))
 
@@ -143,17 +143,10 @@ def list_shares() -> None:
         found = classes[row["class"]]
         worth = words.format_amount(row["count"] * int(found["par"]), found["asset"])
         lines.append(
-            say("{count:>6} x ", "{count:>6} 股  ", **row)
+            tr("{count:>6} x ", **row)
             + f"{format_line(found['name'])}   {worth}"
-            + (
-                say("   {queued} awaiting redemption", "   {queued} 股等待退股", **row)
-                if row["queued"]
-                else ""
-            )
+            + (tr("   {queued} awaiting redemption", **row) if row["queued"] else "")
         )
-    lines += [
-        say("  request {request}: {shares} shares", "  {request} 号退股申请：{shares} 股", **w)
-        for w in waiting
-    ]
-    none = say("no shares yet: coop shares buy 5", "还没有股金。入股请输入：coop shares buy 5")
+    lines += [tr("  request {request}: {shares} shares", **w) for w in waiting]
+    none = tr("no shares yet: coop shares buy 5")
     session.terminal.show({"holdings": rows, "requests": waiting}, "\n".join(lines) or none)

@@ -11,7 +11,7 @@ from node.client.json_values import from_hex
 from node.client.rpc import RpcClient
 from node.client.submit import open_actor
 from node.common.failure import Failure
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.journal.memo_text import format_line, format_memo
 from node.wallet.memo import derive_view_key, is_private, open_memo, seal
 from protocol import crypto
@@ -44,19 +44,14 @@ def read(tx_id: str, /) -> None:
     Args:
         tx_id: Transaction ID of the payment.
     """
-    name, _ = session.me()
+    name, __ = session.me()
     answer = session.client().call("tx_getReceipt", id=tx_id)
     found = [text for paid in _list_payments(answer["receipt"]) if (text := _open(paid, name)) is not None]
     if not found:
         raise Failure(
-            Bilingual("There is no private memo for you.", "没有给您的私密附言。"),
-            Bilingual(
-                "none of its payments has a memo that this key can decrypt.", "其中没有这把密钥能打开的附言。"
-            ),
-            Bilingual(
-                "use the key of the payer, the payee or the auditor: coop --as NAME memo read",
-                "请用付款人、收款人或审计员的密钥：coop --as NAME memo read",
-            ),
+            _("There is no private memo for you."),
+            _("none of its payments has a memo that this key can decrypt."),
+            _("use the key of the payer, the payee or the auditor: coop --as NAME memo read"),
             "memo.not_for_you",
         )
     session.terminal.show({"memos": found}, "\n".join(map(format_line, found)))
@@ -109,16 +104,9 @@ def fetch_view_key(client: RpcClient, owner: Address) -> PublicKey | None:
 def _find_view_key(client: RpcClient, owner: Address) -> PublicKey:
     if (key := fetch_view_key(client, owner)) is None:
         raise Failure(
-            Bilingual("The memo cannot be encrypted.", "附言无法加密。"),
-            Bilingual(
-                "{who} has not published a view key.",
-                "{who} 尚未公布查看密钥。",
-                who=session.home.name_of(owner),
-            ),
-            Bilingual(
-                "ask them to run: coop memo publish; or leave out --private",
-                "请对方执行：coop memo publish；或去掉 --private",
-            ),
+            _("The memo cannot be encrypted."),
+            _("{who} has not published a view key.", who=session.home.name_of(owner)),
+            _("ask them to run: coop memo publish; or leave out --private"),
             "memo.no_view_key",
         )
     return key

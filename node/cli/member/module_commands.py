@@ -9,7 +9,7 @@ from dataclasses import replace
 from typing import Final, NamedTuple
 
 from node.cli.member.actions import act, describe_receipt
-from node.cli.member.member_session import say, session
+from node.cli.member.member_session import session, tr
 from node.cli.member.module_pages import format_rows, list_required, row_json, show_object, show_objects
 from node.cli.member.module_votes import check_on, propose_call
 from node.client.describe.module_context import list_rows
@@ -31,7 +31,7 @@ from node.client.json_values import from_hex
 from node.client.module_arguments import ArgumentReader, explain_argument, refuse
 from node.client.submit import Account, open_actor
 from node.common.i18n.columns import line_up
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from protocol.chain.receipt import decode_receipt
 from protocol.plugin.v2 import VOTE, Module
 from protocol.plugin.v2.declare import ModuleQuery
@@ -76,8 +76,8 @@ def run_module(name: str, tokens: Sequence[str]) -> None:
     elif word in queries:
         _run_query(actor, module, queries[word], rest)
     else:
-        why = Bilingual("{name} has no command {word}", "{name} 没有命令 {word}", name=name, word=word[:40])
-        raise refuse(why, Bilingual("see: coop {name} help", "请看：coop {name} help", name=name))
+        why = _("{name} has no command {word}", name=name, word=word[:40])
+        raise refuse(why, _("see: coop {name} help", name=name))
 
 
 def _list_queries(module: Module) -> dict[str, Query]:
@@ -106,7 +106,7 @@ def _call(actor: Account, module: Module, method: Method, tokens: list[str]) -> 
     told = {event["event"] for event in receipt["events"] if event["contract"] == module.name}
     if told <= INTERFACE_WORDS.events.keys() and not isinstance(result, bool | None):
         said = reader.speaker.show(Given(bare(method.result), result), name_values(method.arguments, values))
-        lines.insert(-1, say("Result: ", "结果：") + said)
+        lines.insert(-1, tr("Result: ") + said)
     session.terminal.show(receipt, "\n".join(lines))
 
 
@@ -139,8 +139,8 @@ def _show(actor: Account, module: Module, tokens: list[str]) -> None:
     rows = list_rows(actor.words, module, kind.one, *values)
     if not rows:
         called, number = reader.speaker.name(kind.name), values[0]
-        why = Bilingual("there is no {called} {n}", "没有 {n} 号{called}", called=called, n=number)
-        raise refuse(why, Bilingual("see: coop {name}", "请看：coop {name}", name=module.name))
+        why = _("there is no {called} {n}", called=called, n=number)
+        raise refuse(why, _("see: coop {name}", name=module.name))
     show_object(actor, module, kind, rows[0])
 
 
@@ -166,7 +166,7 @@ def _split(
     """
     kinds, typed, bare_words = {field.name: field.kind for field in fields}, Typed({}, set()), []
     usage = " ".join(["coop", command.replace("_", "-"), *[field.name.upper() for field in required]])
-    how = Bilingual("usage: {usage}; for details, add --help", "例如：{usage}；详见 --help", usage=usage)
+    how = _("usage: {usage}; for details, add --help", usage=usage)
     waiting = list(tokens)
     while waiting:
         token = waiting.pop(0)
@@ -181,11 +181,7 @@ def _split(
             or name in typed.texts
             or not (has_value or waiting or isinstance(kinds[name], Flag))
         ):
-            why = Bilingual(
-                "{token} is unknown, appears twice, or is missing its value",
-                "{token} 不是这个命令的选项，或写了两次，或缺少值",
-                token=token[:40],
-            )
+            why = _("{token} is unknown, appears twice, or is missing its value", token=token[:40])
             raise refuse(why, how)
         elif isinstance(kinds[name], Flag) and not has_value:
             typed.texts[name] = "yes"
@@ -193,12 +189,7 @@ def _split(
             typed.texts[name] = value if has_value else waiting.pop(0)
     names = [field.name for field in required if field.name not in typed.texts]
     if len(names) != len(bare_words):
-        why = Bilingual(
-            "it takes {count} arguments, but {typed} were given",
-            "需要 {count} 个参数，输入了 {typed} 个",
-            count=len(names),
-            typed=len(bare_words),
-        )
+        why = _("it takes {count} arguments, but {typed} were given", count=len(names), typed=len(bare_words))
         raise refuse(why, how)
     typed.texts.update(zip(names, bare_words, strict=True))
     return typed
@@ -216,13 +207,10 @@ def list_help(wording: ModuleTexts, wanted: str = "") -> list[str]:
         if wanted == word and fields:
             lines.append(line_up([explain_field(wording, field) for field in fields]))
 
-    add("list", (), [], say("List the existing records.", "列出现有的记录。"))
+    add("list", (), [], tr("List the existing records."))
     for at, kind in enumerate(module.objects):
         asked = _list_asked(kind.one)
-        does = say(
-            "Show the details, your part, what you can do and what comes next.",
-            "查看详情、您的部分和下一步。",
-        )
+        does = tr("Show the details, your part, what you can do and what comes next.")
         add(f"show {kind.name}" if at else "show", asked, asked, does)
     for method in list_commands(module):
         fields = [field for at, field in enumerate(method.arguments) if at != method.owner_at]
@@ -240,16 +228,12 @@ def list_help(wording: ModuleTexts, wanted: str = "") -> list[str]:
 
 def _describe_who(method: Method) -> str:
     if not is_for_signers(method):
-        return say(" It is put to the vote.", "须提交社员表决。")
-    offices = say(" or ", "或").join(
+        return tr(" It is put to the vote.")
+    offices = tr(" or ", "module commands").join(
         format_role(one.name) for one in method.capabilities if isinstance(one, Role)
     )
-    said = say(" For the {offices}.", "由{offices}办理。", offices=offices) if offices else ""
-    return said + (
-        say(" Add --propose to put it to the vote.", "加 --propose 则提交表决。")
-        if VOTE in method.capabilities
-        else ""
-    )
+    said = tr(" For the {offices}.", offices=offices) if offices else ""
+    return said + (tr(" Add --propose to put it to the vote.") if VOTE in method.capabilities else "")
 
 
 def explain_field(wording: ModuleTexts, field: Field) -> tuple[str, str, str]:

@@ -2,7 +2,7 @@
 
 from typing import Any
 
-from node.cli.member.member_session import say, session
+from node.cli.member.member_session import session, tr
 from node.client.describe.module_context import list_objects, list_rows, open_speaker
 from node.client.describe.module_formatter import AMOUNTS, ModuleFormatter
 from node.client.describe.schema import (
@@ -41,7 +41,7 @@ def list_required(module: Module, method: Method) -> list[Field]:
 def format_rows(speaker: ModuleFormatter, rows: list[Scope], asked: Scope) -> str:
     """Write what a query has answered to some arguments: one record as lines, several as a table."""
     if not rows:
-        return say("none", "没有")
+        return tr("none", "calls")
     told = {name for row in rows for name in list_facts(row)}
     names = [name for name in rows[0] if name in told] or list(rows[0])
     table = [list(map(speaker.name, names))]
@@ -62,8 +62,8 @@ def show_objects(actor: Account, module: Module) -> None:
             table = [[str(row[number].value), *[speaker.show(row[n], row) for n in names]] for row in rows]
             lines.append(line_up([[speaker.name(name) for name in (kind.name, *names)], *table]))
     if not any(found.values()):
-        lines.append(say("Nothing yet.", "还没有记录。"))
-    lines.append(say("All commands: coop {name} help", "全部命令：coop {name} help", name=module.name))
+        lines.append(tr("Nothing yet."))
+    lines.append(tr("All commands: coop {name} help", name=module.name))
     value = {kind.name: [row_json(row) for row in rows] for kind, rows in found.items()}
     session.terminal.show(value, "\n".join(lines))
 
@@ -82,24 +82,24 @@ def show_object(actor: Account, module: Module, kind: Object, row: Scope) -> Non
     ]
     word = state.kind.words.get(state.value, "") if state and isinstance(state.kind, Named) else ""  # type: ignore[arg-type]
     coming = speaker.fill(speaker.pick(module.words.next.get(word, ("", ""))), row)
-    lines = [speaker.show(number, row) + (say(": ", "：") + speaker.state(word) if word else "")]
+    lines = [speaker.show(number, row) + (tr(": ") + speaker.state(word) if word else "")]
     lines.insert(0, speaker.pick(module.words.warning))
     told = (key, kind.title, kind.state, *kind.hidden, *([kind.next] if coming else []))
     lines += list_lines(speaker, flatten(row), told)
     for own in mine:
         lines += [
-            say("Yours:", "您的部分："),
+            tr("Yours:"),
             *list_lines(speaker, row | flatten(own), (key, *row.keys() - own.keys())),
         ]
     mandates = _fetch_mandates(actor, [row, *mine])
     lines += [_describe_mandate(actor, one) for one in mandates]
     if coming:
-        lines.append(say("Next: ", "下一步：") + coming)
+        lines.append(tr("Next: ") + coming)
     commands = [(_format_command(module, one, kind, number.value), speaker.purpose(one)) for one in actions]
-    revoke = say("Revoke the mandate.", "撤销扣款授权。")
+    revoke = tr("Revoke the mandate.")
     commands += [(f"coop call grants revoke {one['grant']}", revoke) for one in mandates]
     if commands:
-        lines += [say("You can:", "您现在可以："), line_up([(f"  {one}", does) for one, does in commands])]
+        lines += [tr("You can:"), line_up([(f"  {one}", does) for one, does in commands])]
     value = {kind.name: row_json(row), "mine": [row_json(own) for own in mine], "next": coming or None}
     session.terminal.show({**value, "actions": [one.name for one in actions]}, "\n".join(filter(None, lines)))
 
@@ -114,9 +114,8 @@ def _fetch_mandates(actor: Account, rows: list[Scope]) -> list[dict[str, Any]]:
 def _describe_mandate(actor: Account, grant: dict[str, Any]) -> str:
     (cap,), (spent,) = grant["caps"], grant["spent"]
     each, left = int(cap["perCall"]), int(cap["perPeriod"]) - int(spent)
-    return say(
+    return tr(
         "Your mandate {grant}: up to {each} each time; {left} may still be collected.",
-        "您的 {grant} 号扣款授权：每次最多 {each}，还可以扣 {left}。",
         grant=grant["grant"],
         each=actor.words.format_amount(each, cap["asset"]),
         left=actor.words.format_amount(left, cap["asset"]),

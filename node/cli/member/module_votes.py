@@ -6,7 +6,7 @@ from node.backoffice.terms.describe import TITLE_BYTES, describe_program
 from node.backoffice.terms.proposals import find_type, find_vote_for
 from node.cli.member.actions import act, show_receipt
 from node.cli.member.invoice_funding import check_funding
-from node.cli.member.member_session import say, session
+from node.cli.member.member_session import session, tr
 from node.client.arguments import CallParser, pin_program
 from node.client.describe.module_context import open_speaker
 from node.client.describe.module_formatter import ModuleTexts
@@ -14,7 +14,7 @@ from node.client.describe.schema import list_newest, name_values
 from node.client.rpc import RpcClient
 from node.client.submit import Account, open_words
 from node.common.failure import Failure, slug_of
-from node.common.i18n.message import Bilingual, join_messages
+from node.common.i18n.message import Message, _, join_messages
 from node.common.i18n.rule_changes import UPGRADE
 from node.common.i18n.shared_messages import NOTHING_PROPOSED, SENTENCE
 from protocol.codec import Value
@@ -74,27 +74,22 @@ def list_modules() -> None:
             f"{name:<10} {_describe_status(words, newest[name], standing)}",
             f"{'':<10} {wording.heading()}",
         ]
-    hint = say(
+    hint = tr(
         "Each module that is on has its own commands: coop NAME help. To put one to the vote: coop propose "
-        "module on NAME",
-        "已启用的模块各有命令：coop NAME help\n提交社员表决：coop propose module on NAME",
+        "module on NAME"
     )
     session.terminal.show(rows, "\n".join([*lines, hint]))
 
 
 def _describe_status(words: CallParser, newest: Module, standing: ModuleStatus) -> str:
-    said = [
-        say("on, version {n}", "已启用，第 {n} 版", n=standing.version)
-        if standing.version
-        else say("off", "未启用")
-    ]
+    said = [tr("on, version {n}", n=standing.version) if standing.version else tr("off")]
     if standing.since:
-        said.append(say("since {time}", "自 {time} 起", time=words.format_time(standing.since)))
+        said.append(tr("since {time}", time=words.format_time(standing.since)))
     if standing.decided:
-        said.append(say("version {n} is approved", "第 {n} 版已通过，即将生效", n=standing.decided))
+        said.append(tr("version {n} is approved", n=standing.decided))
     elif standing.version and standing.version < newest.version:
-        said.append(say("coop includes version {n}", "这个软件里有第 {n} 版", n=newest.version))
-    return say(", ", "，").join(said)
+        said.append(tr("coop includes version {n}", n=newest.version))
+    return tr(", ", "between clauses").join(said)
 
 
 def check_on(module: Module, *, may_be_retired: bool) -> bool:
@@ -105,20 +100,14 @@ def check_on(module: Module, *, may_be_retired: bool) -> bool:
     """
     version = dict(session.fetch_versions()).get(module.id)
     if version is None or (version == RETIRED and not may_be_retired):
-        what = Bilingual("The module {name} is off.", "模块 {name} 没有启用。", name=module.name)
+        what = _("The module {name} is off.", name=module.name)
         if fetch_module_statuses(session.client())[module.name].decided:
-            why = Bilingual(
-                "it has been approved, and is waiting for the operators.", "表决已经通过，正在等运营方确认。"
-            )
-            raise Failure(what, why, Bilingual("try again later", "请稍后再试"), "module.off")
+            why = _("it has been approved, and is waiting for the operators.")
+            raise Failure(what, why, _("try again later"), "module.off")
         raise Failure(
             what,
-            Bilingual("the members decide which modules the co-op has.", "用哪些模块由社员表决决定。"),
-            Bilingual(
-                "ask them: coop propose module on {name}",
-                "请提交表决：coop propose module on {name}",
-                name=module.name,
-            ),
+            _("the members decide which modules the co-op has."),
+            _("ask them: coop propose module on {name}", name=module.name),
             "module.off",
         )
     return version != RETIRED
@@ -135,10 +124,8 @@ def propose_switch(actor: Account, switch: str, name: str, called_by: str, *, dr
     """
     newest, standings = list_newest(), fetch_module_statuses(actor.client)
     if name not in newest:
-        why = Bilingual("there is no module {name}", "没有模块 {name}", name=name[:40])
-        raise _refused(
-            why, Bilingual("choose one of: {names}", "请从中选一项：{names}", names=join_messages(standings))
-        )
+        why = _("there is no module {name}", name=name[:40])
+        raise _refused(why, _("choose one of: {names}", names=join_messages(standings)))
     module = newest[name]
     _check_switch(switch, module, standings, is_type_named=bool(called_by))
     calls = [adopt.instruction(module.id, RETIRED, Hash32(bytes(32)), 0)]
@@ -156,11 +143,11 @@ def propose_switch(actor: Account, switch: str, name: str, called_by: str, *, dr
             )
             for one in (*lacking, module)
         ]
-    called = say(*module.words.title)
+    called = tr(*module.words.title)
     title = {
-        "on": say("Switch on: {called}", "启用模块：{called}", called=called),
-        "upgrade": say("{called}: version {n}", "{called}：改用第 {n} 版", called=called, n=module.version),
-        "off": say("Switch off: {called}", "停用模块：{called}", called=called),
+        "on": tr("Switch on: {called}", called=called),
+        "upgrade": tr("{called}: version {n}", called=called, n=module.version),
+        "off": tr("Switch off: {called}", called=called),
     }[switch]
     _propose(actor, _find_deciding_type(actor), title, tuple(calls), dry_run=dry_run)
 
@@ -168,25 +155,21 @@ def propose_switch(actor: Account, switch: str, name: str, called_by: str, *, dr
 def _check_switch(
     switch: str, module: Module, standings: dict[str, ModuleStatus], *, is_type_named: bool
 ) -> None:
-    own, see = standings[module.name], Bilingual("see: coop modules", "请看：coop modules")
+    own, see = standings[module.name], _("see: coop modules")
     needing = [
         name for name, one in list_newest().items() if module.name in one.needs and standings[name].version
     ]
     if module.code_hash:
-        why = Bilingual("it is a plugin, which operators must install", "这是插件，须由运营方安装")
-        see = Bilingual("see: docs/plugins.md", "请看：docs/plugins.md")
+        why = _("it is a plugin, which operators must install")
+        see = _("see: docs/plugins.md")
     elif own.decided is not None:
-        why = Bilingual("version {n} is already approved", "第 {n} 版已经通过", n=own.decided)
+        why = _("version {n} is already approved", n=own.decided)
     elif bool(own.version) == (switch == "on"):
-        why = (
-            Bilingual("it is already on", "这个模块已经启用")
-            if own.version
-            else Bilingual("it is off", "这个模块没有启用")
-        )
+        why = _("it is already on") if own.version else _("it is off")
     elif switch == "upgrade" and (own.version or 0) >= module.version and not is_type_named:
-        why = Bilingual("coop includes no newer version of it", "这个软件里没有更新的版本")
+        why = _("coop includes no newer version of it")
     elif switch == "off" and needing:
-        why = Bilingual("it is required by {names}", "{names} 离不开这个模块", names=join_messages(needing))
+        why = _("it is required by {names}", names=join_messages(needing))
     else:
         return
     raise _refused(why, see)
@@ -194,12 +177,8 @@ def _check_switch(
 
 def _find_deciding_type(actor: Account) -> int:
     if dict(session.fetch_versions()).get(adopt.contract, 1) < MODULES_VERSION:
-        why = Bilingual(
-            "the contracts of this co-op do not support modules yet", "本社现行的规则还不支持模块"
-        )
-        raise _refused(
-            why, Bilingual("adopt the contract upgrades first: coop rules", "请先采用新规则：coop rules")
-        )
+        why = _("the contracts of this co-op do not support modules yet")
+        raise _refused(why, _("adopt the contract upgrades first: coop rules"))
     try:
         return int(find_vote_for(actor.words, {(adopt.contract, adopt.id): "registry.adopt"}))
     except Failure as failure:
@@ -228,9 +207,9 @@ def _propose(actor: Account, kind: int, title: str, calls: tuple[Any, ...], *, d
     title = title.encode()[:TITLE_BYTES].decode(errors="ignore")
     paper = "\n".join(describe_program(program, actor.words))
     call = voting.propose.instruction(actor.address, kind, title, NO_DOCUMENT, program)
-    said = say("You propose:\n{paper}", "将提交社员表决：\n{paper}", paper=paper)
+    said = tr("You propose:\n{paper}", paper=paper)
     show_receipt(act(actor, (call,), dry_run=dry_run, said=said), actor.words)
 
 
-def _refused(why: Bilingual, how: Bilingual) -> Failure:
+def _refused(why: Message, how: Message) -> Failure:
     return Failure(NOTHING_PROPOSED, SENTENCE(text=why), how, "cli.nothing")

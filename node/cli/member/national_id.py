@@ -6,7 +6,7 @@ from typing import Final
 
 from node.cli.member.member_session import session
 from node.common.failure import Exit, Failure
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import Message, _
 from node.wallet.kyc_vault import plain_number
 
 _RESIDENT: Final = r"[1-8][0-9]{5}(19|20)[0-9]{9}[0-9X]"
@@ -20,17 +20,13 @@ def prompt_national_id() -> str:
         Failure: the two differ, or the number has a check digit that does not fit.
     """
     if sys.stdin.isatty():
-        number = plain_number(
-            session.terminal.secret(
-                Bilingual("national ID number", "请输入身份证号（不显示，号码不离开本机）")
-            )
-        )
-        if plain_number(session.terminal.secret(Bilingual("again", "再次输入"))) != number:
-            raise _mistyped(Bilingual("the two numbers differ.", "两次输入的号码不一样。"))
+        number = plain_number(session.terminal.secret(_("national ID number")))
+        if plain_number(session.terminal.secret(_("again"))) != number:
+            raise _mistyped(_("the two numbers differ."))
     else:
         number = plain_number(sys.stdin.readline())
     if re.fullmatch(_RESIDENT, number) and not _has_check_digit(number):
-        raise _mistyped(Bilingual("its last digit does not match the rest.", "最后一位和前面的数字对不上。"))
+        raise _mistyped(_("its last digit does not match the rest."))
     return number
 
 
@@ -39,13 +35,13 @@ def _has_check_digit(number: str) -> bool:
     return sum("0123456789X".index(digit) << place for place, digit in enumerate(reversed(number))) % 11 == 1
 
 
-def _mistyped(why: Bilingual) -> Failure:
+def _mistyped(why: Message) -> Failure:
     from node.common.error_catalog import label_of  # It loads all contracts.
 
     return Failure(
-        Bilingual("No ID hash was created.", "没有生成查重码。"),
+        _("No ID hash was created."),
         why,
-        Bilingual("enter it as it appears on the ID document", "请照证件上的写法输入"),
+        _("enter it as it appears on the ID document"),
         label_of("papers.number"),
         Exit.USAGE,
     )

@@ -8,10 +8,10 @@ from typing import Any, Final, Literal
 import msgspec
 from cyclopts import App
 
-from node.cli.member.member_session import is_chinese, say, session
+from node.cli.member.member_session import is_chinese, session, tr
 from node.client.submit import Account, open_actor
 from node.common.failure import Exit, Failure
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import Message, _
 from node.common.i18n.shared_messages import SENTENCE, SENTENCE_ABOUT
 from node.common.journal.memo_text import format_line
 from node.common.parsing import BadInput, fold_name, normalise, read_file, read_number
@@ -85,15 +85,14 @@ def hand_over(file: Path, /) -> None:
     for member, contact in _read_contacts(file).items():
         found = actor.client.call("desk_findMember", officer=actor.account, member=member)
         contacts[found["address"]] = contact
-    question = Bilingual("Have these {n:,} members agreed?", "这 {n:,} 位社员都同意了吗？", n=len(contacts))
+    question = _("Have these {n:,} members agreed?", n=len(contacts))
     session.terminal.confirm(question)
     listed, kept = list(contacts.items()), []
     for first in range(0, len(listed), CONTACTS_MAX):
         kept += _send_request(actor, "on", dict(listed[first : first + CONTACTS_MAX])).kept
     taken = len(contacts) - len(kept)
-    said = say(
+    said = tr(
         "The notifier accepted {taken:,} addresses; {n:,} members have already made their own choice.",
-        "通知程序收下 {taken:,} 个地址；{n:,} 位社员已自己设置，没有改动。",
         taken=taken,
         n=len(kept),
     )
@@ -119,16 +118,12 @@ def _read_contacts(file: Path) -> dict[int, Contact]:
             elif all(list(map(_name_column, cells)).count(name) == 1 for name in _NEEDED):
                 head = list(map(_name_column, cells))
         except (Failure, BadInput) as bad:
-            place = Bilingual("{name}, line {line}", "{name} 第 {line} 行", name=file.name, line=line)
+            place = _("{name}, line {line}", name=file.name, line=line)
             raise _bad_row(
                 SENTENCE_ABOUT(subject=place, text=bad.why.without_stop()).without_stop()
             ) from None
     if not contacts:
-        why = Bilingual(
-            "{name} has no rows under the headings member, channel and address",
-            "{name} 中没有“社员号”“方式”“地址”三列的数据",
-            name=file.name,
-        )
+        why = _("{name} has no rows under the headings member, channel and address", name=file.name)
         raise _bad_row(why)
     return contacts
 
@@ -140,12 +135,12 @@ def _name_column(heading: str) -> str:
 
 def _add_contact(contacts: dict[int, Contact], head: list[str], row: list[str]) -> None:
     if len(row) > len(head):
-        raise _bad_row(Bilingual("it has more cells than the header row", "格数比表头多"))
+        raise _bad_row(_("it has more cells than the header row"))
     cells = dict(zip(head, row, strict=False))
     number, channel, address, language = (cells.get(name, "") for name in _COLUMNS)
     member = read_number(number.removesuffix(".0"), 1, (1 << 32) - 1)
     if member in contacts:
-        raise _bad_row(Bilingual("member {n} appears twice", "{n} 号社员出现两次", n=member))
+        raise _bad_row(_("member {n} appears twice", n=member))
     contacts[member] = _make_contact(channel.lower(), address, language.lower() or session.terminal.language)
 
 
@@ -157,27 +152,19 @@ def _make_contact(channel: str, address: str, language: str, *, has_detail: bool
         fields = {"channel": channel, "address": address, "language": language, "has_detail": has_detail}
         contact = msgspec.convert(fields, Contact)
     except msgspec.ValidationError:
-        why = Bilingual(
-            "the channel must be mail or webhook, and the language en or zh",
-            "方式是 mail 或 webhook，语言是 en 或 zh",
-        )
+        why = _("the channel must be mail or webhook, and the language en or zh")
         raise _bad_row(why) from None
     if not contact.is_valid:
-        why = Bilingual(
-            "{text!r} is not a valid address for {way}",
-            "{text!r} 不是 {way} 的地址",
-            text=address[:60],
-            way=channel,
-        )
+        why = _("{text!r} is not a valid address for {way}", text=address[:60], way=channel)
         raise _bad_row(why)
     return contact
 
 
-def _bad_row(why: Bilingual) -> Failure:
+def _bad_row(why: Message) -> Failure:
     return Failure(
-        Bilingual("No addresses were imported.", "没有登记地址。"),
+        _("No addresses were imported."),
         SENTENCE(text=why),
-        Bilingual("correct it", "请更正"),
+        _("correct it"),
         "notify.bad_address",
         Exit.USAGE,
     )
@@ -190,7 +177,7 @@ def _send_request(
     notifier, given = actor.client.call("notify_getNotifier"), list((contacts or {}).values())
     if any(one.channel not in notifier["channels"] for one in given):
         ways = ", ".join(notifier["channels"])
-        raise _bad_row(Bilingual("this notifier sends only by {ways}", "这里只能用 {ways} 发信", ways=ways))
+        raise _bad_row(_("this notifier sends only by {ways}", ways=ways))
     secret, reply_key, accounts = (
         session.load_key(actor.name),
         generate_key(),
@@ -207,7 +194,7 @@ def _send_request(
         seal_box(SubscriptionRequest(verb, reply_key.public_key, given), key, actor.account, *accounts),
     )
     digest = actor.client.call("notify_handOver", request="0x" + request.sign(secret).hex())
-    for _ in range(ANSWER_POLLS):
+    for __ in range(ANSWER_POLLS):
         sleep(POLL_SECONDS)
         if box := actor.client.call("notify_getAnswer", address=actor.account, digest=digest):
             reply = open_box(bytes.fromhex(box.removeprefix("0x")), Reply, reply_key, actor.account)
@@ -215,11 +202,9 @@ def _send_request(
                 return reply
             break
     raise Failure(
-        Bilingual("The notifier has not confirmed it.", "通知程序没有确认。"),
-        Bilingual(
-            "it is not responding, or has a later request from you.", "它没有应答，或已收到您更晚的请求。"
-        ),
-        Bilingual("check your clock, then run the command again", "请核对本机时钟，再输入一次"),
+        _("The notifier has not confirmed it."),
+        _("it is not responding, or has a later request from you."),
+        _("check your clock, then run the command again"),
         "notify.no_answer",
         Exit.UNKNOWN,
     )
@@ -228,15 +213,13 @@ def _send_request(
 def _show(actor: Account, holding: Holding | None) -> None:
     holding = holding or Holding()
     if holding.contact is None:
-        lines = [say("The notifier has no address for you.", "通知程序没有保存您的地址。")]
+        lines = [tr("The notifier has no address for you.")]
     else:
-        lines = [
-            say("Notifications are sent to {to}", "通知将发到 {to}", to=format_line(holding.contact.address))
-        ]
+        lines = [tr("Notifications are sent to {to}", to=format_line(holding.contact.address))]
         if holding.contact.has_detail:
-            lines.append(say("They include amounts and titles.", "信中会写明金额和事由。"))
+            lines.append(tr("They include amounts and titles."))
         if holding.is_from_registrar:
-            lines.append(say("A registrar provided this address.", "这个地址由登记员代为登记。"))
+            lines.append(tr("A registrar provided this address."))
     lines += [
         format_line(f"  {actor.words.format_time(at)}  {name}  {state}")
         for name, state, at in holding.letters

@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from typing import Any, NamedTuple
 
 from node.cli.member.due_list import fetch_reminders, format_reminder
-from node.cli.member.member_session import say, session
+from node.cli.member.member_session import session, tr
 from node.client.outbox import Outbox
 from node.client.signers import describe_usage, is_signer
 from node.client.submit import Account, open_actor, query_all_at
@@ -27,12 +27,12 @@ def me() -> None:
     shown = {"name": actor.name, "address": actor.account, "height": height, "balances": balances}
 
     def write() -> Iterator[str]:
-        yield say("{name}   {address}   height {height:,}", "{name}   {address}   账页 {height:,}", **shown)
+        yield tr("{name}   {address}   height {height:,}", **shown)
         for row in balances:
             posted, free = (
                 words.format_amount(int(row[key]), row["asset"]) for key in ("posted", "available")
             )
-            yield f"{posted:>20}" + ("" if posted == free else say("   available ", "   可用余额 ") + free)
+            yield f"{posted:>20}" + ("" if posted == free else tr("   available ") + free)
         yield from (matter.line for matter in matters)
         yield from _describe_next(actor, member, has_money=any(int(row["posted"]) for row in balances))
 
@@ -41,7 +41,7 @@ def me() -> None:
 
 def _list_unanswered(actor: Account) -> Iterator[Reminder]:
     for one in Outbox(session.home).load(actor.address):
-        said = say("Signed, but no receipt yet: ", "已签名，还没有回执：")
+        said = tr("Signed, but no receipt yet: ")
         yield Reminder({"kind": "transaction", "id": one.ref}, f"{said}coop tx resend {one.ref}")
 
 
@@ -54,20 +54,18 @@ def _describe_next(actor: Account, member: dict[str, Any] | None, *, has_money: 
     """Say what somebody does next who is no member yet, or whose key is not the account's."""
     account = actor.client.call("auth_account", address=actor.account)["value"]
     if account is not None and not is_signer(actor.name, actor.address, account["policy"]):
-        yield say("This key does not sign for this account.", "这把密钥不能为这个账户签名。")
+        yield tr("This key does not sign for this account.")
     elif member is not None and not _is_applicant(member):
         return
     elif not has_money:
-        yield say(
-            "No money yet. Give cash to a cashier, who runs:", "还没有钱。请把现金交给出纳，由出纳执行："
-        )
-        yield f"  coop cash in {actor.account} " + say("AMOUNT SLIP", "金额 单据号")
+        yield tr("No money yet. Give cash to a cashier, who runs:")
+        yield f"  coop cash in {actor.account} " + tr("AMOUNT SLIP")
         if account is None:
             yield describe_usage()
     elif member is None:
-        yield say("You are not a member yet. To join: coop apply", "还不是社员。要入社请执行：coop apply")
+        yield tr("You are not a member yet. To join: coop apply")
     else:
-        yield say("You have applied. Next: coop join", "已申请入社。下一步：coop join")
+        yield tr("You have applied. Next: coop join")
 
 
 def _is_applicant(member: dict[str, Any]) -> bool:

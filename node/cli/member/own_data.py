@@ -8,7 +8,7 @@ import msgspec
 
 from node.cli.member.audit import walk_readings
 from node.cli.member.finding_commands import walk_findings
-from node.cli.member.member_session import say, session
+from node.cli.member.member_session import session, tr
 from node.cli.member.notices import fetch_holding
 from node.client.decrypt import open_own_envelope
 from node.client.json_values import from_hex
@@ -17,7 +17,7 @@ from node.client.verify.statements import PAGE_ROWS
 from node.common.errors import disk_errors
 from node.common.failure import Failure, slug_of
 from node.common.files import write_new
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.journal.postings import decode_posting
 from node.common.parsing import decode_json, decode_text
 from protocol.contracts.audit import records as audit
@@ -61,7 +61,7 @@ def export_data(file: Path, /, *, registrar: Path | None = None) -> None:
     has_audit = audit.ID in dict(session.fetch_versions())
     data = {
         "account": actor.account,
-        "notes": {name: say(*note) for name, note in _NOTES.items()},
+        "notes": {name: tr(*note) for name, note in _NOTES.items()},
         **_gather_rows(actor),
         "findings": [one for one in walk_findings(actor) if one["raisedBy"] == actor.account]
         if has_audit
@@ -70,15 +70,14 @@ def export_data(file: Path, /, *, registrar: Path | None = None) -> None:
         "registrar": held,
         "notifier": _query_notifier(actor),
     }
-    with disk_errors("export.disk", Bilingual("write the export", "写入导出文件")):
+    with disk_errors("export.disk", _("write the export")):
         write_new(file, msgspec.json.format(msgspec.json.encode(data)))
-    lines = [say("Your data was written to {file}", "您的资料已写入 {file}", file=file)]
+    lines = [tr("Your data was written to {file}", file=file)]
     if held is None:
         lines.append(
-            say(
+            tr(
                 "To include your KYC records, ask the registrar to run coop papers tell; then add "
-                "--registrar FILE.",
-                "证件资料请让登记员执行 coop papers tell，再加上：--registrar FILE",
+                "--registrar FILE."
             )
         )
     session.terminal.show({"file": str(file)}, "\n".join(lines))

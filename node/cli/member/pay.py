@@ -3,14 +3,14 @@
 import time
 from urllib.parse import quote, urlencode
 
-from node.cli.member.member_session import is_chinese, say, session
+from node.cli.member.member_session import is_chinese, session, tr
 from node.client.arguments import parse_memo
 from node.client.payment_uri import BadPaymentUri, PaymentUri, parse_payment_uri
 from node.client.submit import Account, find_gas_terms, open_actor, send_once, sign, simulate, warn_of_equal
 from node.client.transactions import GAS_LIMIT, Asset, parse_typed_amount
 from node.common.amounts import format_amount
 from node.common.failure import Exit, Failure
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.i18n.shared_messages import SENTENCE
 from node.common.i18n.translation import as_message
 from node.common.journal.memo_text import format_line
@@ -49,9 +49,9 @@ def pay(
         memo, currency = asked.memo or memo, asked.currency or currency
     if amount is None:
         raise Failure(
-            Bilingual("Nothing was paid.", "没有付款。"),
-            Bilingual("no amount was given.", "没有给出金额。"),
-            Bilingual("for example: coop pay bo 25", "例如：coop pay bo 25"),
+            _("Nothing was paid."),
+            _("no amount was given."),
+            _("for example: coop pay bo 25"),
             "cli.usage",
             Exit.USAGE,
         )
@@ -68,10 +68,8 @@ def pay(
     calls = (assets.transfer.instruction(actor.address, payee, asset.number, minor, note or None),)
     if dry_run:
         trial = simulate(actor, calls, terms, GAS_LIMIT)
-        said = say(
-            "It would succeed, using {gas:,} gas of your free quota. Nothing was signed or sent.",
-            "试算可以办理；没有签名，也没有提交。",
-            **trial,
+        said = tr(
+            "It would succeed, using {gas:,} gas of your free quota. Nothing was signed or sent.", **trial
         )
         return terminal.show({"ok": True, "gas": trial["gas"], "height": trial["height"]}, said)
     warn_of_equal(actor, (actor.address,), calls)
@@ -90,9 +88,8 @@ def _send_payment(actor: Account, signed: SignedTransaction, minor: int, asset: 
         "signers": list(proven.signers),
         "receipt": str(file),
     }
-    said = say(
+    said = tr(
         "committed {id}\n  height {height:,}, {ms} ms, certificate {some} of {all} operators, receipt saved",
-        "已入账    {id}\n  账页 {height:,}，{all} 家运营方中 {some} 家已签名确认，回执已保存",
         some=len(proven.signers),
         all=len(proven.record.validators),
         **paid,
@@ -131,9 +128,9 @@ def _parse_request(text: str) -> PaymentUri:
         return parse_payment_uri(text)
     except BadPaymentUri as bad:
         raise Failure(
-            Bilingual("The payment request is not usable.", "付款请求不可用。"),
+            _("The payment request is not usable."),
             SENTENCE(text=as_message(bad)),
-            Bilingual("ask for another", "请另要一份"),
+            _("ask for another"),
             "cli.bad_uri",
             Exit.USAGE,
         ) from None
@@ -142,24 +139,23 @@ def _parse_request(text: str) -> PaymentUri:
 def _check_expiry(expires: int | None, actor: Account) -> None:
     if expires is not None and expires < actor.words.now:
         raise Failure(
-            Bilingual("The payment request has expired.", "付款请求已过期。"),
-            Bilingual("its expiry time has passed.", "期限已过。"),
-            Bilingual("ask for another", "请另要一份"),
+            _("The payment request has expired."),
+            _("its expiry time has passed."),
+            _("ask for another"),
             "cli.bad_uri",
         )
 
 
 def _describe_payment(actor: Account, payee: Address, minor: int, asset: Asset, memo: str) -> str:
     """Say what is about to be signed: who gets how much, and what for."""
-    said = say(
+    said = tr(
         "Pay {amount} to {name} ({address})",
-        "将付给 {name} {amount}（账号 {address}）。",
         amount=actor.words.format_amount(minor, asset.number),
         name=session.home.name_of(payee),
         address=session.home.format_address(payee),
     )
     if memo:
-        said += say(', memo "{memo}"', "附言：{memo}。", memo=format_line(memo))
+        said += tr(', memo "{memo}"', memo=format_line(memo))
     if is_chinese():
         has = actor.client.call("assets_balance", address=actor.account, asset=asset.number)["value"]
         if has and payee != actor.address and (left := int(has["available"]) - minor) >= 0:

@@ -11,7 +11,7 @@ from node.backoffice.terms.form import CHANGES, LIKE, BadTerms, Form, choose_lik
 from node.backoffice.terms.proposals import Values, failure_of_terms, find_form, find_named, read_options
 from node.backoffice.terms.templates import list_templates
 from node.backoffice.terms.toml_writer import describe_value, format_table
-from node.cli.member.member_session import say, session
+from node.cli.member.member_session import session, tr
 from node.client.arguments import CallParser
 from node.client.submit import open_words
 from node.common.i18n.columns import pad
@@ -48,11 +48,11 @@ def list_products(form: str = "", /) -> None:
     ]
     lines = [
         f"{row['form']:<8} {row['number']:>3}  {format_line(row['name'])}"
-        + ("" if row["isOpen"] else say(", closed", "，已停办"))
+        + ("" if row["isOpen"] else tr(", closed", "product"))
         for row in rows
     ]
     for name in forms:
-        lines.append(f"{name:<8} {say('templates: ', '模板：')}{', '.join(list_templates(name))}")
+        lines.append(f"{name:<8} {tr('templates: ')}{', '.join(list_templates(name))}")
     session.terminal.show(rows, "\n".join(lines))
 
 
@@ -91,7 +91,7 @@ def show(form: str, name: str = "", /, *, toml: bool = False) -> None:
         return
     lines = []
     for key in found.keys:
-        first, *more = wrap(describe_value(table[key.name]) or say("none", "无"), VALUE_COLUMNS)
+        first, *more = wrap(describe_value(table[key.name]) or tr("none"), VALUE_COLUMNS)
         lines.append(f"  {key.name:<18} {pad(first, VALUE_COLUMNS)} {session.terminal.translate(key.doc)}")
         lines += [f"{'':<21}{line}" for line in more]
     title = " ".join(

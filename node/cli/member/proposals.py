@@ -8,13 +8,13 @@ from cyclopts import App, Parameter
 from node.backoffice.terms.describe import title_of
 from node.backoffice.terms.proposals import Asked, Values, find_type, find_vote, make_program, read_shown
 from node.cli.member.actions import act, act_and_show, show_receipt
-from node.cli.member.member_session import say, session
+from node.cli.member.member_session import session, tr
 from node.cli.member.module_votes import SWITCHES, propose_switch
 from node.cli.member.votes import fetch_proposals
 from node.client.arguments import NOTHING, explain_kind, find_method
 from node.client.submit import Account, open_actor, open_words
 from node.common.failure import Exit, Failure
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.i18n.shared_messages import NOTHING_PROPOSED
 from node.common.journal.memo_text import format_line
 from protocol.codec import Value
@@ -77,11 +77,8 @@ def propose(
     elif not kind or not title:
         raise Failure(
             NOTHING_PROPOSED,
-            Bilingual("it has no type, or no title.", "缺少类型或标题。"),
-            Bilingual(
-                "for example: coop propose TYPE TITLE PROGRAM; or by name: coop propose --file FILE",
-                "例如：coop propose TYPE TITLE PROGRAM；或按名称：coop propose --file FILE",
-            ),
+            _("it has no type, or no title."),
+            _("for example: coop propose TYPE TITLE PROGRAM; or by name: coop propose --file FILE"),
             "cli.usage",
             Exit.USAGE,
         )
@@ -162,13 +159,12 @@ def put_forward(
         if not field.kind.holds(value):
             raise Failure(
                 NOTHING_PROPOSED,
-                Bilingual(
+                _(
                     "the value given for {name} is not {kind}.",
-                    "{name} 一项应为：{kind}。",
                     name=field.name,
                     kind=explain_kind(field.kind),
                 ),
-                Bilingual("run the command with --help", "请以 --help 查看这个命令"),
+                _("run the command with --help"),
                 "cli.usage",
                 Exit.USAGE,
             )
@@ -217,10 +213,10 @@ def list_petitions() -> None:
     rows = fetch_proposals(client, "draft")
     lines = [
         f"{row['proposal']:>4}  {format_line(row['title'])}"
-        + say(", until {end}", "，{end} 截止", end=words.format_time(row["ends"]))
+        + tr(", until {end}", end=words.format_time(row["ends"]))
         for row in rows
     ]
-    session.terminal.show(rows, "\n".join(lines) or say("none", "没有等待联名的提议"))
+    session.terminal.show(rows, "\n".join(lines) or tr("none", "proposals"))
 
 
 def delegate(kind: str, to: str, /, *, dry_run: bool = False) -> None:

@@ -5,7 +5,7 @@ from collections.abc import Sequence
 from node.cli.member.member_session import session
 from node.client.submit import Account
 from node.common.failure import Failure
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.parsing import read_number
 
 
@@ -20,13 +20,9 @@ def read_ranking(actor: Account, election: int, candidates: Sequence[str]) -> li
     paper = [numbers.get(_number_of(actor, who), -1) for who in candidates]
     if not paper or -1 in paper:
         raise Failure(
-            Bilingual("This is not a valid ranked ballot for the election.", "这不是这次选举的选票。"),
-            Bilingual("a ranked ballot must name members who are candidates.", "选票应写明参选的社员。"),
-            Bilingual(
-                "see: coop query voting candidates {election}",
-                "请看：coop query voting candidates {election}",
-                election=election,
-            ),
+            _("This is not a valid ranked ballot for the election."),
+            _("a ranked ballot must name members who are candidates."),
+            _("see: coop query voting candidates {election}", election=election),
             "cli.nothing",
         )
     return paper

@@ -6,7 +6,7 @@ from cyclopts import App
 
 from node.cli.member.actions import act, show_receipt
 from node.cli.member.keys import use_account
-from node.cli.member.member_session import say, session
+from node.cli.member.member_session import session, tr
 from node.client.arguments import NOTHING
 from node.client.describe.values import name_of
 from node.client.json_values import to_hex
@@ -38,11 +38,7 @@ def guardian(who: str, /, *, board: bool = True, dry_run: bool = False) -> None:
     """
     actor = open_actor()
     named = None if fold_name(who) in (NOTHING, "none", "无") else session.home.find_address(who)
-    said = say(
-        "From now on your account can be recovered by {who}.",
-        "今后能找回您账户的将是：{who}。",
-        who=_describe_who(named, board),
-    )
+    said = tr("From now on your account can be recovered by {who}.", who=_describe_who(named, board))
     _act(
         actor,
         recovery.set_guardian.instruction(actor.address, recovery.Guardians(named, board)),
@@ -64,9 +60,8 @@ def start(account: str, key: str, /, *, paper: str = "", dry_run: bool = False) 
     home, actor = session.home, open_actor()
     address, new = home.find_address(account), home.find_public_key(key)
     texts = [account, to_hex(new), "@" + paper.removeprefix("@") if paper else NOTHING]
-    said = say(
+    said = tr(
         "In {days} days the key with the verification code {check} will replace all keys of {name}.",
-        "{days} 天后，{name} 的账户将改用校验码为 {check} 的密钥，原有密钥全部作废。",
         days=DELAY_SECONDS // SECONDS_PER_DAY,
         check=compute_check_number(new),
         name=home.name_of(address),
@@ -79,7 +74,7 @@ def start(account: str, key: str, /, *, paper: str = "", dry_run: bool = False) 
         if slug_of(failure) != "recovery.not_guardian" or BOARD not in roles:
             raise
         call = actor.words.parse_call("recovery.attest", texts, actor.address)
-        said += say("\nBefore then, a second board member must run: ", "\n在这之前，须由另一位理事输入：")
+        said += tr("\nBefore then, a second board member must run: ")
         said += f"coop recover confirm {home.format_address(address)}"
     _act(actor, call, said, dry_run)
 
@@ -93,7 +88,7 @@ def confirm(account: str, /, *, dry_run: bool = False) -> None:
         dry_run: Show what would happen, without signing or sending anything.
     """
     actor, address = open_actor(), session.home.find_address(account)
-    said = say("Confirm that {name} gets a new key.", "将确认为 {name} 更换密钥。", name=name_of(address))
+    said = tr("Confirm that {name} gets a new key.", name=name_of(address))
     try:
         said = f"{_describe(actor, _fetch_recovery(actor, address))}\n{said}"
     except Failure as failure:
@@ -112,11 +107,7 @@ def stop(account: str = "", /, *, dry_run: bool = False) -> None:
     """
     actor = open_actor()
     address = _find_account(actor, account)
-    said = say(
-        "Stop the recovery: {name} keeps the current keys.",
-        "将停止找回 {name} 的账户，现有密钥不变。",
-        name=name_of(address),
-    )
+    said = tr("Stop the recovery: {name} keeps the current keys.", name=name_of(address))
     _act(actor, recovery.cancel.instruction(actor.address, address), said, dry_run)
 
 
@@ -136,7 +127,7 @@ def finish(account: str = "", /, *, dry_run: bool = False) -> None:
         return use_account(actor.name, address, dry_run=dry_run)
     if account and actor.client.call("auth_account", address=actor.account)["value"] is None:
         raise not_signer(actor.name, address)
-    said = say("Complete the recovery of {name}.", "将办结 {name} 的账户找回。", name=name_of(address))
+    said = tr("Complete the recovery of {name}.", name=name_of(address))
     _act(actor, recovery.finish.instruction(address), said, dry_run)
 
 
@@ -151,9 +142,7 @@ def show(account: str = "", /) -> None:
     address = _find_account(actor, account)
     who = run_query(actor.client, "recovery_guardian", account=session.home.format_address(address))
     named, waiting = who["guardian"] and parse_address(who["guardian"])[1], _fetch_recovery(actor, address)
-    said = say(
-        "It can be recovered by {who}.", "能找回这个账户的：{who}。", who=_describe_who(named, who["board"])
-    )
+    said = tr("It can be recovered by {who}.", who=_describe_who(named, who["board"]))
     session.terminal.show({**who, "recovery": waiting}, f"{said}\n{_describe(actor, waiting)}")
 
 
@@ -170,22 +159,19 @@ def _fetch_recovery(actor: Account, address: Address) -> Any:
 
 
 def _describe_who(named: Address | None, board: bool) -> str:
-    names = [say("the guardian ", "恢复联系人 ") + name_of(named)] if named else []
-    names += [say("two board members", "两位理事")] if board else []
-    nobody = say(
-        "nobody: if its key is lost, everything in it is lost", "没有人。密钥一旦丢失，账户里的钱就取不出来"
-    )
-    return say(", or by ", "，或").join(names) or nobody
+    names = [tr("the guardian ") + name_of(named)] if named else []
+    names += [tr("two board members")] if board else []
+    nobody = tr("nobody: if its key is lost, everything in it is lost")
+    return tr(", or by ").join(names) or nobody
 
 
 def _describe(actor: Account, waiting: dict[str, Any] | None) -> str:
     if waiting is None:
-        return say("No recovery is pending.", "目前没有人在找回。")
-    said = say(
+        return tr("No recovery is pending.")
+    said = tr(
         "{name} has started a recovery: the key with the verification code {check} takes effect on {time}.",
-        "{name} 已发起找回：校验码为 {check} 的密钥将于 {time} 生效。",
         name=name_of(parse_address(waiting["begunBy"])[1]),
         check=", ".join(map(compute_check_number, list_policy_keys(waiting["policy"]))),
         time=actor.words.format_time(waiting["readyAt"]),
     )
-    return said if waiting["confirmed"] else said + say(" It is not confirmed yet.", "还须另一位理事确认。")
+    return said if waiting["confirmed"] else said + tr(" It is not confirmed yet.")

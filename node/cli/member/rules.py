@@ -5,12 +5,12 @@ from cyclopts import App
 from node.backoffice.terms.describe import describe_program
 from node.backoffice.terms.proposals import find_vote_for
 from node.cli.member.actions import act, show_receipt
-from node.cli.member.member_session import say, session
+from node.cli.member.member_session import session, tr
 from node.client.arguments import pin_program
 from node.client.rpc import RpcClient
 from node.client.submit import open_actor
 from node.common.failure import Failure
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.i18n.rule_changes import SUBJECTS, UPGRADE, list_newer, make_upgrade, report_newer
 from node.common.i18n.shared_messages import NOTHING_PROPOSED
 from protocol.contracts.voting import proposals as voting
@@ -26,7 +26,7 @@ NAMED_IN_TITLE = 5
 @rules_app.default
 def show() -> None:
     """Show the contract upgrades included in this software, and what they change."""
-    session.terminal.show(*report_newer(list_newer(session.client().call), say))
+    session.terminal.show(*report_newer(list_newer(session.client().call), tr))
 
 
 @rules_app.command
@@ -41,19 +41,16 @@ def propose(*, dry_run: bool = False) -> None:
     if not wanted:
         raise Failure(
             NOTHING_PROPOSED,
-            Bilingual(
-                "all contract upgrades in this software are already in effect or approved.",
-                "这个软件里的规则都已生效或已通过。",
-            ),
-            Bilingual("see: coop rules", "请看：coop rules"),
+            _("all contract upgrades in this software are already in effect or approved."),
+            _("see: coop rules"),
             "cli.nothing",
         )
     program = pin_program(tuple(map(make_upgrade, wanted)))
     _check_not_proposed(actor.client, program)
     kind = int(find_vote_for(actor.words, {UPGRADE: "registry.upgrade"}))
-    subjects = say(", ", "、").join([say(*SUBJECTS[one.name]).lower() for one in wanted[:NAMED_IN_TITLE]])
-    title = say("New rules for {subjects}", "新规则：{subjects}", subjects=subjects)
-    title += say(" and more", "等") * (len(wanted) > NAMED_IN_TITLE)
+    subjects = tr(", ").join([tr(*SUBJECTS[one.name]).lower() for one in wanted[:NAMED_IN_TITLE]])
+    title = tr("New rules for {subjects}", subjects=subjects)
+    title += tr(" and more") * (len(wanted) > NAMED_IN_TITLE)
     session.terminal.note("\n".join([title, *describe_program(program, actor.words)]))
     call = voting.propose.instruction(actor.address, kind, title, NO_DOCUMENT, program)
     show_receipt(act(actor, (call,), dry_run=dry_run), actor.words)
@@ -68,14 +65,8 @@ def _check_not_proposed(client: RpcClient, program: bytes) -> None:
                 if client.call("voting_program", proposal=number)["value"] == "0x" + program.hex():
                     raise Failure(
                         NOTHING_PROPOSED,
-                        Bilingual(
-                            "proposal {number} already proposes the same.",
-                            "提案 {number} 的内容与这项相同。",
-                            number=number,
-                        ),
-                        Bilingual(
-                            "see: coop vote show {number}", "请看：coop vote show {number}", number=number
-                        ),
+                        _("proposal {number} already proposes the same.", number=number),
+                        _("see: coop vote show {number}", number=number),
                         "cli.nothing",
                     )
             after = page["next"]

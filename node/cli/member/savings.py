@@ -10,7 +10,7 @@ from cyclopts import App
 
 from node.cli.member.actions import act, describe_receipt
 from node.cli.member.cash import CHINESE_UNITS, UNITS, make_order, parse_unit
-from node.cli.member.member_session import say, session
+from node.cli.member.member_session import session, tr
 from node.cli.member.statements import show_statement
 from node.client.arguments import CallParser, find_method
 from node.client.describe.values import format_day, format_percent
@@ -65,23 +65,19 @@ def products() -> None:
         lines.append(
             f"{row['product']:>3}  {pad(format_line(row['name']), 20)} {_describe(row, rates, words)}"
         )
-    session.terminal.show(
-        rows, "\n".join(lines) or say("there are no loan products yet", "本社还没有开办存款")
-    )
+    session.terminal.show(rows, "\n".join(lines) or tr("there are no loan products yet", "savings"))
 
 
 def _describe(row: dict[str, Any], rates: list[int], words: CallParser) -> str:
     parts = []
     for floor, rate in zip(row["floors"], rates, strict=True):
-        above = say(
-            " above {sum}", "（只算超出部分，起点 {sum}）", sum=words.format_amount(int(floor), row["asset"])
-        )
-        parts.append(say("", "年利率 ") + format_percent(rate) + (above if int(floor) else ""))
+        above = tr(" above {sum}", sum=words.format_amount(int(floor), row["asset"]))
+        parts.append(tr("", "年利率 ") + format_percent(rate) + (above if int(floor) else ""))
     monthly = words.format_amount(int(row["monthly"]), row["asset"])
-    parts.append(say(*KINDS[row["kind"]], **{**row, "monthly": monthly}))
+    parts.append(tr(*KINDS[row["kind"]], **{**row, "monthly": monthly}))
     if row["basis"] == Basis.MINIMUM:
-        parts.append(say(*LOWEST))
-    return say(", ", "，").join(parts)
+        parts.append(tr(*LOWEST))
+    return tr(", ", "between clauses").join(parts)
 
 
 @savings_app.command(name="open")
@@ -114,7 +110,7 @@ def notice(account: int, amount: str, /, *, dry_run: bool = False) -> None:
     actor = open_actor()
     receipt = _run(actor, "savings.give_notice", [str(account), amount], dry_run)
     done = describe_receipt(receipt, actor.words)[-1]
-    said = say("Available from {day}.", "{day}起可取。", day=format_day(receipt["results"][0]))
+    said = tr("Available from {day}.", day=format_day(receipt["results"][0]))
     session.terminal.show(receipt, f"{said}\n{done}")
 
 
@@ -169,7 +165,7 @@ def order(
             "Save {sum} in account {account} once, on {day}",
             "将于 {day} 自动向 {account} 号账户存入 {sum}。",
         )
-    said = say(
+    said = tr(
         *texts,
         sum=words.format_amount(parse_amount(amount, asset.decimals, asset.symbol), asset.number),
         account=account,
@@ -207,7 +203,7 @@ def show(member: str = "", /) -> None:
     ]:
         number = own["member"]
     else:
-        session.terminal.show([], say("no savings yet: you are not a member yet", "还没有存款：您还不是社员"))
+        session.terminal.show([], tr("no savings yet: you are not a member yet"))
         return
     rows = client.call("savings_accounts", member=number)["value"]
     lines = []
@@ -216,7 +212,7 @@ def show(member: str = "", /) -> None:
         lines += _format_account(row, product, words)
         if row["matures"]:
             lines.append(_describe_rate(row["account"], number, words))
-    session.terminal.show(rows, "\n".join(lines) or say("no savings", "还没有存款"))
+    session.terminal.show(rows, "\n".join(lines) or tr("no savings"))
 
 
 def _describe_rate(account: int, member: int, words: CallParser) -> str:
@@ -227,14 +223,10 @@ def _describe_rate(account: int, member: int, words: CallParser) -> str:
         for one in words.client.call("savings_get", address=address)["accounts"]
         if one["account"] == account
     )
-    rates = say(", ", "、").join(map(format_percent, own["rates"]))
+    rates = tr(", ").join(map(format_percent, own["rates"]))
     if own["isRateFixed"]:
-        return say(
-            "  rate     {rates} a year, fixed until maturity", "  年利率   {rates}，到期前不变", rates=rates
-        )
-    return say(
-        "  rate     {rates} a year; the co-op can change it", "  年利率   {rates}，本社可以调整", rates=rates
-    )
+        return tr("  rate     {rates} a year, fixed until maturity", rates=rates)
+    return tr("  rate     {rates} a year; the co-op can change it", rates=rates)
 
 
 def _format_account(row: dict[str, Any], product: dict[str, Any], words: CallParser) -> list[str]:
@@ -242,23 +234,18 @@ def _format_account(row: dict[str, Any], product: dict[str, Any], words: CallPar
         return words.format_amount(int(minor), product["asset"])
 
     lines = [
-        say("account {account}", "{account} 号账户", **row)
-        + f"   {format_line(product['name'])}   {money(row['balance'])}",
-        say("  earned   {sum}, not credited yet", "  利息     {sum}，还没有入账", sum=money(row["interest"])),
+        tr("account {account}", **row) + f"   {format_line(product['name'])}   {money(row['balance'])}",
+        tr("  earned   {sum}, not credited yet", sum=money(row["interest"])),
     ]
     if product["kind"] == ProductKind.REGULAR:
         sums = {"put": money(row["putIn"]), "due": money(product["monthly"])}
-        lines.append(say("  month    {put} of {due} deposited", "  本月     已存 {put}，应存 {due}", **sums))
+        lines.append(tr("  month    {put} of {due} deposited", **sums))
     if row["matures"]:
-        lines.append(say("  matures  ", "  到期     ") + format_day(row["matures"]))
+        lines.append(tr("  matures  ") + format_day(row["matures"]))
     for field, said in MARKS.items():
         if int(row[field]):
-            since = (
-                say(" from {day}", "，{day}起可取", day=format_day(row["noticeDay"]))
-                if field == "notice"
-                else ""
-            )
-            lines.append(f"  {pad(say(*said), 8)} {money(row[field])}{since}")
+            since = tr(" from {day}", day=format_day(row["noticeDay"])) if field == "notice" else ""
+            lines.append(f"  {pad(tr(*said), 8)} {money(row[field])}{since}")
     return lines
 
 

@@ -15,7 +15,7 @@ from typing import Any, Final
 import msgspec
 
 from node.cli.member.actions import act, describe_receipt, show_receipt
-from node.cli.member.member_session import say, session
+from node.cli.member.member_session import session, tr
 from node.cli.member.vote_output import CHOICES, compute_closing
 from node.client.describe.values import quote
 from node.client.exports.schedule import format_appointment
@@ -24,7 +24,7 @@ from node.client.submit import Account, open_actor, open_words
 from node.common.errors import OperationError, disk_errors
 from node.common.failure import Exit, Failure, slug_of
 from node.common.files import write_whole
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.parsing import fold_name, read_json_file, read_text_file
 from protocol.contracts.voting import ballots as voting
 from protocol.contracts.voting.ballots import compute_commitment
@@ -53,9 +53,9 @@ def parse_choice(text: str) -> str:
         if fold_name(text) in (choice, chinese, str(_NUMBERS[choice])):
             return choice
     raise Failure(
-        Bilingual("This is not a valid ballot.", "看不出您投的是什么票。"),
-        Bilingual("{text!r}.", "{text!r}。", text=text[:20]),
-        Bilingual("enter yes, no or abstain", "请写赞成、反对或弃权"),
+        _("This is not a valid ballot."),
+        _("{text!r}.", text=text[:20]),
+        _("enter yes, no or abstain"),
         "cli.usage",
         Exit.USAGE,
     )
@@ -78,13 +78,9 @@ def seal(proposal: int, choice: str, /, *, dry_run: bool = False) -> None:
 
     def keep() -> None:
         ballots = [*_load_ballots(file), (choice, salt.hex())]
-        task = say(
-            "Reveal your ballot on {title}: coop vote open {n}",
-            "请拆封{title}的票：coop vote open {n}",
-            **told,
-        )
+        task = tr("Reveal your ballot on {title}: coop vote open {n}", **told)
         appointment = format_appointment(f"{file.name}@{actor.genesis.name}", task, opens, closes, words.now)
-        with disk_errors("member.disk", Bilingual("save the file", "保存文件")):
+        with disk_errors("member.disk", _("save the file")):
             write_whole(file, "".join(f"{' '.join(ballot)}\n" for ballot in ballots).encode())
             write_whole(calendar, appointment.encode())
             _reminder_of(file).parent.mkdir(exist_ok=True)
@@ -92,10 +88,9 @@ def seal(proposal: int, choice: str, /, *, dry_run: bool = False) -> None:
                 _reminder_of(file), msgspec.json.encode(Reminder(actor.name, actor.account, proposal, opens))
             )
 
-    said = say(
+    said = tr(
         "Cast a sealed ballot ({en}) on proposal {n} {title}. After voting ends, this machine reveals it for "
         "all to see.",
-        "将对 {n} 号提案{title}密封一张{zh}票。截止后本机会拆封公开，不是无记名投票。",
         **told,
     )
     call = voting.commit.instruction(actor.address, proposal, commitment)
@@ -103,11 +98,9 @@ def seal(proposal: int, choice: str, /, *, dry_run: bool = False) -> None:
     if dry_run:
         show_receipt(receipt, words)
         return
-    then = say(
+    then = tr(
         "It counts only if it is revealed between {opens} and {closes}.\n  Any coop command on this machine "
         "reveals it during that time, or run: coop vote open {n}\n  For your calendar: {file}",
-        "须在 {opens} 至 {closes} 拆封，不拆封不计赞成或反对。\n"
-        "  到时在本机输入任何 coop 命令都会拆封，例如：coop vote open {n}\n  日历提醒：{file}",
         opens=words.format_time(opens),
         closes=words.format_time(closes),
         file=calendar,
@@ -129,7 +122,7 @@ def open_ballot(proposal: int, /, *, dry_run: bool = False) -> None:
     actor = open_actor()
     opened = _ballot_file(actor, proposal).with_suffix(".opened")
     if opened.exists():
-        session.terminal.note(say("Your ballot has already been revealed.", "您的票已经拆封。"))
+        session.terminal.note(tr("Your ballot has already been revealed."))
         show_receipt(read_json_file(opened, dict[str, Any]), actor.words)
     else:
         show_receipt(_reveal(actor, proposal, dry_run=dry_run), actor.words)
@@ -139,13 +132,9 @@ def _reveal(actor: Account, proposal: int, *, dry_run: bool = False) -> dict[str
     """Open a ballot, and keep the receipt for whoever asks to open it later."""
     file = _ballot_file(actor, proposal)
     refused = Failure(
-        Bilingual("Your ballot cannot be revealed here.", "您的票不能在这里拆封。"),
-        Bilingual(
-            "no sealed ballot on proposal {proposal} was cast from this machine.",
-            "本机没有为提案 {proposal} 投过密封票。",
-            proposal=proposal,
-        ),
-        Bilingual("reveal it on the machine where you cast it", "请在当时投票的那台设备上拆封"),
+        _("Your ballot cannot be revealed here."),
+        _("no sealed ballot on proposal {proposal} was cast from this machine.", proposal=proposal),
+        _("reveal it on the machine where you cast it"),
         "cli.nothing",
     )
     for choice, salt in reversed(_load_ballots(file)):  # The newest may never have reached the chain.
@@ -175,9 +164,8 @@ def open_due_ballots() -> None:
                 session.terminal.note(said)
         except (Failure, OperationError, OSError) as failure:
             session.terminal.note(
-                say(
+                tr(
                     "A sealed ballot is waiting to be revealed ({name}): {why}",
-                    "还有一张密封票等待拆封（{name}）：{why}",
                     name=path.stem,
                     why=session.terminal.translate(getattr(failure, "what", str(failure))),
                 )
@@ -198,15 +186,13 @@ def _follow(reminder: Reminder, path: Path) -> str:
     told = {"n": number, "key": key, "closes": words.format_time(compute_closing(found))}
     if found["state"] != "open" or words.now >= compute_closing(found):
         path.unlink(missing_ok=True)
-        return say(
+        return tr(
             "This machine did not reveal the ballot of {key} on proposal {n}; the deadline was {closes}.",
-            "本机没有拆封 {key} 对 {n} 号提案的票，已在 {closes} 截止。",
             **told,
         )
     if session.home.keyring.entry(key).encrypted:
-        task = say(
+        task = tr(
             "The sealed ballot of {key} must be revealed before {closes}: coop --as {key} vote open {n}",
-            "{key} 的密封票须在 {closes} 之前拆封：coop --as {key} vote open {n}",
             **told,
         )
         if not sys.stdin.isatty() or session.acts_as not in (None, key) or session.terminal.json:
@@ -218,9 +204,7 @@ def _follow(reminder: Reminder, path: Path) -> str:
             path.unlink(missing_ok=True)
             return ""
         _reveal(actor, number)
-    return say(
-        "Revealed the sealed ballot of {key} on proposal {n}.", "已拆封 {key} 对 {n} 号提案的票。", **told
-    )
+    return tr("Revealed the sealed ballot of {key} on proposal {n}.", **told)
 
 
 def _choose_key(reminder: Reminder) -> str:

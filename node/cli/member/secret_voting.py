@@ -9,7 +9,7 @@ from typing import Any, Final
 import msgspec
 
 from node.cli.member.actions import act, show_receipt
-from node.cli.member.member_session import say, session
+from node.cli.member.member_session import session, tr
 from node.cli.member.rankings import read_ranking
 from node.cli.member.sealed_ballots import parse_choice
 from node.cli.member.vote_output import CHOICES
@@ -22,7 +22,7 @@ from node.client.submit import Account, open_actor
 from node.client.verify.statements import check_record_proof
 from node.common.failure import Exit, Failure, failure_of_entry, failure_of_rejection
 from node.common.files import wipe, write_new
-from node.common.i18n.message import Bilingual, join_messages
+from node.common.i18n.message import _, join_messages
 from node.common.parsing import read_json_file
 from node.wallet.ballot_tokens import BlindedBallot, ClerkKey
 from protocol import codec
@@ -73,11 +73,9 @@ def _request_token(
         blinded = kept.blind(actor.genesis.compute_hash(), moduli)
     except ValueError:
         raise _refuse(SecretError.CLERK, "voting.clerk_key") from None
-    said = say(
+    said = tr(
         "Request a token for a secret ballot on proposal {n}: {choice}. It cannot be changed.\nThe fact that "
         "you take part is public; anyone who sees your token can see your vote.",
-        "将领取 {n} 号提案的无记名票，选择：{choice}。领票后不能更改。\n"
-        "您参加了投票是公开的；看到票号的人就知道您投了什么。",
         n=proposal,
         choice=" ".join(choice),
     )
@@ -89,9 +87,8 @@ def _request_token(
     )
     show_receipt(receipt, actor.words)
     session.terminal.note(
-        say(
+        tr(
             "You have not voted yet. Once the clerks have signed, run on this machine: coop vote secret {n}",
-            "票还没有投出。监票人签名后，请在本机输入：coop vote secret {n}",
             n=proposal,
         )
     )
@@ -106,17 +103,14 @@ def _hand_in(actor: Account, proposal: int, moduli: list[int], *, dry_run: bool)
         raise _refuse(SecretError.SECRET, "voting.token")
     if len(signed) < len(moduli):
         raise Failure(
-            Bilingual("Your ballot cannot be submitted yet.", "这张票还不能投。"),
-            Bilingual(
+            _("Your ballot cannot be submitted yet."),
+            _(
                 "{n} of {of} clerks have signed; tokens are waiting for {who}.",
-                "{of} 位监票人中已有 {n} 位签名，还在等 {who}。",
                 who=join_messages(_list_awaited(actor.client, proposal)),
                 n=len(signed),
                 of=len(moduli),
             ),
-            Bilingual(
-                "run the command again later; coop due shows when", "请稍后再输入一次；可以这样查看：coop due"
-            ),
+            _("run the command again later; coop due shows when"),
             "vote.unsigned",
         )
     numbers, genesis_hash = [bytes.fromhex(one[2:]) for one in signed], actor.genesis.compute_hash()
@@ -125,13 +119,12 @@ def _hand_in(actor: Account, proposal: int, moduli: list[int], *, dry_run: bool)
         raise _refuse(SecretError.TOKEN, "voting.signature")
     client = _open_stranger()
     if dry_run:
-        said = say("{url} would receive your ballot.", "这张票将交给 {url}；现在没有提交。", url=client.url)
+        said = tr("{url} would receive your ballot.", url=client.url)
     else:
         client.call("gov_castSecret", ballot=to_hex(codec.encode((proposal, to_value(ballot)))))
-        said = say(
+        said = tr(
             "{url} has your ballot, and will cast it together with others. To check that it is counted: coop "
             "vote count {n}",
-            "{url} 已收下这张票，会和别人的票一起投入。查看是否计入：coop vote count {n}",
             url=client.url,
             n=proposal,
         )
@@ -151,10 +144,9 @@ def _open_stranger() -> RpcClient:
     asked = session.client().url
     others = [url for url in (connection.url, *connection.others) if url != asked]
     if not others:
-        warning = say(
+        warning = tr(
             "Warning: this node could log who connects. If you are connected to several nodes, the ballot "
-            "goes to another one.",
-            "注意：这台服务器可能记下是谁连接的。连接了多台服务器时，票会交给另一台。",
+            "goes to another one."
         )
         session.terminal.note(warning)
     return RpcClient(secrets.choice(others or [asked]), language=session.terminal.language)
@@ -180,15 +172,14 @@ def serve_as_clerk(proposal: int, /, *, dry_run: bool = False) -> None:
     if actor.client.call("gov_get", proposal=proposal)["state"] not in ("draft", "open"):
         if file.exists() and not dry_run:
             wipe(file)
-        said = say("The vote is over, and its key is no longer needed.", "表决已经结束，监票密钥不再需要。")
+        said = tr("The vote is over, and its key is no longer needed.")
         session.terminal.show({"signed": 0}, said)
     elif place is None:
         key = read_json_file(file, ClerkKey) if file.exists() else ClerkKey.draw()
         call = secret_ballots.be_clerk.instruction(actor.address, proposal, _write_modulus(key, file))
-        said = say(
+        said = tr(
             "Act as a clerk for proposal {n}. No ballot counts until you have signed its token on this "
             "machine.",
-            "将担任 {n} 号提案的监票人。每张票都须由您在本机签名才有效。",
             n=proposal,
         )
 
@@ -222,13 +213,13 @@ def _sign_tokens(actor: Account, proposal: int, place: int, key: ClerkKey, *, dr
             for one in waiting
         ]
         call = secret_ballots.sign_tokens.instruction(actor.address, proposal, tuple(signed))
-        act(actor, (call,), said=say("Sign {n} tokens.", "将为 {n} 张票签名。", n=len(signed)))
+        act(actor, (call,), said=tr("Sign {n} tokens.", n=len(signed)))
     texts = (
         ("Tokens awaiting signature: {n}", "等待签名的票：{n} 张")
         if dry_run
         else ("Tokens signed: {n}", "已签名：{n} 张")
     )
-    session.terminal.show({"signed": 0 if dry_run else count}, say(*texts, n=count))
+    session.terminal.show({"signed": 0 if dry_run else count}, tr(*texts, n=count))
 
 
 def _prove_request(actor: Account, proposal: int, place: int, waiting: dict[str, Any]) -> bytes:
@@ -236,9 +227,9 @@ def _prove_request(actor: Account, proposal: int, place: int, waiting: dict[str,
     key = UNSIGNED.key(proposal, place, waiting["member"])
     proof = actor.client.call("gov_proveToken", proposal=proposal, clerk=place, member=waiting["member"])
     try:
-        _, value, _ = check_record_proof(proof, key, session.home.epochs())
+        __, value, __ = check_record_proof(proof, key, session.home.epochs())
         if value is None:
-            raise Rejected(Code.BAD_PROOF, Bilingual("no such token was requested", "没有人领过这张票"))
+            raise Rejected(Code.BAD_PROOF, _("no such token was requested"))
     except Rejected as rejected:
         raise failure_of_rejection(rejected, session.terminal.language) from None
     return decode_row(UNSIGNED, value).number
@@ -256,41 +247,32 @@ def count_secret(proposal: int, /) -> None:
     ballots = dict(_list_ballots(client, proposal, at, poll["ballots"]))
     tally = client.call("voting_tally", proposal=proposal, at=at)["value"]
     election = client.call("voting_election", proposal=proposal, at=at)["value"]
-    head = say(
-        "{askers:,} requested a token, {n:,} ballots have been cast",
-        "{askers:,} 位领票，已投 {n:,} 张",
-        n=len(ballots),
-        askers=poll["askers"],
+    head = tr(
+        "{askers:,} requested a token, {n:,} ballots have been cast", n=len(ballots), askers=poll["askers"]
     )
     result: dict[str, Any]
     if election is None:
         sums = Counter(ballots.values())
         result = {name: sums[number,] for name, number in _VOTES.items()}
         is_same = all(int(tally[name]) == count for name, count in result.items())
-        line = say(", ", "，").join(f"{say(name, CHOICES[name])} {count:,}" for name, count in result.items())
+        line = tr(", ", "between clauses").join(
+            f"{tr(name, CHOICES[name])} {count:,}" for name, count in result.items()
+        )
     else:
         standing = client.call("voting_candidates", proposal=proposal, at=at)["value"]
         elected = _elect(proposal, election, standing, list(ballots.values()))
         is_same = not election["termEnd"] or sorted(elected) == sorted(election["elected"])
         result = {"elected": [standing[candidate]["member"] for candidate in elected]}
-        line = say(
-            "these ballots elect members {who}",
-            "按这些票，当选的社员号：{who}",
-            who=", ".join(map(str, result["elected"])) or "-",
-        )
+        line = tr("these ballots elect members {who}", who=", ".join(map(str, result["elected"])) or "-")
     is_sound = is_same and len(ballots) == poll["ballots"] <= poll["askers"]
     own = [one for one in _load_tokens(actor.account, proposal) if ballots.get(one.token) == one.marks]
     lines = [
         head,
         line,
-        say("Your ballot is among them.", "您的票在其中。")
-        if own
-        else say("No ballot of yours is among them.", "其中没有您的票。"),
-        say("This agrees with the ledger.", "与账本一致。")
+        tr("Your ballot is among them.") if own else tr("No ballot of yours is among them."),
+        tr("This agrees with the ledger.")
         if is_sound
-        else say(
-            "This does not agree with the ledger, or ballots were added.", "与账本不一致，或有人加了票。"
-        ),
+        else tr("This does not agree with the ledger, or ballots were added."),
     ]
     shown = {
         "askers": poll["askers"],
@@ -309,7 +291,7 @@ def _list_ballots(
 ) -> Iterator[tuple[bytes, tuple[int, ...]]]:
     """List all ballots: asking for one token would tell the node whose it is."""
     after = None
-    for _ in range(most // QUERY_ITEMS_MAX + 1):
+    for __ in range(most // QUERY_ITEMS_MAX + 1):
         page = client.call("voting_secretBallots", proposal=proposal, after=after, at=at)["value"]
         yield from ((bytes.fromhex(one["token"][2:]), tuple(one["marks"])) for one in page)
         after = page[-1]["token"] if page else after

@@ -5,7 +5,7 @@ from typing import Final, Literal
 from cyclopts import App
 
 from node.cli.member.actions import act, show_receipt
-from node.cli.member.member_session import say, session
+from node.cli.member.member_session import session, tr
 from node.client.describe.values import name_of
 from node.client.submit import open_actor, query_all, run_query
 from node.common.parsing import read_number
@@ -71,23 +71,18 @@ def list_sponsored() -> None:
     rows = [run_query(actor.client, "grants_grant", grant=number) for number in dict.fromkeys(numbers)]
     rows = [row for row in rows if int(row["gas"])]
     lines = [
-        say(
+        tr(
             "grant {grant}   {payer} pays for {user}   {used:,} of {gas:,} gas used",
-            "{grant} 号授权   {payer} 为 {user} 代付   额度 {gas:,}，已用 {used:,}",
             grant=row["grant"],
             payer=_show(row["grantor"]),
             user=_show(row["grantee"]),
             used=int(row["gasUsed"]),
             gas=int(row["gas"]),
         )
-        + (
-            say(", until {end}", "，{end} 截止", end=actor.words.format_time(row["expires"]))
-            if row["expires"]
-            else ""
-        )
+        + (tr(", until {end}", end=actor.words.format_time(row["expires"])) if row["expires"] else "")
         for row in rows
     ]
-    session.terminal.show(rows, "\n".join(lines) or say("no sponsorships", "没有代付"))
+    session.terminal.show(rows, "\n".join(lines) or tr("no sponsorships"))
 
 
 @sponsor_app.command

@@ -12,7 +12,7 @@ from typing import Annotated, Any
 from cyclopts import Parameter
 
 from node.cli.export_options import parse_days, parse_format, save_export
-from node.cli.member.member_session import say, session
+from node.cli.member.member_session import session, tr
 from node.client.describe.values import name_of
 from node.client.exports.descriptions import describe, describe_memo, is_personal, name_party
 from node.client.submit import open_words
@@ -28,7 +28,7 @@ from node.client.verify.statements import (
 from node.common.amounts import format_amount
 from node.common.failure import Exit, Failure
 from node.common.i18n.columns import line_up
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.i18n.shared_messages import SENTENCE
 from node.common.i18n.translation import as_message
 from node.common.journal.memo_text import SEALED_PREFIX
@@ -74,16 +74,10 @@ def show_statement(
     postings, older = _fetch_newest(account, place, days, limit)
     session.terminal.show(
         [_row_json(posting, place) for posting in postings],
-        lambda: _format_rows(postings, place) or say("nothing yet", "暂无记录"),
+        lambda: _format_rows(postings, place) or tr("nothing yet"),
     )
     if older and (from_day or limit == PAGE_ROWS):
-        session.terminal.note(
-            say(
-                "{count:,} earlier entries; to see them all, add --verify",
-                "前面还有 {count:,} 笔，查看全部请加：--verify",
-                count=older,
-            )
-        )
+        session.terminal.note(tr("{count:,} earlier entries; to see them all, add --verify", count=older))
 
 
 def export_statement(
@@ -114,9 +108,9 @@ def export_statement(
         write = FORMS[form]
     elif out is None:
         raise Failure(
-            Bilingual("Nothing was exported.", "没有导出。"),
-            Bilingual("a workbook cannot be shown on the screen.", "工作簿不能显示在屏幕上。"),
-            Bilingual("specify a file: --out statement.xlsx", "请指定文件：--out statement.xlsx"),
+            _("Nothing was exported."),
+            _("a workbook cannot be shown on the screen."),
+            _("specify a file: --out statement.xlsx"),
             "cli.usage",
             Exit.USAGE,
         )
@@ -124,14 +118,14 @@ def export_statement(
         from node.client.exports.xlsx import write_account
 
         write = write_account
-    _, export, place = _prove(*_open_account(currency, savings, from_day, to_day))
+    __, export, place = _prove(*_open_account(currency, savings, from_day, to_day))
     try:
         text = write(export, place)
     except Rejected as rejected:
         raise Failure(
-            Bilingual("Nothing was exported.", "没有导出。"),
+            _("Nothing was exported."),
             SENTENCE(text=as_message(rejected.detail)),
-            Bilingual("use csv", "请用 csv"),
+            _("use csv"),
             "export.form",
         ) from None
     rows = len(export.postings)
@@ -142,7 +136,7 @@ def export_statement(
     save_export(out, text)
     session.terminal.show(
         {"rows": rows, "file": str(out)},
-        say("{rows:,} entries written to {file}", "已把 {rows:,} 笔写入 {file}", rows=rows, file=out),
+        tr("{rows:,} entries written to {file}", rows=rows, file=out),
     )
 
 
@@ -160,7 +154,7 @@ def _open_account(
         0,
         now,
         genesis.compute_hash(),
-        say,
+        tr,
         cache(name_of),
     )
     days = parse_days(from_day, to_day, place.day(now))
@@ -212,14 +206,11 @@ def _prove(
     if statement.asset != claimed.asset(asset_of(account)):
         raise Rejected(
             Code.BAD_PROOF,
-            Bilingual(
-                "statement: the currency is not the one that the state proves",
-                "对账单的币种或小数位与账本不符",
-            ),
+            _("statement: the currency is not the one that the state proves"),
         )
     session.home.save_epochs(epochs)
     place = replace(claimed, height=statement.header.height, time=statement.header.time_ms // 1_000)
-    before, inside, _ = place.split(days, statement.postings)
+    before, inside, __ = place.split(days, statement.postings)
     inside = fetch_remarks(client, statement, inside, epochs)
     return statement, AccountExport(account, before[-1].balance if before else 0, inside, days), place
 
@@ -231,17 +222,16 @@ def _show_proven(statement: ProvenStatement, export: AccountExport, place: Expor
         format_amount(minor, asset.decimals, asset.symbol) for minor in (export.opening, export.closing)
     ]
     lines = [
-        say("opening balance {amount} on {day}", "{day} 期初余额 {amount}", amount=opening, day=first),
+        tr("opening balance {amount} on {day}", amount=opening, day=first),
         _format_rows(list(export.postings), place),
-        say("closing balance {amount} on {day}", "{day} 期末余额 {amount}", amount=closing, day=last),
-        say(
+        tr("closing balance {amount} on {day}", amount=closing, day=last),
+        tr(
             "All {rows:,} entries of the account are verified against its record at height {height:,} on "
             "{day}, signed by {signers}.",
-            "全部 {rows:,} 笔已核对，截至 {day}（区块 {height:,}），由 {signers} 签名确认。",
             rows=len(statement.postings),
             height=place.height,
             day=place.day(place.time),
-            signers=say(", ", "、").join(statement.signers),
+            signers=tr(", ").join(statement.signers),
         ),
         *map(session.terminal.translate, session.home.epochs().explain_trust(statement.header.epoch)),
     ]
@@ -284,12 +274,8 @@ def _describe_what(posting: Posting, place: ExportContext) -> str:
         return what
     party = name_party(posting.contra, place)
     if not is_personal(posting.account):
-        return say("your account", "本人账户") if _is_own(posting.contra) else party
-    return (
-        party
-        if posting.code == PostingCode.PAYMENT
-        else say("{what}: {party}", "{what}：{party}", what=what, party=party)
-    )
+        return tr("your account") if _is_own(posting.contra) else party
+    return party if posting.code == PostingCode.PAYMENT else tr("{what}: {party}", what=what, party=party)
 
 
 def _is_own(account: bytes) -> bool:

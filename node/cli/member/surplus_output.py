@@ -5,7 +5,7 @@ from typing import Any
 
 from node.backoffice.surplus.describe import Money, describe_steps, format_row
 from node.backoffice.surplus.verify import Checked
-from node.cli.member.member_session import say, session
+from node.cli.member.member_session import session, tr
 from node.client.describe.calls import describe_code
 from node.client.json_values import kind_value
 from node.client.submit import Account
@@ -27,9 +27,7 @@ def describe_part(actor: Account, part: dict[str, Any], checked: Checked) -> str
     rows = [
         replace(row, kept=0, paid=row.paid + row.kept) if part["keptAsMoney"] else row for row in checked.rows
     ]
-    cells = [
-        format_row(lines[row.line - 1], row, sums[row.line - 1].points, days, money, say) for row in rows
-    ]
+    cells = [format_row(lines[row.line - 1], row, sums[row.line - 1].points, days, money, tr) for row in rows]
     steps = from_value(
         Steps, kind_value(shape_of(Steps).kind, part["steps"], session.home.chain().hrp, "steps")
     )
@@ -41,11 +39,7 @@ def describe_part(actor: Account, part: dict[str, Any], checked: Checked) -> str
         session.terminal.translate(describe_steps(steps, amounts, money)),
         *_describe_checks(part, checked),
         int(part["waits"])
-        and say(
-            "{amount} is waiting for you to collect: coop year claim",
-            "还有 {amount} 等您领取：coop year claim",
-            amount=money(int(part["waits"])),
-        ),
+        and tr("{amount} is waiting for you to collect: coop year claim", amount=money(int(part["waits"]))),
     )
     return "\n".join(line for line in told if line)
 
@@ -53,81 +47,55 @@ def describe_part(actor: Account, part: dict[str, Any], checked: Checked) -> str
 def _describe_state(actor: Account, part: dict[str, Any], checked: Checked) -> str:
     plan, proposal = checked.plan, part["proposal"]
     if plan.state >= PlanState.DECLARED:
-        return say(
+        return tr(
             "Surplus of {first} to {last}, declared on {day}, for member {members}",
-            "{first} 至 {last} 的盈余，{day} 表决生效；{members} 号社员",
             first=format_day(plan.first_day),
             last=format_day(plan.last_day),
             day=format_day(plan.declared_day),
             members=", ".join(map(str, part["members"])) or "-",
         )
-    heading = say(
-        "Surplus of {year}, distribution plan {plan}: ",
-        "{year} 年度盈余分配，{plan} 号方案：",
-        year=plan.terms.year,
-        plan=part["plan"],
-    )
+    heading = tr("Surplus of {year}, distribution plan {plan}: ", year=plan.terms.year, plan=part["plan"])
     if part["refusal"]:
-        return heading + say(
-            "as the books stand, it cannot be paid. {why}",
-            "按现在的账目无法发放。{why}",
-            why=describe_code(part["refusal"]),
+        return heading + tr(
+            "as the books stand, it cannot be paid. {why}", why=describe_code(part["refusal"])
         )
     if proposal is None:
-        return heading + say("no vote on it is under way.", "目前没有在表决。")
+        return heading + tr("no vote on it is under way.")
     vote = actor.client.call("gov_get", proposal=proposal)
     if vote["state"] == "passed":
-        return heading + say(
-            "passed; it will be paid from {time}.",
-            "已通过，{time} 起发放。",
-            time=actor.words.format_time(vote["ready"]),
+        return heading + tr(
+            "passed; it will be paid from {time}.", time=actor.words.format_time(vote["ready"])
         )
-    return heading + say(
-        "vote until {time}: coop vote {n} yes|no",
-        "{time} 截止表决：coop vote {n} yes|no",
-        time=actor.words.format_time(vote["ends"]),
-        n=proposal,
+    return heading + tr(
+        "vote until {time}: coop vote {n} yes|no", time=actor.words.format_time(vote["ends"]), n=proposal
     )
 
 
 def _describe_outcome(part: dict[str, Any], plan: Plan, rows: list[Row], money: Money) -> str:
     days = [row["paidDay"] for row in part["rows"]]
     if not rows:
-        return say("Nothing is allocated to you.", "这个方案中没有您的份额。")
+        return tr("Nothing is allocated to you.")
     gross, tax, kept, paid = (
         money(sum(getattr(row, name) for row in rows)) for name in ("gross", "tax", "kept", "paid")
     )
     has_kept = any(row.kept for row in rows)
     if None not in days:
-        slip = say(
-            "Paid on {day}: {gross}, less {tax} tax",
-            "{day} 已发放：应发 {gross}，代扣税 {tax}",
-            day=format_day(max(days)),
-            gross=gross,
-            tax=tax,
-        )
-        of_it = say(" and {kept} retained as shares", "，转为股金 {kept}", kept=kept) if has_kept else ""
-        return slip + of_it + say(", is {paid}.", "，实付 {paid}。", paid=paid)
+        slip = tr("Paid on {day}: {gross}, less {tax} tax", day=format_day(max(days)), gross=gross, tax=tax)
+        of_it = tr(" and {kept} retained as shares", kept=kept) if has_kept else ""
+        return slip + of_it + tr(", is {paid}.", paid=paid)
     where, number = part["destination"]["where"], part["destination"]["number"]
     if where == Where.SAVINGS and number not in part["savings"]:
         where = Where.FREE_BALANCE
     place = {
-        Where.SAVINGS: say("savings account {n}", "{n} 号存款账户", n=number),
-        Where.SHARES: say(
-            "shares of class {n}, or your current account if you have reached the holding limit",
-            "第 {n} 类股金（超过持股上限则转入可用余额）",
-            n=number,
+        Where.SAVINGS: tr("savings account {n}", n=number),
+        Where.SHARES: tr(
+            "shares of class {n}, or your current account if you have reached the holding limit", n=number
         ),
-    }.get(where, say("current account", "可用余额"))
-    start = "" if plan.state >= PlanState.DECLARED else say("If the members approve, ", "如果表决通过，")
-    more = (
-        say(", and {kept} will be retained as shares", "，另有 {kept} 转为股金", kept=kept)
-        if has_kept
-        else ""
-    )
-    return say(
+    }.get(where, tr("current account"))
+    start = "" if plan.state >= PlanState.DECLARED else tr("If the members approve, ")
+    more = tr(", and {kept} will be retained as shares", kept=kept) if has_kept else ""
+    return tr(
         "{start}{paid} will be paid into your {place}{more}. To choose another account: coop year into",
-        "{start}{paid} 将转入您的{place}{more}。改到别处：coop year into",
         start=start,
         paid=paid,
         place=place,
@@ -140,21 +108,19 @@ def _describe_checks(part: dict[str, Any], checked: Checked) -> list[str]:
         return session.terminal.translate(join_messages(map(format_line, names)))
 
     unchecked = [checked.plan.terms.lines[number - 1].name for number in checked.unchecked]
-    but = say(" except for: {names}", "（{names} 除外）", names=join(unchecked)) if unchecked else ""
+    but = tr(" except for: {names}", names=join(unchecked)) if unchecked else ""
     said = [
-        say(
+        tr(
             "The same allocation was computed by {names}; checked here against the root, and against your "
             "own statements{but}.",
-            "{names} 算出的清单相同；本机已核对清单，并已对照您的对账单{but}。",
-            names=join(part["alike"]) or say("earlier operators", "当时的运营方"),
+            names=join(part["alike"]) or tr("earlier operators"),
             but=but,
         )
     ]
     if part["differing"]:
         said.append(
-            say(
+            tr(
                 "{names} computed a different allocation, which does not count.",
-                "{names} 算出的清单不同，不予采用。",
                 names=join(part["differing"]),
             )
         )

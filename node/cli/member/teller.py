@@ -11,7 +11,7 @@ from node.cli.member.actions import act, act_and_show, describe_calls, describe_
 from node.cli.member.activate import ActivationLetter, offer_file, open_letter
 from node.cli.member.devices import find_page
 from node.cli.member.kyc import find_entries, open_vault
-from node.cli.member.member_session import is_chinese, say, session
+from node.cli.member.member_session import is_chinese, session, tr
 from node.client.arguments import NOTHING, split_call
 from node.client.instructions import list_calls
 from node.client.json_values import from_hex, to_hex
@@ -20,7 +20,7 @@ from node.client.transactions import parse_typed_amount, read_clock
 from node.common.amounts import format_amount
 from node.common.failure import Exit, Failure
 from node.common.files import write_whole
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import Message, _
 from node.common.i18n.shared_messages import NAME_A_NEW_FILE, NOTHING_SIGNED, SENTENCE_ABOUT
 from node.common.i18n.translation import as_message
 from node.common.parsing import normalise
@@ -126,10 +126,9 @@ def group(
     shown = {"member": member, "address": _name(account), "needed": needed, "holders": len(accounts)}
     session.terminal.show(
         shown,
-        say(
+        tr(
             "Member {member}: {needed} of {holders} key holders must sign. They start with: coop multisig "
             "propose {address}",
-            "{member} 号社员：{holders} 人中须有 {needed} 人签名。办理业务：coop multisig propose {address}",
             **shown,
         ),
     )
@@ -160,10 +159,9 @@ def reissue(member: int, name: str, file: Path, /, *, page: str = "", dry_run: b
         return show_receipt(receipt, actor.words)
     _hand_out(file, printed, account)
     _note(
-        Bilingual(
+        _(
             "It takes effect in seven days, provided that another board member runs: coop desk confirm "
             "{member}",
-            "七天后生效，还须另一位理事执行：coop desk confirm {member}",
             member=member,
         )
     )
@@ -202,8 +200,7 @@ def claim(
     if not check:
         return terminal.show(
             items,
-            "\n".join(map(_describe, items))
-            or terminal.translate(Bilingual("No activation requests are pending.", "没有待开通的账户。")),
+            "\n".join(map(_describe, items)) or terminal.translate(_("No activation requests are pending.")),
         )
     check = normalise(check).replace(" ", "")
     matching = [one for one in items if one["check"] == check]
@@ -224,10 +221,9 @@ def claim(
         ):
             raise _other_device(check)
         _note(
-            Bilingual(
+            _(
                 "Check the ID documents against the register: this device will sign for the account, and "
-                "earlier devices will not.",
-                "请核对证件。这台设备将能为账户签名，原来的设备全部失效。",
+                "earlier devices will not."
             )
         )
         if dry_run:
@@ -259,9 +255,8 @@ def pay(
     """
     minor, asset = parse_typed_amount(session.client(), amount, currency or None)
     _note(
-        Bilingual(
+        _(
             "The member pays {minor} to {who}.",
-            "这位社员将付给 {who} {minor}。",
             minor=format_amount(minor, asset.decimals, asset.symbol),
             who=who,
         )
@@ -347,9 +342,8 @@ def audit() -> None:
             break
         after = page["next"]
     lines = [
-        Bilingual(
+        _(
             "Member {member} transacts only through {officer}; transactions: {times}.",
-            "{member} 号社员只经 {officer} 办理，共 {times} 次。",
             member=one["member"],
             officer=_contact(one["officer"]),
             times=one["times"],
@@ -361,12 +355,7 @@ def audit() -> None:
         "\n".join(
             map(
                 terminal.translate,
-                lines
-                or [
-                    Bilingual(
-                        "No member transacts through only one teller.", "没有只经一名柜台人员办理的社员。"
-                    )
-                ],
+                lines or [_("No member transacts through only one teller.")],
             )
         ),
     )
@@ -378,23 +367,18 @@ def _open_card(actor: Account, member: int | None) -> ActivationLetter:
     if actor.address not in card.officers:
         raise Failure(
             NOTHING_SIGNED,
-            Bilingual(
+            _(
                 "an activation letter needs the signature of another person who is a teller (the `desk` "
-                "role).",
-                "开户信须由另一位担任柜台职务的人共同签名。",
+                "role)."
             ),
-            Bilingual("ask a teller to do it", "请交给他们办理"),
+            _("ask a teller to do it"),
             "desk.office",
         )
     if card.member is not None:
         found = actor.client.call("desk_findMember", officer=actor.account, member=card.member)
         commitment = from_hex(found["kycCommit"])
         entry = find_entries([commitment]).get(commitment, Entry("", ""))
-        whose = say(
-            "The activation letter belongs to member {member}.",
-            "这是 {member} 号社员的开户信。",
-            member=card.member,
-        )
+        whose = tr("The activation letter belongs to member {member}.", member=card.member)
         session.terminal.note(f"{whose}\n  {_describe_entry(*entry)}")
     return card
 
@@ -421,9 +405,8 @@ def _act_for(
     coop = actor.client.call("page_getSetup")["name"]
     receipt = _countersign(actor, card.sign(tx))
     slip = [
-        say(
+        tr(
             "{coop}: counter slip, {time}\nMember {member} ({account}), served by {officer}",
-            "{coop} 柜台单据，{time}\n{member} 号社员（{account}），经办人 {officer}",
             coop=coop,
             time=actor.words.format_time(actor.words.now),
             member=card.member or "-",
@@ -432,10 +415,9 @@ def _act_for(
         ),
         *describe_receipt(receipt, actor.words),
         receipt["ref"],
-        say(
+        tr(
             "Keep this slip and check it against your statement: anyone who has seen your activation code "
-            "could use it again.",
-            "请保存这张单据，并核对对账单。见过开户码的柜台有可能再次使用它。",
+            "could use it again."
         ),
     ]
     session.terminal.show(receipt | {"slip": slip}, "\n".join(slip))
@@ -443,16 +425,13 @@ def _act_for(
 
 def _show_untried(actor: Account, tx: Transaction) -> None:
     calls = describe_calls(tx, actor.words)
-    end = say(
-        "Nothing was signed. No dry run was made either: an officer cannot read the member's balances.",
-        "没有签名，也没有试算：柜台人员看不到社员的余额。",
-    )
+    end = tr("Nothing was signed. No dry run was made either: an officer cannot read the member's balances.")
     session.terminal.show({"calls": calls, "proven": False}, "\n".join([*calls, end]))
 
 
 def _countersign(actor: Account, half: SignedTransaction) -> dict[str, Any]:
     warn_of_equal(actor, half.tx.actors, list_calls(half.tx.program))
-    session.terminal.confirm(Bilingual("Sign and send?", "确认无误并签名吗？"))
+    session.terminal.confirm(_("Sign and send?"))
     secret = session.load_key(actor.name)
     signatures = (*half.signatures, make_signature(secret, half.id, half.tx.actors.index(actor.address)))
     return deliver(actor, assemble(half.tx, actor.genesis.compute_hash(), signatures, half.reveals))
@@ -461,28 +440,18 @@ def _countersign(actor: Account, half: SignedTransaction) -> dict[str, Any]:
 def _draw(actor: Account, name: str, file: Path, page: str) -> tuple[PrintedLetter, PublicKey]:
     """Draw a code, unless who draws it could also use it and the co-op has somebody else for the desk."""
     if file.exists() or not file.parent.is_dir():
-        raise _not_written(
-            Bilingual(
-                "{file} already exists, or its directory does not.",
-                "{file} 已存在，或它的文件夹不存在。",
-                file=file,
-            )
-        )
+        raise _not_written(_("{file} already exists, or its directory does not.", file=file))
     chain, code = actor.genesis.name, generate_code()
     key = derive_letter_key(chain, code).public_key
     officers = actor.client.call("claim_prepare", key=to_hex(key))["officers"]
     if _name(actor.address) in officers and len(officers) > 1:
         raise Failure(
-            Bilingual("No activation letter was created.", "没有生成开户信。"),
-            Bilingual(
+            _("No activation letter was created."),
+            _(
                 "you are a teller (the `desk` role): with the activation code you could act for the member "
-                "on your own.",
-                "您担任柜台职务，知道开户码就能独自动用社员的账户。",
+                "on your own."
             ),
-            Bilingual(
-                "ask a colleague without that role, or let the member generate a code on the web page",
-                "请交给不担任这个职务的同事，或请社员在页面上自己生成开户码",
-            ),
+            _("ask a colleague without that role, or let the member generate a code on the web page"),
             "desk.draws_code",
         )
     coop = actor.client.call("page_getSetup")["name"]
@@ -502,9 +471,8 @@ def _hand_out(file: Path, printed: PrintedLetter, account: Address) -> None:
     session.terminal.show(
         {"member": printed.member, "address": _name(account), "code": printed.code, "link": printed.link},
         session.terminal.translate(
-            Bilingual(
+            _(
                 "Member {member}, account {account}. Print {file}, then delete it.",
-                "{member} 号社员，账号 {account}。请打印 {file}，然后删除它。",
                 member=printed.member,
                 account=_name(account),
                 file=file,
@@ -552,16 +520,12 @@ def _read_holders(actor: Account, holders: tuple[str, ...], needed: int) -> tupl
     if not 2 <= needed <= len(set(accounts)) == len(accounts):
         raise Failure(
             NOTHING_SIGNED,
-            Bilingual(
+            _(
                 "{needed} signatures are required, and {count} different key holders are named.",
-                "须有 {needed} 人签名，而列出了 {count} 位不同的签名人。",
                 needed=needed,
                 count=len(set(accounts)),
             ),
-            Bilingual(
-                "name each key holder once; at least two must sign together",
-                "请把每位签名人列一次，至少两人共同签名",
-            ),
+            _("name each key holder once; at least two must sign together"),
             "desk.holders",
             Exit.USAGE,
         )
@@ -589,21 +553,12 @@ def _describe(item: dict[str, Any]) -> str:
     who = _contact(item["address"])
     if not item["isOpen"]:
         return session.terminal.translate(
-            Bilingual(
-                "{who} wants to join: a registrar must accept the application first.",
-                "{who} 想入社，先由登记员受理申请。",
-                who=who,
-            )
+            _("{who} wants to join: a registrar must accept the application first.", who=who)
         )
     entry = _describe_entry(item["name"], item["papers"])
     return (
         session.terminal.translate(
-            Bilingual(
-                "Member {member} ({who}) is waiting with an activation letter.",
-                "{member} 号社员（{who}）凭开户信等待开通。",
-                member=item["member"],
-                who=who,
-            )
+            _("Member {member} ({who}) is waiting with an activation letter.", member=item["member"], who=who)
         )
         + f"\n  {entry}"
     )
@@ -611,17 +566,11 @@ def _describe(item: dict[str, Any]) -> str:
 
 def _describe_entry(name: str, papers: str) -> str:
     if not name:
-        return say(
+        return tr(
             "The register on this machine has no name for this member. Ask the registrar to run: coop papers "
-            "share",
-            "这里的名册中没有姓名。请登记员执行：coop papers share",
+            "share"
         )
-    return say(
-        "name: {name}   ID documents: {papers}",
-        "姓名：{name}   证件：{papers}",
-        name=name,
-        papers=papers or "-",
-    )
+    return tr("name: {name}   ID documents: {papers}", name=name, papers=papers or "-")
 
 
 def _name(address: Address) -> str:
@@ -636,9 +585,9 @@ def _note(text: str) -> None:
     session.terminal.note(session.terminal.translate(text))
 
 
-def _not_written(why: Bilingual) -> Failure:
+def _not_written(why: Message) -> Failure:
     return Failure(
-        Bilingual("No activation letter was created.", "没有生成开户信。"),
+        _("No activation letter was created."),
         why,
         NAME_A_NEW_FILE,
         "desk.file",
@@ -649,14 +598,10 @@ def _not_written(why: Bilingual) -> Failure:
 def _other_device(check: str) -> Failure:
     return Failure(
         NOTHING_SIGNED,
-        Bilingual(
+        _(
             "no activation request with the verification code {check} is waiting for you at this gateway.",
-            "这台服务器上没有核对号为 {check} 的待办。",
             check=check[:20],
         ),
-        Bilingual(
-            "check the code, and ask the member to use the same gateway; see: coop desk claim",
-            "请再看一遍，并请社员使用同一台服务器。查看：coop desk claim",
-        ),
+        _("check the code, and ask the member to use the same gateway; see: coop desk claim"),
         "desk.no_claim",
     )

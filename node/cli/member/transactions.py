@@ -8,7 +8,7 @@ from typing import Any, Final
 from cyclopts import App
 
 from node.cli.member.actions import describe_calls
-from node.cli.member.member_session import say, session
+from node.cli.member.member_session import session, tr
 from node.client.arguments import CallParser
 from node.client.json_values import from_hex
 from node.client.outbox import FOLDER, Outbox, TxStatus, Unanswered
@@ -18,14 +18,14 @@ from node.client.submit import leave_open, open_words, settle
 from node.client.transactions import send
 from node.client.verify.receipts import load_bundle
 from node.common.failure import Exit, Failure
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.i18n.shared_messages import NOTHING_SENT
 from node.common.parsing import normalise
 from protocol.addresses import format_tx_id, parse_tx_id
 from protocol.chain.transaction import SignedTransaction, decode_signed
 from protocol.types import Address, TxId
 
-NOTHING_WAITS: Final = Bilingual("No transactions are awaiting a result.", "没有等待结果的业务。")
+NOTHING_WAITS: Final = _("No transactions are awaiting a result.")
 
 tx_app = App(name="tx", help="Track and resend transactions.")
 
@@ -83,22 +83,14 @@ def tx_resend(receipt: str = "", /) -> None:
     else:
         signed = _load_answered(session.home.receipt_file(tx_id) if tx_id else receipt, account)
         if not receipt:
-            session.terminal.note(
-                session.terminal.translate(NOTHING_WAITS) + say(" The latest receipt:", "最近一张回执：")
-            )
+            session.terminal.note(session.terminal.translate(NOTHING_WAITS) + tr(" The latest receipt:"))
         found = _fetch_receipt(session.client(), signed)
-    done = say(
-        "{ref} was processed once, in block {height:,}",
-        "{ref} 已入账（账页 {height:,}），只办理了一次",
-        **found,
-    )
+    done = tr("{ref} was processed once, in block {height:,}", **found)
     if not found["ok"]:
-        done = say("{ref} failed in block {height:,}", "{ref} 没有办成（账页 {height:,}）", **found)
+        done = tr("{ref} failed in block {height:,}", **found)
     session.terminal.show(found, lambda: done if waiting else f"{done}\n{_describe(signed, _open_words())}")
     if more := len(waiting[1:]):
-        session.terminal.note(
-            say("{n} more without a result: coop tx resend", "还有 {n} 笔没有结果：coop tx resend", n=more)
-        )
+        session.terminal.note(tr("{n} more without a result: coop tx resend", n=more))
 
 
 def _resend(one: Unanswered) -> dict[str, Any]:
@@ -106,7 +98,7 @@ def _resend(one: Unanswered) -> dict[str, Any]:
     session.acts_as, session.account = one.record.key, one.record.account
     try:
         words = _open_words()
-        again = say("No result so far: {ref}", "这笔业务此前没有结果：{ref}", ref=one.ref)
+        again = tr("No result so far: {ref}", ref=one.ref)
         session.terminal.note(f"{again}\n{_describe(one.signed, words)}")
         standing = one.fetch_status(words.client)
         if standing is not TxStatus.EXPIRED:
@@ -116,13 +108,9 @@ def _resend(one: Unanswered) -> dict[str, Any]:
     if standing is TxStatus.EXPIRED:
         Outbox(session.home).remove(one.signed.id)
         raise Failure(
-            Bilingual(
-                "The transaction was not processed, and never will be.", "这笔业务没有办理，以后也不会办理。"
-            ),
-            Bilingual(
-                "{ref} expired before it was included in a block.", "{ref} 等待超时，没有入账。", ref=one.ref
-            ),
-            Bilingual("run the command again if you still want it", "如果还要办理，请重新输入命令"),
+            _("The transaction was not processed, and never will be."),
+            _("{ref} expired before it was included in a block.", ref=one.ref),
+            _("run the command again if you still want it"),
             label_of_refusal("tx.expired"),
         )
     settle(words, one, receipt)
@@ -158,10 +146,8 @@ def _load_answered(named: Path | str, account: Address | None) -> SignedTransact
                 return signed
     raise Failure(
         NOTHING_SENT,
-        Bilingual("{named!r} is not a file.", "{named!r} 不是文件。", named=str(named)[-80:])
-        if named
-        else NOTHING_WAITS,
-        Bilingual("look in {path}", "请查看 {path}", path=session.home.path / "receipts"),
+        _("{named!r} is not a file.", named=str(named)[-80:]) if named else NOTHING_WAITS,
+        _("look in {path}", path=session.home.path / "receipts"),
         "cli.no_receipt",
         Exit.USAGE,
     )
@@ -185,11 +171,11 @@ def _describe(signed: SignedTransaction, words: CallParser) -> str:
 def _show_state(state: dict[str, Any]) -> None:
     def text() -> str:
         status = state["status"]
-        line = say("{en:<10}", "{zh}  ", en=status, zh=_STATUS.get(status, status)) + str(state["id"])
+        line = tr("{en:<10}", en=status, zh=_STATUS.get(status, status)) + str(state["id"])
         if state["height"] is not None:
-            line += say("   height {height:,}, position {index}", "   账页 {height:,}，位置 {index}", **state)
+            line += tr("   height {height:,}, position {index}", **state)
         if state.get("job") is not None:
-            line += say("   run of job {job:,}", "   定时任务 {job:,}", **state)
+            line += tr("   run of job {job:,}", **state)
         if not state.get("transaction") or not session.home.is_connected():
             return line
         raw, genesis_hash = from_hex(state["transaction"]["raw"]), session.home.chain().genesis.compute_hash()

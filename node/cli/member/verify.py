@@ -11,14 +11,14 @@ import msgspec
 from cyclopts import App
 
 from node.cli.member.annual_report import verify_report
-from node.cli.member.member_session import say, session
+from node.cli.member.member_session import session, tr
 from node.cli.member.served_page import verify_page
 from node.client.rpc import RpcClient
 from node.client.verify.epochs import EpochChain, Seal
 from node.client.verify.fetch import prove, verify
 from node.client.verify.receipts import Proven, load_bundle
 from node.common.failure import Exit, Failure
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from protocol.addresses import format_tx_id, parse_tx_id
 from protocol.contracts.ledger.chart import Chart
 from protocol.params import JOB_INDEX_FIRST
@@ -53,25 +53,20 @@ def verify_chain(*, accept_raft: bool = False, accept_restart: str = "") -> None
     record = epochs.records[newest.header.epoch]
     signers = [record.validators[i].operator for i in newest.certificate.signer_indexes()]
     trust = [session.terminal.translate(line) for line in epochs.explain_trust(record.number)]
-    ends = [say(" to {n:,}", "，到第 {n:,} 页", n=seal.header.height) for seal in epochs.seals]
-    comma = say(", ", "、")
+    ends = [tr(" to {n:,}", n=seal.header.height) for seal in epochs.seals]
+    comma = tr(", ")
     lines = [
-        say(
-            "epoch {one.number:<4} {one.engine.name:<5} from {one.first_height:,}",
-            "第 {one.number} 届  {one.engine.name:<5} 从第 {one.first_height:,} 页起",
-            one=one,
-        )
+        tr("epoch {one.number:<4} {one.engine.name:<5} from {one.first_height:,}", one=one)
         + f"{end}   {comma.join(sorted(v.operator for v in one.validators))}"
         for one, end in zip(epochs.records, [*ends, ""], strict=True)
     ]
-    final = say(
+    final = tr(
         "block {height:,} is final: {n} of {all} operators signed it: ",
-        "第 {height:,} 页账已确定，{all} 家运营方中有 {n} 家签名确认：",
         height=newest.header.height,
         n=len(signers),
         all=len(record.validators),
     ) + comma.join(signers)
-    proved = say("The chain is verified from genesis. ", "账本从创立起已核对无误。")
+    proved = tr("The chain is verified from genesis. ")
     session.terminal.show(
         {
             "valid": True,
@@ -112,17 +107,9 @@ def verify_receipt(receipt: str = "", /, *, accept_raft: bool = False) -> None:
         proven, path = prove(client, _parse_id(receipt), raw, epochs, accept_raft=accept_raft)
     else:
         raise Failure(
-            Bilingual("There is no such receipt.", "没有这份回执。"),
-            Bilingual(
-                "{receipt!r} is neither a file nor the id of a transaction.",
-                "{receipt!r} 既非文件，也非交易号。",
-                receipt=receipt[:80],
-            ),
-            Bilingual(
-                "look in {path}, or give the id: coop verify receipt tx1...",
-                "请查看 {path}，或给出交易号：coop verify receipt tx1...",
-                path=home.path / "receipts",
-            ),
+            _("There is no such receipt."),
+            _("{receipt!r} is neither a file nor the id of a transaction.", receipt=receipt[:80]),
+            _("look in {path}, or give the id: coop verify receipt tx1...", path=home.path / "receipts"),
             "cli.no_receipt",
             Exit.USAGE,
         )
@@ -137,52 +124,39 @@ def verify_receipt(receipt: str = "", /, *, accept_raft: bool = False) -> None:
             "protocol": proven.record.engine.name.lower(),
             "signers": list(proven.signers),
         },
-        "\n".join([*explain(proven), say("The receipt is valid. ", "回执有效。") + trust[0], *trust[1:]]),
+        "\n".join([*explain(proven), tr("The receipt is valid. ") + trust[0], *trust[1:]]),
     )
 
 
 def explain(proven: Proven) -> Iterator[str]:
     """Say in one line each what was proved."""
     receipt, record = proven.receipt, proven.record
-    yield say(
-        "chain        genesis {hash}... is the one you pinned",
-        "账本      正是您连接时记下的那一本（{hash}……）",
-        hash=proven.header.genesis_hash.hex()[:16],
+    yield tr(
+        "chain        genesis {hash}... is the one you pinned", hash=proven.header.genesis_hash.hex()[:16]
     )
-    yield say(
+    yield tr(
         "certificate  {n} of {all} operators signed block {height:,}: {who}",
-        "签名      第 {height:,} 页账，{all} 家运营方中有 {n} 家签名确认：{who}",
         n=len(proven.signers),
         all=len(record.validators),
         height=proven.header.height,
-        who=say(", ", "、").join(proven.signers),
+        who=tr(", ").join(proven.signers),
     )
-    yield say(
-        "epoch        {n}, {engine}, verified from genesis",
-        "运营方    第 {n} 届（{engine}），从创立起已核对",
-        n=record.number,
-        engine=record.engine.name,
-    )
+    yield tr("epoch        {n}, {engine}, verified from genesis", n=record.number, engine=record.engine.name)
     if proven.signed is None:
-        yield say(
+        yield tr(
             "receipt      is at position {n} among the jobs under the state root of that block",
-            "回执      在这一页的定时任务中，位置 {n}",
             n=receipt.index - JOB_INDEX_FIRST,
         )
-        yield say("job run      ", "定时任务  ") + format_tx_id(receipt.tx_id)
+        yield tr("job run      ") + format_tx_id(receipt.tx_id)
     else:
-        yield say(
-            "receipt      is at position {n} under the receipts root of that block",
-            "回执      就在这一页，位置 {n}",
-            n=receipt.index,
-        )
-        yield say("transaction  ", "业务      ") + format_tx_id(proven.signed.id)
+        yield tr("receipt      is at position {n} under the receipts root of that block", n=receipt.index)
+        yield tr("transaction  ") + format_tx_id(proven.signed.id)
     if receipt.is_ok:
-        yield say("result       applied", "结果      已入账")
+        yield tr("result       applied")
     else:
         from node.client.describe.calls import describe_code  # It loads all contracts.
 
-        yield say("result       failed: ", "结果      没有办成：") + describe_code(receipt.code)
+        yield tr("result       failed: ") + describe_code(receipt.code)
 
 
 @verify_app.command(name="report-fork")
@@ -200,17 +174,15 @@ def verify_accuse() -> None:
     news = sum(not one["known"] for one in shown)
     session.terminal.show(
         shown,
-        say(
+        tr(
             "{n} pieces of evidence, {news} new to the node. To see the outcome: coopd validator evidence",
-            "共 {n} 份证据，{news} 份是新提交的。查看处理结果：coopd validator evidence",
             n=len(shown),
             news=news,
         )
         if shown
-        else say(
+        else tr(
             "There is no evidence: this machine has seen no fork whose certificates prove misconduct by an "
-            "operator.",
-            "没有证据：本机没见过运营方为两本不同的账签名。",
+            "operator."
         ),
     )
 
@@ -243,23 +215,16 @@ def _verify_own_legs(client: RpcClient, state: dict[str, Any], epochs: EpochChai
     session.home.save_epochs(epochs)
     if not legs:
         raise Failure(
-            Bilingual("There is no such receipt.", "没有这份回执。"),
-            Bilingual(
-                "it involves others, and did not affect your current account.",
-                "这笔业务涉及他人，也没有变动您的可用余额。",
-            ),
-            Bilingual(
-                "verify the account that it affected: coop statement --help",
-                "请核对有变动的账户：coop statement --help",
-            ),
+            _("There is no such receipt."),
+            _("it involves others, and did not affect your current account."),
+            _("verify the account that it affected: coop statement --help"),
             "cli.no_receipt",
         )
     session.terminal.show(
         {"valid": True, "id": state["receipt"]["ref"], "height": state["height"], "legs": legs},
-        say(
+        tr(
             "The transaction also involves others. Your statement proves your part of block {height:,}, "
             "position {index}: {sums}",
-            "这笔业务还涉及他人。您的对账单证明了第 {height:,} 页、位置 {index} 中您的部分：{sums}",
             sums=", ".join(lines),
             **state,
         ),
@@ -273,9 +238,9 @@ def _parse_id(text: str) -> TxId:
         return TxId(bytes.fromhex(text[2:]))
     except ValueError:
         raise Failure(
-            Bilingual("This is not a transaction id.", "这不是交易号。"),
-            Bilingual("{text!r}.", "{text!r}。", text=text[:80]),
-            Bilingual("a transaction id begins with tx1", "交易号以 tx1 开头"),
+            _("This is not a transaction id."),
+            _("{text!r}.", text=text[:80]),
+            _("a transaction id begins with tx1"),
             "cli.usage",
             Exit.USAGE,
         ) from None

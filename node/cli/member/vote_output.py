@@ -7,7 +7,7 @@ yes; neither is called so here.
 from collections.abc import Iterator
 from typing import Any, Final
 
-from node.cli.member.member_session import say
+from node.cli.member.member_session import tr
 from node.client.arguments import CallParser
 from node.client.describe.calls import describe_code
 from node.client.json_values import from_hex
@@ -50,9 +50,8 @@ def compute_closing(proposal: dict[str, Any]) -> int:
 
 def describe_proposal(proposal: dict[str, Any], words: CallParser) -> list[str]:
     """Say what a proposal would do, how it stands, and what it still takes."""
-    head = say(
+    head = tr(
         "proposal {number}: {title}: {state}",
-        "{number} 号提案“{title}”：{state}",
         number=proposal["proposal"],
         title=format_line(proposal["title"]),
         state=describe_state(proposal, words.now),
@@ -66,41 +65,30 @@ def describe_proposal(proposal: dict[str, Any], words: CallParser) -> list[str]:
 def describe_state(proposal: dict[str, Any], now: int) -> str:
     """Name the state of a proposal."""
     is_discussed = proposal["state"] == "open" and now < proposal["starts"]
-    return say("open", "讨论中") if is_discussed else say(*STATES[proposal["state"]])
+    return tr("open", "vote output") if is_discussed else tr(*STATES[proposal["state"]])
 
 
 def _describe_standing(proposal: dict[str, Any], words: CallParser) -> Iterator[str]:
     number, state, tally = proposal["proposal"], proposal["state"], proposal["tally"]
-    yield describe_tally(
-        proposal, tally, words.now, say(" of {electorate}", "（全体共 {electorate} 票）", **tally)
-    )
+    yield describe_tally(proposal, tally, words.now, tr(" of {electorate}", **tally))
     yield from describe_times(proposal, words)
     if state == "open":
         if time := words.client.call("voting_hearing", proposal=number)["value"]:
-            yield say("hearing at {time}", "申辩时间：{time}", time=words.format_time(time))
+            yield tr("hearing at {time}", time=words.format_time(time))
         if proposal.get("isSecret"):
-            yield say(
-                "secret ballot: coop vote secret {n} CHOICE",
-                "无记名投票：coop vote secret {n} 选择",
-                n=number,
-            )
+            yield tr("secret ballot: coop vote secret {n} CHOICE", n=number)
         if proposal["policy"]["sealed"]:
-            yield say("{quorum} must take part", "满 {quorum} 票有效", **tally)
+            yield tr("{quorum} must take part", **tally)
         elif proposal["kind"] == "program":
             yield _describe_missing(tally["missingYes"])
     if state == "passed" and proposal["objectionsNeeded"]:
-        yield say(
-            "{objections} members object; {objectionsNeeded} are needed to stop it",
-            "已有 {objections} 位社员要求叫停，满 {objectionsNeeded} 位就叫停",
-            **proposal,
-        )
+        yield tr("{objections} members object; {objectionsNeeded} are needed to stop it", **proposal)
     if proposal["kind"] == "priorities":
         for row in words.client.call("voting_ranking", proposal=number)["value"]:
             yield f"{row['votes'] // 1_000:>6}.{row['votes'] % 1_000:03}  {format_line(row['name'])}"
     if proposal["code"]:
-        yield say(
+        yield tr(
             "its program failed {tries} times, most recently: {why}",
-            "有 {tries} 次没能执行，最近一次：{why}",
             tries=proposal["tries"],
             why=describe_code(proposal["code"]),
         )
@@ -125,66 +113,51 @@ def describe_tally(proposal: dict[str, Any], tally: dict[str, Any], now: int, of
             "yes {yes}, no {no}, not revealed or blank {abstain}{of_all}",
             "赞成 {yes} 票，反对 {no} 票，没拆封或弃权 {abstain} 票{of_all}",
         )
-    return say(*texts, of_all=of_all, **tally)
+    return tr(*texts, of_all=of_all, **tally)
 
 
 def describe_times(proposal: dict[str, Any], words: CallParser) -> Iterator[str]:
     """Say until when members can do something about a proposal."""
     times = {key: words.format_time(proposal[key]) for key in ("starts", "ends", "ready")}
     if proposal["state"] == "draft":
-        yield say(
+        yield tr(
             "{has} of {needs} have signed; the deadline is {ends}",
-            "已有 {has} 位社员联名，需要 {needs} 位，{ends} 截止",
             has=proposal["signatures"],
             needs=proposal["policy"]["sponsors"],
             **times,
         )
     elif proposal["state"] == "passed":
-        yield say("can be executed from {ready}", "{ready} 起执行", **times)
+        yield tr("can be executed from {ready}", **times)
     elif proposal["state"] == "open":
-        yield say("voting from {starts} to {ends}", "{starts} 开始投票，{ends} 截止", **times)
+        yield tr("voting from {starts} to {ends}", **times)
         if proposal["policy"]["sealed"]:
-            yield say(
+            yield tr(
                 "ballots are revealed from then until {closes}",
-                "截止后拆封公开，最晚到 {closes}；不是无记名投票",
                 closes=words.format_time(compute_closing(proposal)),
             )
 
 
 def _describe_missing(missing: int | None) -> str:
     if missing is None:
-        return say("it can no longer pass", "已经不可能通过")
+        return tr("it can no longer pass")
     if missing:
-        return say("{n} more yes votes needed", "还差 {n} 张赞成票", n=missing)
-    return say("enough yes votes so far", "目前赞成票已够")
+        return tr("{n} more yes votes needed", n=missing)
+    return tr("enough yes votes so far")
 
 
 def describe_right(name: str, proposal: int, right: dict[str, Any], ballot: dict[str, Any]) -> str:
     """Say whether a member may vote and has voted, as `gov_getEligibility` and `gov_getVote` answer."""
     known = {"name": name, "proposal": proposal, **right}
     if not right["mayVote"]:
-        return say(
+        return tr(
             "{name} may not vote on proposal {proposal}: {why}\n  Rule {rule}",
-            "{name} 不能参加 {proposal} 号提案的表决：{why}（{rule}）",
-            why=say(*_WHY_NOT.get(right["rule"], ("a rule forbids it.", "不符合本社规则")), **right),
+            why=tr(*_WHY_NOT.get(right["rule"], ("a rule forbids it.", "不符合本社规则")), **right),
             **known,
         )
-    text = say(
-        "{name} may vote on proposal {proposal}, with weight {weight}",
-        "{name} 可以参加 {proposal} 号提案的表决，有 {weight} 票",
-        **known,
-    )
+    text = tr("{name} may vote on proposal {proposal}, with weight {weight}", **known)
     weight, choice = ballot["own"] + ballot["carried"], ballot["choice"]
     if ballot["isSealed"]:
-        return text + say(
-            "; has cast a sealed ballot, with weight {n}", "；已密封 {n} 票，还没有拆封", n=weight
-        )
+        return text + tr("; has cast a sealed ballot, with weight {n}", n=weight)
     if choice:
-        return text + say(
-            "; has voted {en}, with weight {n}",
-            "；已投{zh}票，计 {n} 票",
-            en=choice,
-            zh=CHOICES[choice],
-            n=weight,
-        )
-    return text + (say("; has cast a ranked ballot", "；已投票") if ballot["hasPaper"] else "")
+        return text + tr("; has voted {en}, with weight {n}", en=choice, zh=CHOICES[choice], n=weight)
+    return text + (tr("; has cast a ranked ballot") if ballot["hasPaper"] else "")

@@ -7,7 +7,7 @@ from typing import Annotated, Any, Final
 from cyclopts import App, Parameter
 
 from node.cli.member.actions import act_and_show
-from node.cli.member.member_session import say, session
+from node.cli.member.member_session import session, tr
 from node.cli.member.rankings import read_ranking
 from node.cli.member.sealed_ballots import open_ballot, parse_choice, seal
 from node.cli.member.secret_voting import count_secret, serve_as_clerk, vote_secretly
@@ -27,7 +27,7 @@ from node.client.rpc import RpcClient
 from node.client.submit import open_actor, open_words, run_query
 from node.client.verify.statements import check_record_proof
 from node.common.failure import Exit, Failure, failure_of_rejection
-from node.common.i18n.message import Bilingual, join_messages
+from node.common.i18n.message import _, join_messages
 from node.common.i18n.shared_messages import NONE
 from node.common.journal.memo_text import format_line
 from node.common.parsing import find_name, read_number
@@ -67,9 +67,7 @@ def list_proposals(*, every: Annotated[bool, Parameter(name="--all")] = False) -
                 times = describe_times(client.call("gov_get", proposal=row["proposal"]), words)
                 yield from (f"      {line}" for line in times)
 
-    session.terminal.show(
-        rows, lambda: "\n".join(write()) or say("there are no proposals to vote on", "目前没有表决")
-    )
+    session.terminal.show(rows, lambda: "\n".join(write()) or tr("there are no proposals to vote on"))
 
 
 def fetch_proposals(client: RpcClient, state: str) -> list[dict[str, Any]]:
@@ -125,16 +123,13 @@ def _prove_tally(found: dict[str, Any], words: CallParser) -> str:
         raise failure_of_rejection(rejected, session.terminal.language) from None
     told = CastWeights(**{field.name: answer[camel(field.name)] for field in TALLIES.fields})
     if told != (CastWeights() if value is None else decode_row(TALLIES, value)):
-        wrong = Rejected(
-            Code.BAD_PROOF, Bilingual("the figures do not match the record", "数字与账本的记录不符")
-        )
+        wrong = Rejected(Code.BAD_PROOF, _("the figures do not match the record"))
         raise failure_of_rejection(wrong, session.terminal.language)
-    return say(
+    return tr(
         "  verified at block {height:,}: {tally}; signed by {signers}",
-        "  已核对第 {height:,} 页账：{tally}；由 {signers} 签名确认",
         height=header.height,
         tally=describe_tally(found, answer, header.time_ms // 1_000),
-        signers=say(", ", "、").join(signers),
+        signers=tr(", ").join(signers),
     )
 
 
@@ -176,13 +171,8 @@ def rank(election: int, /, *candidates: str, dry_run: bool = False) -> None:
 
 def _describe_ranked_ballot(proposal: int, chosen: Iterable[str]) -> str:
     """Say by name what the call says by number."""
-    names = say(", ", "、").join(map(format_line, chosen))
-    return say(
-        "Your ranked ballot on proposal {n}: {names}",
-        "将在 {n} 号提案中依次选：{names}。",
-        n=proposal,
-        names=names,
-    )
+    names = tr(", ").join(map(format_line, chosen))
+    return tr("Your ranked ballot on proposal {n}: {names}", n=proposal, names=names)
 
 
 @vote_app.command(name="allocate")
@@ -200,16 +190,14 @@ def spread(proposal: int, /, *credits_of: str, dry_run: bool = False) -> None:
     wanted = [(find_name(name, options) or "", amount) for name, _, amount in parts]
     if not wanted or any(name not in options for name, _ in wanted):
         raise Failure(
-            Bilingual("No credits were allocated.", "这没有分配任何点数。"),
-            Bilingual("the options are {names}.", "选项有：{names}。", names=join_messages(options) or NONE),
-            Bilingual("enter OPTION=CREDITS for each option that you want", "请为每个想选的选项写 选项=点数"),
+            _("No credits were allocated."),
+            _("the options are {names}.", names=join_messages(options) or NONE),
+            _("enter OPTION=CREDITS for each option that you want"),
             "cli.usage",
             Exit.USAGE,
         )
     spread_over = [{"option": options[name], "credits": read_number(amount)} for name, amount in wanted]
-    said = _describe_ranked_ballot(
-        proposal, [say("{name} {n}", "“{name}”{n} 点", name=name, n=n) for name, n in wanted]
-    )
+    said = _describe_ranked_ballot(proposal, [tr("{name} {n}", name=name, n=n) for name, n in wanted])
     act_and_show([("voting.spread", [str(proposal), json.dumps(spread_over)])], dry_run=dry_run, said=said)
 
 

@@ -6,11 +6,11 @@ from typing import Any, Final
 from cyclopts import App
 
 from node.cli.member.actions import act, act_and_show
-from node.cli.member.member_session import say, session
+from node.cli.member.member_session import session, tr
 from node.client.submit import Account, open_actor, run_query
 from node.common.error_catalog import by_code
 from node.common.failure import Exit, Failure, failure_of_entry
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.i18n.shared_messages import NOTHING_PROPOSED, NOTHING_SIGNED
 from node.common.parsing import fold_name, read_number
 from protocol.codec import Value
@@ -30,9 +30,7 @@ year_app = App(
 
 _PLACES: Final = {"balance": Where.FREE_BALANCE, "savings": Where.SAVINGS, "shares": Where.SHARES}
 _DECIMALS: Final = 9
-_PLAN_AGAIN: Final = Bilingual(
-    "ask the board for a new distribution plan: coopd year plan", "请理事会重新制定方案：coopd year plan"
-)
+_PLAN_AGAIN: Final = _("ask the board for a new distribution plan: coopd year plan")
 
 
 @year_app.default
@@ -55,9 +53,7 @@ def show(*, year: str = "", plan: str = "") -> None:
         "surplus_getPart", address=actor.account, **{k: v for k, v in asked.items() if v}
     )
     if part is None:
-        session.terminal.show(
-            None, say("No distribution plan has been confirmed.", "还没有已确认的盈余分配方案。")
-        )
+        session.terminal.show(None, tr("No distribution plan has been confirmed."))
         return
     checked = check_part(actor, part)
     session.terminal.show(
@@ -89,30 +85,21 @@ def propose(plan: int, /, *, kept_days: str = "", dry_run: bool = False) -> None
             create_class.instruction(kept),
             (plans.declare.contract, plans.declare.id, 0, (plan, (TAG_RESULT, 0))),
         )
-    _put_to_vote(
-        actor, say("Surplus of {year}", "{year} 年度盈余分配", year=found["year"]), calls, dry_run=dry_run
-    )
+    _put_to_vote(actor, tr("Surplus of {year}", year=found["year"]), calls, dry_run=dry_run)
 
 
 def _not_proposed(plan: dict[str, Any]) -> Failure:
     if plan["state"] >= PlanState.DECLARED:
-        why = Bilingual(
-            "the members have already decided on this distribution plan.", "社员已经表决通过这个方案。"
-        )
-        return Failure(
-            NOTHING_PROPOSED, why, Bilingual("see: coop year", "请看：coop year"), "E2410 surplus.declared"
-        )
+        why = _("the members have already decided on this distribution plan.")
+        return Failure(NOTHING_PROPOSED, why, _("see: coop year"), "E2410 surplus.declared")
     if plan["isOutdated"]:
-        why = Bilingual(
-            "the patronage that it is based on has since been recorded again.",
-            "方案所依据的数量后来又有改动。",
-        )
+        why = _("the patronage that it is based on has since been recorded again.")
         return Failure(NOTHING_PROPOSED, why, _PLAN_AGAIN, "E2415 surplus.outdated")
-    why = Bilingual("too few operators have confirmed its allocation.", "确认清单的运营方还不够。")
+    why = _("too few operators have confirmed its allocation.")
     return Failure(
         NOTHING_PROPOSED,
         why,
-        Bilingual("try again in a few minutes", "请过几分钟再试"),
+        _("try again in a few minutes"),
         "E2409 surplus.not_ready",
     )
 
@@ -122,12 +109,11 @@ def _make_kept_class(classes: list[dict[str, Any]], plan: dict[str, Any], days: 
     if not days:
         raise Failure(
             NOTHING_PROPOSED,
-            Bilingual(
+            _(
                 "the distribution plan retains part of the surplus as shares, but you did not specify for "
-                "how long.",
-                "方案把一部分转为股金，但没有写明多久后可以退股。",
+                "how long."
             ),
-            Bilingual("for five years, add: --kept-days 1826", "例如五年，请加上：--kept-days 1826"),
+            _("for five years, add: --kept-days 1826"),
             "cli.usage",
             Exit.USAGE,
         )
@@ -135,7 +121,7 @@ def _make_kept_class(classes: list[dict[str, Any]], plan: dict[str, Any], days: 
     terms = Terms(
         0, COUNT_MAX, read_number(days, 0, REDEEM_AFTER_DAYS_MAX), WHOLE_BP, solvency_bp, dividend_cap_ppm=0
     )
-    name = say("kept surplus of {year}", "{year} 年度盈余转股", year=plan["year"])
+    name = tr("kept surplus of {year}", year=plan["year"])
     return NewClass(name, int(plan["asset"]), par=1, membership=False, terms=terms)
 
 
@@ -168,11 +154,11 @@ def rules(file: Path, /, *, dry_run: bool = False) -> None:
     try:
         call = plans.set_rules.instruction(*read_rules(read_toml_file(file), open_coop(actor.words)))
     except BadTerms as bad:
-        do = Bilingual("correct each of them", "请逐项更正")
+        do = _("correct each of them")
         raise Failure(
             NOTHING_PROPOSED, describe_problems(bad.problems), do, "terms.refused", Exit.USAGE
         ) from None
-    _put_to_vote(actor, say("Rules for the surplus", "盈余分配规则"), (call,), dry_run=dry_run)
+    _put_to_vote(actor, tr("Rules for the surplus"), (call,), dry_run=dry_run)
 
 
 @year_app.command(name="payout-to")
@@ -188,11 +174,8 @@ def into(place: str, number: int = 0, /, *, dry_run: bool = False) -> None:
     if where is None or (where == Where.FREE_BALANCE) == bool(number):
         raise Failure(
             NOTHING_SIGNED,
-            Bilingual(
-                "savings and shares need a number; balance does not take one.",
-                "savings（存款）和 shares（股金）须写编号，balance（可用余额）不用写。",
-            ),
-            Bilingual("for example: coop year into savings 12", "例如：coop year into savings 12"),
+            _("savings and shares need a number; balance does not take one."),
+            _("for example: coop year into savings 12"),
             "cli.usage",
             Exit.USAGE,
         )
@@ -232,9 +215,8 @@ def note(measure: str, year: int, file: Path, /, *, decimals: int = 0, dry_run: 
     changed = 0
     for first in range(0, len(rows), notes.NOTES_MAX):
         some = tuple(rows[first : first + notes.NOTES_MAX])
-        said = say(
+        said = tr(
             "Record {name} in {year} for members {first} to {last}: total patronage {total:,}.",
-            "将登记 {first} 至 {last} 号社员 {year} 年度的 {name}，合计 {total:,}。",
             name=name,
             year=year,
             first=some[0].member,
@@ -244,14 +226,13 @@ def note(measure: str, year: int, file: Path, /, *, decimals: int = 0, dry_run: 
         changed += int(
             act(actor, (notes.note.instruction(name, year, some),), dry_run=dry_run, said=said)["results"][0]
         )
-    said = say(
+    said = tr(
         "Patronage of {total:,} for {count:,} members; {changed:,} of them are new or changed.",
-        "{count:,} 位社员，合计 {total:,}；其中 {changed:,} 位是新登记或有改动的。",
         total=sum(points.values()),
         count=len(points),
         changed=changed,
     )
-    tried = say(" Nothing was signed or sent.", "没有签名，也没有提交。") if dry_run else ""
+    tried = tr(" Nothing was signed or sent.") if dry_run else ""
     session.terminal.show(
         {"members": len(points), "points": sum(points.values()), "changed": changed}, said + tried
     )

@@ -13,7 +13,7 @@ from node.client.board import send_call
 from node.client.rpc import RpcClient
 from node.client.transactions import read_time, sign_transaction
 from node.common.failure import Failure
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.parsing import parse_date, read_file, read_json_file
 from node.wallet.home import CONNECTION_FILE, find_wallet
 from node.wallet.sign_in_proof import sign_proof
@@ -85,13 +85,9 @@ class Reader:
             ):
                 return row
         raise Failure(
-            Bilingual(
-                "Only an auditor with a current engagement can do this.", "这件事须由受托查账的人办理。"
-            ),
-            Bilingual(
-                "{account} has no current engagement.", "{account} 没有有效的委托。", account=self.account
-            ),
-            Bilingual("ask a supervisor: coop audit engage", "请监事办理委托：coop audit engage"),
+            _("Only an auditor with a current engagement can do this."),
+            _("{account} has no current engagement.", account=self.account),
+            _("ask a supervisor: coop audit engage"),
             "audit.not_reader",
         )
 
@@ -117,9 +113,9 @@ def open_reader(options: ReaderOptions) -> Reader:
     wallet = options.wallet or find_wallet()
     if not (wallet / CONNECTION_FILE).exists():
         raise Failure(
-            Bilingual("This machine is not connected to a co-op.", "本机还没有连接合作社。"),
-            Bilingual("{path} is missing.", "缺少 {path}。", path=wallet / CONNECTION_FILE),
-            Bilingual("connect first: coop connect URL", "请先连接：coop connect URL"),
+            _("This machine is not connected to a co-op."),
+            _("{path} is missing.", path=wallet / CONNECTION_FILE),
+            _("connect first: coop connect URL"),
             "cli.not_connected",
         )
     url = str(read_json_file(wallet / CONNECTION_FILE, dict[str, Any]).get("url"))

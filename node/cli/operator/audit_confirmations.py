@@ -12,7 +12,7 @@ from node.backoffice.audit.sampling import Population
 from node.cli.operator.audit_access import Reader, open_reader
 from node.cli.operator.audit_options import ReaderOptions
 from node.cli.operator.audit_samples import WRITE_FILES, Sample
-from node.cli.session import say, session
+from node.cli.session import session, tr
 from node.client.json_values import from_hex
 from node.client.transactions import find_asset
 from node.common.amounts import format_amount
@@ -20,7 +20,7 @@ from node.common.errors import disk_errors
 from node.common.failure import Exit, Failure
 from node.common.files import write_whole
 from node.common.i18n.columns import line_up
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import Message, _
 from node.common.i18n.vocabulary import choose_vocabulary
 from node.common.parsing import read_json_file
 from node.wallet.home import find_vault
@@ -46,12 +46,8 @@ def write_letters(
         book = _make_list(reader, sample, day)
     elif (book.commitment, book.day) != (sample.commitment, day):
         raise _refused(
-            Bilingual(
-                "{file} belongs to a different sample or date.",
-                "{file} 属于另一次抽样或另一天。",
-                file=listed,
-            ),
-            Bilingual("copy the sample to a file with a different name", "请把抽样文件复制成另一个名字"),
+            _("{file} belongs to a different sample or date.", file=listed),
+            _("copy the sample to a file with a different name"),
         )
     _take_answers(reader, book, listed, agrees, differs)
     due = [one for one in book.letters if not one.written or one.needs_second(reader.now)]
@@ -59,21 +55,16 @@ def write_letters(
     _save(book, listed)
     lines = [
         (
-            say("member {n}", "{n} 号社员", n=one.member),
+            tr("member {n}", n=one.member),
             book.format_code(one),
-            say(one.answer, _ANSWERS[one.answer]),
+            tr(one.answer, _ANSWERS[one.answer]),
         )
         for one in book.letters
     ]
     said = [line_up(lines)]
     if printed:
         said.append(
-            say(
-                "Balance confirmation requests to print: {count}, in {file}",
-                "请打印 {count} 封信：{file}",
-                count=len(due),
-                file=printed,
-            )
+            tr("Balance confirmation requests to print: {count}, in {file}", count=len(due), file=printed)
         )
     rows = [
         {"member": one.member, "code": book.format_code(one), "answer": one.answer} for one in book.letters
@@ -114,12 +105,8 @@ def _take_answers(
     for member in (*agrees, *differs):
         if member not in sent or (member in agrees and member in differs):
             raise _refused(
-                Bilingual(
-                    "member {n} was not sent a balance confirmation request, or is listed twice.",
-                    "{n} 号社员没有信，或写了两次。",
-                    n=member,
-                ),
-                Bilingual("use the member number on the returned form", "请照寄回的信填写社员号"),
+                _("member {n} was not sent a balance confirmation request, or is listed twice.", n=member),
+                _("use the member number on the returned form"),
             )
     for one in sent.values():
         if one.answer != "differs":
@@ -143,10 +130,8 @@ def _print(
 ) -> Path:
     if not contact.strip():
         raise _refused(
-            Bilingual(
-                "a balance confirmation request must say where to send the reply.", "信上须写明回信寄到哪里。"
-            ),
-            Bilingual('add: --contact "A. Okello, P.O. Box 12"', '请加上：--contact "李审计 和平路 12 号"'),
+            _("a balance confirmation request must say where to send the reply."),
+            _('add: --contact "A. Okello, P.O. Box 12"'),
         )
     setup = reader.client.call("page_getSetup")
     choose_vocabulary(setup["chineseWords"])
@@ -179,9 +164,9 @@ def _save(book: ConfirmationList, listed: Path) -> None:
         write_whole(listed, msgspec.json.format(msgspec.json.encode(book)))
 
 
-def _refused(why: Bilingual, do: Bilingual) -> Failure:
+def _refused(why: Message, do: Message) -> Failure:
     return Failure(
-        Bilingual("No balance confirmation requests were created.", "没有生成对账函。"),
+        _("No balance confirmation requests were created."),
         why,
         do,
         "letters.incomplete",

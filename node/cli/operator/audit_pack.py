@@ -12,11 +12,10 @@ from node.backoffice.accounting.source import Options, Source, open_source, refu
 from node.backoffice.audit.access_log import Reading, ReadLog
 from node.cli.export_options import parse_days
 from node.cli.operator.target_node import find_place
-from node.cli.session import say, session
+from node.cli.session import session, tr
 from node.common.errors import disk_errors
 from node.common.files import write_whole
-from node.common.i18n.message import Bilingual
-from node.common.i18n.translation import speak
+from node.common.i18n.message import Translator, _
 from node.common.i18n.vocabulary import choose_vocabulary
 from node.common.journal.model import Days
 from node.store.store import Store
@@ -54,7 +53,7 @@ def write_pack(engagement: int, until: str, out: Path, currency: str) -> None:
         year, month, _ = date_from_days(last)
         return Days(days_from_date(year, month - (month - 1) % 3, 1), last)
 
-    options, language = Options(config.home, currency), speak(session.terminal.language)
+    options, language = Options(config.home, currency), Translator(session.terminal.language)
     with (
         closing(Store.open(config.store_path, readonly=True)) as store,
         open_source(store, language, read_quarter, options) as source,
@@ -65,22 +64,21 @@ def write_pack(engagement: int, until: str, out: Path, currency: str) -> None:
         if key is None:
             raise refuse(
                 "pack.refused",
-                Bilingual("the auditor has not published a view key.", "受托人尚未公布查看密钥。"),
-                Bilingual("ask them to run: coop memo publish", "请对方执行：coop memo publish"),
+                _("the auditor has not published a view key."),
+                _("ask them to run: coop memo publish"),
             )
         names = [name for name, scope in _SCOPES.items() if not scope & ~terms.scope]
         sealed = seal_envelope(_zip_reports(source, names), key.key)
         whose = tuple(source.members) if terms.scope & (Scope.ACCOUNTS | Scope.LOANS) else ()
         reading = Reading(now, format_address(terms.reader, source.place.hrp), engagement, "pack", whose)
         day = source.place.day(now)
-    with disk_errors("export.disk", Bilingual("write the export", "写入导出文件")):
+    with disk_errors("export.disk", _("write the export")):
         ReadLog(config.home).append(day, reading)
         write_whole(out, sealed)
     session.terminal.show(
         {"file": str(out), "reports": names},
-        say(
+        tr(
             "Reports encrypted: {count}. The auditor can open them with: coop audit open {file} reports.zip",
-            "已加密 {count} 份报表。请受托人执行：coop audit open {file} reports.zip",
             count=len(names),
             file=out,
         ),
@@ -99,12 +97,8 @@ def _find_terms(source: Source, engagement: int, now: int) -> Terms:
         return terms
     raise refuse(
         "pack.refused",
-        Bilingual(
-            "engagement {n} is not in force, or does not cover the books for this quarter.",
-            "{n} 号审计委托已失效，或不含这个季度的账簿。",
-            n=engagement,
-        ),
-        Bilingual("see: coop audit engagements", "请看：coop audit engagements"),
+        _("engagement {n} is not in force, or does not cover the books for this quarter.", n=engagement),
+        _("see: coop audit engagements"),
     )
 
 

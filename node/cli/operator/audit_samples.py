@@ -11,7 +11,7 @@ from node.backoffice.audit import sampling
 from node.backoffice.audit.sampling import SAMPLE_ROWS_MAX, SECRET_BYTES, Draw, Population
 from node.cli.operator.audit_access import Reader, open_reader
 from node.cli.operator.audit_options import ReaderOptions
-from node.cli.session import say, session
+from node.cli.session import session, tr
 from node.client.json_values import from_hex, to_hex
 from node.client.transactions import find_asset
 from node.common.amounts import format_amount
@@ -19,15 +19,15 @@ from node.common.errors import disk_errors
 from node.common.failure import Failure
 from node.common.files import write_new, write_whole
 from node.common.i18n.columns import line_up
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import Message, _
 from node.common.journal.postings import format_day
 from node.common.parsing import normalise, read_file, read_number
 from protocol.contracts import documents
 from protocol.money import compute_day
 from protocol.types import Seconds
 
-WRITE_FILES: Final = Bilingual("write the audit files", "写入审计文件")
-_NO_SAMPLE: Final = Bilingual("No sample was drawn.", "没有抽样。")
+WRITE_FILES: Final = _("write the audit files")
+_NO_SAMPLE: Final = _("No sample was drawn.")
 
 
 class Drawn(msgspec.Struct):
@@ -85,10 +85,9 @@ def put_seed(options: ReaderOptions, of: Population, size: int, *, by_amount: bo
     receipt = reader.send(documents.register.instruction(reader.address, commitment, draw.write(), 0))
     session.terminal.show(
         {"commitment": to_hex(commitment), "height": receipt["height"]},
-        say(
+        tr(
             "The secret was recorded in block {height:,}. After the next block, run: coopd audit sample "
             "--out FILE",
-            "密数已登记（区块 {height:,}）。下一个区块之后执行：coopd audit sample --out FILE",
             height=receipt["height"],
         ),
     )
@@ -102,14 +101,8 @@ def generate_sample(options: ReaderOptions, out: Path, told: str, currency: str)
     assert draw is not None, "the gateway lists only seeds"
     if found["nextBlock"] is None:
         raise _no_sample(
-            Bilingual(
-                "this node does not have the block that follows the one in which the secret was recorded.",
-                "本节点还没有登记之后的那个区块。",
-            ),
-            Bilingual(
-                "try again in a minute, or use a node that has all blocks",
-                "请一分钟后再试，或改用有全部区块的节点",
-            ),
+            _("this node does not have the block that follows the one in which the secret was recorded."),
+            _("try again in a minute, or use a node that has all blocks"),
         )
     seed = sampling.compute_seed(secret, from_hex(found["nextBlock"]))
     rows = {row["row"]: row for row in reader.list_holdings(draw.of, asset.number, draw.day, found["height"])}
@@ -142,18 +135,15 @@ def _describe(sample: Sample, decimals: int) -> str:
     lines = [
         (
             str(one.row),
-            say("member {n}", "{n} 号社员", n=one.member),
+            tr("member {n}", n=one.member),
             format_amount(int(one.amount), decimals, sample.currency),
         )
         for one in sample.rows
     ]
-    summary = say(
+    summary = tr(
         "{count:,} of {population:,} sampled as at {day}, using secret {place} of {seeds} for engagement "
         "{engagement}.\nAnyone with access to these records can draw the same sample: coopd audit sample "
         "--out FILE --secret {secret}",
-        "从 {day} 的 {population:,} 项中抽出 {count:,} 项。"
-        "{engagement} 号审计委托共登记 {seeds} 个密数，这是第 {place} 个。\n"
-        "有权查阅的人都能抽出同样的结果：coopd audit sample --out FILE --secret {secret}",
         **msgspec.structs.asdict(sample) | {"seeds": len(sample.seeds)},
         count=len(sample.rows),
         place=sample.seeds.index(sample.commitment) + 1,
@@ -182,13 +172,10 @@ def _find_seed(reader: Reader, told: str) -> tuple[bytes, dict[str, Any], list[d
             if sampling.compute_commitment(secret) == commitment:
                 return secret, found, seeds
     raise _no_sample(
-        Bilingual("no such secret is recorded on the ledger.", "没有登记过这个密数。"),
-        Bilingual(
-            "check its 64 digits, or first run: coopd audit seed",
-            "请核对 64 位密数，或先执行：coopd audit seed",
-        ),
+        _("no such secret is recorded on the ledger."),
+        _("check its 64 digits, or first run: coopd audit seed"),
     )
 
 
-def _no_sample(why: Bilingual, do: Bilingual) -> Failure:
+def _no_sample(why: Message, do: Message) -> Failure:
     return Failure(_NO_SAMPLE, why, do, "sample.no_seed")

@@ -21,7 +21,7 @@ from node.cli.operator.finding import Finding, fine, refuse, refuse_for, warn
 from node.common.config import CONFIG_FILE, CONSENSUS_KEY, NODE_KEY, VERSION, Config, Peer, is_loopback, load
 from node.common.errors import OperationError
 from node.common.files import REMOTE_FILE_SYSTEMS
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.i18n.shared_messages import MISSING_FILE, SENTENCE, SENTENCE_ABOUT
 from node.common.i18n.translation import as_message
 from node.common.ipc.messages import AskStatus
@@ -59,19 +59,12 @@ def check_machine(home: Path | None) -> list[Finding]:
         return [
             refuse(
                 "settings",
-                Bilingual("There is no node here.", "这里没有节点。"),
+                _("There is no node here."),
                 MISSING_FILE(path=config.home / CONFIG_FILE),
-                Bilingual(
-                    "specify its directory with --home, or create a node: coopd init",
-                    "请用 --home 指定文件夹，或新建一个：coopd init",
-                ),
+                _("specify its directory with --home, or create a node: coopd init"),
             )
         ]
-    findings = [
-        fine(
-            "settings", Bilingual("{path} can be read.", "可以读取 {path}。", path=config.home / CONFIG_FILE)
-        )
-    ]
+    findings = [fine("settings", _("{path} can be read.", path=config.home / CONFIG_FILE))]
     looks: tuple[Callable[[Config], Iterator[Finding]], ...] = (
         check_program,
         check_keys,
@@ -99,17 +92,16 @@ def check_program(config: Config) -> Iterator[Finding]:
     except ImportError as failure:
         yield refuse(
             "program",
-            Bilingual("The node software cannot be loaded.", "无法载入节点程序。"),
+            _("The node software cannot be loaded."),
             SENTENCE(text=as_message(failure)),
-            Bilingual("reinstall coopd with all its dependencies", "请重新安装 coopd 及其全部依赖"),
+            _("reinstall coopd with all its dependencies"),
         )
         return
     install_plugins(config.plugins)
     yield fine(
         "program",
-        Bilingual(
+        _(
             "This is coopd {version} on Python {platform}.",
-            "程序为 coopd {version}，Python {platform}。",
             version=VERSION,
             platform=platform.python_version(),
         ),
@@ -126,35 +118,21 @@ def check_keys(config: Config) -> Iterator[Finding]:
         if mode & 0o077:
             yield warn(
                 "keys",
-                Bilingual("Other users can read the passphrase.", "别人可以读到口令。"),
-                Bilingual(
-                    "{passphrase_file} has mode {mode:o}.",
-                    "{passphrase_file} 的权限为 {mode:o}。",
-                    passphrase_file=config.passphrase_file,
-                    mode=mode,
-                ),
-                Bilingual(
-                    "chmod 600 {passphrase_file}",
-                    "请执行 chmod 600 {passphrase_file}",
-                    passphrase_file=config.passphrase_file,
-                ),
+                _("Other users can read the passphrase."),
+                _("{passphrase_file} has mode {mode:o}.", passphrase_file=config.passphrase_file, mode=mode),
+                _("chmod 600 {passphrase_file}", passphrase_file=config.passphrase_file),
             )
     for name in (NODE_KEY, CONSENSUS_KEY):
         ring.load(name, passphrase)
     if not ring.entry(NODE_KEY).encrypted:
         yield warn(
             "keys",
-            Bilingual("The keys are not encrypted.", "密钥没有加密。"),
-            Bilingual(
-                "anyone who can read this disk, or a copy of it, can sign as this node.",
-                "谁读到这块磁盘或它的副本，谁就能以本节点的名义签名。",
-            ),
-            Bilingual("encrypt them: coopd keys seal", "请加密：coopd keys seal"),
+            _("The keys are not encrypted."),
+            _("anyone who can read this disk, or a copy of it, can sign as this node."),
+            _("encrypt them: coopd keys seal"),
         )
     else:
-        yield fine(
-            "keys", Bilingual("The keys are encrypted and can be decrypted.", "密钥已加密，并且可以打开。")
-        )
+        yield fine("keys", _("The keys are encrypted and can be decrypted."))
 
 
 def check_record(config: Config) -> Iterator[Finding]:
@@ -164,26 +142,16 @@ def check_record(config: Config) -> Iterator[Finding]:
     if not config.guard_path.exists():
         yield warn(
             "record",
-            Bilingual("This node will not sign.", "本节点将不签名。"),
-            Bilingual(
-                "its signing state, {guard_path}, is missing.",
-                "缺少它的签名记录 {guard_path}。",
-                guard_path=config.guard_path,
-            ),
-            Bilingual("give it a new key: coopd validator rotate", "请为它换新密钥：coopd validator rotate"),
+            _("This node will not sign."),
+            _("its signing state, {guard_path}, is missing.", guard_path=config.guard_path),
+            _("give it a new key: coopd validator rotate"),
         )
         return
-    _, height = load_newest_height(config.guard_path, *SignKind)
-    signed = Bilingual(
-        "The consensus key has signed up to block {height:,}.",
-        "共识密钥已签名到区块 {height:,}。",
-        height=height,
-    )
+    __, height = load_newest_height(config.guard_path, *SignKind)
+    signed = _("The consensus key has signed up to block {height:,}.", height=height)
     yield fine(
         "record",
-        signed
-        if height
-        else Bilingual("The consensus key has not signed anything yet.", "共识密钥还没有签过名。"),
+        signed if height else _("The consensus key has not signed anything yet."),
     )
 
 
@@ -198,30 +166,16 @@ def check_chain(config: Config) -> Iterator[Finding]:
     if genesis.time_ms > time.time() * 1_000:
         yield refuse(
             "chain",
-            Bilingual("The clock is wrong.", "时钟不对。"),
-            Bilingual(
-                "it shows a time before {name} was founded.",
-                "这里的时间早于 {name} 的创立时间。",
-                name=genesis.name,
-            ),
-            Bilingual("set the clock: timedatectl set-ntp true", "请校准时钟：timedatectl set-ntp true"),
+            _("The clock is wrong."),
+            _("it shows a time before {name} was founded.", name=genesis.name),
+            _("set the clock: timedatectl set-ntp true"),
         )
     if me is not None and me.consensus_key != key:
         yield warn(
             "chain",
-            Bilingual(
-                "This node's consensus key is not the one in the genesis file.",
-                "本节点的共识密钥与创立时不同。",
-            ),
-            Bilingual(
-                "{operator} had a different key when the co-op was founded.",
-                "创立时 {operator} 用的是另一把。",
-                operator=me.operator,
-            ),
-            Bilingual(
-                "this is expected after a key rotation; otherwise, restore the previous key",
-                "换过密钥就没有问题；否则请放回原来的密钥",
-            ),
+            _("This node's consensus key is not the one in the genesis file."),
+            _("{operator} had a different key when the co-op was founded.", operator=me.operator),
+            _("this is expected after a key rotation; otherwise, restore the previous key"),
         )
     unknown = [
         one.operator for one in founders.values() if one.node_key not in {p.node_key for p in config.peers}
@@ -230,18 +184,13 @@ def check_chain(config: Config) -> Iterator[Finding]:
     if me is None:
         yield fine(
             "chain",
-            Bilingual(
-                "The chain is {name}; this node was not one of its founding validators.",
-                "这本账是 {name}；创立时本节点不是验证者。",
-                name=genesis.name,
-            ),
+            _("The chain is {name}; this node was not one of its founding validators.", name=genesis.name),
         )
     else:
         yield fine(
             "chain",
-            Bilingual(
+            _(
                 "The chain is {name}; this node is {operator}, one of its founders.",
-                "这本账是 {name}；本节点是 {operator}，创始节点之一。",
                 name=genesis.name,
                 operator=me.operator,
             ),
@@ -256,7 +205,7 @@ def check_gateway(config: Config) -> Iterator[Finding]:
         load_access_policy(config)
         yield fine(
             "gateway",
-            Bilingual("The gateway's token can be read only by its owner.", "网关令牌只有所有者可以读取。"),
+            _("The gateway's token can be read only by its owner."),
         )
 
 
@@ -265,10 +214,7 @@ def check_ports(config: Config) -> Iterator[Finding]:
     if _is_running(config):
         yield fine(
             "ports",
-            Bilingual(
-                "The node is already running, so its ports were not tested.",
-                "节点已在运行，因此没有测试端口。",
-            ),
+            _("The node is already running, so its ports were not tested."),
         )
         return
     wanted = [(config.listen_host, config.listen_port, "listen_port")]
@@ -285,12 +231,11 @@ def check_ports(config: Config) -> Iterator[Finding]:
             taken += 1
             yield refuse(
                 "ports",
-                Bilingual("Port {port} cannot be used.", "端口 {port} 不能使用。", port=port),
+                _("Port {port} cannot be used.", port=port),
                 SENTENCE_ABOUT(subject=host, text=as_message(failure.strerror)),
-                Bilingual(
+                _(
                     "find out what is using it: ss -ltnp sport = :{port}, or choose another port: {name} in "
                     "{config_file}",
-                    "查看谁在使用：ss -ltnp sport = :{port}，或换一个端口：{name}（在 {config_file} 中）",
                     port=port,
                     name=name,
                     config_file=CONFIG_FILE,
@@ -299,26 +244,14 @@ def check_ports(config: Config) -> Iterator[Finding]:
     if not taken:
         yield fine(
             "ports",
-            Bilingual(
-                "Available: {names}.",
-                "可用：{names}。",
-                names=", ".join((str(port) for _, port, _ in wanted)),
-            ),
+            _("Available: {names}.", names=", ".join((str(port) for _, port, _ in wanted))),
         )
     if is_loopback(config.listen_host) and any(not is_loopback(peer.host) for peer in config.peers):
         yield warn(
             "ports",
-            Bilingual("Other nodes cannot connect to this one.", "其他节点无法连接本节点。"),
-            Bilingual(
-                "listen_host is {listen_host}.",
-                "listen_host 为 {listen_host}。",
-                listen_host=config.listen_host,
-            ),
-            Bilingual(
-                'set listen_host = "0.0.0.0" in {path}',
-                '请把 listen_host = "0.0.0.0" 写进 {path}',
-                path=config.home / CONFIG_FILE,
-            ),
+            _("Other nodes cannot connect to this one."),
+            _("listen_host is {listen_host}.", listen_host=config.listen_host),
+            _('set listen_host = "0.0.0.0" in {path}', path=config.home / CONFIG_FILE),
         )
 
 
@@ -332,23 +265,21 @@ def check_peers(config: Config) -> Iterator[Finding]:
         if why:
             yield warn(
                 "peers",
-                Bilingual(
+                _(
                     "{operator} does not answer at {host} port {port}.",
-                    "{operator} 在 {host} 端口 {port} 没有应答。",
                     operator=peer.operator,
                     host=peer.host,
                     port=peer.port,
                 ),
                 SENTENCE(text=why),
-                Bilingual(
+                _(
                     "ask its operator whether the node is running and whether its firewall allows "
-                    "connections from this machine",
-                    "请问它的运营方：节点是否在运行，防火墙是否放行本机",
+                    "connections from this machine"
                 ),
             )
     reached = [peer.operator for peer, why in answers if not why]
     if reached:
-        yield fine("peers", Bilingual("Reachable: {names}.", "可以联系：{names}。", names=", ".join(reached)))
+        yield fine("peers", _("Reachable: {names}.", names=", ".join(reached)))
 
 
 def check_clock(config: Config) -> Iterator[Finding]:
@@ -356,15 +287,12 @@ def check_clock(config: Config) -> Iterator[Finding]:
     if ctypes.CDLL(None).adjtimex(ctypes.create_string_buffer(256)) == _TIME_ERROR:
         yield warn(
             "clock",
-            Bilingual("This machine's clock is not synchronised.", "没有服务校准本机的时钟。"),
-            Bilingual("no time service has set it.", "没有时间服务设定过时钟。"),
-            Bilingual(
-                "run timedatectl set-ntp true, or install chrony",
-                "请运行 timedatectl set-ntp true，或安装 chrony",
-            ),
+            _("This machine's clock is not synchronised."),
+            _("no time service has set it."),
+            _("run timedatectl set-ntp true, or install chrony"),
         )
     else:
-        yield fine("clock", Bilingual("A time service keeps the clock synchronised.", "时间服务在校准时钟。"))
+        yield fine("clock", _("A time service keeps the clock synchronised."))
 
 
 def check_disk(config: Config) -> Iterator[Finding]:
@@ -376,55 +304,36 @@ def check_disk(config: Config) -> Iterator[Finding]:
     if mount.kind in REMOTE_FILE_SYSTEMS:
         yield refuse(
             "disk",
-            Bilingual("The data directory is stored on another machine.", "数据文件夹在另一台机器上。"),
-            Bilingual(
+            _("The data directory is stored on another machine."),
+            _(
                 "{path} is on a file system of type {kind}, where a database can become corrupted.",
-                "{path} 的文件系统是 {kind}：数据库在那里可能损坏。",
                 path=mount.path,
                 kind=mount.kind,
             ),
-            Bilingual("move the directory to a local disk", "请把文件夹移到本机的磁盘"),
+            _("move the directory to a local disk"),
         )
     if mount.kind in PASSING:
         yield warn(
             "disk",
-            Bilingual("The data directory may not survive a restart.", "重启后数据文件夹可能消失。"),
-            Bilingual(
-                "{path} is on a file system of type {kind}.",
-                "{path} 的文件系统是 {kind}。",
-                path=mount.path,
-                kind=mount.kind,
-            ),
-            Bilingual(
-                "move the directory to a disk or to a container volume",
-                "请把文件夹移到磁盘，或容器的数据卷",
-            ),
+            _("The data directory may not survive a restart."),
+            _("{path} is on a file system of type {kind}.", path=mount.path, kind=mount.kind),
+            _("move the directory to a disk or to a container volume"),
         )
     if free < DISK_FREE_BYTES_WARNED:
         yield (refuse if free < DISK_FREE_BYTES_MIN else warn)(
             "disk",
-            Bilingual("The disk is almost full.", "磁盘快满了。"),
-            Bilingual(
+            _("The disk is almost full."),
+            _(
                 "{free:,} MiB are free; below {least} MiB the node stops writing.",
-                "剩余 {free:,} MiB；少于 {least} MiB 时节点停止写入。",
                 free=free >> 20,
                 least=DISK_FREE_BYTES_MIN >> 20,
             ),
-            Bilingual(
-                "free some space, or move the directory to a larger disk",
-                "请腾出空间，或把文件夹移到更大的磁盘",
-            ),
+            _("free some space, or move the directory to a larger disk"),
         )
     else:
         yield fine(
             "disk",
-            Bilingual(
-                "{free:,} GiB are free on {path} ({kind}).",
-                "剩余 {free:,} GiB，位于 {path}（{kind}）。",
-                free=free >> 30,
-                path=mount.path,
-                kind=mount.kind,
-            ),
+            _("{free:,} GiB are free on {path} ({kind}).", free=free >> 30, path=mount.path, kind=mount.kind),
         )
 
 
@@ -435,38 +344,23 @@ def check_limits(config: Config) -> Iterator[Finding]:
     if memory < MEMORY_BYTES_MIN:
         yield warn(
             "limits",
-            Bilingual("This machine has too little memory.", "内存偏小。"),
-            Bilingual(
-                "it has {memory:,} MiB; a node needs 1 GiB.",
-                "本机有 {memory:,} MiB；节点需要 1 GiB。",
-                memory=memory >> 20,
-            ),
-            Bilingual("choose a larger machine, or add swap", "请换更大的机器，或增加交换空间"),
+            _("This machine has too little memory."),
+            _("it has {memory:,} MiB; a node needs 1 GiB.", memory=memory >> 20),
+            _("choose a larger machine, or add swap"),
         )
     if files != resource.RLIM_INFINITY and files < OPEN_FILES_MIN:
         yield warn(
             "limits",
-            Bilingual("The limit on open files is too low.", "可以同时打开的文件太少。"),
-            Bilingual(
-                "the limit is {files:,}; a node needs {least:,}.",
-                "上限为 {files:,}；节点需要 {least:,}。",
-                files=files,
-                least=OPEN_FILES_MIN,
-            ),
-            Bilingual(
+            _("The limit on open files is too low."),
+            _("the limit is {files:,}; a node needs {least:,}.", files=files, least=OPEN_FILES_MIN),
+            _(
                 "run ulimit -n {least}; the systemd unit from `coopd service` sets this for you",
-                "ulimit -n {least}；`coopd service` 的单元会设好",
                 least=OPEN_FILES_MIN,
             ),
         )
     yield fine(
         "limits",
-        Bilingual(
-            "{memory:,} MiB of memory; up to {files:,} open files.",
-            "内存 {memory:,} MiB，可打开文件 {files:,} 个。",
-            memory=memory >> 20,
-            files=files,
-        ),
+        _("{memory:,} MiB of memory; up to {files:,} open files.", memory=memory >> 20, files=files),
     )
 
 
@@ -501,11 +395,7 @@ def _dial(peer: Peer) -> str:
     try:
         socket.create_connection((peer.host, peer.port), DIAL_SECONDS).close()
     except TimeoutError:
-        return Bilingual(
-            "no answer within {dial_seconds:.0f} s",
-            "{dial_seconds:.0f} 秒内没有应答",
-            dial_seconds=DIAL_SECONDS,
-        )
+        return _("no answer within {dial_seconds:.0f} s", dial_seconds=DIAL_SECONDS)
     except OSError as failure:
         return failure.strerror or type(failure).__name__
     return ""
@@ -515,15 +405,7 @@ def _check_founders_known(config: Config, unknown: list[str]) -> Iterator[Findin
     if unknown:
         yield warn(
             "chain",
-            Bilingual("Some founders cannot be reached.", "有些创始节点无法联系。"),
-            Bilingual(
-                "no [[peers]] entry has the key of: {names}.",
-                "[[peers]] 中没有这些节点的密钥：{names}。",
-                names=", ".join(unknown),
-            ),
-            Bilingual(
-                "add their addresses to {path}",
-                "请把它们的地址写进 {path}",
-                path=config.home / CONFIG_FILE,
-            ),
+            _("Some founders cannot be reached."),
+            _("no [[peers]] entry has the key of: {names}.", names=", ".join(unknown)),
+            _("add their addresses to {path}", path=config.home / CONFIG_FILE),
         )

@@ -18,7 +18,7 @@ from node.cli.operator.finding import Finding, fine, refuse, warn
 from node.client.rpc import RpcClient
 from node.common.config import is_loopback, load
 from node.common.failure import Exit, Failure
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.i18n.shared_messages import SENTENCE
 
 TIMEOUT_SECONDS: Final = 10.0
@@ -59,21 +59,18 @@ def check_public(url: str, home: Path | None) -> list[Finding]:
         return [
             refuse(
                 "tls",
-                Bilingual("The certificate is not valid.", "证书无效。"),
+                _("The certificate is not valid."),
                 SENTENCE(text=failure.verify_message),
-                Bilingual(
-                    "renew it, or configure the proxy to send the full certificate chain",
-                    "请更新证书，或让代理发送完整的证书链",
-                ),
+                _("renew it, or configure the proxy to send the full certificate chain"),
             )
         ]
     except (OSError, http.client.HTTPException) as failure:
         return [
             refuse(
                 "address",
-                Bilingual("{url} does not answer.", "{url} 没有应答。", url=address.url),
+                _("{url} does not answer.", url=address.url),
                 SENTENCE(text=getattr(failure, "strerror", None) or str(failure) or type(failure).__name__),
-                Bilingual("check the host name, the proxy and the firewall", "请检查域名、代理和防火墙"),
+                _("check the host name, the proxy and the firewall"),
             )
         ]
 
@@ -86,14 +83,9 @@ def _parse_address(url: str) -> Address:
     except ValueError:
         pass  # a port that is none
     raise Failure(
-        Bilingual("Nothing was checked: this is not a public address.", "没有检查：这不是公开网址。"),
-        Bilingual(
-            "{url!r} is not of the form https://NAME.", "{url!r} 不是 https://NAME 的形式。", url=url[:80]
-        ),
-        Bilingual(
-            "for example: coopd check --public https://books.example.coop",
-            "例如：coopd check --public https://books.example.coop",
-        ),
+        _("Nothing was checked: this is not a public address."),
+        _("{url!r} is not of the form https://NAME.", url=url[:80]),
+        _("for example: coopd check --public https://books.example.coop"),
         "cli.usage",
         Exit.USAGE,
     )
@@ -104,22 +96,14 @@ def _check_encryption(address: Address) -> Iterator[Finding]:
         if is_loopback(address.host):
             yield fine(
                 "tls",
-                Bilingual(
-                    "Not encrypted, but a local connection does not need to be.", "没有加密；在本机上不需要。"
-                ),
+                _("Not encrypted, but a local connection does not need to be."),
             )
             return
         yield refuse(
             "tls",
-            Bilingual("The connection is not encrypted.", "连接没有加密。"),
-            Bilingual(
-                "anyone on the network path can read the traffic, and phones cannot sign over it.",
-                "途中的人可以读到内容，手机也不能在这里签名。",
-            ),
-            Bilingual(
-                "put a proxy with a certificate in front of the gateway: coopd proxy",
-                "请在前面放一个有证书的代理：coopd proxy",
-            ),
+            _("The connection is not encrypted."),
+            _("anyone on the network path can read the traffic, and phones cannot sign over it."),
+            _("put a proxy with a certificate in front of the gateway: coopd proxy"),
         )
         return
     with closing(address.open()) as connection:
@@ -134,17 +118,13 @@ def judge_certificate(days: int) -> Finding:
     if days >= CERTIFICATE_DAYS_MIN:
         return fine(
             "tls",
-            Bilingual(
-                "The certificate is valid for {days} more days.", "证书还有 {days} 天有效。", days=days
-            ),
+            _("The certificate is valid for {days} more days.", days=days),
         )
     return warn(
         "tls",
-        Bilingual("The certificate expires soon.", "证书快到期了。"),
-        Bilingual("it is valid for {days} more days.", "还有 {days} 天有效。", days=days),
-        Bilingual(
-            "renew it, and find out why it was not renewed automatically", "请更新，并查明为什么没有自动更新"
-        ),
+        _("The certificate expires soon."),
+        _("it is valid for {days} more days.", days=days),
+        _("renew it, and find out why it was not renewed automatically"),
     )
 
 
@@ -154,12 +134,9 @@ def _check_books(address: Address, home: Path | None) -> Iterator[Finding]:
     if isinstance(info, Failure):
         yield refuse(
             "books",
-            Bilingual("This gateway is not open to the public.", "外人不能使用这个网关。"),
+            _("This gateway is not open to the public."),
             info.why,
-            Bilingual(
-                "set gateway_open = true and gateway_names in coopd.toml",
-                "请在 coopd.toml 中设置 gateway_open = true 和 gateway_names",
-            ),
+            _("set gateway_open = true and gateway_names in coopd.toml"),
         )
         return
     genesis = load(home).genesis_path
@@ -169,13 +146,12 @@ def _check_books(address: Address, home: Path | None) -> Iterator[Finding]:
         if load_genesis(genesis).compute_hash().hex() != str(info["genesisHash"]).removeprefix("0x"):
             yield refuse(
                 "books",
-                Bilingual("This address serves a different chain.", "这个网址后面是另一本账。"),
-                Bilingual(
+                _("This address serves a different chain."),
+                _(
                     "it serves {network_name}, which is not this node's chain.",
-                    "它是 {network_name}，不是本节点的账本。",
                     network_name=info["networkName"],
                 ),
-                Bilingual("point the proxy at this node's gateway", "请让代理指向本节点的网关"),
+                _("point the proxy at this node's gateway"),
             )
             return
     yield from _check_privacy(address, info)
@@ -190,29 +166,24 @@ def _check_privacy(address: Address, info: dict[str, Any]) -> Iterator[Finding]:
     if isinstance(rows, Failure):
         yield fine(
             "books",
-            Bilingual(
+            _(
                 "{network_name}: anonymous visitors can see totals, but no members' records.",
-                "{network_name}：外人只看到总数，看不到社员的明细。",
                 network_name=info["networkName"],
             ),
         )
     elif decided:
         yield fine(
             "books",
-            Bilingual(
-                "All records are public, as the members decided (books_public).",
-                "按社员的决定（books_public），人人可以读全部账目。",
-            ),
+            _("All records are public, as the members decided (books_public)."),
         )
     else:
         yield refuse(
             "books",
-            Bilingual("Anonymous visitors can read every member's records.", "外人可以读到全体社员的明细。"),
-            Bilingual("the gateway treats this connection as trusted.", "网关把这个连接当作可信连接。"),
-            Bilingual(
+            _("Anonymous visitors can read every member's records."),
+            _("the gateway treats this connection as trusted."),
+            _(
                 "make sure that no proxy adds the node's token; a development chain trusts every connection "
-                "from its own machine",
-                "代理不要附加节点令牌；开发用的账本信任整台机器",
+                "from its own machine"
             ),
         )
 
@@ -225,14 +196,12 @@ def _check_metrics(address: Address) -> Iterator[Finding]:
     if is_open:
         yield refuse(
             "metrics",
-            Bilingual("Anonymous visitors can read this node's metrics.", "外人可以读到本节点的运行数据。"),
-            Bilingual("/metrics responds without a token.", "/metrics 不要令牌也应答。"),
-            Bilingual(
-                "block it in the proxy, as `coopd proxy` does", "请在代理中关闭它，像 `coopd proxy` 那样"
-            ),
+            _("Anonymous visitors can read this node's metrics."),
+            _("/metrics responds without a token."),
+            _("block it in the proxy, as `coopd proxy` does"),
         )
     else:
-        yield fine("metrics", Bilingual("The node's metrics are not public.", "节点的运行数据不公开。"))
+        yield fine("metrics", _("The node's metrics are not public."))
 
 
 def _check_events(address: Address) -> Iterator[Finding]:
@@ -243,16 +212,13 @@ def _check_events(address: Address) -> Iterator[Finding]:
         connection.request("GET", "/ws", headers={**headers, "Sec-WebSocket-Key": key})
         status = connection.getresponse().status
     if status == http.client.SWITCHING_PROTOCOLS:
-        yield fine("events", Bilingual("WebSocket connections work.", "WebSocket 可以通过。"))
+        yield fine("events", _("WebSocket connections work."))
     else:
         yield refuse(
             "events",
-            Bilingual("WebSocket connections do not work.", "WebSocket 不能通过。"),
-            Bilingual("/ws responds with status {status}.", "/ws 的应答状态为 {status}。", status=status),
-            Bilingual(
-                "configure the proxy to forward the Upgrade and Connection headers, as `coopd proxy` does",
-                "请让代理转发 Upgrade 和 Connection，像 `coopd proxy` 那样",
-            ),
+            _("WebSocket connections do not work."),
+            _("/ws responds with status {status}.", status=status),
+            _("configure the proxy to forward the Upgrade and Connection headers, as `coopd proxy` does"),
         )
 
 

@@ -12,7 +12,7 @@ from typing import Annotated, Any, Final, Literal
 from cyclopts import App, Parameter
 
 from node.cli.operator.target_node import TargetNode, find_place
-from node.cli.session import say, session
+from node.cli.session import session, tr
 from node.client.board import load_council, send_as_council
 from node.client.next_epoch import (
     choose_validators,
@@ -24,7 +24,7 @@ from node.client.next_epoch import (
 )
 from node.client.rpc import RpcClient
 from node.common.failure import Exit, Failure
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.i18n.shared_messages import SIGN_AS_COUNCIL
 from protocol.chain.validators import EngineKind
 from protocol.contracts.registry import epochs
@@ -83,25 +83,13 @@ def migrate_propose(
         answer["epoch"]["protocol"].upper(),
         ", ".join(shown["validators"]),
     )
-    when = (
-        say(
-            ", or the first block from {time} onwards,",
-            "（最早为 {time} 之后的第一个）",
-            time=format_time(waits),
-        )
-        if waits
-        else ""
-    )
+    when = tr(", or the first block from {time} onwards,", time=format_time(waits)) if waits else ""
     session.terminal.show(
         shown,
-        say(
+        tr(
             "Decided in block {height:,}: block {seal:,}{when} will be the last under {was}, and the next "
             "will be the first under {engine}, certified by {names}.\nTo check progress: coopd consensus "
             "status. To cancel before the seal: coopd consensus migrate cancel",
-            "已在区块 {height:,} 决定：区块 {seal:,}{when}是 {was} 的最后一个，此后改用 {engine}，由 "
-            "{names} 签名确认。\n"
-            "查看：coopd consensus status\n"
-            "交接前可以取消：coopd consensus migrate cancel",
             height=shown["height"],
             seal=shown["sealHeight"],
             when=when,
@@ -130,9 +118,8 @@ def decide(
     council = load_council(board or place.board)
     was, names = answer["epoch"]["protocol"].upper(), ", ".join(one["operator"] for one in chosen)
     session.terminal.note(
-        say(
+        tr(
             "Start a new epoch: change from {was} to {engine}, certified by {names}",
-            "将换届：从 {was} 改为 {engine}，由 {names} 签名确认",
             was=was,
             engine=engine.upper(),
             names=names,
@@ -140,19 +127,13 @@ def decide(
     )
     for one in chosen:
         session.terminal.note(
-            say(
-                "  {operator:<10} consensus key {key}",
-                "  {operator:<10} 共识密钥 {key}",
-                operator=one["operator"],
-                key=one["consensusKey"][2:],
-            )
+            tr("  {operator:<10} consensus key {key}", operator=one["operator"], key=one["consensusKey"][2:])
         )
     if _is_return(answer, engine):
         session.terminal.note(
-            say(
+            tr(
                 "Raft does not tolerate a dishonest validator. Members' clients will reject blocks certified "
-                "under Raft until each member accepts the change.",
-                "Raft 防不住作假的运营方。社员本人接受之前，他们的程序不承认 Raft 确认的区块。",
+                "under Raft until each member accepts the change."
             )
         )
     session.terminal.confirm(SIGN_AS_COUNCIL)
@@ -216,19 +197,15 @@ def migrate_cancel(*, board: Path | None = None) -> None:
     pending = answer["pending"]
     if pending is None:
         raise Failure(
-            Bilingual("Nothing was cancelled: no change is scheduled.", "没有取消：没有已决定的变更。"),
-            Bilingual(
-                "rule: only a change that has been decided can be cancelled, and only before its seal.",
-                "规则：只有已决定且未交接的变更可取消。",
-            ),
-            Bilingual("see: coopd consensus status", "请看：coopd consensus status"),
+            _("Nothing was cancelled: no change is scheduled."),
+            _("rule: only a change that has been decided can be cancelled, and only before its seal."),
+            _("see: coopd consensus status"),
             "registry.no_change",
         )
     council = load_council(board or place.board)
     session.terminal.note(
-        say(
+        tr(
             "Cancel the change to {engine} that is scheduled for the seal at block {seal:,}, {left}",
-            "将取消改用 {engine} 的决定；原定在区块 {seal:,} 交接，{left}",
             engine=pending["protocol"].upper(),
             seal=pending["sealHeight"],
             left=describe_remaining(pending),
@@ -239,11 +216,7 @@ def migrate_cancel(*, board: Path | None = None) -> None:
     receipt = send_as_council(client, place.genesis, council, method.instruction())
     session.terminal.show(
         {"id": receipt["id"], "height": receipt["height"], "cancelled": True},
-        say(
-            "Cancelled in block {height:,}: the current epoch continues.",
-            "已在区块 {height:,} 取消：本届继续。",
-            height=receipt["height"],
-        ),
+        tr("Cancelled in block {height:,}: the current epoch continues.", height=receipt["height"]),
     )
 
 
@@ -273,19 +246,11 @@ def migrate_dry_run(
     seal = answer["height"] + 1 + answer["delayBlocks"]
     waits = answer["returnSeconds"] if _is_return(answer, engine) else 0
     lines = _trial_lines(rows, answer, seal, waits)
-    lines += [
-        say(
-            "refused     {why}\n            {do}",
-            "不符        {why}\n            {do}",
-            why=one.why,
-            do=one.do,
-        )
-        for one in obstacles
-    ]
+    lines += [tr("refused     {why}\n            {do}", why=one.why, do=one.do) for one in obstacles]
     lines.append(
-        say("The change would be refused now.", "现在还不能决定。")
+        tr("The change would be refused now.")
         if obstacles
-        else say("The change would be accepted now. Nothing was sent.", "现在可以决定。没有提交任何内容。")
+        else tr("The change would be accepted now. Nothing was sent.")
     )
     shown = {
         "passes": not obstacles,
@@ -302,9 +267,8 @@ def migrate_dry_run(
 
 def _trial_lines(rows: list[dict[str, Any]], answer: dict[str, Any], seal: int, waits: int) -> list[str]:
     lines = [
-        say(
+        tr(
             "{operator:<10} {software:<14} engines {engines:<8}   synced to {synced:,} of {height:,}",
-            "{operator:<10} {software:<14} 支持 {engines:<8}   已同步到 {synced:,}，最新为 {height:,}",
             operator=one["operator"],
             software=one.get("software", "-"),
             engines=" ".join(one.get("engines", ["-"])),
@@ -313,22 +277,11 @@ def _trial_lines(rows: list[dict[str, Any]], answer: dict[str, Any], seal: int, 
         )
         for one in rows
     ]
-    days = say(", {days} days from now", "，{days} 天后", days=waits // 86400) if waits else ""
-    lines.append(
-        say(
-            "seal        block {seal:,} at the earliest{days}",
-            "交接        最早在区块 {seal:,}{days}",
-            seal=seal,
-            days=days,
-        )
-    )
+    days = tr(", {days} days from now", days=waits // 86400) if waits else ""
+    lines.append(tr("seal        block {seal:,} at the earliest{days}", seal=seal, days=days))
     if len({one.get("software") for one in rows}) > 1:
         lines.append(
-            say(
-                "note        the validators run different software versions; this does not prevent the "
-                "change",
-                "提示        各家的软件版本不同；这不妨碍换届",
-            )
+            tr("note        the validators run different software versions; this does not prevent the change")
         )
     return lines
 
@@ -340,14 +293,13 @@ def _time_after(answer: dict[str, Any], delay: str) -> int:
     number, unit = delay[:-1], DELAY_UNITS.get(delay[-1:])
     if unit is None or not number.isdecimal():
         raise Failure(
-            Bilingual("Nothing was decided: the delay is not valid.", "未作决定：无法识别延迟。"),
-            Bilingual(
+            _("Nothing was decided: the delay is not valid."),
+            _(
                 "a delay is a number followed by one of {names}; you entered {delay}.",
-                "延迟由数字和 {names} 之一组成；输入的是 {delay}。",
                 names=", ".join(DELAY_UNITS),
                 delay=delay[:20],
             ),
-            Bilingual("enter a delay such as 90s, 10m, 2h or 7d", "请写成 90s, 10m, 2h 或 7d"),
+            _("enter a delay such as 90s, 10m, 2h or 7d"),
             "cli.usage",
             Exit.USAGE,
         )
@@ -363,37 +315,26 @@ def _epoch_lines(answer: dict[str, Any]) -> list[str]:
     epoch = answer["epoch"]
     names = " ".join(sorted(one["operator"] for one in epoch["validators"]))
     lines = [
-        say(
+        tr(
             "{engine} since block {since:,}, epoch {epoch}   height {height:,}",
-            "从区块 {since:,} 起使用 {engine}，第 {epoch} 届   高度 {height:,}",
             engine=epoch["protocol"].upper(),
             since=epoch["sinceHeight"],
             epoch=epoch["number"],
             height=answer["height"],
         ),
-        say(
+        tr(
             "validators  {names}   {quorum} of {count} must certify",
-            "验证者      {names}   {count} 家中须 {quorum} 家签名确认",
             names=names,
             quorum=epoch["quorum"],
             count=len(epoch["validators"]),
         ),
     ]
     for item in answer["epochs"]:
-        end = (
-            ""
-            if item["seal"] is None
-            else say(" to {height:,}", " 至 {height:,}", height=item["seal"]["height"])
-        )
-        seal = (
-            ""
-            if item["seal"] is None
-            else say("   seal {block}", "   交接 {block}", block=item["seal"]["id"][2:18])
-        )
+        end = "" if item["seal"] is None else tr(" to {height:,}", height=item["seal"]["height"])
+        seal = "" if item["seal"] is None else tr("   seal {block}", block=item["seal"]["id"][2:18])
         lines.append(
-            say(
+            tr(
                 "epoch {number:<5} {engine:<5} from {since:,}{end}   {names}{seal}",
-                "届次 {number:<5}  {engine:<5} 区块 {since:,}{end}   {names}{seal}",
                 number=item["number"],
                 engine=item["protocol"].upper(),
                 since=item["sinceHeight"],
@@ -407,11 +348,9 @@ def _epoch_lines(answer: dict[str, Any]) -> list[str]:
 
 def _restart_lines(answer: dict[str, Any]) -> list[str]:
     return [
-        say(
+        tr(
             "restart     the chain was restarted manually after block {height:,}, epoch {epoch}, without a "
             "handover signed by a quorum",
-            "重启        账本在区块 {height:,} 之后由人工重新启动（第 {epoch} 届）：没有足够多的运营"
-            "方签名交接",
             height=item["sinceHeight"] - 1,
             epoch=item["number"],
         )
@@ -423,28 +362,25 @@ def _restart_lines(answer: dict[str, Any]) -> list[str]:
 def _change_lines(answer: dict[str, Any]) -> list[str]:
     pending = answer["pending"]
     if pending is None:
-        lines = [say("change      none scheduled", "换届        还没有决定")]
+        lines = [tr("change      none scheduled")]
     else:
         names = " ".join(sorted(one["operator"] for one in pending["validators"]))
         lines = [
-            say(
+            tr(
                 "change      to {engine} after block {seal:,}, {left}: {names}",
-                "换届        区块 {seal:,} 之后改用 {engine}，{left}：{names}",
                 engine=pending["protocol"].upper(),
                 seal=pending["sealHeight"],
                 left=describe_remaining(pending),
                 names=names,
             ),
-            say("            decided by {who}", "            决定人 {who}", who=pending["decidedBy"]),
+            tr("            decided by {who}", who=pending["decidedBy"]),
         ]
     for one in sorted(answer["ready"], key=lambda one: (one["operator"], one["height"])):
-        place = say("validator", "验证者") if one["isValidator"] else say("observer", "观察者")
+        place = tr("validator") if one["isValidator"] else tr("observer")
         lines.append(
-            say(
+            tr(
                 "ready       {operator:<10} {place:<10} declared at {height:,}, valid for {left:,} more "
                 "blocks   {software}",
-                "就绪        {operator:<10} {place:<10} 在区块 {height:,} 声明，还有 {left:,} 个区块有效 "
-                "  {software}",
                 operator=one["operator"],
                 place=place,
                 height=one["height"],
@@ -457,9 +393,6 @@ def _change_lines(answer: dict[str, Any]) -> list[str]:
         if answer["ready"]
         else [
             *lines,
-            say(
-                "ready       none; on each node, run: coopd validator ready",
-                "就绪        还没有。请在每个节点上运行：coopd validator ready",
-            ),
+            tr("ready       none; on each node, run: coopd validator ready"),
         ]
     )

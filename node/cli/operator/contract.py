@@ -9,12 +9,12 @@ from typing import Annotated, Any
 from cyclopts import App, Parameter
 
 from node.cli.operator.target_node import client_of, find_place, read_passphrase
-from node.cli.session import say, session
+from node.cli.session import session, tr
 from node.client.board import load_council, send_as_council, send_call
 from node.client.transactions import sign_transaction
 from node.common.config import NODE_KEY
 from node.common.failure import Exit, Failure
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.i18n.rule_changes import list_newer, report_newer
 from node.common.plugins.loading import find_installed, load
 from node.wallet.keyring import Keyring
@@ -44,9 +44,7 @@ def contract_check(
     report = check(place, programs, python)
     lines = [*report.lines, *[f"FAIL  {problem}" for problem in report.problems]]
     count = len(report.problems)
-    lines.append(
-        say("{count} problems", "{count} 个问题", count=count) if count else say("conforms", "符合要求")
-    )
+    lines.append(tr("{count} problems", count=count) if count else tr("conforms"))
     shown = {"conforms": not report.problems, "lines": report.lines, "problems": report.problems}
     session.terminal.show(shown, "\n".join(lines))
     if report.problems:
@@ -77,11 +75,7 @@ def contract_ls(*, builtin: bool = False) -> None:
     ]
     session.terminal.show(
         rows,
-        "\n".join(lines)
-        or say(
-            "no plugins: list them in the settings, as plugins = [...]",
-            "没有插件。请在设置中写明：plugins = [...]",
-        ),
+        "\n".join(lines) or tr("no plugins: list them in the settings, as plugins = [...]"),
     )
 
 
@@ -108,9 +102,8 @@ def contract_decide(number: int, version: int, /, *, from_height: int = 0, board
         fingerprint, package = _find(place.configs[0].plugins, number, version)
     council = load_council(board or place.board)
     session.terminal.confirm(
-        Bilingual(
+        _(
             "Approve version {version} of contract {number}: sign on behalf of the board and send?",
-            "合约 {number} 将改用第 {version} 版。以理事会的名义签名并提交吗？",
             number=number,
             version=version,
         )
@@ -120,11 +113,9 @@ def contract_decide(number: int, version: int, /, *, from_height: int = 0, board
     first = int(receipt["results"][0])
     session.terminal.show(
         {"id": receipt["id"], "height": receipt["height"], "firstHeight": first},
-        say(
+        tr(
             "Decided in block {height:,}: contract {number} will run version {version} from block {first:,}, "
             "once enough validators have installed it.",
-            "已在区块 {height:,} 决定：足够多的验证者装好后，合约 {number} 从区块 {first:,} 起改用第 "
-            "{version} 版。",
             height=receipt["height"],
             number=number,
             version=version,
@@ -144,9 +135,8 @@ def contract_cancel(number: int, /, *, board: Path | None = None) -> None:
     place = find_place()
     council = load_council(board or place.board)
     session.terminal.confirm(
-        Bilingual(
+        _(
             "Cancel the approved version of contract {number}: sign on behalf of the board and send?",
-            "将取消合约 {number} 的改版。以理事会的名义签名并提交吗？",
             number=number,
         )
     )
@@ -155,9 +145,8 @@ def contract_cancel(number: int, /, *, board: Path | None = None) -> None:
     receipt = send_as_council(client, genesis, council, call)
     session.terminal.show(
         {"id": receipt["id"], "height": receipt["height"], "cancelled": True},
-        say(
+        tr(
             "Cancelled in block {height:,}: contract {number} remains unchanged.",
-            "已在区块 {height:,} 取消：合约 {number} 保持不变。",
             height=receipt["height"],
             number=number,
         ),
@@ -189,9 +178,7 @@ def contract_installed(number: int, version: int, /) -> None:
         said.append({"operator": config.operator, "height": receipt["height"]})
     session.terminal.show(
         said,
-        "\n".join(
-            say("{operator} has installed it", "{operator} 已装好", operator=one["operator"]) for one in said
-        ),
+        "\n".join(tr("{operator} has installed it", operator=one["operator"]) for one in said),
     )
 
 
@@ -211,21 +198,9 @@ def _find(plugins: tuple[str, ...], number: int, version: int) -> tuple[bytes, s
         if (contract.id, contract.version) == (number, version):
             return contract.compute_fingerprint(), package
     raise Failure(
-        Bilingual(
-            "Version {version} of contract {number} is not installed here.",
-            "这里没有合约 {number} 的版本 {version}。",
-            number=number,
-            version=version,
-        ),
-        Bilingual(
-            "the plugins setting lists: {names}.",
-            "设置 plugins 中有：{names}。",
-            names=", ".join(plugins) or Bilingual("nothing", "无"),
-        ),
-        Bilingual(
-            "install its package and add it to the settings; see: coopd contract ls",
-            "请安装其软件包，并写入设置；参见：coopd contract ls",
-        ),
+        _("Version {version} of contract {number} is not installed here.", number=number, version=version),
+        _("the plugins setting lists: {names}.", names=", ".join(plugins) or _("nothing", "contract")),
+        _("install its package and add it to the settings; see: coopd contract ls"),
         "plugin.missing",
         Exit.USAGE,
     )

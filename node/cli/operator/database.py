@@ -3,7 +3,7 @@
 from cyclopts import App
 
 from node.backoffice.accounting.invariants import find_money_faults
-from node.cli.session import say, session
+from node.cli.session import session, tr
 from node.common.config import load
 from node.common.failure import Exit
 from node.store.integrity import check_store
@@ -37,37 +37,24 @@ def db_check(*, books: bool = False) -> None:
         },
         lambda: "\n".join(
             [
-                say(
+                tr(
                     "height {height:,}   {transactions:,} transactions   {keys:,} state keys   epochs "
                     "{epochs}",
-                    "高度 {height:,}   {transactions:,} 笔交易   状态中有 {keys:,} 个键   共 {epochs} 届",
                     height=report.height,
                     transactions=report.transactions,
                     keys=report.state_keys,
                     epochs=report.epochs,
                 ),
                 *(
-                    [
-                        say(
-                            "begins with a snapshot of height {height:,}",
-                            "从高度 {height:,} 的快照开始",
-                            height=report.base,
-                        )
-                    ]
+                    [tr("begins with a snapshot of height {height:,}", height=report.base)]
                     if report.base
                     else []
                 ),
                 *(f"height {f['height']:,}: {f['what']}" for f in findings),
-                say(
-                    "Everything is as it was committed, and no money was created or lost.",
-                    "一切与写入时相同，钱没有多出，也没有少。",
-                )
-                + (say(" The journal agrees with the books.", "明细相加与账簿相符。") if books else "")
+                tr("Everything is as it was committed, and no money was created or lost.")
+                + (tr(" The journal agrees with the books.") if books else "")
                 if report.is_sound
-                else say(
-                    "Something is wrong. Check the disk, then: coopd rejoin, or coopd backup restore",
-                    "数据库有问题。请检查磁盘，然后运行 coopd rejoin 或 coopd backup restore",
-                ),
+                else tr("Something is wrong. Check the disk, then: coopd rejoin, or coopd backup restore"),
             ]
         ),
     )

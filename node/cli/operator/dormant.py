@@ -4,7 +4,7 @@ from contextlib import closing
 from typing import NamedTuple
 
 from node.cli.operator.target_node import find_place
-from node.cli.session import say, session
+from node.cli.session import session, tr
 from node.common.amounts import format_amount
 from node.common.i18n.columns import line_up
 from node.common.journal.postings import format_day
@@ -50,9 +50,7 @@ def silent(*, years: str = "2") -> None:
             view, add_months(compute_day(state.head.time_ms // 1_000, offset), -months), offset
         )
         assets = {ASSETS.parts(key)[0]: (row.decimals, row.symbol) for key, row in ASSETS.scan(view)}
-    heading = say(
-        "member|dormant since|available balance|unclaimed surplus", "社员号|最后办理日|可用余额|待领盈余"
-    ).split("|")
+    heading = tr("member|dormant since|available balance|unclaimed surplus").split("|")
     cells = [
         [
             str(one.member),
@@ -71,9 +69,7 @@ def silent(*, years: str = "2") -> None:
             }
             for one in found
         ],
-        line_up([heading, *cells], right=(0, 2, 3))
-        if found
-        else say("no dormant accounts", "没有这样的社员"),
+        line_up([heading, *cells], right=(0, 2, 3)) if found else tr("no dormant accounts"),
     )
 
 

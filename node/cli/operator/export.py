@@ -13,9 +13,8 @@ from node.backoffice.accounting.source import Options, open_source, refuse
 from node.backoffice.importer.connection import RegistrarOptions, open_registrar
 from node.cli.export_options import parse_days, parse_format, save_export
 from node.cli.operator.target_node import find_place
-from node.cli.session import say, session
-from node.common.i18n.message import Bilingual
-from node.common.i18n.translation import speak
+from node.cli.session import session, tr
+from node.common.i18n.message import Message, Translator, _
 from node.common.i18n.vocabulary import choose_vocabulary
 from node.common.parsing import BadInput, fold_name
 from node.store.journal import find_first_whole_day
@@ -92,23 +91,16 @@ def export_books(
         content, rows = write_books(store, form, from_day, to_day, report, options)
     save_export(out, content)
     if report:
-        lines = [
-            say("{rows:,} entries written to {file}", "已把 {rows:,} 行写入 {file}", rows=rows, file=out)
-        ]
+        lines = [tr("{rows:,} entries written to {file}", "export", rows=rows, file=out)]
     else:
-        lines = [
-            say("{rows:,} entries written to {file}", "已把 {rows:,} 笔分录写入 {file}", rows=rows, file=out)
-        ]
+        lines = [tr("{rows:,} entries written to {file}", "export: export books", rows=rows, file=out)]
     if first_day:
-        lines.append(
-            say("This node has the books from {day} onwards.", "本节点的账簿从 {day} 起完整。", day=first_day)
-        )
+        lines.append(tr("This node has the books from {day} onwards.", day=first_day))
     if parse_format(form, REPORTS[_parse_report(report)]) == "saft" and options.settings is None:
         lines.append(
-            say(
+            tr(
                 "The file uses Norway's standard accounts, and has no registration number or contact details "
-                "for the co-op. To set them, add: --settings FILE",
-                "文件用的是挪威的标准科目，也没有本社的登记号和联系人：--settings FILE",
+                "for the co-op. To set them, add: --settings FILE"
             )
         )
     session.terminal.show(
@@ -126,7 +118,7 @@ def write_books(
 ) -> Written:
     """Write a report in a form; without a name the journal."""
     write, days = _find_writer(form, _parse_report(report), options), partial(parse_days, from_day, to_day)
-    with open_source(store, speak(session.terminal.language), days, options) as source:
+    with open_source(store, Translator(session.terminal.language), days, options) as source:
         return write(source)
 
 
@@ -134,8 +126,8 @@ def _parse_report(text: str) -> str:
     name = "-".join(fold_name(text).replace("_", " ").split()).removeprefix("general-") or JOURNAL
     if name not in REPORTS:
         raise _misused(
-            Bilingual("there is no report {text!r}.", "没有 {text!r} 这种报表。", text=text[:20]),
-            Bilingual("use {names}", "请用 {names}", names=", ".join(REPORTS)),
+            _("there is no report {text!r}.", text=text[:20]),
+            _("use {names}", names=", ".join(REPORTS)),
         )
     return name
 
@@ -146,16 +138,14 @@ def _find_writer(typed: str, report: str, options: Options) -> Writer:
     for name, what in (needed if form == "saft" else needed | {"settings": "saf-t"}).items():
         if getattr(options, name):
             raise _misused(
-                Bilingual(
-                    "--{name} applies only to {what}.", "--{name} 只用于 {what}。", name=name, what=what
-                ),
-                Bilingual("omit it, or export {what}", "请去掉它，或改用 {what}", what=what),
+                _("--{name} applies only to {what}.", name=name, what=what),
+                _("omit it, or export {what}", what=what),
             )
     return REPORTS[report][form]
 
 
-def _misused(why: Bilingual, do: Bilingual) -> BadInput:
-    return BadInput("cli.usage", Bilingual("Nothing was exported.", "没有导出。"), why, do)
+def _misused(why: Message, do: Message) -> BadInput:
+    return BadInput("cli.usage", _("Nothing was exported."), why, do)
 
 
 def open_names(vault: Vault) -> Callable[[bytes], str]:
@@ -167,11 +157,8 @@ def open_names(vault: Vault) -> Callable[[bytes], str]:
     if not vault.commitments():
         raise refuse(
             "export.no_register",
-            Bilingual("this key has no member register on this machine.", "这把密钥在本机没有名册。"),
-            Bilingual(
-                "omit --names, or specify the registrar's wallet and key: --wallet DIR --as NAME",
-                "请去掉 --names，或指定登记员的文件夹和密钥：--wallet 文件夹 --as 密钥名",
-            ),
+            _("this key has no member register on this machine."),
+            _("omit --names, or specify the registrar's wallet and key: --wallet DIR --as NAME"),
         )
 
     def find_name(commitment: bytes) -> str:

@@ -4,7 +4,7 @@ from enum import Enum
 from typing import Any, NamedTuple
 
 from node.common.errors import OperationError
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import Message
 from node.common.i18n.translation import translate
 
 
@@ -26,7 +26,7 @@ class Finding(NamedTuple):
 
     level: Level
     about: str
-    what: Bilingual
+    what: Message
     why: str = ""
     do: str = ""
 
@@ -46,17 +46,17 @@ class Finding(NamedTuple):
         return "\n".join(lines)
 
 
-def fine(about: str, what: Bilingual) -> Finding:
+def fine(about: str, what: Message) -> Finding:
     """Return that something is as it should be."""
     return Finding(Level.FINE, about, what)
 
 
-def warn(about: str, what: Bilingual, why: Bilingual, do: Bilingual) -> Finding:
+def warn(about: str, what: Message, why: Message, do: Message) -> Finding:
     """Return that a node runs, and its operator should know something."""
     return Finding(Level.WARNING, about, what, why, do)
 
 
-def refuse(about: str, what: Bilingual, why: Bilingual, do: Bilingual) -> Finding:
+def refuse(about: str, what: Message, why: Message, do: Message) -> Finding:
     """Return that a node cannot run like this, or must not."""
     return Finding(Level.REFUSED, about, what, why, do)
 

@@ -12,7 +12,7 @@ from node.backoffice.founding.problems import FoundingRefused
 from node.backoffice.founding.rehearsal import name_rehearsal, read_earlier
 from node.backoffice.founding.single_founder import FoundingSetup, prepare, write_folder
 from node.backoffice.founding.summary import describe_founding
-from node.backoffice.founding.texts import say
+from node.backoffice.founding.texts import tr
 from node.cli.found_output import failure_of_founding
 from node.cli.operator.found_questions import Said, prompt_coop, prompt_founders
 from node.cli.operator.init import generate_node_keys, make_node_folder
@@ -23,7 +23,7 @@ from node.common.config import CONFIG_FILE, Config
 from node.common.errors import OperationError
 from node.common.failure import Exit, Failure
 from node.common.files import write_whole
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.ipc.messages import AskStatus
 from node.common.ipc.request import send_request as ask_daemon
 from node.common.parsing import read_passphrase_text
@@ -83,7 +83,7 @@ def found(config: Config, said: Said, keys: Keys, *, trial: bool, again: bool, r
     summary = "\n  ".join(describe_founding(sitting.founding, terminal.language))
     terminal.note(f"\n{summary}\n")
     if not terminal.yes:
-        terminal.confirm(Bilingual("Found the co-op with these settings?", "就这样创立吗？"))
+        terminal.confirm(_("Found the co-op with these settings?"))
         if not rehearsal:
             _show_phrase(phrase)
     if again:
@@ -112,26 +112,16 @@ def _check_free(config: Config, *, again: bool) -> None:
         return
     if is_running:
         why, do = (
-            Bilingual(
-                "{home} contains a chain, and its node is running.",
-                "{home} 中已有账本，节点正在运行。",
-                home=config.home,
-            ),
-            Bilingual("stop the node first", "请先停止节点"),
+            _("{home} contains a chain, and its node is running.", home=config.home),
+            _("stop the node first"),
         )
     else:
-        why = Bilingual(
-            "{home} contains a chain with {config:,} blocks.",
-            "{home} 中的账本已有 {config:,} 个区块。",
-            home=config.home,
-            config=_count_blocks(config),
+        why = _(
+            "{home} contains a chain with {config:,} blocks.", home=config.home, config=_count_blocks(config)
         )
-        do = Bilingual(
-            "continue with it: coopd run; or move it out of the way and start again: coopd found --again",
-            "继续使用请执行 coopd run；要另行创立请执行：coopd found --again",
-        )
+        do = _("continue with it: coopd run; or move it out of the way and start again: coopd found --again")
     raise Failure(
-        Bilingual("Nothing was founded: a chain already exists.", "没有创立：这里已经有账本。"),
+        _("Nothing was founded: a chain already exists."),
         why,
         do,
         "found.exists",
@@ -165,20 +155,17 @@ def _read_passphrase(file: Path | None) -> str:
         return read_passphrase_text(file)
     if terminal.yes or not sys.stdin.isatty():
         raise Failure(
-            Bilingual("Nothing was founded: your keys need a passphrase.", "没有创立：您的密钥需要密码。"),
-            Bilingual(
-                "this session is not interactive, and a passphrase is never read from the command line.",
-                "无人可以输入；密码不会从命令行读取。",
-            ),
-            Bilingual("add --passphrase-file FILE", "请加上 --passphrase-file 文件"),
+            _("Nothing was founded: your keys need a passphrase."),
+            _("this session is not interactive, and a passphrase is never read from the command line."),
+            _("add --passphrase-file FILE"),
             "cli.usage",
             Exit.USAGE,
         )
     while True:
-        first = terminal.secret(say(terminal.language, "ask_passphrase") + ": ")
-        if first and terminal.secret(say(terminal.language, "ask_again") + ": ") == first:
+        first = terminal.secret(tr(terminal.language, "ask_passphrase") + ": ")
+        if first and terminal.secret(tr(terminal.language, "ask_again") + ": ") == first:
             return first
-        sys.stderr.write(f"  {say(terminal.language, 'differ')}\n")
+        sys.stderr.write(f"  {tr(terminal.language, 'differ')}\n")
 
 
 def _show_phrase(phrase: Phrase) -> None:
@@ -189,7 +176,7 @@ def _show_phrase(phrase: Phrase) -> None:
         "  " + "".join(f"{at * 4 + n:>3} {word:<12}" for n, word in enumerate(row, 1))
         for at, row in enumerate(rows)
     )
-    sys.stderr.write(f"\n{say(language, 'phrase')}\n\n{shown}\n\n{say(language, 'on_paper')}")
+    sys.stderr.write(f"\n{tr(language, 'phrase')}\n\n{shown}\n\n{tr(language, 'on_paper')}")
     sys.stderr.flush()
     sys.stdin.readline()
     sys.stderr.write(CLEAR_SCREEN)
@@ -197,9 +184,9 @@ def _show_phrase(phrase: Phrase) -> None:
 
         def read(text: str, word: str = words[place - 1]) -> None:
             if unicodedata.normalize("NFKD", text).lower() != word:
-                raise Unclear(say(language, "not_that_word"))
+                raise Unclear(tr(language, "not_that_word"))
 
-        prompt_for(session.terminal, "", say(language, "ask_word", place), read, None)
+        prompt_for(session.terminal, "", tr(language, "ask_word", place), read, None)
 
 
 # --- files
@@ -230,9 +217,9 @@ def _show_founded(config: Config, sitting: FoundingSetup) -> None:
     language, founding = session.terminal.language, sitting.founding
     wallet = config.home / FOUNDER_FOLDER
     lines = [
-        say(language, "founded", founding.plan.name),
-        f"  {say(language, 'chain'):<8} {founding.genesis.name}",
-        f"  {say(language, 'number'):<8} {founding.number}",
+        tr(language, "founded", founding.plan.name),
+        f"  {tr(language, 'chain'):<8} {founding.genesis.name}",
+        f"  {tr(language, 'number'):<8} {founding.number}",
     ]
     value = {
         "home": str(config.home),
@@ -243,7 +230,7 @@ def _show_founded(config: Config, sitting: FoundingSetup) -> None:
     }
     if session.terminal.yes:
         value["phraseFile"] = str(config.home / PHRASE_FILE)
-        lines.append(say(language, "phrase_file", value["phraseFile"]))
+        lines.append(tr(language, "phrase_file", value["phraseFile"]))
     if find_wallet() != wallet:
-        lines.append(say(language, "wallet", wallet))
-    session.terminal.show(value, "\n".join([*lines, say(language, "next")]))
+        lines.append(tr(language, "wallet", wallet))
+    session.terminal.show(value, "\n".join([*lines, tr(language, "next")]))

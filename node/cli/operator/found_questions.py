@@ -18,12 +18,12 @@ from node.backoffice.founding.locale_defaults import (
     usual_decimals,
 )
 from node.backoffice.founding.plan_writer import find_usual
-from node.backoffice.founding.texts import say
+from node.backoffice.founding.texts import tr
 from node.backoffice.terms.context import KINDS, Coop, Currency
 from node.backoffice.terms.notation import Money, Unreadable
 from node.cli.prompts import Unclear, prompt_for
 from node.cli.session import session
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.i18n.translation import as_message
 from protocol.params import ASSET_DECIMALS_MAX
 
@@ -53,9 +53,7 @@ def prompt_coop(said: Said) -> Answers:
     def put(
         option: str, question: str, read: Callable[[str], T], given: str | None, usual: str = "", *more: str
     ) -> T:
-        return prompt_for(
-            terminal, f"--{option}", say(terminal.language, question, *more), read, given, usual
-        )
+        return prompt_for(terminal, f"--{option}", tr(terminal.language, question, *more), read, given, usual)
 
     name = put("name", "ask_name", _parse_name, said.name)
     kind = put("kind", "ask_kind", _parse_kind, said.kind, str(KIND_USUAL))
@@ -75,12 +73,12 @@ def prompt_coop(said: Said) -> Answers:
 def prompt_founders(given: str | None) -> str:
     """Ask who founds, in one word."""
     terminal = session.terminal
-    return prompt_for(terminal, "--who", say(terminal.language, "ask_who"), _parse_who, given, _guess_who())
+    return prompt_for(terminal, "--who", tr(terminal.language, "ask_who"), _parse_who, given, _guess_who())
 
 
 def _parse_name(text: str) -> str:
     if not text:
-        raise Unclear(Bilingual("a name", "一个名称"))
+        raise Unclear(_("a name"))
     return text
 
 
@@ -89,35 +87,28 @@ def _parse_kind(text: str) -> str:
     if plain in KINDS:
         return plain
     if plain not in [str(number) for number in range(1, len(KINDS) + 1)]:
-        raise Unclear(
-            Bilingual(
-                "1 to {count}, or {names}",
-                "1 至 {count}，或 {names}",
-                count=len(KINDS),
-                names=", ".join(KINDS),
-            )
-        )
+        raise Unclear(_("1 to {count}, or {names}", count=len(KINDS), names=", ".join(KINDS)))
     return KINDS[int(plain) - 1]
 
 
 def _parse_symbol(text: str) -> str:
     symbol = unicodedata.normalize("NFKC", text).upper()
     if not re.fullmatch("[A-Z]{3}", symbol):
-        raise Unclear(Bilingual("three letters, such as KES", "三个字母，例如 CNY"))
+        raise Unclear(_("three letters, such as KES"))
     return symbol
 
 
 def _parse_decimals(text: str) -> int:
     plain = unicodedata.normalize("NFKC", text)
     if plain not in [str(number) for number in range(ASSET_DECIMALS_MAX + 1)]:
-        raise Unclear(Bilingual("0 to {most}", "0 至 {most}", most=ASSET_DECIMALS_MAX))
+        raise Unclear(_("0 to {most}", most=ASSET_DECIMALS_MAX))
     return int(plain)
 
 
 def _parse_zone(text: str) -> ZoneInfo:
     zone = find_zone(text.strip().replace(" ", "_"))
     if zone is None:
-        raise Unclear(Bilingual("a time zone such as Africa/Nairobi", "一个时区，例如 Asia/Shanghai"))
+        raise Unclear(_("a time zone such as Africa/Nairobi"))
     return zone
 
 
@@ -125,7 +116,7 @@ def _parse_offset(text: str) -> timedelta:
     found = _OFFSET.fullmatch(unicodedata.normalize("NFKC", text))
     ahead = None if found is None else timedelta(hours=int(found[2]), minutes=int(found[3] or 0))
     if found is None or ahead is None or ahead > timedelta(hours=14):
-        raise Unclear(Bilingual("hours, such as 1 or -3:30", "小时数，例如 1 或 -3:30"))
+        raise Unclear(_("hours, such as 1 or -3:30"))
     return -ahead if found[1] == "-" else ahead
 
 
@@ -145,7 +136,7 @@ def _price_reader(symbol: str, decimals: int) -> Callable[[str], str]:
         except Unreadable as wanted:
             raise Unclear(as_message(wanted)) from None
         if not price:
-            raise Unclear(Bilingual("more than 0", "大于 0"))
+            raise Unclear(_("more than 0"))
         return str(Money().write((price,), coop))
 
     return read
@@ -154,9 +145,7 @@ def _price_reader(symbol: str, decimals: int) -> Callable[[str], str]:
 def _parse_who(text: str) -> str:
     plain = unicodedata.normalize("NFKC", text).lower()
     if not is_name(plain):
-        raise Unclear(
-            Bilingual("a single word using only a-z, 0-9, - and _", "一个词，只用 a-z、0-9、- 和 _")
-        )
+        raise Unclear(_("a single word using only a-z, 0-9, - and _"))
     return plain
 
 

@@ -19,7 +19,7 @@ from node.backoffice.founding.genesis import (
 from node.backoffice.founding.plan_writer import find_lost, format_founding
 from node.backoffice.founding.problems import Fault, FoundingRefused
 from node.backoffice.founding.summary import describe_founding
-from node.backoffice.founding.texts import say
+from node.backoffice.founding.texts import tr
 from node.backoffice.terms.form import BadTerms, describe_problems
 from node.cli.found_output import accept, check, failure_of_founding, show_founding
 from node.cli.operator.found_alone import FOUNDING_FOLDER
@@ -30,7 +30,7 @@ from node.common.config import CONFIG_FILE, CONSENSUS_KEY, NODE_KEY, Config, Pee
 from node.common.errors import disk_errors
 from node.common.failure import Exit, Failure
 from node.common.files import write_whole
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.i18n.shared_messages import NOTHING_WRITTEN
 from node.common.parsing import read_text_file
 from node.common.toml_file import read_toml_file
@@ -59,16 +59,16 @@ def begin(
             done = "filled"
     else:
         known = {
-            **prompt_coop(said).say(datetime.now(UTC)),
+            **prompt_coop(said).tr(datetime.now(UTC)),
             "board": {"threshold": threshold or len(board) // 2 + 1, "members": list(board)},
             "operators": {"validators": list(operators)},
             "offices": {"cashier": [], "custodian": [], "registrar": [], "desk": []},
         }
         text, done = _fill_up(known), "written"
-    with disk_errors("found.disk", Bilingual("write {file}", "写入 {file}", file=file)):
+    with disk_errors("found.disk", _("write {file}", file=file)):
         (folder / CARDS_FOLDER).mkdir(parents=True, exist_ok=True)
         write_whole(file, text.encode())
-    lines = [say(terminal.language, done, file), say(terminal.language, "next_new", folder)]
+    lines = [tr(terminal.language, done, file), tr(terminal.language, "next_new", folder)]
     terminal.show({"file": str(file), "done": done}, "\n".join(lines))
 
 
@@ -88,32 +88,19 @@ def _fill_up(known: dict[str, Any]) -> str:
         text = format_founding(known)
     except BadTerms as bad:
         why = describe_problems(bad.problems)
-        raise Failure(NOTHING_WRITTEN, why, Bilingual("correct it", "请更正"), "found.value") from None
+        raise Failure(NOTHING_WRITTEN, why, _("correct it"), "found.value") from None
     except KeyError as missing:
         raise Failure(
             NOTHING_WRITTEN,
-            Bilingual(
-                "{file} does not specify {key}.",
-                "{file} 中没有写 {key}。",
-                file=FOUNDING_FILE,
-                key=missing.args[0],
-            ),
-            Bilingual(
-                "set kind, and set symbol and decimals under [currency]",
-                "请写明 kind，并在 [currency] 下写明 symbol 和 decimals",
-            ),
+            _("{file} does not specify {key}.", file=FOUNDING_FILE, key=missing.args[0]),
+            _("set kind, and set symbol and decimals under [currency]"),
             "found.key",
         ) from None
     if lost := find_lost(known, tomllib.loads(text)):
         raise Failure(
             NOTHING_WRITTEN,
-            Bilingual(
-                "{file} contains unknown keys: {names}.",
-                "{file} 中有不认识的项：{names}。",
-                file=FOUNDING_FILE,
-                names=", ".join(lost),
-            ),
-            Bilingual("correct or remove them", "请更正或删除"),
+            _("{file} contains unknown keys: {names}.", file=FOUNDING_FILE, names=", ".join(lost)),
+            _("correct or remove them"),
             "found.key",
         )
     return text
@@ -127,29 +114,23 @@ def write_operator_card(config: Config, name: str, host: str, port: int, out: Pa
     """
     if not (config.home / CONFIG_FILE).exists():
         raise Failure(
-            Bilingual(
-                "No key card was written: this node has no keys yet.", "没有制作卡片：本节点还没有密钥。"
-            ),
-            Bilingual("{home} is not set up.", "{home} 还没有设置。", home=config.home),
-            Bilingual("set it up first: coopd init --name north", "请先执行：coopd init --name north"),
+            _("No key card was written: this node has no keys yet."),
+            _("{home} is not set up.", home=config.home),
+            _("set it up first: coopd init --name north"),
             "found.no_node",
             Exit.USAGE,
         )
     if not is_name(name) or not is_host(host) or not 1 <= port <= 65_535:
         raise Failure(
-            Bilingual("No key card was written.", "没有制作卡片。"),
-            Bilingual(
+            _("No key card was written."),
+            _(
                 "{name!r} at {host!r}, port {port}: a name must be a single word using only a-z, 0-9, - and "
                 "_.",
-                "{name!r}（{host!r}，端口 {port}）：名字是一个词，只用 a-z、0-9、- 和 _。",
                 name=name,
                 host=host,
                 port=port,
             ),
-            Bilingual(
-                "for example: coopd found card --name north --host north.example --port 9400",
-                "例如：coopd found card --name north --host north.example --port 9400",
-            ),
+            _("for example: coopd found card --name north --host north.example --port 9400"),
             "found.card",
             Exit.USAGE,
         )
@@ -158,10 +139,10 @@ def write_operator_card(config: Config, name: str, host: str, port: int, out: Pa
     made = datetime.now(UTC).date().isoformat()
     card = Card(name, OPERATOR, node.public_key, made, consensus.public_key, host, port)
     file = out / card.file_name
-    with disk_errors("found.disk", Bilingual("write {file}", "写入 {file}", file=file)):
+    with disk_errors("found.disk", _("write {file}", file=file)):
         write_whole(file, format_card(card, (node, consensus)).encode())
     terminal = session.terminal
-    terminal.show({"file": str(file), "name": name}, say(terminal.language, "card", file))
+    terminal.show({"file": str(file), "name": name}, tr(terminal.language, "card", file))
 
 
 def make_document(folder: Path, *, dry_run: bool) -> None:
@@ -178,12 +159,10 @@ def make_document(folder: Path, *, dry_run: bool) -> None:
         raise failure_of_founding(refused) from None
     if not dry_run:
         summary = [*describe_founding(founding, terminal.language), founding.number]
-        with disk_errors(
-            "found.disk", Bilingual("write {genesis_file}", "写入 {genesis_file}", genesis_file=GENESIS_FILE)
-        ):
+        with disk_errors("found.disk", _("write {genesis_file}", genesis_file=GENESIS_FILE)):
             write_whole(folder / SUMMARY_FILE, ("\n".join(summary) + "\n").encode())
             write_whole(folder / GENESIS_FILE, founding.genesis.encode())
-    following = say(terminal.language, "next_dry" if dry_run else "next_make", folder)
+    following = tr(terminal.language, "next_dry" if dry_run else "next_make", folder)
     show_founding(terminal, founding, {"written": not dry_run}, ["", following])
 
 
@@ -201,9 +180,7 @@ def refuse_demo_keys(founding: Founding) -> None:
         Fault(
             "found.demo_key",
             f"{CARDS_FOLDER}/{card.file_name}",
-            Bilingual(
-                "it has a public demo key, which anyone can sign with", "这是公开的演示密钥：谁都可以用它签名"
-            ),
+            _("it has a public demo key, which anyone can sign with"),
         )
         for card in founding.people.cards.values()
         if card.key in known
@@ -232,29 +209,19 @@ def accept_as_operator(config: Config, folder: Path, number: str | None) -> None
     genesis = checked.founding.genesis.encode()
     if config.genesis_path.exists() and config.genesis_path.read_bytes() != genesis:
         raise Failure(
-            Bilingual(
-                "Nothing was accepted: this node already has a different chain.",
-                "没有接受：本节点已有另一本账。",
-            ),
-            Bilingual(
-                "{genesis_path} is the genesis file of a different chain.",
-                "{genesis_path} 是另一本账的创立文件。",
-                genesis_path=config.genesis_path,
-            ),
-            Bilingual(
-                "take part with a new directory and a new key card: coopd --home DIR init",
-                "请用新的文件夹和新的卡片参加：coopd --home DIR init",
-            ),
+            _("Nothing was accepted: this node already has a different chain."),
+            _("{genesis_path} is the genesis file of a different chain.", genesis_path=config.genesis_path),
+            _("take part with a new directory and a new key card: coopd --home DIR init"),
             "found.exists",
         )
     slip = accept(terminal, folder, checked, number, lambda _: own_secrets(config)[NODE_KEY])
     save_folder(folder, checked.founding, config.home / FOUNDING_FOLDER)
     settings = render(_add_peers(config, checked))
-    with disk_errors("found.disk", Bilingual("write the settings", "写入设置")):
+    with disk_errors("found.disk", _("write the settings")):
         write_whole(config.home / CONFIG_FILE, settings.encode())
         write_whole(config.genesis_path, genesis)
     value = {"slip": str(slip), "number": checked.founding.number, "home": str(config.home)}
-    terminal.show(value, say(terminal.language, "accepted_node", slip))
+    terminal.show(value, tr(terminal.language, "accepted_node", slip))
 
 
 def _add_peers(config: Config, checked: Checked) -> Config:

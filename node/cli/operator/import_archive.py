@@ -38,7 +38,7 @@ from node.cli.session import session
 from node.client.board import send_call
 from node.client.transactions import sign_transaction
 from node.common.failure import Exit, Failure
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import Message, _
 from node.common.parsing import read_file
 from node.wallet.paper_key import generate_paper_key, parse_paper_key
 from protocol.contracts import documents
@@ -48,12 +48,10 @@ DOCUMENT_KIND: Final = "old books"
 KEPT_SECONDS: Final = 3_653 * 86_400
 """Ten years."""
 
-_NOT_SEALED: Final = Bilingual("Nothing was archived.", "没有加密保存。")
-_KEY_QUESTION: Final = Bilingual("archive key", "请输入档案密码（不显示）")
-_ERASE_QUESTION: Final = Bilingual(
-    "To erase the unencrypted copies, enter the archive key that you wrote down (or press Enter to keep "
-    "them)",
-    "如要销毁未加密的副本，请照纸上输入档案密码（直接回车则保留）",
+_NOT_SEALED: Final = _("Nothing was archived.")
+_KEY_QUESTION: Final = _("archive key")
+_ERASE_QUESTION: Final = _(
+    "To erase the unencrypted copies, enter the archive key that you wrote down (or press Enter to keep them)"
 )
 
 
@@ -91,18 +89,13 @@ def unseal(
     """
     sealed = read_file(archive, 2 * ARCHIVE_BYTES_MAX)
     digest, record, files = "0x" + sha256(sealed).hex(), None, {}
-    said = Bilingual(
-        "Not verified. To look it up, run: coop query docs find {digest}",
-        "没有核对。请查询：coop query docs find {digest}",
-        digest=digest,
-    )
+    said = _("Not verified. To look it up, run: coop query docs find {digest}", digest=digest)
     if not offline:
         place = find_place()
         record = _find_record(place, archive, sealed)
         zone = timezone(timedelta(seconds=place.genesis.utc_offset_seconds))
-        said = Bilingual(
+        said = _(
             "Unchanged since {time}, when {owner} recorded it on the ledger as document {document}.",
-            "{owner} 于 {time} 把它登记为 {document} 号文件，此后没有改动。",
             time=f"{datetime.fromtimestamp(int(record['registered']), zone):%Y-%m-%d %H:%M}",
             owner=record["owner"],
             document=record["document"],
@@ -110,9 +103,7 @@ def unseal(
     if out is not None:
         files = unpack(sealed, _check_key(_prompt_key(_KEY_QUESTION)))
         write_files(files, out)
-        said += Bilingual(
-            "\nFiles in {out}: {count}", "\n已在 {out} 写出 {count} 个文件", out=out, count=len(files)
-        )
+        said += _("\nFiles in {out}: {count}", out=out, count=len(files))
     session.terminal.show(
         {"digest": digest, "record": record, "files": list(files)}, session.terminal.translate(said)
     )
@@ -123,11 +114,7 @@ def _seal(folder: Path, place: TargetNode, options: RegistrarOptions) -> None:
     files, keeper, key = _collect(folder, place), open_registrar(place, options), generate_paper_key()
     sealed = pack(files, key)
     terminal.confirm(
-        Bilingual(
-            "Files to encrypt and archive: {count}. Record their hash on the ledger?",
-            "将加密保存 {count} 个文件，并登记校验码。确认吗？",
-            count=len(files),
-        )
+        _("Files to encrypt and archive: {count}. Record their hash on the ledger?", count=len(files))
     )
     path, digest = save_archive(find_opening_folder(folder, genesis), sealed), sha256(sealed)
     call = documents.register.instruction(
@@ -150,15 +137,11 @@ def _seal(folder: Path, place: TargetNode, options: RegistrarOptions) -> None:
         "document": int(receipt["results"][0]),
         "key": key,
     }
-    said = Bilingual(
+    said = _(
         "Encrypted in {archive}, and recorded on the ledger as document {document}: {digest}\nArchive key: "
         "{key}\nThis key is not stored anywhere: write it down and keep it in the safe, and copy the archive "
         "to a second location.\nThe unencrypted copies contain names. To erase them, run: coopd books seal "
         "{folder} --erase",
-        "已加密保存到 {archive}，登记为 {document} 号文件：{digest}\n"
-        "档案密码：{key}\n"
-        "密码不会保存。请抄在纸上放进保险柜，并把档案另存一处。\n"
-        "未加密的副本含有姓名，请销毁：coopd books seal {folder} --erase",
         folder=shlex.quote(str(folder)),
         **shown,
     )
@@ -169,11 +152,11 @@ def _collect(folder: Path, place: TargetNode) -> dict[str, bytes]:
     """Read what goes into the archive, unless the files are no longer those that were loaded."""
     book, language = read_book(folder, place.genesis), session.terminal.language
     if find_state(open_chain(place), book).stage is not Stage.FINISHED:
-        why = Bilingual("these records have not been imported yet.", "这些旧账还没有导入完。")
+        why = _("these records have not been imported yet.")
         raise Failure(
             _NOT_SEALED,
             why,
-            Bilingual("first run: coopd books load", "请先执行：coopd books load"),
+            _("first run: coopd books load"),
             "archive.not_loaded",
         )
     given = find_given(folder, GivenOptions(str(book.cut_over), book.symbol))
@@ -181,12 +164,8 @@ def _collect(folder: Path, place: TargetNode) -> dict[str, bytes]:
     if reading.books is None or not has_same_balances(book, reading.books):
         raise Failure(
             _NOT_SEALED,
-            Bilingual(
-                "the files no longer produce the balances that were imported for {day}.",
-                "这些文件已得不出 {day} 导入时的余额。",
-                day=book.cut_over,
-            ),
-            Bilingual("restore the files as they were on that day", "请把那一天的文件放回"),
+            _("the files no longer produce the balances that were imported for {day}.", day=book.cut_over),
+            _("restore the files as they were on that day"),
             "archive.other_files",
         )
     opening = find_opening_folder(folder, place.genesis)
@@ -207,17 +186,9 @@ def _erase(folder: Path, place: TargetNode, typed: str) -> None:
     copies = list_open_copies(folder)
     erased = list(erase_archived(copies, files))
     kept = [one.name for one in copies if one not in erased]
-    said = Bilingual(
-        "Files erased: {count}. The answers have been kept for coopd books compare.",
-        "已销毁 {count} 个文件。回答仍然保留，供对账使用。",
-        count=len(erased),
-    )
+    said = _("Files erased: {count}. The answers have been kept for coopd books compare.", count=len(erased))
     if kept:
-        said += Bilingual(
-            "\nKept because they are not in the archive: {kept}",
-            "\n档案中没有，所以保留：{kept}",
-            kept=list_some(kept),
-        )
+        said += _("\nKept because they are not in the archive: {kept}", kept=list_some(kept))
     session.terminal.show(
         {"erased": [printable(one.name) for one in erased], "kept": list(map(printable, kept))},
         session.terminal.translate(said),
@@ -229,35 +200,29 @@ def _find_record(place: TargetNode, path: Path, sealed: bytes) -> dict[str, Any]
     record: dict[str, Any] | None = open_chain(place).call("docs_find", commitment=digest)["value"]
     if record is None:
         raise Failure(
-            Bilingual("{path} is not recorded on the ledger.", "{path} 没有登记。", path=path),
-            Bilingual(
+            _("{path} is not recorded on the ledger.", path=path),
+            _(
                 "{chain} has no document with the hash {digest}: the file has been altered, or belongs to "
                 "another co-op.",
-                "{chain} 没有校验码为 {digest} 的文件：它被改动过，或属于别的合作社。",
                 chain=place.genesis.name,
                 digest=digest,
             ),
-            Bilingual("look for another copy", "请找另一份副本"),
+            _("look for another copy"),
             "archive.not_on_record",
         )
     return record
 
 
-def _prompt_key(question: Bilingual) -> str:
+def _prompt_key(question: Message) -> str:
     return session.terminal.secret(question) if sys.stdin.isatty() else sys.stdin.readline().strip()
 
 
 def _check_key(typed: str) -> str:
     if (key := parse_paper_key(typed)) is None:
         raise Failure(
-            Bilingual("This key was mistyped.", "密码输入有误。"),
-            Bilingual(
-                "a key has 24 characters, the last four of which are a checksum.",
-                "密码共 24 位，最后四位用来核对前面的。",
-            ),
-            Bilingual(
-                "compare it with your written copy, character by character", "请对照纸上的密码逐位检查"
-            ),
+            _("This key was mistyped."),
+            _("a key has 24 characters, the last four of which are a checksum."),
+            _("compare it with your written copy, character by character"),
             "archive.typing",
             Exit.USAGE,
         )

@@ -18,7 +18,7 @@ from node.backoffice.importer.parsing.result_summary import describe_choice, des
 from node.cli.prompts import Unclear, prompt_for
 from node.cli.session import session
 from node.common.failure import Exit, Failure
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import Message, _
 from node.common.parsing import BadInput
 
 Only = Literal["members", "loans", "accounts"]
@@ -71,9 +71,7 @@ def answer(
     known, kind = find_given(folder, options), only or find_only(options)
     reading = read_books(folder, known, only=kind)
     if not settings and reading.questions and not sys.stdin.isatty():
-        raise _no_answer(
-            Bilingual("this session is not interactive, so questions cannot be asked.", "无人可以询问。")
-        )
+        raise _no_answer(_("this session is not interactive, so questions cannot be asked."))
     # Answers that were written by hand are tied to what they are about.
     save_answers(
         folder, [(one, one.answer) for one in reading.answered if one.answer is not None], known.cut_over
@@ -84,13 +82,7 @@ def answer(
     ):
         reading = read_books(folder, known, only=kind)  # An answer can lead to further questions.
     if left:
-        raise _no_answer(
-            Bilingual(
-                "{setting!r} does not match any question for this folder.",
-                "{setting!r} 不是这个文件夹中的问题。",
-                setting=left[0],
-            )
-        )
+        raise _no_answer(_("{setting!r} does not match any question for this folder.", setting=left[0]))
     return _show(reading, private=private)
 
 
@@ -146,10 +138,10 @@ def _prompt(question: Question, decimals: int, *, private: bool) -> Answer | Non
     terminal = session.terminal
     lines: list[str] = [describe_choice(choice, private=private) for choice in question.choices]
     if question.others:
-        lines.append(Bilingual("or any member number", "或任一社员的编号"))
+        lines.append(_("or any member number"))
     if question.amounts:
         form = "; ".join(f"{name}=..." for name in question.amounts)
-        lines.append(Bilingual("or other amounts: {form}", "或另填金额：{form}", form=form))
+        lines.append(_("or other amounts: {form}", form=form))
     sys.stderr.write(_list([terminal.translate(line) for line in lines]))
 
     def read_typed(text: str) -> Answer | None:
@@ -158,7 +150,7 @@ def _prompt(question: Question, decimals: int, *, private: bool) -> Answer | Non
         except BadInput as bad:
             raise Unclear(bad.why) from None
 
-    prompt = Bilingual("Answer (or press Enter to skip for now)", "请回答（直接回车：以后再答）")
+    prompt = _("Answer (or press Enter to skip for now)")
     return prompt_for(terminal, "--set", terminal.translate(prompt), read_typed, None)
 
 
@@ -169,14 +161,11 @@ def _list(lines: Sequence[str]) -> str:
     return "".join(f"  {line}\n" for line in lines)
 
 
-def _no_answer(why: Bilingual) -> Failure:
+def _no_answer(why: Message) -> Failure:
     return Failure(
-        Bilingual("An answer was not accepted.", "有回答没能采用。"),
+        _("An answer was not accepted."),
         why,
-        Bilingual(
-            'list the questions with coopd books read, then add --set "ID=ANSWER"',
-            '请先用 coopd books read 查看问题，再加上：--set "编号=回答"',
-        ),
+        _('list the questions with coopd books read, then add --set "ID=ANSWER"'),
         "books.answer",
         Exit.USAGE,
     )

@@ -21,12 +21,12 @@ from node.backoffice.importer.opening_balances import mark_printed, read_book
 from node.cli.operator.target_node import find_place
 from node.cli.session import session
 from node.common.failure import Exit, Failure
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.i18n.vocabulary import choose_vocabulary
 from node.wallet.activation_letter import complete_page
 from node.wallet.paper_key import generate_paper_key
 
-_NO_LETTERS: Final = Bilingual("No balance confirmation requests were created.", "没有生成开户信。")
+_NO_LETTERS: Final = _("No balance confirmation requests were created.", "import letters")
 
 
 def letters(
@@ -78,14 +78,10 @@ def letters(
 
 
 def _show(folder: Path, out: Path, files: list[str], key: str, count: int, others: int) -> None:
-    said = Bilingual(
+    said = _(
         "Activation letters: {count:,}, in {out}. Members who need none (deceased, left, or already have a "
         "key): {others:,}.\nPrint key: {key}\nThis key is not stored anywhere. Open each file in a browser, "
         "enter the key and print. Then run:\ncoopd books letters {folder} --out {out} --done",
-        "已在 {out} 生成 {count:,} 封开户信。没有信的（已故、已退社或已有密钥）：{others:,} 位。\n"
-        "打印密码：{key}\n"
-        "密码不会保存。请用浏览器打开每个文件，输入密码后打印。打印完执行：\n"
-        "coopd books letters {folder} --out {out} --done",
         count=count,
         others=others,
         key=key,
@@ -106,41 +102,28 @@ def _erase(folder: Path, out: Path) -> None:
     last, files = find_last_file(read_book(folder, genesis), out), find_letter_files(out)
     if has_codes(folder, genesis) and last is not None and last not in files:
         raise Failure(
-            Bilingual("Nothing was erased.", "没有销毁。"),
-            Bilingual(
-                "{last} is missing: not all the activation letters were written.",
-                "缺少 {last}：开户信还没有全部生成。",
-                last=last,
-            ),
-            Bilingual(
-                "check --out, or generate the activation letters again", "请核对 --out，或重新生成开户信"
-            ),
+            _("Nothing was erased."),
+            _("{last} is missing: not all the activation letters were written.", last=last),
+            _("check --out, or generate the activation letters again"),
             "letters.unfinished",
         )
     terminal.confirm(
-        Bilingual(
+        _(
             "Have all the activation letters been printed? The files and activation codes will be erased "
-            "permanently.",
-            "开户信都打印好了吗？文件和开户码将永久销毁。",
+            "permanently."
         )
     )
     erase_codes(folder, genesis)
     erase_letters(out)
-    said = Bilingual(
-        "The activation codes have been erased. Files erased: {count}.",
-        "已销毁开户码和 {count} 个文件。",
-        count=len(files),
-    )
+    said = _("The activation codes have been erased. Files erased: {count}.", count=len(files))
     terminal.show({"erased": len(files)}, terminal.translate(said))
 
 
 def _codes_erased() -> Failure:
     return Failure(
         _NO_LETTERS,
-        Bilingual("the activation codes were erased after printing.", "开户码已在打印后销毁。"),
-        Bilingual(
-            "to replace a lost activation letter, run: coop desk reissue", "补发丢失的信：coop desk reissue"
-        ),
+        _("the activation codes were erased after printing."),
+        _("to replace a lost activation letter, run: coop desk reissue"),
         "letters.erased",
     )
 
@@ -148,15 +131,11 @@ def _codes_erased() -> Failure:
 def _incomplete() -> Failure:
     return Failure(
         _NO_LETTERS,
-        Bilingual(
+        _(
             "an activation letter must give the address of the members' page and a contact for reporting an "
-            "incorrect balance.",
-            "信上须写明社员页面的网址，以及余额不对时找谁。",
+            "incorrect balance."
         ),
-        Bilingual(
-            'add: --page pay.example --contact "Salma, 0700 123 456"',
-            '请加上：--page pay.example --contact "王会计 138 0000 0000"',
-        ),
+        _('add: --page pay.example --contact "Salma, 0700 123 456"'),
         "letters.incomplete",
         Exit.USAGE,
     )

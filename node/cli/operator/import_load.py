@@ -23,17 +23,16 @@ from node.cli.session import session
 from node.client.board import BoardSigner, read_council, send_as_council
 from node.common.amounts import format_amount
 from node.common.failure import Exit, Failure
-from node.common.i18n.message import Bilingual, Template
+from node.common.i18n.message import Message, _
 
 STEPS: Final = {
-    "members": Template("members: {done:,} of {total:,}", "社员：{done:,} / {total:,}"),
-    "register": Template("register: {done:,} of {total:,}", "名册：{done:,} / {total:,}"),
-    "trial": Template("dry run on a copy: {done:,} of {total:,}", "在副本上试算：{done:,} / {total:,}"),
-    "parts": Template("parts imported: {done:,} of {total:,}", "已导入：{done:,} / {total:,}"),
+    "members": _("members: {done:,} of {total:,}"),
+    "register": _("register: {done:,} of {total:,}"),
+    "trial": _("dry run on a copy: {done:,} of {total:,}"),
+    "parts": _("parts imported: {done:,} of {total:,}"),
 }
-BEGIN_AS_BOARD: Final = Bilingual(
-    "Import these records on behalf of the board? Afterwards they can only be corrected by journal entries.",
-    "以理事会的名义导入这些账吗？导入后只能记账更正。",
+BEGIN_AS_BOARD: Final = _(
+    "Import these records on behalf of the board? Afterwards they can only be corrected by journal entries."
 )
 
 
@@ -42,7 +41,7 @@ class Proposal(NamedTuple):
 
     program: str
     command: str
-    text: Bilingual
+    text: Message
 
 
 def make(
@@ -69,16 +68,9 @@ def make(
     books = read_books(folder, find_given(folder, given or GivenOptions())).books
     if books is None:
         raise Failure(
-            Bilingual("The opening balances were not built.", "没有生成期初账。"),
-            Bilingual(
-                "the files have unanswered questions or unresolved problems.",
-                "文件里还有没回答的问题或没改正的错误。",
-            ),
-            Bilingual(
-                "to list them, run: coopd books read {folder}",
-                "请查看：coopd books read {folder}",
-                folder=_quote(folder),
-            ),
+            _("The opening balances were not built."),
+            _("the files have unanswered questions or unresolved problems."),
+            _("to list them, run: coopd books read {folder}", folder=_quote(folder)),
             "books.not_ready",
         )
     book = make_book(
@@ -90,9 +82,8 @@ def make(
         again=again,
         progress=_show_progress,
     )
-    then = Bilingual(
+    then = _(
         "The opening balances have been prepared; nothing was sent. Next: coopd books load {folder}",
-        "期初账已生成，尚未发送。下一步：coopd books load {folder}",
         folder=_quote(folder),
     )
     _show(summarize(book), [*describe_book(book), then])
@@ -134,9 +125,8 @@ def load(
             return Exit.MORE_SIGNATURES
         _begin(chain, book, council)
     load_book(chain, book, sender, _show_progress)
-    then = Bilingual(
+    then = _(
         "The records have been imported, and all totals agree. Next: coopd books letters {folder} --out DIR",
-        "旧账已导入，各项合计相符。下一步：coopd books letters {folder} --out 文件夹",
         folder=_quote(folder),
     )
     _show({"state": "finished", **summarize(book)}, [describe_book(book)[0], then])
@@ -170,22 +160,18 @@ def write_proposal(folder: Path, chain: Gateways, book: OpeningBook, *, by_board
     typed = f'"$(cat {_quote(write_decision(folder, chain.genesis, program))})"'
     if by_board:
         command = f"coop multisig propose board {typed}"
-        who = Bilingual(
+        who = _(
             "The dry run succeeded. The board must start the import, but its keys are not on this machine. "
             "Unless this is already under way, one board member should run\n  {command}\nand the others: "
             "coop multisig approve NUMBER",
-            "试算通过。须由理事会决定开始导入，而密钥不在这里。如果还没有提议，请一位理事执行\n  {command}\n"
-            "其他理事再执行：coop multisig approve 编号",
             command=command,
         )
     else:
         command = f'coop propose books "Books of {book.cut_over}" {typed}'
-        who = Bilingual(
+        who = _(
             "The dry run succeeded. The co-op already has members, so they must vote on the import. Unless "
             "this is already under way, a member should run\n  {command}\nThe vote must take effect within "
             "31 days of the cut-over.",
-            "试算通过。本社已有社员，须由社员表决。如果还没有提案，请一位社员执行\n  {command}\n"
-            "表决须在切换日后 31 天内生效。",
             command=command,
         )
     return Proposal(program, command, who)
@@ -193,9 +179,7 @@ def write_proposal(folder: Path, chain: Gateways, book: OpeningBook, *, by_board
 
 def _request_decision(folder: Path, chain: Gateways, book: OpeningBook, *, by_board: bool) -> None:
     program, command, who = write_proposal(folder, chain, book, by_board=by_board)
-    then = Bilingual(
-        "Then run: coopd books load {folder}", "然后再执行：coopd books load {folder}", folder=_quote(folder)
-    )
+    then = _("Then run: coopd books load {folder}", folder=_quote(folder))
     waits = {
         "state": "waits",
         "decidedBy": "board" if by_board else "members",
@@ -211,9 +195,8 @@ def _show_trial(book: OpeningBook, trial: Trial) -> None:
         for ledger_class, balance in trial.balances.items()
         if balance
     ]
-    head = Bilingual(
-        "The dry run succeeded; nothing was sent. Today's balances, by general ledger account, would be:",
-        "试算通过，没有发送。导入后今天各类余额将是：",
+    head = _(
+        "The dry run succeeded; nothing was sent. Today's balances, by general ledger account, would be:"
     )
     balances = {str(ledger_class): balance for ledger_class, balance in trial.balances.items()}
     value = {"state": "tried", "gas": trial.gas, "balances": balances, **summarize(book)}

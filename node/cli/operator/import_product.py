@@ -14,7 +14,7 @@ from node.cli.operator.target_node import find_place
 from node.cli.session import session
 from node.client.board import load_council, send_as_council
 from node.common.failure import Exit, Failure
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import Message, _
 from node.common.i18n.shared_messages import SIGN_AS_COUNCIL
 from node.common.parsing import fold_name
 
@@ -37,9 +37,7 @@ def product(
     facts = fetch_facts(chain)
     coop = facts.make_coop()
     if fold_name(name) in map(fold_name, facts.loans if kind is LOAN else facts.savings):
-        raise _refused(
-            Bilingual("the co-op already has a product named {name}.", "本社已有 {name}。", name=name)
-        )
+        raise _refused(_("the co-op already has a product named {name}.", name=name))
     council = load_council(board or place.board)
     table = {"name": name, "rate": rate} | ({LIKE: like} if like else {})
     try:
@@ -55,17 +53,15 @@ def product(
     if (founding := place.configs[0].home / FOUNDING_FOLDER).exists():
         record_product(founding, text)
     made = {"name": name, "product": int(receipt["results"][0])}
-    said = Bilingual("{name} was created as product {product}.", "{name} 已成为 {product} 号品种。", **made)
+    said = _("{name} was created as product {product}.", **made)
     terminal.show(made, terminal.translate(said))
 
 
-def _refused(why: Bilingual) -> Failure:
+def _refused(why: Message) -> Failure:
     return Failure(
-        Bilingual("No product was created.", "没有新增品种。"),
+        _("No product was created."),
         why,
-        Bilingual(
-            "to see what is available, run: coop product list", "请查看现有品种和模板：coop product list"
-        ),
+        _("to see what is available, run: coop product list"),
         "terms.refused",
         Exit.USAGE,
     )

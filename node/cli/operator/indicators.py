@@ -25,11 +25,11 @@ from node.backoffice.risk.indicators import (
 )
 from node.backoffice.risk.limits import Watch, Watcher
 from node.backoffice.risk.portfolio import PastLoans, Portfolio, list_products
-from node.cli.session import say, session
+from node.cli.session import session, tr
 from node.common.amounts import format_amount
 from node.common.config import Config, load
 from node.common.i18n.columns import line_up
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.i18n.percent import write_percent
 from node.common.i18n.vocabulary import choose_vocabulary
 from node.common.journal.postings import format_day
@@ -88,14 +88,9 @@ def _parse_day(books: Books, text: str) -> int:
     if not founded <= day <= today:
         raise BadInput(
             "cli.bad_date",
-            Bilingual("There are no records for {date}.", "没有 {date} 的账。", date=date),
-            Bilingual(
-                "the books run from {first} to {last}.",
-                "账目从 {first} 记到 {last}。",
-                first=format_day(founded),
-                last=format_day(today),
-            ),
-            Bilingual("choose a date in that range, or omit --day", "请填其中的一天，或不加 --day"),
+            _("There are no records for {date}.", date=date),
+            _("the books run from {first} to {last}.", first=format_day(founded), last=format_day(today)),
+            _("choose a date in that range, or omit --day"),
         )
     return day
 
@@ -132,9 +127,8 @@ class _Tables:
             )
             for name, meaning in MEANINGS.items()
         ]
-        head = say(
+        head = tr(
             "{day}, {currency}. Limits breached: {count}",
-            "{day}，{currency}。超出限值 {count} 项",
             day=format_day(watch.day),
             currency=self.currency,
             count=len(watch.alarms),
@@ -156,13 +150,9 @@ class _Tables:
         name = self._name_members() if large else str
         listed = [(name(member), debt, Ratio(debt, capital).bp) for member, debt in large]
         rows = [(who, self._write(debt), _format_ratio(bp)) for who, debt, bp in listed]
-        title = say(
-            "Members who owe more than {limit} of capital",
-            "贷款超过资本 {limit} 的社员",
-            limit=write_percent(limit_bp),
-        )
-        who = say("member", "社员号") if self.is_private else say("annual pseudonym", "年度编号")
-        head = (who, say("outstanding", "贷款余额"), say("of capital", "占资本"))
+        title = tr("Members who owe more than {limit} of capital", limit=write_percent(limit_bp))
+        who = tr("member") if self.is_private else tr("annual pseudonym")
+        head = (who, tr("outstanding"), tr("of capital"))
         value = [{"member": who, "owes": str(debt), "bp": bp} for who, debt, bp in listed]
         return {"large": value}, _format_table(title, head, rows, right=(1, 2))
 
@@ -177,18 +167,18 @@ class _Tables:
         day = self.watch.day
         insiders = [member for member, since in list_insiders(self.books).items() if since <= day]
         inside, others = compare_terms(self.books, portfolio, insiders)
-        title = say("Loans to officers, compared with other members", "任职人员与其他社员的贷款")
+        title = tr("Loans to officers, compared with other members")
         if not inside.members:
             return {"insiders": []}, ""
         if not self.is_private and (is_few(inside.members) or is_few(others.members)):
-            return {"insiders": None}, title + say(": {few}", "：{few}", few=FEWER)
-        groups = {say("officers", "任职人员"): inside, say("others", "其他社员"): others}
+            return {"insiders": None}, title + tr(": {few}", few=FEWER)
+        groups = {tr("officers"): inside, tr("others", "indicators"): others}
         head = [
             "",
-            say("members", "人数"),
-            say("outstanding", "贷款余额"),
-            say("average rate", "平均年利率"),
-            say("instalments", "平均期数"),
+            tr("members", "indicators"),
+            tr("outstanding"),
+            tr("average rate"),
+            tr("instalments"),
         ]
         rows = [
             [
@@ -211,15 +201,11 @@ class _Tables:
             sum_classes(self.watch.reading.facts.balances, *CASH),
             list_due(self.books, self.asset, today),
         )
-        title = say(
-            "Amounts falling due, against cash of {cash}",
-            "即将到期的款项（现款 {cash}）",
-            cash=self._write(cash),
-        )
-        head = ("", say("withdrawable", "社员可取"), say("repayments due", "应收还款"))
+        title = tr("Amounts falling due, against cash of {cash}", cash=self._write(cash))
+        head = ("", tr("withdrawable"), tr("repayments due"))
         rows = [
             (
-                say("in {n} days", "{n} 天内", n=one.days),
+                tr("in {n} days", n=one.days),
                 self._tell(one.deposits),
                 self._tell(one.instalments),
             )
@@ -238,7 +224,7 @@ class _Tables:
     def _ageing(self, past: PastLoans) -> Part:
         ageing, products = list_ageing(past, self.watch.day), list_products(self.books.view, self.asset)
         ends = [f"{first}-{after - 1}" for first, after in pairwise(AGES[1:])]
-        head = ("", "", say("not overdue", "未逾期"), *ends, f">{AGES[-1] - 1}")
+        head = ("", "", tr("not overdue"), *ends, f">{AGES[-1] - 1}")
         rows = [
             (format_day(one.day), products[one.product].name, *map(self._tell, one.totals)) for one in ageing
         ]
@@ -250,7 +236,7 @@ class _Tables:
             }
             for one in ageing
         ]
-        title = say("Loans by days overdue", "贷款按逾期天数")
+        title = tr("Loans by days overdue")
         return {"ages": AGES, "late": value}, _format_table(title, head, rows, right=range(2, len(head)))
 
     def _write(self, amount: int) -> str:

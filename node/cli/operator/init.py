@@ -5,11 +5,11 @@ from collections.abc import Mapping
 from dataclasses import replace
 from pathlib import Path
 
-from node.cli.session import say, session
+from node.cli.session import session, tr
 from node.common.config import CONFIG_FILE, CONSENSUS_KEY, NODE_KEY, Config, load, render
 from node.common.failure import Failure
 from node.common.files import write_whole
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.parsing import read_file
 from node.wallet.keyring import Keyring
 from protocol.chain.genesis import GENESIS_BYTES_MAX
@@ -26,9 +26,9 @@ def init(*, name: str = "", genesis: Path | None = None) -> None:
     config = load(session.home)
     if (config.home / CONFIG_FILE).exists():
         raise Failure(
-            Bilingual("Nothing was created: the directory is already set up.", "没有新建：文件夹已设置。"),
-            Bilingual("{path} exists.", "{path} 已存在。", path=config.home / CONFIG_FILE),
-            Bilingual("start the node: coopd run", "请启动节点：coopd run"),
+            _("Nothing was created: the directory is already set up."),
+            _("{path} exists.", path=config.home / CONFIG_FILE),
+            _("start the node: coopd run"),
             "init.exists",
         )
     document = None if genesis is None else read_file(genesis, GENESIS_BYTES_MAX)
@@ -36,24 +36,18 @@ def init(*, name: str = "", genesis: Path | None = None) -> None:
     if document is not None:
         config.genesis_path.write_bytes(document)
     following = (
-        say("Next: coopd run", "下一步：coopd run")
+        tr("Next: coopd run")
         if genesis is not None
-        else say(
+        else tr(
             "Next: found a co-operative: coopd found\n      or take part in founding one: coopd found card\n "
             "     or join one: put its genesis.bin and its peers' addresses in {home}, then run: coopd run",
-            "下一步：创立合作社：coopd found\n"
-            "        或参加创立：coopd found card\n"
-            "        或加入现有的：把它的 genesis.bin 和其他节点写入 {home}，然后：coopd run",
             home=config.home,
         )
     )
     session.terminal.show(
         {"home": str(config.home), "keys": keys},
-        say("Created {home}\n", "已建立 {home}\n", home=config.home)
-        + "".join(
-            say("  {label:<10} key {key}\n", "  {label:<10} 公钥 {key}\n", label=label, key=key)
-            for label, key in keys.items()
-        )
+        tr("Created {home}\n", home=config.home)
+        + "".join(tr("  {label:<10} key {key}\n", label=label, key=key) for label, key in keys.items())
         + following,
     )
 

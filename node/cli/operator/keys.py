@@ -10,10 +10,10 @@ from cyclopts import App
 
 from node.cli.operator.init import make_token
 from node.cli.operator.target_node import read_passphrase
-from node.cli.session import say, session
+from node.cli.session import session, tr
 from node.common.config import CONFIG_FILE, CONSENSUS_KEY, NODE_KEY, Config, load
 from node.common.errors import OperationError
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.wallet.keyring import Keyring
 from protocol.addresses import choose_hrp, format_address
 from protocol.chain.genesis import decode_genesis
@@ -31,18 +31,15 @@ def keys_show() -> None:
     ring = Keyring(config.keys_path)
     entries = [ring.entry(name) for name in ring.names()]
     shown = {entry.name: entry.public_key.hex() for entry in entries}
-    unsealed = say("   unencrypted", "   未加密")
+    unsealed = tr("   unencrypted", "keys")
     lines = [f"{e.name:<10} {e.public_key.hex()}{'' if e.encrypted else unsealed}" for e in entries]
     if NODE_KEY in shown:
         shown["address"] = _address_of(config, ring.entry(NODE_KEY).public_key)
         lines += [
             f"{'address':<10} {shown['address']}",
-            say(
-                "The account with that address pays for `coopd validator ready`.",
-                "这个地址的账户为此付费：coopd validator ready",
-            ),
+            tr("The account with that address pays for `coopd validator ready`."),
         ]
-    session.terminal.show(shown, "\n".join(lines) or say("no keys yet: coopd init", "还没有密钥：coopd init"))
+    session.terminal.show(shown, "\n".join(lines) or tr("no keys yet: coopd init"))
 
 
 @keys_app.command(name="encrypt")
@@ -64,24 +61,19 @@ def keys_seal(*, new_passphrase: Path | None = None) -> None:
     else:
         new = kept if old is None and kept is not None else session.terminal.new_passphrase()
     names = _rewrite(config, (new, old), new)
-    session.terminal.show(
-        {"sealed": names}, say("Encrypted: {names}", "已加密：{names}", names=", ".join(names))
-    )
+    session.terminal.show({"sealed": names}, tr("Encrypted: {names}", names=", ".join(names)))
     if kept is None:
         session.terminal.note(
-            say(
+            tr(
                 "The node needs the passphrase when it starts. Write it to a file with mode 0600, and "
                 'specify that file\nin {path}: passphrase_file = "FILE"',
-                "节点启动时需要口令。请把它写入权限为 0600 的文件，\n"
-                '并在 {path} 中写明：passphrase_file = "FILE"',
                 path=config.home / CONFIG_FILE,
             )
         )
     elif kept != new:
         session.terminal.note(
-            say(
+            tr(
                 "Write the new passphrase to {path}: the node will read it from there when it next starts.",
-                "请把新口令写入 {path}：下次启动时从那里读取。",
                 path=config.passphrase_file,
             )
         )
@@ -93,22 +85,17 @@ def keys_unseal() -> None:
     config = load(session.home)
     old = read_passphrase(config)
     session.terminal.confirm(
-        Bilingual(
-            "Store the keys unencrypted, so that anyone who can read the files can sign with them?",
-            "密钥将以明文保存，能读文件的人都能签名。继续吗？",
-        )
+        _("Store the keys unencrypted, so that anyone who can read the files can sign with them?")
     )
     names = _rewrite(config, (old,), None)
-    session.terminal.show(
-        {"unsealed": names}, say("Decrypted: {names}", "已取消加密：{names}", names=", ".join(names))
-    )
+    session.terminal.show({"unsealed": names}, tr("Decrypted: {names}", names=", ".join(names)))
 
 
 @keys_app.command(name="token")
 def keys_token() -> None:
     """Generate a new gateway token; the old one stops working when the gateway restarts."""
     path = make_token(load(session.home))
-    session.terminal.show({"file": str(path)}, say("The token is in {path}", "令牌在 {path}", path=path))
+    session.terminal.show({"file": str(path)}, tr("The token is in {path}", path=path))
 
 
 @keys_app.command(name="adopt")
@@ -121,20 +108,11 @@ def keys_adopt(*, after: int) -> None:
     from node.daemon.consensus.signer import Signer
 
     config = load(session.home)
-    session.terminal.confirm(
-        Bilingual(
-            "Are you sure that no other copy of this key is running anywhere?",
-            "请确认：这把密钥没有在别的机器上使用。确认并继续吗？",
-        )
-    )
+    session.terminal.confirm(_("Are you sure that no other copy of this key is running anywhere?"))
     Signer.create(config.guard_path, Keyring(config.keys_path).entry(CONSENSUS_KEY).public_key, after)
     session.terminal.show(
         {"after": after},
-        say(
-            "This node will only sign above height {after:,}",
-            "本节点只在高度 {after:,} 之上签名",
-            after=after,
-        ),
+        tr("This node will only sign above height {after:,}", after=after),
     )
 
 

@@ -8,7 +8,7 @@ from cyclopts import App
 from node.cli.operator.target_node import localnet_home
 from node.cli.session import session
 from node.common.failure import Exit, Failure
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.i18n.shared_messages import NOTHING_SENT
 from node.devtools.localnet.cluster import LocalNet
 from node.devtools.localnet.load.failover import run_failover
@@ -37,19 +37,15 @@ def run(
     if not (0 < seconds < math.inf and tps >= 0 and 1 <= batch <= outstanding):
         raise Failure(
             NOTHING_SENT,
-            Bilingual(
+            _(
                 "you requested {seconds} s at {tps} per second, in batches of {batch}, with {outstanding} "
                 "outstanding.",
-                "要求的是 {seconds} 秒，每秒 {tps} 笔，每批 {batch} 笔，最多 {outstanding} 笔等待入账。",
                 seconds=seconds,
                 tps=tps,
                 batch=batch,
                 outstanding=outstanding,
             ),
-            Bilingual(
-                "choose more than 0 seconds, batches of 1 or more, and at least one batch outstanding",
-                "请选大于 0 的秒数，每批至少 1 笔，等待入账的笔数不少于一批",
-            ),
+            _("choose more than 0 seconds, batches of 1 or more, and at least one batch outstanding"),
             "cli.usage",
             Exit.USAGE,
         )

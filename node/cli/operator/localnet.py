@@ -15,11 +15,11 @@ from cyclopts import App, Parameter
 
 from node.cli.operator.node_roles import ROLES
 from node.cli.operator.target_node import default_localnet_home, localnet_home
-from node.cli.session import say, session
+from node.cli.session import session, tr
 from node.client.rpc import RpcClient
 from node.common.failure import Exit, Failure
 from node.common.i18n.columns import pad
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import Message, _
 from node.common.i18n.shared_messages import NO_CLUSTER_MADE, NONE
 from node.common.ipc.messages import Status
 from node.common.parsing import BadInput, normalise, parse_moment
@@ -39,7 +39,7 @@ LISTEN_SECONDS = 30.0
 """How long `up` waits for validators that listen for their own keys before they sign."""
 RAFT_NODES = 3
 STATES = {"down": "已停止", "paused": "已暂停", "starting": "启动中", "up": "运行中"}
-NOT_MOVED = Bilingual("The clocks were not advanced.", "时钟没有移动。")
+NOT_MOVED = _("The clocks were not advanced.")
 
 
 @localnet_app.command
@@ -71,11 +71,8 @@ def up(
     if raft and bft:
         raise Failure(
             NO_CLUSTER_MADE,
-            Bilingual(
-                "a chain starts with one consensus engine, but both --raft and --bft were given.",
-                "一本账只从一种引擎开始；同时给出了 --raft 与 --bft。",
-            ),
-            Bilingual("omit one of them", "请去掉其一"),
+            _("a chain starts with one consensus engine, but both --raft and --bft were given."),
+            _("omit one of them"),
             "cli.usage",
             Exit.USAGE,
         )
@@ -119,25 +116,21 @@ def status() -> None:
 def kill(node: str, /) -> None:
     """Kill a node immediately, as a power cut would."""
     faults.kill(_open().node(node))
-    session.terminal.show(
-        {"node": node, "killed": True}, say("{node} has been killed", "{node} 已强行结束", node=node)
-    )
+    session.terminal.show({"node": node, "killed": True}, tr("{node} has been killed", node=node))
 
 
 @localnet_app.command
 def pause(node: str, /) -> None:
     """Pause a node; `resume` lets it continue."""
     faults.pause(_open().node(node))
-    session.terminal.show({"node": node, "paused": True}, say("{node} is paused", "{node} 已暂停", node=node))
+    session.terminal.show({"node": node, "paused": True}, tr("{node} is paused", node=node))
 
 
 @localnet_app.command
 def resume(node: str, /) -> None:
     """Resume a paused node."""
     faults.resume(_open().node(node))
-    session.terminal.show(
-        {"node": node, "paused": False}, say("{node} has resumed", "{node} 继续运行", node=node)
-    )
+    session.terminal.show({"node": node, "paused": False}, tr("{node} has resumed", node=node))
 
 
 @localnet_app.command
@@ -156,9 +149,7 @@ def restart(node: str, /, *, gateway: bool = True) -> None:
     if net.state.ahead_ms:
         net.wait(lambda _: found.status(0.5) is not None)
         send_clock_offset(net, found)
-    session.terminal.show(
-        {"node": node, "restarted": True}, say("{node} is restarting", "{node} 正在重新启动", node=node)
-    )
+    session.terminal.show({"node": node, "restarted": True}, tr("{node} is restarting", node=node))
 
 
 @localnet_app.command
@@ -178,15 +169,11 @@ def advance(what: str, /, *, steps: int = 0) -> None:
     if target_ms < now_ms:
         raise Failure(
             NOT_MOVED,
-            Bilingual(
+            _(
                 "the cluster's time is already {now_ms}, and it cannot go backwards.",
-                "那里已是 {now_ms}，时间不能倒退。",
                 now_ms=format_time(now_ms // 1000, offset),
             ),
-            Bilingual(
-                "specify a later time, or start again: coopd localnet clean",
-                "请给更晚的时间，或重新开始：coopd localnet clean",
-            ),
+            _("specify a later time, or start again: coopd localnet clean"),
             "cli.usage",
             Exit.USAGE,
         )
@@ -202,16 +189,11 @@ def advance(what: str, /, *, steps: int = 0) -> None:
     shown = format_time(int(header["time"]) // 1_000, offset)
     session.terminal.show(
         {"time": header["time"], "height": header["height"], "steps": taken},
-        say(
-            "The time is now {shown}, at height {height:,}.",
-            "现在是 {shown}，高度 {height:,}。",
-            shown=shown,
-            height=header["height"],
-        ),
+        tr("The time is now {shown}, at height {height:,}.", shown=shown, height=header["height"]),
     )
 
 
-def parse_time_ms(text: str, now_ms: int, utc_offset_seconds: int, refusal: Bilingual = NOT_MOVED) -> int:
+def parse_time_ms(text: str, now_ms: int, utc_offset_seconds: int, refusal: Message = NOT_MOVED) -> int:
     """Read a span of time from now on, or a date of the co-op's calendar; returns Unix milliseconds.
 
     Args:
@@ -229,12 +211,8 @@ def parse_time_ms(text: str, now_ms: int, utc_offset_seconds: int, refusal: Bili
     except BadInput:
         raise Failure(
             refusal,
-            Bilingual(
-                "{text!r} is neither a duration nor a date.",
-                "{text!r} 既非时长，也非日期。",
-                text=text[:40],
-            ),
-            Bilingual("for example: 30d, or 2046-01-31T09:00", "例如：30d，或 2046-01-31T09:00"),
+            _("{text!r} is neither a duration nor a date.", text=text[:40]),
+            _("for example: 30d, or 2046-01-31T09:00"),
             "cli.usage",
             Exit.USAGE,
         ) from None
@@ -255,12 +233,11 @@ def _parse_founding_ms(text: str) -> int:
     if founded_ms < now_ms:
         raise Failure(
             NO_CLUSTER_MADE,
-            Bilingual(
+            _(
                 "the cluster's time is already {now_ms}.",
-                "那里已是 {now_ms}。",
                 now_ms=format_time(now_ms // 1000, UTC_OFFSET_SECONDS),
             ),
-            Bilingual("specify a later time, or omit --founded", "请给更晚的时间，或去掉 --founded"),
+            _("specify a later time, or omit --founded"),
             "cli.usage",
             Exit.USAGE,
         )
@@ -280,7 +257,7 @@ def cut(*nodes: str) -> None:
     faults.cut(net, [net.node(name) for name in nodes])
     session.terminal.show(
         {"cut": list(nodes)},
-        say("partitioned from the rest: {nodes}", "已断开：{nodes}", nodes=", ".join(nodes)),
+        tr("partitioned from the rest: {nodes}", nodes=", ".join(nodes)),
     )
 
 
@@ -288,7 +265,7 @@ def cut(*nodes: str) -> None:
 def heal() -> None:
     """Heal a network partition, so that all nodes can communicate again."""
     faults.heal(_open())
-    session.terminal.show({"healed": True}, say("all nodes can reach each other", "所有节点已恢复互通"))
+    session.terminal.show({"healed": True}, tr("all nodes can reach each other"))
 
 
 @localnet_app.command
@@ -299,11 +276,7 @@ def down() -> None:
     net.stop()
     session.terminal.show(
         {"ended": count},
-        say(
-            "{count} processes stopped; to continue, run: coopd localnet up",
-            "已结束 {count} 个进程；继续运行：coopd localnet up",
-            count=count,
-        ),
+        tr("{count} processes stopped; to continue, run: coopd localnet up", count=count),
     )
 
 
@@ -312,9 +285,7 @@ def clean() -> None:
     """Stop all processes and delete the chain."""
     net = _open()
     net.clean()
-    session.terminal.show(
-        {"removed": str(net.home)}, say("{home} has been removed", "已删除 {home}", home=net.home)
-    )
+    session.terminal.show({"removed": str(net.home)}, tr("{home} has been removed", home=net.home))
 
 
 @localnet_app.command
@@ -355,17 +326,15 @@ def _row(node: Any) -> dict[str, Any]:
 
 def _describe_row(row: dict[str, Any]) -> str:
     first = "proposer" if row["protocol"] == "bft" else "leader"
-    return say(
+    return tr(
         "{name:<4} {state} height {height:>8,}   {engine:<4} epoch {epoch}   {role} {first} {leader:<4} "
         "peers {peers}   mempool {mempool:,}   {url}",
-        "{name:<4} {state} 高度 {height:>8,}   {engine:<4} 第 {epoch} 届   {role} {first} {leader:<4} "
-        "连接 {peers}   待入账 {mempool:,}   {url}",
         **row
         | {
-            "state": pad(say(row["state"], STATES[row["state"]]), 8),
-            "role": pad(say(row["role"], ROLES.get(row["role"], row["role"])), 9),
+            "state": pad(tr(row["state"], STATES[row["state"]]), 8),
+            "role": pad(tr(row["role"], ROLES.get(row["role"], row["role"])), 9),
             "engine": row["protocol"].upper() or "-",
-            "first": say(first, ROLES[first]),
+            "first": tr(first, ROLES[first]),
             "leader": row["leader"] or "-",
         },
     )
@@ -402,17 +371,9 @@ def _not_started(net: LocalNet) -> Failure:
         lines = log.read_text(errors="replace").splitlines() if log.exists() else []
         said = next((line.strip(" |") for line in reversed(lines) if "Error" in line), said)
     return Failure(
-        Bilingual("The cluster did not start.", "集群没有启动。"),
-        Bilingual(
-            "no block was produced; the last error in the logs is: {said}.",
-            "没有区块；日志中最后的错误：{said}。",
-            said=said[:300] or NONE,
-        ),
-        Bilingual(
-            "check {home}/n1/node.log, then run: coopd localnet clean",
-            "请查看 {home}/n1/node.log，然后：coopd localnet clean",
-            home=net.home,
-        ),
+        _("The cluster did not start."),
+        _("no block was produced; the last error in the logs is: {said}.", said=said[:300] or NONE),
+        _("check {home}/n1/node.log, then run: coopd localnet clean", home=net.home),
         "localnet.no_block",
     )
 
@@ -432,10 +393,9 @@ def _screen(net: LocalNet, wanted_port: int, took: float, *, detach: bool) -> st
     coopd = _program("coopd") + ("" if net.home == default_localnet_home() else f" --home {net.home}")
     status = first.status()
     lines = [
-        say("The members' page: {page}", "社员网页：{page}", page=first.page),
-        say(
+        tr("The members' page: {page}", page=first.page),
+        tr(
             "{name}: {crew}, height {height}, after {took:.1f} s",
-            "{name}：{crew}，高度 {height}，用时 {took:.1f} 秒",
             name=net.genesis.name,
             crew=_crew(net, status, spare),
             height=status.height if status else 1,
@@ -443,16 +403,11 @@ def _screen(net: LocalNet, wanted_port: int, took: float, *, detach: bool) -> st
         ),
         *_list_surprises(net, wanted_port),
         "",
-        *(f"  {n.name:<9} {n.url}/rpc   {say('log', '日志')} {n.home}/node.log" for n in net.state.nodes),
-        say(
+        *(f"  {n.name:<9} {n.url}/rpc   {tr('log')} {n.home}/node.log" for n in net.state.nodes),
+        tr(
             "  metrics   {url}/metrics   ready {url}/readyz\n  data      {home}\n  members   {people}: "
             "public demo keys in {wallet}/keys\n  stop      {stop}; delete: {coopd} localnet clean\n\nTry "
             "these in another terminal:",
-            "  指标      {url}/metrics   就绪 {url}/readyz\n"
-            "  数据      {home}\n"
-            "  社员      {people}：公开的演示密钥在 {wallet}/keys\n"
-            "  停止      {stop}；清除：{coopd} localnet clean\n\n"
-            "请在另一个终端里试试：",
             url=first.url,
             home=net.home,
             people=SCENARIOS[net.state.scenario].people,
@@ -473,22 +428,20 @@ def _screen(net: LocalNet, wanted_port: int, took: float, *, detach: bool) -> st
 def _list_surprises(net: LocalNet, wanted_port: int) -> Iterator[str]:
     """Say where ports and clocks are not what the user expects."""
     if net.state.base_port != wanted_port:
-        yield say(
+        yield tr(
             "  The ports from {wanted} upwards were in use, so the cluster uses {port} upwards.",
-            "  从 {wanted} 起的端口已被占用，改从 {port} 起。",
             wanted=wanted_port,
             port=net.state.base_port,
         )
     if net.state.ahead_ms:
-        yield say(
+        yield tr(
             "  The cluster's time is {time}: its clocks are ahead of this machine's.",
-            "  那里现在是 {time}：它的时钟比本机快。",
             time=format_time(compute_now_ms(net) // 1_000, net.genesis.utc_offset_seconds),
         )
 
 
 def _list_examples(coop: str, coopd: str) -> list[str]:
-    link = say("prints a link that signs a browser in as ada", "显示以 ada 的身份打开网页的网址")
+    link = tr("prints a link that signs a browser in as ada")
     return [
         f"  {coop} --as ada device link   # {link}",
         f"  {coop} --as ada me",
@@ -510,11 +463,11 @@ def _find_spare(net: LocalNet) -> list[str]:
 def _crew(net: LocalNet, status: Status | None, spare: list[str]) -> str:
     """Say how many nodes certify, by which engine, and how many only follow."""
     if status is None:
-        return say("{count} nodes", "{count} 个节点", count=len(net.state.nodes))
+        return tr("{count} nodes", count=len(net.state.nodes))
     engine = {"raft": "Raft", "bft": "BFT"}.get(status.protocol, status.protocol)
     count = len(net.state.nodes) - len(spare)
-    crew = say("{count} nodes on {engine}", "{count} 个节点运行 {engine}", count=count, engine=engine)
-    return crew + say(" and {count} spare", "，另有 {count} 个备用", count=len(spare)) * bool(spare)
+    crew = tr("{count} nodes on {engine}", count=count, engine=engine)
+    return crew + tr(" and {count} spare", count=len(spare)) * bool(spare)
 
 
 def _program(name: str) -> str:
@@ -541,19 +494,14 @@ def _stay(net: LocalNet, interrupted: threading.Event) -> None:
         reap()
         if not net.home.exists():
             return  # cleaned from another terminal
-    session.terminal.note(say("stopping", "正在停止"))
+    session.terminal.note(tr("stopping"))
     LocalNet.open(net.home).stop()
 
 
 def _runs_already(net: LocalNet) -> Failure:
     return Failure(
-        Bilingual("The cluster is already running.", "集群已在运行。"),
-        Bilingual(
-            "{count} of its processes are running.", "有 {count} 个进程在运行。", count=len(net.processes)
-        ),
-        Bilingual(
-            "check it: coopd localnet status, or stop it: coopd localnet down",
-            "查看：coopd localnet status，或结束：coopd localnet down",
-        ),
+        _("The cluster is already running."),
+        _("{count} of its processes are running.", count=len(net.processes)),
+        _("check it: coopd localnet status, or stop it: coopd localnet down"),
         "localnet.running",
     )

@@ -22,11 +22,11 @@ from node.backoffice.notifier.settings import (
 from node.backoffice.notifier.templates import Notification, write_test
 from node.cli.operator.systemd_unit import make_notifier_unit
 from node.cli.operator.target_node import client_of
-from node.cli.session import say, session
+from node.cli.session import session, tr
 from node.client.rpc import ASK_ANOTHER, RpcClient
 from node.common.config import find_home, load
 from node.common.failure import Exit, Failure, slug_of
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.i18n.shared_messages import SENTENCE
 from node.common.log import get_logger, set_up
 from node.wallet.subscription import Contact
@@ -82,9 +82,7 @@ def _show_waiting(settings: NotifySettings) -> None:
         notifier = Notifier(unbounded, book, _connect(settings), collect)
         while notifier.run_round(answers=False):
             pass
-    total = say(
-        "Pending notifications: {n:,}. Nothing was sent.", "有 {n:,} 封信待发；没有发送。", n=len(letters)
-    )
+    total = tr("Pending notifications: {n:,}. Nothing was sent.", n=len(letters))
     session.terminal.show(
         letters, "\n".join([*[f"{one['channel']:8}{one['subject']}" for one in letters], total])
     )
@@ -100,22 +98,16 @@ def send_test(address: str, /) -> None:
     contact = Contact(guess_channel(address), address, "zh" if session.terminal.language == "zh" else "en")
     try:
         if not contact.is_valid:
-            raise Undelivered(
-                Bilingual("{text!r} is not a valid address", "{text!r} 不是收信地址", text=address[:60])
-            )
+            raise Undelivered(_("{text!r} is not a valid address", text=address[:60]))
         deliver(_load_settings(), write_test(secrets.token_hex(16), contact), lambda: None)
     except Undelivered as failure:
         raise Failure(
-            Bilingual("The notification was not delivered.", "信没有送到。"),
+            _("The notification was not delivered."),
             SENTENCE(text=failure.args[0]),
-            Bilingual(
-                "check the address, notify.toml and the server", "请核对地址、notify.toml 和对方服务器"
-            ),
+            _("check the address, notify.toml and the server"),
             "notify.undelivered",
         ) from None
-    session.terminal.show(
-        {"channel": contact.channel}, say("The server accepted the notification.", "对方服务器已收下这封信。")
-    )
+    session.terminal.show({"channel": contact.channel}, tr("The server accepted the notification."))
 
 
 @notify_app.command(name="status")
@@ -125,11 +117,9 @@ def show_status() -> None:
     """
     with open_notice_book(_load_settings().folder, is_copy=True) as book:
         found = book.summarise()
-    head = say(
+    head = tr(
         "addresses {addresses:,}   pending {waiting:,}   delivered {told:,}   undelivered {undelivered:,}   "
         "unconfirmed {unsure:,}",
-        "地址 {addresses:,}   待发 {waiting:,}   已通知 {told:,}   未送达 {undelivered:,}   "
-        "不确定 {unsure:,}",
         **found,
     )
     session.terminal.show(found, "\n".join([head, *["   ".join(one.values()) for one in found["failed"]]]))

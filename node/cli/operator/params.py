@@ -9,10 +9,10 @@ from typing import Any
 from cyclopts import App
 
 from node.cli.operator.target_node import find_place
-from node.cli.session import say, session
+from node.cli.session import session, tr
 from node.client.board import load_council, send_as_council
 from node.common.failure import Exit, Failure
-from node.common.i18n.message import Bilingual, join_messages
+from node.common.i18n.message import _, join_messages
 from node.common.i18n.shared_messages import NAME_ONE, SIGN_AS_COUNCIL
 from protocol.contracts.registry import values
 
@@ -52,9 +52,8 @@ def params_set(name: str, value: int, /, *, from_height: int = 0, board: Path | 
     row = find_row(_fetch_parameters(), name)
     council = load_council(board or place.board)
     session.terminal.note(
-        say(
+        tr(
             "Change {name} from {old} to {value} {unit}",
-            "将把 {name} 从 {old} 改为 {value}（单位：{unit}）",
             name=name,
             old=row["value"],
             value=value,
@@ -67,9 +66,8 @@ def params_set(name: str, value: int, /, *, from_height: int = 0, board: Path | 
     first = int(receipt["results"][0])
     session.terminal.show(
         {"id": receipt["id"], "height": receipt["height"], "name": name, "value": value, "fromHeight": first},
-        say(
+        tr(
             "Decided in block {height:,}: {name} will be {value:,} {unit} from block {first:,} onwards.",
-            "已在区块 {height:,} 决定：从区块 {first:,} 起，{name} 为 {value:,}（单位：{unit}）。",
             height=receipt["height"],
             name=name,
             value=value,
@@ -95,8 +93,8 @@ def find_row(rows: list[dict[str, Any]], name: str) -> dict[str, Any]:
         if row["name"] == name:
             return row
     raise Failure(
-        Bilingual("There is no parameter {name}.", "没有参数 {name}。", name=name[:70]),
-        Bilingual("available: {names}.", "现有：{names}。", names=join_messages(row["name"] for row in rows)),
+        _("There is no parameter {name}.", name=name[:70]),
+        _("available: {names}.", names=join_messages(row["name"] for row in rows)),
         NAME_ONE,
         "registry.no_parameter",
         Exit.USAGE,
@@ -106,19 +104,14 @@ def find_row(rows: list[dict[str, Any]], name: str) -> dict[str, Any]:
 def format_row(row: dict[str, Any]) -> str:
     """Write a parameter on one line."""
     bounds = (
-        say("fixed at genesis", "创立时已固定")
+        tr("fixed at genesis")
         if row["isFounding"]
-        else say("{low} to {high}", "{low} 至 {high}", low=row["low"], high=row["high"])
+        else tr("{low} to {high}", low=row["low"], high=row["high"])
     )
     following = row["next"]
     coming = (
         ""
         if following is None
-        else say(
-            "   {value} from block {first}",
-            "   从区块 {first} 起为 {value}",
-            value=following["value"],
-            first=following["fromHeight"],
-        )
+        else tr("   {value} from block {first}", value=following["value"], first=following["fromHeight"])
     )
     return f"{row['name']:<22} {row['value']:>14} {row['unit']:<8} {bounds}{coming}"

@@ -6,7 +6,7 @@ from typing import Final
 
 from cyclopts import App
 
-from node.cli.session import say, session
+from node.cli.session import session, tr
 from node.common.config import CONFIG_FILE, Config, load
 from node.daemon.monitoring.dashboard import make_dashboard
 
@@ -36,9 +36,8 @@ def scrape() -> None:
     session.terminal.show({"scrape": text}, text)
     if not config.metrics_port:
         session.terminal.note(
-            say(
+            tr(
                 "This port is closed. Set metrics_port = {port} in {path},\nthen run: systemctl reload coopd",
-                "这个端口没有开。请把 metrics_port = {port} 写入 {path}，\n然后：systemctl reload coopd",
                 port=USUAL_PORT,
                 path=config.home / CONFIG_FILE,
             )

@@ -8,10 +8,10 @@ import re
 from pathlib import Path
 from typing import Final, Literal
 
-from node.cli.session import say, session
+from node.cli.session import session, tr
 from node.common.config import CONFIG_FILE, Config, load
 from node.common.failure import Exit, Failure
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.gateway.dispatch import TRUSTED_LIMITS
 from node.gateway.sign_in import HOST_BYTES_MAX
 
@@ -120,12 +120,9 @@ def proxy(
     """
     if (certificate is None) != (certificate_key is None):
         raise Failure(
-            Bilingual("No configuration was generated.", "没有生成配置。"),
-            Bilingual("a certificate and its key must be given together.", "证书和它的密钥须一起给出。"),
-            Bilingual(
-                "give both: --certificate FILE --certificate-key FILE",
-                "请两个都给：--certificate FILE --certificate-key FILE",
-            ),
+            _("No configuration was generated."),
+            _("a certificate and its key must be given together."),
+            _("give both: --certificate FILE --certificate-key FILE"),
             "cli.usage",
             Exit.USAGE,
         )
@@ -147,12 +144,9 @@ def parse_host_name(text: str) -> str:
         host = ""
     if len(host) > HOST_BYTES_MAX or not _HOST.fullmatch(host):
         raise Failure(
-            Bilingual("No configuration was generated.", "没有生成配置。"),
-            Bilingual("{text!r} is not a host name.", "{text!r} 不是主机名。", text=text[:80]),
-            Bilingual(
-                "give only the host name, for example: --name books.example.coop",
-                "请只写主机名，例如：--name books.example.coop",
-            ),
+            _("No configuration was generated."),
+            _("{text!r} is not a host name.", text=text[:80]),
+            _("give only the host name, for example: --name books.example.coop"),
             "cli.usage",
             Exit.USAGE,
         )
@@ -187,17 +181,13 @@ def _missing_settings(config: Config, host: str) -> str:
     if not config.gateway_open:
         missing.append("  gateway_open = true")
     if not missing:
-        return say(
-            "{path} allows members to connect through {host}.",
-            "{path} 已允许社员通过 {host} 访问。",
-            path=config.home / CONFIG_FILE,
-            host=host,
+        return tr(
+            "{path} allows members to connect through {host}.", path=config.home / CONFIG_FILE, host=host
         )
     return "\n".join(
         [
-            say(
+            tr(
                 "Set the following in {path}, then restart or reload the node:",
-                "请在 {path} 中写入以下设置，然后重启节点或让它重新读取：",
                 path=config.home / CONFIG_FILE,
             ),
             *missing,

@@ -10,11 +10,11 @@ from contextlib import suppress
 from typing import TYPE_CHECKING, NamedTuple
 
 from node.cli.operator.target_node import read_passphrase
-from node.cli.session import say, session
+from node.cli.session import session, tr
 from node.common.config import NODE_KEY, Config, load
 from node.common.errors import OperationError
 from node.common.failure import Failure
-from node.common.i18n.message import Bilingual, join_messages
+from node.common.i18n.message import _, join_messages
 from node.common.i18n.shared_messages import NOBODY
 from node.daemon.consensus.signer import SignKind, load_newest_height
 from node.store.bootstrap import load_genesis
@@ -64,9 +64,8 @@ def rejoin(*, from_snapshot: bool = False, accept_loss: bool = False) -> None:
     lowest = find_first_block(own, answers, from_snapshot=from_snapshot, accept_loss=accept_loss)
     if lowest > 1:
         session.terminal.note(
-            say(
+            tr(
                 "No peer has blocks below {lowest:,}, so statements from this node will start at that block.",
-                "其他节点都没有 {lowest:,} 之前的区块：本节点的明细将从那里开始。",
                 lowest=lowest,
             )
         )
@@ -126,13 +125,7 @@ def _query_peers(config: Config) -> "tuple[PeerAnswer, ...]":
 
     node_key = Keyring(config.keys_path).load(NODE_KEY, read_passphrase(config))
     if config.peers:
-        session.terminal.note(
-            say(
-                "Asking {count} peers for their height ...",
-                "正在询问 {count} 个节点的高度……",
-                count=len(config.peers),
-            )
-        )
+        session.terminal.note(tr("Asking {count} peers for their height ...", count=len(config.peers)))
     return trio.run(query_peers, config, node_key)
 
 
@@ -140,10 +133,9 @@ def _begin_anew(config: Config, own: Own, *, wants_all_blocks: bool) -> None:
     if own.is_there:
         kept = former_path(config.store_path)
         session.terminal.confirm(
-            Bilingual(
+            _(
                 "Fetch the chain again from the peers? This node's database, at height {height:,}, will be "
                 "kept in {kept} until the new one has passed that height.",
-                "将从其他节点重新获取账本。现有数据库（高度 {height:,}）保留在 {kept}，直到新库超过它。",
                 height=own.height,
                 kept=kept,
             )
@@ -152,13 +144,10 @@ def _begin_anew(config: Config, own: Own, *, wants_all_blocks: bool) -> None:
         set_aside(config.store_path, PreviousDatabase(own.height, wants_all_blocks))
     if not config.guard_path.exists():
         session.terminal.note(
-            say(
+            tr(
                 "This key has no signing state here, so the node will follow the chain without signing.\n  "
                 "Do:  give the validator a new key and declare it ready (coopd validator ready) or, if no\n  "
-                "     other copy of the key is in use anywhere, run: coopd keys adopt --after HEIGHT",
-                "这里没有这把密钥的签名记录：节点只跟随，不签名。\n"
-                "  办法：请换新密钥并声明就绪：coopd validator ready\n"
-                "        如果这把密钥没有在别处使用：coopd keys adopt --after HEIGHT",
+                "     other copy of the key is in use anywhere, run: coopd keys adopt --after HEIGHT"
             )
         )
     # In the place of this process: a node forks its gateway before it loads the network.
@@ -167,15 +156,12 @@ def _begin_anew(config: Config, own: Own, *, wants_all_blocks: bool) -> None:
 
 def _line(answer: "PeerAnswer") -> str:
     if answer.height is None:
-        return say("  {operator:<12} no answer", "  {operator:<12} 没有应答", operator=answer.operator)
+        return tr("  {operator:<12} no answer", operator=answer.operator)
     blocks = (
-        say("blocks from {lowest:,} onwards", "有 {lowest:,} 起的区块", lowest=answer.lowest)
-        if answer.lowest != 1
-        else say("all blocks", "有全部区块")
+        tr("blocks from {lowest:,} onwards", lowest=answer.lowest) if answer.lowest != 1 else tr("all blocks")
     )
-    return say(
+    return tr(
         "  {operator:<12} height {height:,}, {blocks}",
-        "  {operator:<12} 高度 {height:,}，{blocks}",
         operator=answer.operator,
         height=answer.height,
         blocks=blocks,
@@ -184,47 +170,30 @@ def _line(answer: "PeerAnswer") -> str:
 
 def _nobody_is_as_far(own: Own, answers: "tuple[PeerAnswer, ...]") -> Failure:
     said = join_messages(
-        Bilingual("{name} no answer", "{name} 没有应答", name=answer.operator)
+        _("{name} no answer", name=answer.operator)
         if answer.height is None
-        else Bilingual(
-            "{name} height {height:,}", "{name} 高度 {height:,}", name=answer.operator, height=answer.height
-        )
+        else _("{name} height {height:,}", name=answer.operator, height=answer.height)
         for answer in answers
     )
     return Failure(
-        Bilingual(
-            "Nothing was changed: no peer has reached this node's height.",
-            "没有任何改动：没有其他节点达到本节点的高度。",
-        ),
-        Bilingual(
+        _("Nothing was changed: no peer has reached this node's height."),
+        _(
             "this node is at height {height:,}; the peers asked were: {said}.",
-            "本节点高度为 {height:,}；已询问：{said}。",
             height=own.height,
             said=said or NOBODY,
         ),
-        Bilingual(
-            "start the other nodes first, or restore the books from a backup: coopd backup restore",
-            "请先让其他节点启动，或从备份恢复账目：coopd backup restore",
-        ),
+        _("start the other nodes first, or restore the books from a backup: coopd backup restore"),
         "rejoin.alone",
     )
 
 
 def _history_would_be_lost(lowest: int) -> Failure:
     return Failure(
-        Bilingual(
-            "Nothing was changed: older entries would be lost from statements.",
-            "没有任何改动：否则对账单会变短。",
-        ),
-        Bilingual(
-            "this node may have all blocks, but its peers have none below {lowest:,}.",
-            "本节点可能有全部区块，其他节点没有 {lowest:,} 以下的区块。",
-            lowest=lowest,
-        ),
-        Bilingual(
+        _("Nothing was changed: older entries would be lost from statements."),
+        _("this node may have all blocks, but its peers have none below {lowest:,}.", lowest=lowest),
+        _(
             "restore the books from a backup: coopd backup restore, or accept the shorter history: coopd "
-            "rejoin --from-snapshot",
-            "请从备份恢复账目：coopd backup restore，或接受变短：coopd rejoin --from-snapshot",
+            "rejoin --from-snapshot"
         ),
         "rejoin.shorter",
     )

@@ -13,13 +13,13 @@ from typing import Annotated, Any, Final, Literal
 
 from cyclopts import App, Parameter
 
-from node.cli.session import say, session
+from node.cli.session import session, tr
 from node.client.board import read_council
 from node.common.config import Config, load
 from node.common.errors import OperationError
 from node.common.files import write_whole
 from node.common.i18n.columns import pad
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import Message, _
 from node.common.i18n.shared_messages import SENTENCE
 from node.common.i18n.translation import as_message
 from node.common.log import get_logger
@@ -80,35 +80,24 @@ def propose(
         head = store.head()
         header, certificate = store.header(head.height), store.certificate(head.height)
         if header is None or certificate is None:
-            raise _refused(
-                Bilingual(
-                    "the chain has no certified block yet: found the co-op again.",
-                    "这本账尚无已签名确认的区块：请重新创立。",
-                )
-            )
+            raise _refused(_("the chain has no certified block yet: found the co-op again."))
         previous = store.epoch_at(head.height)
         record = read_epoch(make_record(header, previous, EngineKind[engine.upper()], keep).to_value())
         if {validator.operator for validator in record.validators} != set(keep):
-            raise _refused(
-                Bilingual(
-                    "an operator that is to remain is not a current validator.",
-                    "要保留的运营方不在本届之列。",
-                )
-            )
+            raise _refused(_("an operator that is to remain is not a current validator."))
         check_restart(header, previous, record)
         promises = find_promises(config, store)
     finally:
         store.close()
     for promise in promises:
-        session.terminal.note(say("Warning: {promise}", "注意：{promise}", promise=promise))
+        session.terminal.note(tr("Warning: {promise}", promise=promise))
     restart = Restart(header, certificate, record, council.address, council.policy)
     file.write_bytes(restart.encode())
     _show(
         restart,
-        say(
+        tr(
             "Written to {file}. Compare the latest block on every remaining node: the restart must use the "
             "highest.",
-            "已写入 {file}。请在剩下的每个节点上比对区块，以最高的为准。",
             file=file,
         ),
     )
@@ -126,49 +115,30 @@ def sign(file: Path, /, *, board: Path) -> None:
     if council.address != restart.council or not council.names:
         raise OperationError(
             "restart.no_key",
-            Bilingual(
-                "Nothing was signed: none of the keys here belongs to the board named in the restart.",
-                "没有签名：这里没有这次重启所指理事会的密钥。",
-            ),
-            Bilingual(
+            _("Nothing was signed: none of the keys here belongs to the board named in the restart."),
+            _(
                 "{count} of the {size} keys are in {path}.",
-                "{size} 个密钥中有 {count} 个在 {path}。",
                 count=len(council.names),
                 size=council.size,
                 path=board / "keys",
             ),
-            Bilingual(
-                "specify the directory with the board's keys: --board DIR",
-                "请指定理事会密钥的文件夹：--board DIR",
-            ),
+            _("specify the directory with the board's keys: --board DIR"),
         )
     session.terminal.note("\n".join(_lines(_describe(restart))))
-    session.terminal.confirm(
-        Bilingual(
-            "Sign only if the co-operative has decided on this restart. Sign it?",
-            "请确认本社已这样决定。签名吗？",
-        )
-    )
+    session.terminal.confirm(_("Sign only if the co-operative has decided on this restart. Sign it?"))
     signed = dict(restart.signatures)
     for name in council.names:
         sealed = council.ring.entry(name).encrypted
         secret = council.ring.load(
             name,
-            session.terminal.secret(
-                Bilingual("passphrase of {name}", "请输入密钥 {name} 的密码（不显示）", name=name)
-            )
-            if sealed
-            else None,
+            session.terminal.secret(_("passphrase of {name}", name=name)) if sealed else None,
         )
         signed[secret.public_key] = crypto.sign(secret, restart.compute_digest())
     restart = replace(restart, signatures=tuple(sorted(signed.items())))
     write_whole(file, restart.encode())
     _show(
         restart,
-        say(
-            "Signed. Once it is ratified, publish the file and its hash to all members and operators.",
-            "已签名。批准后，请向全体社员和运营方公布文件和哈希值。",
-        ),
+        tr("Signed. Once it is ratified, publish the file and its hash to all members and operators."),
     )
 
 
@@ -188,9 +158,7 @@ def apply(file: Path, /, *, accept: str) -> None:
     """
     restart = _read(file)
     if accept.removeprefix("0x") != restart.record.compute_hash().hex():
-        raise _refused(
-            Bilingual("its hash differs from the one that you accepted.", "其哈希值与您接受的不同。")
-        )
+        raise _refused(_("its hash differs from the one that you accepted."))
     store = open_store(_config())
     try:
         check_fits(restart, store)
@@ -201,10 +169,7 @@ def apply(file: Path, /, *, accept: str) -> None:
     get_logger("restart").critical("chain.restarted", height=record.first_height - 1, hash=accept)
     _show(
         restart,
-        say(
-            "The chain has been restarted here by social recovery. Next: coopd run",
-            "账本经人工重新启动，在这里继续：coopd run",
-        ),
+        tr("The chain has been restarted here by social recovery. Next: coopd run"),
     )
 
 
@@ -218,14 +183,13 @@ def check_fits(restart: Restart, store: Store) -> None:
     """
     head, header = store.head(), restart.header
     if header.genesis_hash != store.genesis().compute_hash():
-        raise _refused(Bilingual("it belongs to a different chain.", "它属于另一本账。"))
+        raise _refused(_("it belongs to a different chain."))
     newest = head.height, head.block_id, head.state_root
     if newest != (header.height, header.compute_id(), header.state_root):
         raise _refused(
-            Bilingual(
+            _(
                 "it is based on block {height:,}, which does not match the latest block here (height "
                 "{head:,}).",
-                "它基于区块 {height:,}；这里最新为 {head:,}，或另一块。",
                 height=header.height,
                 head=head.height,
             )
@@ -239,7 +203,7 @@ def check_fits(restart: Restart, store: Store) -> None:
             # What the state holds goes before: it counts as of the last block, changed keys included.
             auth.check_actors(state, (restart.council,), keys, ((0, restart.policy),))
             if not auth.holds_role(state, restart.council, COUNCIL):
-                raise _refused(Bilingual("it was not signed by the board.", "签名者不是理事会。"))
+                raise _refused(_("it was not signed by the board."))
     except Rejected as refusal:
         raise _refused(SENTENCE(text=as_message(refusal.detail))) from refusal
 
@@ -260,19 +224,13 @@ def _find_votes(config: Config, newest: int) -> list[str]:
             _, height = load_newest_height(key.guard, *votes)
         except OperationError as failure:
             found.append(
-                say(
-                    "it is not known what key {name} has signed: {why}",
-                    "不知道密钥 {name} 签过什么：{why}",
-                    name=key.name,
-                    why=failure.why,
-                )
+                tr("it is not known what key {name} has signed: {why}", name=key.name, why=failure.why)
             )
             continue
         if height > newest:
             found.append(
-                say(
+                tr(
                     "key {name} voted at height {height:,}; the latest certified block is {newest:,}.",
-                    "密钥 {name} 在高度 {height:,} 投过票；最新的已确认区块是 {newest:,}。",
                     name=key.name,
                     height=height,
                     newest=newest,
@@ -293,19 +251,14 @@ def find_promises(config: Config, store: Store) -> list[str]:
             )
     except Rejected as refusal:
         found.append(
-            say(
-                "this node's record of its consensus votes cannot be read ({detail}).",
-                "无法读取本节点作过的表态（{detail}）。",
-                detail=refusal.detail,
-            )
+            tr("this node's record of its consensus votes cannot be read ({detail}).", detail=refusal.detail)
         )
     if safety is not None and (safety.epoch, safety.height) > (head.epoch, head.height):
         block = safety.accepted if isinstance(safety, RaftSafety) else safety.block
         if block is not None:
             found.append(
-                say(
+                tr(
                     "this node accepted block {height:,} 0x{block} but has no certificate for it.",
-                    "本节点接受过区块 {height:,} 0x{block}，但没有它的区块签名。",
                     height=block.height,
                     block=block.id.hex(),
                 )
@@ -313,10 +266,9 @@ def find_promises(config: Config, store: Store) -> list[str]:
     found += _find_votes(config, head.height)
     if found:
         found.append(
-            say(
+            tr(
                 "a later block may already be final and acknowledged: look for it on every other node and "
-                "disk first.",
-                "更高的区块可能已经确定并告知付款人：请先在其他每个节点和磁盘上查找。",
+                "disk first."
             )
         )
     return found
@@ -330,25 +282,19 @@ def _read(file: Path) -> Restart:
     except (OSError, Rejected) as failure:
         raise OperationError(
             "restart.unreadable",
-            Bilingual("{file} is not a restart file.", "{file} 不是重启文件。", file=file),
+            _("{file} is not a restart file.", file=file),
             SENTENCE(text=as_message(failure)),
-            Bilingual("ask for the file again; its hash was published", "请重新索取文件；其哈希值已公布"),
+            _("ask for the file again; its hash was published"),
         ) from failure
     return restart
 
 
-def _refused(why: Bilingual) -> OperationError:
+def _refused(why: Message) -> OperationError:
     return OperationError(
         "restart.refused",
-        Bilingual(
-            "Nothing was done: this restart does not match the chain on this node.",
-            "未执行：这次重启与这里的账本不符。",
-        ),
+        _("Nothing was done: this restart does not match the chain on this node."),
         why,
-        Bilingual(
-            "compare the latest block on every remaining node, and propose the restart from the highest",
-            "请比较所余各节点的最新区块；在最高者之上提出",
-        ),
+        _("compare the latest block on every remaining node, and propose the restart from the highest"),
     )
 
 
@@ -382,6 +328,6 @@ def _describe(restart: Restart) -> dict[str, Any]:
 
 def _lines(shown: dict[str, Any]) -> list[str]:
     return [
-        f"{pad(say(name, LABELS[name]), 11)} {' '.join(value) if isinstance(value, list) else value}"
+        f"{pad(tr(name, LABELS[name]), 11)} {' '.join(value) if isinstance(value, list) else value}"
         for name, value in shown.items()
     ]

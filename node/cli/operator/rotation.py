@@ -15,12 +15,12 @@ from cyclopts import Parameter
 from node.cli.operator.consensus import decide
 from node.cli.operator.target_node import TargetNode, find_place, own_keys
 from node.cli.operator.validator import report_ready
-from node.cli.session import say, session
+from node.cli.session import session, tr
 from node.client.next_epoch import list_chosen, list_obstacles, list_suspended
 from node.client.rpc import RpcClient
 from node.common.config import NODE_KEY, Config
 from node.common.failure import Exit, Failure
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import Message, _
 from node.daemon.consensus.consensus_keys import OwnKey
 from node.wallet.keyring import Keyring
 
@@ -68,21 +68,15 @@ def validator_rotate(
     words = " ".join([f"--remove {name} --add {digits}" for name, digits in zip(removed, added, strict=True)])
     shown: dict[str, Any] = {"keys": said, "decided": None, "reasons": [one.why for one in obstacles]}
     lines = [
-        say(
-            "{operator} is ready with the key {key}",
-            "{operator} 已用密钥 {key} 声明就绪",
-            operator=one["operator"],
-            key=one["consensusKey"][2:],
-        )
+        tr("{operator} is ready with the key {key}", operator=one["operator"], key=one["consensusKey"][2:])
         for one in said
     ]
     if obstacles or not ((board or place.board) / "account.json").exists():
         lines += [session.terminal.translate(one.why + "\n  " + one.do) for one in obstacles]
         lines.append(
-            say(
+            tr(
                 "The board must then approve the change: coopd consensus migrate propose --engine {engine} "
                 "{words}",
-                "然后由理事会决定：coopd consensus migrate propose --engine {engine} {words}",
                 engine=engine,
                 words=words,
             )
@@ -90,10 +84,9 @@ def validator_rotate(
     else:
         shown["decided"] = decided = decide(place, client, answer, engine, future, board)
         lines.append(
-            say(
+            tr(
                 "Decided in block {height:,}: the new key will sign from block {first:,} onwards. See: coopd "
                 "validator ls",
-                "已在区块 {height:,} 决定：新密钥从区块 {first:,} 起签名。查看：coopd validator ls",
                 height=decided["height"],
                 first=decided["firstHeight"],
             )
@@ -113,19 +106,9 @@ def _choose_rotating(place: TargetNode, node: tuple[str, ...], names: dict[str, 
     rotating = [config for config in chosen if _node_key(config) in names]
     if unknown or not rotating:
         raise Failure(
-            Bilingual(
-                "No key was created: {unknown} is not a current validator.",
-                "没有生成密钥：{unknown} 不在本届之列。",
-                unknown=(unknown or outside)[0],
-            ),
-            Bilingual(
-                "rule: only a validator of the current epoch can be given a new key.",
-                "规则：只有本届的验证者可换新密钥。",
-            ),
-            Bilingual(
-                "to take part in a future epoch, run: coopd validator ready",
-                "如要参加下一届：coopd validator ready",
-            ),
+            _("No key was created: {unknown} is not a current validator.", unknown=(unknown or outside)[0]),
+            _("rule: only a validator of the current epoch can be given a new key."),
+            _("to take part in a future epoch, run: coopd validator ready"),
             "registry.no_operator",
             Exit.USAGE,
         )
@@ -147,9 +130,8 @@ def validator_ls() -> None:
             own.append({"operator": config.operator, "consensusKey": name, "state": state})
     shown = {"epoch": answer["epoch"], "pending": pending, "own": own}
     lines = [
-        say(
+        tr(
             "epoch {number}, {engine}",
-            "第 {number} 届，{engine}",
             number=answer["epoch"]["number"],
             engine=answer["epoch"]["protocol"].upper(),
         )
@@ -162,16 +144,16 @@ def validator_ls() -> None:
     session.terminal.show(shown, "\n".join(lines))
 
 
-def _describe_state(key: OwnKey, *, is_running: bool, is_coming: bool) -> Bilingual:
+def _describe_state(key: OwnKey, *, is_running: bool, is_coming: bool) -> Message:
     if is_running:
-        state = Bilingual("signs", "正在签名")
+        state = _("signs")
     elif is_coming:
-        state = Bilingual("signs after the seal", "交接后签名")
+        state = _("signs after the seal")
     else:
-        state = Bilingual("waits for an epoch", "等待换届") if key.is_fresh else Bilingual("old", "已停用")
+        state = _("waits for an epoch") if key.is_fresh else _("old")
     if key.may_sign:
         return state
-    return state + Bilingual(", but has no signing state, so it cannot sign", "，但没有签名记录：不会签名")
+    return state + _(", but has no signing state, so it cannot sign")
 
 
 def _take_fresh(config: Config, answer: dict[str, Any]) -> OwnKey:

@@ -6,10 +6,10 @@ from typing import Any
 
 from cyclopts import App
 
-from node.cli.session import say, session
+from node.cli.session import session, tr
 from node.common.config import load
 from node.common.errors import OperationError
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.store.bootstrap import load_genesis
 from node.store.snapshot_files import SnapshotFolder
 from node.store.snapshots import Progress, Verified, check_rows, create_snapshot, open_snapshot, restore_store
@@ -36,7 +36,7 @@ def create(*, height: int | None = None) -> None:
         manifest = create_snapshot(store, folder, height)
     finally:
         store.close()
-    _show(manifest, folder.place(manifest.height), say("Created", "已生成"))
+    _show(manifest, folder.place(manifest.height), tr("Created"))
 
 
 @snapshot_app.command(name="ls")
@@ -46,8 +46,7 @@ def list_() -> None:
     manifests = [folder.load_manifest(height) for height in folder.heights()]
     session.terminal.show(
         [_form(manifest, folder.place(manifest.height)) for manifest in manifests],
-        "\n".join(_line(manifest) for manifest in manifests)
-        or say("no snapshots yet: coopd snapshot create", "还没有快照：coopd snapshot create"),
+        "\n".join(_line(manifest) for manifest in manifests) or tr("no snapshots yet: coopd snapshot create"),
     )
 
 
@@ -61,8 +60,8 @@ def verify(height: int | None = None, /, *, source: Path | None = None, block: s
         block: Block ID that the snapshot must have, obtained from a source that you trust.
     """
     folder, verified = _open(height, source, block)
-    check_rows(verified, folder, _progress(say("checked", "已核对")))
-    _show(verified.manifest, folder.place(verified.manifest.height), say("Snapshot verified:", "核对无误："))
+    check_rows(verified, folder, _progress(tr("checked")))
+    _show(verified.manifest, folder.place(verified.manifest.height), tr("Snapshot verified:"))
 
 
 @snapshot_app.command
@@ -76,15 +75,12 @@ def restore(height: int | None = None, /, *, source: Path | None = None, block: 
     """
     config = load(session.home)
     folder, verified = _open(height, source, block)
-    restore_store(verified, folder, config.store_path, _progress(say("restored", "已恢复")))
+    restore_store(verified, folder, config.store_path, _progress(tr("restored")))
     _show(
         verified.manifest,
         config.store_path,
-        say("Restored", "已恢复"),
-        say(
-            "The node will fetch later blocks from its peers: coopd run",
-            "此后的区块会从其他节点获取：coopd run",
-        ),
+        tr("Restored"),
+        tr("The node will fetch later blocks from its peers: coopd run"),
     )
 
 
@@ -98,25 +94,19 @@ def _open(height: int | None, source: Path | None, block: str) -> tuple[Snapshot
     if block and block.removeprefix("0x") != block_id:
         raise OperationError(
             "snapshot.other",
-            Bilingual("This is not the snapshot that you trust.", "这不是您信任的快照。"),
-            Bilingual(
+            _("This is not the snapshot that you trust."),
+            _(
                 "its block at height {height:,} is {block_id}.",
-                "这里高度 {height:,} 的区块是 {block_id}。",
                 height=verified.manifest.height,
                 block_id=block_id,
             ),
-            Bilingual(
-                "use another copy, and ask other operators for the ID of that block",
-                "请另取一份，并向其他运营方询问这个区块的标识",
-            ),
+            _("use another copy, and ask other operators for the ID of that block"),
         )
     if not block:
         session.terminal.note(
-            say(
+            tr(
                 "This does not prove that the other operators have the same chain. Ask one of them for the "
                 "ID\nof block {height:,}: it must be 0x{block}. To compare it, add --block ID.",
-                "这还不能说明其他运营方的账本与此相同。请向其中一家询问区块 {height:,} 的哈希值，\n"
-                "应为 0x{block}。比对：--block ID",
                 height=verified.manifest.height,
                 block=block_id,
             )
@@ -128,13 +118,7 @@ def _progress(what: str) -> Progress:
     def note(done: int, total: int) -> None:
         if done == total or done % 64 == 0:
             session.terminal.note(
-                say(
-                    "{what} {done:,} of {total:,} chunks",
-                    "{what} {done:,} 块，共 {total:,} 块",
-                    what=what,
-                    done=done,
-                    total=total,
-                )
+                tr("{what} {done:,} of {total:,} chunks", what=what, done=done, total=total)
             )
 
     return note
@@ -158,10 +142,9 @@ def _form(manifest: Manifest, place: Path) -> dict[str, Any]:
 
 
 def _line(manifest: Manifest) -> str:
-    return say(
+    return tr(
         "height {height:,}   {rows:,} rows   {chunks:,} chunks   {size:,} bytes   epoch {epoch}  "
         " state {root}...",
-        "高度 {height:,}   {rows:,} 行   {chunks:,} 块   {size:,} 字节   第 {epoch} 届   状态 {root}……",
         height=manifest.height,
         rows=manifest.rows,
         chunks=len(manifest.chunks),

@@ -5,11 +5,11 @@ from typing import Any, Final
 
 from node.cli.operator.node_roles import ROLES
 from node.cli.operator.target_node import client_of
-from node.cli.session import say, session
+from node.cli.session import session, tr
 from node.common.config import load
 from node.common.errors import OperationError
 from node.common.failure import Exit, Failure
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.i18n.translation import translate
 from node.common.ipc.messages import AskNetwork, AskStatus, Network, NodeState, Status
 from node.common.ipc.request import send_request
@@ -44,7 +44,7 @@ def health() -> None:
     chain.
     """
     answer = fetch_status()
-    ready, not_ready = say("ready", "就绪"), say("not ready: ", "未就绪：")
+    ready, not_ready = tr("ready"), tr("not ready: ")
     session.terminal.show(
         {"ready": answer.ready, "warnings": list(answer.warnings)},
         ready if answer.ready else not_ready + "; ".join(list_warnings(answer, session.terminal.language)),
@@ -74,15 +74,9 @@ def fetch_network() -> Network:
         answer = send_request(load(session.home).socket_path, AskNetwork())
     except (OperationError, Rejected):
         raise Failure(
-            Bilingual("The node did not report on the other nodes.", "本节点没有告知其他节点的情况。"),
-            Bilingual(
-                "it is running an older release than this command, or is shutting down.",
-                "它的版本比本命令旧，或正在停止。",
-            ),
-            Bilingual(
-                "restart the node so that it runs the installed version of coopd",
-                "请重启节点，使其运行已安装的程序",
-            ),
+            _("The node did not report on the other nodes."),
+            _("it is running an older release than this command, or is shutting down."),
+            _("restart the node so that it runs the installed version of coopd"),
             "cli.older_node",
             Exit.UNREACHABLE,
         ) from None
@@ -102,15 +96,8 @@ def _fetch_alarms() -> list[dict[str, Any]] | None:
 
 def _format_alarms(alarms: list[dict[str, Any]] | None) -> list[str]:
     if alarms is None:
-        return [
-            say(
-                "limits: not reported by the gateway; see coopd watch",
-                "限值：网关没有答复，请查看：coopd watch",
-            )
-        ]
-    return [
-        say("limit breached, {currency}: {text}", "超出限值（{currency}）：{text}", **one) for one in alarms
-    ]
+        return [tr("limits: not reported by the gateway; see coopd watch")]
+    return [tr("limit breached, {currency}: {text}", **one) for one in alarms]
 
 
 def list_warnings(status: Status, language: str) -> list[str]:
@@ -135,13 +122,9 @@ def node_json(node: NodeState) -> dict[str, Any]:
 
 def _format_programs(nodes: Sequence[NodeState]) -> str:
     """Write which program each other node runs; one of the first release does not tell."""
-    return say("nodes: ", "其他节点：") + ", ".join(
+    return tr("nodes: ") + ", ".join(
         f"{node.operator or node.node_key.hex()[:12]} "
-        + (
-            node.program or say("older release", "旧版本")
-            if node.is_connected
-            else say("disconnected", "未连接")
-        )
+        + (node.program or tr("older release") if node.is_connected else tr("disconnected"))
         for node in nodes
         if not node.is_self
     )
@@ -182,40 +165,28 @@ def status_json(status: Status) -> dict[str, Any]:
 def status_text(status: Status) -> str:
     """Write how a node is on one screen."""
     synced = (
-        say("synced", "已同步")
+        tr("synced")
         if status.target_height <= status.height
-        else say("catching up to {height:,}", "正在追赶到 {height:,}", height=status.target_height)
+        else tr("catching up to {height:,}", height=status.target_height)
     )
     is_bft = status.protocol == "bft"
     place = (
-        say(
-            "round {view}, proposer {leader}",
-            "第 {view} 轮，提议者 {leader}",
-            view=status.view,
-            leader=status.leader or say("unknown", "未知"),
-        )
+        tr("round {view}, proposer {leader}", view=status.view, leader=status.leader or tr("unknown"))
         if is_bft
-        else say(
-            "term {view}, leader {leader}",
-            "任期 {view}，领导者 {leader}",
-            view=status.view,
-            leader=status.leader or say("unknown", "未知"),
-        )
+        else tr("term {view}, leader {leader}", view=status.view, leader=status.leader or tr("unknown"))
     )
     lines = [
-        say(
+        tr(
             "{operator}   {role} under {engine}, epoch {epoch}, {place}",
-            "{operator}   {engine} {role}，第 {epoch} 届，{place}",
             operator=status.operator or "node",
-            role=say(status.role, ROLES.get(status.role, status.role)),
+            role=tr(status.role, ROLES.get(status.role, status.role)),
             engine=status.protocol.upper(),
             epoch=status.epoch,
             place=place,
         ),
-        say(
+        tr(
             "height {height:,}   {synced}   peers {peers}/{known}   mempool {waiting:,}   last "
             "commit {ms} ms",
-            "高度 {height:,}   {synced}   连接 {peers}/{known}   待处理 {waiting:,}   上次写入 {ms} 毫秒",
             height=status.height,
             synced=synced,
             peers=status.peers,
@@ -225,7 +196,5 @@ def status_text(status: Status) -> str:
         ),
     ]
     if status.warnings:
-        lines.append(
-            say("warnings: ", "警告：") + "; ".join(list_warnings(status, session.terminal.language))
-        )
+        lines.append(tr("warnings: ") + "; ".join(list_warnings(status, session.terminal.language)))
     return "\n".join(lines)

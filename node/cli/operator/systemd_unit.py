@@ -13,7 +13,7 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import Final
 
-from node.cli.session import say, session
+from node.cli.session import session, tr
 from node.common.config import Config, load
 
 HOMES: Final = (Path("/home"), Path("/root"), Path("/run/user"))
@@ -108,11 +108,8 @@ def service(*, user: str = "") -> None:
     session.terminal.show({"unit": text}, text)
     shell_words = shlex.join([*command, "--home", str(config.home), "service"])
     session.terminal.note(
-        say(
+        tr(
             "Next, as root:\n"
-            "  {command} > /etc/systemd/system/coopd.service\n"
-            "  systemctl daemon-reload && systemctl enable --now coopd",
-            "下一步，以 root 身份运行：\n"
             "  {command} > /etc/systemd/system/coopd.service\n"
             "  systemctl daemon-reload && systemctl enable --now coopd",
             command=shell_words,
@@ -120,12 +117,9 @@ def service(*, user: str = "") -> None:
     )
     if "\nUser=root\n" in text:
         session.terminal.note(
-            say(
+            tr(
                 "The node would run as root. It is safer to give its directory to a dedicated user first:\n  "
                 "useradd --system --shell /usr/sbin/nologin coopd\n  chown -R coopd: {home}",
-                "节点将以 root 身份运行。最好先把文件夹交给一个专门的用户：\n"
-                "  useradd --system --shell /usr/sbin/nologin coopd\n"
-                "  chown -R coopd: {home}",
                 home=shlex.quote(str(config.home)),
             )
         )

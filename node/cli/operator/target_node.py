@@ -22,7 +22,7 @@ from node.common.config import (
     read_token,
 )
 from node.common.failure import Exit, Failure
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.wallet.home import FOUNDER_FOLDER, find_wallet
 from node.wallet.keyring import Keyring
 from protocol.chain.genesis import Genesis, decode_genesis
@@ -93,9 +93,8 @@ def client_of(config: Config) -> RpcClient:
 class _OwnGateway(RpcClient):
     """The gateway of a node of this machine: when it is silent, its operator starts it."""
 
-    when_silent = Bilingual(
-        "start the node: coopd run, or systemctl start coopd; if it is already running: coopd health",
-        "请启动节点：coopd run 或 systemctl start coopd；如果已在运行，请看：coopd health",
+    when_silent = _(
+        "start the node: coopd run, or systemctl start coopd; if it is already running: coopd health"
     )
 
 
@@ -128,17 +127,9 @@ def find_place() -> TargetNode:
         net = LocalNet.open(cluster)
         return TargetNode(tuple(load(Path(n.home), environ={}) for n in net.state.nodes), net.board_home)
     raise Failure(
-        Bilingual("There is no node here.", "这里没有节点。"),
-        Bilingual(
-            "neither {home} nor {cluster} contains a node.",
-            "{home} 与 {cluster} 中都没有。",
-            home=home,
-            cluster=cluster,
-        ),
-        Bilingual(
-            "specify its directory with --home, or create a node: coopd init, or coopd localnet up",
-            "请用 --home 指定文件夹，或新建：coopd init，或 coopd localnet up",
-        ),
+        _("There is no node here."),
+        _("neither {home} nor {cluster} contains a node.", home=home, cluster=cluster),
+        _("specify its directory with --home, or create a node: coopd init, or coopd localnet up"),
         "cli.no_node",
         Exit.USAGE,
     )
@@ -166,10 +157,4 @@ def read_passphrase(config: Config) -> str | None:
     kept = read_kept_passphrase(config)
     if kept is not None:
         return kept
-    return session.terminal.secret(
-        Bilingual(
-            "passphrase for the keys of {operator}",
-            "请输入 {operator} 的密钥口令（不显示）",
-            operator=config.operator,
-        )
-    )
+    return session.terminal.secret(_("passphrase for the keys of {operator}", operator=config.operator))

@@ -143,7 +143,7 @@ def mark_blocks(operator: str, blocks: Sequence[BlockState]) -> str:
 def draw(picture: NetworkStatus, width: int, language: str) -> RenderableType:
     """Draw a picture for a terminal of so many columns."""
 
-    def say(text: str) -> str:
+    def tr(text: str) -> str:
         return CHINESE.get(text, text) if language == "zh" else text
 
     status, network, now_ms = picture
@@ -152,41 +152,41 @@ def draw(picture: NetworkStatus, width: int, language: str) -> RenderableType:
     count = min(max(room, 0), BLOCKS_SHOWN_MAX)
     blocks = network.blocks[-count:] if count else ()
     table = Table(box=None, pad_edge=False, padding=(0, 2, 0, 0), header_style="bold")
-    table.add_column(say("operator"), no_wrap=True, max_width=NAME_WIDTH, overflow="ellipsis")
-    table.add_column(say("role"), no_wrap=True)
-    table.add_column(say("height"), no_wrap=True, justify="right")
+    table.add_column(tr("operator"), no_wrap=True, max_width=NAME_WIDTH, overflow="ellipsis")
+    table.add_column(tr("role"), no_wrap=True)
+    table.add_column(tr("height"), no_wrap=True, justify="right")
     if is_wide:
-        table.add_column(say("signed"), no_wrap=True, justify="right")
-    table.add_column(say("rtt ms"), no_wrap=True, justify="right")
-    table.add_column(say("version"), no_wrap=True, max_width=10, overflow="ellipsis")
-    table.add_column(say("last blocks"), no_wrap=True, overflow="crop")
+        table.add_column(tr("signed"), no_wrap=True, justify="right")
+    table.add_column(tr("rtt ms"), no_wrap=True, justify="right")
+    table.add_column(tr("version"), no_wrap=True, max_width=10, overflow="ellipsis")
+    table.add_column(tr("last blocks"), no_wrap=True, overflow="crop")
     for node in network.nodes:
         signed = (_number(node.signed_height),) if is_wide else ()
-        name, role, height, *rest = _cells(node, say)
+        name, role, height, *rest = _cells(node, tr)
         table.add_row(name, role, height, *signed, *rest, mark_blocks(node.operator, blocks))
     age = max(now_ms - status.time_ms, 0) // 1_000 if status.time_ms else 0
-    figures = say("{height:,} blocks   {rate:.1f} tx/s   {waiting:,} waiting   last block {age:,} s ago")
+    figures = tr("{height:,} blocks   {rate:.1f} tx/s   {waiting:,} waiting   last block {age:,} s ago")
     rate = compute_rate(network.blocks, now_ms)
-    office = say("epoch {epoch}, round {view}" if status.protocol == "bft" else "epoch {epoch}, term {view}")
-    name, condition = status.operator or "node", say("ready" if status.ready else "not ready")
+    office = tr("epoch {epoch}, round {view}" if status.protocol == "bft" else "epoch {epoch}, term {view}")
+    name, condition = status.operator or "node", tr("ready" if status.ready else "not ready")
     place = office.format(epoch=status.epoch, view=status.view)
     lines = [
         Text.assemble((f"{name}   {condition}", "bold"), f"   {status.protocol.upper()}   {place}"),
         Text(figures.format(height=status.height, rate=rate, waiting=status.mempool_txs, age=age)),
         Text(),
     ]
-    legend = Text(say("P proposed   + signed   . in no certificate"), "dim")
+    legend = Text(tr("P proposed   + signed   . in no certificate"), "dim")
     warnings = [Text(f"! {text}", "yellow") for text in list_warnings(status, language)]
     return Group(*lines, table, Text(), legend, *warnings)
 
 
-def _cells(node: NodeState, say: Callable[[str], str]) -> tuple[str, ...]:
+def _cells(node: NodeState, tr: Callable[[str], str]) -> tuple[str, ...]:
     return (
         node.operator or node.node_key.hex()[:12],
-        say(node.role if node.is_connected else "away"),
+        tr(node.role if node.is_connected else "away"),
         _number(node.height),
         f"{node.rtt_us / 1_000:.1f}" if node.rtt_us else "-",
-        node.program or (say("older") if node.is_connected else "-"),
+        node.program or (tr("older") if node.is_connected else "-"),
     )
 
 

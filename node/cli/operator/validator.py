@@ -9,14 +9,14 @@ from typing import Annotated, Any, Final
 from cyclopts import Parameter
 
 from node.cli.operator.target_node import client_of, find_place, own_keys, read_passphrase
-from node.cli.session import say, session
+from node.cli.session import session, tr
 from node.client.board import load_council, send_as_council, send_call
 from node.client.rpc import RpcClient
 from node.client.transactions import sign_transaction
 from node.common.config import NODE_KEY, VERSION, Config
 from node.common.errors import OperationError
 from node.common.failure import Exit, Failure, failure_of_error, slug_of
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.i18n.shared_messages import NAME_ONE, NOBODY
 from node.daemon.consensus.consensus_keys import OwnKey, OwnKeys
 from node.wallet.keyring import Keyring
@@ -41,12 +41,8 @@ def validator_ready(*, node: Annotated[tuple[str, ...], Parameter(negative=())] 
     unknown = sorted(set(node) - {config.operator for config in configs})
     if unknown:
         raise Failure(
-            Bilingual("There is no node {unknown} here.", "这里没有节点 {unknown}。", unknown=unknown[0]),
-            Bilingual(
-                "the nodes are: {names}.",
-                "节点有：{names}。",
-                names=", ".join(config.operator for config in configs),
-            ),
+            _("There is no node {unknown} here.", unknown=unknown[0]),
+            _("the nodes are: {names}.", names=", ".join(config.operator for config in configs)),
             NAME_ONE,
             "localnet.no_node",
             Exit.USAGE,
@@ -62,9 +58,8 @@ def validator_ready(*, node: Annotated[tuple[str, ...], Parameter(negative=())] 
         session.terminal.show(
             said,
             lambda: "\n".join(
-                say(
+                tr(
                     "{operator} is ready as of block {height:,}",
-                    "{operator} 已就绪，从区块 {height:,} 起",
                     operator=one["operator"],
                     height=one["height"],
                 )
@@ -75,9 +70,7 @@ def validator_ready(*, node: Annotated[tuple[str, ...], Parameter(negative=())] 
         first = refused[0][1]
         failure = first if isinstance(first, Failure) else failure_of_error(first)
         if said:  # "nothing was changed" would be wrong
-            failure.what = Bilingual(
-                "Not ready: {names}.", "未就绪：{names}。", names=", ".join((name for name, _ in refused))
-            )
+            failure.what = _("Not ready: {names}.", names=", ".join((name for name, _ in refused)))
             failure.label = slug_of(failure)
         raise failure
 
@@ -100,35 +93,22 @@ def validator_lift(operator: str, /, *, board: Path | None = None) -> None:
     answer = client.call("chain_getEvidence")
     if operator not in answer["suspended"]:
         raise Failure(
-            Bilingual(
-                "No operator was reinstated: {operator} is not suspended.",
-                "没有解除：{operator} 没有被停权。",
-                operator=operator[:70],
-            ),
-            Bilingual(
-                "the suspended operators are: {names}.",
-                "被停权的有：{names}。",
-                names=", ".join(answer["suspended"]) or NOBODY,
-            ),
-            Bilingual("see: coopd validator evidence", "请看：coopd validator evidence"),
+            _("No operator was reinstated: {operator} is not suspended.", operator=operator[:70]),
+            _("the suspended operators are: {names}.", names=", ".join(answer["suspended"]) or NOBODY),
+            _("see: coopd validator evidence"),
             "registry.not_suspended",
         )
     council = load_council(board or place.board)
     session.terminal.note("\n".join(evidence_lines(answer)))
     session.terminal.confirm(
-        Bilingual(
-            "Reinstate {operator} for future epochs: sign on behalf of the board and send?",
-            "将解除 {operator} 的停权。以理事会的名义签名并提交吗？",
-            operator=operator,
-        )
+        _("Reinstate {operator} for future epochs: sign on behalf of the board and send?", operator=operator)
     )
     receipt = send_as_council(client, place.genesis, council, conduct.lift.instruction(operator))
     session.terminal.show(
         {"id": receipt["id"], "height": receipt["height"], "operator": operator},
-        say(
+        tr(
             "Reinstated in block {height:,}: {operator} may take part in future epochs. Any misbehaviour "
             "after this block will count against it again.",
-            "已在区块 {height:,} 解除：{operator} 可以参加以后各届。此后再违规，仍会记录。",
             height=receipt["height"],
             operator=operator,
         ),
@@ -139,27 +119,19 @@ def evidence_lines(answer: dict[str, Any]) -> list[str]:
     """Write convictions as a table."""
     if not answer["items"]:
         return [
-            say(
+            tr(
                 "No validator has been convicted of misbehaviour, up to block {height:,}.",
-                "到区块 {height:,} 为止，没有验证者被认定违规。",
                 height=answer["height"],
             )
         ]
-    lines = [
-        say(
-            "operator     offence              epoch     height  round      block   status",
-            "运营方       违规                  届次       高度   轮次   记录区块   状态",
-        )
-    ]
+    lines = [tr("operator     offence              epoch     height  round      block   status")]
     for item in answer["items"]:
         state = (
-            say("suspended", "已停权")
+            tr("suspended")
             if item["lifted"] is None
-            else say("reinstated at {height:,}", "已在区块 {height:,} 解除", height=item["lifted"])
+            else tr("reinstated at {height:,}", height=item["lifted"])
         )
-        state += (
-            say(", still a validator", "，仍在本届") if item["isValidator"] and item["lifted"] is None else ""
-        )
+        state += tr(", still a validator") if item["isValidator"] and item["lifted"] is None else ""
         deed = item["kind"].replace("_", " ")
         lines.append(
             f"{item['operator']:<12} {deed:<20} {item['epoch']:>5} {item['height']:>10,} "
@@ -167,13 +139,7 @@ def evidence_lines(answer: dict[str, Any]) -> list[str]:
         )
     names = ", ".join(answer["suspended"])
     if names:
-        lines.append(
-            say(
-                "Excluded from future epochs until reinstated by the board: {names}",
-                "理事会解除之前，不能参加以后各届：{names}",
-                names=names,
-            )
-        )
+        lines.append(tr("Excluded from future epochs until reinstated by the board: {names}", names=names))
     return lines
 
 
@@ -187,20 +153,15 @@ def report_ready(config: Config, key: OwnKey | None = None) -> dict[str, Any]:
     status = client.call("node_getStatus")
     if status["targetHeight"] - status["height"] > LAG_BLOCKS_MAX:
         raise Failure(
-            Bilingual(
-                "{operator} was not declared ready: it is too far behind.",
-                "{operator} 未声明就绪：它落后了。",
-                operator=config.operator,
-            ),
-            Bilingual(
+            _("{operator} was not declared ready: it is too far behind.", operator=config.operator),
+            _(
                 "rule: a node must be at most {most} blocks behind to be ready; it is at block {height:,} of "
                 "{target_height:,}.",
-                "规则：就绪者最多落后 {most} 个区块；它在 {height:,}，账本在 {target_height:,}。",
                 most=LAG_BLOCKS_MAX,
                 height=status["height"],
                 target_height=status["targetHeight"],
             ),
-            Bilingual("wait until it has caught up: coopd status", "请等它追上：coopd status"),
+            _("wait until it has caught up: coopd status"),
             "registry.not_synced",
         )
     ring = Keyring(config.keys_path)
@@ -224,16 +185,12 @@ def _choose_key(config: Config, keys: OwnKeys, client: RpcClient) -> OwnKey:
     signing = [key for key in usable if "0x" + key.public_key.hex() in running]
     if not usable:
         raise Failure(
-            Bilingual(
+            _(
                 "{operator} was not declared ready: it has no consensus key that is allowed to sign.",
-                "{operator} 未声明就绪：没有可签名的共识密钥。",
                 operator=config.operator,
             ),
-            Bilingual(
-                "rule: a key whose signing state has been lost can no longer sign.",
-                "规则：签名记录丢失的密钥不得再签名。",
-            ),
-            Bilingual("give it a new key: coopd validator rotate", "请换新密钥：coopd validator rotate"),
+            _("rule: a key whose signing state has been lost can no longer sign."),
+            _("give it a new key: coopd validator rotate", "validator"),
             "sign_state.missing",
         )
     return (signing or usable)[-1]

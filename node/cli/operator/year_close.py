@@ -8,8 +8,8 @@ from cyclopts import Parameter
 from node.backoffice.accounting.year_end import load_standing
 from node.cli.operator.board_access import send_as_board
 from node.cli.operator.target_node import find_place
-from node.cli.session import say, session
-from node.common.i18n.message import Bilingual
+from node.cli.session import session, tr
+from node.common.i18n.message import _
 from protocol.contracts.treasury.closing import close_year
 
 
@@ -44,16 +44,13 @@ def close(
     place = find_place()
     standing = load_standing(place.configs[0], currency, year)
     session.terminal.note(standing.describe())
-    session.terminal.confirm(
-        Bilingual("Close {year} permanently?", "确定结清 {year} 年的账目吗？结账后不能撤销。", year=year)
-    )
+    session.terminal.confirm(_("Close {year} permanently?", year=year))
     receipt = send_as_board(place, wallet, key, close_year.instruction(standing.asset, year))
     result = int(receipt["results"][0])
     session.terminal.show(
         {"id": receipt["id"], "year": year, "result": str(result)},
-        say(
+        tr(
             "{year} has been closed with a net result of {result}. Next: coopd year try plan.toml",
-            "{year} 年已结账，盈余 {result}。下一步：coopd year try plan.toml",
             year=year,
             result=standing.money(result),
         ),

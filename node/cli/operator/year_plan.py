@@ -9,9 +9,9 @@ from cyclopts import Parameter
 from node.backoffice.surplus.preview import describe_trial, run_trial, trial_json
 from node.cli.operator.board_access import send_as_board
 from node.cli.operator.target_node import find_place
-from node.cli.session import say, session
+from node.cli.session import session, tr
 from node.client.rpc import RpcClient
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from protocol.contracts.surplus import plans
 
 CONFIRM_SECONDS: Final = 900
@@ -42,37 +42,28 @@ def plan(
     place = find_place()
     trial = run_trial(place.configs[0], file)
     session.terminal.note(describe_trial(trial))
-    session.terminal.confirm(
-        Bilingual("Sign this distribution plan on behalf of the board?", "代表理事会签署这个方案吗？")
-    )
+    session.terminal.confirm(_("Sign this distribution plan on behalf of the board?"))
     receipt = send_as_board(place, wallet, key, plans.plan.instruction(trial.terms))
     number = int(receipt["results"][0])
     session.terminal.note(
-        say(
-            "This is distribution plan {plan}; the nodes are calculating its allocation.",
-            "方案编号为 {plan}，各节点正在计算清单。",
-            plan=number,
-        )
+        tr("This is distribution plan {plan}; the nodes are calculating its allocation.", plan=number)
     )
     root = _await_root(place.client(), number)
     if root is None:
-        said = say(
+        said = tr(
             "Too few nodes have confirmed distribution plan {plan} so far: coop query surplus confirmations "
             "{plan}",
-            "确认 {plan} 号方案的节点还不够，节点会继续计算：coop query surplus confirmations {plan}",
             plan=number,
         )
     elif root != "0x" + trial.payout.summary.root.hex():
-        said = say(
+        said = tr(
             "Distribution plan {plan} is confirmed, but its allocation differs from the one that this node "
             "showed: coopd status",
-            "{plan} 号方案已确认，但清单与本节点刚才显示的不同：coopd status",
             plan=number,
         )
     else:
-        said = say(
+        said = tr(
             "Distribution plan {plan} is confirmed. Put it to a members' vote: coop year propose {plan}",
-            "{plan} 号方案已确认。请提交社员表决：coop year propose {plan}",
             plan=number,
         )
     session.terminal.show({"id": receipt["id"], "plan": number, "root": root}, said)

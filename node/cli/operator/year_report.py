@@ -11,17 +11,17 @@ from node.backoffice.annual_report.proofs import Proofs, find_proofs_file, rende
 from node.backoffice.risk.budget import load_budget
 from node.backoffice.risk.day_balances import Books
 from node.backoffice.risk.portfolio import CurrentLoans
-from node.cli.session import say, session
+from node.cli.session import session, tr
 from node.client.json_values import to_hex
 from node.common.config import VERSION, Config, load
 from node.common.errors import OperationError, disk_errors
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import Message, _
 from node.common.parsing import BadInput, fold_name, read_number
 from node.gateway.methods.epochs import seal_form
 from node.store.store import Store
 from protocol.contracts.assets.records import ASSETS
 
-_NOT_WRITTEN: Final = Bilingual("No report was written.", "没有生成报告。")
+_NOT_WRITTEN: Final = _("No report was written.")
 _HAND_OUT: Final = (
     "{title} was written to {out}, and its proofs to {beside}. Distribute both; members can check them with: "
     "coop verify report {out.name}",
@@ -68,8 +68,8 @@ def write_annual_report(
     """
     if out.suffix.lower() not in (".html", ".htm"):
         raise _not_written(
-            Bilingual("{out} is not the name of an HTML file.", "{out} 不是网页文件的名称。", out=out),
-            Bilingual("use a name that ends in .html", "请让文件名以 .html 结尾"),
+            _("{out} is not the name of an HTML file.", out=out),
+            _("use a name that ends in .html"),
         )
     store = Store.open(config.store_path, readonly=True)
     try:
@@ -84,10 +84,10 @@ def write_annual_report(
         raise _refuse_few_savers()
     sheet, html = render_report(proofs, books.genesis, header)
     beside = find_proofs_file(out)
-    with disk_errors("export.disk", Bilingual("write the report", "写入报告")):
+    with disk_errors("export.disk", _("write the report")):
         beside.write_bytes(msgspec.json.encode(proofs))
         out.write_bytes(html.encode())
-    done = say(
+    done = tr(
         *(_KEEP_PROOFS if proofs.basis.has_few_savers else _HAND_OUT),
         title=sheet.title,
         out=out,
@@ -127,8 +127,8 @@ def _find_asset(books: Books, currency: str) -> int:
         if not currency or fold_name(symbol) == fold_name(currency):
             return number
     raise _not_written(
-        Bilingual("there is no currency {text!r}.", "没有 {text!r} 这个币种。", text=currency[:20]),
-        Bilingual("use {names}", "请用 {names}", names=", ".join(numbers)),
+        _("there is no currency {text!r}.", text=currency[:20]),
+        _("use {names}", names=", ".join(numbers)),
     )
 
 
@@ -136,16 +136,10 @@ def _refuse_few_savers() -> OperationError:
     return OperationError(
         "report.few_savers",
         _NOT_WRITTEN,
-        Bilingual(
-            "its proofs would reveal the savings or term deposits of a group of fewer than 5 members.",
-            "证明文件会透露不足 5 位社员的存款或定期存款合计。",
-        ),
-        Bilingual(
-            "add --private; give the report to everyone, but share the proofs only if those members agree",
-            "请加 --private；报告可以发给大家，证明文件须先征得这几位社员同意",
-        ),
+        _("its proofs would reveal the savings or term deposits of a group of fewer than 5 members."),
+        _("add --private; give the report to everyone, but share the proofs only if those members agree"),
     )
 
 
-def _not_written(why: Bilingual, do: Bilingual) -> BadInput:
+def _not_written(why: Message, do: Message) -> BadInput:
     return BadInput("cli.usage", _NOT_WRITTEN, why, do)

@@ -10,7 +10,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from typing import Any, Final
 
-from node.cli.member.member_session import is_chinese, say, session
+from node.cli.member.member_session import is_chinese, session, tr
 from node.client.arguments import CallParser
 from node.client.describe.values import (
     SPAN_SECONDS_MAX,
@@ -125,7 +125,7 @@ def describe_told_call(call: dict[str, Any], words: CallParser) -> str:
 
 
 def _describe_condition(terms: Any) -> str:
-    return say("kernel.assert {terms}", "核对一项条件：{terms}。", terms=terms)
+    return tr("kernel.assert {terms}", terms=terms)
 
 
 def _describe(
@@ -220,22 +220,14 @@ def _describe_ballot(cast: dict[str, Any], words: CallParser, time: int) -> str 
         {} if cast["choice"] == Vote.NO else try_asking(words.client, "gov_get", proposal=cast["proposal"])
     )
     if proposal and proposal["kind"] != "program":
-        return say(
-            "voting.cast: proposal {proposal}, member {member}, a ranked ballot",
-            "{member} 号社员已对 {proposal} 号提案投票。",
-            **cast,
-        )
+        return tr("voting.cast: proposal {proposal}, member {member}, a ranked ballot", **cast)
     if (
         proposal
         and proposal["policy"]["sealed"]
         and cast["choice"] == Vote.ABSTAIN
         and time < proposal["ends"]
     ):
-        return say(
-            "voting.cast: proposal {proposal}, member {member}, sealed, weight {weight}",
-            "{member} 号社员已对 {proposal} 号提案投密封票，还没有计票。",
-            **cast,
-        )
+        return tr("voting.cast: proposal {proposal}, member {member}, sealed, weight {weight}", **cast)
     return None
 
 
@@ -245,12 +237,12 @@ def describe_sums(events: list[dict[str, Any]], words: CallParser) -> Iterator[s
         if (declared := _find_event(event)) is None:
             continue
         if spoken := _describe_in_module(event["contract"], declared, event["fields"], words):
-            yield say("Expected result: ", "（试算）") + spoken
+            yield tr("Expected result: ") + spoken
         elif found := _SUMS.get((event["contract"], event["event"])):
             key, english, chinese = found
             if minor := int(event["fields"][key]):
                 asset = words.find_currency(declared.fields, event["fields"])
-                yield say(english, chinese, sum=words.format_amount(minor, asset))
+                yield tr(english, chinese, sum=words.format_amount(minor, asset))
 
 
 def _find_event(event: dict[str, Any]) -> EventType | None:
@@ -263,7 +255,7 @@ def describe_code(code: int) -> str:
     from node.common.error_catalog import by_code, fill
 
     what = fill(by_code(code), session.terminal.language, {}).what
-    return say("{what} (code {code})", "{what}（{code}）", what=what.rstrip(".。"), code=code)
+    return tr("{what} (code {code})", what=what.rstrip(".。"), code=code)
 
 
 def describe_method(contract: Contract, method: Method) -> str:
@@ -281,7 +273,7 @@ def describe_purpose(contract: Contract) -> str:
     from protocol.builtins import FIRST_VERSIONS
 
     first = next((one for one in FIRST_VERSIONS if one.id == contract.id), contract)
-    return say("{doc}", load_table("contracts")["purposes"].get(contract.name, "{doc}"), doc=first.doc)
+    return tr("{doc}", load_table("contracts")["purposes"].get(contract.name, "{doc}"), doc=first.doc)
 
 
 def _find_sentence(declared: Method | EventType) -> str:
@@ -318,14 +310,14 @@ class _Record:
             case _, _Piped([tag, int(step)]) if tag == TAG_RESULT and not is_chinese():
                 return f"the result of call {step + 1}"
             case _, _Piped(reference):
-                return say("{at}", "这笔贷款" if kind.name == "loan" else "前一步的结果", at=reference)
+                return tr("{at}", "这笔贷款" if kind.name == "loan" else "前一步的结果", at=reference)
             case Many(kind=inner), list():
                 items = [replace(self, values={**self.values, key: item}) for item in value]
                 shown = [item._show(Field(field.name, inner)) for item in items]
                 return ("、".join(shown) or "无") if is_chinese() else f"[{', '.join(shown)}]"
             case Fields(fields=fields), dict():
                 inside = replace(self, values=value, asset=value.get("asset", self.asset))
-                return say("({fields})", "（{fields}）", fields=inside.list_fields(fields))
+                return tr("({fields})", fields=inside.list_fields(fields))
             case Integer(), str() if field.name == "cap" and {"symbol", "decimals"} <= self.values.keys():
                 return format_amount(int(value), self.values["decimals"], format_line(self.values["symbol"]))
             case Integer() as integer, int():
@@ -348,9 +340,9 @@ class _Record:
         if name.endswith("_ppm") or "ppm" in kind:
             return format_percent(number)
         if name in _DAY_FIELDS and kind == "u32":
-            return format_day(number) if number else say("-", "无")
+            return format_day(number) if number else tr("-")
         if (name, number) == ("year", 0):
-            return say("this one", "本年")
+            return tr("this one")
         if name in ("year", "class") and kind != "share class":
             return str(number)
         title = find_title(self.words.client, kind, number)
@@ -369,7 +361,7 @@ class _Record:
 
     def _format_program(self, raw: bytes) -> str | None:
         if not raw:
-            return say("-", "无")
+            return tr("-")
         try:
             calls = list_calls(raw) if self.depth < PROGRAM_DEPTH_MAX else ()
         except Rejected:

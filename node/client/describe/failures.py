@@ -2,7 +2,7 @@
 
 from typing import Any, Final
 
-from node.cli.member.member_session import say, session
+from node.cli.member.member_session import session, tr
 from node.client.arguments import CallParser
 from node.client.describe.error_values import format_bounds
 from node.client.describe.module_context import NodeBooks
@@ -88,7 +88,7 @@ def describe_bound(rule: str, value: int | str | bytes | None, words: CallParser
     if (states := STATE_RULES.get(rule)) and isinstance(value, int) and value in states.words():
         return format_choice(_KIND_NAMES.get(states, ""), states.words()[value])
     if said := format_bound(rule, value, words.format_amount):
-        return said.replace(" %", say(" %", "%"))
+        return said.replace(" %", tr(" %"))
     if isinstance(value, int) and value > SPAN_SECONDS_MAX:
         return words.format_time(value)
     return "-" if value is None else f"{value:,}" if isinstance(value, int) else str(value)

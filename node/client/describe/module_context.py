@@ -1,6 +1,6 @@
 """What a command of `coop` knows of the co-op when it speaks of a module, and the queries that it asks."""
 
-from node.cli.member.member_session import say, session
+from node.cli.member.member_session import session, tr
 from node.client.arguments import CallParser
 from node.client.describe.module_formatter import ModuleFormatter, ModuleTexts
 from node.client.describe.schema import AFTER, Scope, name_rows
@@ -36,7 +36,7 @@ class NodeBooks:
     def format_money(self, minor: int, asset: int | None) -> str:
         """Write an amount; one of an unknown currency is not taken for the usual one."""
         if asset is None and self.words.has_currencies():
-            return say("{n:,} minor units", "{n:,} 个最小单位", n=minor)
+            return tr("{n:,} minor units", n=minor)
         return self.words.format_amount(minor, asset)
 
     def format_asset(self, asset: int) -> str:

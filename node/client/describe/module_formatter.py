@@ -7,8 +7,9 @@ from typing import Final, Protocol
 
 from node.client.describe.schema import ASSET, Given, Scope, find_object, list_answer_fields, name_values
 from node.common.i18n.dates import say_day
+from node.common.i18n.message import Translator
 from node.common.i18n.percent import write_percent
-from node.common.i18n.translation import speak, translate
+from node.common.i18n.translation import translate
 from node.common.i18n.vocabulary import reword
 from node.common.journal.memo_text import format_line
 from protocol.codec import Value
@@ -130,17 +131,17 @@ class ModuleFormatter(ModuleTexts):
 
     def show(self, given: Given, scope: Scope) -> str:
         """Write a value; the scope says of which currency an amount is."""
-        say, (kind, value) = speak(self.language), given
+        tr, (kind, value) = Translator(self.language), given
         match kind, value:
             case _, None | ():
-                return say("none", "无")
+                return tr("none")
             case Many(kind=inner), tuple():
-                return say("; ", "；").join(self.show(Given(inner, item), scope) for item in value)
+                return tr("; ").join(self.show(Given(inner, item), scope) for item in value)
             case Fields(fields=fields), tuple():
                 inner_scope = name_values(fields, value)
-                return say("({all})", "（{all}）", all=self.list_values(scope | inner_scope, inner_scope))
+                return tr("({all})", all=self.list_values(scope | inner_scope, inner_scope))
             case _, bool():
-                return say("yes", "是") if value else say("no", "否")
+                return tr("yes") if value else tr("no")
             case Integer(), int():
                 return self._format_number(kind, value, scope)
             case Data(name="address"), bytes():
@@ -149,7 +150,7 @@ class ModuleFormatter(ModuleTexts):
                 return format_line(value)
             case _, bytes():
                 return "0x" + value.hex()
-        return say('"{text}"', "“{text}”", text=format_line(str(value)))
+        return tr('"{text}"', text=format_line(str(value)))
 
     def find(self, name: str, number: int) -> Scope:
         """Return the fields of an object; none when the reader does not get it."""
@@ -170,7 +171,7 @@ class ModuleFormatter(ModuleTexts):
         return value if isinstance(value, int) else None
 
     def _format_number(self, kind: Integer, number: int, scope: Scope) -> str:
-        say = speak(self.language)
+        tr = Translator(self.language)
         if kind.name in AMOUNTS:
             return self.books.format_money(number, self.find_asset(kind, scope))
         if isinstance(kind, Number):
@@ -183,22 +184,22 @@ class ModuleFormatter(ModuleTexts):
             case "asset":
                 return self.books.format_asset(number)
             case "seconds" | "day" | "fund" if not number:
-                return say("none", "无")
+                return tr("none")
             case "seconds" if number > _TIMES_FROM:
                 return self.books.format_time(number)
             case "seconds":
                 size, *unit = next(span for span in _SPANS if number % span[0] == 0)
-                return f"{number // size:,} {say(*unit)}"
+                return f"{number // size:,} {tr(*unit)}"
             case "day":
                 return translate(say_day(number), self.language)
             case "fund" if title := format_line(self.books.name_fund(number)):
-                return say('{n} "{title}"', "{n} 号“{title}”", n=number, title=title)
+                return tr('{n} "{title}"', n=number, title=title)
         return f"{number:,}"
 
     def _format_object(self, name: str, number: int) -> str:
         found = find_object(self.module, name)
         called = ModuleTexts(found[0], self.language).name(name) if found else self.name(name)
-        said = speak(self.language)("{called} {n}", "{n} 号{called}", called=called, n=number)
+        said = Translator(self.language)("{called} {n}", called=called, n=number)
         title = self.find(name, number).get(found[1].title) if found else None
         if title is None or not isinstance(title.value, str):
             return said

@@ -2,7 +2,7 @@
 
 from typing import Any, Final
 
-from node.cli.member.member_session import is_chinese, say, session
+from node.cli.member.member_session import is_chinese, session, tr
 from node.client.arguments import CallParser, words_of
 from node.client.json_values import AMOUNT_NAMES, camel
 from node.client.known_contracts import get_contract, get_method, name_contract
@@ -55,7 +55,7 @@ def format_value(kind: Kind, value: Any, words: CallParser, asset_number: Value 
     """Write a value of JSON-RPC as people read it."""
     kind = bare(kind)
     if value is None:
-        return say("-", "无")
+        return tr("-")
     if kind.name in AMOUNT_NAMES:
         return words.format_amount(int(value), asset_number)
     if isinstance(kind, Data) and kind.name == "address":
@@ -65,11 +65,11 @@ def format_value(kind: Kind, value: Any, words: CallParser, asset_number: Value 
     if kind.name == "seconds" and isinstance(value, int) and value > SPAN_SECONDS_MAX:
         return words.format_time(value)
     if kind.name == "memo":
-        return format_memo(bytes.fromhex(value[2:]), say("(private memo)", "（私密附言）"))
+        return format_memo(bytes.fromhex(value[2:]), tr("(private memo)"))
     if isinstance(kind, Data):
         return _shorten(value) if kind.name in DIGESTS else format_bytes(bytes.fromhex(value[2:]))
     if isinstance(value, bool):
-        return say("yes", "是") if value else say("no", "否")
+        return tr("yes") if value else tr("no")
     if isinstance(value, int):
         return find_word(Field("value", kind), {"value": value}) or f"{value:,}"
     return format_line(str(value))
@@ -80,7 +80,7 @@ def name_of(address: Address) -> str:
     contract = name_contract(address)
     if contract is None:
         return session.home.name_of(address)
-    return say("the contract {name}", "本社（{name}）", name=contract)
+    return tr("the contract {name}", name=contract)
 
 
 def format_bytes(raw: bytes) -> str:
@@ -90,12 +90,12 @@ def format_bytes(raw: bytes) -> str:
 
 
 def _shorten(digits: str) -> str:
-    return digits if len(digits) <= 20 else digits[:10] + say("...", "……")
+    return digits if len(digits) <= 20 else digits[:10] + tr("...")
 
 
 def quote(text: str) -> str:
     """Write a name or a title in quotation marks."""
-    return say('"{text}"', "“{text}”", text=format_line(text))
+    return tr('"{text}"', text=format_line(text))
 
 
 def format_percent(ppm: int) -> str:

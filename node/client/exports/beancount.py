@@ -44,7 +44,7 @@ def format_journal(
     lines.append("")
     for account, minor in sorted(openings.items()):
         if minor:
-            words = quote(place.say("opening balance", "期初余额"))
+            words = quote(place.tr("opening balance"))
             lines += [f"{start} * {words}", _leg(names[account], minor, account, place)]
             lines += [_leg("Equity:Opening", -minor, account, place), ""]
     for move in moves:

@@ -15,7 +15,7 @@ from typing import Final
 
 from node.client.exports.bank_xml import ISO_DECIMALS, add, clean_text, compute_identity, name_currency
 from node.client.exports.descriptions import describe, describe_purpose, name_party
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.journal.model import AccountExport, Asset, ExportContext, format_amount, format_ref
 from node.common.journal.postings import Posting, asset_of, owner_of
 from protocol.contracts.ledger.accounts import account_key
@@ -38,9 +38,8 @@ def format_account(export: AccountExport, place: ExportContext) -> str:
     if asset.decimals > DECIMALS_MAX:
         raise Rejected(
             Code.LIMIT,
-            Bilingual(
+            _(
                 "camt.053 allows {decimals_max} decimal places, but {symbol} has {decimals}",
-                "camt.053 最多 {decimals_max} 位小数，{symbol} 有 {decimals} 位",
                 decimals_max=DECIMALS_MAX,
                 symbol=asset.symbol,
                 decimals=asset.decimals,
@@ -114,9 +113,8 @@ def _add_amount(parent: ET.Element, minor: int, asset: Asset) -> None:
         shown = f"{format_amount(abs(minor), asset.decimals)} {asset.symbol}"
         raise Rejected(
             Code.LIMIT,
-            Bilingual(
+            _(
                 "camt.053 allows {digits_max} digits and {decimals} decimal places, so {shown} does not fit",
-                "camt.053 最多 {digits_max} 位数字、{decimals} 位小数，写不下 {shown}",
                 digits_max=DIGITS_MAX,
                 decimals=decimals,
                 shown=shown,

@@ -133,9 +133,9 @@ def find_movement(code: int, ref: bytes) -> tuple[tuple[str, str], int] | None:
 def describe(posting: Posting, place: ExportContext) -> str:
     """Say what a movement was; the same for both of its accounts."""
     if moved := find_movement(posting.code, posting.ref):
-        return place.say(*moved[0], number=moved[1])
+        return place.tr(*moved[0], number=moved[1])
     savings = posting.account if class_of(posting.account) in SAVINGS_CLASSES else posting.contra
-    return place.say(
+    return place.tr(
         *_choose_words(posting),
         code=posting.code,
         loan=int.from_bytes(posting.ref, "big"),
@@ -175,12 +175,12 @@ def name_party(account: bytes, place: ExportContext) -> str:
     if is_personal(account):
         return place.owner(owner_of(account))
     parts = (words for classes, words in _PARTS_OF_BOOKS.items() if class_of(account) in classes)
-    return place.say(*next(parts, ("the co-op", "本社")))
+    return place.tr(*next(parts, ("the co-op", "本社")))
 
 
 def describe_memo(posting: Posting, place: ExportContext) -> str:
     """Return the memo of a payment as text; empty when it has none."""
-    return format_memo(posting.memo, place.say("(private memo)", "（私密附言）"))
+    return format_memo(posting.memo, place.tr("(private memo)"))
 
 
 def describe_purpose(posting: Posting, place: ExportContext) -> str:

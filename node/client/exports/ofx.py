@@ -27,7 +27,7 @@ def format_account(export: AccountExport, place: ExportContext) -> str:
     sign_on = add(document, "SIGNONMSGSRSV1/SONRS")
     _add_success(sign_on)
     add(sign_on, "DTSERVER", _format_time(place.time, place))
-    add(sign_on, "LANGUAGE", place.say("ENG", "ZHO"))
+    add(sign_on, "LANGUAGE", place.tr("ENG"))
     response = add(document, "BANKMSGSRSV1/STMTTRNRS")
     add(response, "TRNUID", "0")
     _add_success(response)

@@ -90,7 +90,7 @@ def tabulate_account(export: AccountExport, place: ExportContext) -> Table:
         )
         for p in export.postings
     )
-    return Table(place.say("Statement", "对账单"), _OF_ACCOUNT, rows)
+    return Table(place.tr("Statement"), _OF_ACCOUNT, rows)
 
 
 def tabulate_journal(postings: Iterable[Posting], place: ExportContext) -> Table:
@@ -111,7 +111,7 @@ def tabulate_journal(postings: Iterable[Posting], place: ExportContext) -> Table
             *_explain(p, place),
         )
 
-    return Table(place.say("Journal", "日记账"), _OF_JOURNAL, map(row, postings))
+    return Table(place.tr("Journal"), _OF_JOURNAL, map(row, postings))
 
 
 def _locate(posting: Posting, place: ExportContext) -> tuple[Cell, ...]:

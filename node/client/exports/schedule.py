@@ -9,7 +9,7 @@ import io
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from node.common.i18n.translation import Say
+from node.common.i18n.message import Translator
 from node.common.journal.model import IN_ENGLISH, format_amount
 from protocol.money import SECONDS_PER_DAY, date_from_days
 
@@ -72,7 +72,7 @@ def format_csv(schedule: Schedule) -> str:
     return out.getvalue()
 
 
-def format_icalendar(schedule: Schedule, now: int, say: Say = IN_ENGLISH) -> str:
+def format_icalendar(schedule: Schedule, now: int, tr: Translator = IN_ENGLISH) -> str:
     """Write a calendar with a whole-day event for each row: with a reminder, or cancelled once it is paid.
 
     Args:
@@ -89,24 +89,20 @@ def format_icalendar(schedule: Schedule, now: int, say: Say = IN_ENGLISH) -> str
             f"DTSTART;VALUE=DATE:{_date(row.due_day)}",
             f"DTEND;VALUE=DATE:{_date(row.due_day + 1)}",
             "TRANSP:TRANSPARENT",
-            *_describe_row(schedule, number, row.principal + row.interest - row.paid, say),
+            *_describe_row(schedule, number, row.principal + row.interest - row.paid, tr),
             "END:VEVENT",
         ]
     return "".join([fold(line) for line in (*lines, "END:VCALENDAR")])
 
 
-def _describe_row(schedule: Schedule, number: int, left: int, say: Say) -> list[str]:
+def _describe_row(schedule: Schedule, number: int, left: int, tr: Translator) -> list[str]:
     amount = f"{schedule.show(left)} {schedule.symbol}"
     values = {"loan": schedule.loan, "number": number, "count": len(schedule.rows), "amount": amount}
     if not left:
-        over = say("Loan {loan}: nothing to pay", "{loan} 号贷款：这一期不用再还", **values)
+        over = tr("Loan {loan}: nothing to pay", **values)
         return ["STATUS:CANCELLED", f"SUMMARY:{_escape(over)}"]
-    summary = _escape(say("Loan {loan}: {amount}", "{loan} 号贷款：应还 {amount}", **values))
-    more = say(
-        "Instalment {number} of {count}, {amount} left to pay.",
-        "第 {number} 期，共 {count} 期，还需归还 {amount}。",
-        **values,
-    )
+    summary = _escape(tr("Loan {loan}: {amount}", **values))
+    more = tr("Instalment {number} of {count}, {amount} left to pay.", **values)
     alarm = _alarm(summary, REMINDER)
     return ["STATUS:CONFIRMED", f"SUMMARY:{summary}", f"DESCRIPTION:{_escape(more)}", *alarm]
 

@@ -28,19 +28,19 @@ def write_table(table: Table, place: ExportContext, about: Sequence[tuple[str, C
     Args:
         about: further lines of that sheet.
     """
-    book, say = Workbook(write_only=True), place.say
+    book, tr = Workbook(write_only=True), place.tr
     sheet = _add_sheet(book, table, place)
     for at, row in enumerate(table.rows):
         if at and not at % SHEET_ROWS_MAX:
             sheet = _add_sheet(book, table, place)
         sheet.append([_make_cell(sheet, value) for value in row])
-    sheet = book.create_sheet(say("About", "说明"))
+    sheet = book.create_sheet(tr("About"))
     sheet.column_dimensions["A"].width = sheet.column_dimensions["B"].width = 28
     lines: list[tuple[str, Cell]] = [
-        (say("chain", "账本"), place.name),
-        (say("height", "区块"), place.height),
+        (tr("chain", "xlsx"), place.name),
+        (tr("height"), place.height),
     ]
-    for line in (*lines, (say("as of", "截至"), place.timestamp(place.time)), *about):
+    for line in (*lines, (tr("as of"), place.timestamp(place.time)), *about):
         sheet.append([_make_cell(sheet, value) for value in line])
     data = io.BytesIO()
     book.save(data)
@@ -49,7 +49,7 @@ def write_table(table: Table, place: ExportContext, about: Sequence[tuple[str, C
 
 def write_account(export: AccountExport, place: ExportContext) -> bytes:
     """Write the postings of one account with their running balance."""
-    about = [(place.say("account", "账户"), place.account(export.account))]
+    about = [(place.tr("account"), place.account(export.account))]
     return write_table(tabulate_account(export, place), place, about)
 
 
@@ -58,7 +58,7 @@ def _add_sheet(book: Any, table: Table, place: ExportContext) -> Any:
     sheet.freeze_panes = "A2"
     for number, column in enumerate(table.columns, 1):
         sheet.column_dimensions[get_column_letter(number)].width = 34 if column.key in _WIDE else 18
-    headings = [_make_cell(sheet, place.say(one.key.replace("_", " "), one.zh)) for one in table.columns]
+    headings = [_make_cell(sheet, place.tr(one.key.replace("_", " "), one.zh)) for one in table.columns]
     for heading in headings:
         heading.font = Font(bold=True)
     sheet.append(headings)

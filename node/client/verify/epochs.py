@@ -16,7 +16,7 @@ import msgspec
 
 from node.client.verify.fork import Fork
 from node.common.failure import Failure
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from protocol import codec
 from protocol.chain.block import HEADER_BYTES_MAX, Header, decode_header
 from protocol.chain.certificate import CERTIFICATE_BYTES_MAX, Certificate, decode_certificate
@@ -124,26 +124,20 @@ class EpochChain:
         """Say in lines what a proof up to an epoch rests on."""
         passed = [record for record in self.restarts if record.number <= epoch]
         if not passed:
-            return [
-                Bilingual(
-                    "This was verified without trusting any node.", "核对全在本机完成，不用相信任何服务器。"
-                )
-            ]
+            return [_("This was verified without trusting any node.")]
         return [
             *(
-                Bilingual(
+                _(
                     "The chain was restarted manually above block {first_height:,}, and you accepted the "
                     "restart: 0x{hash}",
-                    "账本在第 {first_height:,} 页之后由人工重新启动，您已亲自接受：0x{hash}",
                     first_height=one.first_height - 1,
                     hash=one.compute_hash().hex(),
                 )
                 for one in passed
             ),
-            Bilingual(
+            _(
                 "Apart from that, no node was trusted; for the restart, you rely on whoever published the "
-                "hash.",
-                "这一处要相信公布校验码的人，其余不用相信任何服务器。",
+                "hash."
             ),
         ]
 
@@ -165,19 +159,13 @@ class EpochChain:
         if first + len(seals) > EPOCHS_MAX:
             raise Rejected(
                 Code.BAD_PROOF,
-                Bilingual(
-                    "{first} epochs, limit {epochs_max}",
-                    "共 {first} 届，上限为 {epochs_max}",
-                    first=first + len(seals),
-                    epochs_max=EPOCHS_MAX,
-                ),
+                _("{first} epochs, limit {epochs_max}", first=first + len(seals), epochs_max=EPOCHS_MAX),
             )
         if not 1 <= first <= len(self._trusts):
             raise Rejected(
                 Code.BAD_PROOF,
-                Bilingual(
+                _(
                     "the seals starting at epoch {first} do not follow on from {count}",
-                    "第 {first} 届起的交接记录接不上第 {count} 届",
                     first=first,
                     count=len(self._trusts),
                 ),
@@ -211,20 +199,15 @@ class EpochChain:
         if header.epoch >= len(self._trusts):
             raise Rejected(
                 Code.BAD_PROOF,
-                Bilingual(
-                    "epoch {epoch}: the proof of the handover is missing",
-                    "缺少第 {epoch} 届的交接证明",
-                    epoch=header.epoch,
-                ),
+                _("epoch {epoch}: the proof of the handover is missing", epoch=header.epoch),
             )
         trust = self._trusts[header.epoch]
         verify_header(trust, header, proof.certificate)
         if header.height < trust.record.first_height:
             raise Rejected(
                 Code.BAD_PROOF,
-                Bilingual(
+                _(
                     "block {height} comes before the start of its epoch {epoch}",
-                    "区块 {height} 早于它所属的第 {epoch} 届",
                     height=header.height,
                     epoch=header.epoch,
                 ),
@@ -260,17 +243,13 @@ class EpochChain:
         self.check(proof)
         if self._newest is not None and proof.header.height < self._newest.header.height:
             raise Failure(
-                Bilingual("The node shows an old state of the chain.", "节点给出的是账本的旧状态。"),
-                Bilingual(
+                _("The node shows an old state of the chain."),
+                _(
                     "its newest block is {height:,}; you have proof of {newest:,}.",
-                    "其最新区块为 {height:,}；您已有 {newest:,} 的证明。",
                     height=proof.header.height,
                     newest=self._newest.header.height,
                 ),
-                Bilingual(
-                    "wait until it has caught up, or ask another node: coop connect URL",
-                    "请等它追上，或询问另一节点：coop connect URL",
-                ),
+                _("wait until it has caught up, or ask another node: coop connect URL"),
                 "member.stale",
             )
         self._newest, self._newest_text = proof, (header, certificate)
@@ -290,7 +269,7 @@ class EpochChain:
         if len(data) != HASH_BYTES:
             raise Rejected(
                 Code.MALFORMED,
-                Bilingual("the hash of a record must have 64 hexadecimal digits", "校验码须是 64 位十六进制"),
+                _("the hash of a record must have 64 hexadecimal digits"),
             )
         self._restarts = (*self._restarts, Hash32(data))
 
@@ -298,22 +277,16 @@ class EpochChain:
         if is_restart(header, record) and record.compute_hash() not in self._restarts:
             text = "0x" + record.compute_hash().hex()
             raise Failure(
-                Bilingual(
-                    "Not accepted: the chain was restarted manually, without a handover signed by a quorum.",
-                    "未接受：这本账由人工重新启动，没有足够多的运营方签名交接。",
-                ),
-                Bilingual(
+                _("Not accepted: the chain was restarted manually, without a handover signed by a quorum."),
+                _(
                     "from block {first_height:,}, only {names} certify blocks; anything that the lost "
                     "validators may have certified above it is gone.",
-                    "自区块 {first_height:,} 起仅 {names} 签名确认；"
-                    "失去的验证者在其上签名确认的内容已不存在。",
                     first_height=record.first_height,
                     names=", ".join(v.operator for v in record.validators),
                 ),
-                Bilingual(
+                _(
                     "ask the co-operative for its hash; only if it matches, run: coop verify chain "
                     "--accept-restart {text}",
-                    "请向合作社索取其哈希值；仅当相同时：coop verify chain --accept-restart {text}",
                     text=text,
                 ),
                 "member.restart",
@@ -331,22 +304,16 @@ class EpochChain:
         for number in self._steps_back():
             if number <= epoch and number not in self._accepted:
                 raise Failure(
-                    Bilingual(
-                        "Not accepted: the chain went back from BFT to Raft.",
-                        "未接受：这本账从 BFT 退回 Raft。",
-                    ),
-                    Bilingual(
+                    _("Not accepted: the chain went back from BFT to Raft."),
+                    _(
                         "from block {first_height:,}, in epoch {number}, one dishonest operator is enough to "
                         "deceive you; previously it took two out of four.",
-                        "自区块 {first_height:,} 起（第 {number} 届），一家运营方作假就能骗过您；"
-                        "以前要两家。",
                         first_height=self._trusts[number].record.first_height,
                         number=number,
                     ),
-                    Bilingual(
+                    _(
                         "ask the co-operative whether it decided this; if it did, run: coop verify chain "
-                        "--accept-raft",
-                        "请向合作社核实；若确已决定：coop verify chain --accept-raft",
+                        "--accept-raft"
                     ),
                     "member.fell_back",
                 )
@@ -358,12 +325,11 @@ class EpochChain:
         is_one_epoch = known.header.epoch == shown.header.epoch
         guilty = sorted(record.validators[i].operator for i in first & second) if is_one_epoch else []
         return Fork(
-            Bilingual(
+            _(
                 "{header} is final, but this node shows {name} as final; both are signed by: {names}.",
-                "{header} 已最终确认，这个节点却显示 {name}；两者都有签名的是：{names}。",
                 header=_name(known.header),
                 name=_name(shown.header),
-                names=", ".join(guilty) or Bilingual("different epochs", "不同的届"),
+                names=", ".join(guilty) or _("different epochs"),
             ),
             tuple(compare_certificates(known.certificate, shown.certificate, record)),
         )
@@ -399,11 +365,9 @@ def parse_hex(text: str, size_bytes_max: int) -> bytes:
     if not text.startswith("0x") or len(text) > 2 + 2 * size_bytes_max:
         raise Rejected(
             Code.MALFORMED,
-            Bilingual("a part is not 0x-hex, or too long", "有一部分不是 0x 开头的十六进制，或者太长"),
+            _("a part is not 0x-hex, or too long"),
         )
     try:
         return bytes.fromhex(text[2:])
     except ValueError:
-        raise Rejected(
-            Code.MALFORMED, Bilingual("a part is not 0x-hex", "有一部分不是 0x 开头的十六进制")
-        ) from None
+        raise Rejected(Code.MALFORMED, _("a part is not 0x-hex")) from None

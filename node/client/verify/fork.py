@@ -3,7 +3,7 @@
 from typing import TYPE_CHECKING
 
 from node.common.failure import Failure
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import Message, _
 
 if TYPE_CHECKING:
     from protocol.chain.evidence import Evidence
@@ -16,17 +16,11 @@ class Fork(Failure):
         evidence: against everybody of whom the two certificates alone show that they signed both.
     """
 
-    def __init__(self, why: Bilingual, evidence: "tuple[Evidence, ...]") -> None:
+    def __init__(self, why: Message, evidence: "tuple[Evidence, ...]") -> None:
         super().__init__(
-            Bilingual(
-                "The chain has forked: do not trust this node, and keep both proofs.",
-                "账本出现分叉：不要相信这个节点，请保留两份证明。",
-            ),
+            _("The chain has forked: do not trust this node, and keep both proofs."),
             why,
-            Bilingual(
-                "show this to the other members and operators; make no payments until it is resolved",
-                "请告知其他社员和运营方；查清之前不要付款",
-            ),
+            _("show this to the other members and operators; make no payments until it is resolved"),
             "member.fork",
         )
         self.evidence = evidence

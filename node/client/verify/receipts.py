@@ -12,7 +12,7 @@ from typing import Any, Final
 import msgspec
 
 from node.client.verify.epochs import EpochChain, Seal, parse_hex, parse_proof
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.i18n.translation import as_message
 from node.common.parsing import BadInput, decode_json, decode_text
 from protocol import crypto
@@ -109,33 +109,19 @@ def decode_bundle(data: bytes) -> Bundle:
     if len(data) > BUNDLE_BYTES_MAX:
         raise Rejected(
             Code.TOO_LARGE,
-            Bilingual(
-                "{count} bytes, limit {most}",
-                "有 {count} 字节，上限为 {most}",
-                count=len(data),
-                most=BUNDLE_BYTES_MAX,
-            ),
+            _("{count} bytes, limit {most}", count=len(data), most=BUNDLE_BYTES_MAX),
         )
     try:
         bundle = decode_json(decode_text(data, "receipt"), Bundle, "receipt")
     except BadInput as fault:
         raise Rejected(
             Code.MALFORMED,
-            Bilingual(
-                "not a coop receipt file: {fault}",
-                "这不是本程序的回执文件：{fault}",
-                fault=as_message(fault),
-            ),
+            _("not a coop receipt file: {fault}", fault=as_message(fault)),
         ) from None
     if bundle.format != FORMAT:
         raise Rejected(
             Code.MALFORMED,
-            Bilingual(
-                "format {format!r}, but coop reads {other}",
-                "格式是 {format!r}，本程序读的是 {other}",
-                format=bundle.format[:32],
-                other=FORMAT,
-            ),
+            _("format {format!r}, but coop reads {other}", format=bundle.format[:32], other=FORMAT),
         )
     return bundle
 
@@ -156,10 +142,7 @@ def verify_bundle(bundle: Bundle, epochs: EpochChain) -> Proven:
     if genesis_hash != epochs.genesis_hash:
         raise Rejected(
             Code.WRONG_CHAIN,
-            Bilingual(
-                "the receipt is from a different chain from the one you are connected to",
-                "这张回执属于另一本账",
-            ),
+            _("the receipt is from a different chain from the one you are connected to"),
         )
     epochs.follow(bundle.seals)
     final = parse_proof(bundle.header, bundle.certificate)
@@ -173,13 +156,9 @@ def verify_bundle(bundle: Bundle, epochs: EpochChain) -> Proven:
     receipt = verify_receipt(trust, header, certificate, raw, proof)
     signed = decode_signed(parse_hex(bundle.transaction, TX_SIGNED_BYTES_MAX), trust.genesis_hash)
     if signed.id != receipt.tx_id:
-        raise Rejected(
-            Code.BAD_PROOF, Bilingual("the receipt belongs to another transaction", "这张回执属于另一笔业务")
-        )
+        raise Rejected(Code.BAD_PROOF, _("the receipt belongs to another transaction"))
     if not all(crypto.verify_many(signed.signature_checks())):
-        raise Rejected(
-            Code.BAD_SIG, Bilingual("a signature on the transaction is not valid", "这笔业务有一个签名无效")
-        )
+        raise Rejected(Code.BAD_SIG, _("a signature on the transaction is not valid"))
     return Proven(signed, receipt, header, certificate, trust.record)
 
 

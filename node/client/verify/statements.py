@@ -17,7 +17,7 @@ from node.client.rows import decode_row
 from node.client.rpc import RpcClient
 from node.client.verify.epochs import EpochChain, Seal, parse_hex, parse_proof
 from node.client.verify.receipts import make_bundle, verify_bundle
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.journal.model import Asset
 from node.common.journal.postings import Posting, asset_of, check_statement, read_record
 from protocol.addresses import format_address
@@ -96,15 +96,13 @@ def fetch_statement(
 
 
 def _check_asset(proof: dict[str, Any] | None, account: bytes, epochs: EpochChain) -> Asset:
-    _, value, _ = check_record_proof(proof, ASSETS.key(asset_of(account)), epochs)
+    __, value, __ = check_record_proof(proof, ASSETS.key(asset_of(account)), epochs)
     if value:
         asset = decode_row(ASSETS, value)
         return Asset(asset.symbol, asset.decimals)
     raise Rejected(
         Code.BAD_PROOF,
-        Bilingual(
-            "statement: the currency is not the one that the state proves", "对账单的币种或小数位与账本不符"
-        ),
+        _("statement: the currency is not the one that the state proves"),
     )
 
 
@@ -125,7 +123,7 @@ def fetch_remarks(
         if (receipt.height, receipt.index) != (height, index):
             raise Rejected(
                 Code.BAD_PROOF,
-                Bilingual("statement: a memo belongs to another payment", "对账单的附言属于另一笔付款"),
+                _("statement: a memo belongs to another payment"),
             )
         return receipt
 
@@ -153,9 +151,7 @@ def check_record_proof(
     if proof is None:
         raise Rejected(
             Code.BAD_PROOF,
-            Bilingual(
-                "the node sent no proof; its software may be too old", "服务器没有提供证明，它的软件可能太旧"
-            ),
+            _("the node sent no proof; its software may be too old"),
         )
     epochs.follow(msgspec.convert(proof["seals"], list[Seal]))
     final = parse_proof(str(proof["header"]), str(proof["certificate"]))

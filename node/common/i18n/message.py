@@ -1,69 +1,156 @@
-"""A message for people in English and Chinese, declared where it is raised.
+"""Messages for people: written in English where they are raised, and translated where they are shown.
 
-    Bilingual("{path} is missing.", "{path} 不存在。", path=path)
+    message = _("{path} is missing.", path=path)
+    message.render("zh")
 
-It is its English text, so logs and programs take it as any `str`. Gaps, `+` and `join_messages` keep the
-Chinese; f-strings and the methods of `str` lose it. msgspec encodes a message only after `str(message)`.
+A message is also its English text, so logs and programs treat it as any `str`. Placeholders, `+` and
+`join_messages` keep it translatable; f-strings and the methods of `str` do not. msgspec encodes a message
+only after `str(message)`. docs/internals/contributing.md says how texts reach the catalogues.
 """
 
-from collections.abc import Iterable
-from typing import NamedTuple, Self
+from collections.abc import Callable, Iterable, Mapping
+from typing import Any, Final, NamedTuple, Self
 
+from node.common.i18n.catalogue import ENGLISH, list_languages, look_up
 from node.common.i18n.vocabulary import reword
 
 
-class Bilingual(str):
-    """An English text that carries its Chinese.
+class Message(str):
+    """An English text that can be rendered in any language.
 
     Args:
-        values: fill the gaps of both. One that is a `Bilingual` is translated; any other stays as it is.
+        text: the English, with its placeholders; it is the id of the message in the catalogues.
+        context: tells apart two messages with the same English that are translated differently.
+        values: fill the placeholders. A value that is a message is translated too; any other stays as it
+            is. Without values the placeholders stay open, and calling the message fills them.
     """
 
-    _chinese: str
-    _values: dict[str, object]
+    id: str
+    context: str
+    values: dict[str, object]
 
-    def __new__(cls, english: str, chinese: str, /, **values: object) -> Self:
-        message = super().__new__(cls, english.format(**values))
-        message._chinese, message._values = chinese, values
+    def __new__(cls, text: str, context: str = "", /, **values: object) -> Self:
+        message = super().__new__(cls, _fill(text, values))
+        message.id, message.context, message.values = text, context, values
         return message
 
-    def __reduce__(self) -> tuple[object, ...]:
-        return verbatim, (str(self), self.zh)
+    def __call__(self, /, **values: object) -> Self:
+        """Return this message with its placeholders filled."""
+        filled = Message.__new__(type(self), self.id, self.context, **self.values | values)
+        vars(filled).update(vars(self), values=filled.values)
+        return filled
 
-    def __add__(self, other: str) -> "Bilingual":
-        return join_messages((self, other), "", "")
+    def __reduce__(self) -> tuple[Any, ...]:
+        return _restore, ({language: self.render(language) for language in list_languages()},)
+
+    def __add__(self, other: str) -> "Message":
+        return Message("{first}{second}", first=self, second=other)
+
+    def render(self, language: str) -> str:
+        """Return the text in a language, or in English as far as that language has no translation.
+
+        Args:
+            language: as `find_language` returns it. It may name a vocabulary, as in `zh@mutual`.
+        """
+        if language == ENGLISH:
+            return str(self)
+        name, _, vocabulary = language.partition("@")
+        values = {
+            key: value.render(language) if isinstance(value, Message) else value
+            for key, value in self.values.items()
+        }
+        try:
+            return _fill(reword(self._translate(name), vocabulary), values)
+        except (LookupError, ValueError):  # A co-op's own catalogue may have a faulty placeholder.
+            return str(self)
+
+    def without_stop(self) -> "Message":
+        """Return the message without its full stop, as a part of another sentence."""
+        return computed(lambda language: self.render(language).removesuffix(_FULL_STOP.render(language)))
 
     @property
     def zh(self) -> str:
-        """Return the Chinese text, in the vocabulary of the co-op."""
-        return reword(self._chinese).format(**{gap: _get_chinese(one) for gap, one in self._values.items()})
+        """Return the Chinese text, for callers that still know two languages only."""
+        return self.render("zh")
 
-    def without_stop(self) -> "Bilingual":
-        """Return the message as a part of another sentence."""
-        return verbatim(self.removesuffix("."), self.zh.removesuffix("。"))
-
-
-class Template(NamedTuple):
-    """A message with open gaps, for several places to fill or for another process to recognise."""
-
-    en: str
-    zh: str
-
-    def __call__(self, **values: object) -> Bilingual:
-        """Fill the gaps."""
-        return Bilingual(self.en, self.zh, **values)
+    def _translate(self, language: str) -> str:
+        if not self.context.isascii():  # A pair that has not moved into the catalogue yet.
+            return self.context
+        return look_up(language, self.id, self.context)
 
 
-def verbatim(english: str, chinese: str | None = None) -> Bilingual:
-    """Return a message of finished texts; of one text, such as a path or a command, for both languages."""
-    return Bilingual("{en}", "{zh}", en=english, zh=english if chinese is None else chinese)
+class _Declared(Message):
+    chinese: str
+
+    def _translate(self, language: str) -> str:
+        return self.chinese if language == "zh" else super()._translate(language)
 
 
-def join_messages(parts: Iterable[str], english: str = ", ", chinese: str = "、") -> Bilingual:
-    """Join messages or names, with a separator for each language."""
+class _Computed(Message):
+    compute: Callable[[str], str]
+
+    def render(self, language: str) -> str:
+        return self.compute(language)
+
+
+class Translator(NamedTuple):
+    """Renders texts at once in one language. It is always named `tr`, by which the extractor finds texts."""
+
+    language: str
+
+    def __call__(self, text: str, context: str = "", /, **values: object) -> str:
+        """Return a text, or a message that was declared elsewhere, with its placeholders filled."""
+        if not isinstance(text, Message):
+            return Message(text, context, **values).render(self.language)
+        return (text(**values) if values else text).render(self.language)
+
+
+def _fill(text: str, values: Mapping[str, object]) -> str:
+    return text.format_map(values) if values else text.replace("{{", "{").replace("}}", "}")
+
+
+_ = Message
+
+_FULL_STOP: Final = _(".", "end of a sentence")
+_LIST_SEPARATOR: Final = _(", ", "between the items of a list")
+
+
+def declared(english: str, chinese: str) -> Message:
+    """Return the message for a text that a contract declares in both languages; others use the catalogue."""
+    message = _Declared(english)
+    message.chinese = chinese
+    return message
+
+
+def computed(compute: Callable[[str], str]) -> Message:
+    """Return a message whose text a function computes from the language."""
+    message = _Computed("{text}", text=compute(ENGLISH))
+    message.compute = compute
+    return message
+
+
+def two_texts(english: str, chinese: str) -> Message:
+    """Return a message of two finished texts, for callers that still know two languages only."""
+    return computed(lambda language: chinese if language == "zh" else english)
+
+
+def verbatim(text: str) -> Message:
+    """Return a message that is the same in every language, such as a path or a command."""
+    return Message("{text}", text=str(text))
+
+
+def join_messages(parts: Iterable[str], separator: str = _LIST_SEPARATOR) -> Message:
+    """Join messages or names. The separator may be a message too."""
     listed = list(parts)
-    return verbatim(english.join(listed), chinese.join([str(_get_chinese(part)) for part in listed]))
+
+    def join(language: str) -> str:
+        between, *texts = [
+            text.render(language) if isinstance(text, Message) else text for text in (separator, *listed)
+        ]
+        return between.join(texts)
+
+    return computed(join)
 
 
-def _get_chinese(value: object) -> object:
-    return value.zh if isinstance(value, Bilingual) else value
+def _restore(texts: dict[str, str]) -> Message:
+    return computed(lambda language: texts.get(language.partition("@")[0], texts[ENGLISH]))

@@ -2,7 +2,7 @@
 
 from typing import Final
 
-from node.common.i18n.message import Bilingual, verbatim
+from node.common.i18n.message import Message, two_texts
 
 BP: Final = 100
 """Basis points of one percent."""
@@ -10,7 +10,7 @@ PPM: Final = 10_000
 """Parts per million of one percent."""
 
 
-def write_percent(value: int, unit: int = BP, *, decimals: int = 2) -> Bilingual:
+def write_percent(value: int, unit: int = BP, *, decimals: int = 2) -> Message:
     """Write a rate, never rounded, as in "9.50 %".
 
     Args:
@@ -20,4 +20,4 @@ def write_percent(value: int, unit: int = BP, *, decimals: int = 2) -> Bilingual
     whole, part = divmod(abs(value), unit)
     digits = str(unit + part)[1:].rstrip("0").ljust(decimals, "0")
     number = f"{'-' if value < 0 else ''}{whole:,}.{digits}".removesuffix(".")
-    return verbatim(f"{number} %", f"{number}%")
+    return two_texts(f"{number} %", f"{number}%")

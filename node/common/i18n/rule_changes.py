@@ -265,39 +265,28 @@ def list_newer(ask: Callable[[str], Any]) -> list[Newer]:
     return [Newer(later, later.id in decided) for later in found if later]
 
 
-def format_changes(sayings: tuple[Saying, ...], say: Callable[[str, str], str]) -> list[str]:
+def format_changes(sayings: tuple[Saying, ...], tr: Callable[[str, str], str]) -> list[str]:
     """Write a heading and its changes as lines of a terminal."""
-    return [("  - " if at else "") + say(*one) for at, one in enumerate(sayings)]
+    return [("  - " if at else "") + tr(*one) for at, one in enumerate(sayings)]
 
 
-def report_newer(found: list[Newer], say: Callable[[str, str], str]) -> tuple[list[dict[str, Any]], str]:
+def report_newer(found: list[Newer], tr: Callable[[str, str], str]) -> tuple[list[dict[str, Any]], str]:
     """Return newer versions for programs, and for people with what to do next."""
     rows, lines = [], []
     for later, is_decided in found:
         sayings = explain_version(later)
         named = {"contract": later.id, "name": later.name, "version": later.version}
-        rows.append({**named, "isDecided": is_decided, "changes": [say(*one) for one in sayings[1:]]})
-        lines += format_changes(sayings, say)
+        rows.append({**named, "isDecided": is_decided, "changes": [tr(*one) for one in sayings[1:]]})
+        lines += format_changes(sayings, tr)
         if is_decided:
             lines.append(
-                say(
+                tr(
                     "  Approved: it takes effect within a day once two thirds of the operators have "
-                    "installed this software.",
-                    "  已通过。三分之二的运营方装好新软件后，一天内生效。",
+                    "installed this software."
                 )
             )
     if not found:
-        lines.append(
-            say(
-                "The co-op is running the latest contract versions that this software provides.",
-                "本社已在使用这个软件里最新的规则。",
-            )
-        )
+        lines.append(tr("The co-op is running the latest contract versions that this software provides."))
     elif not all(one.is_decided for one in found):
-        lines.append(
-            say(
-                "Any member can put them to a vote: coop rules propose",
-                "任何社员都可以提交表决：coop rules propose",
-            )
-        )
+        lines.append(tr("Any member can put them to a vote: coop rules propose"))
     return rows, "\n".join(lines)

@@ -35,8 +35,8 @@ def choose_vocabulary(name: str) -> None:
     _chosen = name
 
 
-def reword(sentence: str) -> str:
-    """Return a Chinese sentence, its gaps still open, in the words of the co-op."""
-    if _chosen != MUTUAL:
+def reword(sentence: str, vocabulary: str = "") -> str:
+    """Return a translated sentence, its placeholders still open, in a vocabulary; by default the co-op's."""
+    if (vocabulary or _chosen) != MUTUAL:
         return sentence
     return re.sub("|".join(MUTUAL_WORDS), lambda found: MUTUAL_WORDS[found[0]], sentence)

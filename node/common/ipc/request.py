@@ -4,7 +4,7 @@ import socket
 from pathlib import Path
 
 from node.common.errors import OperationError
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.i18n.shared_messages import SENTENCE_ABOUT
 from node.common.i18n.translation import as_message
 from node.common.ipc.framing import FrameReader
@@ -40,10 +40,7 @@ def send_request(path: Path, request: Request, timeout_seconds: float = 5) -> An
     except OSError as failure:
         raise OperationError(
             "ipc.unreachable",
-            Bilingual("The node does not answer.", "节点没有应答。"),
+            _("The node does not answer."),
             SENTENCE_ABOUT(subject=path, text=as_message(failure)),
-            Bilingual(
-                "start it with: coopd run, or specify its data directory with --home",
-                "请启动：coopd run，或用 --home 指定数据文件夹",
-            ),
+            _("start it with: coopd run, or specify its data directory with --home"),
         ) from failure

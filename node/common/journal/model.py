@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from functools import lru_cache
 from typing import Final
 
-from node.common.i18n.translation import Say, speak
+from node.common.i18n.message import Translator
 from node.common.journal.postings import Posting, format_day
 from protocol.addresses import format_address
 from protocol.contracts.ledger.accounts import AccountName
@@ -21,7 +21,7 @@ _format_address: Final = lru_cache(4_096)(format_address)
 """The checksum costs more than the rest of a row, and the same owners come again and again."""
 
 
-IN_ENGLISH: Final = speak("en")
+IN_ENGLISH: Final = Translator("en")
 
 
 @dataclass(frozen=True, slots=True)
@@ -68,7 +68,7 @@ class ExportContext:
     height: int
     time: int
     genesis_hash: bytes = b""
-    say: Say = IN_ENGLISH
+    tr: Translator = IN_ENGLISH
     name_of: Callable[[Address], str | None] | None = None
 
     def asset(self, number: int) -> Asset:

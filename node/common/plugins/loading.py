@@ -19,7 +19,7 @@ from typing import Any, Final, NoReturn
 
 import protocol
 from node.common.errors import OperationError
-from node.common.i18n.message import Bilingual, verbatim
+from node.common.i18n.message import Message, _, verbatim
 from node.common.i18n.shared_messages import SENTENCE
 from node.common.i18n.translation import as_message
 from node.common.parsing import read_text_file
@@ -81,44 +81,29 @@ def find_installed(name: str) -> Source:
     Raises:
         OperationError: plugin.missing, plugin.version, plugin.malformed.
     """
-    wanted, _, version = name.partition("==")
+    wanted, __, version = name.partition("==")
     try:
         found = metadata.distribution(wanted)
     except (metadata.PackageNotFoundError, ValueError):
         raise OperationError(
             "plugin.missing",
-            Bilingual(
-                "The plugin {wanted!r} is not installed.", "插件 {wanted!r} 没有安装。", wanted=wanted or name
-            ),
-            Bilingual(
-                "it is listed in the plugins setting, but this Python interpreter cannot find it.",
-                "设置 plugins 中有它，但这个 Python 找不到。",
-            ),
-            Bilingual(
-                "install it into {prefix}, or remove it from the settings",
-                "请装入 {prefix}，或从设置中去掉",
-                prefix=sys.prefix,
-            ),
+            _("The plugin {wanted!r} is not installed.", wanted=wanted or name),
+            _("it is listed in the plugins setting, but this Python interpreter cannot find it."),
+            _("install it into {prefix}, or remove it from the settings", prefix=sys.prefix),
         ) from None
     if not version or found.version != version:
         raise OperationError(
             "plugin.version",
-            Bilingual(
-                "The plugin {wanted} is not the required version.",
-                "插件 {wanted} 的版本不符。",
-                wanted=wanted,
-            ),
-            Bilingual(
+            _("The plugin {wanted} is not the required version.", wanted=wanted),
+            _(
                 "the plugins setting specifies {name!r}, but {wanted}=={version} is installed.",
-                "设置 plugins 写的是 {name!r}；已安装 {wanted}=={version}。",
                 name=name,
                 wanted=wanted,
                 version=found.version,
             ),
-            Bilingual(
+            _(
                 "install that version, or specify the installed one: a plugin must always be listed with its "
-                "version",
-                "请安装这个版本，或改写为已有版本：插件须连同版本指定",
+                "version"
             ),
         )
     entries = [(entry.module, entry.attr) for entry in found.entry_points if entry.group == GROUP]
@@ -139,9 +124,8 @@ def find_project(folder: Path) -> Source:
     except (OSError, ValueError, KeyError, AttributeError, TypeError) as wrong:
         _refuse(
             str(folder),
-            Bilingual(
+            _(
                 "{path} has no entry points {group!r}: {wrong}",
-                "{path} 没有入口点 {group!r}：{wrong}",
                 path=folder / PROJECT_FILE,
                 group=GROUP,
                 wrong=as_message(wrong),
@@ -162,17 +146,14 @@ def _source(name: str, version: str, root: Path, entries: list[tuple[str, str]])
     if not entries:
         _refuse(
             name,
-            Bilingual(
-                "it has no entry point in the group {group!r}", "它没有 {group!r} 组的入口点", group=GROUP
-            ),
+            _("it has no entry point in the group {group!r}", group=GROUP),
         )
     for module, attribute in entries:
         if not attribute.isidentifier() or not all(part.isidentifier() for part in module.split(".")):
             _refuse(
                 name,
-                Bilingual(
+                _(
                     "the entry point {module}:{attribute} is not of the form module:NAME",
-                    "入口点 {module}:{attribute} 不是 module:NAME 的形式",
                     module=module,
                     attribute=attribute,
                 ),
@@ -187,23 +168,19 @@ def load(source: Source) -> tuple[Contract, ...]:
         OperationError: plugin.malformed, plugin.refused with every breach of the rules.
     """
     read = [(read_modules(source, module), module, attribute) for module, attribute in source.entries]
-    for modules, _, _ in read:
+    for modules, __, __ in read:
         breaches = lint(modules)
         if breaches:
             shown = "; ".join(str(breach) for breach in breaches[:BREACHES_SHOWN])
             raise OperationError(
                 "plugin.refused",
-                Bilingual(
+                _(
                     "The plugin {package} was rejected: it breaks {count} plugin rules.",
-                    "不能使用插件 {package}：它违反 {count} 条插件规则。",
                     package=source.package,
                     count=len(breaches),
                 ),
                 verbatim(shown),
-                Bilingual(
-                    "ask its author to correct it: coopd contract check lists all the violations",
-                    "请作者更正：coopd contract check 列出全部",
-                ),
+                _("ask its author to correct it: coopd contract check lists all the violations"),
             )
     return tuple(_load(source, modules, module, attribute) for modules, module, attribute in read)
 
@@ -215,9 +192,8 @@ def _load(source: Source, modules: dict[str, str], module: str, attribute: str) 
     except Exception as wrong:
         _refuse(
             source.name,
-            Bilingual(
+            _(
                 "{module} cannot be loaded: {kind}: {wrong}",
-                "无法加载 {module}：{kind}：{wrong}",
                 module=module,
                 kind=type(wrong).__name__,
                 wrong=as_message(wrong),
@@ -228,9 +204,8 @@ def _load(source: Source, modules: dict[str, str], module: str, attribute: str) 
         if found is None or Path(found).resolve() != find_file(source, name).resolve():
             _refuse(
                 source.name,
-                Bilingual(
+                _(
                     "the module {name} was loaded from {found}, not from {root}",
-                    "模块 {name} 是从 {found} 加载的，而不是 {root}",
                     name=name,
                     found=found,
                     root=source.root,
@@ -239,12 +214,7 @@ def _load(source: Source, modules: dict[str, str], module: str, attribute: str) 
     if not isinstance(contract, Contract):
         _refuse(
             source.name,
-            Bilingual(
-                "{module}:{attribute} is not a contract",
-                "{module}:{attribute} 不是 contract",
-                module=module,
-                attribute=attribute,
-            ),
+            _("{module}:{attribute} is not a contract", module=module, attribute=attribute),
         )
     return with_code(contract, compute_code_hash(modules))
 
@@ -264,11 +234,7 @@ def read_modules(source: Source, module: str) -> dict[str, str]:
         if len(found) == MODULES_MAX:
             _refuse(
                 source.name,
-                Bilingual(
-                    "it has more than {modules_max} modules",
-                    "它的模块超过 {modules_max} 个",
-                    modules_max=MODULES_MAX,
-                ),
+                _("it has more than {modules_max} modules", modules_max=MODULES_MAX),
             )
         path = find_file(source, name)
         try:
@@ -277,19 +243,13 @@ def read_modules(source: Source, module: str) -> dict[str, str]:
         except (OSError, UnicodeDecodeError) as wrong:
             _refuse(
                 source.name,
-                Bilingual(
-                    "the module {name} cannot be read: {wrong}",
-                    "无法读取模块 {name}：{wrong}",
-                    name=name,
-                    wrong=as_message(wrong),
-                ),
+                _("the module {name} cannot be read: {wrong}", name=name, wrong=as_message(wrong)),
             )
         if len(data) > MODULE_BYTES_MAX:
             _refuse(
                 source.name,
-                Bilingual(
+                _(
                     "the module {name} is {count} bytes long; the limit is {most}",
-                    "模块 {name} 有 {count} 字节，上限为 {most}",
                     name=name,
                     count=len(data),
                     most=MODULE_BYTES_MAX,
@@ -366,30 +326,24 @@ def _check_apart(contracts: tuple[Contract, ...]) -> None:
         ):
             raise OperationError(
                 "plugin.clash",
-                Bilingual(
-                    "Two contracts on this node have the same number or name.",
-                    "本节点有两个合约编号或名称相同。",
-                ),
-                Bilingual(
+                _("Two contracts on this node have the same number or name."),
+                _(
                     "contract {id}, {name!r}, version {version} appears twice, or conflicts with {other!r}.",
-                    "合约 {id}、{name!r}、版本 {version} 出现两次，或已是 {other!r}。",
                     id=contract.id,
                     name=contract.name,
                     version=contract.version,
                     other=other or contract.name,
                 ),
-                Bilingual("remove one of the plugins from the settings", "请从设置中去掉其中一个插件"),
+                _("remove one of the plugins from the settings"),
             )
         versions.add((contract.id, contract.version))
         taken[contract.id] = contract.name
 
 
-def _refuse(name: str, why: Bilingual) -> NoReturn:
+def _refuse(name: str, why: Message) -> NoReturn:
     raise OperationError(
         "plugin.malformed",
-        Bilingual("The plugin {name} cannot be used.", "插件 {name} 不可用。", name=name),
+        _("The plugin {name} cannot be used.", name=name),
         SENTENCE(text=why),
-        Bilingual(
-            "see docs/plugins.md, or remove it from the settings", "请看 docs/plugins.md，或从设置中去掉"
-        ),
+        _("see docs/plugins.md, or remove it from the settings"),
     )

@@ -12,7 +12,7 @@ from typing import Final
 
 from node.common.config import Config
 from node.common.errors import OperationError
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.i18n.translation import as_message
 from node.common.log import get_logger, set_up
 
@@ -76,18 +76,14 @@ def check_certificate(config: Config) -> None:
     except OSError as failure:
         raise OperationError(
             "gateway.certificate",
-            Bilingual("The gateway's certificate cannot be used.", "网关的证书无法使用。"),
-            Bilingual(
+            _("The gateway's certificate cannot be used."),
+            _(
                 "{certificate} with the key {key}: {cause}.",
-                "{certificate} 和密钥 {key}：{cause}。",
                 certificate=certificate,
                 key=key,
                 cause=as_message(failure.strerror),
             ),
-            Bilingual(
-                "set gateway_tls_certificate and gateway_tls_key to PEM files that have no passphrase",
-                "请在 gateway_tls_certificate 和 gateway_tls_key 中指定没有口令的 PEM 文件",
-            ),
+            _("set gateway_tls_certificate and gateway_tls_key to PEM files that have no passphrase"),
         ) from None
 
 

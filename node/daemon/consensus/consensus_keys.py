@@ -22,7 +22,7 @@ from typing import Final
 
 from node.common.config import CONSENSUS_KEY, Config
 from node.common.errors import OperationError
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.i18n.shared_messages import SENTENCE_ABOUT
 from node.common.i18n.translation import as_message
 from node.common.log import get_logger
@@ -235,11 +235,10 @@ def read_passphrase_file(path: Path) -> str:
     except BadInput as failure:
         raise OperationError(
             "key.passphrase",
-            Bilingual("The passphrase for this node's keys cannot be read.", "无法读取本节点的密钥口令。"),
+            _("The passphrase for this node's keys cannot be read."),
             SENTENCE_ABOUT(subject=path, text=as_message(failure)),
-            Bilingual(
+            _(
                 "write the passphrase in that file, on a single line, or specify another file: "
-                "passphrase_file in coopd.toml",
-                "请把口令写进这个文件（一行），或在 coopd.toml 的 passphrase_file 中指定另一个文件",
+                "passphrase_file in coopd.toml"
             ),
         ) from failure

@@ -31,7 +31,8 @@ import trio
 
 from node.common.errors import OperationError
 from node.common.files import write_new
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import Message as Text
+from node.common.i18n.message import _
 from node.common.i18n.shared_messages import SENTENCE
 from node.common.i18n.translation import as_message
 from protocol import crypto
@@ -168,12 +169,9 @@ class Signer:
         except FileExistsError:
             raise OperationError(
                 "sign_state.exists",
-                Bilingual("There is already signing state in {path}.", "{path} 中已有签名记录。", path=path),
-                Bilingual(
-                    "creating it again would lose the record of what this key has signed.",
-                    "新建会忘记这把密钥签过什么。",
-                ),
-                Bilingual("use the existing signing state.", "请使用现有的。"),
+                _("There is already signing state in {path}.", path=path),
+                _("creating it again would lose the record of what this key has signed."),
+                _("use the existing signing state."),
             ) from None
         if not after_height:
             _write_lease(path)
@@ -191,20 +189,14 @@ class Signer:
         except FileNotFoundError:
             raise OperationError(
                 "sign_state.missing",
-                Bilingual(
-                    "This key has no signing state in {parent}.",
-                    "这把密钥在 {parent} 中没有签名记录。",
-                    parent=path.parent,
-                ),
-                Bilingual(
+                _("This key has no signing state in {parent}.", parent=path.parent),
+                _(
                     "a node that starts with no signing state could sign two different blocks at the same "
-                    "height.",
-                    "没有记录就启动，可能在同一高度签署两个区块。",
+                    "height."
                 ),
-                Bilingual(
+                _(
                     "if no other copy of the key is in use anywhere, run: coopd keys adopt --after HEIGHT, "
-                    "with the network's latest height.",
-                    "若确无这把密钥的其他副本在运行：coopd keys adopt --after HEIGHT，其中填网络的最后高度。",
+                    "with the network's latest height."
                 ),
             ) from None
         try:
@@ -213,16 +205,9 @@ class Signer:
             if state.public_key != crypto.public_key_of(secret):
                 raise OperationError(
                     "sign_state.other_key",
-                    Bilingual(
-                        "The signing state in {path} belongs to a different key.",
-                        "{path} 中的签名记录属于另一密钥。",
-                        path=path,
-                    ),
-                    Bilingual("each key has its own signing state.", "每个密钥有自己的记录。"),
-                    Bilingual(
-                        "specify the key that belongs to this data directory.",
-                        "请指定属于这个数据文件夹的密钥。",
-                    ),
+                    _("The signing state in {path} belongs to a different key.", path=path),
+                    _("each key has its own signing state."),
+                    _("specify the key that belongs to this data directory."),
                 )
         except BaseException:
             os.close(file)
@@ -315,37 +300,24 @@ class Signer:
         if self._is_broken or self._file < 0:
             raise _unwritable(
                 self._path,
-                Bilingual(
-                    "an earlier write failed, or the signing state file is closed",
-                    "先前写入失败，或记录已关闭",
-                ),
+                _("an earlier write failed, or the signing state file is closed"),
             )
         if place.height <= state.after_height:
             raise _double_sign(
                 place,
-                Bilingual(
-                    "this key may only sign above height {after_height}",
-                    "这把密钥只可在高度 {after_height} 以上签名",
-                    after_height=state.after_height,
-                ),
+                _("this key may only sign above height {after_height}", after_height=state.after_height),
             )
         if last is None or place.order() > last.place.order():
             return
         if place.order() < last.place.order():
             raise _double_sign(
                 place,
-                Bilingual(
-                    "it has already signed {place}, which comes later",
-                    "它已签署 {place}，更靠后",
-                    place=_name(last.place),
-                ),
+                _("it has already signed {place}, which comes later", place=_name(last.place)),
             )
         if digest != last.digest:
             raise _double_sign(
                 place,
-                Bilingual(
-                    "it has already signed something different at that position", "它在那里已签署别的内容"
-                ),
+                _("it has already signed something different at that position"),
             )
 
     def _save(self, place: SignPosition, digest: Hash32) -> None:
@@ -392,9 +364,9 @@ def load_newest_height(path: Path, *kinds: SignKind) -> tuple[EpochNumber, Heigh
     except OSError as failure:
         raise OperationError(
             "sign_state.missing",
-            Bilingual("The signing state {path} cannot be read.", "无法读取签名记录 {path}。", path=path),
+            _("The signing state {path} cannot be read.", path=path),
             SENTENCE(text=as_message(failure.strerror)),
-            Bilingual("locate the file", "请查找"),
+            _("locate the file"),
         ) from failure
     try:
         return _newest_height(_load(file, path), kinds)
@@ -421,16 +393,9 @@ def _lock(file: int, path: Path) -> None:
     except OSError:
         raise OperationError(
             "sign_state.locked",
-            Bilingual(
-                "Another process is using the signing state in {path}.",
-                "另一进程正用 {path} 中的记录签名。",
-                path=path,
-            ),
-            Bilingual(
-                "two signers with the same key would contradict each other.",
-                "同一密钥的两个签名者会互相矛盾。",
-            ),
-            Bilingual("stop the other node.", "请停止另一节点。"),
+            _("Another process is using the signing state in {path}.", path=path),
+            _("two signers with the same key would contradict each other."),
+            _("stop the other node."),
         ) from None
 
 
@@ -443,32 +408,19 @@ def _load(file: int, path: Path) -> _State:
     if not states and len(names) == 1 and _MAGIC not in names and names.pop().startswith(_MAGIC_STEM):
         raise OperationError(
             "sign_state.other_version",
-            Bilingual(
-                "The signing state in {path} was written by another version of coopd.",
-                "{path} 中的签名记录由另一版本写成。",
-                path=path,
-            ),
-            Bilingual("this version cannot read its format.", "其格式不是本程序所读的。"),
-            Bilingual(
-                "run the version that wrote it, or give the validator a new key.",
-                "请运行写它的版本，或为验证者换新密钥。",
-            ),
+            _("The signing state in {path} was written by another version of coopd.", path=path),
+            _("this version cannot read its format."),
+            _("run the version that wrote it, or give the validator a new key."),
         )
     if not states:
         raise OperationError(
             "sign_state.damaged",
-            Bilingual(
-                "The signing state in {path} cannot be read.", "无法读取 {path} 中的签名记录。", path=path
-            ),
-            Bilingual(
+            _("The signing state in {path} cannot be read.", path=path),
+            _(
                 "neither of its two copies has a correct checksum, so it is not known what this key has "
-                "signed.",
-                "两份副本的校验和都不对：不知这把密钥签过什么。",
+                "signed."
             ),
-            Bilingual(
-                "check the disk; then give the validator a new key, or adopt this one above the last height.",
-                "请检查磁盘；然后换新密钥，或在最后高度之上启用这把密钥。",
-            ),
+            _("check the disk; then give the validator a new key, or adopt this one above the last height."),
         )
     return max(states, key=lambda state: state.counter)
 
@@ -492,19 +444,14 @@ def _name(place: SignPosition) -> str:
     return f"{place.kind.name.lower()} at epoch {place.epoch}, height {place.height}, view {place.view}"
 
 
-def _double_sign(place: SignPosition, why: Bilingual) -> OperationError:
+def _double_sign(place: SignPosition, why: Text) -> OperationError:
     return OperationError(
         "sign_state.double_sign",
-        Bilingual("The signer refused to sign a {place}.", "签名器没有签署 {place}。", place=_name(place)),
-        Bilingual(
-            "{why}: the signature could be used as evidence that this operator misbehaved.",
-            "{why}：签名会证明这家运营方作弊。",
-            why=why,
-        ),
-        Bilingual(
+        _("The signer refused to sign a {place}.", place=_name(place)),
+        _("{why}: the signature could be used as evidence that this operator misbehaved.", why=why),
+        _(
             "leave the node running without voting, and find out whether its database was rolled back or its "
-            "key is in use elsewhere.",
-            "请让节点不投票运行，并查明数据库是否被回退、密钥是否在别处使用。",
+            "key is in use elsewhere."
         ),
     )
 
@@ -526,22 +473,19 @@ def _write_lease(path: Path) -> None:
 def _silent(why: str) -> OperationError:
     return OperationError(
         "sign_state.elsewhere",
-        Bilingual("The signer has stopped signing.", "签名器保持沉默。"),
+        _("The signer has stopped signing."),
         SENTENCE(text=why),
-        Bilingual(
+        _(
             "find the other machine that has this key and stop it; then restart this node, or give the "
-            "validator a new key.",
-            "请找到持有这把密钥的另一台机器并停止；再启动本节点，或换新密钥。",
+            "validator a new key."
         ),
     )
 
 
-def _unwritable(path: Path, why: Bilingual) -> OperationError:
+def _unwritable(path: Path, why: Text) -> OperationError:
     return OperationError(
         "sign_state.unwritable",
-        Bilingual(
-            "The signing state in {path} cannot be written.", "无法写入 {path} 中的签名记录。", path=path
-        ),
+        _("The signing state in {path} cannot be written.", path=path),
         SENTENCE(text=why),
-        Bilingual("check the disk, then restart the node.", "请检查磁盘，再启动节点。"),
+        _("check the disk, then restart the node."),
     )

@@ -12,7 +12,7 @@ from typing import Any, Final, Protocol, assert_never
 import trio
 
 from node.common.errors import OperationError
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.i18n.shared_messages import SENTENCE
 from node.common.i18n.translation import as_message
 from node.common.ipc.framing import FrameReader
@@ -122,14 +122,11 @@ class IpcServer:
             sock.close()
             raise OperationError(
                 "ipc.socket",
-                Bilingual(
-                    "The socket {path} could not be created.", "无法建立套接字 {path}。", path=self._path
-                ),
+                _("The socket {path} could not be created.", path=self._path),
                 SENTENCE(text=as_message(failure.strerror or failure)),
-                Bilingual(
+                _(
                     "check that the data directory is writable and that its path is shorter than 100 "
-                    "characters",
-                    "请确认数据文件夹可写，且路径短于 100 个字符",
+                    "characters"
                 ),
             ) from failure
         return sock

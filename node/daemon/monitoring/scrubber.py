@@ -18,7 +18,7 @@ from typing import Final
 
 import trio
 
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.log import get_logger
 from node.store.derived_data import CHECKED, find_next_fault
 from node.store.executor import Executor
@@ -61,7 +61,7 @@ class Scrubber:
         while self._share_pct:
             next_pass_at = trio.current_time() + PASS_SECONDS_MIN
             began = trio.current_time()
-            for _ in self.check_all():
+            for __ in self.check_all():
                 spent = trio.current_time() - began
                 await trio.sleep(max(REST_SECONDS_MIN, spent * (100 - self._share_pct) / self._share_pct))
                 began = trio.current_time()
@@ -116,14 +116,10 @@ class Scrubber:
                         if not self._executor.tree.holds(key, value):
                             raise state_damaged(
                                 state.height,
-                                Bilingual(
-                                    "the value of key {key} does not match",
-                                    "键 {key} 的值不符",
-                                    key=key.hex(),
-                                ),
+                                _("the value of key {key} does not match", key=key.hex()),
                             )
                     is_done = len(rows) < STATE_KEYS_A_STEP
                     if is_done and state.count() != self._executor.tree.size:
-                        raise state_damaged(state.height, Bilingual("keys are missing", "缺少一些键"))
+                        raise state_damaged(state.height, _("keys are missing"))
                     after = rows[-1][0] + b"\0" if rows else after
             yield

@@ -8,7 +8,7 @@ from enum import IntEnum
 from typing import NewType, Protocol
 
 from node.common.errors import OperationError
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 
 PeerId = NewType("PeerId", bytes)
 """Compressed secp256k1 public key of a node's identity key, 33 bytes."""
@@ -127,17 +127,7 @@ def cannot_listen(missing: str) -> OperationError:
     """Return the error for addresses that could not be bound."""
     return OperationError(
         "net.listen",
-        Bilingual(
-            "The node cannot listen on {missing}.",
-            "节点无法监听 {missing}。",
-            missing=missing or Bilingual("its address", "其地址"),
-        ),
-        Bilingual(
-            "The port is in use by another program, or the address does not belong to this machine.",
-            "端口被其他程序占用，或地址不属于本机。",
-        ),
-        Bilingual(
-            "Stop the other program, or set another listen address in the configuration.",
-            "请停止这个程序，或在配置中换一个监听地址。",
-        ),
+        _("The node cannot listen on {missing}.", missing=missing or _("its address")),
+        _("The port is in use by another program, or the address does not belong to this machine."),
+        _("Stop the other program, or set another listen address in the configuration."),
     )

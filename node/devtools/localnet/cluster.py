@@ -20,7 +20,7 @@ from node.common.clock import Clock, SystemClock
 from node.common.config import CONFIG_FILE, CONSENSUS_KEY, NODE_KEY, Config, Peer, load, render
 from node.common.errors import OperationError
 from node.common.files import write_whole
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.i18n.shared_messages import NAME_ONE, NO_CLUSTER_MADE
 from node.common.ipc.messages import AskStatus, Status
 from node.common.ipc.request import send_request
@@ -125,26 +125,22 @@ class LocalNet:
         if (home / STATE_FILE).exists():
             raise OperationError(
                 "localnet.exists",
-                Bilingual("A local cluster already exists.", "已有本地集群。"),
-                Bilingual("{path} exists.", "{path} 已存在。", path=home / STATE_FILE),
-                Bilingual(
-                    "continue with it: coopd localnet up, or delete it: coopd localnet clean",
-                    "继续使用：coopd localnet up，或清除：coopd localnet clean",
-                ),
+                _("A local cluster already exists."),
+                _("{path} exists.", path=home / STATE_FILE),
+                _("continue with it: coopd localnet up, or delete it: coopd localnet clean"),
             )
         _check_nodes(nodes, spare, engine)
         if not 0 <= load_members <= LOAD_MEMBERS_MAX:
             raise OperationError(
                 "localnet.load_members",
                 NO_CLUSTER_MADE,
-                Bilingual(
+                _(
                     "you requested {load_members:,} members for load tests; the allowed range is 0 to "
                     "{most:,}.",
-                    "供压测的社员为 {load_members:,} 位；可有 0 到 {most:,} 位。",
                     load_members=load_members,
                     most=LOAD_MEMBERS_MAX,
                 ),
-                Bilingual("choose another number", "请换一个数"),
+                _("choose another number"),
             )
         base = find_ports(base_port, nodes + spare)
         home.mkdir(mode=0o700, parents=True, exist_ok=True)
@@ -177,12 +173,9 @@ class LocalNet:
         except (FileNotFoundError, msgspec.MsgspecError, UnicodeDecodeError):
             raise OperationError(
                 "localnet.missing",
-                Bilingual("There is no local cluster here.", "这里没有本地集群。"),
-                Bilingual("{home} does not contain one.", "{home} 中没有。", home=home),
-                Bilingual(
-                    "create one: coopd localnet up, or specify its directory with --home",
-                    "请新建：coopd localnet up，或用 --home 指定文件夹",
-                ),
+                _("There is no local cluster here."),
+                _("{home} does not contain one.", home=home),
+                _("create one: coopd localnet up, or specify its directory with --home"),
             ) from None
         return cls(home, state)
 
@@ -218,12 +211,8 @@ class LocalNet:
                 return node
         raise OperationError(
             "localnet.no_node",
-            Bilingual("There is no node {name}.", "没有节点 {name}。", name=name),
-            Bilingual(
-                "the nodes are: {names}.",
-                "节点有：{names}。",
-                names=", ".join(node.name for node in self.state.nodes),
-            ),
+            _("There is no node {name}.", name=name),
+            _("the nodes are: {names}.", names=", ".join(node.name for node in self.state.nodes)),
             NAME_ONE,
         )
 
@@ -291,15 +280,12 @@ def find_ports(base_port: int, nodes: int) -> int:
         raise OperationError(
             "localnet.ports",
             NO_CLUSTER_MADE,
-            Bilingual(
+            _(
                 "the first port cannot be {base_port}; it must be between 1 and {port_max}.",
-                "端口不能从 {base_port} 开始；可从 1 到 {port_max} 开始。",
                 base_port=base_port,
                 port_max=PORT_MAX - PORT_STEP,
             ),
-            Bilingual(
-                "choose other ports: coopd localnet up --port 20000", "请另选：coopd localnet up --port 20000"
-            ),
+            _("choose other ports: coopd localnet up --port 20000"),
         )
     for block in range(PORT_BLOCKS_TRIED):
         base = base_port + block * PORT_STEP
@@ -310,16 +296,13 @@ def find_ports(base_port: int, nodes: int) -> int:
             return base
     raise OperationError(
         "localnet.ports",
-        Bilingual("No cluster was created: there are no free ports.", "没有建立集群：没有空闲端口。"),
-        Bilingual(
+        _("No cluster was created: there are no free ports."),
+        _(
             "each of the {tried} port ranges from {base_port} upwards has a port in use.",
-            "自 {base_port} 起的 {tried} 组端口均被占用。",
             tried=PORT_BLOCKS_TRIED,
             base_port=base_port,
         ),
-        Bilingual(
-            "choose other ports: coopd localnet up --port 20000", "请另选：coopd localnet up --port 20000"
-        ),
+        _("choose other ports: coopd localnet up --port 20000"),
     )
 
 
@@ -413,14 +396,13 @@ def _check_nodes(nodes: int, spare: int, engine: EngineKind) -> None:
         raise OperationError(
             "localnet.nodes",
             NO_CLUSTER_MADE,
-            Bilingual(
+            _(
                 "you requested {nodes} nodes and {spare} spare; {name} needs {low} to {nodes_max} in total.",
-                "{nodes} 个节点加 {spare} 个备用；{name} 共可有 {low} 到 {nodes_max} 个。",
                 nodes=nodes,
                 spare=spare,
                 name=engine.name,
                 low=low,
                 nodes_max=NODES_MAX,
             ),
-            Bilingual("choose another number", "请换一个数"),
+            _("choose another number"),
         )

@@ -8,7 +8,7 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from node.common.errors import OperationError
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.ipc.messages import Admin
 from node.common.ipc.request import send_request
 from node.devtools.localnet.cluster import LocalNet, LocalNode
@@ -60,13 +60,9 @@ def _running(node: LocalNode) -> Started:
     if node.daemon is None:
         raise OperationError(
             "localnet.not_running",
-            Bilingual("{name} is not running.", "{name} 没有运行。", name=node.name),
-            Bilingual("it was never started, or has already been stopped.", "它没有启动，或已结束。"),
-            Bilingual(
-                "start it: coopd localnet restart {name}",
-                "请启动：coopd localnet restart {name}",
-                name=node.name,
-            ),
+            _("{name} is not running.", name=node.name),
+            _("it was never started, or has already been stopped."),
+            _("start it: coopd localnet restart {name}", name=node.name),
         )
     return node.daemon
 

@@ -4,7 +4,7 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Final
 
-from node.common.i18n.message import Bilingual, join_messages
+from node.common.i18n.message import Message, _, join_messages
 from node.devtools.localnet import demo_coop, demo_genesis
 from protocol.chain.genesis import Genesis
 from protocol.codec import Value
@@ -30,7 +30,7 @@ class Scenario:
     board: tuple[str, ...]
     board_policy: Callable[[], Value]
     board_threshold: int
-    people: Bilingual
+    people: Message
 
     def addresses(self) -> dict[str, Address]:
         """Return the address of everybody who has a name."""
@@ -46,7 +46,7 @@ SCENARIOS: Final = {
         demo_genesis.BOARD,
         demo_genesis.board_policy,
         demo_genesis.BOARD_THRESHOLD,
-        Bilingual("ada, bo, cy, and the cashier till", "ada、bo、cy 和出纳 till"),
+        _("ada, bo, cy, and the cashier till"),
     ),
     "village": Scenario(
         demo_coop.make_village,
@@ -55,9 +55,8 @@ SCENARIOS: Final = {
         demo_coop.BOARD,
         demo_coop.board_policy,
         demo_coop.BOARD_THRESHOLD,
-        Bilingual(
+        _(
             "fifty, including ada, bo, cy; the board {board}; the cashiers till and desk",
-            "五十人，如 ada、bo、cy；理事会 {board}；出纳 till 和 desk",
             board=join_messages(demo_coop.BOARD),
         ),
     ),

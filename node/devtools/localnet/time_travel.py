@@ -16,7 +16,7 @@ from pathlib import Path
 from typing import Final
 
 from node.common.errors import OperationError
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import Message, _
 from node.common.i18n.shared_messages import SEE_LOCALNET_STATUS
 from node.common.ipc.messages import Admin
 from node.common.ipc.request import send_request
@@ -50,17 +50,9 @@ def advance(net: LocalNet, target_ms: int, find_due: Callable[[], int | None], s
         if is_alive(node.daemon) and is_paused(node.daemon):
             raise OperationError(
                 "localnet.not_running",
-                Bilingual("The clocks were not advanced.", "时钟没有移动。"),
-                Bilingual(
-                    "{name} is paused and would not notice the change.",
-                    "{name} 已暂停，不会察觉。",
-                    name=node.name,
-                ),
-                Bilingual(
-                    "resume it: coopd localnet resume {name}",
-                    "请让它继续：coopd localnet resume {name}",
-                    name=node.name,
-                ),
+                _("The clocks were not advanced."),
+                _("{name} is paused and would not notice the change.", name=node.name),
+                _("resume it: coopd localnet resume {name}", name=node.name),
             )
     shortest_ms = -(-(target_ms - began_ms) // (steps if 0 < steps < STEPS_MAX else STEPS_MAX))
     taken, now_ms = 0, began_ms
@@ -88,15 +80,13 @@ def _move(net: LocalNet, to_ms: int) -> None:
     net.state.ahead_ms = max(net.state.ahead_ms, to_ms - time.time_ns() // 1_000_000)
     net.save()
     answers = [(node, node.status()) for node in net.state.nodes if is_alive(node.daemon)]
-    for node, _ in sorted(answers, key=lambda one: one[1] is not None and one[1].role in FIRST_ROLES):
+    for node, __ in sorted(answers, key=lambda one: one[1] is not None and one[1].role in FIRST_ROLES):
         send_clock_offset(net, node)
     alive = [node for node, _ in answers]
     deadline = time.monotonic() + READY_SECONDS
     while not all((found := node.status()) is not None and found.time_ms >= to_ms for node in alive):
         if time.monotonic() > deadline:
-            raise _stuck(
-                Bilingual("not every node has a block for that time", "并非每个节点都有这个时间的区块")
-            )
+            raise _stuck(_("not every node has a block for that time"))
         time.sleep(0.01)
 
 
@@ -105,19 +95,14 @@ def _await_jobs(to_ms: int, find_due: Callable[[], int | None]) -> None:
     deadline = time.monotonic() + READY_SECONDS
     while (due := find_due()) is not None and due * 1_000 <= to_ms:
         if time.monotonic() > deadline:
-            raise _stuck(Bilingual("scheduled jobs are still pending", "仍有任务在等待"))
+            raise _stuck(_("scheduled jobs are still pending"))
         time.sleep(0.01)
 
 
-def _stuck(why: Bilingual) -> OperationError:
+def _stuck(why: Message) -> OperationError:
     return OperationError(
         "localnet.stuck",
-        Bilingual("The clocks were advanced, but the chain has not caught up.", "时间在走，但账本没有跟上。"),
-        Bilingual(
-            "{why}; waited {seconds:.0f} s.",
-            "{why}；已等待 {seconds:.0f} 秒。",
-            why=why,
-            seconds=READY_SECONDS,
-        ),
+        _("The clocks were advanced, but the chain has not caught up."),
+        _("{why}; waited {seconds:.0f} s.", why=why, seconds=READY_SECONDS),
         SEE_LOCALNET_STATUS,
     )

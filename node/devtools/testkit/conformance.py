@@ -18,7 +18,7 @@ from pathlib import Path
 from typing import Any, Final
 
 from node.common.errors import OperationError
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.i18n.shared_messages import SENTENCE
 from node.common.plugins.lint import lint
 from node.common.plugins.loading import find_shipped, read_modules, read_shipped
@@ -141,17 +141,13 @@ def _run(python: str, arguments: tuple[str, ...], seed: str) -> dict[str, Any]:
         last = done.stderr.strip().splitlines()[-1:] or ["no word"]
         raise OperationError(
             "plugin.malformed",
-            Bilingual(
+            _(
                 "The plugin was not tested: {python} exited with status {returncode}.",
-                "插件未经检验：{python} 以 {returncode} 结束。",
                 python=python,
                 returncode=done.returncode,
             ),
             SENTENCE(text=last[0]),
-            Bilingual(
-                "specify an interpreter that has coincurve and msgpack, or correct the plugin",
-                "请指定装有 coincurve 和 msgpack 的解释器，或更正插件",
-            ),
+            _("specify an interpreter that has coincurve and msgpack, or correct the plugin"),
         )
     found: dict[str, Any] = json.loads(done.stdout)
     return found

@@ -18,8 +18,7 @@ from node.client.exports.descriptions import describe, describe_memo
 from node.client.exports.formats import FORMS
 from node.client.exports.remarks import add_remarks
 from node.client.json_values import parse_network_address, to_hex
-from node.common.i18n.message import Bilingual
-from node.common.i18n.translation import speak
+from node.common.i18n.message import Translator, _
 from node.common.ipc.messages import Prove, Proved
 from node.common.journal.model import AccountExport, Asset, Days, ExportContext, format_ref
 from node.common.journal.postings import AccountRecord, Posting, decode_posting, format_day, read_record
@@ -183,20 +182,16 @@ async def export(call: Call, params: ExportParams) -> ExportForm:
     if write is None:
         raise RpcFailure(
             "rpc.bad_params",
-            detail=Bilingual(
-                "one of {names} - at `$.format`", "{names} 之一（位置 `$.format`）", names=", ".join(FORMS)
-            ),
+            detail=_("one of {names} - at `$.format`", names=", ".join(FORMS)),
         )
     account, record, place = _open_account(call, params)
     days = _read_days(params)
     if days.first is not None and days.last is not None and days.first > days.last:
         raise RpcFailure(
             "rpc.bad_params",
-            detail=Bilingual(
-                "a day on or after `fromDay` - at `$.toDay`", "不早于 `fromDay` 的日期（位置 `$.toDay`）"
-            ),
+            detail=_("a day on or after `fromDay` - at `$.toDay`"),
         )
-    low, high, _ = _find_stretch(call, account, record.sequence, days, place)
+    low, high, __ = _find_stretch(call, account, record.sequence, days, place)
     if high - low >= EXPORT_ROWS_MAX:
         raise RpcFailure("rpc.too_large", asked=high - low + 1, unit="rows", limit=EXPORT_ROWS_MAX)
     opening = _balance_before(call, account, record, low)
@@ -234,7 +229,7 @@ def _open_account(
         height,
         time,
         call.facts.genesis_hash,
-        speak(call.language),
+        Translator(call.language),
     )
     return account, record, place
 
@@ -273,7 +268,7 @@ def parse_day(text: str) -> datetime.date:
             return date
     raise RpcFailure(
         "rpc.bad_params",
-        detail=Bilingual("{text} is not a valid date", "日历上没有 {text} 这一天", text=text),
+        detail=_("{text} is not a valid date", text=text),
     )
 
 

@@ -3,7 +3,7 @@
 from typing import Any
 
 from node.client.json_values import from_hex, to_hex
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.ipc.messages import Prove, Proved
 from node.common.rpc_errors import RpcFailure
 from node.gateway.dispatch import Method, NoParams
@@ -122,11 +122,7 @@ async def get_blocks(call: Call, params: RangeParams) -> list[HeaderForm]:
     if params.last < params.first or params.last - params.first >= HEADERS_MAX:
         raise RpcFailure(
             "rpc.bad_params",
-            detail=Bilingual(
-                "1 to {headers_max} heights, ascending - at `$.last`",
-                "须是从小到大的 1 到 {headers_max} 个高度（位置 `$.last`）",
-                headers_max=HEADERS_MAX,
-            ),
+            detail=_("1 to {headers_max} heights, ascending - at `$.last`", headers_max=HEADERS_MAX),
         )
     heights = range(params.first, params.last + 1)
     return await call.work.collect(header_form(find_header(call, height)) for height in heights)
@@ -154,11 +150,7 @@ async def get_proof(call: Call, params: ProofParams) -> ProofForm:
     if len(key) > STATE_KEY_BYTES_MAX:
         raise RpcFailure(
             "rpc.bad_params",
-            detail=Bilingual(
-                "at most {most} bytes - at `$.key`",
-                "最多 {most} 字节（位置 `$.key`）",
-                most=STATE_KEY_BYTES_MAX,
-            ),
+            detail=_("at most {most} bytes - at `$.key`", most=STATE_KEY_BYTES_MAX),
         )
     proved = await call.service.query(Prove(key))
     assert isinstance(proved, Proved)

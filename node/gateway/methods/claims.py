@@ -5,7 +5,7 @@ from typing import Annotated, Any, Final
 import msgspec
 
 from node.client.json_values import from_hex, parse_network_address, to_hex
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.rpc_errors import RpcFailure
 from node.gateway.dispatch import Method, Scope
 from node.gateway.methods.param_types import AddressParam, Hex, Number, Params
@@ -118,11 +118,7 @@ async def offer(call: Call, params: ClaimParams) -> Offered:
         if len(raw) > CLAIM_BYTES_MAX:
             raise RpcFailure(
                 "rpc.bad_params",
-                detail=Bilingual(
-                    "{most} bytes at most - at `$.txs`",
-                    "最多 {most} 字节（位置 `$.txs`）",
-                    most=CLAIM_BYTES_MAX,
-                ),
+                detail=_("{most} bytes at most - at `$.txs`", most=CLAIM_BYTES_MAX),
             )
         signed = decode_signed(raw, call.facts.genesis_hash)
         found = read_claim(signed)

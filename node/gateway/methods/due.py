@@ -13,7 +13,7 @@ from node.backoffice.risk.limits import Watch
 from node.client.json_values import parse_network_address
 from node.common.amounts import format_amount
 from node.common.errors import OperationError
-from node.common.i18n.message import verbatim
+from node.common.i18n.message import two_texts
 from node.common.i18n.translation import translate
 from node.common.ipc.messages import AskPeers, Peers
 from node.common.rpc_errors import RpcFailure
@@ -173,7 +173,7 @@ def _open_moment(call: Call) -> Iterator[StateAtTime]:
         def format_money(minor: int, number: int) -> str:
             asset = get_asset(view, number)
             sum_ = format_amount(minor, asset.decimals)
-            return verbatim(
+            return two_texts(
                 f"{sum_} {asset.symbol}", f"{sum_} {'元' if asset.symbol == 'CNY' else asset.symbol}"
             )
 

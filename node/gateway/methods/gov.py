@@ -11,7 +11,7 @@ import msgspec
 from node.client.json_values import choice_json, from_hex, parse_network_address, record_json
 from node.common.ballot_checks import check_handed, decode_ballot
 from node.common.error_catalog import by_code
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.i18n.rule_changes import explain_upgrade
 from node.common.ipc.messages import KeepBallot
 from node.common.rpc_errors import RpcFailure
@@ -217,9 +217,7 @@ async def list_proposals(call: Call, params: GovListParams) -> ProposalPage:
     if params.state not in numbers:
         raise RpcFailure(
             "rpc.bad_params",
-            detail=Bilingual(
-                "one of {names} - at `$.state`", "{names} 之一（位置 `$.state`）", names=", ".join(numbers)
-            ),
+            detail=_("one of {names} - at `$.state`", names=", ".join(numbers)),
         )
     height = call.state_height_of(params.at)
     after = (params.after,) if params.after else ()

@@ -11,7 +11,7 @@ from node.client.describe.module_formatter import ModuleTexts
 from node.client.exports.descriptions import find_movement
 from node.client.json_values import from_hex, parse_network_address, to_hex
 from node.common.amounts import format_amount
-from node.common.i18n.translation import speak
+from node.common.i18n.message import Translator
 from node.common.ipc.messages import AskStatus, Status
 from node.common.rpc_errors import (
     RpcFailure,
@@ -221,7 +221,7 @@ def _show(call: Call, view: View, row: StatementEntry, receipt: Receipt | None, 
         id=to_hex(receipt.tx_id) if receipt else None,
         kind=kind,
         amount=row.amount if row.side == Side.CREDIT else -row.amount,
-        words=speak(call.language)(*moved[0], number=moved[1]) if moved else read_words(memo) or None,
+        words=Translator(call.language)(*moved[0], number=moved[1]) if moved else read_words(memo) or None,
         member=find_by_account(view, other) if kind == "payment" else None,
         with_=call.name(other) if kind == "payment" else None,
     )

@@ -10,8 +10,9 @@ from node.client.describe.schema import find_module
 from node.client.json_values import kind_json
 from node.common.amounts import format_amount
 from node.common.i18n.dates import say_time
+from node.common.i18n.message import Translator
 from node.common.i18n.rule_changes import Saying
-from node.common.i18n.translation import speak, translate
+from node.common.i18n.translation import translate
 from node.gateway.dispatch import Method
 from node.gateway.methods.contracts import read_query
 from node.gateway.methods.param_types import Params
@@ -60,7 +61,7 @@ class GatewayBooks:
         """Write an amount; one of an unknown currency in minor units."""
         symbol, decimals = self._find_currency(asset or 0)
         if not symbol:
-            return speak(self._call.language)("{n:,} minor units", "{n:,} 个最小单位", n=minor)
+            return Translator(self._call.language)("{n:,} minor units", n=minor)
         return format_amount(minor, decimals, symbol)
 
     def format_asset(self, asset: int) -> str:

@@ -10,7 +10,7 @@ from node.backoffice.risk.day_balances import Books, NoJournal
 from node.backoffice.risk.descriptions import MEANINGS, describe_alarm
 from node.backoffice.risk.indicators import Limit
 from node.backoffice.risk.limits import Watch
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.i18n.translation import translate
 from node.common.journal.postings import format_day
 from node.common.rpc_errors import RpcFailure
@@ -83,9 +83,7 @@ async def get_watch(call: Call, params: WatchParams) -> WatchForm:
     """Hold the indicators of a day against the limits of today."""
     day = None if params.day is None else days_from_date(*parse_day(params.day).timetuple()[:3])
     if day is not None and day > compute_day(call.now(), call.facts.genesis.utc_offset_seconds):
-        raise RpcFailure(
-            "rpc.bad_params", detail=Bilingual("{day} is in the future", "{day} 还没有到", day=params.day)
-        )
+        raise RpcFailure("rpc.bad_params", detail=_("{day} is in the future", day=params.day))
     try:
         look = await call.service.report_worker.look(day)
     except NoJournal as lack:

@@ -7,7 +7,7 @@ import msgspec
 from node.backoffice.surplus.allocation_file import ListFile, ListMissing
 from node.backoffice.surplus.plan_states import find_refusal, find_said, find_votes, list_plans
 from node.client.json_values import choice_json, from_hex, parse_network_address, record_json, to_hex
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.rpc_errors import RpcFailure
 from node.gateway.dispatch import Method
 from node.gateway.methods.books import (
@@ -199,11 +199,7 @@ def _list_rows(
             raise ListMissing
         parts = [(member, file.load_part(summary, part)) for member, part in file.find_places(address)]
     except ListMissing:
-        detail = Bilingual(
-            "it is still computing the allocation for distribution plan {plan}",
-            "{plan} 号方案的清单还在计算",
-            plan=number,
-        )
+        detail = _("it is still computing the allocation for distribution plan {plan}", plan=number)
         raise RpcFailure("node.not_ready", detail=detail) from None
     found = []
     for member, part in parts:

@@ -7,7 +7,7 @@ import msgspec
 from node.client.json_values import to_hex
 from node.client.payment_uri import BadPaymentUri, parse_payment_uri
 from node.common.amounts import format_amount
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.i18n.translation import as_message
 from node.common.rpc_errors import RpcFailure
 from node.gateway.dispatch import Method
@@ -69,7 +69,7 @@ async def parse_uri(call: Call, params: UriParams) -> PaymentForm:
     except BadPaymentUri as bad:
         raise RpcFailure(
             "rpc.bad_params",
-            detail=Bilingual("{bad} - at `$.uri`", "{bad}（位置 `$.uri`）", bad=as_message(bad)),
+            detail=_("{bad} - at `$.uri`", bad=as_message(bad)),
         ) from None
     return PaymentForm(
         found.address, found.amount, found.currency, found.memo, found.reference, found.expires

@@ -10,7 +10,7 @@ from typing import Annotated, Any
 import msgspec
 
 from node.client.json_values import from_hex, parse_network_address, to_hex
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.ipc.messages import Verdict
 from node.common.journal.job_proof import HISTORY_KEY, decode_job_proof
 from node.common.rpc_errors import RpcFailure
@@ -318,19 +318,14 @@ def parse_id(text: str) -> TxId:
     if len(text) != 66 or not text.lower().startswith("0x"):
         raise RpcFailure(
             "rpc.bad_params",
-            detail=Bilingual(
-                "an id must be tx1... or 0x followed by 64 digits - at `$.id`",
-                "业务编号以 tx1 开头，或是 0x 加 64 位（位置 `$.id`）",
-            ),
+            detail=_("an id must be tx1... or 0x followed by 64 digits - at `$.id`"),
         )
     try:
         return TxId(from_hex(text, "id"))
     except Rejected:
         raise RpcFailure(
             "rpc.bad_params",
-            detail=Bilingual(
-                "an id must be hexadecimal after 0x - at `$.id`", "0x 后面须是十六进制（位置 `$.id`）"
-            ),
+            detail=_("an id must be hexadecimal after 0x - at `$.id`"),
         ) from None
 
 

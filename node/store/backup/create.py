@@ -9,7 +9,7 @@ from typing import Final, NamedTuple
 
 from node.common.errors import OperationError, disk_errors
 from node.common.files import write_whole
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import Message, _
 from node.common.i18n.shared_messages import SENTENCE_ABOUT
 from node.store.backup.folder import GENESIS, BackupFolder, BlockRange, StoredBlock
 from node.store.snapshots import create_snapshot
@@ -70,13 +70,13 @@ def find_gaps(stretches: Sequence[BlockRange], first: int, last: int) -> list[Bl
 def _write_founding(store: Store, folder: BackupFolder) -> None:
     """Write the founding document, or check that it is the one that is there."""
     founding, path = store.genesis().encode(), folder.path / GENESIS
-    with disk_errors("backup.disk", Bilingual("write the backup", "写入备份")):
+    with disk_errors("backup.disk", _("write the backup")):
         folder.path.mkdir(mode=0o700, parents=True, exist_ok=True)
         if not path.exists():
             write_whole(path, founding)
         is_same = path.read_bytes() == founding
     if not is_same:
-        raise _other(folder, Bilingual("its genesis file is different", "创立文件不同"))
+        raise _other(folder, _("its genesis file is different"))
 
 
 def _find_first(store: Store, folder: BackupFolder) -> int:
@@ -84,7 +84,7 @@ def _find_first(store: Store, folder: BackupFolder) -> int:
     snapshots = folder.snapshots
     if not (snapshots.heights() or folder.stretches() or not store.base()):
         height = min(store.head().height, store.oldest_state() + PRUNED_MEANWHILE)
-        with disk_errors("backup.disk", Bilingual("write the backup", "写入备份")):
+        with disk_errors("backup.disk", _("write the backup")):
             create_snapshot(store, snapshots, height)
     return max(snapshots.heights(), default=0) + 1
 
@@ -94,11 +94,9 @@ def _check_same_chain(store: Store, folder: BackupFolder, head: Height) -> None:
     last = max((one for one in folder.stretches() if one.last <= head), default=None)
     if last is None or last.last <= store.base():
         return
-    *_, newest = folder.read(last)
+    *__, newest = folder.read(last)
     if newest.block != store.block_bytes(last.last):
-        raise _other(
-            folder, Bilingual("its block {last:,} is different", "区块 {last:,} 不同", last=last.last)
-        )
+        raise _other(folder, _("its block {last:,} is different", last=last.last))
 
 
 def _read_blocks(store: Store, stretch: BlockRange, on_height: OnHeight) -> Iterator[StoredBlock]:
@@ -107,19 +105,11 @@ def _read_blocks(store: Store, stretch: BlockRange, on_height: OnHeight) -> Iter
         if found is None:
             raise OperationError(
                 "backup.unsound",
-                Bilingual(
-                    "The backup was not completed: a block on this node's disk is damaged.",
-                    "备份没有完成：本节点磁盘上有一个区块已损坏。",
-                ),
-                Bilingual(
-                    "block {height:,} does not match the block that was committed.",
-                    "区块 {height:,} 与已提交的不符。",
-                    height=height,
-                ),
-                Bilingual(
+                _("The backup was not completed: a block on this node's disk is damaged."),
+                _("block {height:,} does not match the block that was committed.", height=height),
+                _(
                     "leave the node running so that it fetches the block again from its peers, then repeat "
-                    "this command",
-                    "请让节点运行，它会从其他节点重新取得该区块；然后再运行一次",
+                    "this command"
                 ),
             )
         record = store.epoch_at(height)
@@ -128,33 +118,23 @@ def _read_blocks(store: Store, stretch: BlockRange, on_height: OnHeight) -> Iter
         on_height(height)
 
 
-def _other(folder: BackupFolder, why: Bilingual) -> OperationError:
+def _other(folder: BackupFolder, why: Message) -> OperationError:
     return OperationError(
         "backup.other",
-        Bilingual(
-            "Nothing was written: the folder contains a backup of a different chain.",
-            "没有写入：该文件夹中是另一本账的备份。",
-        ),
+        _("Nothing was written: the folder contains a backup of a different chain."),
         SENTENCE_ABOUT(subject=folder.path, text=why),
-        Bilingual("choose a different folder", "请指定另一个文件夹"),
+        _("choose a different folder"),
     )
 
 
 def _gap(height: int, base: int) -> OperationError:
     return OperationError(
         "backup.gap",
-        Bilingual(
-            "Nothing was written: this node does not have the blocks that are missing from the backup.",
-            "没有写入：备份缺少的区块，本节点也没有。",
-        ),
-        Bilingual(
+        _("Nothing was written: this node does not have the blocks that are missing from the backup."),
+        _(
             "the backup needs block {height:,}, but this node only has blocks above {base:,}.",
-            "备份缺少区块 {height:,}，本节点只有 {base:,} 以上的区块。",
             height=height,
             base=base,
         ),
-        Bilingual(
-            "run the backup on a node that has those blocks, or start a new backup in another folder",
-            "请在有这些区块的节点上运行，或在新文件夹中另做备份",
-        ),
+        _("run the backup on a node that has those blocks, or start a new backup in another folder"),
     )

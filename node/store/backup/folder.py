@@ -24,7 +24,7 @@ from typing import Final, NamedTuple
 
 from node.common.errors import OperationError, disk_errors
 from node.common.files import write_whole
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import Message, _
 from node.common.i18n.shared_messages import ABOUT, SENTENCE
 from node.common.i18n.translation import as_message
 from node.store.snapshot_files import SnapshotFolder
@@ -108,7 +108,7 @@ class BackupFolder:
         path = self.path / _name(stretch)
         try:
             with gzip.open(path) as file:
-                for _ in range(stretch.first, stretch.last + 1):
+                for __ in range(stretch.first, stretch.last + 1):
                     yield StoredBlock(*[_read_part(file, most) for most in _PARTS_BYTES_MAX])
                 if file.read(1):
                     raise ValueError("it has more blocks than its name says")
@@ -116,7 +116,7 @@ class BackupFolder:
             raise damaged(ABOUT(subject=path.name, text=as_message(failure))) from failure
 
     def _write(self, stretch: BlockRange, parts: list[bytes]) -> None:
-        with disk_errors("backup.disk", Bilingual("write the backup", "写入备份")):
+        with disk_errors("backup.disk", _("write the backup")):
             write_whole(self.path / _name(stretch), gzip.compress(b"".join(parts), mtime=0))
 
 
@@ -124,26 +124,19 @@ def missing(folder: BackupFolder) -> OperationError:
     """Return the error of a folder that has no backup."""
     return OperationError(
         "backup.missing",
-        Bilingual("There is no backup here.", "这里没有备份。"),
-        Bilingual("{path} contains no blocks.", "{path} 中没有区块。", path=folder.path),
-        Bilingual(
-            "specify the folder of an existing backup, or create one: coopd backup run FOLDER",
-            "请指定备份所在的文件夹，或新做一份：coopd backup run FOLDER",
-        ),
+        _("There is no backup here."),
+        _("{path} contains no blocks.", path=folder.path),
+        _("specify the folder of an existing backup, or create one: coopd backup run FOLDER"),
     )
 
 
-def damaged(why: Bilingual) -> OperationError:
+def damaged(why: Message) -> OperationError:
     """Return the error of a backup that is not what was committed."""
     return OperationError(
         "backup.damaged",
-        Bilingual("The backup is incomplete.", "备份不完整。"),
+        _("The backup is incomplete."),
         SENTENCE(text=why),
-        Bilingual(
-            "delete that file and run coopd backup run, which writes whatever is missing; or use another "
-            "copy",
-            "请删除该文件，再运行 coopd backup run 补写缺少的部分；或另取一份备份",
-        ),
+        _("delete that file and run coopd backup run, which writes whatever is missing; or use another copy"),
     )
 
 

@@ -12,7 +12,7 @@ import msgspec
 from node.common.config import CONSENSUS_KEY, NODE_KEY, Config
 from node.common.errors import OperationError, disk_errors
 from node.common.files import write_whole
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.parsing import BadInput, read_passphrase_text
 from node.store.backup.folder import KEYS, BackupFolder
 from node.wallet.keyring import Keyring
@@ -38,7 +38,7 @@ def save_keys(folder: BackupFolder, config: Config, opened_by: str | None, passp
         for name in NAMES
         if name in ring.names()
     }
-    with disk_errors("backup.disk", Bilingual("write the keys into the backup", "把密钥写入备份")):
+    with disk_errors("backup.disk", _("write the keys into the backup")):
         write_whole(folder.path / KEYS, msgspec.json.encode(sealed))
 
 
@@ -58,15 +58,9 @@ def restore_keys(folder: BackupFolder, config: Config, passphrase: str, sealed_b
     except (OSError, msgspec.MsgspecError, UnicodeDecodeError) as failure:
         raise OperationError(
             "backup.keys",
-            Bilingual(
-                "Nothing was restored: the backup contains no readable keys.",
-                "没有恢复：备份中没有可读的密钥。",
-            ),
-            Bilingual("{path} is missing or damaged.", "{path} 不存在或已损坏。", path=folder.path / KEYS),
-            Bilingual(
-                "put copies of the node's keys in its `keys` directory, and omit the option",
-                "请把节点密钥的副本放入其文件夹 `keys`，并去掉该选项",
-            ),
+            _("Nothing was restored: the backup contains no readable keys."),
+            _("{path} is missing or damaged.", path=folder.path / KEYS),
+            _("put copies of the node's keys in its `keys` directory, and omit the option"),
         ) from failure
     ring = Keyring(config.keys_path)
     for name in NAMES:
@@ -87,12 +81,8 @@ def read_passphrase_file(path: Path) -> str:
     if not text:
         raise OperationError(
             "backup.keys",
-            Bilingual(
-                "The passphrase for the keys in the backup cannot be read.", "无法读取备份中密钥的口令。"
-            ),
-            Bilingual(
-                "{path} is missing, empty or not UTF-8.", "{path} 不存在、为空或不是 UTF-8 编码。", path=path
-            ),
-            Bilingual("write the passphrase in that file, on a single line", "请把口令写入该文件，只写一行"),
+            _("The passphrase for the keys in the backup cannot be read."),
+            _("{path} is missing, empty or not UTF-8.", path=path),
+            _("write the passphrase in that file, on a single line"),
         )
     return text

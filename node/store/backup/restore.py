@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import Final, NamedTuple
 
 from node.common.errors import OperationError
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.i18n.shared_messages import SENTENCE
 from node.common.i18n.translation import as_message
 from node.store.backup.create import OnHeight
@@ -103,23 +103,10 @@ def walk_blocks(folder: BackupFolder, start: Start, above: int = 0) -> Iterator[
                 certificate = decode_certificate(stored.certificate)
                 parent = start.trust.genesis_hash if header is None else header.compute_id()
                 if (block.height, block.header.parent_id) != (height + 1, parent):
-                    raise damaged(
-                        Bilingual(
-                            "block {at:,} does not follow the previous block",
-                            "区块 {at:,} 接不上前一个",
-                            at=at,
-                        )
-                    )
+                    raise damaged(_("block {at:,} does not follow the previous block", at=at))
                 verify_header(trust, block.header, certificate)
             except Rejected as refusal:
-                raise damaged(
-                    Bilingual(
-                        "block {at:,}: {refusal}",
-                        "区块 {at:,}：{refusal}",
-                        at=at,
-                        refusal=as_message(refusal),
-                    )
-                ) from refusal
+                raise damaged(_("block {at:,}: {refusal}", at=at, refusal=as_message(refusal))) from refusal
             header, height = block.header, block.height
             if height > above:
                 yield ProvedBlock(block, certificate, restart)
@@ -189,17 +176,13 @@ def execute(store: Store, blocks: Iterable[ProvedBlock], on_height: OnHeight) ->
         except Rejected as refusal:
             raise OperationError(
                 "backup.rules",
-                Bilingual(
+                _(
                     "Executing block {height:,} gave a different result from the one that the operators "
                     "signed.",
-                    "区块 {height:,} 的执行结果与各运营方签名的不同。",
                     height=block.height,
                 ),
                 SENTENCE(text=as_message(refusal)),
-                Bilingual(
-                    "use the same version of coopd as the other operators, with the same plugins",
-                    "请使用与其他运营方相同的程序版本和插件",
-                ),
+                _("use the same version of coopd as the other operators, with the same plugins"),
             ) from refusal
         if block.header.is_seal or len(ahead.blocks) == BLOCKS_A_WRITE_MAX:
             write()

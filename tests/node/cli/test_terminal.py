@@ -13,7 +13,7 @@ from node.cli.coop import app
 from node.cli.terminal import QUIET, Terminal, render_failure, run_command
 from node.common.errors import OperationError
 from node.common.failure import Exit, Failure, failure_of_error, failure_of_rpc
-from node.common.i18n.message import Bilingual, join_messages
+from node.common.i18n.message import Message, join_messages
 from node.common.i18n.shared_messages import NAME_ONE, NOTHING_SIGNED
 from node.common.rpc_errors import RpcFailure, error_object
 from protocol.errors import Code, Rejected
@@ -43,8 +43,8 @@ def test_three_lines_of_a_refusal_in_both_languages() -> None:
 
 def test_several_reasons_stand_below_each_other_each_in_its_language() -> None:
     reasons = (
-        Bilingual("loan 1 has been repaid.", "1 号贷款已还清。"),
-        Bilingual("no amount was given.", "没有给出金额。"),
+        Message("loan 1 has been repaid.", "1 号贷款已还清。"),
+        Message("no amount was given.", "没有给出金额。"),
     )
     failure = Failure(NOTHING_SIGNED, join_messages(reasons, "\n", "\n"), NAME_ONE, "cli.usage")
     english, chinese = (render_failure(failure, language).splitlines()[1:3] for language in ("en", "zh"))

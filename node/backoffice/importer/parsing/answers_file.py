@@ -14,7 +14,7 @@ from node.backoffice.importer.parsing.findings import Answer, Question, list_som
 from node.backoffice.terms.toml_writer import format_value
 from node.common.errors import disk_errors
 from node.common.files import write_whole
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.parsing import BadInput, fold_name, parse_amount, parse_date, read_text_file
 from node.common.toml_file import TomlFile
 from protocol.params import AMOUNT_MAX
@@ -121,7 +121,7 @@ def save_answers(
         answers.by_id[question.id], answers.subjects[question.id] = answer, question.subject
         ids[get_topic(question.subject)] = question.id
     answers.cut_over = cut_over or answers.cut_over
-    with disk_errors("books.disk", Bilingual("save the answers", "保存回答")):
+    with disk_errors("books.disk", _("save the answers")):
         write_whole(folder / ANSWERS_FILE, _format(answers).encode())
 
 
@@ -157,13 +157,12 @@ def _read_amounts(question: Question, answer: object, decimals: int) -> dict[str
 def _bad_answer(question: Question, answer: object, allowed: list[str]) -> BadInput:
     return BadInput(
         "books.answer",
-        Bilingual("The answer cannot be used.", "这个回答不能用。"),
-        Bilingual(
+        _("The answer cannot be used."),
+        _(
             "{id}: {answer!r} is not one of: {allowed}.",
-            "{id}：{answer!r} 不在可选的回答之中：{allowed}。",
             id=printable(question.id),
             answer=answer,
             allowed=list_some(allowed),
         ),
-        Bilingual("see the choices: coopd books read FOLDER", "查看可选的回答：coopd books read 文件夹"),
+        _("see the choices: coopd books read FOLDER"),
     )

@@ -15,7 +15,7 @@ from node.backoffice.importer.parsing.numbers import is_damaged, split_number
 from node.backoffice.importer.parsing.questions import Findings
 from node.backoffice.importer.parsing.sheets import Cell, get_cell, name_cell, show
 from node.backoffice.importer.parsing.synonyms import Meaning, describe_fields, fold
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 
 
 class Kind(StrEnum):
@@ -210,12 +210,11 @@ class _Candidates:
         shown = f"{column.heading}: {', '.join(show(cell)[:40] for cell in self._samples[at][:3])}".lstrip(
             ": "
         )
-        text = Bilingual("what does this column contain?", "这一列是什么？")
+        text = _("what does this column contain?")
         if column.heading and self.holds_amounts(at):
-            text += Bilingual(
+            text += _(
                 " (for a savings product that the co-op does not have yet, first run: coopd books product "
-                "savings NAME)",
-                "（如果是本社还没有的存款品种，请先执行：coopd books product savings 名称）",
+                "savings NAME)"
             )
         finding = Finding(
             "column.meaning",
@@ -225,7 +224,7 @@ class _Candidates:
             {"column": name_cell(at), "heading": column.heading},
         )
         about = (sorted(map(fold, filter(None, self._headings))), fold(column.heading) or at)
-        choices = [Choice(IGNORE, Bilingual("ignore this column", "不读取"))]
+        choices = [Choice(IGNORE, _("ignore this column"))]
         choices += [Choice(field, usual) for field, usual in describe_fields().items() if field != IGNORE]
         answer = self._inquiry.ask(finding, choices, about)
         if answer is None:
@@ -238,15 +237,14 @@ class _Candidates:
         """Return a column about which nothing is asked; list it if it is not read."""
         at = column.index
         if column.field == OPEN and at in self._answered and kind is not None:
-            text = Bilingual(
+            text = _(
                 "the answer {field} does not fit this table, or is already used for another column; edit "
                 "answers.toml",
-                "回答 {field} 不适用于这张表，或已有别的列是这个内容，请修改 answers.toml",
                 field=self.meanings[at][0].field,
             )
             self._inquiry.refuse("column.meaning", self._place(at), text, column.heading)
         elif column.field in (OPEN, IGNORE) and self._samples[at] and not self._is_fineract:
-            text = Bilingual("this column is ignored", "这一列没有读取")
+            text = _("this column is ignored")
             self._inquiry.note("column.ignored", self._place(at), text, column.heading)
         return Column(at, column.heading, IGNORE) if column.field == OPEN else column
 

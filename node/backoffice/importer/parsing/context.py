@@ -12,7 +12,7 @@ from node.backoffice.importer.parsing.answers_file import load_answers
 from node.backoffice.importer.parsing.findings import list_some
 from node.backoffice.importer.parsing.reader import list_named_days
 from node.backoffice.importer.source_data import ProductTerms, RepaymentMethod
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import Message, _
 from node.common.parsing import BadInput, read_json_file
 from protocol.builtins import REGISTRY
 from protocol.chain.genesis import Genesis
@@ -118,7 +118,7 @@ def make_terms(product: str, rate_ppm: int, method: int) -> ProductTerms:
     return ProductTerms(product, rate_ppm, _METHODS.get(method))
 
 
-def find_cut_over(folder: Path, today: date) -> tuple[date, Bilingual]:
+def find_cut_over(folder: Path, today: date) -> tuple[date, Message]:
     """Return the cut-over day of a folder, and where it is from.
 
     It is that of answers.toml, unless the files name exactly one day and that is later: a newer export.
@@ -129,32 +129,17 @@ def find_cut_over(folder: Path, today: date) -> tuple[date, Bilingual]:
     remembered, named = load_answers(folder).cut_over, list_named_days(folder, today)
     days = set.intersection(*named) if named else set()
     if len(days) == 1 and (remembered is None or min(days) > remembered):
-        return min(days), Bilingual(
-            "The cut-over day is {day}, according to the files.",
-            "按文件所写，切换日是 {day}。",
-            day=min(days),
-        )
+        return min(days), _("The cut-over day is {day}, according to the files.", day=min(days))
     if remembered:
-        return remembered, Bilingual(
-            "The cut-over day is {day}, according to answers.toml.",
-            "按 answers.toml 所记，切换日是 {day}。",
-            day=remembered,
-        )
-    why = Bilingual("the files contain no date.", "文件中没有写日期。")
+        return remembered, _("The cut-over day is {day}, according to answers.toml.", day=remembered)
+    why = _("the files contain no date.")
     if named:
-        why = Bilingual(
-            "the files give these dates: {days}.",
-            "文件中写了这些日期：{days}。",
-            days=list_some(sorted(set().union(*named))),
-        )
+        why = _("the files give these dates: {days}.", days=list_some(sorted(set().union(*named))))
     raise BadInput(
         "books.cut_over",
-        Bilingual("The cut-over day is not known.", "不知道切换日是哪一天。"),
+        _("The cut-over day is not known."),
         why,
-        Bilingual(
-            "specify the last day of the existing records, as in --cut-over 2026-11-30",
-            "请指定旧账的最后一天，例如：--cut-over 2026-11-30",
-        ),
+        _("specify the last day of the existing records, as in --cut-over 2026-11-30"),
     )
 
 

@@ -13,7 +13,7 @@ from node.backoffice.importer.parsing.result import Control
 from node.backoffice.importer.parsing.trial_balance import UNCLASSED
 from node.backoffice.importer.parsing.typed_table import Table
 from node.backoffice.importer.source_data import OldAccount
-from node.common.i18n.message import Bilingual, join_messages
+from node.common.i18n.message import Message, _, join_messages
 from protocol.contracts.ledger.chart import Chart
 from protocol.params import AMOUNT_MAX
 
@@ -26,17 +26,17 @@ class Total(NamedTuple):
 
     classes: tuple[int, ...]
     sign: int
-    label: Bilingual
+    label: Message
 
 
 TOTALS: Final = {
-    "shares": Total((Chart.SHARE_CAPITAL,), -1, Bilingual("shares", "股金")),
-    "savings": Total((Chart.SAVINGS, Chart.TERM_DEPOSITS), -1, Bilingual("savings", "存款")),
-    "savings.interest": Total((Chart.INTEREST_PAYABLE,), -1, Bilingual("savings, interest", "应付利息")),
-    "savings.free": Total((Chart.FREE_BALANCE,), -1, Bilingual("current accounts", "可用余额")),
-    "loans.principal": Total((Chart.LOANS,), 1, Bilingual("loans, principal", "借款本金")),
-    "loans.interest": Total((Chart.INTEREST_RECEIVABLE,), 1, Bilingual("loans, interest", "应收利息")),
-    "loans.penalties": Total((Chart.PENALTIES_RECEIVABLE,), 1, Bilingual("loans, penalties", "应收罚息")),
+    "shares": Total((Chart.SHARE_CAPITAL,), -1, _("shares")),
+    "savings": Total((Chart.SAVINGS, Chart.TERM_DEPOSITS), -1, _("savings")),
+    "savings.interest": Total((Chart.INTEREST_PAYABLE,), -1, _("savings, interest")),
+    "savings.free": Total((Chart.FREE_BALANCE,), -1, _("current accounts")),
+    "loans.principal": Total((Chart.LOANS,), 1, _("loans, principal")),
+    "loans.interest": Total((Chart.INTEREST_RECEIVABLE,), 1, _("loans, interest")),
+    "loans.penalties": Total((Chart.PENALTIES_RECEIVABLE,), 1, _("loans, penalties")),
 }
 _OPEN_ACCOUNTS: Final = 12
 """So many accounts without a class are tried as the cause of a difference."""
@@ -69,9 +69,7 @@ def check_sizes(inquiry: Findings, amounts: Amounts, accounts: Sequence[OldAccou
     """Refuse sums that no account can hold."""
     sums = [*(sum(rows.values()) for rows in amounts.values()), sum(max(one.balance, 0) for one in accounts)]
     if max(sums) > AMOUNT_MAX:
-        text = Bilingual(
-            "the total of the amounts is more than the ledger can hold", "金额之和超出了账本能记的最大金额"
-        )
+        text = _("the total of the amounts is more than the ledger can hold")
         inquiry.refuse("books.size", CellRef(), text)
 
 
@@ -86,10 +84,9 @@ def move_owed(inquiry: Findings, amounts: Amounts, accounts: list[OldAccount]) -
         first = accounts[kept[0]]
         accounts[kept[0]] = first._replace(balance=first.balance - owed)
         accounts.append(OldAccount(f"{first.code} owed", first.name, Chart.OTHER_CLAIMS, owed))
-        text = Bilingual(
+        text = _(
             "{owed} of overdrawn savings is reclassified from savings to receivables, general ledger account "
             "1610",
-            "负数存款共 {owed}，已从存款转到其他应收款（1610）",
             owed=inquiry.money(owed),
         )
         inquiry.note("balance.moved", CellRef(), text)
@@ -124,77 +121,49 @@ def compare_controls(inquiry: Findings, amounts: Amounts, accounts: Sequence[Old
 
 def _is_cash_basis(inquiry: Findings, interest: int) -> bool:
     """Ask about interest that loans owe and no account holds; return whether there is nothing to compare."""
-    text = Bilingual(
+    text = _(
         "the loans have {interest} of interest due, but no account records it; when did the previous system "
         "recognise interest?",
-        "借款欠息共 {interest}，但没有对应的科目。旧账在什么时候确认利息收入？",
         interest=inquiry.money(interest),
     )
     choices = [
-        Choice("paid", Bilingual("when it is paid; the interest remains owed", "收到时才确认；欠息照旧保留")),
+        Choice("paid", _("when it is paid; the interest remains owed")),
         Choice(
             "due",
-            Bilingual(
-                "when it falls due, so an account is missing or is mapped to the wrong general ledger "
-                "account",
-                "到期就确认；那么是少了科目，或归类不对",
-            ),
+            _("when it falls due, so an account is missing or is mapped to the wrong general ledger account"),
         ),
     ]
     return inquiry.ask(Finding("books.interest", CellRef(), text), choices, None) != "due"
 
 
-def _list_hints(control: Control, amounts: Mapping[str, int]) -> list[Bilingual]:
+def _list_hints(control: Control, amounts: Mapping[str, int]) -> list[Message]:
     """Return what often lies behind such a difference."""
     difference, hints = control.rows - control.books, []
     if exact := [number for number, amount in amounts.items() if amount == difference]:
-        hints.append(
-            Bilingual(
-                "{who} has exactly that amount (counted twice?)",
-                "{who} 正好是这个数（是否算了两次？）",
-                who=list_some(exact),
-            )
-        )
+        hints.append(_("{who} has exactly that amount (counted twice?)", who=list_some(exact)))
     if abs(difference) == 1:
-        hints.append(Bilingual("a rounded cell", "是否有四舍五入过的单元格"))
+        hints.append(_("a rounded cell"))
     elif control.rows == 2 * control.books:
-        hints.append(
-            Bilingual(
-                "the rows total twice as much (listed in two tables?)",
-                "各行之和正好是两倍（是否两张表都有？）",
-            )
-        )
+        hints.append(_("the rows total twice as much (listed in two tables?)"))
     elif not control.rows:
         hints.append(
-            Bilingual(
+            _(
                 "a missing file or column, or an account mapped to the wrong general ledger account "
-                "(accounts.toml)",
-                "是否少了文件或列，或科目归类不对（accounts.toml）",
+                "(accounts.toml)"
             )
         )
     elif not control.accounts:
-        hints.append(
-            Bilingual(
-                "no account is mapped to this general ledger account (accounts.toml)",
-                "没有科目归入这一类（accounts.toml）",
-            )
-        )
+        hints.append(_("no account is mapped to this general ledger account (accounts.toml)"))
     elif difference % 9 == 0:
-        hints.append(
-            Bilingual(
-                "two transposed digits, since the difference is divisible by 9",
-                "差额能被 9 整除，是否有两位数字写反",
-            )
-        )
+        hints.append(_("two transposed digits, since the difference is divisible by 9"))
     return hints
 
 
 def _refuse(inquiry: Findings, control: Control, amounts: Mapping[str, int]) -> None:
     money, difference = inquiry.money, control.rows - control.books
-    text = Bilingual(
+    text = _(
         "{label}: the rows total {rows}, but the trial balance shows {books} (accounts {accounts}); "
         "difference {difference}",
-        "{label}：各行之和是 {rows}，账上是 {books}（科目 {accounts}），相差 {difference}",
         label=TOTALS[control.of].label,
         rows=money(control.rows),
         books=money(control.books),
@@ -202,9 +171,7 @@ def _refuse(inquiry: Findings, control: Control, amounts: Mapping[str, int]) -> 
         difference=money(difference),
     )
     if hints := _list_hints(control, amounts):
-        text += Bilingual(
-            ". Possible causes: {hints}", "。请查看：{hints}", hints=join_messages(hints, "; ", "；")
-        )
+        text += _(". Possible causes: {hints}", hints=join_messages(hints, _("; ", "separator")))
     facts = {"class": control.ledger_class, "accounts": list(control.accounts)}
     inquiry.refuse(
         "control.differs",
@@ -229,9 +196,8 @@ def compare_funds(
     is_sure = accounts and not inquiry.questions and "accounts" not in inquiry.unsure
     for name, balance in listed.items() if is_sure else ():
         if balance != books[name]:
-            text = Bilingual(
+            text = _(
                 "fund {name}: its table shows {rows}, but the trial balance shows {books}",
-                "专项资金“{name}”：表中是 {rows}，账上是 {books}",
                 name=printable(name),
                 rows=money(balance),
                 books=money(books[name]),
@@ -248,10 +214,9 @@ def compare_funds(
             paid = sum(filter(None, table.amounts(column)))
             held = books[column.name] if column.name else sum(books[name] for name in books if name)
             if accounts and paid != held:
-                text = Bilingual(
+                text = _(
                     "members paid in {paid} and the fund holds {held}; the fund belongs to the co-op, not to "
                     "individual members",
-                    "社员共交 {paid}，这项资金现有 {held}；它属于本社，不记在个人名下",
                     paid=money(paid),
                     held=money(held),
                 )

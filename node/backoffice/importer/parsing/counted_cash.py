@@ -15,7 +15,7 @@ from node.backoffice.importer.parsing.table_rows import SortedRows
 from node.backoffice.importer.parsing.trial_balance import name_class
 from node.backoffice.importer.parsing.typed_table import Table
 from node.backoffice.importer.source_data import OldAccount
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from protocol.contracts.ledger.chart import Chart
 
 _MONEY: Final = {"cash": Chart.CASH, "bank": Chart.BANK}
@@ -36,25 +36,22 @@ def make_trial_balance(
         _FUND + name: funds.get(name, counted[_FUND + name]) for name in (*inquiry.given.funds, *funds)
     }
     surplus, money = -_list_accounts(amounts, suggested)[-1].balance, inquiry.money
-    text = Bilingual(
+    text = _(
         "there is no trial balance. With cash of {cash}, {bank} at the bank and funds of {funds}, the "
         "surplus is {surplus}. Are these amounts correct?",
-        "没有科目余额表。按库存现金 {cash}、银行存款 {bank}、专项资金 {funds} 计算，"
-        "盈余是 {surplus}。这些金额对吗？",
         cash=money(suggested["cash"]),
         bank=money(suggested["bank"]),
         funds=money(sum(amount for name, amount in suggested.items() if name not in _MONEY)),
         surplus=money(surplus),
     )
     finding = Finding("books.missing", place, text, facts={"surplus": surplus})
-    choices = [Choice(CONFIRM, Bilingual("these amounts are correct", "就是这些金额"))]
+    choices = [Choice(CONFIRM, _("these amounts are correct"))]
     answer = inquiry.ask(finding, choices, (suggested, surplus, inquiry.given.cut_over), amounts=suggested)
     if not isinstance(answer, dict):
         return []
     accounts = _list_accounts(amounts, answer)
-    text = Bilingual(
+    text = _(
         "the trial balance was built from your answer; its surplus is {surplus}",
-        "科目余额表按您的回答生成，盈余是 {surplus}",
         surplus=money(-accounts[-1].balance),
     )
     inquiry.note("books.made_up", place, text, surplus=-accounts[-1].balance)

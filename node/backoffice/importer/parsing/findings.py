@@ -8,7 +8,7 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Final, NamedTuple
 
-from node.common.i18n.message import Bilingual, join_messages, verbatim
+from node.common.i18n.message import Message, _, join_messages, verbatim
 
 Answer = str | int | dict[str, int]
 """A choice, or amounts in minor units by name."""
@@ -25,14 +25,14 @@ class CellRef(NamedTuple):
     cells: tuple[str, ...] = ()
     rows: tuple[int, ...] = ()
 
-    def describe(self) -> Bilingual:
+    def describe(self) -> Message:
         """Return the place for people."""
         parts: list[str] = [printable(part) for part in (self.file, self.sheet) if part]
         if self.cells:
             parts.append(list_some(self.cells))
         elif self.rows:
-            parts.append(Bilingual("row {rows}", "第 {rows} 行", rows=list_some(self.rows)))
-        return join_messages(parts, ", ", "，")
+            parts.append(_("row {rows}", rows=list_some(self.rows)))
+        return join_messages(parts, _(", ", "between clauses"))
 
 
 @dataclass(frozen=True, slots=True)
@@ -47,22 +47,22 @@ class Finding:
 
     code: str
     place: CellRef
-    text: Bilingual
+    text: Message
     shown: str = ""
     facts: Mapping[str, object] = field(default_factory=dict)
 
-    def describe(self, *, private: bool = False) -> Bilingual:
+    def describe(self, *, private: bool = False) -> Message:
         """Return place, content and text as one line."""
         shown = "" if private or not self.shown else f'"{printable(self.shown)}"'
-        where = join_messages(filter(None, (self.place.describe(), shown)), " ", " ")
-        return join_messages(filter(None, (where, self.text)), ": ", "：")
+        where = join_messages(filter(None, (self.place.describe(), shown)), " ")
+        return join_messages(filter(None, (where, self.text)), _(": ", "separator"))
 
 
 class Choice(NamedTuple):
     """An answer that can be given, with its meaning; `shown` may hold a name."""
 
     value: str
-    text: Bilingual = verbatim("")
+    text: Message = verbatim("")
     shown: str = ""
 
 
@@ -91,14 +91,12 @@ class Question(Finding):
         return replace(self, answer=answer)
 
 
-def list_some(items: Sequence[object]) -> Bilingual:
+def list_some(items: Sequence[object]) -> Message:
     """Join the first few items, and count the others."""
     first = join_messages(printable(str(item)) for item in items[:_LISTED])
     if len(items) <= _LISTED:
         return first
-    return Bilingual(
-        "{first} and {more:,} more", "{first} 等（另有 {more:,} 处）", first=first, more=len(items) - _LISTED
-    )
+    return _("{first} and {more:,} more", first=first, more=len(items) - _LISTED)
 
 
 def printable(text: str) -> str:

@@ -10,17 +10,15 @@ from node.backoffice.importer.parsing.member_list import Person
 from node.backoffice.importer.parsing.product_names import choose_product, name_in_title, read_products
 from node.backoffice.importer.parsing.typed_table import Table
 from node.backoffice.importer.source_data import OldDeposit
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 
 _SHARES: Final = "share capital"
 _FREE: Final = "free balance"
 _NO_PRODUCT: Final = (
-    Choice(_SHARES, Bilingual("shares, not savings", "不是存款，是股金")),
-    Choice(_FREE, Bilingual("a current account, not savings", "不是存款，是可用余额")),
+    Choice(_SHARES, _("shares, not savings")),
+    Choice(_FREE, _("a current account, not savings")),
 )
-_WRONG: Final = Choice(
-    "wrong", Bilingual("a mistake; it will be corrected in the file", "填错了，要在文件中更正")
-)
+_WRONG: Final = Choice("wrong", _("a mistake; it will be corrected in the file"))
 
 
 def add_holdings(table: Table, people: Sequence[Person]) -> None:
@@ -37,7 +35,7 @@ def add_holdings(table: Table, people: Sequence[Person]) -> None:
             _add_deposit(table, column, at, people[at], OldDeposit(_FREE, amount or 0))
     for column in table.list_columns("shares.count", "shares.value", "savings.balance"):
         if empty := [at for at in range(len(table.rows)) if not table.format_cell(column, at)]:
-            text = Bilingual("empty, read as 0", "空白，按 0 读取")
+            text = _("empty, read as 0")
             table.inquiry.note("cell.empty", table.place(column, *empty), text, read_as=0)
 
 
@@ -53,11 +51,9 @@ def _add_shares(table: Table, people: Sequence[Person]) -> None:
             _add_capital(table, count_column, at, people[at], count * par)
         elif value_column and value is not None:
             if count is not None and value // par != count:
-                text = Bilingual(
+                text = _(
                     "{count:,} shares at {price} each come to {value}",
-                    "{count:,} 股、每股 {price}，应为 {value}",
-                    count=count, price=inquiry.money(par), value=inquiry.money(count * par),
-                )  # fmt: skip
+                    count=count, price=inquiry.money(par), value=inquiry.money(count * par))  # fmt: skip
                 table.refuse_cell("shares.differ", value_column, at, text)
                 people[at].share_instalment += value
             else:
@@ -67,18 +63,17 @@ def _add_shares(table: Table, people: Sequence[Person]) -> None:
 def _add_capital(table: Table, column: Column, at: int, person: Person, value: int) -> None:
     inquiry, par = table.inquiry, table.inquiry.given.share_par
     if value < 0:
-        table.refuse_cell("cell.number", column, at, Bilingual("shares cannot be negative", "股金不能是负数"))
+        table.refuse_cell("cell.number", column, at, _("shares cannot be negative"))
         table.doubt(column)
         return
     if rest := value % par:
-        text = Bilingual(
+        text = _(
             "not a whole number of shares at {price} each: what is the remaining {rest}?",
-            "不是每股 {price} 的整数倍，多出的 {rest} 是什么？",
             price=inquiry.money(par),
             rest=inquiry.money(rest),
         )
         shown, place = table.format_cell(column, at), table.place(column, at)
-        choices = [Choice("instalment", Bilingual("paid towards the next share", "为下一股预交的钱")), _WRONG]
+        choices = [Choice("instalment", _("paid towards the next share")), _WRONG]
         finding = Finding("shares.part", place, text, shown, {"value": shown, "rest": rest})
         if inquiry.ask(finding, choices, person.number, value=value) == _WRONG.value:
             inquiry.refuse("shares.part", place, _WRONG.text, shown)
@@ -106,9 +101,7 @@ def _add_products(table: Table, people: Sequence[Person]) -> None:
                 interest, interests[at] = interests[at] or 0, None
             _add_deposit(table, column, at, people[at], OldDeposit(product or text, amount or 0, interest))
     if interest_column and len(columns) > 1:
-        text = Bilingual(
-            "this interest is assigned to each member's first product", "这些利息记在各社员的第一种存款下"
-        )
+        text = _("this interest is assigned to each member's first product")
         table.inquiry.note("product.taken", table.place_heading(interest_column), text)
 
 
@@ -152,10 +145,7 @@ def _add_entries(table: Table, people: Sequence[Person]) -> None:
     for at in filter(wanted.__getitem__, range(len(people))):
         sign, amount, account = signs[kinds[at]], amounts[at] or 0, (people[at], products[at] or "")
         if sign is None:
-            text = Bilingual(
-                "neither a deposit nor a withdrawal; add the word to headings.toml",
-                "既不是存入也不是取出，请把这个词加进 headings.toml",
-            )
+            text = _("neither a deposit nor a withdrawal; add the word to headings.toml")
             table.refuse_cell("cell.word", kind_column, at, text)
             table.doubt(column)
         balances[account] += -abs(amount) if sign == -1 else amount
@@ -165,14 +155,12 @@ def _add_entries(table: Table, people: Sequence[Person]) -> None:
     for (person, product), balance in balances.items():
         _add_deposit(table, column, last[person, product], person, OldDeposit(product, balance))
     if later := [at for at in range(len(people)) if not wanted[at]]:
-        inquiry.skip(
-            "after the cut-over", table.place(None, *later), Bilingual("after the cut-over day", "晚于切换日")
-        )
+        inquiry.skip("after the cut-over", table.place(None, *later), _("after the cut-over day"))
 
 
 def _add_deposit(table: Table, column: Column, at: int, person: Person, deposit: OldDeposit) -> None:
     if deposit.interest < 0:
-        text = Bilingual("interest cannot be negative", "利息不能是负数")
+        text = _("interest cannot be negative")
         table.refuse_cell("cell.number", table.find("savings.interest") or column, at, text)
     if deposit.product == _SHARES:
         _add_capital(table, column, at, person, deposit.balance)
@@ -197,8 +185,8 @@ def _add_deposit(table: Table, column: Column, at: int, person: Person, deposit:
 def _ask_sign(table: Table, column: Column, at: int, person: Person, deposit: OldDeposit) -> None:
     inquiry, place = table.inquiry, table.place(column, at)
     shown = inquiry.money(deposit.balance)
-    text = Bilingual("the savings balance is negative: what does it represent?", "存款余额是负数，这是什么？")
-    choices = [Choice("owed", Bilingual("the member owes it to the co-op", "社员欠本社的钱")), _WRONG]
+    text = _("the savings balance is negative: what does it represent?")
+    choices = [Choice("owed", _("the member owes it to the co-op")), _WRONG]
     finding = Finding("balance.sign", place, text, shown, {"value": shown})
     if inquiry.ask(finding, choices, (person.number, deposit.product), value=deposit.balance) == _WRONG.value:
         inquiry.refuse("balance.sign", place, _WRONG.text, shown)

@@ -9,7 +9,7 @@ from node.backoffice.importer.parsing.findings import CellRef, Choice, Finding, 
 from node.backoffice.importer.parsing.questions import Findings
 from node.backoffice.importer.parsing.sheets import Sheet, Unreadable
 from node.backoffice.importer.parsing.text_files import list_encodings, read_text
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.i18n.shared_messages import SENTENCE_ABOUT
 from node.common.i18n.translation import as_message
 from node.common.parsing import BadInput
@@ -42,12 +42,9 @@ def list_input(folder: Path) -> list[Path]:
     except OSError as failure:
         raise BadInput(
             "books.folder",
-            Bilingual("The folder cannot be read.", "无法读取这个文件夹。"),
+            _("The folder cannot be read."),
             SENTENCE_ABOUT(subject=printable(str(folder)), text=as_message(failure.strerror)),
-            Bilingual(
-                "put the files into one folder, and specify that folder",
-                "请把文件放进一个文件夹，并指定这个文件夹",
-            ),
+            _("put the files into one folder, and specify that folder"),
         ) from None
 
 
@@ -63,7 +60,7 @@ def load_sheets(folder: Path, inquiry: Findings, head: int | None = None) -> Ite
             inquiry.skip(
                 "folder",
                 CellRef(name),
-                Bilingual("this is a folder; the files in it are not read", "这是文件夹，其中的文件不读取"),
+                _("this is a folder; the files in it are not read"),
             )
             continue
         try:
@@ -81,10 +78,9 @@ def _load(path: Path, name: str, inquiry: Findings, head: int | None) -> list[Sh
     if data.startswith(_OLD_OFFICE):
         raise Unreadable(
             "file.kind",
-            Bilingual(
+            _(
                 "it is password-protected, or is an old .xls file; open it and save it as .xlsx without a "
-                "password",
-                "文件设了密码，或是旧的 .xls，请打开后另存为不带密码的 .xlsx",
+                "password"
             ),
         )
     if suffix == ".xlsx" or data.startswith(b"PK\x03\x04"):
@@ -108,17 +104,11 @@ def _read_bytes(path: Path) -> bytes:
             data = file.read(FILE_BYTES_MAX + 1)
     except OSError as failure:
         reason = as_message(failure.strerror)
-        raise Unreadable(
-            "file.kind", Bilingual("it cannot be opened: {reason}", "无法打开：{reason}", reason=reason)
-        ) from None
+        raise Unreadable("file.kind", _("it cannot be opened: {reason}", reason=reason)) from None
     if len(data) > FILE_BYTES_MAX:
         raise Unreadable(
             "file.size",
-            Bilingual(
-                "it is larger than {most:,} bytes; split it",
-                "文件超过 {most:,} 字节，请拆开",
-                most=FILE_BYTES_MAX,
-            ),
+            _("it is larger than {most:,} bytes; split it", most=FILE_BYTES_MAX),
         )
     return data
 
@@ -127,7 +117,7 @@ def _choose_encoding(name: str, data: bytes, inquiry: Findings) -> str | None:
     readings = list_encodings(data)
     if len(readings) == 1:
         return next(iter(readings))
-    text = Bilingual("which encoding shows the text correctly?", "用哪种编码读出来的文字是对的？")
+    text = _("which encoding shows the text correctly?")
     choices = [Choice(encoding, shown=words) for encoding, words in readings.items()]
     answer = inquiry.ask(Finding("text.encoding", CellRef(name), text), choices, data[:200].splitlines()[0])
     return None if answer is None else str(answer)
@@ -136,9 +126,8 @@ def _choose_encoding(name: str, data: bytes, inquiry: Findings) -> str | None:
 def _other_kind() -> Unreadable:
     return Unreadable(
         "file.kind",
-        Bilingual(
+        _(
             "only .csv, .tsv, .txt and .xlsx files can be read; open it and save it as .xlsx or .csv, or "
-            "remove it from the folder",
-            "只能读取 .csv、.tsv、.txt 和 .xlsx，请打开后另存为 .xlsx 或 .csv，或把它移出文件夹",
+            "remove it from the folder"
         ),
     )

@@ -14,7 +14,7 @@ from node.backoffice.importer.parsing.sheets import get_cell, show
 from node.backoffice.importer.parsing.table_rows import list_ageing
 from node.backoffice.importer.parsing.typed_table import Table
 from node.backoffice.importer.source_data import OldRow, RepaymentMethod
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 
 _AMOUNTS: Final = (
     "granted",
@@ -156,11 +156,9 @@ class Schedules:
             if day is None and at not in table.faulty:
                 column = table.find("row.due")
                 assert column, "it makes the kind"
-                table.refuse_cell(
-                    "cell.date", column, at, Bilingual("an instalment needs a due date", "缺少应还日期")
-                )
+                table.refuse_cell("cell.date", column, at, _("an instalment needs a due date"))
             if row.principal_paid > row.principal or row.interest_paid > row.interest:
-                text = Bilingual("the amount paid exceeds this instalment", "已还金额超过了这一期的应还金额")
+                text = _("the amount paid exceeds this instalment")
                 table.inquiry.refuse("loan.rows", table.place(None, at), text, loan=last)
                 table.faulty.add(at)
             if at in table.faulty or table.is_provisional:
@@ -177,9 +175,7 @@ def _read_positive(table: Table, column: Column | None) -> list[int | None]:
     amounts = table.amounts(column)
     for at, amount in enumerate(amounts):
         if column and amount and amount < 0:
-            table.refuse_cell(
-                "cell.number", column, at, Bilingual("this cannot be negative", "这里不能是负数")
-            )
+            table.refuse_cell("cell.number", column, at, _("this cannot be negative"))
             table.doubt(column)
             amounts[at] = None
     return amounts
@@ -203,9 +199,7 @@ def _read_counts(table: Table) -> tuple[list[int | None], list[Period]]:
     known = {pair: _parse_count(*pair, column.heading if column else "") for pair in set(texts)}
     for at, pair in enumerate(texts):
         if column and pair[0].strip("-0") and not known[pair][0]:
-            table.refuse_cell(
-                "cell.number", column, at, Bilingual("this is not a number of instalments", "这不是期数")
-            )
+            table.refuse_cell("cell.number", column, at, _("this is not a number of instalments"))
     return [known[pair][0] for pair in texts], [known[pair][1] for pair in texts]
 
 

@@ -22,7 +22,7 @@ from node.backoffice.importer.parsing.instalments import (
 from node.backoffice.importer.parsing.loan_lines import LoanLine
 from node.backoffice.importer.source_data import OldRow, ProductTerms
 from node.backoffice.importer.source_data import RepaymentMethod as Method
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import Message, _
 from protocol.finance.schedule import ROWS_MAX
 
 NO_TERMS: Final = "loan.no_terms"
@@ -51,18 +51,17 @@ def plan_rows(line: LoanLine, product: ProductTerms, tell: Callable[[str], None]
     return _Planner(line, product, tell).plan()
 
 
-def refuse_loan(line: LoanLine, code: str, fields: tuple[str, ...], text: Bilingual, **facts: object) -> None:
+def refuse_loan(line: LoanLine, code: str, fields: tuple[str, ...], text: Message, **facts: object) -> None:
     """Record a problem of a loan at the cell of the first of some fields."""
-    text = Bilingual("loan {loan}: {text}", "借款 {loan}：{text}", loan=line.number, text=text)
+    text = _("loan {loan}: {text}", loan=line.number, text=text)
     line.table.inquiry.refuse(code, line.place(*fields), text, "", loan=line.number, **facts)
 
 
 def refuse_over(line: LoanLine, balance: int) -> None:
     """Record that more is out than was granted."""
     money = line.table.inquiry.money
-    text = Bilingual(
+    text = _(
         "the outstanding principal of {balance} exceeds the {granted} granted",
-        "余额 {balance} 超过了借款金额 {granted}",
         balance=money(balance),
         granted=money(line.granted or 0),
     )
@@ -91,12 +90,7 @@ class _Planner:
             count = -(-balance // line.instalment)
         parts, whole_year = line.period.share_of_year
         if count > ROWS_MAX or max(count, line.count or 0) * parts > _YEARS * whole_year:
-            text = Bilingual(
-                "more than {most} instalments, or {years} years",
-                "超过 {most} 期，或超过 {years} 年",
-                most=ROWS_MAX,
-                years=_YEARS,
-            )
+            text = _("more than {most} instalments, or {years} years", most=ROWS_MAX, years=_YEARS)
             refuse_loan(line, "loan.terms", ("loan.rows", "loan.instalment"), text)
             return None
         if by_instalment and balance and line.instalment and line.due:
@@ -235,42 +229,34 @@ class _Planner:
 
     def _ask(self, balance: int, total: int, by_terms: list[OldRow] | None) -> object:
         line, money = self._line, self._inquiry.money
-        text = Bilingual(
+        text = _(
             "loan {loan}: the balance calculated from its terms differs from {balance}; which should be "
             "used?",
-            "借款 {loan}：按条款算出的余额不是 {balance}，以哪个为准？",
             loan=line.number,
             balance=money(balance),
         )
         choices = [
             Choice(
                 "balance",
-                Bilingual(
-                    "the balance in the file; the difference is spread over future instalments",
-                    "以文件为准，差额分摊到以后各期",
-                ),
+                _("the balance in the file; the difference is spread over future instalments"),
             )
         ]
         if by_terms is not None:
             choices.append(
                 Choice(
                     "terms",
-                    Bilingual(
-                        "the balance from the terms: {sum}",
-                        "以条款为准：{sum}",
-                        sum=money(sum_principal(by_terms)),
-                    ),
+                    _("the balance from the terms: {sum}", sum=money(sum_principal(by_terms))),
                 )
             )
         elif line.start:
             choices.append(
                 Choice(
                     "terms",
-                    Bilingual("the balance from the terms, with nothing overdue", "以条款为准，视为没有逾期"),
+                    _("the balance from the terms, with nothing overdue"),
                 )
             )
         if balance <= total > self._granted:
-            meant = Bilingual("the balance includes unearned interest", "余额中含有还没有产生的利息")
+            meant = _("the balance includes unearned interest")
             choices.append(Choice(_WITH_INTEREST, meant))
         finding = Finding(
             "loan.balance",

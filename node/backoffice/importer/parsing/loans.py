@@ -29,7 +29,7 @@ from node.backoffice.importer.parsing.product_names import read_products
 from node.backoffice.importer.parsing.questions import Findings
 from node.backoffice.importer.parsing.typed_table import Table
 from node.backoffice.importer.source_data import OldCollateral, OldGuarantee, OldLoan, OldRow, ProductTerms
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import Message, _
 from protocol.finance.schedule import ROWS_MAX
 
 _NO_START: Final = "loan.no_start"
@@ -38,37 +38,18 @@ _NO_RATE: Final = "loan.no_rate"
 _NOT_DUE: Final = "loan.not_due"
 _GRACE: Final = "loan.grace"
 _NOTES: Final = {
-    NO_TERMS: Bilingual(
-        "no due date is given: the next one is assumed to be one period after the cut-over day",
-        "没有写还款日，按切换日之后一期到期处理",
+    NO_TERMS: _("no due date is given: the next one is assumed to be one period after the cut-over day"),
+    SPREAD: _("the balance is spread over the remaining instalments, with the arrears shown in the file"),
+    METHOD_TAKEN: _(
+        "no repayment method is given: the one that fits the balance is assumed, otherwise equal principal"
     ),
-    SPREAD: Bilingual(
-        "the balance is spread over the remaining instalments, with the arrears shown in the file",
-        "余额已按文件所写的逾期情况分摊到剩余各期",
+    _NO_START: _(
+        "no disbursement date is given: it is assumed to be one period before the first unpaid instalment"
     ),
-    METHOD_TAKEN: Bilingual(
-        "no repayment method is given: the one that fits the balance is assumed, otherwise equal principal",
-        "没有写还款方式，采用与余额相符的方式，否则按等额本金",
-    ),
-    _NO_START: Bilingual(
-        "no disbursement date is given: it is assumed to be one period before the first unpaid instalment",
-        "没有写放款日，按最早未还一期的前一期计算",
-    ),
-    _NO_INTEREST: Bilingual(
-        "overdue, but the file shows no interest due: none is charged",
-        "已逾期，但文件没有写应收利息，按没有欠息处理",
-    ),
-    _NO_RATE: Bilingual(
-        "no interest rate is known: future instalments carry no interest", "不知道利率，以后各期不计利息"
-    ),
-    _NOT_DUE: Bilingual(
-        "interest is owed although no instalment is due: it falls due with the next instalment",
-        "有应收利息而没有到期的还款，随下一期到期",
-    ),
-    _GRACE: Bilingual(
-        "grace periods are not imported: add a repayment schedule for these loans",
-        "宽限期没有读取，请为这些借款补充还款计划表",
-    ),
+    _NO_INTEREST: _("overdue, but the file shows no interest due: none is charged"),
+    _NO_RATE: _("no interest rate is known: future instalments carry no interest"),
+    _NOT_DUE: _("interest is owed although no instalment is due: it falls due with the next instalment"),
+    _GRACE: _("grace periods are not imported: add a repayment schedule for these loans"),
 }
 
 
@@ -144,7 +125,7 @@ class LoanBook:
         """Refuse a row that belongs to no running loan."""
         column = table.find("loan.number")
         if not self._inquiry.has_gaps and not self._inquiry.is_undecided:
-            text = Bilingual("the loan book has no such outstanding loan", "借款台账中没有这笔未还清的借款")
+            text = _("the loan book has no such outstanding loan")
             self._inquiry.refuse(
                 "loan.unknown", table.place(column, at), text, table.format_cell(column, at) if column else ""
             )
@@ -153,14 +134,14 @@ class LoanBook:
         """Return whether a row has a running loan; list those that are over or have not begun."""
         is_owed = bool(line.principal or line.interest or line.penalty) or line.at in line.table.faulty
         if line.status == "not_paid_out":
-            self._skip(line, "not paid out", Bilingual("not disbursed", "还没有放款"))
+            self._skip(line, "not paid out", _("not disbursed"))
         elif is_owed or (line.granted and line.principal is None and line.status != "repaid"):
             return True
         elif line.granted:
-            self._skip(line, "repaid", Bilingual("repaid", "已还清"))
+            self._skip(line, "repaid", _("repaid"))
         return False
 
-    def _skip(self, line: LoanLine, why: str, text: Bilingual) -> None:
+    def _skip(self, line: LoanLine, why: str, text: Message) -> None:
         self.closed.add(spell_loan(line.number))
         self._inquiry.skip(why, line.table.place(None, line.at), text, line.number, loan=line.number)
 
@@ -187,7 +168,7 @@ class LoanBook:
                 line.granted,
                 line.principal,
             ):
-                text = Bilingual("another loan has this number", "另一笔借款也用了这个编号")
+                text = _("another loan has this number")
                 refuse_loan(line, "loan.twice", ("loan.number",), text)
                 self._inquiry.unsure.add("loans")
             return first
@@ -203,7 +184,7 @@ class LoanBook:
             self._complete(loan, product, planned)
         else:
             del self.running[key]
-            self._skip(line, "repaid", Bilingual("repaid", "已还清"))
+            self._skip(line, "repaid", _("repaid"))
             return None
         return loan
 
@@ -229,12 +210,12 @@ class LoanBook:
         if line.start is None or line.table.is_provisional:
             return True
         if line.start > self._today:
-            text = Bilingual("it was disbursed after the cut-over day", "放款日晚于切换日")
+            text = _("it was disbursed after the cut-over day")
             refuse_loan(line, "loan.terms", ("loan.start",), text)
             return False
         for name, day in (("end", line.end), ("due", line.due), ("first", line.first)):
             if day and day < line.start:
-                text = Bilingual("it falls due before it was disbursed", "到期日早于放款日")
+                text = _("it falls due before it was disbursed")
                 refuse_loan(line, "loan.terms", (f"loan.{name}",), text)
                 return False
         return True
@@ -248,9 +229,8 @@ class LoanBook:
         if total == line.granted != balance:  # The schedule of the beginning, with rows that are paid.
             return Planned(pay_principal(rows, total - balance, self._today), line.method)
         if total != balance:
-            text = Bilingual(
+            text = _(
                 "its balance is {balance}, but its unpaid instalments total {total}",
-                "余额是 {balance}，未还各期之和是 {total}",
                 balance=money(balance),
                 total=money(total),
             )
@@ -260,9 +240,8 @@ class LoanBook:
         if len(rows) > ROWS_MAX or (
             rows and line.start and rows[0].due < line.start and not line.table.is_provisional
         ):
-            text = Bilingual(
+            text = _(
                 "its schedule starts before the disbursement, or has more than {most} instalments",
-                "还款计划早于放款日，或超过 {most} 期",
                 most=ROWS_MAX,
             )
             refuse_loan(line, "loan.terms", ("loan.start",), text)
@@ -274,18 +253,15 @@ class LoanBook:
 
     def _ask_interest(self, line: LoanLine, due: int) -> bool:
         money, place = self._inquiry.money, line.place("loan.interest")
-        text = Bilingual(
+        text = _(
             "loan {loan}: the loan book shows {owed} of interest due, but its instalments show {due}; which "
             "should be used?",
-            "借款 {loan}：应收利息是 {owed}，而已到期各期的利息是 {due}。以哪个为准？",
             loan=line.number,
             owed=money(line.interest or 0),
             due=money(due),
         )
-        wrong = Choice(
-            "wrong", Bilingual("a mistake; it will be corrected in the file", "填错了，要在文件中更正")
-        )
-        choices = [Choice("book", Bilingual("use the loan book", "以台账为准")), wrong]
+        wrong = Choice("wrong", _("a mistake; it will be corrected in the file"))
+        choices = [Choice("book", _("use the loan book")), wrong]
         finding = Finding("loan.interest", place, text, facts={"loan": line.number})
         answer = self._inquiry.ask(finding, choices, line.number, value=(line.interest, due))
         if answer == wrong.value:

@@ -17,7 +17,7 @@ from node.backoffice.importer.parsing.numbers import is_damaged
 from node.backoffice.importer.parsing.questions import Findings
 from node.backoffice.importer.parsing.typed_table import Table
 from node.backoffice.importer.source_data import OldDeposit, OldMember, OldStanding
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 
 NAME_FIELDS: Final = ("member.first", "member.middle", "member.name", "member.last")
 
@@ -112,7 +112,7 @@ class Register:
             people = [Person(*one) for one in zip(self._read_numbers(table), read_names(table), strict=True)]
             add_details(table, people)
             if nameless := [at for at, person in enumerate(people) if not person.name]:
-                text = Bilingual("these members have no name", "这些社员没有姓名")
+                text = _("these members have no name")
                 self._inquiry.note("member.no_name", table.place(None, *nameless), text)
             born = [self._parse_birthday(text) for text in table.texts(table.find("member.born"))]
             rows += [_Entry(table, at, *one) for at, one in enumerate(zip(people, born, strict=True))]
@@ -152,7 +152,7 @@ class Register:
                 by_name.append(at)
             people.append(person)
         if by_name:
-            text = Bilingual("these rows were matched to members by name", "这些行是按姓名对应到社员的")
+            text = _("these rows were matched to members by name")
             self._inquiry.note("member.by_name", table.place(name_column, *by_name), text)
         return people
 
@@ -166,7 +166,7 @@ class Register:
             if not (found or (candidates and not re.search(r"\d", number))):
                 self._refuse_unknown(table, column, at, number or name)
                 return None
-            text = Bilingual("which member is meant?", "指的是哪位社员？")
+            text = _("which member is meant?")
             finding = Finding("member.match", table.place(column, at), text, f"{number} {name}".strip())
             self._matched[number, name] = self._ask_member(finding, candidates, (number, name))
         return self._matched[number, name]
@@ -200,18 +200,12 @@ class Register:
             candidates = [
                 one for one in self.people if not one.card and words & set(_spell(one.name).split())
             ]
-            text = Bilingual(
-                "which member does this founder's key card belong to?", "这张创立卡片的持有人是哪位社员？"
-            )
-            nobody = Choice(_NONE, Bilingual("not a member", "不是社员"))
+            text = _("which member does this founder's key card belong to?")
+            nobody = Choice(_NONE, _("not a member"))
             finding = Finding("member.card", CellRef(), text, card, {"name": card})
             person = self._ask_member(finding, candidates[:_CANDIDATES], card, key=card, extra=[nobody])
             if person and person.card:
-                text = Bilingual(
-                    "two key cards were assigned to member {number}",
-                    "两张卡片都指向社员 {number}",
-                    number=person.number,
-                )
+                text = _("two key cards were assigned to member {number}", number=person.number)
                 self._inquiry.refuse("member.card", CellRef("answers.toml"), text)
             elif person:
                 person.card = card
@@ -229,7 +223,7 @@ class Register:
                 numbers[at] = printable(unicodedata.normalize("NFKC", text))
         if column and padded:
             shown, meant = table.format_cell(column, padded[0]), numbers[padded[0]]
-            text = Bilingual("leading zeros were restored: {meant}", "已补回前面的零：{meant}", meant=meant)
+            text = _("leading zeros were restored: {meant}", meant=meant)
             self._inquiry.note(
                 "number.zeros", table.place(column, *padded), text, shown, value=shown, read_as=meant
             )
@@ -272,24 +266,15 @@ class Register:
         why, text = {
             "number": (
                 "one number, two people",
-                Bilingual(
-                    "two rows have the same member number: one member or two?",
-                    "一个编号有两行：是一位社员还是两位？",
-                ),
+                _("two rows have the same member number: one member or two?"),
             ),
             "national": (
                 "one national number, two numbers",
-                Bilingual(
-                    "two rows have the same national ID number: one member or two?",
-                    "一个身份证号有两行：是一位社员还是两位？",
-                ),
+                _("two rows have the same national ID number: one member or two?"),
             ),
             "born": (
                 "one name and birthday, two numbers",
-                Bilingual(
-                    "two rows have the same name and date of birth: one member or two?",
-                    "姓名和生日相同的有两行：是一位社员还是两位？",
-                ),
+                _("two rows have the same name and date of birth: one member or two?"),
             ),
         }[key]
         both = [f"{one.person.number} {one.person.name}".strip() for one in (first, second)]
@@ -299,16 +284,11 @@ class Register:
         choices = [
             Choice(
                 "one",
-                Bilingual(
-                    "the amounts are added together, and the first number is kept", "金额相加，保留前一个编号"
-                ),
+                _("the amounts are added together, and the first number is kept"),
             ),
             Choice(
                 "two",
-                Bilingual(
-                    "if two share a number, the later one gets the next available number",
-                    "编号相同时，后一行改用下一个空号",
-                ),
+                _("if two share a number, the later one gets the next available number"),
             ),
         ]
         return (
@@ -334,13 +314,8 @@ class Register:
             may_come = table.find(OPEN) and not table.find("member.number")  # Such a column may hold them.
             if without and not may_come:
                 given = [row.person.number for row in without]
-                text = Bilingual(
-                    "these members have no number: which numbers should they get?",
-                    "这些社员没有编号，给什么编号？",
-                )
-                meant = Bilingual(
-                    "the next available numbers, starting from {first}", "从 {first} 起的空号", first=given[0]
-                )
+                text = _("these members have no number: which numbers should they get?")
+                meant = _("the next available numbers, starting from {first}", first=given[0])
                 finding = Finding("member.no_number", table.place(None, *(row.at for row in without)), text)
                 self._inquiry.ask(
                     finding, [Choice("next", meant)], [[row.person.name for row in without], given]
@@ -410,7 +385,7 @@ class Register:
         return {person.number: person for person in self.people}
 
     def _refuse_unknown(self, table: Table, column: Column | None, at: int, shown: str) -> None:
-        inquiry, text = self._inquiry, Bilingual("the register has no such member", "社员名册中没有这位社员")
+        inquiry, text = self._inquiry, _("the register has no such member")
         if column and is_damaged(table.format_cell(column, at)):
             if column.field != "member.number":  # Those are refused when they are read.
                 table.refuse_cell("cell.damaged", column, at, text)
@@ -456,10 +431,7 @@ def add_details(table: Table, people: Sequence[Person | None]) -> None:
     joined, standings = table.days(column), _read_standings(table)
     national, villages = table.texts(national_column), table.texts(table.find("member.village"))
     if damaged := [at for at, text in enumerate(national) if is_damaged(text)]:
-        text = Bilingual(
-            "a spreadsheet has dropped digits from these numbers; they are omitted",
-            "这些号码的数字已被表格软件截断，不予采用",
-        )
+        text = _("a spreadsheet has dropped digits from these numbers; they are omitted")
         table.inquiry.note("cell.damaged", table.place(national_column, *damaged), text)
     for at, person in enumerate(people):
         day = joined[at]
@@ -468,7 +440,7 @@ def add_details(table: Table, people: Sequence[Person | None]) -> None:
                 "cell.date",
                 column,
                 at,
-                Bilingual("this date is after the cut-over day", "这个日期晚于切换日"),
+                _("this date is after the cut-over day"),
             )
         if person:
             person.joined = person.joined or day
@@ -486,7 +458,7 @@ def _read_standings(table: Table) -> list[OldStanding | None]:
         if text not in known:
             word: object = table.inquiry.vocabulary.find_word("standing", text)
             if not word:
-                question = Bilingual("which membership status is this?", "这是哪种社员状态？")
+                question = _("which membership status is this?")
                 finding = Finding("member.standing", table.place(column, at), question, text, {"value": text})
                 word = table.inquiry.ask(finding, [Choice(one.value) for one in OldStanding], text)
             known[text] = OldStanding(str(word)) if word else None

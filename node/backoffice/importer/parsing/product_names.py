@@ -8,7 +8,7 @@ from node.backoffice.importer.parsing.findings import CellRef, Choice, Finding
 from node.backoffice.importer.parsing.questions import Findings
 from node.backoffice.importer.parsing.synonyms import fold
 from node.backoffice.importer.parsing.typed_table import Table
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 
 _UNNAMED: Final = {"loan.product": "Loan", "savings.product": "Savings", "fund.name": "Fund"}
 """What is read without a co-op, where the files name no product either."""
@@ -44,15 +44,14 @@ def choose_product(
         return text
     name = match_name(text, names) or (names[0] if is_alone and len(names) == 1 else None)
     if name is None:
-        question = Bilingual(
-            "which of the co-op's products or funds is this? (to add a product: coopd books product)",
-            "这是本社的哪种产品或专项资金？（新增产品：coopd books product）",
+        question = _(
+            "which of the co-op's products or funds is this? (to add a product: coopd books product)"
         )
         finding = Finding("product.which", place, question, text, {"value": text})
         answer = inquiry.ask(finding, [*map(Choice, names), *extra], (fold(text), sorted(names)))
         return None if answer is None else str(answer)
     if fold(name) != fold(text):
-        inquiry.note("product.taken", place, Bilingual("read as {name}", "按“{name}”读取", name=name), text)
+        inquiry.note("product.taken", place, _("read as {name}", name=name), text)
     return name
 
 

@@ -10,7 +10,7 @@ from node.backoffice.importer.parsing.findings import Answer, CellRef, Choice, F
 from node.backoffice.importer.parsing.synonyms import Vocabulary
 from node.backoffice.importer.source_data import ImportOptions
 from node.common.amounts import format_amount
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import Message, _
 from node.common.parsing import BadInput
 
 _IN_ID: Final = 20
@@ -49,15 +49,15 @@ class Findings:
         """Write minor units for people."""
         return format_amount(amount, self.given.decimals)
 
-    def refuse(self, code: str, place: CellRef, text: Bilingual, shown: str = "", **facts: object) -> None:
+    def refuse(self, code: str, place: CellRef, text: Message, shown: str = "", **facts: object) -> None:
         """Record a problem."""
         self.problems.append(Finding(code, place, text, shown, facts))
 
-    def note(self, code: str, place: CellRef, text: Bilingual, shown: str = "", **facts: object) -> None:
+    def note(self, code: str, place: CellRef, text: Message, shown: str = "", **facts: object) -> None:
         """Record what people should know."""
         self.notes.append(Finding(code, place, text, shown, facts))
 
-    def skip(self, why: str, place: CellRef, text: Bilingual, shown: str = "", **facts: object) -> None:
+    def skip(self, why: str, place: CellRef, text: Message, shown: str = "", **facts: object) -> None:
         """Record what was not read as data."""
         self.skipped.append(Finding(why, place, text, shown, facts))
 
@@ -114,17 +114,15 @@ class Findings:
             self.note("answer.unusable", question.place, bad.why)
             return None
         if key not in answers.subjects:
-            text = Bilingual(
+            text = _(
                 "the answer {answer} was entered by hand, so it applies to this location whatever it "
                 "contains",
-                "回答 {answer} 是手写的，只认位置，不认内容",
                 answer=repr(answer),
             )
             self.note("answer.by_place", question.place, text, question.shown)
         elif answers.subjects[key] != question.subject:
-            text = Bilingual(
+            text = _(
                 "the answer {answer} was given for a different amount, and has been reused",
-                "回答 {answer} 是针对另一个金额给出的，这次沿用",
                 answer=repr(answer),
             )
             self.note("answer.carried", question.place, text, question.shown)

@@ -39,7 +39,7 @@ from node.backoffice.importer.parsing.trial_balance import (
 )
 from node.backoffice.importer.parsing.typed_table import Table
 from node.backoffice.importer.source_data import ImportOptions, OldAccount
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 
 MEMBERS_MAX: Final = 100_000
 LOANS_MAX: Final = 100_000
@@ -156,7 +156,7 @@ def _read_members(
                 inquiry.skip(
                     "no amounts",
                     table.sheet.place(),
-                    Bilingual("names without numbers or amounts", "只有姓名，没有编号和金额"),
+                    _("names without numbers or amounts"),
                 )
                 continue
             of_rows[table] = register.match(table, may_add=not register.is_closed)
@@ -197,36 +197,26 @@ def _list_members(inquiry: Findings, register: Register, loans: Sequence[Loan]) 
     bound |= {number for loan in loans for number in loan.guarantees}
     people = [one for one in register.people if one.is_listed or one.has_money or one.number in bound]
     if count := len(register.people) - len(people):
-        text = Bilingual(
-            "people who have no balance and are not in the register: {count:,}",
-            "{count:,} 人没有余额，也不在名册中",
-            count=count,
-        )
+        text = _("people who have no balance and are not in the register: {count:,}", count=count)
         inquiry.skip("owns nothing", CellRef(), text)
     if count := sum(person.joined is None for person in people):
-        text = Bilingual(
-            "{count:,} members have no joining date: the cut-over day is used",
-            "{count:,} 位社员没有入社日期，按切换日计",
-            count=count,
-        )
+        text = _("{count:,} members have no joining date: the cut-over day is used", count=count)
         inquiry.note("member.no_joined", CellRef(), text)
     return people
 
 
 def _check_counts(inquiry: Findings, tables: Tables, members: int, loans: int) -> None:
     if members > MEMBERS_MAX or loans > LOANS_MAX:
-        text = Bilingual(
+        text = _(
             "one import can hold at most {members:,} members and {loans:,} loans; import the branches one at "
             "a time",
-            "一次最多迁入 {members:,} 位社员、{loans:,} 笔借款，请按网点分批迁入",
             members=MEMBERS_MAX,
             loans=LOANS_MAX,
         )
         inquiry.refuse("books.size", CellRef(), text)
     if not tables and not inquiry.has_gaps:
-        text = Bilingual(
-            "no table was found for the cut-over day; see the notes, and specify the day with --cut-over",
-            "没有找到切换日的表格，请看下面的说明，或用 --cut-over 指定日期",
+        text = _(
+            "no table was found for the cut-over day; see the notes, and specify the day with --cut-over"
         )
         inquiry.refuse("books.empty", CellRef(), text)
 

@@ -11,7 +11,7 @@ from node.backoffice.importer.parsing.result import Outcome, ParseResult
 from node.backoffice.importer.parsing.trial_balance import name_class
 from node.common.amounts import format_amount
 from node.common.i18n.columns import line_up
-from node.common.i18n.message import Bilingual, join_messages, verbatim
+from node.common.i18n.message import Message, _, join_messages, verbatim
 from node.common.i18n.translation import translate
 
 _SHOWN: Final = 20
@@ -20,24 +20,24 @@ _CHOICES_SHOWN: Final = 8
 _BANDS: Final = (0, 30, 60, 90)
 """Last days of the bands in which late loans are summed."""
 TITLES: Final = {
-    "accounts": Bilingual("Accounts and their general ledger accounts", "科目及其归类"),
-    "skipped": Bilingual("Skipped", "跳过的内容"),
-    "notes": Bilingual("Notes", "说明"),
-    "answered": Bilingual("Answered in answers.toml", "已在 answers.toml 中回答"),
-    "questions": Bilingual("Questions", "待回答的问题"),
-    "problems": Bilingual("Problems, to be corrected in the files", "需要在文件中更正的错误"),
+    "accounts": _("Accounts and their general ledger accounts"),
+    "skipped": _("Skipped"),
+    "notes": _("Notes"),
+    "answered": _("Answered in answers.toml"),
+    "questions": _("Questions"),
+    "problems": _("Problems, to be corrected in the files"),
 }
 TOTAL_HEADS: Final = (
-    Bilingual("rows", "各行之和"),
-    Bilingual("books", "账上"),
-    Bilingual("difference", "差额"),
+    _("rows"),
+    _("books"),
+    _("difference"),
 )
 
 
 class TotalLine(NamedTuple):
     """What rows sum to, what the trial balance has if there is one, and the parts of the sum by label."""
 
-    label: Bilingual
+    label: Message
     rows: int
     books: int | None
     parts: Counter[str]
@@ -57,12 +57,10 @@ def describe_reading(reading: ParseResult, language: str = "en", *, private: boo
     return "\n".join([*lines, "", translate(describe_outcome(reading), language)])
 
 
-def name_reading(reading: ParseResult) -> Bilingual:
+def name_reading(reading: ParseResult) -> Message:
     """Say of which day the books are, and in which currency."""
     day, asset = reading.given.cut_over, reading.given.asset
-    return Bilingual(
-        "Existing records as of {day}, in {asset}", "截至 {day} 的账目（{asset}）", day=day, asset=asset
-    )
+    return _("Existing records as of {day}, in {asset}", day=day, asset=asset)
 
 
 def group_findings(reading: ParseResult) -> dict[str, Sequence[Finding]]:
@@ -76,47 +74,34 @@ def group_findings(reading: ParseResult) -> dict[str, Sequence[Finding]]:
     }
 
 
-def describe_outcome(reading: ParseResult) -> Bilingual:
+def describe_outcome(reading: ParseResult) -> Message:
     """Return in a sentence whether books can be made, and what is next."""
     if reading.outcome is Outcome.REFUSED:
-        return Bilingual(
+        return _(
             "The opening balances cannot be built. Problems: {problems:,}; questions: {questions:,}. Correct "
             "the files, and check them again.",
-            "还不能生成账目：有 {problems:,} 处错误、{questions:,} 个问题。请更正文件后重新读取。",
             problems=len(reading.problems),
             questions=len(reading.questions),
         )
     if reading.outcome is Outcome.QUESTIONS:
-        return Bilingual(
-            "Open questions: {count:,}. Next: coopd books answer FOLDER",
-            "还有 {count:,} 个问题。下一步：coopd books answer 文件夹",
-            count=len(reading.questions),
-        )
+        return _("Open questions: {count:,}. Next: coopd books answer FOLDER", count=len(reading.questions))
     if reading.only:
-        return Bilingual(
-            "Everything was read, but control totals were not checked.", "已全部读取，没有核对总数。"
-        )
-    return Bilingual(
-        "All totals agree. Next: coopd books make FOLDER", "各项总数相符。下一步：coopd books make 文件夹"
-    )
+        return _("Everything was read, but control totals were not checked.")
+    return _("All totals agree. Next: coopd books make FOLDER")
 
 
-def describe_choice(choice: Choice, *, private: bool = False) -> Bilingual:
+def describe_choice(choice: Choice, *, private: bool = False) -> Message:
     """Return an answer with its meaning."""
-    meaning = join_messages(filter(None, (choice.text, "" if private else printable(choice.shown))), " ", " ")
+    meaning = join_messages(filter(None, (choice.text, "" if private else printable(choice.shown))), " ")
     value = printable(choice.value)
-    return (
-        Bilingual("{value} ({meaning})", "{value}（{meaning}）", value=value, meaning=meaning)
-        if meaning
-        else verbatim(value)
-    )
+    return _("{value} ({meaning})", value=value, meaning=meaning) if meaning else verbatim(value)
 
 
-def count_rows(reading: ParseResult) -> list[tuple[Bilingual, str]]:
+def count_rows(reading: ParseResult) -> list[tuple[Message, str]]:
     """Return how many members and loans were read."""
     return [
-        (Bilingual("members", "社员"), f"{len(reading.members):,}"),
-        (Bilingual("loans", "借款笔数"), f"{len(reading.loans):,}"),
+        (_("members"), f"{len(reading.members):,}"),
+        (_("loans"), f"{len(reading.loans):,}"),
     ]
 
 
@@ -160,17 +145,12 @@ def _split_total(reading: ParseResult, of: str) -> Counter[str]:
     return Counter({_name_band(band): amount for band, amount in sorted(bands.items())})
 
 
-def _name_band(band: int) -> Bilingual:
+def _name_band(band: int) -> Message:
     if not band:
-        return Bilingual("not overdue", "未逾期")
+        return _("not overdue")
     if band == len(_BANDS):
-        return Bilingual("over {days} days overdue", "逾期 {days} 天以上", days=_BANDS[-1])
-    return Bilingual(
-        "{first} to {last} days overdue",
-        "逾期 {first} 至 {last} 天",
-        first=_BANDS[band - 1] + 1,
-        last=_BANDS[band],
-    )
+        return _("over {days} days overdue", days=_BANDS[-1])
+    return _("{first} to {last} days overdue", first=_BANDS[band - 1] + 1, last=_BANDS[band])
 
 
 def list_accounts(reading: ParseResult, *, private: bool = False) -> Iterator[Sequence[str]]:
@@ -184,7 +164,7 @@ def list_accounts(reading: ParseResult, *, private: bool = False) -> Iterator[Se
         yield printable(label), balance, str(account.ledger_class or "?"), name_class(account.ledger_class)
 
 
-def _list_findings(findings: Sequence[Finding], private: bool) -> Iterator[Bilingual]:
+def _list_findings(findings: Sequence[Finding], private: bool) -> Iterator[Message]:
     counts: Counter[str] = Counter()
     for finding in findings:
         counts[finding.code] += 1
@@ -201,22 +181,15 @@ def _list_findings(findings: Sequence[Finding], private: bool) -> Iterator[Bilin
             ]
             more = ["..."] if len(finding.choices) > _CHOICES_SHOWN or finding.others else []
             yield line
-            yield verbatim(f'    "{printable(finding.id)}" = ') + join_messages(
-                [*choices, *more], " | ", " | "
-            )
+            yield verbatim(f'    "{printable(finding.id)}" = ') + join_messages([*choices, *more], " | ")
     for code, count in counts.items():
         if count > _SHOWN:
-            yield Bilingual(
-                "and {more:,} more of {code}; --json lists all",
-                "另有 {more:,} 条 {code}，用 --json 可以看到全部",
-                more=count - _SHOWN,
-                code=code,
-            )
+            yield _("and {more:,} more of {code}; --json lists all", more=count - _SHOWN, code=code)
 
 
 def _line_up(rows: Sequence[Sequence[str]], language: str, right: tuple[int, ...]) -> list[str]:
     """Return rows as indented lines whose columns line up."""
     texts = [
-        [one.zh if language == "zh" and isinstance(one, Bilingual) else one for one in row] for row in rows
+        [one.zh if language == "zh" and isinstance(one, Message) else one for one in row] for row in rows
     ]
     return indent(line_up(texts, right), "  ").splitlines()

@@ -11,7 +11,7 @@ from node.backoffice.importer.parsing.loans import Loan, LoanBook
 from node.backoffice.importer.parsing.member_list import Person, Register
 from node.backoffice.importer.parsing.typed_table import Table
 from node.backoffice.importer.source_data import OldCollateral
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 
 
 class Security:
@@ -67,7 +67,7 @@ class Security:
                     "member.unknown",
                     column,
                     at,
-                    Bilingual("a guaranteed amount has no guarantor", "有担保金额，没有担保人"),
+                    _("a guaranteed amount has no guarantor"),
                 )
             amount = amounts[at] if len(named) == 1 else None
             for name in named if loan else ():
@@ -75,7 +75,7 @@ class Security:
                     self._register.admit(name)
                 person = self._register.find(name, "", table, column, at)
                 if loan and person is not None and person is loan.member:
-                    said = Bilingual("members cannot guarantee their own loans", "不能为自己的借款担保")
+                    said = _("members cannot guarantee their own loans")
                     table.refuse_cell("guarantee.self", column, at, said, loan=loan.line.number)
                 elif loan and person:
                     loan.guarantees[person.number] += amount or 0
@@ -84,10 +84,7 @@ class Security:
                     elif at not in without[-1:]:
                         without.append(at)
         if without:
-            said = Bilingual(
-                "no amount is given for these guarantors: none of their savings are put on hold",
-                "担保人没有各自的担保金额，不预留存款",
-            )
+            said = _("no amount is given for these guarantors: none of their savings are put on hold")
             table.inquiry.note("guarantee.no_amount", table.place(column, *without), said)
 
     def _check_amount(
@@ -97,17 +94,14 @@ class Security:
         self._promised[person] += amount
         is_sure = self._knows_savings and "savings" not in inquiry.unsure and not inquiry.is_undecided
         if amount < 0:
-            table.refuse_cell(
-                "cell.number", column, at, Bilingual("this cannot be negative", "这里不能是负数")
-            )
+            table.refuse_cell("cell.number", column, at, _("this cannot be negative"))
         elif (
             is_sure
             and self._promised[person] > person.savings
             and not (inquiry.has_gaps and not person.savings)
         ):
-            text = Bilingual(
+            text = _(
                 "member {number} guarantees {promised} in total, but has savings of {savings}",
-                "社员 {number} 共担保 {promised}，而存款只有 {savings}",
                 number=person.number,
                 promised=inquiry.money(self._promised[person]),
                 savings=inquiry.money(person.savings),

@@ -18,7 +18,7 @@ from node.backoffice.importer.parsing.sheets import Sheet, get_cell, show
 from node.backoffice.importer.parsing.synonyms import fold
 from node.backoffice.importer.parsing.table_rows import SortedRows, sort_rows
 from node.backoffice.importer.parsing.typed_table import Table
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 
 _ALL: Final = "all"
 _OWNED: Final = ("shares.count", "shares.value", "savings.balance", "entry.amount", "member.balance")
@@ -36,7 +36,7 @@ def select_tables(folder: Path, inquiry: Findings, wanted: Sequence[Kind]) -> di
             inquiry.note(
                 "sheet.hidden",
                 sheet.place(),
-                Bilingual("this sheet is hidden, but was read", "这张工作表是隐藏的，也已读取"),
+                _("this sheet is hidden, but was read"),
             )
         for layout in layouts:
             if _is_of_the_day(layout, inquiry) and (one := _make_table(layout, inquiry, wanted)):
@@ -53,14 +53,13 @@ def select_tables(folder: Path, inquiry: Findings, wanted: Sequence[Kind]) -> di
 
 def _leave_out(sheet: Sheet, inquiry: Findings) -> None:
     if sum(any(map(is_number, show(row[0]).split()[-1:])) for row in sheet.rows[:100]) > 3:
-        text = Bilingual(
-            "it contains numbers, but no columns were found; save it with commas or tabs between the columns",
-            "其中有数字，但分不出各列，请另存为用逗号或制表符分隔的文件",
+        text = _(
+            "it contains numbers, but no columns were found; save it with commas or tabs between the columns"
         )
         inquiry.refuse("file.kind", sheet.place(), text)
         inquiry.has_gaps = True
     else:
-        inquiry.skip("no table", sheet.place(), Bilingual("no table was found here", "这里没有找到表格"))
+        inquiry.skip("no table", sheet.place(), _("no table was found here"))
 
 
 def _is_of_the_day(layout: Layout, inquiry: Findings) -> bool:
@@ -68,12 +67,7 @@ def _is_of_the_day(layout: Layout, inquiry: Findings) -> bool:
     days = layout.list_days(cut_over.year)
     if days and cut_over not in days:
         day: date = min(days, key=lambda one: abs(one - cut_over))
-        text = Bilingual(
-            "skipped: it is dated {day}, but the cut-over day is {cut_over}",
-            "没有采用：表中的日期是 {day}，切换日是 {cut_over}",
-            day=day,
-            cut_over=cut_over,
-        )
+        text = _("skipped: it is dated {day}, but the cut-over day is {cut_over}", day=day, cut_over=cut_over)
         inquiry.note("day.other", layout.sheet.place(), text, day=day.isoformat())
     return not days or cut_over in days
 
@@ -85,24 +79,23 @@ def _make_table(layout: Layout, inquiry: Findings, wanted: Sequence[Kind]) -> tu
         inquiry.skip(
             "another kind",
             sheet.place(),
-            Bilingual("this kind of table was not requested", "这次不读取这类表格"),
+            _("this kind of table was not requested"),
         )
         return None
     table = Table(layout, kind or Kind.MEMBERS, columns, inquiry)
     is_open = bool(table.list_columns(OPEN))
     if kind is None and not is_open:
         if any(column.field in AMOUNTS and layout.body for column in columns):
-            text = Bilingual(
-                "it contains amounts, but no column shows whose they are; add headings such as Member No",
-                "表中有金额，但看不出是谁的，请加上“社员编号”等表头",
+            text = _(
+                "it contains amounts, but no column shows whose they are; add headings such as Member No"
             )
             inquiry.refuse("table.kind", sheet.place(rows=(sheet.numbers[layout.heading],)), text)
             inquiry.has_gaps = True
         else:
-            inquiry.skip("no table", sheet.place(), Bilingual("no table was found here", "这里没有找到表格"))
+            inquiry.skip("no table", sheet.place(), _("no table was found here"))
         return None
     if above := sheet.numbers[layout.top : layout.heading]:
-        inquiry.skip("title", sheet.place(rows=tuple(above)), Bilingual("above the headings", "表头以上的行"))
+        inquiry.skip("title", sheet.place(rows=tuple(above)), _("above the headings"))
     rows = sort_rows(table)
     if is_open:
         table.doubt()
@@ -178,20 +171,13 @@ def _choose(rivals: list[Table], inquiry: Findings) -> list[Table]:
         )
         labels.append(f"{label}!{table.numbers[0]}" if label in labels else label)
     choices = [
-        Choice(label, Bilingual("{count:,} rows", "{count:,} 行", count=len(table.rows)))
+        Choice(label, _("{count:,} rows", count=len(table.rows)))
         for label, table in zip(labels, rivals, strict=True)
     ]
     keys = [set(_list_keys(table)) for table in rivals]
     if sum(map(len, keys)) == len(set[str]().union(*keys)):
-        choices.append(
-            Choice(
-                _ALL, Bilingual("all of them: no row appears in more than one", "全部采用：各表的行互不重复")
-            )
-        )
-    text = Bilingual(
-        "there are several tables of the same kind for the same day: which should be used?",
-        "同一天有几张同类的表，以哪一张为准？",
-    )
+        choices.append(Choice(_ALL, _("all of them: no row appears in more than one")))
+    text = _("there are several tables of the same kind for the same day: which should be used?")
     shown = "; ".join(islice(_list_differences(*rivals[:2]), _DIFFERENCES_SHOWN))
     finding = Finding(
         "sheet.which", CellRef(first.sheet.file), text, shown, {"sheets" if is_one_file else "files": labels}
@@ -206,7 +192,7 @@ def _choose(rivals: list[Table], inquiry: Findings) -> list[Table]:
             inquiry.skip(
                 "another table counts",
                 table.sheet.place(),
-                Bilingual("another table is used instead", "以另一张表为准"),
+                _("another table is used instead"),
             )
     return [chosen]
 
@@ -240,7 +226,7 @@ def _list_differences(one: Table, other: Table) -> Iterator[str]:
 def _check_currency(table: Table) -> None:
     """Refuse amounts whose heading or row names another currency than that of the books."""
     asset = table.inquiry.given.asset
-    text = Bilingual("this currency is not {asset}", "币种不是 {asset}", asset=asset)
+    text = _("this currency is not {asset}", asset=asset)
     for column in table.list_columns("currency"):
         for at, code in enumerate(table.texts(column)):
             if not fits_currency(code, asset):

@@ -6,7 +6,7 @@ from datetime import date
 from typing import Final
 
 from node.backoffice.importer.parsing.findings import CellRef
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import Message, _
 
 Cell = str | int | float | date | None
 """None is empty. Text keeps the spaces before it, which can be an indent."""
@@ -20,7 +20,7 @@ COLUMNS_MAX: Final = 256
 class Unreadable(Exception):
     """Say why a file cannot be read, under the code of a problem."""
 
-    def __init__(self, code: str, text: Bilingual) -> None:
+    def __init__(self, code: str, text: Message) -> None:
         super().__init__(text)
         self.code = code
         self.text = text
@@ -67,9 +67,8 @@ def too_many_cells() -> Unreadable:
     """Return the refusal of a sheet beyond the limits."""
     return Unreadable(
         "file.size",
-        Bilingual(
+        _(
             "a sheet has more than {rows:,} rows or {columns} columns; split it",
-            "工作表超过 {rows:,} 行或 {columns} 列，请拆开",
             rows=ROWS_MAX,
             columns=COLUMNS_MAX,
         ),

@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Any, Final, NamedTuple
 
 from node.backoffice.importer.source_data import ImportOptions
-from node.common.i18n.message import Bilingual, verbatim
+from node.common.i18n.message import Message, _, two_texts
 from node.common.i18n.shared_messages import CORRECT_THE_LINE
 from node.common.parsing import BadInput
 from node.common.toml_file import read_toml_file
@@ -44,10 +44,10 @@ def fold(text: str) -> str:
     return re.sub(r"[^\w%]|_", "", unicodedata.normalize("NFKD", text).casefold().replace("#", "no"))
 
 
-def describe_fields() -> dict[str, Bilingual]:
+def describe_fields() -> dict[str, Message]:
     """Return all that a column can be, each with its most usual heading in both languages."""
     return {
-        field: verbatim(headings[0], next(one for one in headings if not one.isascii()))
+        field: two_texts(headings[0], next(one for one in headings if not one.isascii()))
         for field, headings in load_packaged(HEADINGS_FILE)["headings"].items()
     }
 
@@ -143,11 +143,10 @@ def _load_own(path: Path, known: Mapping[str, Collection[str]]) -> dict[str, dic
             if key not in known.get(section, ()) or not is_list:
                 raise BadInput(
                     "books.words",
-                    Bilingual("{name} cannot be used.", "{name} 不能用。", name=path.name),
-                    Bilingual(
+                    _("{name} cannot be used.", name=path.name),
+                    _(
                         "{key!r} in {section!r} is not a known key, or is not a list of words; sections: "
                         "{known}.",
-                        "{section!r} 中的 {key!r} 不是已知的项，或者不是词语列表；可用的小节：{known}。",
                         key=key,
                         section=section,
                         known=", ".join(known),

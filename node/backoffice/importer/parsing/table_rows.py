@@ -13,7 +13,7 @@ from node.backoffice.importer.parsing.numbers import compute_units, is_damaged, 
 from node.backoffice.importer.parsing.sheets import Row, format_row, get_cell, name_cell, show
 from node.backoffice.importer.parsing.synonyms import fold
 from node.backoffice.importer.parsing.typed_table import Table
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 
 _NUMBERS: Final = ("member.number", "loan.number", "account.code")
 _LABELS: Final = (
@@ -125,10 +125,9 @@ class _Sorter:
         table, row, number = self._table, self._sheet.rows[at], self._sheet.numbers[at]
         filled = [index for index in self._read if index < len(row) and row[index] is not None]
         if self._fields and len(row) > max(self._fields, self._width):
-            text = Bilingual(
+            text = _(
                 "it has more fields than there are headings; put quotation marks around text that contains a "
-                "separator",
-                "这一行的字段比表头多，含分隔符的内容请加引号",
+                "separator"
             )
             self._inquiry.refuse("row.fields", self._sheet.place(rows=(number,)), text, format_row(row))
             table.doubt()
@@ -146,9 +145,7 @@ class _Sorter:
             table.aside[number] = row
         elif (first := self._find_double(row, number)) != number:
             self.sorted.twice[number], table.aside[number] = len(table.rows), row
-            text = Bilingual(
-                "a duplicate of row {first}; it is counted once", "与第 {first} 行相同，只算一次", first=first
-            )
+            text = _("a duplicate of row {first}; it is counted once", first=first)
             self._inquiry.note("row.twice", self._sheet.place(rows=(number,)), text, same_as=first)
         else:
             table.rows.append(row)
@@ -174,13 +171,10 @@ class _Sorter:
         if not all(_is_sum(last, others, at) for at in filled):
             return
         number = table.numbers[-1]
-        text = Bilingual(
-            "its amounts are the totals of the rows above; what is this row?",
-            "这一行的金额正好是上面各行之和。这一行是什么？",
-        )
+        text = _("its amounts are the totals of the rows above; what is this row?")
         choices = [
-            Choice("total", Bilingual("their total", "合计")),
-            Choice("member", Bilingual("an ordinary data row", "与其他行一样的数据")),
+            Choice("total", _("their total")),
+            Choice("member", _("an ordinary data row")),
         ]
         label = [show(cell) for cell in last if cell is not None and not is_number(cell)]
         finding = Finding("row.total", self._sheet.place(rows=(number,)), text, format_row(last))
@@ -191,12 +185,12 @@ class _Sorter:
     def tell(self) -> None:
         """List the rows that are no data."""
         for why, numbers, text in (
-            ("total", self.sorted.totals, Bilingual("a total", "合计行")),
-            ("footer", self._footers, Bilingual("text that is not data", "说明文字，不是数据")),
+            ("total", self.sorted.totals, _("a total")),
+            ("footer", self._footers, _("text that is not data")),
             (
                 "remark",
                 [one[0] for one in self.sorted.remarks],
-                Bilingual("an amount that belongs to no row", "不属于任何一行的金额"),
+                _("an amount that belongs to no row"),
             ),
         ):
             if numbers:
@@ -311,16 +305,15 @@ def _compare_column(table: Table, rows: SortedRows, column: Column, parents: Seq
         place = table.sheet.place(cells=(name_cell(column.index, number),))
         money = str if column.field == "shares.count" else table.inquiry.money
         if rows.twice and twice[end] - total in sums_twice:
-            text = Bilingual("this total counts a row twice", "这个合计把重复的行算了两次")
+            text = _("this total counts a row twice")
             row, facts = (
                 table.sheet.place(rows=(number,)),
                 {"column": name_cell(column.index), "because": "row.twice"},
             )
             table.inquiry.note("sum.differs", row, text, money(total), **facts)
         else:
-            text = Bilingual(
+            text = _(
                 "the stated total is {total}, but its rows add up to {rows}",
-                "合计写的是 {total}，各行之和是 {rows}",
                 total=money(total),
                 rows=money(rest),
             )
@@ -343,17 +336,14 @@ def _compare_across(table: Table, total: Column, candidates: list[list[Column]])
         if not best:
             return
     if best and len(best) == len(totals) > 2:
-        text = Bilingual(
+        text = _(
             "this column is not the total of the adjacent columns in any row; define it in headings.toml, or "
-            "remove it",
-            "这一列在哪一行都不是其他各项之和，请在 headings.toml 中说明它是什么，或删去这一列",
+            "remove it"
         )
         table.inquiry.refuse("sum.differs", table.place_heading(total), text, total.heading)
         return
     for at, found in best or ():
-        text = Bilingual(
-            "the adjacent amounts total {sum}", "同一行各项之和是 {sum}", sum=table.inquiry.money(found)
-        )
+        text = _("the adjacent amounts total {sum}", sum=table.inquiry.money(found))
         table.inquiry.refuse(
             "sum.differs",
             table.place(total, at),

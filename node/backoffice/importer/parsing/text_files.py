@@ -10,7 +10,7 @@ from itertools import islice
 from typing import Final
 
 from node.backoffice.importer.parsing.sheets import Row, Sheet, Unreadable
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 
 SEPARATORS: Final = ",;\t|"
 
@@ -75,10 +75,7 @@ def read_text(
     if "\0" in text:
         raise Unreadable(
             "file.kind",
-            Bilingual(
-                "this is not a text file, or it is damaged; export it again",
-                "这不是文本，或者已损坏，请重新导出",
-            ),
+            _("this is not a text file, or it is damaged; export it again"),
         )
     said = re.match(r"sep=([,;\t|])[\r\n]+", text)  # A line for Excel, which does not count it as a row.
     text = text[said.end() :] if said else text
@@ -144,9 +141,5 @@ def _split_checked(text: str, separator: str) -> Iterator[list[str]]:
             return
     raise Unreadable(
         "file.kind",
-        Bilingual(
-            "row {row} has an unclosed quotation mark, or a cell that is too long; correct it",
-            "第 {row} 行的引号没有配对，或有过长的单元格，请更正",
-            row=done + 1,
-        ),
+        _("row {row} has an unclosed quotation mark, or a cell that is too long; correct it", row=done + 1),
     )

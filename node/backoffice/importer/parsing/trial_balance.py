@@ -14,7 +14,7 @@ from node.backoffice.importer.parsing.table_rows import SortedRows, compare_tota
 from node.backoffice.importer.parsing.typed_table import Table
 from node.backoffice.importer.source_data import OldAccount, OldBudgetLine
 from node.client.exports.class_names import CLASS_NAMES
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import Message, _
 from protocol.contracts.ledger.chart import Chart
 
 UNCLASSED: Final = 0
@@ -55,9 +55,9 @@ class _Line:
         self.sum_below = sum(one.sum_below + (0 if one.is_sum else one.balance) for one in self.below)
 
 
-def name_class(ledger_class: int) -> Bilingual:
+def name_class(ledger_class: int) -> Message:
     """Return what a class holds."""
-    return _CLASS_NAMES.get(ledger_class, Bilingual("not known yet", "待定"))
+    return _CLASS_NAMES.get(ledger_class, _("not known yet"))
 
 
 def read_accounts(table: Table, rows: SortedRows) -> list[OldAccount]:
@@ -76,7 +76,7 @@ def read_accounts(table: Table, rows: SortedRows) -> list[OldAccount]:
     _find_sums(table, lines)
     parents = [line.at for line in lines if line.is_sum]
     if parents:
-        text = Bilingual("sum of the accounts below", "下级科目的合计")
+        text = _("sum of the accounts below")
         inquiry.skip("sum of the accounts below", table.place(None, *parents), text)
     compare_totals(table, rows, parents)
     classes, types = (
@@ -117,10 +117,7 @@ def read_budget(table: Table) -> list[OldBudgetLine]:
         fund = named[at] or fund  # Often only its first line names a fund.
         lines.append(OldBudgetLine(fund, name, amounts[at] or 0, spent[at] or 0))
         if not 0 <= lines[-1].spent <= lines[-1].amount and at not in table.faulty:
-            text = Bilingual(
-                "spending exceeds the budget, or an amount is negative",
-                "已用金额超过预算，或金额是负数",
-            )
+            text = _("spending exceeds the budget, or an amount is negative")
             table.inquiry.refuse("line.over", table.place(table.find("line.spent"), at), text)
     return lines
 
@@ -141,11 +138,7 @@ def _read_balances(table: Table) -> list[int]:
     ]
     for at, amount in enumerate(table.amounts(balance)):
         if balance and amount is not None and abs(amount) != abs(balances[at]) and at not in table.faulty:
-            text = Bilingual(
-                "the adjacent debit and credit net to {sum}",
-                "同一行借贷相抵是 {sum}",
-                sum=table.inquiry.money(balances[at]),
-            )
+            text = _("the adjacent debit and credit net to {sum}", sum=table.inquiry.money(balances[at]))
             table.refuse_cell("sum.differs", balance, at, text)
     return balances
 
@@ -192,9 +185,8 @@ def _find_sums(table: Table, lines: list[_Line]) -> None:
         line.is_sum = True
         if line.balance not in (0, line.sum_below) and "accounts" not in table.inquiry.unsure:
             money = table.inquiry.money
-            text = Bilingual(
+            text = _(
                 "it shows {total}, but the accounts below it total {rows}",
-                "这里是 {total}，下级科目之和是 {rows}",
                 total=money(line.balance),
                 rows=money(line.sum_below),
             )
@@ -229,9 +221,8 @@ def _settle_class(table: Table, line: _Line, code: str, ledger_class: int | None
     inquiry = table.inquiry
     place = table.place(table.find("account.name") or table.find("account.code"), line.at)
     if ledger_class is None:
-        text = Bilingual(
+        text = _(
             "which general ledger account does this account (balance {balance}) map to?",
-            "这个科目（余额 {balance}）属于哪一类？",
             balance=inquiry.money(line.balance),
         )
         choices = [Choice(str(number), name) for number, name in _CLASS_NAMES.items()]
@@ -257,9 +248,8 @@ def check_balanced(tables: Sequence[Table], accounts: Sequence[OldAccount]) -> N
     debit = sum(account.balance for account in accounts if account.balance > 0)
     credit = debit - sum(account.balance for account in accounts)
     if debit != credit and "accounts" not in inquiry.unsure:
-        text = Bilingual(
+        text = _(
             "debits are {debit}, credits {credit}: they differ by {difference}",
-            "借方合计 {debit}，贷方合计 {credit}，相差 {difference}",
             debit=inquiry.money(debit),
             credit=inquiry.money(credit),
             difference=inquiry.money(abs(debit - credit)),

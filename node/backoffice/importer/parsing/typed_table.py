@@ -24,28 +24,25 @@ from node.backoffice.importer.parsing.numbers import (
 from node.backoffice.importer.parsing.questions import Findings
 from node.backoffice.importer.parsing.sheets import Cell, Row, get_cell, name_cell, show
 from node.backoffice.importer.parsing.synonyms import fold
-from node.common.i18n.message import Bilingual, Template, verbatim
+from node.common.i18n.message import Message, _, two_texts
 from node.common.parsing import normalise
 from protocol.params import AMOUNT_MAX
 
-_MIXED_MARKS: Final = Template(
+_MIXED_MARKS: Final = _(
     "this column uses both a point and a comma as the decimal separator (see {other}); use one format "
-    "throughout",
-    "这一列中小数点和逗号混用（对照 {other}），请统一写法",
+    "throughout"
 )
-_MIXED_ORDERS: Final = Template(
-    "the day comes first in some rows and the month in others (see {other}); use one format throughout",
-    "这一列有的日在前，有的月在前（对照 {other}），请统一写法",
+_MIXED_ORDERS: Final = _(
+    "the day comes first in some rows and the month in others (see {other}); use one format throughout"
 )
 _RATE_DECIMALS: Final = 4
 """Of a percentage, as parts per million have them."""
 _MONTHLY: Final = re.compile(r"(?i)month|\bp\.? ?m\b|月")
 _SWAP_SIGNS: Final = 3
 """Days up to the 12th, beside texts with later ones, that make it likely that a spreadsheet changed them."""
-_DAMAGED: Final = Bilingual(
+_DAMAGED: Final = _(
     "this is an error value, a formula without a result, or a number that has lost digits; enter the value "
-    "again",
-    "这里是错误值、没有算出结果的公式，或被表格软件截断的数字，请重新填写",
+    "again"
 )
 _KEYS: Final = ("member.number", "loan.number", "account.code", "guarantor")
 _CONTROLS: Final = ("shares", "savings", "loans")
@@ -180,10 +177,10 @@ class Table:
                 day: day.replace(month=day.day, day=day.month) for day in known if isinstance(day, date)
             }
         for at in (at for at, cell in enumerate(cells) if cell in chosen and chosen[cell] is None):
-            self.refuse_cell("cell.date", column, at, Bilingual("this is not a valid date", "没有这个日期"))
+            self.refuse_cell("cell.date", column, at, _("this is not a valid date"))
         return [chosen.get(cell) for cell in cells]
 
-    def refuse_cell(self, code: str, column: Column, at: int, text: Bilingual, **facts: object) -> None:
+    def refuse_cell(self, code: str, column: Column, at: int, text: Message, **facts: object) -> None:
         """Record the problem of a cell; of a damaged one, that it is damaged."""
         shown = self.format_cell(column, at)
         if is_damaged(shown):
@@ -256,22 +253,21 @@ class Table:
     def _refuse_number(self, column: Column, at: int) -> None:
         given, number = self.inquiry.given, split_number(self.format_cell(column, at))
         is_fraction = isinstance(get_cell(self.rows[at], column.index), float)
-        code, text = "cell.number", Bilingual("this is not a number", "这不是数字")
+        code, text = "cell.number", _("this is not a number")
         if number and number.currency and not fits_currency(number.currency, given.asset):
-            text = Bilingual("this currency is not {asset}", "币种不是 {asset}", asset=given.asset)
+            text = _("this currency is not {asset}", asset=given.asset)
         elif (
             number
             and abs(compute_units(number, number.mark, 40) or 0) * 10 ** self._count_decimals(column)
             > AMOUNT_MAX * 10**40
         ):
-            text = Bilingual("this is more than the ledger can hold", "超出了账本能记的最大金额")
+            text = _("this is more than the ledger can hold")
         elif number or is_fraction:
             code, text = (
                 "number.decimals",
-                Bilingual(
+                _(
                     "it has too many decimal places, and values are not rounded automatically; round it in "
-                    "the file",
-                    "小数位数过多；程序不会四舍五入，请在文件中改好",
+                    "the file"
                 ),
             )
         self.refuse_cell(code, column, at, text)
@@ -298,7 +294,7 @@ class Table:
         assert number is not None, "it was read before"
         decimals, money = self._count_decimals(column), self.inquiry.money
         choices = [Choice(mark, shown=money(compute_units(number, mark, decimals) or 0)) for mark in ".,"]
-        text = Bilingual("which character is the decimal separator?", "哪个符号是小数点？")
+        text = _("which character is the decimal separator?")
         facts = {"column": name_cell(column.index), "value": show(sample)}
         answer = self.inquiry.ask(
             Finding("number.mark", place, text, show(sample), facts), choices, self.describe_column(column)
@@ -309,7 +305,7 @@ class Table:
         return str(answer or ".")
 
     def _refuse_mixed(
-        self, code: str, why: Template, column: Column, cells: list[Cell], first: Cell, second: Cell
+        self, code: str, why: Message, column: Column, cells: list[Cell], first: Cell, second: Cell
     ) -> None:
         """Refuse a column in which two cells prove different ways of writing."""
         text, shown = why(other=self._locate(column, cells, first).cells[0]), show(second)
@@ -332,10 +328,10 @@ class Table:
         ):
             return 1
         at = next(at for at, text in enumerate(texts) if known.get(text))
-        text = Bilingual("is this rate a percentage or a fraction?", "这个利率是百分数，还是小数？")
+        text = _("is this rate a percentage or a fraction?")
         choices = [
-            Choice("percent", Bilingual("0.12 is 0.12 %", "0.12 就是 0.12%")),
-            Choice("fraction", Bilingual("0.12 is 12 %", "0.12 就是 12%")),
+            Choice("percent", _("0.12 is 0.12 %")),
+            Choice("fraction", _("0.12 is 12 %")),
         ]
         answer = self.inquiry.ask(
             Finding("rate.unit", self.place(column, at), text, texts[at]),
@@ -359,7 +355,7 @@ class Table:
         if proofs or sample is None:
             return next(iter(proofs), DAY_FIRST)
         choices = [Choice(order, _format_day(known[sample][order])) for order in (DAY_FIRST, MONTH_FIRST)]
-        text = Bilingual("which date is this?", "这是哪一天？")
+        text = _("which date is this?")
         facts = {"column": name_cell(column.index), "value": show(sample)}
         finding = Finding("date.order", self._locate(column, cells, sample), text, show(sample), facts)
         answer = self.inquiry.ask(finding, choices, self.describe_column(column))
@@ -383,10 +379,9 @@ class Table:
             Choice("right", _format_day(day)),
             Choice("swapped", _format_day(day.replace(month=day.day, day=day.month))),
         ]
-        text = Bilingual(
+        text = _(
             "only days up to the 12th were stored as dates in this column, so day and month may have been "
-            "swapped; which date is this?",
-            "这一列只有 12 日以前的才成了日期，月和日可能被对调了。应是哪一天？",
+            "swapped; which date is this?"
         )
         finding = Finding("date.swapped", self._locate(column, cells, day), text, show(day))
         answer = self.inquiry.ask(finding, choices, self.describe_column(column))
@@ -402,8 +397,8 @@ def _is_no_day(cell: Cell) -> bool:
     return cell is None or (not isinstance(cell, date) and not str(cell).strip(" -–—0/."))
 
 
-def _format_day(day: date) -> Bilingual:
-    return verbatim(f"{day.day} {day:%B} {day.year}", f"{day.year}年{day.month}月{day.day}日")
+def _format_day(day: date) -> Message:
+    return two_texts(f"{day.day} {day:%B} {day.year}", f"{day.year}年{day.month}月{day.day}日")
 
 
 def _parse_rate(text: str, heading: str) -> int | None:

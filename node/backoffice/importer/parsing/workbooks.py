@@ -26,7 +26,7 @@ from node.backoffice.importer.parsing.sheets import (
     name_cell,
     too_many_cells,
 )
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 
 UNPACKED_BYTES_MAX: Final = 400_000_000
 
@@ -68,9 +68,8 @@ def read_workbook(file: str, data: bytes, head: int | None = None) -> list[Sheet
             if sum(entry.file_size for entry in archive.infolist()) > UNPACKED_BYTES_MAX:
                 raise Unreadable(
                     "file.size",
-                    Bilingual(
+                    _(
                         "it unpacks to more than {most:,} bytes; save its sheets as CSV",
-                        "解压后超过 {most:,} 字节，请把各工作表另存为 CSV",
                         most=UNPACKED_BYTES_MAX,
                     ),
                 )
@@ -78,10 +77,7 @@ def read_workbook(file: str, data: bytes, head: int | None = None) -> list[Sheet
     except _DAMAGE:
         raise Unreadable(
             "file.kind",
-            Bilingual(
-                "this is not an xlsx workbook, or it is damaged; open it and save it again as .xlsx or .csv",
-                "这不是 xlsx 工作簿，或者已损坏，请打开后另存为 .xlsx 或 .csv",
-            ),
+            _("this is not an xlsx workbook, or it is damaged; open it and save it again as .xlsx or .csv"),
         ) from None
 
 
@@ -114,13 +110,12 @@ def _read_sheets(file: str, archive: zipfile.ZipFile, head: int | None) -> list[
 
 
 def _make_parser(start: Callable[[str, Attributes], None]) -> "expat.XMLParserType":
-    def refuse(*_: object) -> None:
+    def refuse(*__: object) -> None:
         raise Unreadable(
             "file.kind",
-            Bilingual(
+            _(
                 "its XML declares entities, which spreadsheets never do; export it again from the previous "
-                "system",
-                "其中的 XML 声明了实体，电子表格不会这样写，请从旧系统重新导出",
+                "system"
             ),
         )
 

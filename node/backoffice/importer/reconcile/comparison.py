@@ -26,7 +26,7 @@ from node.backoffice.importer.reconcile.exit_criteria import (
 )
 from node.backoffice.importer.reconcile.run_log import RunLog
 from node.common.errors import OperationError
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import Message, _
 from node.common.parsing import BadInput, fold_name, normalise, parse_amount
 from node.store.store import Store
 from protocol.contracts import opening
@@ -111,16 +111,11 @@ def _accept(remarks: Remarks, differences: list[Difference], book: OpeningBook) 
         wanted = fold_name(typed)
         named = [one for one in differences if wanted in _list_names(one)]
         if not named:
-            raise _unclear(
-                Bilingual(
-                    "{typed!r} has no difference on this day.", "{typed!r} 这一天没有差异。", typed=typed
-                )
-            )
+            raise _unclear(_("{typed!r} has no difference on this day.", typed=typed))
         if len({one.holder for one in named}) > 1:
             raise _unclear(
-                Bilingual(
+                _(
                     "{typed!r} is both a member and a loan; add the item, as in {typed}:{item}.",
-                    "{typed!r} 既是社员号又是贷款号；请加上项目，例如 {typed}:{item}。",
                     typed=typed,
                     item=named[-1].item,
                 )
@@ -131,11 +126,7 @@ def _accept(remarks: Remarks, differences: list[Difference], book: OpeningBook) 
         chosen += [one for one in differences if abs(one.amount) <= most and None not in (one.old, one.chain)]
     by, reason = normalise(printable(remarks.by)), printable(remarks.reason).strip()
     if (remarks.accept or remarks.accept_up_to) and not (by and reason):
-        raise _unclear(
-            Bilingual(
-                "accepting a difference requires --by and --reason.", "认可差异须写明 --by 和 --reason。"
-            )
-        )
+        raise _unclear(_("accepting a difference requires --by and --reason."))
     return [Acceptance(one, by, reason) for one in chosen]
 
 
@@ -157,13 +148,12 @@ def _read_same(
     """Add typed pairs to those that are kept; a new pair replaces one that has either number."""
     new_here = {str(number): number for number in chain.members.keys() - loaded.values()}
     for pair in typed:
-        number, _, on_chain = (part.strip().removeprefix("#") for part in pair.rpartition("="))
+        number, __, on_chain = (part.strip().removeprefix("#") for part in pair.rpartition("="))
         if number not in old.members or number in loaded or on_chain not in new_here:
             raise _unclear(
-                Bilingual(
+                _(
                     "{pair!r} is not of the form OLD=NEW, with the two numbers of a member who is new in "
                     "both systems.",
-                    "{pair!r} 应为“旧编号=新编号”，且两边都是新入社的社员。",
                     pair=pair,
                 )
             )
@@ -172,8 +162,8 @@ def _read_same(
     return kept
 
 
-def _unclear(why: Bilingual) -> BadInput:
-    do = Bilingual("see: coopd books compare --help", "请看：coopd books compare --help")
+def _unclear(why: Message) -> BadInput:
+    do = _("see: coopd books compare --help")
     return BadInput("cli.usage", NOT_COMPARED, why, do)
 
 
@@ -181,15 +171,8 @@ def _empty(reading: ParseResult) -> OperationError:
     return OperationError(
         "compare.empty",
         NOT_COMPARED,
-        Bilingual(
-            "no members or loans for {day} could be read from the export.",
-            "导出文件中读不到 {day} 的社员和贷款。",
-            day=reading.given.cut_over,
-        ),
-        Bilingual(
-            "check the folder and --day; to list the causes, run: coopd books read",
-            "请核对文件夹和 --day。查看原因：coopd books read",
-        ),
+        _("no members or loans for {day} could be read from the export.", day=reading.given.cut_over),
+        _("check the folder and --day; to list the causes, run: coopd books read"),
     )
 
 
@@ -197,13 +180,9 @@ def _not_loaded(reading: ParseResult) -> OperationError:
     return OperationError(
         "compare.not_loaded",
         NOT_COMPARED,
-        Bilingual(
+        _(
             "the opening balances had not been fully imported by the end of {day}.",
-            "{day} 结束时，旧账还没有导入完。",
             day=reading.given.cut_over,
         ),
-        Bilingual(
-            "reconcile the export of a day after the import, which is done with: coopd books load",
-            "请核对导入之后的日子。导入：coopd books load",
-        ),
+        _("reconcile the export of a day after the import, which is done with: coopd books load"),
     )

@@ -9,7 +9,7 @@ from tempfile import TemporaryDirectory
 from typing import Final
 
 from node.common.errors import OperationError, disk_errors
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.store.backup.restore import ProvedBlock, execute
 from node.store.bootstrap import found_store
 from node.store.state import StateAhead
@@ -21,7 +21,7 @@ from protocol.chain.transaction import decode_signed
 from protocol.money import compute_day, date_from_days
 from protocol.vm.view import StateReader
 
-NOT_COMPARED: Final = Bilingual("Nothing was reconciled.", "没有对账。")
+NOT_COMPARED: Final = _("Nothing was reconciled.")
 
 
 def find_today(store: Store) -> date:
@@ -45,16 +45,8 @@ def find_last_height(store: Store, day: date) -> int:
         raise OperationError(
             "compare.day",
             NOT_COMPARED,
-            Bilingual(
-                "the latest block on this node is dated {today}, which is before {day}.",
-                "本节点最新的区块是 {today} 的，还没有到 {day}。",
-                today=today,
-                day=day,
-            ),
-            Bilingual(
-                "check the date, and that the node is running: coopd status",
-                "请核对日期，并确认节点在运行：coopd status",
-            ),
+            _("the latest block on this node is dated {today}, which is before {day}.", today=today, day=day),
+            _("check the date, and that the node is running: coopd status"),
         )
     if day < day_of(base):
         raise _not_kept(day)
@@ -82,7 +74,7 @@ def open_day_end(store: Store, day: date, scratch: Path) -> Iterator[StateReader
             return
     if store.base():
         raise _not_kept(day)
-    with disk_errors("compare.disk", Bilingual("replay the blocks", "重新执行区块")):
+    with disk_errors("compare.disk", _("replay the blocks")):
         folder = TemporaryDirectory(prefix="compare-", dir=scratch)
     with folder:
         found_store(Path(folder.name, "store"), store.genesis())
@@ -100,8 +92,8 @@ def _walk_blocks(store: Store, last: int) -> Iterator[ProvedBlock]:
             raise OperationError(
                 "store.block_damaged",
                 NOT_COMPARED,
-                Bilingual("block {height:,} is damaged.", "区块 {height:,} 已损坏。", height=height),
-                Bilingual("see: coopd db check", "请看：coopd db check"),
+                _("block {height:,} is damaged.", height=height),
+                _("see: coopd db check"),
             )
         block = decode_block(stored[0], lambda data: decode_signed(data, genesis_hash))
         parent, record = store.header(height - 1), store.epoch_at(block.height)
@@ -117,10 +109,6 @@ def _not_kept(day: date) -> OperationError:
     return OperationError(
         "compare.day",
         NOT_COMPARED,
-        Bilingual(
-            "this node started from a snapshot and no longer has the records for {day}.",
-            "本节点从快照开始，已经没有 {day} 的账目。",
-            day=day,
-        ),
-        Bilingual("reconcile that day on a node that has all blocks", "请在有全部区块的节点上核对这一天"),
+        _("this node started from a snapshot and no longer has the records for {day}.", day=day),
+        _("reconcile that day on a node that has all blocks"),
     )

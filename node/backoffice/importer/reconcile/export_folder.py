@@ -11,7 +11,7 @@ from node.backoffice.importer.parsing.synonyms import ACCOUNTS_FILE, HEADINGS_FI
 from node.backoffice.importer.reconcile.day_end import NOT_COMPARED
 from node.common.errors import disk_errors
 from node.common.files import write_new
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.parsing import BadInput, parse_date
 
 ANSWER_FILES: Final = (ANSWERS_FILE, HEADINGS_FILE, ACCOUNTS_FILE)
@@ -32,16 +32,8 @@ def find_export_day(export: Path, typed: str, today: date) -> date:
         raise BadInput(
             "cli.usage",
             NOT_COMPARED,
-            Bilingual(
-                "the files give these dates: {days}.",
-                "文件中写了这些日期：{days}。",
-                days=list_some(sorted(set().union(*named))),
-            ),
-            Bilingual(
-                "specify the date of the export: --day {today}",
-                "请指定导出的日期：--day {today}",
-                today=today,
-            ),
+            _("the files give these dates: {days}.", days=list_some(sorted(set().union(*named)))),
+            _("specify the date of the export: --day {today}", today=today),
         )
     return min(days)
 
@@ -52,7 +44,7 @@ def copy_answers(folder: Path, export: Path) -> None:
     Raises:
         OperationError: compare.disk.
     """
-    with disk_errors("compare.disk", Bilingual("copy the answers", "复制回答")):
+    with disk_errors("compare.disk", _("copy the answers")):
         for name in ANSWER_FILES:
             if (folder / name).exists() and not (export / name).exists():
                 write_new(export / name, (folder / name).read_bytes())

@@ -20,7 +20,7 @@ from node.backoffice.importer.reconcile.exit_criteria import ComparedDay, DaySum
 from node.client.exports.report_table import safe_text
 from node.common.errors import OperationError, disk_errors
 from node.common.files import write_whole
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.journal.model import format_amount
 
 T = TypeVar("T")
@@ -82,23 +82,20 @@ class RunLog:
 
 
 def _load(path: Path, shape: type[T]) -> T:
-    with disk_errors("compare.disk", Bilingual("read the reconciliation log", "读取对账记录")):
+    with disk_errors("compare.disk", _("read the reconciliation log")):
         data = path.read_bytes()
     try:
         return msgspec.json.decode(data, type=shape)
     except (msgspec.DecodeError, UnicodeDecodeError):
         raise OperationError(
             "compare.damaged",
-            Bilingual("The reconciliation log cannot be read.", "无法读取对账记录。"),
-            Bilingual("{path} has been modified.", "{path} 被改动过。", path=path),
-            Bilingual(
-                "restore it, or delete it and reconcile that day again",
-                "请恢复这个文件，或删除后重新核对那一天",
-            ),
+            _("The reconciliation log cannot be read."),
+            _("{path} has been modified.", path=path),
+            _("restore it, or delete it and reconcile that day again"),
         ) from None
 
 
 def _save(path: Path, data: bytes) -> None:
-    with disk_errors("compare.disk", Bilingual("save the reconciliation", "保存对账记录")):
+    with disk_errors("compare.disk", _("save the reconciliation")):
         path.parent.mkdir(mode=0o700, exist_ok=True)
         write_whole(path, data)

@@ -23,7 +23,7 @@ from node.cli.operator.import_page.page_state import Starts, describe_failure, d
 from node.common.error_catalog import choose_language
 from node.common.errors import OperationError
 from node.common.failure import Failure, failure_of_error
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.i18n.translation import as_message
 from node.gateway.page_files import MEDIA_TYPES, load_books_page
 from node.gateway.pages import HEADERS
@@ -34,12 +34,9 @@ ORDER_BYTES_MAX: Final = 1024 * 1024
 
 _HEADERS: Final = {**HEADERS, "Cache-Control": "no-store"}
 _WRONG_LINK: Final = Failure(
-    Bilingual("This link does not give access to the import page.", "这个网址打不开账目。"),
-    Bilingual("it is not the link that the running command printed.", "它不是正在运行的命令显示的网址。"),
-    Bilingual(
-        "copy the whole link from the terminal that is running: coopd books page",
-        "请从终端复制完整的网址：coopd books page",
-    ),
+    _("This link does not give access to the import page."),
+    _("it is not the link that the running command printed."),
+    _("copy the whole link from the terminal that is running: coopd books page"),
     "books.link",
 )
 
@@ -162,14 +159,9 @@ async def _read_body(request: Request, bytes_max: int) -> bytes:
     if size > bytes_max:
         raise OperationError(
             "books.too_large",
-            Bilingual("The upload is too large.", "内容太大。"),
-            Bilingual(
-                "it is {size:,} bytes; the limit is {most:,}.",
-                "有 {size:,} 字节，上限是 {most:,} 字节。",
-                size=size,
-                most=bytes_max,
-            ),
-            Bilingual("split it into smaller parts", "请分成几份"),
+            _("The upload is too large."),
+            _("it is {size:,} bytes; the limit is {most:,}.", size=size, most=bytes_max),
+            _("split it into smaller parts"),
         )
     return b"".join(chunks)
 
@@ -185,9 +177,9 @@ def _convert(decode: Callable[[], T]) -> T:
     except (msgspec.DecodeError, UnicodeDecodeError, RecursionError) as failure:
         raise OperationError(
             "books.request",
-            Bilingual("The request cannot be read.", "无法识别这个请求。"),
+            _("The request cannot be read."),
             as_message(failure),
-            Bilingual("reload the page", "请刷新页面"),
+            _("reload the page"),
         ) from None
 
 

@@ -13,7 +13,7 @@ from node.cli.operator.import_load import find_board, find_founding
 from node.cli.operator.target_node import find_place
 from node.cli.session import session
 from node.common.failure import Failure, slug_of
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import _
 from node.common.i18n.vocabulary import choose_vocabulary
 
 _FOLDER: Final = Path("old-books")
@@ -45,10 +45,9 @@ def page(
     folder = folder.expanduser().absolute()
     destination = _open_destination(registrar or RegistrarOptions(), founding, board, gateway)
     server = BooksServer(Workbench(folder, given or GivenOptions(), destination))
-    text = Bilingual(
+    text = _(
         "Open this link in a browser on this computer, and do not share it:\n  {link}\nThe files are stored "
         "in {folder}. Press Ctrl-C to stop serving the page.",
-        "请在这台电脑的浏览器里打开网址，不要发给别人：\n  {link}\n文件保存在 {folder}。按 Ctrl-C 结束。",
         link=server.link,
         folder=folder,
     )

@@ -25,7 +25,7 @@ from node.client.board import BoardSigner
 from node.client.json_values import to_hex
 from node.common.errors import OperationError
 from node.common.failure import Failure, failure_of_error
-from node.common.i18n.message import Bilingual, join_messages
+from node.common.i18n.message import Message, join_messages
 
 FINDINGS_SHOWN_MAX: Final = 25
 """Of each list at once; the page turns to the others."""
@@ -37,11 +37,11 @@ Starts: TypeAlias = dict[str, Annotated[int, msgspec.Meta(ge=0)]]
 def encode_json(value: object, language: str) -> bytes:
     """Encode data, and the messages in it in a language."""
 
-    def say(message: object) -> str:
-        assert isinstance(message, Bilingual), f"{type(message).__name__} has no JSON"
+    def tr(message: object) -> str:
+        assert isinstance(message, Message), f"{type(message).__name__} has no JSON"
         return _as_text(message.zh if language == "zh" else str(message))
 
-    return msgspec.json.encode(value, enc_hook=say)
+    return msgspec.json.encode(value, enc_hook=tr)
 
 
 def describe_failure(failure: Failure) -> dict[str, Any]:
@@ -128,7 +128,7 @@ def _describe_finding(finding: Finding) -> dict[str, Any]:
     return found | {
         "subject": finding.subject,
         "choices": [
-            (one.value, join_messages(filter(None, (one.text, printable(one.shown))), " ", " "))
+            (one.value, join_messages(filter(None, (one.text, printable(one.shown))), " "))
             for one in finding.choices
         ],
         "takesNumber": bool(finding.others),

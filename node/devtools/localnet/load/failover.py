@@ -17,7 +17,7 @@ import uvloop
 import websockets
 
 from node.common.errors import OperationError
-from node.common.i18n.message import Bilingual, Template, join_messages
+from node.common.i18n.message import Message, _, join_messages
 from node.common.i18n.shared_messages import SEE_LOCALNET_STATUS
 from node.devtools.localnet import faults
 from node.devtools.localnet.cluster import LocalNet, LocalNode
@@ -28,10 +28,7 @@ from node.devtools.localnet.time_travel import compute_now_ms, send_clock_offset
 
 TRICKLE_TPS: Final = 50
 ROUND_TIMEOUT_SECONDS: Final = 20.0
-_ROUND: Final = Template(
-    "round {number}: {leader} {how}, next commit after {gap:,} ms",
-    "第 {number} 轮：{leader} {how}，{gap:,} ms 后再次入账",
-)
+_ROUND: Final = _("round {number}: {leader} {how}, next commit after {gap:,} ms")
 
 
 class FailoverReport(msgspec.Struct, rename="camel"):
@@ -42,12 +39,11 @@ class FailoverReport(msgspec.Struct, rename="camel"):
     p50_ms: int
     max_ms: int
 
-    def to_text(self) -> Bilingual:
+    def to_text(self) -> Message:
         """Write the report for people."""
-        return Bilingual(
+        return _(
             "{it.how}: fault to next commit p50 {it.p50_ms:,} ms, max {it.max_ms:,} ms "
             "over {rounds} rounds: {gaps}",
-            "{it.how}：从故障到再次入账 p50 {it.p50_ms:,} ms，最长 {it.max_ms:,} ms，共 {rounds} 轮：{gaps}",
             it=self,
             rounds=len(self.gaps_ms),
             gaps=join_messages(map(str, self.gaps_ms)),
@@ -85,7 +81,7 @@ async def _measure(net: LocalNet, leader: LocalNode, how: str, calls: Any, turns
         trickle = asyncio.create_task(_trickle(others, calls))
         try:
             async with asyncio.timeout(ROUND_TIMEOUT_SECONDS):
-                for _ in range(3):
+                for __ in range(3):
                     await socket.recv()
                 began = time.perf_counter()
                 await asyncio.to_thread(_break, net, leader, how)
@@ -102,17 +98,8 @@ async def _measure(net: LocalNet, leader: LocalNode, how: str, calls: Any, turns
         except TimeoutError:
             raise OperationError(
                 "load.stalled",
-                Bilingual(
-                    "The chain stalled after a fault on {name}: {how}.",
-                    "{name} 之后账本停住了：{how}。",
-                    name=leader.name,
-                    how=how,
-                ),
-                Bilingual(
-                    "no block was produced in {seconds:.0f} s.",
-                    "{seconds:.0f} 秒内没有区块。",
-                    seconds=ROUND_TIMEOUT_SECONDS,
-                ),
+                _("The chain stalled after a fault on {name}: {how}.", name=leader.name, how=how),
+                _("no block was produced in {seconds:.0f} s.", seconds=ROUND_TIMEOUT_SECONDS),
                 SEE_LOCALNET_STATUS,
             ) from None
         finally:
@@ -176,8 +163,8 @@ def _leader(net: LocalNet) -> tuple[LocalNode, int]:
     if not net.wait(look):
         raise OperationError(
             "load.stalled",
-            Bilingual("There is no leader.", "没有领导者。"),
-            Bilingual("no single leader or proposer emerged in time.", "未及时有唯一的领导者或提议者。"),
+            _("There is no leader."),
+            _("no single leader or proposer emerged in time."),
             SEE_LOCALNET_STATUS,
         )
     return found[0], turns

@@ -18,7 +18,7 @@ import websockets
 
 from node.common.error_catalog import by_slug
 from node.common.errors import OperationError
-from node.common.i18n.message import Bilingual, join_messages, verbatim
+from node.common.i18n.message import Message, _, join_messages, two_texts
 from node.common.i18n.shared_messages import NOTHING_SENT, SENTENCE_ABOUT
 from node.common.i18n.translation import as_message
 from node.devtools.localnet.cluster import LocalNet
@@ -68,21 +68,15 @@ class LoadReport(msgspec.Struct, rename="camel"):
     nodes: list[NodeCost]
     refusals: dict[str, int]
 
-    def to_text(self) -> Bilingual:
+    def to_text(self) -> Message:
         """Write the report for people."""
         lines: list[str] = [
-            Bilingual(
+            _(
                 "committed {it.committed:,} transfers in {it.seconds:.1f} s: {it.tps:,.0f} per second, "
                 "{nodes} nodes, {engine}\nsubmit to certified: p50 {it.p50_ms:,.0f} ms, p99 {it.p99_ms:,.0f} "
                 "ms\nblocks {it.blocks:,}, {it.txs_per_block:,.0f} transfers each; refused {it.refused:,}, "
                 "not committed in time {it.lost:,}\n         us per transfer  gateway us     MiB  gateway "
                 "MiB",
-                "{it.seconds:.1f} 秒内入账 {it.committed:,} 笔转账：每秒 {it.tps:,.0f} 笔，"
-                "{nodes} 个节点，{engine}\n"
-                "从提交到确认：p50 {it.p50_ms:,.0f} ms，p99 {it.p99_ms:,.0f} ms\n"
-                "{it.blocks:,} 个区块，每个 {it.txs_per_block:,.0f} 笔；未受理 {it.refused:,} 笔，"
-                "未按时入账 {it.lost:,} 笔\n"
-                "                 每笔 us     网关 us     MiB     网关 MiB",
                 it=self,
                 nodes=len(self.nodes),
                 engine=self.protocol.upper(),
@@ -94,15 +88,15 @@ class LoadReport(msgspec.Struct, rename="camel"):
                 f"{node.daemon_mib:>8.0f}{node.gateway_mib:>13.0f}"
             )
             lines.append(" " * 12 + "  ".join(f"{phase} {us:.0f}" for phase, us in node.phases.items()))
-        lines.append(Bilingual("loader    {us:>14.0f}", "发送程序  {us:>14.0f}", us=self.loader_us))
+        lines.append(_("loader    {us:>14.0f}", us=self.loader_us))
         for slug, count in sorted(self.refusals.items()):
-            why = verbatim(by_slug(slug).en.what, by_slug(slug).zh.what)
-            lines.append(Bilingual("refused: ", "未受理：") + f"{slug}  {count:,}  " + why)
+            why = two_texts(by_slug(slug).en.what, by_slug(slug).zh.what)
+            lines.append(_("refused: ") + f"{slug}  {count:,}  " + why)
         if "tx.no_quota" in self.refusals:
             # The new quota counts some blocks later; a day's gas lets the members make them.
             more = f"coopd params set {QUOTA.name} {QUOTA.high} && coopd localnet advance 1d"
-            lines.append(Bilingual("for a longer load test: ", "如需测更久：") + more)
-        return join_messages(lines, "\n", "\n")
+            lines.append(_("for a longer load test: ") + more)
+        return join_messages(lines, "\n")
 
 
 class _Error(msgspec.Struct):
@@ -138,17 +132,10 @@ def run_load(
     """
     members = need_members(net)
     count = int((tps or FASTEST_TPS) * seconds)
-    note(
-        Bilingual(
-            "signing {count:,} transfers for {members:,} members",
-            "正在为 {members:,} 位社员的 {count:,} 笔转账签名",
-            count=count,
-            members=members,
-        )
-    )
+    note(_("signing {count:,} transfers for {members:,} members", count=count, members=members))
     now = compute_now_ms(net) // 1_000
     transfers = Transfers(net.genesis, now, members, count, secrets.token_bytes(16), lambda done: None)
-    note(Bilingual("sending", "正在发送"))
+    note(_("sending"))
     with asyncio.Runner(loop_factory=uvloop.new_event_loop) as runner:
         return runner.run(_Load(net, transfers, seconds, tps, outstanding, batch).run())
 
@@ -163,17 +150,9 @@ def need_members(net: LocalNet) -> int:
     if members < 2:
         raise OperationError(
             "load.no_members",
-            Bilingual(
-                "Nothing was sent: this cluster has no members for load tests.",
-                "没有发送：这个集群没有供压测的社员。",
-            ),
-            Bilingual(
-                "transfers need many payers, each with a free quota.", "转账需要许多付款人，各有免费额度。"
-            ),
-            Bilingual(
-                "run coopd localnet clean, then: coopd localnet up --load-members 2000",
-                "请执行 coopd localnet clean，然后：coopd localnet up --load-members 2000",
-            ),
+            _("Nothing was sent: this cluster has no members for load tests."),
+            _("transfers need many payers, each with a free quota."),
+            _("run coopd localnet clean, then: coopd localnet up --load-members 2000"),
         )
     return members
 
@@ -210,7 +189,7 @@ class _Load:
                 "load.no_gateway",
                 NOTHING_SENT,
                 SENTENCE_ABOUT(subject=url, text=as_message(failure)),
-                Bilingual("start it: coopd localnet up", "请启动：coopd localnet up"),
+                _("start it: coopd localnet up"),
             ) from failure
         async with socket:
             await socket.send(

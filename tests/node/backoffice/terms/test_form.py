@@ -8,7 +8,7 @@ from node.backoffice.terms.all_forms import FORMS, LOAN
 from node.backoffice.terms.context import Coop, Currency
 from node.backoffice.terms.form import BadTerms, Form, read_terms, write_terms
 from node.backoffice.terms.toml_writer import format_table
-from node.common.i18n.message import Bilingual
+from node.common.i18n.message import Message
 from node.common.toml_file import TomlFile
 from protocol.types import Address
 
@@ -67,7 +67,7 @@ def test_all_problems_are_named_at_once_with_their_lines() -> None:
 
 def test_every_title_and_comment_has_its_chinese() -> None:
     words = [text for form in FORMS.values() for text in (form.title, *[key.doc for key in form.keys])]
-    assert [text for text in words if not isinstance(text, Bilingual)] == []
+    assert [text for text in words if not isinstance(text, Message)] == []
 
 
 def test_a_number_without_a_name_is_written_as_it_is_and_never_as_nothing() -> None:

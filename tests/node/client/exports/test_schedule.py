@@ -13,7 +13,7 @@ from node.client.exports.schedule import (
     format_icalendar,
     parse_rows,
 )
-from node.common.i18n.translation import speak
+from node.common.i18n.message import Translator
 
 ROWS = (ScheduleRow(20_454, 100_000, 1_000, 101_000), ScheduleRow(20_485, 100_001, 500, 40_000))
 SCHEDULE = Schedule("rice, 1", 7, "CNY", 2, ROWS)
@@ -40,7 +40,7 @@ def test_what_is_not_paid_is_in_the_calendar_as_rfc_5545_wants_it() -> None:
 
 
 def test_what_is_paid_or_rescheduled_away_is_cancelled_and_the_rest_reminds() -> None:
-    text = format_icalendar(replace(SCHEDULE, height=9, former_rows=3), 0, speak("zh"))
+    text = format_icalendar(replace(SCHEDULE, height=9, former_rows=3), 0, Translator("zh"))
     paid, due, dropped = [event.split("\r\n") for event in text.split("BEGIN:VEVENT")[1:]]
     for over in (paid, dropped):
         assert {"STATUS:CANCELLED", "SEQUENCE:9"} <= set(over) and "BEGIN:VALARM" not in over

@@ -15,7 +15,7 @@ from node.cli.terminal import Terminal, render_failure
 from node.common.error_catalog import by_slug, fill
 from node.common.failure import Failure
 from node.common.i18n import daemon_texts, foreign_texts, shared_messages
-from node.common.i18n.message import Bilingual, Template, join_messages
+from node.common.i18n.message import Message, join_messages
 from node.common.i18n.shared_messages import ABOUT, NO_KEY_SAVED, NONE
 from node.common.i18n.translation import as_message, translate
 from node.common.rpc_errors import error_object
@@ -94,16 +94,16 @@ def test_no_sentence_is_raised_or_asked_in_english_alone() -> None:
             for part in (argument.body, argument.orelse) if isinstance(argument, ast.IfExp) else [argument]:
                 if is_sentence(text_of(part) or ""):
                     alone.append(f"{path}:{part.lineno}")
-    assert alone == [], 'write Bilingual("English", "中文")'
+    assert alone == [], 'write Message("English", "中文")'
 
 
 def test_every_message_is_whole_in_both_languages_and_gets_its_values() -> None:
     checked = 0
     for path, name, call, _ in list_calls():
         where, given = f"{path}:{call.lineno}", {keyword.arg for keyword in call.keywords}
-        if isinstance(shared := getattr(shared_messages, name, getattr(daemon_texts, name, None)), Template):
+        if isinstance(shared := getattr(shared_messages, name, getattr(daemon_texts, name, None)), Message):
             assert gaps_of(shared.en) == gaps_of(shared.zh) == given, where
-        if name in ("Bilingual", "Template") and path.stem not in ("message", "translation"):
+        if name in ("Message", "Template") and path.stem not in ("message", "translation"):
             english, chinese = map(ast.literal_eval, call.args)
             words = re.sub(r"\{.*?\}", "", english)
             assert english.isascii() and (is_chinese(chinese) or not re.search("[a-z]", words)), where
@@ -122,7 +122,7 @@ OTHER_GAPS = {"{name}: ", "{name}: {text!r} is no {kind}{cause}", "{method}: {sh
 
 def test_what_the_daemon_sends_is_recognised_from_its_english() -> None:
     for template in vars(daemon_texts).values():
-        if isinstance(template, Template):
+        if isinstance(template, Message):
             sent = template(**{gap: 1_000 + at for at, gap in enumerate(sorted(gaps_of(template.en)))})
             assert translate(str(sent), "zh") == sent.zh
     nested = daemon_texts.NOT_SIGNING(why=daemon_texts.KEY_ABSENT())
@@ -154,12 +154,12 @@ def test_what_has_no_chinese_is_quoted_whole_and_never_mixed() -> None:
 
 @pytest.mark.parametrize("typed", ["bob", "nobody", "all or nothing", "Permission denied", "{who}"])
 def test_what_was_typed_is_never_translated(typed: str) -> None:
-    message = Bilingual("There is nobody called {who} here.", "这里没有叫 {who} 的人。", who=typed)
+    message = Message("There is nobody called {who} here.", "这里没有叫 {who} 的人。", who=typed)
     assert (message, message.zh) == (f"There is nobody called {typed} here.", f"这里没有叫 {typed} 的人。")
 
 
 def test_the_chinese_survives_nesting_joining_copying_and_raising() -> None:
-    message = ABOUT(subject="/keys", text=join_messages(["bo", NONE])) + Bilingual(".", "。")
+    message = ABOUT(subject="/keys", text=join_messages(["bo", NONE])) + Message(".", "。")
     for kept in (message, copy.deepcopy(message), as_message(ValueError(message))):
         assert (kept, kept.zh) == ("/keys: bo, none.", "/keys：bo、无。")
     assert as_message(Rejected(Code.MALFORMED, message.without_stop())).zh == "MALFORMED：/keys：bo、无"
@@ -173,8 +173,8 @@ def test_what_a_library_says_is_recognised() -> None:
 def test_a_failure_is_shown_in_the_language_of_the_terminal(capsys: pytest.CaptureFixture[str]) -> None:
     failure = Failure(
         NO_KEY_SAVED,
-        Bilingual("the two passphrases differ.", "两次口令不同。"),
-        Bilingual("try again", "请重试"),
+        Message("the two passphrases differ.", "两次口令不同。"),
+        Message("try again", "请重试"),
         "key.passphrase",
     )
     assert render_failure(failure, "zh") == (
@@ -187,7 +187,7 @@ def test_a_failure_is_shown_in_the_language_of_the_terminal(capsys: pytest.Captu
 
 def test_the_detail_of_a_refusal_is_not_english_inside_chinese() -> None:
     text = fill(
-        by_slug("auth.role"), "zh", {"detail": Bilingual("rule treasury.approver", "规则 treasury.approver")}
+        by_slug("auth.role"), "zh", {"detail": Message("rule treasury.approver", "规则 treasury.approver")}
     )
     assert text.why == "签名人没有所需的职责或权限：规则 treasury.approver。"
 

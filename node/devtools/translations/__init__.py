@@ -1,0 +1,1 @@
+"""The tools behind `scripts/translations`, which need Babel."""

@@ -1,12 +1,14 @@
-"""The files of the members' page as every gateway serves them: those of `node/gateway/web`, joined and
-numbered.
+"""The files of the members' page as every gateway serves them: those of `web/`, joined and versioned.
 
-Each lies under the digest of all, so no browser ever runs an old file beside a new one. The page of
-`coopd books page` is made of the same parts and of `node/gateway/web/books`, which no gateway serves.
+Each is served under the hash of all, so no browser ever runs an old file beside a new one. The page of
+`coopd import ui` is made of the same parts and of `web/importer/`, which no gateway serves. A language is a
+file in a `locales/` folder, named by its language tag.
 """
 
 import hashlib
+import html
 import json
+import re
 from functools import cache
 from pathlib import Path
 from typing import Final, NamedTuple
@@ -22,8 +24,9 @@ MEDIA_TYPES: Final = {
     ".svg": "image/svg+xml",
     ".webmanifest": "application/manifest+json",
 }
-_BOOKS: Final = "books/"
+_IMPORTER: Final = "importer/"
 _FETCHED_LATER: Final = ("modules/", "secret/", "screens/report.js")
+_NOSCRIPT: Final = re.compile(r"'language\.noscript':\s+'(.*)'")
 
 
 class Page(NamedTuple):
@@ -47,7 +50,7 @@ class Site(NamedTuple):
 @cache
 def load_page(folder: Path = FOLDER) -> Page:
     """Read the page, once."""
-    texts = {name: text for name, text in _read_texts(folder).items() if not name.startswith(_BOOKS)}
+    texts = {name: text for name, text in _read_texts(folder).items() if not name.startswith(_IMPORTER)}
     modules = {name: texts.pop(name) for name in list(texts) if name.endswith(".js") and name != "sw.js"}
     later = {name: modules.pop(name) for name in list(modules) if name.startswith(_FETCHED_LATER)}
     texts |= {
@@ -67,13 +70,13 @@ def load_page(folder: Path = FOLDER) -> Page:
 
 
 def load_books_page() -> dict[str, bytes]:
-    """Read the treasurer's page for the old books: the content of each path."""
+    """Read the treasurer's import page: the content of each path."""
     texts = _read_texts(FOLDER)
     modules = {name: text for name, text in texts.items() if name.endswith(".js") and name != "sw.js"}
     served = {
-        "/": texts[f"{_BOOKS}index.html"],
-        "/main.js": join_modules(modules, f"{_BOOKS}main.js"),
-        "/style.css": texts["style.css"] + texts[f"{_BOOKS}style.css"],
+        "/": texts[f"{_IMPORTER}index.html"],
+        "/main.js": join_modules(modules, f"{_IMPORTER}main.js"),
+        "/style.css": texts["style.css"] + texts[f"{_IMPORTER}style.css"],
         "/icon.svg": texts["icon.svg"],
     }
     return {path: text.encode() for path, text in served.items()}
@@ -81,4 +84,9 @@ def load_books_page() -> dict[str, bytes]:
 
 def _read_texts(folder: Path) -> dict[str, str]:
     paths = sorted(path for path in folder.rglob("*") if path.suffix in MEDIA_TYPES)
-    return {path.relative_to(folder).as_posix(): path.read_text(encoding="utf-8") for path in paths}
+    texts = {path.relative_to(folder).as_posix(): path.read_text(encoding="utf-8") for path in paths}
+    # A browser without JavaScript cannot choose a language, so it is told in all of them.
+    tables = "".join([text for name, text in texts.items() if name.startswith("locales/")])
+    notice = html.escape(" ".join(_NOSCRIPT.findall(tables)))
+    pages = {name: text.replace("NOSCRIPT", notice) for name, text in texts.items() if name.endswith(".html")}
+    return texts | pages

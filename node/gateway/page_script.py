@@ -2,11 +2,15 @@
 
 Each module keeps a scope of its own and runs when it is first used. Names and lines stay as they are written;
 indentation and lines of comment go. Modules keep to what `_UNJOINABLE` leaves of the language, and import no
-module that imports them.
+module that imports them. `import * as TABLES from './locales/*.js'` imports every module of a folder, by the
+stem of its file name.
 """
 
+import json
 import posixpath
 import re
+from collections.abc import Collection
+from pathlib import PurePosixPath
 from typing import Final
 
 _IMPORT: Final = re.compile(
@@ -47,7 +51,7 @@ def join_later(modules: dict[str, str]) -> str:
 
 
 def _wrap_all(modules: dict[str, str]) -> str:
-    return "".join([_wrap(name, text) for name, text in modules.items()])
+    return "".join([_wrap(name, text, modules) for name, text in modules.items()])
 
 
 def strip_layout(text: str) -> str:
@@ -55,9 +59,17 @@ def strip_layout(text: str) -> str:
     return _LAYOUT.sub("", text)
 
 
-def _wrap(name: str, text: str) -> str:
+def _format_import(path: str, names: Collection[str]) -> str:
+    if "*" not in path:
+        return f"use('./{path}')"
+    matches = [one for one in map(PurePosixPath, names) if ("/" / one).match(f"/{path}")]
+    return "{ " + ", ".join([f"{json.dumps(one.stem)}: use('./{one}')" for one in matches]) + " }"
+
+
+def _wrap(name: str, text: str, names: Collection[str]) -> str:
     def use(found: re.Match[str]) -> str:
-        return f"const {found[1]} = use('./{posixpath.normpath(posixpath.join(name, '..', found[2]))}');"
+        path = posixpath.normpath(posixpath.join(name, "..", found[2]))
+        return f"const {found[1]} = {_format_import(path, names)};"
 
     body = strip_layout(_EXPORT.sub("", _IMPORT.sub(use, text)))
     assert not _UNJOINABLE.search(body), f"{name} cannot be joined: {_UNJOINABLE.findall(body)}"

@@ -217,13 +217,14 @@ class Device(Line):
         for kind in ("keyDown", "keyUp"):
             self.send("Input.dispatchKeyEvent", type=kind, key=key, windowsVirtualKeyCode=code, text=text)
 
-    def sign(self, *said, button="Sign"):
-        """Read the slip, sign it, and close the receipt; a slow answer is asked for again."""
-        self.see("Check, then sign", *said)
+    def sign(self, *said, button="Confirm", receipt=""):
+        """Read the confirmation, sign it, and close the receipt; a slow answer is asked for again."""
+        self.see("Review and confirm", *said)
         self.click(button)
-        while "Not known yet" in self.text():
-            self.click("Ask again")
+        while "Awaiting confirmation" in self.text():
+            self.click("Check status")
         assert self.text("dialog h2") == "Done", self.text()
+        assert receipt in self.text()
         self.click("OK")
 
     def download(self, button, name):

@@ -25,21 +25,21 @@ def need_axe():
         leave_out("axe-core is not installed: npm ci --prefix tests/web")
 
 
-def taste(device, **wanted):
-    device.call("me i18n dom", "(m, wanted) => (m.keep(wanted), m.applyTaste().then(m.redraw))", wanted)
+def prefer(device, **wanted):
+    device.call("me i18n dom", "(m, wanted) => (m.keep(wanted), m.applyPreferences(), m.redraw())", wanted)
 
 
 def look_at(device, name, languages=("zh", "en"), sights=SIGHTS):
     if not device.run("'axe' in globalThis"):
         device.run(AXE.read_text(encoding="utf-8") + ";0")
     for language in languages:
-        taste(device, lang=language, size="huge")
+        prefer(device, lang=language, size="huge")
         device.resize(320)
         device.run("document.documentElement.style.fontSize = '200%'")
         assert not device.run(OVERFLOWS), (name, language)
         device.run("document.documentElement.style.fontSize = ''")
         for width, looks in sights:
-            taste(device, size="small", looks=looks)
+            prefer(device, size="small", looks=looks)
             device.resize(width, 2_400)
             assert (device.run(FINDINGS), device.run(OVERFLOWS)) == ([], False), (
                 name,

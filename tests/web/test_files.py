@@ -19,22 +19,22 @@ PACKED_BYTES_MAX = {"br": 60_000, "gzip": 70_000}
 
 
 def read_scripts(*patterns):
-    """Return the code by the name of its file, and the English and the Chinese words."""
     paths = [path for pattern in patterns for path in FOLDER.glob(pattern)]
-    scripts = {path.name: path.read_text(encoding="utf-8") for path in paths}
-    words = [
-        dict(re.findall(r"^  '?([\w.]+)'?:\s+'(.*)',$", scripts.pop(name), re.M | re.A))
-        for name in ("en.js", "zh.js")
-    ]
-    return scripts, *words
+    return {path.relative_to(FOLDER).as_posix(): path.read_text(encoding="utf-8") for path in paths}
 
 
-SCRIPTS, EN, ZH = read_scripts("*.js", "screens/*.js")
-BOOKS_SCRIPTS, BOOKS_EN, BOOKS_ZH = read_scripts("books/*.js")
+def read_table(part, language):
+    text = (FOLDER / part / "locales" / f"{language}.js").read_text(encoding="utf-8")
+    return dict(re.findall(r"^  '?([\w.]+)'?:\s+'(.*)',$", text, re.M | re.A))
+
+
+PARTS = (".", "importer", "modules", "secret")
+SCRIPTS = read_scripts("*.js", "screens/*.js")
+EN, ZH = read_table(".", "en"), read_table(".", "zh")
 CODE = "".join(SCRIPTS.values())
 
 
-def list_gaps(text):
+def list_placeholders(text):
     return set(re.findall(r"\{(\w+)\}", text))
 
 
@@ -46,8 +46,8 @@ def test_the_page_is_small():
 
 
 def test_members_download_nothing_of_the_treasurers_page():
-    assert BOOKS_EN["dropHere"].encode() in load_books_page()["/main.js"]
-    assert re.findall(rb"books/|\.drop|Drop the folder", b"".join(load_page().files.values())) == []
+    assert read_table("importer", "en")["dropHere"].encode() in load_books_page()["/main.js"]
+    assert re.findall(rb"importer/|\.drop|Drop the folder", b"".join(load_page().files.values())) == []
 
 
 def test_no_markup_is_made_of_text_and_no_other_host_is_named():
@@ -56,22 +56,36 @@ def test_no_markup_is_made_of_text_and_no_other_host_is_named():
     assert re.findall(r"innerHTML|outerHTML|insertAdjacent|\beval\(|style=|\w+://", whole) == []
 
 
-@pytest.mark.parametrize(("en", "zh"), [(EN, ZH), (BOOKS_EN, BOOKS_ZH)], ids=["members", "books"])
-def test_both_languages_have_the_same_words_and_gaps(en, zh):
-    assert list(en) == list(zh) and len(en) > 60
-    assert [key for key in en if list_gaps(en[key]) != list_gaps(zh[key])] == []
+@pytest.mark.parametrize("part", PARTS)
+def test_both_languages_have_the_same_texts_and_placeholders(part):
+    en, zh = read_table(part, "en"), read_table(part, "zh")
+    assert list(en) == list(zh) and len(en) > 15
+    assert [key for key in en if list_placeholders(en[key]) != list_placeholders(zh[key])] == []
 
 
-def test_offices_are_called_as_coop_calls_them():
+def test_only_the_tables_know_a_language_other_than_english():
+    files = read_scripts("**/*.js", "**/*.html")
+    code = {name: text for name, text in files.items() if "locales/" not in name}
+    chinese = re.compile(r"\bzh\b|[\u3000-\u9fff\uff00-\uffef]", re.A)
+    assert "act.js" in code and [name for name, text in code.items() if chinese.search(text)] == []
+
+
+def test_roles_are_called_as_coop_calls_them():
     offices = {key.removeprefix("office."): word for key, word in ZH.items() if key.startswith("office.")}
     assert "board" in offices and offices.items() <= load_table("contracts")["roles"].items()
 
 
-def test_the_treasurers_page_has_its_words_and_none_left_over():
-    code = "".join(BOOKS_SCRIPTS.values())
-    assert set(re.findall(r"\bt\('([\w.]+)'", code)) - EN.keys() - BOOKS_EN.keys() == set()
-    assert [key for key in BOOKS_EN if "." not in key and f"'{key}'" not in code] == []
-    assert BOOKS_EN.keys() & EN.keys() == {"no.away", "no.bug"}
+@pytest.mark.parametrize(
+    ("part", "replaced"), [("importer", {"no.away", "no.bug"}), ("modules", set()), ("secret", set())]
+)
+def test_each_part_has_its_texts_and_none_left_over(part, replaced):
+    code, own = "".join(read_scripts(f"{part}/*.js").values()), read_table(part, "en")
+    used = set(re.findall(r"\bt\('([\w.]+)'", code))
+    used |= {f"no.{slug}" for slug in re.findall(r"new Refused\('([\w.]+)'", code)}
+    assert used - EN.keys() - own.keys() == set()
+    computed = tuple(re.findall(r"\bt\(`([\w.]+)\$", code))
+    unused = [key for key in own.keys() - used if f"'{key}'" not in code and not key.startswith(computed)]
+    assert unused == [] and own.keys() & EN.keys() == replaced
 
 
 def test_every_word_that_is_used_exists_and_none_is_left_over():
@@ -94,8 +108,8 @@ def test_what_is_signed_is_what_the_contracts_declare_and_has_its_sentence():
             str(method.id),
             " ".join(camel(one.name) for one in method.arguments),
         ]
-        assert f"effect.{name}" in EN
-    for key in filter(lambda key: key.startswith("effect."), EN):
-        assert list_gaps(EN[key]) <= {
-            camel(one.name) for one in find_method(key.removeprefix("effect."))[1].arguments
+        assert {f"effect.{name}", f"done.{name}"} <= EN.keys()
+    for key in filter(lambda key: key.startswith(("effect.", "done.")), EN):
+        assert list_placeholders(EN[key]) <= {
+            camel(one.name) for one in find_method(key.partition(".")[2])[1].arguments
         }, key

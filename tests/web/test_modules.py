@@ -54,7 +54,7 @@ def test_campaigns_on_the_page(village, phone):
     pass_vote(village, proposal, "campaigns")
 
     ada.go("home")
-    ada.see("More in your co-op")
+    ada.see("More services")
     assert not [url for url in list_fetched(ada) if "later.js" in url]
     ada.click("Campaigns")
     ada.see("Nothing yet.")
@@ -62,15 +62,15 @@ def test_campaigns_on_the_page(village, phone):
     for label, text in (("Title", "<b>well</b>"), ("Goal (CNY)", "5,000"), ("Most (CNY)", "4000")):
         ada.fill(label, text)
     choose_time(ada, "Ends", "2060-03-01T18:00")
-    ada.click("Parts: Add one")
+    ada.click("Parts: Add")
     ada.fill("Parts 1: share (%)", "100")
     ada.fill("Parts 1: days", "ten")
     ada.click("Continue")
-    ada.see("Write a whole number from 0 to 3660.")
+    ada.see("Enter a whole number from 0 to 3660.")
     look_at(ada, "module-form", ["en"], SIGHTS)
     ada.fill("Parts 1: days", "10")
     ada.click("Continue")
-    ada.see("The goal, 5,000.00 CNY, is above the most, 4,000.00 CNY.")
+    ada.see("The goal, 5,000.00 CNY, is above the maximum, 4,000.00 CNY.")
     ada.click("Back")
     ada.fill("Most (CNY)", "6000")
     ada.click("Continue")
@@ -78,13 +78,13 @@ def test_campaigns_on_the_page(village, phone):
     ada.see("open · goal 5,000.00 CNY")
     look_at(ada, "module-list", ["en"], SIGHTS)
     ada.click("<b>well</b>")
-    ada.see("Nothing at the moment.")  # Nobody pledges to his own campaign.
+    ada.see("No actions are available.")  # Members cannot pledge to their own campaign.
 
     pledge_in_chinese(village, village.let_in(phone(), "bo"))
     ada.see("120.50 CNY")
     look_at(ada, "module-object", ["en"], SIGHTS)
     ada.go("module/nothing")
-    ada.see("This is not switched on in your co-op.")
+    ada.see("This service is not enabled in your co-op.")
 
 
 def pledge_in_chinese(village, bo):
@@ -95,14 +95,14 @@ def pledge_in_chinese(village, bo):
     look_at(bo, "module-list", ["zh"], SIGHTS)
     bo.click("<b>well</b>")
     bo.see("2060年3月1日 18:00 截止。不足 5,000.00 元则全部退还。")
-    assert "撤回" not in bo.text()
+    assert "撤回申请" not in bo.text()
     before = village.balance("bo")
     bo.click("向 1 号众筹项目“<b>well</b>”出资…")
     bo.fill("金额 (元)", "120.50")
     bo.click("下一步")
     bo.see("将向 1 号众筹项目“<b>well</b>”出资 120.50 元。")
     look_at(bo, "module-slip", ["zh"], SIGHTS)
-    bo.click("确认签名", "好的")
+    bo.click("确认", "好的")
     bo.see("您的部分", "撤回对 1 号众筹项目")
     look_at(bo, "module-object", ["zh"], SIGHTS)
     assert village.balance("bo") == before - 12_050
@@ -137,26 +137,26 @@ def test_every_module_has_its_list_and_its_forms(village, phone, tmp_path):
 
 def join_circles(village, dan):
     dan.go("module/circles")
-    dan.click("Open the circle …", "bid", "Members: Add one", "Members: Add one")
+    dan.click("Open the circle …", "bid", "Members: Add", "Members: Add")
     typed = {"Title": "market", "Payment (CNY)": 20, "Seats": 2, "Days": 7, "Deposits": 1}
     for label, text in {**typed, "Members 1": "ada", "Members 2": at("dan")}.items():
         dan.fill(label, text)
     dan.click("Continue")
     dan.sign("2 seats pay 20.00 CNY every 7 days", "Order bid", "members Ada; Dan")
-    dan.click("market", "Take a seat in circle 1 “market” and leave the deposit", "yes", "Continue")
-    dan.sign("goes down by 20.00 CNY", "can lose 20.00 CNY", "20.00 CNY each time and 40.00 CNY in all")
-    dan.see("Your part", "40.00 CNY may still be collected")
+    dan.click("market", "Take a seat in circle 1 “market” and pay the deposit", "yes", "Continue")
+    dan.sign("goes down by 20.00 CNY", "could lose 20.00 CNY", "20.00 CNY each time and 40.00 CNY in all")
+    dan.see("Your participation", "40.00 CNY may still be collected")
     assert "Take a seat" not in dan.text()
     look_at(dan, "module-circle", ["en"], SIGHTS[1:])
     (grant,) = village.ask("grants_byGrantor", address=at("dan"), after=None)
-    dan.click(f"Take mandate {grant} back")
-    dan.sign(f"Take mandate {grant} back")
+    dan.click(f"Cancel mandate {grant}")
+    dan.sign(f"Cancel mandate {grant}")
     assert village.ask("grants_byGrantor", address=at("dan"), after=None) == []
 
     village.coop("ada", "circles", "open", "lots", "20", "2", "7", "lot", "0")
     dan.go("module/circles/circle/2")
-    dan.click("Take a seat in circle 2 “lots” and leave the deposit")
-    dan.fill("Seal (may stay empty)", "李子 plum")
+    dan.click("Take a seat in circle 2 “lots” and pay the deposit")
+    dan.fill("Seal (optional)", "李子 plum")
     dan.click("Continue")
     dan.sign("Take a seat")
     seal = village.ask("circles_seat", circle=2, member=at("dan"))["seal"]

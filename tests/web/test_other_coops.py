@@ -10,7 +10,7 @@ from node.devtools.localnet.demo_genesis import demo_address
 from tests.cluster.real_cluster import coop, coopd, wait_until
 from tests.cluster.test_found_alone import environ_of, running
 from tests.web.test_screens import OF_A_MEMBER
-from tests.web.test_walks import confirm, show_at_the_desk, take_cash
+from tests.web.test_walks import confirm, show_at_the_counter, take_cash
 from tests.web.village import Village
 
 pytestmark = pytest.mark.cluster
@@ -37,15 +37,15 @@ def test_a_founder_serves_the_first_member(phone, laptop, tmp_path, monkeypatch)
         wema = laptop().open(founder("device", "link")["link"])
         wema.click("Use this device")
         founder(*wema.text(".ref").split()[1:])
-        wema.see("Lakeside <SACCO>", "You can spend 0 UGX")
+        wema.see("Lakeside <SACCO>", "Available balance 0 UGX")
         open_every_screen(wema)
         nia = phone().open(founder("desk", "letter", "Nia", str(tmp_path / "letter.html"))["link"])
-        confirm(wema, show_at_the_desk(nia), nia)
+        confirm(wema, show_at_the_counter(nia), nia)
         open_every_screen(nia)
         take_cash(wema, 1, "30,000", "R-1", "30,000 UGX")
         nia.click("Home", "Pay and join")
         nia.sign("25,000 UGX")
-        nia.see("You can spend 5,000 UGX", "Nothing waits for you")
+        nia.see("Available balance 5,000 UGX", "Nothing needs your attention")
 
 
 def test_a_board_admits_where_the_rules_do_not(laptop, tmp_path, monkeypatch):
@@ -56,9 +56,9 @@ def test_a_board_admits_where_the_rules_do_not(laptop, tmp_path, monkeypatch):
     village = Village(tmp_path / "ln", nodes=1)
     try:
         member = village.do("ren", "members.apply", 1, demo_address("nia"), bytes(32), None)
-        village.let_in(dan, "dan").click("The desk", "Admit")
+        village.let_in(dan, "dan").click("Back office", "Admit")
         dan.sign(f"Admit member {member}")
-        dan.see("The counter is free")
+        dan.see("Nothing is waiting")
     finally:
         village.net.stop()
 
@@ -70,7 +70,7 @@ def test_members_read_what_newer_rules_change(phone, tmp_path, monkeypatch):
     try:
         village.coop("bo", "rules", "propose")
         village.let_in(ada, "ada").go("decide")
-        ada.see("Savings: version 2 of the rules", "A term deposit keeps its rate until its end")
+        ada.see("Savings: version 2 of the rules", "A term deposit keeps its rate until maturity")
         ada.go("settings")
         ada.click("中文")
         ada.go("decide")

@@ -14,5 +14,5 @@ def test_a_payment_to_many_shows_the_own_leg(village, phone):
     village.do("ada", "assets.transfer_many", ..., 1, wages)
     paid = village.ask("tx_list", address=at("zara"), limit=1)["items"][0]
     zara.go(f"explorer/{paid['receipt']['ref']}")
-    zara.see("70.01", "did the sums itself")
+    zara.see("70.01", "Your device verified this")
     assert "80.02" not in zara.text("main")

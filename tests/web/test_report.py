@@ -10,7 +10,7 @@ from node.cli.session import session
 from node.cli.terminal import Terminal
 from tests.cluster.real_cluster import coopd, wait_until
 from tests.node.backoffice.risk.village_report import BUDGET, make_reported_village
-from tests.web.looking import look_at, need_axe, taste
+from tests.web.looking import look_at, need_axe, prefer
 
 pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 
@@ -38,19 +38,19 @@ def test_running_nodes_warn_and_a_year_later_report_to_anybody(village, phone, t
     need_axe()
     device = phone().open(village.page)
     device.go("report")
-    device.see("A report comes when its year has ended.")
+    device.see("The first report will be available after the year ends.")
     village.do("ada", "savings.open", ..., 1, 900_000)
     village.advance("370d")
     home = village.net.node("n1").home
     wait_until(lambda: village.ask("report_get")["years"], "the end of a year")
-    wait_until(lambda: "limit crossed, CNY: E8" in coopd("status", home=home).stdout, "the warning")
+    wait_until(lambda: "limit breached, CNY: E8" in coopd("status", home=home).stdout, "the warning")
     assert "too low since" in coopd("watch", home=home).stdout
     year, out = village.ask("report_get")["years"][0], tmp_path / "report.html"
     coopd("year", "report", str(year), "--private", "--lang", "zh", "--out", str(out), home=home)
     assert village.coop("ada", "verify", "report", out)["year"] == year
     for language, words in (("en", "What do we owe, and what is ours?"), ("zh", "本社欠多少，剩多少？")):
         device.go("settings")
-        taste(device, lang=language)
+        prefer(device, lang=language)
         device.go(f"report/{year}")
         device.see(words, "50,000.00")
         look_at(device, "report", [language])

@@ -4,7 +4,7 @@ import pytest
 
 from node.devtools.localnet.demo_genesis import demo_address
 from node.gateway.page_files import FOLDER
-from tests.web.looking import look_at, need_axe, taste
+from tests.web.looking import look_at, need_axe, prefer
 from tests.web.village import at
 
 pytestmark = pytest.mark.cluster
@@ -74,7 +74,7 @@ def test_the_screens_of_a_member(lively, phone):
         look_at(ada, name)
     for language, choose, on, sign, close in (
         ("zh", "中文", "下一步", "确认付款", "好的"),
-        ("en", "English", "Continue", "Pay with this phone", "OK"),
+        ("en", "English", "Continue", "Confirm payment", "OK"),
     ):
         ada.go("settings")
         ada.click(choose)
@@ -102,7 +102,7 @@ def test_a_mutual_fund_reads_its_own_words(lively, phone):
         "m.t('loanFor', { purpose: '利息' }))"
     )
     device = phone().open(lively.page)
-    taste(device, lang="zh")
+    prefer(device, lang="zh")
     assert device.call("me", "({ me }) => me.coop.chineseWords") == "licensed"
     assert [device.call("me i18n", read, name) for name in ("licensed", "mutual")] == [
         "贷款：利息",
@@ -113,15 +113,15 @@ def test_a_mutual_fund_reads_its_own_words(lively, phone):
 def test_getting_in_and_the_desk(lively, phone, laptop, tmp_path):
     new, other = phone().open(lively.page), phone().open(f"{lively.page}#link/{at('bo')}")
     look_at(new, "welcome")
-    new.click("I want to join, and have no letter")
+    new.click("Apply for membership")
     look_at(new, "claim")
     new.open(lively.coop("ren", "desk", "letter", "Nia", tmp_path / "letter.html")["link"])
     for name, device in (("claim-waits", new), ("link", other)):
         device.click("Use this device")
-        device.see("Check number")
+        device.see("Verification code")
         look_at(device, name)
     for who in ("till", "ivo", "eve"):
         officer = lively.let_in(laptop(), who)
-        officer.click("The desk")
-        assert ("coopd books page" in officer.text()) == (who == "eve")
+        officer.click("Back office")
+        assert ("coopd import ui" in officer.text()) == (who == "eve")
         look_at(officer, f"desk-{who}")

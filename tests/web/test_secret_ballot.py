@@ -7,7 +7,7 @@ import pytest
 from protocol.contracts.voting.secret_records import TOKENS_END_SECONDS
 from tests.cluster.real_cluster import wait_until
 from tests.node.cli.member.test_secret_voting import make_secret
-from tests.web.looking import look_at, need_axe, taste
+from tests.web.looking import look_at, need_axe, prefer
 from tests.web.village import Village
 
 pytestmark = [pytest.mark.cluster, pytest.mark.slow]
@@ -44,17 +44,17 @@ def test_a_recall_and_an_election(village, phone, laptop, tmp_path):
     ada.see("This vote is secret.")
     look_at(ada, "secret")
     ada.click("Yes")
-    ada.see("Check, then sign")
+    ada.see("Review and confirm")
     ada.go("home")  # She thinks again before she signs.
     ada.go("decide/2")
     ada.click("No")
-    ada.sign("Ask for a secret ballot on “Dan”", "cannot be changed")
+    ada.sign("Request a secret ballot for “Dan”", "cannot be changed")
     village.coop("cy", "vote", "secret", 2, "yes")
     village.coop("eve", "vote", "clerk", 2)
     ada.see("Clerks who have signed: 1 of 2")
     village.coop("fay", "vote", "clerk", 2)
-    ada.click("Hand in my ballot", "Look for my ballot")
-    ada.see("not among the counted ones")
+    ada.click("Submit my ballot", "Check my ballot")
+    ada.see("has not been counted yet")
     ada.click("OK")
     (handed,) = list_sent(ada, "gov_castSecret")
     assert "authorization" not in map(str.lower, handed["headers"])
@@ -67,7 +67,7 @@ def test_a_recall_and_an_election(village, phone, laptop, tmp_path):
     bo.click("Member 3", "Member 2", "Continue")
     bo.sign("Member 3 › Member 2")
     village.coop("eve", "vote", "clerk", 1)
-    taste(bo, lang="zh")
+    prefer(bo, lang="zh")
     bo.click("投出我的票")
     bo.see("您的票已经投出。", "票数可能暂时不变")
 
@@ -81,5 +81,5 @@ def test_a_recall_and_an_election(village, phone, laptop, tmp_path):
     counted = village.coop("cy", "vote", "count", 2)
     assert (counted["askers"], counted["yes"], counted["no"], counted["isSound"]) == (3, 1, 1, True)
     assert village.coop("cy", "vote", "count", 1)["elected"] == [3]
-    ada.click("Look for my ballot")
-    ada.see("Your ballot is counted, as you marked it.")
+    ada.click("Check my ballot")
+    ada.see("Your ballot was counted as you marked it.")

@@ -3,7 +3,7 @@
 import pytest
 
 from tests.cluster.real_cluster import wait_until
-from tests.web.looking import look_at, need_axe, taste
+from tests.web.looking import look_at, need_axe, prefer
 
 pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 
@@ -31,7 +31,12 @@ def test_the_own_part_beside_the_vote(village, phone, tmp_path):
     wait_until(lambda: len(village.ask("surplus_confirmations", plan=1)) == 3, "all lists")
     ada = village.let_in(phone(), "ada")
     ada.go("decide/1")
-    ada.see("Your part of 2060", "If it passes, you get 9.50", "12,000.00 / 12", "less 0.50 tax")
+    ada.see(
+        "Your share of the 2060 surplus",
+        "If it passes, you will receive 9.50",
+        "12,000.00 / 12",
+        "less 0.50 withholding tax",
+    )
     look_at(ada, "surplus")
     assert "cannot be paid" in ada.call("surplus", REFUSED)
     for who in ("ada", "bo", "cy", "dan", "eve"):
@@ -39,7 +44,7 @@ def test_the_own_part_beside_the_vote(village, phone, tmp_path):
     for span in ("6d", "3d"):
         village.advance(span)
     wait_until(lambda: village.ask("surplus_paidParts", plan=1), "the payment")
-    taste(ada, lang="zh")
+    prefer(ada, lang="zh")
     ada.go("home")
     ada.go("decide/1")
     ada.see("您的 2060 年度盈余", "已发给您 9.50")

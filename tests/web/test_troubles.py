@@ -68,9 +68,9 @@ def test_without_a_connection_home_stays_and_then_catches_up(village, phone):
     mei = village.let_in(phone(), "mei")
     mei.wait("!!navigator.serviceWorker.controller")
     mei.click("Pay")
-    mei.fill("How much?", "12")
+    mei.fill("Amount", "12")
     with gateway_stopped(village):
-        mei.see("No connection. You see what was last known.", "2,000.00")
+        mei.see("No connection. Showing the last known figures.", "2,000.00")
         assert mei.run("document.querySelector('form > button').disabled")
         village.coop("ada", "--rpc", village.net.node("n2").url, "pay", "mei", 5)
     mei.see("Live", "2,005.00")
@@ -79,8 +79,8 @@ def test_without_a_connection_home_stays_and_then_catches_up(village, phone):
     mei.see("2,005.00")
     with gateway_stopped(village):
         mei.reload()
-        mei.see("No connection", "As of", "Good day, Mei", "2,005.00")
-    mei.click("Come in")
+        mei.see("No connection", "As of", "Hello, Mei", "2,005.00")
+    mei.click("Sign in")
     mei.see("Live", "2,005.00")
 
 
@@ -97,12 +97,12 @@ def test_a_lost_answer_never_pays_twice(village, laptop, who, how, later, said, 
     device = village.let_in(laptop(), who)
     meddle(device, "tx_submitAndWait", how)
     pay(device, "bo", "10")
-    device.click("Pay with this phone")
-    device.see("Not known yet")
+    device.click("Confirm payment")
+    device.see("Awaiting confirmation")
     if later:
         village.advance(later)
     device.reload()
-    device.see("Not known yet: Pay 10.00 CNY")
+    device.see("Awaiting confirmation: Pay 10.00 CNY")
     pay(device, "bo", "10")
     device.see(said)
     assert village.balance(who) == left
@@ -112,13 +112,13 @@ def test_an_ended_sign_in_is_not_taken_for_a_missing_receipt(village, phone):
     tao = village.let_in(phone(), "tao")
     meddle(tao, "tx_submitAndWait", "await send(); throw 0")
     pay(tao, "bo", "10")
-    tao.click("Pay with this phone")
+    tao.click("Confirm payment")
     tao.go("settings")
     village.advance("1h")
     # Sent again it is refused, as by a node that no longer remembers it.
     meddle(tao, "tx_submitAndWait", "options.body = options.body.replace('0x', '0x00'); return send()")
     tao.call("act me", "(m) => (m.visit.proof = null, m.askAgain())")
-    tao.see("Done", "Pay 10.00 CNY")
+    tao.see("Done", "Paid 10.00 CNY")
 
 
 def test_a_job_is_proven_behind_a_change_of_validators_and_a_lie_is_not(village, laptop):
@@ -132,31 +132,31 @@ def test_a_job_is_proven_behind_a_change_of_validators_and_a_lie_is_not(village,
     village.advance("2d")
     qiu = village.let_in(laptop(), "qiu")
     qiu.click("rent")
-    qiu.see("paid Qiu 7.00 CNY", "did the sums itself")
+    qiu.see("paid Qiu 7.00 CNY", "Your device verified this")
     assert qiu.call("me", "({ me }) => me.epochs.length") == 2
-    assert village.coop("bo", "verify", "receipt", qiu.download("Keep the proof", "receipt.json"))
+    assert village.coop("bo", "verify", "receipt", qiu.download("Download proof", "receipt.json"))
     meddle(
         qiu,
         "tx_getReceipt",
         "return new Response((await (await send()).text()).replaceAll('cd02bc', 'cd02bd'))",
     )
     qiu.click("Home", "rent")
-    qiu.see("This proof does not hold")
+    qiu.see("This proof is invalid")
     assert "paid Qiu" not in qiu.text()
 
 
 def test_an_open_connection_shows_and_proves_and_lets_nobody_sign(village, phone):
     visitor = phone().open(village.page.replace("localhost", INSECURE_HOST))
-    visitor.see("This connection is open, so nobody can sign here.")
-    assert "Come in" not in visitor.text()
-    visitor.click("I only want to look")
+    visitor.see("This connection is not secure, so you cannot sign in.")
+    assert "Sign in" not in visitor.text()
+    visitor.click("Continue as a guest")
     visitor.see("The books balance")
     village.do("ada", "treasury.contribute", ..., 2, 123)
     visitor.see("2,001.23")
-    visitor.click("Check it yourself")
-    visitor.fill("Number of a receipt or of a page", "1")
-    visitor.click("Find")
-    visitor.see("Page 1 0 entries", "did the sums itself")
+    visitor.click("Verify")
+    visitor.fill("Receipt ID or block number", "1")
+    visitor.click("Search")
+    visitor.see("Block 1 0 transactions", "Your device verified this")
     # The browser says that it ignores one header here, and nothing else.
     assert all("Cross-Origin-Opener-Policy" in text for text in visitor.complaints())
     visitor.events.clear()
@@ -169,12 +169,12 @@ def test_another_chain_stops_the_page(village, phone):
     device.call("me", "({ keep, me }) => keep({ coop: { ...me.coop, genesisHash: '0x' + '11'.repeat(32) } })")
     device.reload()
     device.see("This is not your co-op’s ledger.")
-    assert "The co-op holds" not in device.text()
+    assert "Assets" not in device.text()
 
 
 def test_a_closed_gateway_names_its_setting(village, phone):
     with other_gateway(village, COOPD_GATEWAY_OPEN="false"):
-        phone().open(village.page).see("This node is closed to the network.", "gateway_open")
+        phone().open(village.page).see("This server is not open to the network.", "gateway_open")
 
 
 def test_one_passkey_signs_at_all_operators_of_a_domain(village, phone):
@@ -182,26 +182,27 @@ def test_one_passkey_signs_at_all_operators_of_a_domain(village, phone):
     north, south = (village.page.replace("localhost", name) for name in names)
     with other_gateway(village, COOPD_PAGE_DOMAIN="pay.localhost", COOPD_GATEWAY_NAMES=",".join(names)):
         device = village.let_in(phone(), "sol", north)
-        device.open(south).click("Come in")
+        device.open(south).click("Sign in")
         pay(device, "bo", "1")
-        device.sign(button="Pay with this phone")
+        device.sign(button="Confirm payment")
 
 
 def test_a_changed_page_runs_only_when_it_is_taken(village, phone, tmp_path):
     device = phone().open(village.page)
     device.wait("!!navigator.serviceWorker.controller")
     assert village.coop("ada", "verify", "page")["page"] == load_page().digest
-    words = shutil.copytree(FOLDER, tmp_path / "web") / "en.js"
-    words.write_text(
-        words.read_text(encoding="utf-8").replace("we keep together", "is new"), encoding="utf-8"
+    copy = shutil.copytree(FOLDER, tmp_path / "web")
+    table = copy / "locales" / "en.js"
+    table.write_text(
+        table.read_text(encoding="utf-8").replace("Welcome to your co-op", "Welcome back"), encoding="utf-8"
     )
-    with other_gateway(village, words.parent):
+    with other_gateway(village, copy):
         assert "page.differs" in coop("verify", "page", home=village.net.member_home, check=False).stderr
         for _ in range(2):
             device.reload()
-            device.see("Money that we keep together", f"Its number is {load_page(words.parent).digest}")
-        device.click("Take the new page")
-        device.see("Money that is new")
+            device.see("Welcome to your co-op", f"is available: {load_page(copy).digest}")
+        device.click("Update now")
+        device.see("Welcome back")
 
 
 def test_the_page_goes_dark_when_the_phone_does(village, phone):

@@ -34,7 +34,7 @@ TRUST = {"genesis": to_hex(light.TRUST.genesis_hash), "record": to_hex(codec.enc
 def each(browser, tmp_path_factory):
     """Evaluate an expression for each `one` of some cases; `m` holds what the modules export."""
     village = Village(tmp_path_factory.mktemp("twins") / "ln", nodes=1)
-    modules = "address codec curve keys letter me money prove qr sha256 weave"
+    modules = "address codec curve i18n keys letter me money prove qr sha256 weave"
     try:
         with closing(Device(browser).open(village.page)) as device:
             yield lambda script, cases: device.call(
@@ -169,7 +169,11 @@ def test_amounts_in_chinese_capitals(each):
         10**10: "壹亿元整",
         10**10 + 100: "壹亿零壹元整",
     }
-    assert each("m.capitals(one)", wanted) == list(wanted.values())
+    spell = (
+        "(m.me.lang = one[0], m.applyPreferences(), m.spellAmount(one[1], { symbol: one[2], decimals: 2 }))"
+    )
+    assert each(spell, [("zh", fen, "CNY") for fen in wanted]) == [f"人民币{one}" for one in wanted.values()]
+    assert each(spell, [("zh", 5, "KES"), ("en", 5, "CNY")]) == [None, None]
 
 
 def judge(each, script, cases):

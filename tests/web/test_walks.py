@@ -10,71 +10,71 @@ from tests.web.village import at, program
 
 pytestmark = pytest.mark.cluster
 
-NAME, WORDS = "Your name (it stays on this device)", "What for? Others may see it."
+NAME, WORDS = "Your name (stored only on this device)", "Purpose (others may see it)"
 
 
 def enter(device, button, amount, near=""):
     device.click(button, near=near)
-    device.fill("How much?", amount)
+    device.fill("Amount", amount)
     device.click("Continue")
 
 
 def pay(device, who, amount, words=""):
     device.go("pay")
-    device.fill("Who gets the money?", at(who))
-    device.fill("How much?", amount)
+    device.fill("Payee", at(who))
+    device.fill("Amount", amount)
     device.fill(WORDS, words)
     device.click("Continue")
 
 
-def show_at_the_desk(device):
+def show_at_the_counter(device):
     device.fill(NAME, "Nia")
     device.click("Use this device")
-    device.see("Show this at the desk")
+    device.see("Show this at the counter")
     return device.text(".big")
 
 
 def confirm(till, check, device):
-    till.click("The desk", "Let in")
-    till.fill("Check number on the member’s phone", check)
+    till.click("Back office", "Activate")
+    till.fill("Verification code on the member’s phone", check)
     till.click("Continue")
-    till.sign(f"device {check}")
-    device.click("Come in")
-    device.see("Good day, Nia")
+    till.sign(f"Activate phone {check} for", receipt=f"Activated phone {check} for")
+    device.click("Sign in")
+    device.see("Hello, Nia")
 
 
 def take_cash(till, member, amount, slip, *said):
-    till.click("The desk")
-    for label, text in (("Member number", member), ("Amount", amount), ("Number of the slip", slip)):
+    till.click("Back office")
+    for label, text in (("Member number", member), ("Amount", amount), ("Receipt number", slip)):
         till.fill(label, text)
-    till.click("Credit the member")
+    till.click("Post deposit")
     till.sign(*said)
 
 
 def ask_for_a_loan(device, amount, purpose, kind="small loan"):
-    device.click("My money", "Loans", kind, "Ask for this loan")
-    for label, text in (("I need", amount), ("Income a year", "60,000"), (WORDS, purpose)):
+    device.click("Accounts", "Loans", kind, "Apply")
+    for label, text in (("Loan amount", amount), ("Annual income", "60,000"), (WORDS, purpose)):
         device.fill(label, text)
     device.click("Continue")
 
 
 def save_and_borrow(village, nia, letter):
-    nia.click("My money")
-    enter(nia, "Begin", "3000", near="savings book")
-    nia.sign("Begin savings “savings book” with 3,000.00 CNY")
+    nia.click("Accounts")
+    enter(nia, "Open account", "3000", near="savings book")
+    nia.sign("Open savings account “savings book” with 3,000.00 CNY")
     ask_for_a_loan(nia, "600", "a goat")
-    nia.see("It asks for 6 months as a member; you have 0.")
+    nia.see("It requires 6 months of membership; you have 0.")
     nia.click("Close")
     village.advance("190d")
     ask_for_a_loan(nia, "600", "a goat")
-    nia.sign("Ask for 600.00 CNY for a goat")
-    nia.click("See the exact terms")
-    nia.sign("Accept the terms", "All in, a year")
-    nia.see("Still to pay 600.00", "0 of 12 paid")
+    nia.sign("Apply for 600.00 CNY for a goat")
+    nia.click("View loan offer")
+    nia.sign("Accept the terms", "Annual percentage rate (APR)")
+    nia.see("Outstanding principal 600.00", "0 of 12 instalments paid")
     nia.click("Pay now", "Continue")
-    nia.sign("Pay 53.31 CNY on loan")
-    nia.click("Pay all of it")
-    nia.sign("Pay 546.69 CNY on loan")
+    nia.sign("Repay 53.31 CNY on loan")
+    nia.click("Pay off in full")
+    nia.sign("Repay 546.69 CNY on loan")
     assert village.ask("loan_list", address=letter["address"])["items"] == []
 
 
@@ -82,31 +82,33 @@ def test_a_newcomer_gets_in_pays_borrows_votes_and_proves_it(village, phone, lap
     till, ren, bo = (village.let_in(laptop(), who) for who in ("till", "ren", "bo"))
     letter = village.coop("ren", "desk", "letter", "Nia", tmp_path / "letter.html")
     nia = phone().open(letter["link"])
-    confirm(till, show_at_the_desk(nia), nia)
+    confirm(till, show_at_the_counter(nia), nia)
     assert letter["code"] not in nia.run("location.href + JSON.stringify(localStorage)")
 
-    nia.see("Show your papers at the desk")
-    ren.click("The desk")
-    ren.click("I have seen the papers", near=f"Member {letter['member']}")
-    ren.fill("National number (it stays on this device)", "ab-１２３ 4")
+    nia.see("Show your ID documents at the counter")
+    ren.click("Back office")
+    ren.click("Verify identity", near=f"Member {letter['member']}")
+    ren.fill("National ID number (does not leave this device)", "ab-１２３ 4")
     pepper = village.coop("ren", "papers", "pepper")["pepper"]
-    ren.fill("Once: what “coop papers pepper” prints", pepper)
+    ren.fill("ID hashing secret (first time only), from “coop kyc secret”", pepper)
     ren.click("Continue")
-    ren.sign("are in order")
+    ren.sign("Confirm the identity of member")
     tag = hmac.digest(bytes.fromhex(pepper[2:]), b"AB1234", "sha256")
     assert village.ask("members_member", member=letter["member"])["tag"] == "0x" + tag.hex()
-    take_cash(till, letter["member"], "4000", "R-1", "4,000.00 CNY in cash, slip R-1")
+    take_cash(till, letter["member"], "4000", "R-1", "Deposit 4,000.00 CNY in cash", "receipt number R-1")
     nia.see("4,000.00")
     nia.click("Pay and join")
-    nia.sign("Pay the entry fee", "Buy 5 shares")
-    nia.see("3,480.00", "What comes next")
+    nia.sign("Pay the entry fee", "Buy 5 shares", receipt="Paid the entry fee. Bought 5 shares")
+    nia.see("3,480.00", "Coming up")
 
     pay(nia, "bo", "25,50", "<b>种子</b>")
-    nia.sign("Pay 25.50 CNY to Member 2.", "You keep 3,454.50", button="Pay with this phone")
+    nia.sign("Pay 25.50 CNY to Member 2.", "Balance after payment 3,454.50", button="Confirm payment")
     bo.see("<b>种子</b>", "+25.50")
     nia.click("Home", "<b>种子</b>")
-    nia.see("Nia paid Member 2 25.50 CNY.", "It stands on this page, unchanged", "did the sums itself")
-    assert village.coop("bo", "verify", "receipt", nia.download("Keep the proof", "receipt.json"))
+    nia.see(
+        "Nia paid Member 2 25.50 CNY.", "The record is in this block, unaltered", "Your device verified this"
+    )
+    assert village.coop("bo", "verify", "receipt", nia.download("Download proof", "receipt.json"))
 
     save_and_borrow(village, nia, letter)
 
@@ -115,72 +117,72 @@ def test_a_newcomer_gets_in_pays_borrows_votes_and_proves_it(village, phone, lap
     )
     village.advance("25h")
     nia.click("Home", "More courses")
-    nia.see("500.00 CNY move from “running” to “education”.", "For the young")
+    nia.see("Transfer 500.00 CNY from “running” to “education”.", "For the young")
     for choice in ("No", "Yes"):
         nia.click(choice)
         nia.sign(f"Vote “{choice}” on “More courses”.")
         assert (
             village.ask("gov_getVote", proposal=number, address=letter["address"])["choice"] == choice.lower()
         )
-    nia.click("See the proof")
-    nia.see("Yes 1 No 0", "did the sums itself")
+    nia.click("View proof")
+    nia.see("Yes 1 No 0", "Your device verified this")
 
 
 def test_who_joined_without_a_letter_and_lost_the_phone_gets_back_in(village, phone, laptop):
     till, ren = (village.let_in(laptop(), who) for who in ("till", "ren"))
     lost = phone().open(village.page)
-    lost.click("I want to join, and have no letter")
+    lost.click("Apply for membership")
     lost.see("Write it down")
-    code, check = lost.text(".code"), show_at_the_desk(lost)
+    code, check = lost.text(".code"), show_at_the_counter(lost)
     lost.reload()
-    ren.click("The desk")
-    ren.click("Take the application", near=check)
-    ren.sign("wants to join")
+    ren.click("Back office")
+    ren.click("Register application", near=check)
+    ren.sign("Register a membership application")
     confirm(till, check, lost)
 
     new = phone().open(village.page)
-    new.fill("Code on the letter", code[:-1])
-    new.click("Open my account")
+    new.fill("Activation code", code[:-1])
+    new.click("Activate my account")
     new.see("This code has a typing error")
-    new.fill("Code on the letter", code.lower().replace("-", " "))
-    new.click("Open my account")
-    check = show_at_the_desk(new)
-    till.see("all earlier ones stop counting")
-    till.click("Let in")
-    till.fill("Check number on the member’s phone", (int(check) + 1) % 1_000_000)
+    new.fill("Activation code", code.lower().replace("-", " "))
+    new.click("Activate my account")
+    check = show_at_the_counter(new)
+    till.see("replaces all the member’s earlier devices")
+    till.click("Activate")
+    till.fill("Verification code on the member’s phone", (int(check) + 1) % 1_000_000)
     till.click("Continue")
-    till.see("This is another phone")
+    till.see("The verification code does not match")
     till.click("Close")
     confirm(till, check, new)
-    lost.click("Come in")
-    lost.see("This device cannot sign for the account")
+    lost.click("Sign in")
+    lost.see("This device is not authorised for the account")
 
 
 def test_a_phone_adds_another_and_a_passkey_finds_its_account(village, phone):
     first, second = village.let_in(phone(), "lin"), phone()
     first.click("Settings", "Add another phone")
     second.open(first.run("document.querySelector('.qr').ariaLabel"))
-    second.click("Key of a browser", "Use this device")
+    second.click("Browser key", "Use this device")
     check = second.text(".big")
     first.fill("Key of the new phone", second.text(".ref"))
     first.click("Continue")
-    first.sign(f"Key of a browser {check}", "can spend all your money")
-    second.see("You can spend")
+    first.sign(f"Browser key {check}", "able to spend all your money")
+    second.see("Available balance")
     second.reload()
-    second.see("You can spend")
+    second.see("Available balance")
     exported = "async (m) => crypto.subtle.exportKey('jwk', await m.vault('get', m.me.key)).catch(String)"
     assert "not extractable" in second.call("keys me", exported)
     first.click("Remove", near=check)
     first.sign()
-    second.see("This phone knows me")
+    second.see("Already registered")
 
-    first.click("Leave on this device", "Forget me here")
-    first.see("I have a letter")
+    first.click("Sign out and remove this device", "Sign out")
+    first.see("I have an activation letter")
     assert at("lin") not in first.run("JSON.stringify(localStorage)")
-    first.click("Come in")
-    first.see("You can spend")
+    first.click("Sign in")
+    first.see("Available balance")
     pay(first, "bo", "1")
-    first.sign(button="Pay with this phone")
+    first.sign(button="Confirm payment")
 
 
 def test_cash_takes_two_cashiers_above_the_limit_and_goes_out_again(village, phone, laptop):
@@ -189,36 +191,42 @@ def test_cash_takes_two_cashiers_above_the_limit_and_goes_out_again(village, pho
         village.let_in(laptop(), "desk"),
         village.let_in(phone(), "mei"),
     )
-    take_cash(till, 13, "5,000.01", "R-2", "once a second cashier has signed")
+    till.click("Back office")
+    for label, text in (("Member number", 9999), ("Amount", 1), ("Receipt number", "R-2")):
+        till.fill(label, text)
+    till.click("Post deposit")
+    till.see("There is no member 9999.")
+    till.click("Back")
+    take_cash(till, 13, "5,000.01", "R-2", "once a second cashier approves it")
     assert village.balance("mei") == 200_000
-    desk.click("The desk", "I have counted it, too")
-    desk.sign("brought 5,000.01 CNY")
+    desk.click("Back office", "Confirm the count")
+    desk.sign("Deposit of 5,000.01 CNY")
     mei.see("7,000.01")
-    mei.click("Pay", "Ask for cash", at("till")[-4:].upper())
-    mei.fill("How much?", "0.01")
+    mei.click("Pay", "Withdraw cash", at("till")[-4:].upper())
+    mei.fill("Amount", "0.01")
     mei.click("Continue")
-    mei.sign("Take 0.01 CNY in cash")
-    mei.see("Waits for you at the desk")
-    till.click("Counted out and handed over")
-    till.sign("Member 13 takes 0.01 CNY")
+    mei.sign("Withdraw 0.01 CNY in cash")
+    mei.see("Ready to collect at the counter")
+    till.click("Confirm cash paid out")
+    till.sign("Withdrawal of 0.01 CNY by Member 13")
     assert village.balance("mei") == 700_000
 
 
 def test_a_code_fills_the_form_and_wrong_payments_stop_before_the_slip(village, phone):
     oya, pia = village.let_in(phone(), "oya"), village.let_in(phone(), "pia")
     pia.click("Receive")
-    pia.fill("How much?", "1,200")
-    pia.click("Copy the link")
+    pia.fill("Amount", "1,200")
+    pia.click("Copy link")
     oya.open(pia.run("navigator.clipboard.readText()"))
-    oya.fill("Their name (it stays on this device)", "Pia")
+    oya.fill("Payee’s name (stored only on this device)", "Pia")
     village.pay("cy", "oya", 100)
     oya.see("2,001.00")
     oya.press("Enter", 13, "\r")
-    oya.sign("Pay 1,200.00 CNY to Pia.", button="Pay with this phone")
+    oya.sign("Pay 1,200.00 CNY to Pia.", button="Confirm payment")
     pia.see("+1,200.00")
     for who, amount, said in (
-        ("pia", "1.234", "Type an amount above zero"),
-        ("pia", "801.01", "There are 801.00 CNY; it takes 801.01 CNY."),
+        ("pia", "1.234", "Enter an amount above zero"),
+        ("pia", "801.01", "801.00 CNY is available, but 801.01 CNY is needed."),
         ("liv", "1", "has no account here"),
     ):
         pay(oya, who, amount)
@@ -230,7 +238,7 @@ def test_a_code_fills_the_form_and_wrong_payments_stop_before_the_slip(village, 
     oya.see("Stop: this is not Cy.")
     oya.click("Back", "Pia", "Continue")
     oya.send("WebAuthn.setUserVerified", isUserVerified=False, **oya.finger)
-    oya.click("Pay with this phone")
+    oya.click("Confirm payment")
     oya.see("Nothing was signed")
     assert village.balance("oya") == 80_100
 
@@ -239,36 +247,36 @@ def test_savings_shares_and_statements(village, phone):
     qiu = village.let_in(phone(), "qiu")
     qiu.click("Save")
     for product in ("savings book", "thirty days", "one year"):
-        enter(qiu, "Begin", "600", near=product)
+        enter(qiu, "Open account", "600", near=product)
         qiu.sign(product)
-    for button, amount, left in (("Put in", "50", "650.00"), ("Take out", "400", "250.00")):
+    for button, amount, left in (("Deposit", "50", "650.00"), ("Withdraw", "400", "250.00")):
         enter(qiu, button, amount)
         qiu.sign(f"{amount}.00 CNY")
-        qiu.see(f"You have saved {left}")
-    assert "650.00" in qiu.download("For a spreadsheet", "statement.csv").read_text(encoding="utf-8-sig")
+        qiu.see(f"Savings balance {left}")
+    assert "650.00" in qiu.download("Download CSV", "statement.csv").read_text(encoding="utf-8-sig")
     qiu.click("thirty days")
     enter(qiu, "Give notice", "100")
-    qiu.sign("Give notice for 100.00 CNY")
-    qiu.see("Free from")
+    qiu.sign("Give notice to withdraw 100.00 CNY")
+    qiu.see("Available from")
     qiu.click("one year")
-    qiu.see("Term ends")
-    qiu.click("Take out")
+    qiu.see("Maturity date")
+    qiu.click("Withdraw")
     qiu.sign("of the interest")
     village.advance("31d")
-    qiu.click("Shares", "Give back")
-    qiu.fill("How many shares?", "2")
+    qiu.click("Shares", "Redeem shares")
+    qiu.fill("Number of shares", "2")
     qiu.click("Continue")
-    qiu.sign("Give back 2 shares", "200.00")
-    qiu.click("Take it back")
+    qiu.sign("Request redemption of 2 shares", "200.00")
+    qiu.click("Cancel request")
     qiu.sign()
     qiu.click("Buy shares")
-    qiu.fill("How many shares?", "1")
+    qiu.fill("Number of shares", "1")
     qiu.click("Continue")
     qiu.sign("Buy 1 share:")
     qiu.see("You hold 11 shares 1,100.00")
     for _ in range(12):
         village.pay("cy", "qiu", 1)
-    qiu.click("Movements", "Older ones")
+    qiu.click("Transactions", "Older transactions")
     qiu.see("+3,180.00")
 
 
@@ -282,36 +290,36 @@ def test_guarantors_the_committee_and_treasurers(village, phone, laptop):
     village.do("sol", "savings.open", ..., 1, 200_000)
     ask_for_a_loan(rosa, "9000", "a tractor")
     rosa.sign()
-    ivo.click("The desk")
-    ivo.click("Refuse", near="a tractor")
-    ivo.sign("asks for 9,000.00 CNY for a tractor")
+    ivo.click("Back office")
+    ivo.click("Reject", near="a tractor")
+    ivo.sign("applied for 9,000.00 CNY for a tractor")
     ask_for_a_loan(rosa, "1000", "a cart", "loan with guarantors")
     rosa.sign("loan with guarantors")
     (loan,) = village.ask("loan_list", address=at("rosa"))["items"]
-    sol.click("My money", "Loans", "Stand for a loan")
-    sol.fill("Number of the loan", loan["loan"])
-    sol.fill("How much?", "500")
+    sol.click("Accounts", "Loans", "Guarantee a loan")
+    sol.fill("Loan number", loan["loan"])
+    sol.fill("Amount", "500")
     sol.click("Continue")
-    sol.sign("you lose them")
-    ivo.see("Secured by 500.00")
+    sol.sign("You lose this money")
+    ivo.see("Guarantees and collateral 500.00")
     ivo.click("Approve", near="a cart")
     ivo.sign()
     ivo.see("1 of 2 approvals", "You have approved")
-    rosa.click("Ask for a decision")
-    rosa.see("The loan committee decides")
+    rosa.click("Request a decision")
+    rosa.see("needs the loan committee’s approval")
     rosa.click("Back")
     village.do("jun", "lending.approve", loan["loan"])
-    rosa.see("See the exact terms")
-    rosa.click("Take it back")
-    rosa.sign("Take back the request")
+    rosa.see("View loan offer")
+    rosa.click("Withdraw application")
+    rosa.sign("Withdraw the application")
 
     eve, before = village.let_in(laptop(), "eve"), village.balance("tao")
     for amount in (1_100, 2_200):
         village.do("fay", "treasury.request", 1, demo_address("tao"), amount, bytes(32))
     rosa.click("Our co-op")
-    rosa.see("Payments that wait for a yes", "22.00")
-    eve.click("The desk")
-    for button, amount in (("Approve", "11.00"), ("Refuse", "22.00")):
+    rosa.see("Payments awaiting approval", "22.00")
+    eve.click("Back office")
+    for button, amount in (("Approve", "11.00"), ("Reject", "22.00")):
         eve.click(button, near=amount)
         eve.sign(amount)
     assert village.balance("tao") == before + 1_100
@@ -320,11 +328,11 @@ def test_guarantors_the_committee_and_treasurers(village, phone, laptop):
 def test_a_recovery_is_confirmed_at_the_desk_and_stopped_by_its_owner(village, phone, laptop, tmp_path):
     uma, eve = village.let_in(phone(), "uma"), village.let_in(laptop(), "eve")
     village.coop("dan", "desk", "reissue", 21, "Uma", tmp_path / "letter.html")
-    eve.click("The desk")
+    eve.click("Back office")
     eve.click("Approve", near="Member 21")
     eve.sign("Confirm new keys")
     assert village.ask("recovery_recovery", account=at("uma"))["confirmed"]
-    uma.click("Settings", "Home", "I did not ask for this")
+    uma.click("Settings", "Home", "I did not request this")
     uma.sign()
     assert village.ask("recovery_recovery", account=at("uma")) is None
 
@@ -353,36 +361,36 @@ def test_petitions_elections_priorities_and_sealed_ballots(village, phone):
     village.do("kai", "voting.stand", ..., election)
     vera.go(f"decide/{election}")
     vera.click("Stand for election")
-    vera.sign("Stand for “A seat”")
-    vera.click("A ramp", "Sign for it")
-    vera.sign("Sign for “A ramp”")
+    vera.sign("Stand for election in “A seat”")
+    vera.click("A ramp", "Sign the petition")
+    vera.sign("Sign the petition for a vote on “A ramp”")
     vera.see("1 of 3 members")
 
     village.advance("169h")
     vera.click("A seat", "Member 22", "Member 11", "Continue")
     vera.sign("Member 22 › Member 11")
     vera.see("You have voted")
-    vera.click("What first", "Spread my points")
-    vera.see("You have 100 points")
+    vera.click("What first", "Allocate my credits")
+    vera.see("You have 100 credits")
     vera.fill("a road", "81")
     vera.click("Continue")
     vera.sign("a road 81")
     vera.see("a road 9.0")
     vera.click("Recall Gus", "No")
-    vera.sign("Seal “No”")
+    vera.sign("Cast a sealed “No”")
     vera.click("Yes", "Close")
-    copy = vera.download("Keep a copy of what opens it", f"ballot-{sealed}.txt").read_text()
+    copy = vera.download("Download the reveal code", f"ballot-{sealed}.txt").read_text()
     assert village.ask("gov_getTally", proposal=sealed)["no"] == 0
 
     village.advance("75h")
-    vera.click("Open my ballot")
-    vera.see("Open your “No”")
+    vera.click("Reveal my ballot")
+    vera.see("Reveal your “No”")
     other = village.let_in(phone(), "vera")
     other.go(f"decide/{sealed}")
-    other.click("Open my ballot")
-    other.fill("The copy that opens it", copy)
+    other.click("Reveal my ballot")
+    other.fill("Reveal code", copy)
     other.click("Continue")
-    other.sign("Open your “No”")
+    other.sign("Reveal your “No”")
     assert village.ask("gov_getTally", proposal=sealed)["no"] == 1
 
 
@@ -395,8 +403,8 @@ def test_a_member_objects_to_what_has_passed(village, phone):
     village.advance("8d")
     wen = village.let_in(phone(), "wen")
     wen.go(f"decide/{number}")
-    wen.see("Passed, waits for its day", "5 to 300 shares")
-    wen.click("Object to it")
+    wen.see("Passed, not yet in effect", "5 to 300 shares")
+    wen.click("Object")
     wen.sign("Object to “More shares”")
     assert village.ask("gov_get", proposal=number)["objections"] == 1
 
@@ -408,10 +416,10 @@ def test_camera_keyboard_and_printer(village, phone):
     xia.run(
         f"BarcodeDetector = class {{ detect = async (v) => v.videoWidth ? [{{ rawValue: {link!r} }}] : [] }}"
     )
-    xia.click("Pay", "Scan a code", "Continue")
+    xia.click("Pay", "Scan a QR code", "Continue")
     xia.see("Pay 3.50 CNY to Member 2.")
     xia.press("Enter", 13, "\r")
-    xia.see("Check, then sign")
+    xia.see("Review and confirm")
     for key in (("Tab", 9), ("Tab", 9), ("Enter", 13, "\r")):
         xia.press(*key)
     xia.run("addEventListener('beforeprint', () => globalThis.wasPrinted = true)")

@@ -86,14 +86,14 @@ class Village:
     def let_in(self, device, who, page=""):
         """Add a browser to the account of somebody who has a key of the command line."""
         device.open(f"{page or self.page}#link/{at(who)}")
-        device.fill("Your name (it stays on this device)", who.title())
+        device.fill("Your name (stored only on this device)", who.title())
         device.click("Use this device")
         device.see("coop device add")
         key = bytes.fromhex(device.text(".ref").rpartition("0x")[2])
         self.do(who, "auth.set_policy", ..., (1, ((0, demo_key(who).public_key, 1), (0, key, 1))))
         if hasattr(device, "finger"):
-            device.click("Come in")
-        device.see(f"Good day, {who.title()}")
+            device.click("Sign in")
+        device.see(f"Hello, {who.title()}")
         return device
 
 

@@ -5,15 +5,15 @@ import { decodeBody, encodeBody, readText, sentence, signedContent } from './cal
 import { encode, hex, unhex } from './codec.js';
 import { button, closeSheet, openSheet, signButton } from './controls.js';
 import { h, reload } from './dom.js';
+import { date, spellAmount, t } from './i18n.js';
 import { schemeOf, sign } from './keys.js';
 import { keep, me, visit } from './me.js';
-import { capitals, currency, price, symbol } from './money.js';
+import { currency, price } from './money.js';
 import { facts, hint, icon } from './parts.js';
 import { Refused, ask, call } from './rpc.js';
 import { meet, signIn } from './session.js';
 import { sha256 } from './sha256.js';
 import { weave } from './weave.js';
-import { date, t } from './i18n.js';
 
 const LIFE_SECONDS = 480;
 const GAS_SPARE = 10_000;
@@ -43,8 +43,8 @@ async function mustSucceed({ ok, raw }) {
 
 /**
  * Offer calls for signing.
- * @param {{names?: object, say?: (call: object) => string, more?: () => Node[], label?: string, done?: () => void}} slip
- *   what numbers stand for, how a call is put into words, what else to read, the words of the button, what follows a success
+ * @param {{names?: object, say?: typeof sentence, more?: () => Node[], label?: string, done?: () => void}} slip
+ *   what numbers refer to, how a call is described, what else to read, the label of the button, what follows a success
  */
 export async function act(calls, slip = {}) {
   await meet();
@@ -58,16 +58,17 @@ export async function act(calls, slip = {}) {
 export function offer(body, { names, say = sentence, more, label, done, fee, signatures = [], reveals = [] }) {
   if (me.unsettled) return askAgain();
   const { actors, calls, until } = decodeBody(body);
-  const said = calls.map((one) => say(one, names));
+  const describe = (isDone) => calls.map((one) => say(one, { names, isDone }));
+  const said = describe(false);
   const [{ values }] = calls;
   const words = readText(values.memo);
-  const isYuan = say === sentence && values.amount && symbol() === '元' && currency().decimals === 2;
+  const inWords = say === sentence && values.amount && spellAmount(values.amount, currency());
   const confirm = async () => {
     const content = signedContent(body);
     const mine = [actors.indexOf(me.address), unhex(me.key), schemeOf(me.key), await sign(content)];
     const tx = hex(encode([body, [...signatures, mine].sort((a, b) => a[0] - b[0]), reveals]));
     const id = formatAddress(sha256(content), 'tx');
-    const sent = { tx, id, until, said, inCapitals: isYuan && `人民币${capitals(values.amount)}` };
+    const sent = { tx, id, until, said, saidDone: describe(true), inWords };
     keep({ unsettled: sent });
     openSheet(t('sending'), () => effects(said));
     const receipt = await call('tx_submitAndWait', { tx }).catch((refused) => {
@@ -81,7 +82,7 @@ export function offer(body, { names, say = sentence, more, label, done, fee, sig
   openSheet(t('check'), () => [
     hint(t('signed')),
     effects(said),
-    words && h('p.said', `“${words}”`),
+    words && h('p.said', t('quoted', { text: words })),
     more?.(),
     fee && facts([t('fee'), fee]),
     signButton([icon('phone'), label ?? t('sign')], confirm),
@@ -91,7 +92,7 @@ export function offer(body, { names, say = sentence, more, label, done, fee, sig
 
 const effects = (said) => said.map((line) => h('p.effect', line));
 
-async function settle({ id, said, inCapitals }, receipt) {
+async function settle({ id, said, saidDone = said, inWords }, receipt) {
   if (!receipt)
     return openSheet(t('unknown'), () => [effects(said), h('p', t('unknownNote')), button(t('askAgain'), askAgain)]);
   keep({ unsettled: null });
@@ -100,10 +101,11 @@ async function settle({ id, said, inCapitals }, receipt) {
   const { time } = me.coop;
   openSheet(t('done'), () => [
     weave(1),
-    effects(said),
-    inCapitals && h('p', inCapitals),
-    hint(`${me.coop.name} · ${date(time, 'hour')} · ${t('page', { n: receipt.height })}`),
+    effects(saidDone),
+    inWords && h('p', inWords),
+    hint(`${me.coop.name} · ${date(time, 'hour')}`),
     h('p.ref', id),
+    h('details', h('summary', t('details')), hint(t('page', { n: receipt.height }))),
     button(t('ok'), closeSheet),
     h(
       'div.pair',

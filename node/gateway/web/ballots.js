@@ -1,14 +1,14 @@
-// What a member can do about a proposal now. Yes, No and Neither look alike: the page does not vote.
+// What a member can do about a proposal now. Yes, No and Abstain look alike: the page does not vote.
 import { act, trial } from './act.js';
 import { CHOICES } from './calls.js';
 import { encode, hex, random, unhex } from './codec.js';
 import { askButton, button, draft, numberField, signButton, write } from './controls.js';
 import { download, h } from './dom.js';
+import { date, t } from './i18n.js';
 import { keep, me } from './me.js';
 import { card, hint } from './parts.js';
 import { Refused } from './rpc.js';
 import { sha256 } from './sha256.js';
-import { date, t } from './i18n.js';
 
 export const candidateName = ({ member }) => t('memberNumber', { n: member });
 

@@ -1,11 +1,11 @@
 // Calls of contracts by name: to the bytes of a transaction, back from them, and as a sentence.
 import { formatAddress, parseAddress } from './address.js';
 import { decode, encode, hex, number, random, unhex } from './codec.js';
+import { date, hasText, t, who } from './i18n.js';
 import { checkNumber } from './keys.js';
 import { me } from './me.js';
 import { price } from './money.js';
 import { tagged } from './sha256.js';
-import { date, hasWords, t, who } from './i18n.js';
 
 /** All that the page signs: contract, method, arguments. A test holds it against the contracts. */
 export const METHODS = {
@@ -101,16 +101,20 @@ export function sayValue(key, value, asset) {
   if (/^(amount|principal.*|income|par|entryFee|.*Limit)$/.test(key) && /^\d+$/.test(value)) return price(value, asset);
   if (TEXTS.includes(key)) return readText(String(value));
   if (key === 'choice') return t(Object.keys(CHOICES)[value - 1]);
-  if (key === 'role' && hasWords(`office.${value}`)) return t(`office.${value}`);
+  if (key === 'role' && hasText(`office.${value}`)) return t(`office.${value}`);
   if (key === 'publicKey') return checkNumber(value);
   if (key === 'fromTime') return date(value);
   if (typeof value === 'string') return parseAddress(value) ? who(value) : value;
   return typeof value === 'object' ? JSON.stringify(value) : String(value);
 }
 
-/** The sentence of a call, or null. `names` says what numbers stand for: { product: (number) => text }. */
-export function sentence({ name, values }, names = {}, asset = values.asset) {
-  if (!hasWords(`effect.${name}`)) return null;
+/**
+ * The sentence of a call, or null; with `isDone`, in the past tense.
+ * `names` says what numbers refer to: { product: (number) => text }.
+ */
+export function sentence({ name, values }, { names = {}, asset = values.asset, isDone } = {}) {
+  const text = `${isDone ? 'done' : 'effect'}.${name}`;
+  if (!hasText(text)) return null;
   const gaps = Object.entries(values).map(([key, value]) => [key, names[key]?.(value) ?? sayValue(key, value, asset)]);
-  return t(`effect.${name}`, { n: values.shares ?? values.rows, ...Object.fromEntries(gaps) });
+  return t(text, { n: values.shares ?? values.rows, ...Object.fromEntries(gaps) });
 }

@@ -1,8 +1,8 @@
 // Charts, each with its figures as a table.
 import { h } from './dom.js';
+import { date, t } from './i18n.js';
 import { amount } from './money.js';
 import { table } from './parts.js';
-import { date, t } from './i18n.js';
 
 const WIDTH = 640;
 const BASE = 170;

@@ -1,9 +1,9 @@
 // What people press and type: buttons, forms, and the sheet that lies over a screen for one task.
 import { h, redraw, reload } from './dom.js';
+import { t } from './i18n.js';
 import { visit } from './me.js';
 import { amount, parseAmount } from './money.js';
 import { Refused } from './rpc.js';
-import { t } from './i18n.js';
 
 /** What was typed or chosen on this screen, by the name of its field: no renewal loses it. */
 export const draft = {};
@@ -67,7 +67,7 @@ export const signButton = (text, task, kind, props) => button(text, task, kind, 
  * @typedef {{name: string, label: string, read?: (typed: string) => any, wrong?: string}} Field
  *   `read` gives null for a mistake, and `wrong` then says how to mend it; the rest are attributes
  */
-export const amountField = (name = 'amount', label = t('howMuch')) => ({
+export const amountField = (name = 'amount', label = t('amount')) => ({
   name,
   label,
   read: (typed) => parseAmount(typed) || null,

@@ -1,24 +1,26 @@
-// What the screens of getting in share with each other and with Settings.
+// What the activation and sign-in screens share with each other and with Settings.
 import { findAddress } from './address.js';
 import { button, choice, draft, openSheet, textField, write } from './controls.js';
 import { h, reload } from './dom.js';
+import { applyPreferences, language, listLanguages, t } from './i18n.js';
 import { DEVICE, PASSKEY, checkNumber, makeKey } from './keys.js';
 import { keep, me, name } from './me.js';
 import { hint } from './parts.js';
 import { leave, meet, signIn } from './session.js';
-import { applyTaste, t } from './i18n.js';
 
-export const taste = (key, options) =>
-  choice(t(key), options, me[key], (value) => {
+export const preference = (key, options, chosen = me[key]) =>
+  choice(t(key), options, chosen, (value) => {
     keep({ [key]: value });
-    applyTaste().then(reload);
+    applyPreferences();
+    reload();
   });
 
 export const languages = () =>
-  taste('lang', [
-    ['en', 'English', { lang: 'en' }],
-    ['zh', '中文', { lang: 'zh' }],
-  ]);
+  preference(
+    'lang',
+    listLanguages().map(([tag, ownName]) => [tag, ownName, { lang: tag }]),
+    language(),
+  );
 
 export const comeInButton = (kind) => button(t('comeIn'), () => meet().then(signIn).then(reload), kind);
 

@@ -1,8 +1,8 @@
 // Putting a page into the document, with the sheet that lies over it.
 import { closeSheet, currentTask } from './controls.js';
 import { h, show } from './dom.js';
-import { icon } from './parts.js';
 import { t } from './i18n.js';
+import { icon } from './parts.js';
 
 let drawnSheet;
 

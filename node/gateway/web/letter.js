@@ -1,5 +1,5 @@
 // The code of a letter and its key: the only secret that our own arithmetic touches. It is never stored, and
-// signs nothing that counts without somebody at the desk.
+// signs nothing that counts without a teller.
 import { bytes32, join, number, random, utf8 } from './codec.js';
 import { N, invert, multiplyBase } from './curve.js';
 import { sha256 } from './sha256.js';

@@ -1,8 +1,8 @@
 // Reading a QR code with the camera, where the browser can. Elsewhere the phone's own camera opens our links.
 import { button, closeSheet, openSheet } from './controls.js';
 import { h } from './dom.js';
-import { Refused } from './rpc.js';
 import { t } from './i18n.js';
+import { Refused } from './rpc.js';
 
 async function scan() {
   const reader = new BarcodeDetector({ formats: ['qr_code'] });

@@ -1,10 +1,10 @@
 // A member's own part of a surplus, beside the vote that declares it; once it is paid, the slip.
 import { h } from './dom.js';
+import { dateOfDay, percent, t } from './i18n.js';
 import { me, visit } from './me.js';
 import { amount, price, total } from './money.js';
 import { card, hint, row, rows } from './parts.js';
 import { ask } from './rpc.js';
-import { dateOfDay, percent, t } from './i18n.js';
 
 /** An executed proposal has lost its program: beside it stands the newest plan, if that is declared. */
 export async function loadPart({ calls, type, state }) {
@@ -25,7 +25,7 @@ export function ownPart(part) {
       : `${points(one.points)} / ${points(allPoints)} × ${money(pool)}`;
     const less = (key) => +one[key] && t(`part.${key}`, { sum: money(one[key]) });
     const note = [`${how} = ${money(one.gross)}`, less('tax'), !part.keptAsMoney && less('kept')];
-    return row({ sign: one.line, title: name, note: note.filter(Boolean).join('; '), end: money(paid(one)) });
+    return row({ sign: one.line, title: name, note: note.filter(Boolean).join(t('semicolon')), end: money(paid(one)) });
   };
   const day = part.rows[0]?.paidDay;
   const key = day ? 'part.paid' : part.refusal ? 'part.refused' : 'part.comes';
@@ -36,6 +36,6 @@ export function ownPart(part) {
     part.rows.length > 0 && h('p.effect', text),
     rows(part.rows.map(line), t('part.none')),
     hint(t('part.whole', { result: money(part.steps.result), all, left: money(part.steps.left) })),
-    hint(t('part.alike', { names: part.alike.join(', ') })),
+    hint(t('part.alike', { names: part.alike.join(t('comma')) })),
   );
 }

@@ -5,13 +5,23 @@ import { METHODS } from '../calls.js';
 import { encode, hex, unhex } from '../codec.js';
 import { button, choice, clearDraft, draft, form, numberField, openSheet, textField, write } from '../controls.js';
 import { h } from '../dom.js';
+import { DAY, t, who } from '../i18n.js';
 import { me } from '../me.js';
 import { amount, currency, parseAmount, parseDecimal, symbol } from '../money.js';
 import { hint } from '../parts.js';
 import { sha256 } from '../sha256.js';
-import { DAY, t, who } from '../i18n.js';
-import { PPM, SPAN_SECONDS_MAX, assetOf, camel, fill, nameObject, numberOf, sayCall, sayEvents } from './values.js';
-import { capital, word } from './texts.js';
+import {
+  PPM,
+  SPAN_SECONDS_MAX,
+  assetOf,
+  camel,
+  capital,
+  fill,
+  nameObject,
+  numberOf,
+  sayCall,
+  sayEvents,
+} from './values.js';
 
 const DIGEST_BYTES = 32;
 
@@ -24,7 +34,7 @@ export function learnMethods({ name, contract, methods }) {
 
 /** What a method does, in the first clause that names something, with dots for what is still to be filled in. */
 export function purpose(book, { sentence, fields, own }, fixed) {
-  const clauses = sentence.split(/[:;,.](?: |$)|[：；，。]/);
+  const clauses = sentence.split(RegExp(`[:;,.](?: |$)|[${t('module.clauseEnds')}]`));
   return capital(
     fill(clauses.find((one) => one.includes('{')) ?? clauses[0], (name) => {
       if (name === own) return who(me.address);
@@ -36,7 +46,7 @@ export function purpose(book, { sentence, fields, own }, fixed) {
 /** [value, text] of what is chosen and not typed; null for the rest. */
 function listOptions(book, field) {
   const kind = book.module.objects.find((one) => one.name === field.kind);
-  if (field.form === 'flag') return [false, true].map((value) => [value, word(value ? 'yes' : 'no')]);
+  if (field.form === 'flag') return [false, true].map((value) => [value, t(value ? 'module.yes' : 'module.no')]);
   if (field.form === 'choice') return field.options.map(([number, , text]) => [number, text]);
   if (field.kind === 'asset') return me.coop.assets.map((one) => [one.asset, one.symbol]);
   if (field.kind === 'fund') return book.funds.map((one) => [one.fund, one.name]);
@@ -66,14 +76,14 @@ function typing(book, field, path, label, scope) {
     };
   }
   if (kind in PPM) {
-    const read = (typed) => within(parseDecimal(typed.replace(/\s*[%％]$/, ''), PPM[kind] > 1 ? 2 : 4));
-    return { label: `${label} (%)`, read, wrong: word('badPercent'), inputmode: 'decimal' };
+    const read = (typed) => within(parseDecimal(typed.normalize('NFKC').replace(/\s*%$/, ''), PPM[kind] > 1 ? 2 : 4));
+    return { label: `${label} (%)`, read, wrong: t('module.badPercent'), inputmode: 'decimal' };
   }
   if (kind === 'day')
     return { type: 'date', read: (typed) => whole(moment(typed && `${typed}T00:00`) / DAY), wrong: t('needed') };
   if (kind === 'seconds' && high > SPAN_SECONDS_MAX)
     return { type: 'datetime-local', read: (typed) => whole(moment(typed) - me.coop.utcOffset), wrong: t('needed') };
-  if (form === 'address') return { read: findPerson, wrong: word('badPerson'), autocapitalize: 'off' };
+  if (form === 'address') return { read: findPerson, wrong: t('module.badPerson'), autocapitalize: 'off' };
   if (form === 'text') return textField(path, label, high, !field.isOptional);
   if (form === 'seal') {
     const secret = textField(path, label, high, true);
@@ -82,19 +92,19 @@ function typing(book, field, path, label, scope) {
   }
   if (form === 'bytes') {
     const fits = (typed) => RegExp(`^0x([0-9a-f]{2}){${low},${high}}$`, 'i').test(typed);
-    return { read: (typed) => (fits(typed) ? unhex(typed) : null), wrong: word('badBytes'), autocapitalize: 'off' };
+    return { read: (typed) => (fits(typed) ? unhex(typed) : null), wrong: t('module.badBytes'), autocapitalize: 'off' };
   }
   return {
-    ...numberField(path, kind === 'seconds' ? `${label} (${word('seconds', { n: '' }).trim()})` : label),
+    ...numberField(path, kind === 'seconds' ? `${label} (${t('module.seconds', { n: '' }).trim()})` : label),
     read: (typed) => within(parseDecimal(typed, 0)),
-    wrong: word('between', { low, high }),
+    wrong: t('module.between', { low, high }),
   };
 }
 
 const fileChooser = (path) =>
   h(
     'label.field',
-    h('span', word('file')),
+    h('span', t('module.file')),
     h('input', {
       type: 'file',
       onchange: async ({ target }) => write(path, hex(sha256(new Uint8Array(await target.files[0].arrayBuffer())))),
@@ -106,12 +116,12 @@ function listPart(book, field, path, label, scope) {
   const parts = Array.from({ length: count }, (_, at) =>
     part(book, field.item, `${path}.${at}`, `${label} ${at + 1}`, scope),
   );
-  const resize = (key, by) => button(`${label}: ${word(key)}`, () => write(path, count + by), 'quiet');
+  const resize = (key, by) => button(t('labelled', { label, value: t(key) }), () => write(path, count + by), 'quiet');
   return {
     items: [
       ...parts.flatMap((one) => one.items),
-      count < field.high && resize('add', 1),
-      count > field.low && resize('remove', -1),
+      count < field.high && resize('module.add', 1),
+      count > field.low && resize('module.remove', -1),
     ],
     value: (typed) => parts.map((one) => one.value(typed)),
   };
@@ -126,7 +136,7 @@ function part(book, field, path, label, scope) {
   }
   const options = listOptions(book, field);
   if (options?.length) {
-    if (field.isOptional) options.unshift([null, word('none')]);
+    if (field.isOptional) options.unshift([null, t('module.none')]);
     const chosen = path in draft ? draft[path] : field.kind === 'asset' && !field.isOptional ? me.asset : options[0][0];
     const isPlain = field.kind === 'asset' && options.length === 1;
     return {
@@ -135,7 +145,7 @@ function part(book, field, path, label, scope) {
       value: () => chosen,
     };
   }
-  const shown = field.isOptional ? word('optional', { label }) : label;
+  const shown = field.isOptional ? t('module.optional', { label }) : label;
   const { read, ...control } = { name: path, label: shown, ...typing(book, field, path, shown, scope) };
   // A form takes null for a mistake, so each value travels in an array.
   const boxed = (typed) => (!typed && field.isOptional ? [null] : read(typed) === null ? null : [read(typed)]);
@@ -164,8 +174,8 @@ export function begin(book, method, fixed) {
     const calls = [[`${book.module.name}.${method.name}`, { ...fixed, ...values }]];
     const follows = sayEvents(book, (await trial(calls)).receipt.events);
     await act(calls, {
-      say: (call) => sayCall(book, method, call.values),
-      more: () => follows.length > 0 && [hint(word('follows')), follows.map((line) => h('p', line))],
+      say: (call, { isDone }) => sayCall(book, method, call.values, isDone),
+      more: () => follows.length > 0 && [hint(t('module.follows')), follows.map((line) => h('p', line))],
       done: clearDraft,
     });
   };

@@ -4,13 +4,13 @@ import { encodeBody } from '../calls.js';
 import { hex } from '../codec.js';
 import { button, signButton } from '../controls.js';
 import { h, reload } from '../dom.js';
+import { t } from '../i18n.js';
 import { me } from '../me.js';
 import { price } from '../money.js';
 import { card, columns, facts, hint, row, rows } from '../parts.js';
 import { ask, call } from '../rpc.js';
 import { begin, learnMethods, listOpen, purpose } from './forms.js';
-import { camel, flatten, listFacts, nameObject, numberOf, say, scopeOf, show } from './values.js';
-import { capital, word } from './texts.js';
+import { camel, capital, flatten, listFacts, nameObject, numberOf, say, scopeOf, show } from './values.js';
 
 const TRIAL_GAS = 100_000;
 const TRIAL_SECONDS = 480;
@@ -50,7 +50,9 @@ async function mayDo(module, method, fixed) {
 /** The grants that the records of an object name, which the member has given and not taken back. */
 async function loadMandates(scopes) {
   const named = scopes.flatMap(Object.values).filter(({ field, value }) => field.kind === 'grant' && Number(value));
-  const found = await ask(Object.fromEntries(named.map(({ value }) => [`${value}?`, ['grants_grant', { grant: value }]])));
+  const found = await ask(
+    Object.fromEntries(named.map(({ value }) => [`${value}?`, ['grants_grant', { grant: value }]])),
+  );
   return Object.values(found).filter((one) => one?.grantor === me.address);
 }
 
@@ -91,12 +93,12 @@ export async function load([name, kindName, number]) {
 
 const actions = (book, offers) =>
   card(
-    word('canDo'),
+    t('module.canDo'),
     offers.length
       ? offers.map(([method, fixed], at) =>
           signButton(purpose(book, method, fixed), () => begin(book, method, fixed), at ? 'second' : 'main'),
         )
-      : hint(word('nothingToDo')),
+      : hint(t('module.nothingToDo')),
   );
 
 const stateOf = (book, kind, scope) =>
@@ -122,24 +124,28 @@ function list(book, kind) {
   };
   const older = () => reload(pagesWanted++);
   return [
-    rows(found.map(line), word('nothing')),
-    found.length === pagesWanted * kind.listed.page && button(word('more'), older, 'quiet'),
+    rows(found.map(line), t('module.nothing')),
+    found.length === pagesWanted * kind.listed.page && button(t('module.more'), older, 'quiet'),
   ];
 }
 
 function mandate({ grant, caps: [{ asset, perCall, perPeriod }], spent: [spent] }) {
   const left = price(BigInt(perPeriod) - BigInt(spent), asset);
-  const revoke = () => act([['grants.revoke', { grant }]], { say: ({ values }) => word('revoke', { n: values.grant }) });
+  const describe = ({ values }, { isDone }) => t(isDone ? 'module.revoked' : 'module.revoke', { n: values.grant });
+  const revoke = () => act([['grants.revoke', { grant }]], { say: describe });
   return [
-    h('p', word('mandate', { n: grant, each: price(perCall, asset), left })),
-    signButton(word('revoke', { n: grant }), revoke, 'quiet'),
+    h('p', t('module.mandate', { n: grant, each: price(perCall, asset), left })),
+    signButton(t('module.revoke', { n: grant }), revoke, 'quiet'),
   ];
 }
 
 function page(book, { kind, one, parts, mandates, next, offers }) {
   const scope = flatten(scopeOf(kind.one.fields, one));
   const key = kind.one.fields[0].name;
-  const yours = [...parts.map((own) => facts(...listFacts(book, flatten(own), scope, [key]))), ...mandates.map(mandate)];
+  const yours = [
+    ...parts.map((own) => facts(...listFacts(book, flatten(own), scope, [key]))),
+    ...mandates.map(mandate),
+  ];
   const told = [key, kind.title, kind.state, next && kind.next, ...kind.hidden];
   return [
     h(
@@ -148,15 +154,15 @@ function page(book, { kind, one, parts, mandates, next, offers }) {
       kind.warning && hint(kind.warning),
       h('h1', titleOf(book, kind, one)),
       hint(
-        [capital(word('numbered', { label: kind.label, n: numberOf(kind, one) })), stateOf(book, kind, scope)]
+        [capital(t('module.numbered', { label: kind.label, n: numberOf(kind, one) })), stateOf(book, kind, scope)]
           .filter(Boolean)
           .join(' · '),
       ),
     ),
     columns(
       [
-        next && card(word('next'), h('p', say(book, next, scope))),
-        yours.length > 0 && card(word('yours'), yours),
+        next && card(t('module.next'), h('p', say(book, next, scope))),
+        yours.length > 0 && card(t('module.yours'), yours),
         actions(book, offers),
       ],
       card(null, facts(...listFacts(book, scope, {}, told))),
@@ -165,7 +171,7 @@ function page(book, { kind, one, parts, mandates, next, offers }) {
 }
 
 export function view({ book, own, offers, opened }) {
-  if (!book) return h('h1', word('isOff'));
+  if (!book) return h('h1', t('module.isOff'));
   if (opened) return page(book, opened);
   return [
     h('div.head', h('h1', book.module.title), hint(book.module.purpose)),

@@ -2,15 +2,19 @@
 // A `book` is what a screen has loaded: { module, objects: { name: [rows] }, funds }.
 import { formatAddress, parseAddress } from '../address.js';
 import { unhex } from '../codec.js';
+import { addTexts, date, dateOfDay, formatNumber, t, who } from '../i18n.js';
 import { me } from '../me.js';
 import { currency, price } from '../money.js';
-import { date, dateOfDay, percent, who } from '../i18n.js';
-import { capital, pick, word } from './texts.js';
+import * as TABLES from './locales/*.js';
+
+addTexts(TABLES);
 
 export const PPM = { 'basis points': 100, ppm: 1 };
 /** Seconds above this are a time since 1970. */
 export const SPAN_SECONDS_MAX = 10 ** 9;
 const BOOKKEEPING = ['job', 'cursor', 'hold', 'grant', 'asset'];
+
+export const capital = (text) => text.slice(0, 1).toUpperCase() + text.slice(1);
 
 export const camel = (name) => name.replace(/_(.)/g, (_, letter) => letter.toUpperCase());
 
@@ -36,31 +40,31 @@ export function assetOf(book, { of, asset }, scope) {
 export function nameObject(book, name, number) {
   const kind = kindOf(book, name);
   const title = findRow(book, name, number)?.[camel(kind.title)];
-  const numbered = word('numbered', { label: kind?.label ?? name, n: number });
-  return typeof title === 'string' ? numbered + pick(' ', '') + word('quoted', { text: title }) : numbered;
+  const numbered = t('module.numbered', { label: kind?.label ?? name, n: number });
+  return typeof title === 'string' ? numbered + t('module.space') + t('quoted', { text: title }) : numbered;
 }
 
 function showNumber(book, { kind }, value) {
   const number = Number(value);
-  if (kind in PPM) return percent(number * PPM[kind]).replace(/[\d.]+/, (number * PPM[kind]) / 10_000);
+  if (kind in PPM) return t('percent', { n: formatNumber((number * PPM[kind]) / 10_000) });
   if (kind === 'asset') return currency(number).symbol;
   if (kind === 'fund') return book.funds.find((one) => one.fund === number)?.name ?? String(value);
   if (kind === 'day') return dateOfDay(number);
   if (kind !== 'seconds') return String(value);
   return number > SPAN_SECONDS_MAX
     ? `${date(number)} ${date(number, 'hour').slice(-5)}`
-    : word('seconds', { n: value });
+    : t('module.seconds', { n: value });
 }
 
 export function show(book, field, value, scope) {
-  if (value === null || value.length === 0) return word('none');
+  if (value === null || value.length === 0) return t('module.none');
   switch (field.form) {
     case 'money': {
       const asset = assetOf(book, field, scope);
-      return asset ? price(value, asset) : word('minorUnits', { n: value });
+      return asset ? price(value, asset) : t('module.minorUnits', { n: value });
     }
     case 'list':
-      return value.map((item) => show(book, field.item, item, scope)).join(pick('; ', '；'));
+      return value.map((item) => show(book, field.item, item, scope)).join(t('semicolon'));
     case 'record': {
       const inner = scopeOf(field.fields, value);
       return listValues(book, Object.values(inner), { ...scope, ...inner });
@@ -72,11 +76,11 @@ export function show(book, field, value, scope) {
     case 'number':
       return showNumber(book, field, value);
     case 'flag':
-      return word(value ? 'yes' : 'no');
+      return t(value ? 'module.yes' : 'module.no');
     case 'address':
       return who(value);
     case 'text':
-      return field.name === 'unit' ? value : word('quoted', { text: value });
+      return field.name === 'unit' ? value : t('quoted', { text: value });
     default:
       return String(value);
   }
@@ -84,12 +88,12 @@ export function show(book, field, value, scope) {
 
 const listValues = (book, given, scope) =>
   given
-    .map(({ field, value }) => field.label + pick(' ', '：') + show(book, field, value, scope))
-    .join(pick(', ', '，'));
+    .map(({ field, value }) => t('module.value', { label: field.label, value: show(book, field, value, scope) }))
+    .join(t('module.comma'));
 
-/** Put values into a sentence; no space stays between two Chinese signs. */
+/** Put values into a sentence; a language without spaces between words keeps them only beside Latin text. */
 export function fill(sentence, valueOf) {
-  const isWide = (sign) => me.lang === 'zh' && sign > '~';
+  const isWide = (sign) => !t('module.space') && sign > '~';
   return sentence.replace(/( ?)\{(\w+)\}( ?)/g, (_, before, name, after) => {
     const value = valueOf(name);
     return (isWide(value[0]) ? '' : before) + value + (isWide(value.at(-1)) ? '' : after);
@@ -133,7 +137,7 @@ function fromBytes(field, value) {
 }
 
 /** The sentence of a call with all its arguments, from what is signed. */
-export function sayCall(book, { sentence, fields, own }, values) {
+export function sayCall(book, { sentence, fields, own }, values, isDone) {
   const given = fields.map((field) => ({ field, value: fromBytes(field, values[field.name]) }));
   const scope = Object.fromEntries(given.map((one) => [one.field.name, one]));
   const isInSums = (name) => name === 'asset' && fields.some((one) => one.of === name);
@@ -145,6 +149,6 @@ export function sayCall(book, { sentence, fields, own }, values) {
       value !== null &&
       value.length !== 0,
   );
-  const more = rest.length ? pick(' ', '') + capital(listValues(book, rest, scope)) + pick('.', '。') : '';
-  return pick('', '将') + say(book, sentence, scope) + more;
+  const more = rest.length ? t('module.space') + capital(listValues(book, rest, scope)) + t('module.fullStop') : '';
+  return t(isDone ? 'module.completed' : 'module.toConfirm', { call: say(book, sentence, scope) }) + more;
 }

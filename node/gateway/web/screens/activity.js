@@ -1,10 +1,10 @@
 // Every movement of what I can spend, page by page: #activity/BEFORE.
 import { button } from '../controls.js';
 import { download, h } from '../dom.js';
+import { t } from '../i18n.js';
 import { me } from '../me.js';
 import { card, heading, movement, rows } from '../parts.js';
 import { call } from '../rpc.js';
-import { t } from '../i18n.js';
 
 export const load = ([before]) =>
   call('member_getActivity', { address: me.address, asset: me.asset, limit: 20, before: Number(before) || undefined });

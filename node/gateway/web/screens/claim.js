@@ -1,10 +1,11 @@
-// A letter opens its account: this device makes a key, the letter signs, then somebody at the desk does.
-// #claim/CODE/GENESIS/MEMBER is the link on a letter; #claim/new draws a code for who has none.
+// Account activation: this device makes a key, the activation code signs, and then a teller does.
+// #claim/CODE/GENESIS/MEMBER is the link on a letter; #claim/new generates a code for an applicant.
 import { KEY, ROLE, TREE, decodeBody, encodeBody, signedContent } from '../calls.js';
 import { encode, hex, unhex } from '../codec.js';
 import { button, form, numberField } from '../controls.js';
 import { go, h, reload } from '../dom.js';
 import { comeInButton, keyFields, keyFor, languages, leaveButton, ownCheckNumber } from '../entrance.js';
+import { DAY, t } from '../i18n.js';
 import { hasPasskeys } from '../keys.js';
 import { drawCode, formatCode, letterKey, readCode } from '../letter.js';
 import { keep, me } from '../me.js';
@@ -13,7 +14,6 @@ import { Refused, call } from '../rpc.js';
 import { obstacle } from '../session.js';
 import { sha256 } from '../sha256.js';
 import { weave } from '../weave.js';
-import { DAY, t } from '../i18n.js';
 
 const GAS = 40_000;
 const LIFE_SECONDS = DAY - 3_600;
@@ -32,7 +32,7 @@ export function enter([text, genesis, member]) {
   location.replace('#claim'); // the code is not left in the address
 }
 
-async function waitForDesk() {
+async function waitForTeller() {
   const { txs, asked, sequence, until } = me.claim;
   const isDone = (await call('claim_prepare', asked)).sequence > sequence;
   // Offered again and again: the gateway forgets claims when it restarts.
@@ -41,7 +41,7 @@ async function waitForDesk() {
 }
 
 export async function load() {
-  if (me.claim) return waitForDesk();
+  if (me.claim) return waitForTeller();
   if (letter.genesis && letter.genesis !== me.coop.genesisHash) throw new Refused('chain');
   if (obstacle()) throw obstacle();
   if (me.key || !letter.code) return go('welcome');
@@ -55,7 +55,7 @@ async function claim({ called, member = letter.member }, hasPasskeys) {
   const asked = { key: hex(key), member };
   const { address, sequence, reveals, officers } = await call('claim_prepare', asked);
   const made = await keyFor(address, called, hasPasskeys);
-  // The new key alone, or letter and desk together: the way back after a lost phone.
+  // The new key alone, or activation letter and teller together: the way back after a lost phone.
   const card = [
     2,
     [
@@ -71,7 +71,7 @@ async function claim({ called, member = letter.member }, hasPasskeys) {
     ],
   ];
   const until = me.coop.time + LIFE_SECONDS;
-  // One for each officer, since any may stand at the desk; they share a nonce, so one runs.
+  // One for each officer, since any may be at the counter; they share a nonce, so one runs.
   const txs = officers.map((officer) => {
     const body = encodeBody({
       calls: [['auth.set_policy', { policy }]],

@@ -2,12 +2,12 @@
 import { form, write } from '../controls.js';
 import { go, h } from '../dom.js';
 import { addressField, comeInButton, keyFields, keyFor, leaveButton, ownCheckNumber } from '../entrance.js';
+import { t } from '../i18n.js';
 import { hasPasskeys } from '../keys.js';
 import { keep, me } from '../me.js';
 import { card, hint } from '../parts.js';
 import { qrPicture } from '../qr.js';
 import { obstacle } from '../session.js';
-import { t } from '../i18n.js';
 
 export const enter = ([address]) => write('address', address);
 

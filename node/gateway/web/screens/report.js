@@ -1,9 +1,9 @@
 // The annual report, for everybody. The gateway has put it into words: they are those of the printed one.
 import { h } from '../dom.js';
+import { t } from '../i18n.js';
 import { me } from '../me.js';
 import { card, columns, heading, hint, table } from '../parts.js';
 import { call } from '../rpc.js';
-import { t } from '../i18n.js';
 
 const YEARS = 6;
 const STYLES = { total: 'b', warning: 'b.wrong' };

@@ -3,11 +3,11 @@ import { act } from '../act.js';
 import { steps } from '../charts.js';
 import { amountField, askButton, signButton } from '../controls.js';
 import { h } from '../dom.js';
+import { date, dateOfDay, percent, t } from '../i18n.js';
 import { inCurrency, me } from '../me.js';
 import { price } from '../money.js';
 import { card, change, columns, facts, figure, heading, hint, icon, row, rows, sum } from '../parts.js';
 import { ask, call } from '../rpc.js';
-import { date, dateOfDay, percent, t } from '../i18n.js';
 import { exportButton } from './activity.js';
 
 const LINES_MAX = 100;

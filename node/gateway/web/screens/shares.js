@@ -2,10 +2,10 @@
 import { act } from '../act.js';
 import { askButton, numberField, signButton } from '../controls.js';
 import { h } from '../dom.js';
+import { dateOfDay, t } from '../i18n.js';
 import { inCurrency, me } from '../me.js';
 import { card, columns, facts, figure, heading, hint, row, rows, sum } from '../parts.js';
 import { ask } from '../rpc.js';
-import { dateOfDay, t } from '../i18n.js';
 
 export function load() {
   const { member } = me;
@@ -43,7 +43,7 @@ const waiting = (one) =>
     sign: one.shares,
     title: t('redeemWaits'),
     note: dateOfDay(one.day),
-    end: signButton(t('takeBack'), () => act([['shares.cancel_request', one]]), 'quiet'),
+    end: signButton(t('cancelRequest'), () => act([['shares.cancel_request', one]]), 'quiet'),
   });
 
 export const view = ({ classes, holdings, requests }) => [

@@ -1,19 +1,19 @@
-// The counter, for who holds an office: letters, applicants, cash, loans, payments. Officers sign each step.
+// The back office, at #desk: activations, applicants, cash, loans and payments. Officers sign each step.
 import { act, offer } from '../act.js';
 import { parseAddress } from '../address.js';
 import { decodeBody, readText } from '../calls.js';
 import { decode, random, unhex, utf8 } from '../codec.js';
 import { amountField, askButton, clearDraft, form, numberField, signButton, textField } from '../controls.js';
 import { h } from '../dom.js';
+import { counter, date, percent, t, today, who } from '../i18n.js';
 import { checkNumber, vault } from '../keys.js';
 import { me } from '../me.js';
 import { price } from '../money.js';
 import { card, facts, hint, sum } from '../parts.js';
 import { Refused, ask, call } from '../rpc.js';
-import { counter, date, percent, t, today, who } from '../i18n.js';
 
 const PERSON = 1;
-const PAPERS_DAYS = 3 * 366;
+const KYC_VALID_DAYS = 3 * 366;
 const SLIP_BYTES_MAX = 16;
 
 export async function load() {
@@ -44,7 +44,7 @@ function confirmClaim(claim, typed) {
   return offer(body, {
     signatures,
     reveals,
-    names: { address: () => called(claim), policy: () => t('keyAndLetter', { n: checkNumber(key) }) },
+    say: (_, { isDone }) => t(isDone ? 'phoneActivated' : 'activatePhone', { n: checkNumber(key), who: called(claim) }),
   });
 }
 
@@ -79,14 +79,14 @@ async function attest(member, level, { number, secret }) {
     );
   const tag = new Uint8Array(await crypto.subtle.sign('HMAC', await vault('get', 'pepper'), utf8(number)));
   await act(
-    [['members.attest_kyc', { member, level, until: today() + PAPERS_DAYS, evidence: new Uint8Array(32), tag }]],
+    [['members.attest_kyc', { member, level, until: today() + KYC_VALID_DAYS, evidence: new Uint8Array(32), tag }]],
     { done: clearDraft },
   );
 }
 
 function applicant(one, { roles, rules, pepper }) {
   const { member } = one;
-  const needsPapers = one.kycLevel < rules?.kycLevel;
+  const needsKyc = one.kycLevel < rules?.kycLevel;
   const fields = () => [
     {
       name: 'number',
@@ -108,14 +108,14 @@ function applicant(one, { roles, rules, pepper }) {
   return task(
     called(one),
     facts(
-      [t('papers'), needsPapers ? t('notYet') : '✓'],
+      [t('papers'), needsKyc ? t('notYet') : '✓'],
       [t('entryFee'), sum(one.feePaid)],
       [t('shares'), sum(one.sharesPaid)],
     ),
-    needsPapers &&
+    needsKyc &&
       roles.includes('registrar') &&
       askButton(t('papersSeen'), fields, (values) => attest(member, rules.kycLevel, values)),
-    !needsPapers &&
+    !needsKyc &&
       !rules?.byItself &&
       roles.includes('board') &&
       signButton(t('admit'), () => act([['members.admit', { member }]])),
@@ -152,7 +152,7 @@ function cash({ hold, member, memberNumber, amount, isIn, ref }) {
   const title = isIn ? t('broughtCash', gaps) : t('wantsCash', gaps);
   return task(
     title,
-    hint(`${t('slip')}: ${readText(ref)}`),
+    hint(t('labelled', { label: t('slip'), value: readText(ref) })),
     signButton(isIn ? t('counted') : t('handedOver'), () =>
       act([['assets.confirm_cash', { hold }]], { names: { hold: () => title } }),
     ),

@@ -6,21 +6,18 @@ import { CHOICES, METHODS } from '../calls.js';
 import { encode, hex, number, random, unhex } from '../codec.js';
 import { button, closeSheet, openSheet, signButton } from '../controls.js';
 import { h, reload } from '../dom.js';
+import { DAY, addTexts, date, t } from '../i18n.js';
 import { keep, me } from '../me.js';
 import { hint } from '../parts.js';
 import { Refused, ask } from '../rpc.js';
-import { DAY, date, t } from '../i18n.js';
 import { KEY_BYTES, SALT_BYTES, blind, encodeMessage, keyBytes, unblind } from './blind_rsa.js';
-import { word } from './texts.js';
+import * as TABLES from './locales/*.js';
+
+addTexts(TABLES);
 
 const MARKS_MAX = 32;
 const TOKENS_END_SECONDS = DAY;
 METHODS['voting.ask_token'] = [22, 26, 'account proposal blinded'];
-
-function refuse(key, gaps) {
-  const [message, why, fix] = word(key, gaps).split('\n');
-  return new Refused(`secret.${key}`, { message, data: { why, fix } });
-}
 
 /** Each try is kept: one without an answer may yet be the one that counts. */
 const listTries = (proposal) => me.secretBallots?.[proposal] ?? [];
@@ -38,17 +35,17 @@ function expand(proposal, clerks, { token, marks, secrets }) {
 }
 
 async function askToken({ proposal, title }, clerks, marks, choice) {
-  if (marks.length > MARKS_MAX) throw refuse('tooMany', { n: MARKS_MAX });
+  if (marks.length > MARKS_MAX) throw new Refused('secret.tooMany', { data: { params: { n: MARKS_MAX } } });
   // With twice the bytes of the modulus, the rest of a factor is even.
   const secrets = clerks.map(() => ({ salt: hex(random(SALT_BYTES)), factor: hex(random(2 * KEY_BYTES)) }));
   const drawn = { token: hex(random(32)), marks, secrets };
   const blinded = (await expand(proposal, clerks, drawn)).map((one) => blind(...one));
-  if (blinded.includes(null)) throw refuse('badKey');
+  if (blinded.includes(null)) throw new Refused('secret.badKey');
   keep({}); // another tab may have tried since
   keepTries(proposal, [...listTries(proposal), drawn]);
   return act([['voting.ask_token', { proposal, blinded: blinded.map(keyBytes) }]], {
-    say: () => word('effect', { title }),
-    more: () => [h('p.effect', choice), hint(word('final'))],
+    say: (_, { isDone }) => t(isDone ? 'secret.requested' : 'secret.effect', { title }),
+    more: () => [h('p.effect', choice), hint(t('secret.final'))],
   });
 }
 
@@ -62,7 +59,7 @@ async function handIn(proposal, clerks, signed) {
     keepTries(proposal, [{ ...kept, isHandedIn: true }]);
     return reload();
   }
-  throw refuse('elsewhere');
+  throw new Refused('secret.elsewhere');
 }
 
 /** All ballots are read: asking for one would tell the node whose it is. */
@@ -73,18 +70,21 @@ async function findOwn(proposal) {
     ({ page } = await ask({ page: ['voting_secretBallots', { proposal, after: page.at(-1)?.token ?? null }] }, null));
     isCounted ||= page.some((one) => one.token === token && String(one.marks) === String(marks));
   } while (page.length);
-  openSheet(word('find'), () => [h('p', word(isCounted ? 'counted' : 'notCounted')), button(t('ok'), closeSheet)]);
+  openSheet(t('secret.find'), () => [
+    h('p', t(isCounted ? 'secret.counted' : 'secret.notCounted')),
+    button(t('ok'), closeSheet),
+  ]);
 }
 
 function paper(one, candidates, clerks) {
   const until = one.ends - TOKENS_END_SECONDS;
-  if (me.coop.time >= until) return hint(word('tooLate'));
-  if (!clerks.length) return hint(word('noClerks'));
+  if (me.coop.time >= until) return hint(t('secret.tooLate'));
+  if (!clerks.length) return hint(t('secret.noClerks'));
   return [
     one.kind === 'election'
       ? ranking(candidates, (order, said) => askToken(one, clerks, order, said))
       : choices((name) => askToken(one, clerks, [CHOICES[name]], t(name))),
-    hint(word('twoSteps', { until: date(until, 'hour') })),
+    hint(t('secret.twoSteps', { until: date(until, 'hour') })),
   ];
 }
 
@@ -95,15 +95,15 @@ function view(one, candidates, clerks, signed) {
   const send = (text, kind) => signButton(text, () => handIn(proposal, clerks, signed), kind);
   if (kept?.isHandedIn)
     return [
-      h('p.tick', word('handedIn')),
-      hint(word('later')),
-      signButton(word('find'), () => findOwn(proposal), 'second'),
-      send(word('again'), 'quiet'),
+      h('p.tick', t('secret.handedIn')),
+      hint(t('secret.later')),
+      signButton(t('secret.find'), () => findOwn(proposal), 'second'),
+      send(t('secret.again'), 'quiet'),
     ];
   if (!signed) return paper(one, candidates, clerks);
-  if (!kept) return hint(word('elsewhere').replaceAll('\n', ' '));
-  if (signed.length < clerks.length) return h('p', word('waits', { n: signed.length, all: clerks.length, until }));
-  return [h('p', word('signed', { until })), send(word('handIn')), hint(word('seen'))];
+  if (!kept) return hint(t('no.secret.elsewhere').replaceAll('\n', ' '));
+  if (signed.length < clerks.length) return h('p', t('secret.waits', { n: signed.length, all: clerks.length, until }));
+  return [h('p', t('secret.signed', { until })), send(t('secret.handIn')), hint(t('secret.seen'))];
 }
 
 /** Ask how a secret vote stands for this member; returns the view of it. */

@@ -2,9 +2,9 @@
 import { meter } from '../charts.js';
 import { refusal } from '../controls.js';
 import { h, reload } from '../dom.js';
-import { keep, me } from '../me.js';
+import { language, t } from '../i18n.js';
+import { keep } from '../me.js';
 import { Refused } from '../rpc.js';
-import { t } from '../i18n.js';
 
 /** The last answer; the first item to show of each long list; the task whose end is waited for. */
 export const known = { state: null, starts: {}, begun: null };
@@ -12,7 +12,7 @@ export const known = { state: null, starts: {}, begun: null };
 let asking = Promise.resolve();
 
 async function request(method, path, query, body) {
-  const headers = { authorization: `Bearer ${location.hash.slice(1)}`, 'accept-language': me.lang };
+  const headers = { authorization: `Bearer ${location.hash.slice(1)}`, 'accept-language': language() };
   let answer;
   try {
     answer = await (await fetch(`/api/${path}?${new URLSearchParams(query)}`, { method, headers, body })).json();
@@ -44,8 +44,6 @@ export async function begin(path, values, task = path) {
   known.begun = task;
   reload();
 }
-
-export const count = (number) => number.toLocaleString('en');
 
 export const progress = (label, counted, done, total) =>
   h('div.progress', h('b', { role: 'status' }, label), meter(done, total), counted && h('p.hint', counted));

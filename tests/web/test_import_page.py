@@ -34,13 +34,13 @@ def look(device, name):
     need_axe()
     for language, button, sights in LANGUAGES:
         device.click(button)
-        device.call("books/command", "({ fetchState }) => fetchState()")
-        look_at(device, f"books-{name}", [language], SIGHTS if "PAGE_PICTURES" in os.environ else sights)
+        device.call("importer/command", "({ fetchState }) => fetchState()")
+        look_at(device, f"import-{name}", [language], SIGHTS if "PAGE_PICTURES" in os.environ else sights)
 
 
 def read_as_of(device, day="30 November 2026"):
-    device.fill("Cut-over day", day)
-    device.click("Read the files")
+    device.fill("Cut-over date", day)
+    device.click("Check the files")
 
 
 def read_answers(folder):
@@ -58,7 +58,7 @@ def node_with_products(folder):
 
 def answer_for_the_founder(device):
     device.see("wema")
-    device.click("No member", "Save the answers")
+    device.click("Not a member", "Save answers")
     device.see("All totals agree.")
 
 
@@ -80,33 +80,35 @@ def test_from_a_dropped_folder_to_loaded_books(laptop, tmp_path):
                 "Books 1,594,161.15 Difference 150.00",
                 "Shares agrees Rows 596,500.00 Books 596,500.00",
             )
-            assert "Make the opening book" not in wema.text()
+            assert "Build opening balances" not in wema.text()
             look(wema, "problems")
 
             wema.choose(f"Replace: {WRONG.name}", RIGHT)
             wema.see(f"This replaces {WRONG.name}")
             wema.click("Replace")
-            wema.see("1 question waits for you.")
+            wema.see("1 question needs an answer.")
             assert {path.name for path in node.folder.iterdir()} == {RIGHT.name, "answers.toml"}
             answer_for_the_founder(wema)
-            wema.click("Accounts and their classes", "Skipped (8)")
+            wema.click("Accounts and their general ledger accounts", "Skipped (8)")
             wema.see("1001 Cash at bank", "Members, row 43 A total")
             look(wema, "ready")
 
-            wema.click("Make the opening book", "Try it on a copy")
-            wema.see("Bring these books in, as the board?", node.book.compute_root().hex())
+            wema.click("Build opening balances", "Start dry run")
+            wema.see("Import these records on behalf of the board?", node.book.compute_root().hex())
             assert find_state(node.chain, node.book).stage is Stage.NOT_BEGUN
             look(wema, "tried")
-            wema.click("Yes, load the books")
-            wema.see("The books are in.", f"coopd books letters {node.folder}", "coopd books compare")
+            wema.click("Confirm import")
+            wema.see(
+                "The import is complete.", f"coopd import letters {node.folder}", "coopd import reconcile"
+            )
             look(wema, "loaded")
             wema.drop(WRONG)
-            wema.see("The loading of these books has begun.")
+            wema.see("The import has already started.")
             wema.click("Back")
         assert find_state(node.chain, node.book).stage is Stage.FINISHED
         assert len(node.book.members) == read_expected()["members"]
         wema.call("dom", "({ reload }) => reload()")
-        wema.see("The command coopd books page has ended.")
+        wema.see("The command coopd import ui has stopped.")
         origin = link.partition("#")[0]
         asked = [one["request"]["url"] for one in wema.heard("Network.requestWillBeSent")]
         assert [url for url in asked if not url.startswith(origin)] == []
@@ -121,7 +123,7 @@ def test_the_board_decides_elsewhere_and_the_progress_outlives_page_and_command(
             wema = laptop().open(link)
             read_as_of(wema)
             answer_for_the_founder(wema)
-            wema.click("Make the opening book", "Try it on a copy")
+            wema.click("Build opening balances", "Start dry run")
             wema.see("coop multisig propose board", "Waiting for the decision.")
             look(wema, "waits")
         with books_page(node.home, node.folder, "--board", away) as link:
@@ -130,19 +132,19 @@ def test_the_board_decides_elsewhere_and_the_progress_outlives_page_and_command(
             send_as_council(
                 chain.find_client(), chain.genesis, read_council(node.wallet), make_begin(chain, node.book)
             )
-            wema.see("The book is begun")
+            wema.see("The import has started")
             node.process.send_signal(signal.SIGSTOP)  # Its gateway goes on answering; no part gets in.
             try:
-                wema.click("Load the books")
-                wema.see("Loading the books", f"parts in: 0 of {len(node.book.parts)}")
+                wema.click("Start import")
+                wema.see("Importing", f"parts imported: 0 of {len(node.book.parts)}")
                 wema.reload()
-                wema.see("Loading the books", f"parts in: 0 of {len(node.book.parts)}")
+                wema.see("Importing", f"parts imported: 0 of {len(node.book.parts)}")
                 look(wema, "loading")
             finally:
                 node.process.send_signal(signal.SIGCONT)
-            wema.see("The books are in.")
+            wema.see("The import is complete.")
         with books_page(node.home, node.folder) as link:
-            wema.open(link).see("The books are in.")
+            wema.open(link).see("The import is complete.")
 
 
 @pytest.mark.slow
@@ -153,10 +155,10 @@ def test_questions_show_their_cells_and_are_asked_once(laptop, tmp_path):
         read_as_of(device)
         device.see("members_export.csv, row 9, 10")
         look(device, "questions")
-        device.click("Save the answers")
-        device.see("No new answer is chosen.")
+        device.click("Save answers")
+        device.see("You have not chosen a new answer.")
         device.click("Back")
-        device.click("two", "next", "Save the answers")
+        device.click("two", "next", "Save answers")
         device.see("Answered in answers.toml (2)")
         assert read_answers(tmp_path) == {
             "member.same members_export.csv!9,10": "two",
@@ -174,9 +176,9 @@ def test_an_answer_is_chosen_and_can_be_changed(phone, tmp_path, sample):
         read_as_of(device)
         device.click(wrong := {"dmy": "mdy", "mdy": "dmy", 2190: "2110"}[right])
         look(device, sample)
-        device.click("Save the answers", "Answered in answers.toml (1)")
+        device.click("Save answers", "Answered in answers.toml (1)")
         assert read_answers(tmp_path) == {question: wrong}
-        device.click(str(right), "Save the answers")
+        device.click(str(right), "Save answers")
         assert read_answers(tmp_path) == {question: str(right)}
 
 
@@ -188,19 +190,19 @@ def test_counted_cash_is_typed_and_can_be_changed(phone, tmp_path):
         read_as_of(device)
         device.see("There is no trial balance. With cash of 261,950.00")
         device.fill("Cash", "lots")
-        device.click("Take these amounts")
-        device.see("Type 0, or an amount")
+        device.click("Confirm amounts")
+        device.see("Enter 0, or an amount")
         look(device, "amounts")
         for cash, minor in (("261,000.5", 26_100_050), ("261950", 26_195_000)):
             device.fill("Cash", cash)
-            device.click("Take these amounts")
+            device.click("Confirm amounts")
             device.see("All totals agree.", "its surplus is")
             assert [*read_answers(tmp_path).values()] == [
                 {"cash": minor, "bank": 0, "fund:Social fund": 720_000}
             ]
             device.reload()
             device.click("Answered in answers.toml (1)")
-        device.click("Make the opening book")
+        device.click("Build opening balances")
         device.see("There is no node here.")
 
 
@@ -219,7 +221,7 @@ def test_long_lists_turn_and_what_people_wrote_stays_text(laptop, tmp_path):
     with page_without_node(tmp_path, "05-double-members") as link:
         device = laptop().open(link)
         device.drop(dropped)
-        device.see("These were left out", "2019: a folder in the folder", "Thumbs.db: files of this name")
+        device.see("These files were skipped", "2019: this is a subfolder", "Thumbs.db: files with this name")
         read_as_of(device)
         device.see(f"{name}, C2 {cell}", f"1 to {FINDINGS_SHOWN_MAX} of {FINDINGS_SHOWN_MAX + 1}")
         look(device, "many")
@@ -228,10 +230,10 @@ def test_long_lists_turn_and_what_people_wrote_stays_text(laptop, tmp_path):
         write(tmp_path / "books" / name, FINDINGS_SHOWN_MAX)  # Corrected where it lies.
         device.reload()
         assert "must be corrected" not in device.text()
-        device.click("Read the files")
+        device.click("Check the files")
         device.see(f"{name}, C2 ", f"{name}, C{FINDINGS_SHOWN_MAX + 1} ")
         assert "Previous" not in device.text()
         device.click(f"Remove: {name}", "Remove")
-        device.see("Bring the files first.")
+        device.see("Add the files first.")
         assert os.listdir(tmp_path / "books") == ["answers.toml"]
-        device.open(link[:-1]).see("This link does not open the books.")
+        device.open(link[:-1]).see("This link does not give access to the import page.")

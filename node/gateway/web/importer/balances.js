@@ -1,10 +1,10 @@
-// The third step: the opening book is made, tried on a copy, decided and loaded.
+// The third step: build the opening balances, do a dry run, get the board's decision, and import.
 import { button } from '../controls.js';
 import { h } from '../dom.js';
+import { formatNumber, t } from '../i18n.js';
 import { price } from '../money.js';
 import { card, facts, hint } from '../parts.js';
-import { t } from '../i18n.js';
-import { begin, count, landing, progress, taskView } from './command.js';
+import { begin, landing, progress, taskView } from './command.js';
 
 const command = (text) => h('code', text);
 
@@ -45,19 +45,19 @@ const finished = ({ quotedFolder }) => [
     h(
       'ol.findings',
       [
-        ['letters', `coopd books letters ${quotedFolder} --out DIR`],
-        ['compare', `coopd books compare ${quotedFolder} --export DIR`],
-        ['seal', `coopd books seal ${quotedFolder}`],
+        ['letters', `coopd import letters ${quotedFolder} --out DIR`],
+        ['compare', `coopd import reconcile ${quotedFolder} --export DIR`],
+        ['seal', `coopd import archive ${quotedFolder}`],
       ].map(([name, typed]) => h('li', h('b', t(`next.${name}`)), hint(t(`next.${name}Note`)), command(typed))),
     ),
   ),
 ];
 
-export function bookView(state) {
+export function balancesView(state) {
   const { book, reading, task } = state;
   if (!book) return reading?.outcome === 'ready' && making(state);
   const isFinished = book.stage === 'finished';
-  const holding = ([name, n, sum]) => [t(`holding.${name}`, { count: count(n) }), price(sum)];
+  const holding = ([name, n, sum]) => [t(`holding.${name}`, { count: formatNumber(n) }), price(sum)];
   return h(
     'div.parts',
     isFinished && finished(state),

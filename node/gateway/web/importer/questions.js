@@ -2,9 +2,9 @@
 // saved together: each saving has the files read again.
 import { amountField, draft, form, input, write } from '../controls.js';
 import { h } from '../dom.js';
-import { amount, parseAmount } from '../money.js';
-import { Refused } from '../rpc.js';
 import { t } from '../i18n.js';
+import { amount, parseAmount, plainAmount } from '../money.js';
+import { Refused } from '../rpc.js';
 import { begin } from './command.js';
 import { describe, pager, sentence } from './findings.js';
 
@@ -49,7 +49,7 @@ function withAmounts(question) {
     return { ...amountField(name, sentence(label)), read: parseAmount, wrong: t('badSum', { sum: amount(2550) }) };
   });
   const confirm = (values) => {
-    const typed = question.amounts.map(([key], at) => [key, amount(values[fields[at].name]).replaceAll(',', '')]);
+    const typed = question.amounts.map(([key], at) => [key, plainAmount(values[fields[at].name])]);
     return save({ ...listChosen(), [question.subject]: Object.fromEntries(typed) });
   };
   return h('div.amounts', h('p.question', describe(question)), form(fields, t('confirmAmounts'), confirm));

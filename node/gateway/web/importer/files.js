@@ -1,10 +1,10 @@
 // The first step: files that are dropped or chosen go into the command's folder, and are read as of a day.
 import { attempt, button, closeSheet, draft, form, openSheet } from '../controls.js';
 import { h, redraw } from '../dom.js';
+import { formatNumber, t } from '../i18n.js';
 import { card, columns, hint, icon, row, rows } from '../parts.js';
 import { Refused } from '../rpc.js';
-import { t } from '../i18n.js';
-import { begin, count, known, order, progress, taskView } from './command.js';
+import { begin, known, order, progress, taskView } from './command.js';
 import { sentence } from './findings.js';
 
 let copying = null;
@@ -62,7 +62,7 @@ const promised = (call) => new Promise(call);
 async function listFolder(folder) {
   const reader = folder.createReader();
   const entries = [];
-  for (let more; (more = await promised(reader.readEntries.bind(reader))).length; ) entries.push(...more);
+  for (let more; (more = await promised(reader.readEntries.bind(reader))).length;) entries.push(...more);
   return entries;
 }
 
@@ -106,7 +106,7 @@ function fileRow({ name, bytes }, disabled) {
   return row({
     sign: icon('paper'),
     title: name,
-    note: `${count(Math.ceil(bytes / 1000))} KB`,
+    note: `${formatNumber(Math.ceil(bytes / 1000))} KB`,
     end: h(
       'span.pair',
       action('replace', () => pick({}, name)),
@@ -140,7 +140,7 @@ export function filesView(state) {
           'div.notice',
           { role: 'alert' },
           h('b', t('leftOut')),
-          leftOut.map(([name, why]) => h('p', t('nameAndWhy', { name, why }))),
+          leftOut.map(([name, why]) => h('p', t('labelled', { label: name, value: why }))),
         ),
       files.length > 0 && rows(files.map((file) => fileRow(file, disabled))),
       hint(t('keptIn', { folder })),

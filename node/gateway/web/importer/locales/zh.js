@@ -1,16 +1,15 @@
-// The words of the treasurer's page, beside those of ../zh.js. What was found is worded by the command.
-export const WORDS = {
+// The Chinese texts that the import page adds to those of the members' page. The command describes the findings.
+export const TEXTS = {
   title: '导入旧账',
   staysHere: '文件和姓名只留在这台电脑上。账本只收到编号和余额。',
   'step.files': '文件',
   'step.check': '核对',
   'step.load': '导入',
-  comma: '、',
   titleAndCount: '{title}（{count}）',
-  nameAndWhy: '{name}：{why}',
-  'no.away': '没有连接。\n命令 coopd books page 已经结束。\n请重新运行，再打开新的网址。文件、回答和已导入的部分都还在。',
+  'no.away':
+    '没有连接。\n命令 coopd import ui 已经结束。\n请重新运行，再打开新的网址。文件、回答和已导入的部分都还在。',
   'no.bug': '页面出错了。\n这不是您的问题。\n请刷新页面。',
-  'no.begun': '文件没有收下。\n这些账已经开始导入。\n有错请在导入后记账更正。',
+  'no.begun': '文件没有接收。\n导入已经开始。\n有错请在导入后记账更正。',
   'no.unanswered': '没有保存。\n还没有选择新的回答。\n请至少选一个，其余的可以以后再答。',
 
   // Files
@@ -21,8 +20,8 @@ export const WORDS = {
   pickFiles: '选择文件',
   copying: '正在复制文件',
   keptIn: '保存在 {folder}',
-  leftOut: '这些没有收下',
-  innerFolder: '这是里面的文件夹。如果有账目，请单独拖进来。',
+  leftOut: '已跳过的文件',
+  innerFolder: '这是子文件夹。如果有账目，请单独拖进来。',
   sameName: '与另一个文件同名。请给其中一个改名。',
   unreadable: '浏览器读不了它。请先在别的程序里关闭，再重新选择。',
   replace: '替换',
@@ -32,11 +31,11 @@ export const WORDS = {
   cutOver: '切换日期',
   cutOverNote: '旧账的最后一天，例如 2026-11-30。所有余额都算到这一天结束。',
   filesFirst: '请先放入文件。',
-  read: '读取文件',
-  readAgain: '重新读取',
-  'doing.read': '正在读取文件',
+  read: '核对文件',
+  readAgain: '重新核对',
+  'doing.read': '正在核对文件',
 
-  // What was read
+  // Results of the check
   'outcome.ready': '各项总数相符。',
   'outcome.questions': '有 {count} 个问题等您回答。',
   'outcome.refused': '有 {count} 处错误需要更正。',
@@ -56,7 +55,7 @@ export const WORDS = {
   confirmAmounts: '按这些金额确认',
   badSum: '请填 0 或金额，例如 {sum}',
 
-  // The opening book
+  // Opening balances
   book: '期初账',
   makeNote: '每位社员将得到编号和开户码。这一步不发送任何内容。',
   make: '生成期初账',
@@ -86,6 +85,6 @@ export const WORDS = {
   'next.lettersNote': '每位社员一封，上面有余额和开户码。',
   'next.compare': '新旧系统并行一个月',
   'next.compareNote': '每天晚上，用旧系统导出的文件与账本核对。',
-  'next.seal': '封存旧账',
+  'next.seal': '归档旧账',
   'next.sealNote': '审计员日后可以查证导入的内容，未加密的文件就可以销毁。',
 };

@@ -1,8 +1,8 @@
 // The second step: what was read. Problems and questions first, then the totals against the trial balance.
 import { h } from '../dom.js';
+import { formatNumber, t } from '../i18n.js';
 import { card, facts, hint, sum, table } from '../parts.js';
-import { t } from '../i18n.js';
-import { count, landing } from './command.js';
+import { landing } from './command.js';
 import { finding, pager, sentence, titleOf } from './findings.js';
 import { questionsView } from './questions.js';
 
@@ -11,7 +11,7 @@ function verdict({ outcome, problems, questions }, isMade) {
   return h(
     outcome === 'refused' ? 'div.notice' : 'div.answer',
     landing('read'),
-    h('p.effect', t(`outcome.${outcome}`, { n, count: count(n) })),
+    h('p.effect', t(`outcome.${outcome}`, { n, count: formatNumber(n) })),
     !isMade && h('p', t(`then.${outcome}`)),
   );
 }

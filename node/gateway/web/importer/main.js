@@ -1,21 +1,18 @@
-// The treasurer's page of `coopd books page`: from a folder of old books to the opening of the ledger.
-// The command holds all state and words all findings; this page shows them, and passes on what is chosen.
+// The treasurer's page of `coopd import ui`: from a folder of existing records to the opening balances.
+// The command holds all state and describes all findings; this page shows them, and passes on what is chosen.
 import { button, currentTask, refusal } from '../controls.js';
 import { h } from '../dom.js';
-import * as en from '../en.js';
 import { languages } from '../entrance.js';
 import { drawPage, skipButton } from '../frame.js';
+import { addTexts, applyPreferences, t } from '../i18n.js';
 import { hint } from '../parts.js';
 import { Refused } from '../rpc.js';
 import { weave } from '../weave.js';
-import { applyTaste, t } from '../i18n.js';
-import * as zh from '../zh.js';
-import { bookView } from './book.js';
+import { balancesView } from './balances.js';
 import { fetchState, known } from './command.js';
-import * as booksEn from './en.js';
 import { filesView, watchDrops } from './files.js';
+import * as TABLES from './locales/*.js';
 import { readingView } from './reading.js';
-import * as booksZh from './zh.js';
 
 const WORKING_MS = 300;
 const WAITING_MS = 2_000;
@@ -35,14 +32,14 @@ const content = (state) => [
   state.trouble && refusal(state.trouble),
   !state.isBegun && filesView(state),
   !state.isBegun && readingView(state),
-  bookView(state),
+  balancesView(state),
 ];
 
 function draw() {
   const { state } = known;
   drawPage(
     h(
-      'div.entrance.books',
+      'div.entrance.importer',
       { id: 'page' },
       h(
         'header.top',
@@ -85,9 +82,8 @@ async function renew() {
 }
 
 async function start() {
-  Object.assign(en.WORDS, booksEn.WORDS);
-  Object.assign(zh.WORDS, booksZh.WORDS);
-  await applyTaste();
+  addTexts(TABLES);
+  applyPreferences();
   addEventListener('redraw', draw);
   for (const event of ['hashchange', 'reload', 'focus']) addEventListener(event, renew);
   watchDrops();

@@ -1,0 +1,22 @@
+// The Chinese texts of secret ballots.
+export const TEXTS = {
+  'no.secret.badKey': '没有签名。\n有一位监票人的密钥不可靠。\n请告诉监事会。',
+  'no.secret.elsewhere': '这台设备上没有您的票。\n票是在别的设备上领的。\n请在那台设备上投出。',
+  'no.secret.tooMany': '没有签名。\n无记名票最多选 {n} 位。\n请少选几位。',
+  'secret.again': '重新提交（只计一票）',
+  'secret.counted': '您的票已按您的选择计入。',
+  'secret.effect': '将领取“{title}”的无记名票。',
+  'secret.final': '您的选择只留在本机，领票后不能更改。您参加了投票是公开的。',
+  'secret.find': '查找我的票',
+  'secret.handIn': '投出我的票',
+  'secret.handedIn': '您的票已经投出。',
+  'secret.later': '票会凑齐一批再计入，票数可能暂时不变。拿到这台设备的人能查出您投了什么。',
+  'secret.noClerks': '这是无记名投票，还没有监票人。',
+  'secret.notCounted': '已计入的票里没有您的票。票会凑齐一批再计入，最迟在最后一小时。',
+  'secret.requested': '已申请领取“{title}”的无记名票。',
+  'secret.seen': '票上没有您的名字。但本页的运营方可能记下它从哪里发来。',
+  'secret.signed': '票已签好，但还没有投出。请在 {until} 前投出。',
+  'secret.tooLate': '最后 24 小时不能再领票。',
+  'secret.twoSteps': '这是无记名投票。请在 {until} 前选好并领票；监票人签名后，再用本机投出。',
+  'secret.waits': '票还没有投出。{all} 位监票人中已有 {n} 位签名。请在 {until} 前用本机再来。',
+};

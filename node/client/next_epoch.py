@@ -110,7 +110,7 @@ def list_suspended(evidence: dict[str, Any], chosen: list[dict[str, Any]]) -> li
                         height=deed["height"],
                     ),
                     _(
-                        "see: coopd validator evidence; to reinstate the operator: coopd validator lift "
+                        "see: coopd validator evidence; to reinstate the operator: coopd validator reinstate "
                         "{operator}",
                         operator=deed["operator"],
                     ),

@@ -62,7 +62,7 @@ _OF_AN_INDICATOR: Final = ("currency", "indicator")
 INDICATOR: Final = Metric(
     "indicator_ratio",
     "gauge",
-    "As `coopd watch` shows it; left out when it tells of fewer than 5.",
+    "As `coopd indicators` shows it; left out when it tells of fewer than 5.",
     _OF_AN_INDICATOR,
 )
 LIMIT_CROSSED: Final = Metric(

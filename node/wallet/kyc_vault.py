@@ -150,7 +150,7 @@ class Vault:
                 "pepper",
                 _("This is not an ID hashing secret."),
                 why,
-                _("copy it again: coop papers pepper"),
+                _("copy it again: coop kyc secret"),
             )
         if path.exists() and self._unseal_own(path, b"pepper") != pepper:
             why = _(
@@ -290,8 +290,7 @@ class Vault:
                     data = file.read(None if any_size else _FILE_BYTES_MAX)
             except FileNotFoundError:
                 do = _(
-                    "specify other documents, or look on the machine where they were handed in: coop papers "
-                    "list"
+                    "specify other documents, or look on the machine where they were handed in: coop kyc list"
                 )
                 raise _refused(
                     "missing",

@@ -70,7 +70,7 @@ def open_copy(copy: bytes, view_secret: SecretKey) -> tuple[Address, dict[bytes,
             "papers.copy",
             _("The copy of the register cannot be decrypted."),
             _("it was modified, or is encrypted for another recipient."),
-            _("ask the registrar for a new one: coop papers share"),
+            _("ask the registrar for a new one: coop kyc share"),
         ) from None
     return Address(head[:_REGISTRAR_BYTES]), {
         crypto.sha256(one): read_entry(one[SALT_BYTES:]) for one in salted

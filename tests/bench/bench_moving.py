@@ -44,7 +44,7 @@ def measure(root, members, operators):
         first, newcomer = coop.nodes[0], coop.newcomer
         coop.answer_cards()
         with measured("read", coop.nodes):
-            first.coopd("books", "read", first.folder)
+            first.coopd("import", "check", first.folder)
         with measured("make, reading again", coop.nodes):
             made = json.loads(first.coopd(*coop.books("make"), "--json").stdout)
         with measured("trial, board decides", coop.nodes):

@@ -1,4 +1,4 @@
-"""CPU time and memory of `coopd books read` for 100,000 members and 25,000 loans, as CSV and as xlsx."""
+"""CPU time and memory of `coopd import check` for 100,000 members and 25,000 loans, as CSV and as xlsx."""
 
 import os
 import subprocess
@@ -15,7 +15,14 @@ def measure(folder, *, xlsx):
     """Return exit code, seconds of CPU and megabytes of the command alone."""
     sizes = ["--members", str(MEMBERS), "--loans", str(LOANS), *(["--xlsx"] if xlsx else [])]
     subprocess.run([sys.executable, "-m", "tests.bench.old_books_folder", folder, *sizes], check=True)
-    command = [Path(sys.executable).with_name("coopd"), "--home", folder / ".node", "--json", "books", "read"]
+    command = [
+        Path(sys.executable).with_name("coopd"),
+        "--home",
+        folder / ".node",
+        "--json",
+        "import",
+        "check",
+    ]
     with subprocess.Popen([*command, folder, *GIVEN], stdout=subprocess.DEVNULL) as process:
         _, status, usage = os.wait4(process.pid, 0)
     return os.waitstatus_to_exitcode(status), usage.ru_utime + usage.ru_stime, usage.ru_maxrss // 1024

@@ -4,9 +4,10 @@
 
 Each member has 100 journal rows: 32 deposits, 12 purchases of shares and 6 payments to a shop, each on both
 sides. Members and rows are written as a store has them; plan, vote and payment are executed. The list is
-made three times: by a node's worker, by `coopd year try`, and by the third of three real nodes, which began
-with a snapshot and fetches the rows. Memory is what a process and its children have beside the mapped store.
-The limits for 100,000 members: 5 minutes and 1 GB for a list, an hour for the payment, 500,000 gas a part.
+made three times: by a node's worker, by `coopd year preview`, and by the third of three real nodes, which
+began with a snapshot and fetches the rows. Memory is what a process and its children have beside the mapped
+store. The limits for 100,000 members: 5 minutes and 1 GB for a list, an hour for the payment, 500,000 gas a
+part.
 """
 
 import json
@@ -184,9 +185,10 @@ def measure_nodes(chain, file, number):
         for node in NODES[:2]:
             shutil.copytree(file.path.parent, operators.config(node).lists_path)
         (toml := chain.home / "plan.toml").write_text(PLAN)
-        line = ("year", "try", toml, "--json", "--home", operators.home / "n1")
+        line = ("year", "preview", toml, "--json", "--home", operators.home / "n1")
         assert (
-            json.loads(measure_command("coopd year try", "node", *line))["root"] == f"0x{summary.root.hex()}"
+            json.loads(measure_command("coopd year preview", "node", *line))["root"]
+            == f"0x{summary.root.hex()}"
         )
 
     with hand_over(chain, (), "en", give_lists) as operators:

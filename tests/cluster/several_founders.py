@@ -34,7 +34,7 @@ class Several:
     newcomer: FoundedNode
 
     def books(self, command: str) -> list[str]:
-        """Return the words of a command of `coopd books`, as the registrar types them."""
+        """Return the words of a command of `coopd import`, as the registrar types them."""
         return ["books", command, str(self.root / "books"), "--wallet", str(self.root / REGISTRAR)]
 
     def answer_cards(self, **members: str) -> None:

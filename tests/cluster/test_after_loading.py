@@ -27,20 +27,20 @@ def test_letters_compare_and_seal(tmp_path):
     with moved_node(tmp_path) as node:
         (workbook,) = node.folder.glob("*.xlsx")
         options = ("--out", tmp_path / "print", "--page", "pay.example", "--contact", "Salma", "--json")
-        written = json.loads(node.coopd("books", "letters", node.folder, *options).stdout)
+        written = json.loads(node.coopd("import", "letters", node.folder, *options).stdout)
         code = re.search("<figcaption>(.*?)<", open_file(Path(written["files"][0]), written["key"]))[1]
         check = json.loads(node.coop("--json", "claim", "--plain", code).stdout)["check"]
-        assert "name: " in node.coop("--as", "wema", "desk", "claim", check).stderr
+        assert "name: " in node.coop("--as", "wema", "teller", "activate", check).stderr
 
         export_a_day_later(workbook, tmp_path / "export")
-        compare = ("books", "compare", node.folder, "--export", tmp_path / "export")
+        compare = ("import", "reconcile", node.folder, "--export", tmp_path / "export")
         report = json.loads(node.coopd(*compare, "--json", check=False).stdout)
         assert report["day"] == "2026-12-01" and not report["faults"]
         # Nothing was entered, but late loans have run for a night. November's interest is not paid again.
         assert {one["item"] for one in report["differences"]} == {"penalties"}
 
         typist = Typist(
-            "--home", str(node.home), "books", "seal", str(node.folder), "--as", "wema", environ={}
+            "--home", str(node.home), "import", "archive", str(node.folder), "--as", "wema", environ={}
         )
         typist.answer("[y/N]", "y")
         key = re.search(r"Archive key: (\S+)", typist.read_until("Enter to keep them"))[1]

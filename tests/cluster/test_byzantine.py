@@ -97,13 +97,13 @@ def a_member_accuses(net: LocalNet) -> None:
     secret = Keyring(load(Path(net.node(CULPRIT).home), environ={}).keys_path).load(CONSENSUS_KEY, None)
     evidence = double_vote_by(secret, net.genesis.compute_hash(), height=3, view=99)
     Profile(net.member_home).save_evidence((evidence,))
-    shown = json.loads(coop("verify", "accuse", "--json", home=net.member_home).stdout)
+    shown = json.loads(coop("verify", "report-fork", "--json", home=net.member_home).stdout)
     assert [one["known"] for one in shown] == [False]
     wait_until(
         lambda: all(convictions(net, node.name)["suspended"] == [CULPRIT] for node in net.state.nodes),
         "what the member shows is on every node",
     )
-    again = json.loads(coop("verify", "accuse", "--json", home=net.member_home).stdout)
+    again = json.loads(coop("verify", "report-fork", "--json", home=net.member_home).stdout)
     assert [one["known"] for one in again] == [True]
 
 
@@ -128,8 +128,8 @@ def refuse_the_culprit(net: LocalNet) -> None:
 def the_council_lifts_it(net: LocalNet) -> None:
     """Let the council decide that the culprit may go on, and see that it can be in the next epoch again."""
     home = Path(net.node("n1").home)
-    coopd("validator", "lift", CULPRIT, "--yes", home=home)
-    nobody = coopd("validator", "lift", CULPRIT, "--yes", home=home, check=False)
+    coopd("validator", "reinstate", CULPRIT, "--yes", home=home)
+    nobody = coopd("validator", "reinstate", CULPRIT, "--yes", home=home, check=False)
     assert nobody.returncode and "registry.not_suspended" in nobody.stderr
     assert "reinstated at" in coopd("validator", "evidence", home=home).stdout
     coopd("consensus", "migrate", "propose", "--engine", "bft", "--yes", home=home)

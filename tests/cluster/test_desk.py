@@ -31,30 +31,30 @@ def check_register(village, folder):
     office, copy = village.net.member_home, folder / "register"
 
     def shown():
-        return coop("--as", "till", "desk", "claim", home=office).stdout
+        return coop("--as", "till", "teller", "activate", home=office).stdout
 
     assert "has no name" in shown()
-    assert refusal(office, "--as", "ren", "papers", "share", "till", copy) == "papers.no_view_key"
+    assert refusal(office, "--as", "ren", "kyc", "share", "till", copy) == "papers.no_view_key"
     village.coop("till", "memo", "publish")
-    assert village.coop("ren", "papers", "share", "till", copy)["entries"] == 1
-    assert refusal(office, "--as", "ada", "papers", "take", copy) == "E0226 papers.copy"
-    village.coop("till", "papers", "take", copy)
+    assert village.coop("ren", "kyc", "share", "till", copy)["entries"] == 1
+    assert refusal(office, "--as", "ada", "kyc", "import", copy) == "E0226 papers.copy"
+    village.coop("till", "kyc", "import", copy)
     assert "name: Nia <b>   ID documents: ID card 2345678" in shown()
     assert not [file for file in office.rglob("*") if file.is_file() and b"ID card" in file.read_bytes()]
-    coop("--as", "ren", "--yes", "papers", "erase", "51", home=office)
-    village.coop("ren", "papers", "share", "till", folder / "later")
-    village.coop("till", "papers", "take", folder / "later")
+    coop("--as", "ren", "--yes", "kyc", "erase", "51", home=office)
+    village.coop("ren", "kyc", "share", "till", folder / "later")
+    village.coop("till", "kyc", "import", folder / "later")
     assert "has no name" in shown()
 
 
 def test_a_letter_serves_at_the_counter_is_claimed_and_is_replaced(village, tmp_path):
     office, own, file = village.net.member_home, tmp_path / "own", tmp_path / "letter.html"
-    assert village.coop("ren", "desk", "letter", "Nia", file, "--dry-run")["ok"] and not file.exists()
-    letter = village.coop("ren", "desk", "letter", "Nia <b>", file, "--papers", "ID card 2345678")
+    assert village.coop("ren", "teller", "enrol", "Nia", file, "--dry-run")["ok"] and not file.exists()
+    letter = village.coop("ren", "teller", "enrol", "Nia <b>", file, "--id-document", "ID card 2345678")
     assert letter["code"] in file.read_text() and "Nia &lt;b&gt;" in file.read_text()
     assert stat.S_IMODE(file.stat().st_mode) == 0o600
-    assert refusal(office, "--as", "ren", "desk", "letter", "Nia", file) == "desk.file"
-    assert refusal(office, "--as", "till", "desk", "letter", "Nia", tmp_path / "other") == "desk.draws_code"
+    assert refusal(office, "--as", "ren", "teller", "enrol", "Nia", file) == "desk.file"
+    assert refusal(office, "--as", "till", "teller", "enrol", "Nia", tmp_path / "other") == "desk.draws_code"
 
     village.coop("till", "cash", "in", letter["address"], 1_000, "R-1")
     for words in (
@@ -63,22 +63,23 @@ def test_a_letter_serves_at_the_counter_is_claimed_and_is_replaced(village, tmp_
         ("pay", "mei", "25"),
     ):
         coop("--as", "till", "--yes", "desk", *words, home=office, typed=letter["code"])
-    assert refusal(office, "--as", "ada", "desk", "pay", "mei", 1, typed=letter["code"]) == "desk.office"
+    assert refusal(office, "--as", "ada", "teller", "pay", "mei", 1, typed=letter["code"]) == "desk.office"
     served = {"member": 51, "address": letter["address"], "officer": at("till"), "times": 2}
-    assert village.coop("dan", "desk", "audit") == [served]
+    assert village.coop("dan", "teller", "audit") == [served]
     assert (
-        "51 号社员只经 till 办理" in coop("--as", "dan", "--lang", "zh", "desk", "audit", home=office).stdout
+        "51 号社员只经 till 办理"
+        in coop("--as", "dan", "--lang", "zh", "teller", "audit", home=office).stdout
     )
-    assert refusal(office, "--as", "till", "desk", "audit").endswith("rpc.not_yours")
+    assert refusal(office, "--as", "till", "teller", "audit").endswith("rpc.not_yours")
 
     def claim(*words):
         check = json.loads(coop("--json", "claim", "--plain", *words, home=own).stdout)["check"]
-        assert "51 号社员" in coop("--as", "till", "--lang", "zh", "desk", "claim", home=office).stdout
-        village.coop("till", "desk", "claim", check)
+        assert "51 号社员" in coop("--as", "till", "--lang", "zh", "teller", "activate", home=office).stdout
+        village.coop("till", "teller", "activate", check)
 
     coop("connect", village.page, home=own)
     assert refusal(own, "claim", letter["code"][1:]) == "claim.code"
-    assert refusal(office, "--as", "till", "desk", "claim", "123456") == "desk.no_claim"
+    assert refusal(office, "--as", "till", "teller", "activate", "123456") == "desk.no_claim"
     sent = tmp_path / "claim.txt"
     check = json.loads(
         coop("--json", "claim", "--plain", letter["code"], "--out", str(sent), home=own).stdout
@@ -87,17 +88,17 @@ def test_a_letter_serves_at_the_counter_is_claimed_and_is_replaced(village, tmp_
     check_register(village, tmp_path)
     village.coopd("localnet", "restart", "n1", "--gateway")  # which forgets the claim
     wait_served(village.net.node("n1"))
-    assert refusal(office, "--as", "till", "desk", "claim", check) == "desk.no_claim"
-    assert refusal(office, "--as", "till", "desk", "claim", check, "--file", file) == "claim.file"
+    assert refusal(office, "--as", "till", "teller", "activate", check) == "desk.no_claim"
+    assert refusal(office, "--as", "till", "teller", "activate", check, "--file", file) == "claim.file"
     sent.write_text(textwrap.fill(sent.read_text()), encoding="utf-16", newline="\r\n")
-    assert not village.coop("till", "desk", "claim", check, "--file", sent, "--dry-run")["proven"]
-    village.coop("till", "desk", "claim", check, "--file", sent)
+    assert not village.coop("till", "teller", "activate", check, "--file", sent, "--dry-run")["proven"]
+    village.coop("till", "teller", "activate", check, "--file", sent)
     coop("--yes", "pay", at("mei"), "5", home=own)
     assert "450.00 CNY" in coop("me", home=own).stdout
-    assert village.coop("dan", "desk", "audit") == []
+    assert village.coop("dan", "teller", "audit") == []
 
-    second = village.coop("dan", "desk", "reissue", 51, "Nia", tmp_path / "second.html")
-    village.coop("eve", "desk", "confirm", 51)
+    second = village.coop("dan", "teller", "reissue", 51, "Nia", tmp_path / "second.html")
+    village.coop("eve", "teller", "confirm", 51)
     village.advance("169h")
     assert refusal(own, "claim", letter["code"]) == "E1920 claim.dead"
     claim(second["code"], "--member", "51", "--name", "new", "--no-keep-letter")
@@ -115,9 +116,9 @@ def test_a_group_joins_with_the_cards_of_its_key_holders_and_two_of_three_sign(v
         village.ask("members_byAccount", account=at("ada"))["member"],
     ]
     for wrong in (holders[:1], [*holders, holders[0]]):
-        assert refusal(office, "--as", "ren", "desk", "group", "Weavers", *wrong) == "desk.holders"
-    assert village.coop("ren", "desk", "group", "Weavers", *holders, "--dry-run")["ok"]
-    group = village.coop("ren", "desk", "group", "Weavers", *holders)["address"]
+        assert refusal(office, "--as", "ren", "teller", "enrol-group", "Weavers", *wrong) == "desk.holders"
+    assert village.coop("ren", "teller", "enrol-group", "Weavers", *holders, "--dry-run")["ok"]
+    group = village.coop("ren", "teller", "enrol-group", "Weavers", *holders)["address"]
     village.coop("till", "cash", "in", group, 100, "R-2")
     before = village.balance("cy")
     ((pending, *_),) = village.coop("wema", "multisig", "propose", group, "assets.transfer cy CNY 7 -")[

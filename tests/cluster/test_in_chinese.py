@@ -66,7 +66,7 @@ def test_from_founding_to_the_archive(tmp_path):
         folder = node.folder
 
         def books(*words, code=0):
-            return say(node.coopd("books", *words, check=False), code)
+            return say(node.coopd("import", *words, check=False), code)
 
         books("read", folder, code=6)
         books("product", "savings", "互助金", "--rate", "1.5 %")
@@ -89,13 +89,13 @@ def test_from_founding_to_the_archive(tmp_path):
             "小田",
         )
         books(*letters)
-        written = json.loads(node.coopd("books", *letters, "--json").stdout)
+        written = json.loads(node.coopd("import", *letters, "--json").stdout)
         letter = open_file(Path(written["files"][0]), written["key"])
         first, second = re.findall("<figcaption>(.*?)<", letter)[:2]
         assert "田禾生" in letter
-        say(node.coop("claim", "--plain", second, "--name", "shui"))
+        say(node.coop("activate", "--plain", second, "--name", "shui"))
         check = json.loads(node.coop("--json", "claim", "--plain", first).stdout)["check"]
-        assert "田禾生" in say(node.coop("--as", FOUNDER, "desk", "claim", check))
+        assert "田禾生" in say(node.coop("--as", FOUNDER, "teller", "activate", check))
 
         export_a_day_later(folder, tmp_path / "export")
         books("compare", folder, "--export", tmp_path / "export", code=1)

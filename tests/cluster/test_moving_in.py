@@ -22,11 +22,11 @@ def test_a_lone_founder_rehearses_and_brings_the_books(tmp_path):
         folder = node.folder
 
         def books(*words, code=0):
-            done = node.coopd("books", *words, check=False)
+            done = node.coopd("import", *words, check=False)
             assert done.returncode == code, done
             return done.stdout + done.stderr
 
-        assert "coopd books product" in books("read", folder, code=6)
+        assert "coopd import product" in books("read", folder, code=6)
         assert "books.not_ready" in books("make", folder, code=1)
         assert "terms.refused" in books("product", "savings", "Regular Savings", "--rate", "much", code=2)
         for name in ("Regular Savings", "Holiday Savings"):

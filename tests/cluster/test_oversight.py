@@ -202,8 +202,8 @@ def test_a_reader_reads_his_scope_and_days_members_see_it_and_the_log_goes_on_re
     refused = village.type(f"{reading} {days.replace('07-31', '08-01')}", check=False)
     assert "reader.outside" in refused and "accounts (2060-07-01 - 2060-08-01)" in refused
     assert "reader.outside" in village.type(f"{said} --as {who} loan show --loan 1", check=False)
-    assert re.search(f"{who} .*member_getStatement", village.type(f"{said} --as lin audit readers"))
-    assert who not in village.type(f"{said} --as bo audit readers")
+    assert re.search(f"{who} .*member_getStatement", village.type(f"{said} --as lin audit access-log"))
+    assert who not in village.type(f"{said} --as bo audit access-log")
     village.advance("1d")
     assert "rpc.not_yours" in village.type(f"{reading} {days}", check=False)
 
@@ -243,9 +243,9 @@ def test_two_draw_one_sample_and_differs_is_a_finding_at_once(village, language,
         village.audit(f"letters {tmp_path / 'a.json'} --json --lang {language} --contact Box", first)
     )
     letter = written["letters"][0]
-    assert f"coop audit differ {letter['code']}" in Path(written["file"]).read_text()
+    assert f"coop audit dispute {letter['code']}" in Path(written["file"]).read_text()
     who = NAMES[letter["member"] - 1]
-    receipt = village.read(f"--as {who} audit differ {letter['code']}")
+    receipt = village.read(f"--as {who} audit dispute {letter['code']}")
     assert [event["event"] for event in receipt["events"]].count("raised") == 1, "in the block of the answer"
     assert village.read("--as fay audit findings")[-1]["raisedBy"] == at(who)
 

@@ -123,7 +123,7 @@ def test_chain_and_logs_of_a_node_join_none_of_200_ballots_to_its_asker(village,
     assert logs and not any(one.hex()[:16] in logs for one in secrets)
     assert not re.search("cast_?secret", logs, re.IGNORECASE)
     assert CLIENTS.encode() not in read_files(home)
-    counted = village.coop("ada", "vote", "count", 1)
+    counted = village.coop("ada", "vote", "recount", 1)
     assert [counted[name] for name in ("askers", "yes", "no", "isSound")] == [VOTERS, 160, 40, True]
 
 
@@ -143,7 +143,7 @@ def test_a_node_keeps_a_ballot_over_a_kill_and_casts_it(village):
         village.advance(span)
     wait_until(lambda: not file.exists(), "the ballot is cast")
     settle(village)
-    counted = village.coop("ada", "vote", "count", 1)
+    counted = village.coop("ada", "vote", "recount", 1)
     assert counted == {"askers": 1, "ballots": 1, "elected": [2], "hasOwn": True, "isSound": True}
     logs = read_files(village.home, "*.log").decode()
     assert logs and file.name.partition("-")[2][:16] not in logs

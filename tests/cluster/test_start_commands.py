@@ -52,7 +52,7 @@ def test_a_newcomer_connects_and_reads_but_cannot_be_paid_before_an_account_exis
 
 
 def test_load_is_committed_without_loss_and_accounted_for(net: LocalNet) -> None:
-    command = ("load", "run", "--seconds", "2", "--tps", "100", "--batch", "10", "--json")
+    command = ("bench", "run", "--seconds", "2", "--tps", "100", "--batch", "10", "--json")
     report = json.loads(coopd(*command, home=net.home).stdout)
     assert report["committed"] == report["sent"] > 0 and report["lost"] == report["refused"] == 0
     assert [node["name"] for node in report["nodes"]] == ["n1", "n2", "n3"]

@@ -112,7 +112,7 @@ def work_off_the_checklist(operators: Operators) -> None:
     said = operators.coopd("year", "n3")
     for line in (
         ("attested statement dated on or after the last day of the year: 1", "对账单证明的银行账户：1 个"),
-        ("not been posted: no. 5 coop treasury book list", "记账申请：5 号 coop treasury book list"),
+        ("not been posted: no. 5 coop treasury journal list", "记账申请：5 号 coop treasury journal list"),
         ("not yet counted as its expenses: no. 1", "付款申请：1 号"),
         ("Open audit findings: no. 1", "尚未了结的审计发现：1 号"),
         ("Equipment of 600.00 was not depreciated", "固定资产 600.00 本年度未计提折旧"),
@@ -120,9 +120,9 @@ def work_off_the_checklist(operators: Operators) -> None:
         ("Next: coopd year close 2046", "下一步：coopd year close 2046"),
     ):
         assert operators.pick(*line) in said, said
-    assert "coop treasury book 5020 1510 AMOUNT --year 2046" in said
-    operators.coop(CLERK, f"treasury book 5020 1510 {write_money(DEPRECIATION)} --year 2046")
-    operators.coop(TILL, "treasury book approve 6")
+    assert "coop treasury journal 5020 1510 AMOUNT --year 2046" in said
+    operators.coop(CLERK, f"treasury journal 5020 1510 {write_money(DEPRECIATION)} --year 2046")
+    operators.coop(TILL, "treasury journal approve 6")
     assert "depreciation" not in operators.coopd("year --json", "n1")
 
 
@@ -155,17 +155,17 @@ def plan_twice(operators: Operators, folder: Path) -> None:
         "n2 has calculated a different allocation for distribution plan 1", "n2 算出的 1 号分配方案清单"
     )
     wait_until(lambda: named in operators.coopd("status", "n3"), "the warning")
-    operators.coop(PLAIN, "year propose 1 --kept-days 365")
+    operators.coop(PLAIN, "surplus propose 1 --kept-days 365")
     assert "coop vote show 1" in operators.coopd("year", "n1")
 
     operators.coop(CLERK, "call treasury appropriate 1 0.01 false")
     too_large = operators.pick("allocates more than is left", "超过提取公积金后的可分配盈余")
     assert too_large in operators.coop(PLAIN, "year") and too_large in operators.coopd("year", "n1")
-    assert too_large in operators.coop(PLAIN, "year propose 1 --kept-days 365", code=1)
+    assert too_large in operators.coop(PLAIN, "surplus propose 1 --kept-days 365", code=1)
     operators.as_board(f"year plan {less}", SAVES, Exit.MORE_SIGNATURES)
     operators.coop(PLAIN, "multisig approve 2")
     operators.wait_confirmed(2)
-    operators.coop(PLAIN, "year propose 2 --kept-days 365")
+    operators.coop(PLAIN, "surplus propose 2 --kept-days 365")
     said = operators.coop(PLAIN, "year")
     for line in (
         ("The same allocation was computed by n1, n3;", "n1、n3 算出的清单相同"),
@@ -213,7 +213,7 @@ def pay_under_kills(operators: Operators) -> None:
 
 def list_free(operators: Operators) -> dict[int, tuple[int, int]]:
     """Return each member's free balance and claims."""
-    listed = json.loads(operators.coopd("year silent --years 0 --json", "n1"))
+    listed = json.loads(operators.coopd("year dormant --years 0 --json", "n1"))
     return {one["member"]: (int(one["free"]), int(one["claims"])) for one in listed}
 
 
@@ -246,14 +246,14 @@ def claim(operators: Operators, waits: int) -> None:
         operators.pick(f"{write_money(waits)} is waiting for you", f"还有 {write_money(waits)} 等您领取")
         in said
     )
-    assert "frozen" in operators.coop(IS_FROZEN, "year claim", code=1)
+    assert "frozen" in operators.coop(IS_FROZEN, "surplus claim", code=1)
     account = json.dumps(
         {"owner": write_address(IS_FROZEN), "class": Chart.FREE_BALANCE, "asset": ASSET, "sub": 0}
     )
     operators.coop(PLAIN, shlex.join(["propose", "thaw", "Thaw", f"ledger.unfreeze '{account}' {FROZEN_IN}"]))
     operators.pass_votes(PLAIN, 3)
     operators.advance(48)
-    operators.coop(IS_FROZEN, "year claim")
+    operators.coop(IS_FROZEN, "surplus claim")
     assert list_free(operators)[IS_FROZEN] == (MONEY - 1_000 * IS_FROZEN + waits, 0)
 
 
@@ -267,7 +267,7 @@ def test_a_year_is_closed_planned_and_paid(language: str, tmp_path: Path) -> Non
         close_with_two_keys(operators, tmp_path)
         plan_twice(operators, tmp_path)
         for member, place in ((SAVES, "savings 2"), (HAS_CLOSED, "savings 3"), (IS_FULL, f"shares {FEW}")):
-            operators.coop(member, f"year into {place}")
+            operators.coop(member, f"surplus payout-to {place}")
         operators.coop(HAS_CLOSED, "savings close 3")
         assert operators.pick("into your current account", "转入您的可用余额") in operators.coop(
             HAS_CLOSED, "year"
@@ -282,6 +282,6 @@ def test_a_year_is_closed_planned_and_paid(language: str, tmp_path: Path) -> Non
         after = operators.classes()
         assert (after[2050], after[3050]) == (0, 0)
         assert sum(after.get(n, 0) - before.get(n, 0) for n in (2010, 2020, 2090, 3010, 3020)) == RESULT - 1
-        silent = operators.coopd("year silent --years 1", "n1")
+        silent = operators.coopd("year dormant --years 1", "n1")
         assert silent.startswith(operators.pick("member dormant since", "社员号 最后办理日"))
         assert silent.endswith(f" {HAS_NO_KEY} 2046-01-01 1.10 CNY 0.00 CNY") and f" {PLAIN} 20" not in silent

@@ -103,8 +103,8 @@ def live_december(coop: Founded) -> str:
     offices = "; ".join(f"members.grant_role {addresses[who]} treasurer 365d" for who in ("ada", "bo"))
     coop.coop(BOARD[0], f"multisig propose board '{offices}'")
     coop.coop(BOARD[1], "multisig approve 1")
-    coop.coop("ada", "treasury book 1610 4090 1000")
-    coop.coop("bo", "treasury book approve 1")
+    coop.coop("ada", "treasury journal 1610 4090 1000")
+    coop.coop("bo", "treasury journal approve 1")
     return addresses[CASHIER]
 
 
@@ -117,13 +117,13 @@ def test_the_first_year_is_closed_planned_voted_and_paid(tmp_path: Path) -> None
         assert "尚无年末或此后对账单证明的银行账户：1 个" in coop.coopd("year --lang zh", node=2)
         coop.by_two_keys("year close 2026", 2, *BOARD)
         assert "Dividend 70.00, Refund 600.00; 330.00 is carried forward." in coop.coopd(
-            f"year try {plan}", node=2
+            f"year preview {plan}", node=2
         )
         assert "未分配 330.00" in coop.by_two_keys(f"year plan {plan} --lang zh", 3, *reversed(BOARD))
         wait_until(lambda: len(coop.ask("surplus_confirmations", plan=1)) == 3, "three lists")
         coop.settle()
-        assert "coop year propose 1" in coop.coopd("year")
-        coop.coop("cy", "year propose 1 --kept-days 365")
+        assert "coop surplus propose 1" in coop.coopd("year")
+        coop.coop("cy", "surplus propose 1 --kept-days 365")
 
         coop.go_to("2027-01-13")
         for who, (paid, kept) in GETS.items():

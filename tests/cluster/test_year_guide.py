@@ -55,7 +55,7 @@ def test_the_guide_shows_what_its_commands_show(village: LocalNet, tmp_path: Pat
     text, programs, shown = GUIDE.read_text(encoding="utf-8"), make_programs(tmp_path / "bin"), {}
     (tmp_path / "plan.toml").write_text(read_plan(text))
     for step in read_steps(text):
-        if step.command.startswith("coop --as ada year"):
+        if step.command.startswith("coop --as ada surplus"):
             wait_until(lambda: is_settled(village), "the nodes, which a reader gives some seconds")
         shown[step.line] = run_step(step, village.home, tmp_path, programs)
     assert "Paid on" in shown[max(shown)]

@@ -59,7 +59,7 @@ def check_shown(operators: Operators, rows: list[list[int]], english: str, chine
 
 def vote_and_pay(operators: Operators, voter: int, rows: list[list[int]]) -> None:
     """Bring plan 1 from its previews to its slips."""
-    operators.coop(voter, "year propose 1 --kept-days 365")
+    operators.coop(voter, "surplus propose 1 --kept-days 365")
     operators.settle()
     check_shown(
         operators, rows, "If the members approve, {paid} CNY will be paid", "如果表决通过，{paid} CNY 将转入"
@@ -96,7 +96,7 @@ def test_an_example_goes_from_the_closing_to_the_slip(case: dict, language: str,
         close(operators, year, given["result"])
         left = write_money(expect["steps"]["left"])
         for one in operators.in_each_language():
-            said = one.coopd(f"year try {plan}", "n1")
+            said = one.coopd(f"year preview {plan}", "n1")
             assert one.pick(f"; {left} is carried forward.", f"未分配 {left}。") in said
             for line in expect["lines"]:
                 assert " ".join(write_money(line[name]) for name in ROW_NAMES[3:]) in said, said
@@ -177,7 +177,9 @@ def test_each_is_paid_as_chosen_or_else(tmp_path: Path) -> None:
             account = given["accounts"][str(member)]
             if "choice" in account:
                 where, number = account["choice"]
-                operators.coop(member, f"year into {where} {saved.get(member) or CLASS_OF[str(number)]}")
+                operators.coop(
+                    member, f"surplus payout-to {where} {saved.get(member) or CLASS_OF[str(number)]}"
+                )
             if account.get("savings") == []:
                 operators.coop(member, f"savings close {saved[member]}")
         operators.as_board("year close 2046")
@@ -244,7 +246,7 @@ def book_months(chain: YearChain, given: dict) -> None:
 def check_verdict(operators: Operators, file: Path, expected: dict) -> None:
     error, *bounds = expected.get("refused", [None])
     for one in operators.in_each_language():
-        said = one.coopd(f"year try {file}", "n1", code=int(bool(error)))
+        said = one.coopd(f"year preview {file}", "n1", code=int(bool(error)))
         if error:
             unit = {"CAP": 10_000, "CASH": 100}.get(error)
             written = [f"{n / unit:g}{one.pick(' %', '%')}" if unit else write_money(n) for n in bounds]

@@ -1,4 +1,4 @@
-"""`coopd books page` as a process of its own."""
+"""`coopd import ui` as a process of its own."""
 
 import json
 import signal
@@ -13,7 +13,7 @@ from tests.patience import PATIENCE_SECONDS
 @contextmanager
 def books_page(home, folder, *options):
     """Yield the link that the command prints; end it by Ctrl-C, to which it must say nothing."""
-    words = ["--home", home, "--json", "books", "page", folder, *options]
+    words = ["--home", home, "--json", "import", "ui", folder, *options]
     pipes = {"stdin": subprocess.DEVNULL, "stdout": subprocess.PIPE, "stderr": subprocess.PIPE}
     with subprocess.Popen([sys.executable, "-m", "node", *map(str, words)], text=True, **pipes) as process:
         try:

@@ -52,7 +52,7 @@ def read_answers(folder):
 def node_with_products(folder):
     with founded_node(folder) as node:
         for name in given_of().savings_products:
-            node.coopd("books", "product", "savings", name, "--rate", SAVINGS_RATE)
+            node.coopd("import", "product", "savings", name, "--rate", SAVINGS_RATE)
         yield node
 
 

@@ -44,7 +44,7 @@ def test_running_nodes_warn_and_a_year_later_report_to_anybody(village, phone, t
     home = village.net.node("n1").home
     wait_until(lambda: village.ask("report_get")["years"], "the end of a year")
     wait_until(lambda: "limit breached, CNY: E8" in coopd("status", home=home).stdout, "the warning")
-    assert "too low since" in coopd("watch", home=home).stdout
+    assert "too low since" in coopd("indicators", home=home).stdout
     year, out = village.ask("report_get")["years"][0], tmp_path / "report.html"
     coopd("year", "report", str(year), "--private", "--lang", "zh", "--out", str(out), home=home)
     assert village.coop("ada", "verify", "report", out)["year"] == year

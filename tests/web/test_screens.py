@@ -115,7 +115,7 @@ def test_getting_in_and_the_desk(lively, phone, laptop, tmp_path):
     look_at(new, "welcome")
     new.click("Apply for membership")
     look_at(new, "claim")
-    new.open(lively.coop("ren", "desk", "letter", "Nia", tmp_path / "letter.html")["link"])
+    new.open(lively.coop("ren", "teller", "enrol", "Nia", tmp_path / "letter.html")["link"])
     for name, device in (("claim-waits", new), ("link", other)):
         device.click("Use this device")
         device.see("Verification code")

@@ -78,8 +78,8 @@ def test_a_recall_and_an_election(village, phone, laptop, tmp_path):
     now = village.ask("chain_getHeader")["time"] // 1_000
     village.advance(f"{(village.ask('gov_get', proposal=1)['ends'] - TOKENS_END_SECONDS - now) // 60}m")
     wait_until(is_cast, "the ballots are cast", every_seconds=2)
-    counted = village.coop("cy", "vote", "count", 2)
+    counted = village.coop("cy", "vote", "recount", 2)
     assert (counted["askers"], counted["yes"], counted["no"], counted["isSound"]) == (3, 1, 1, True)
-    assert village.coop("cy", "vote", "count", 1)["elected"] == [3]
+    assert village.coop("cy", "vote", "recount", 1)["elected"] == [3]
     ada.click("Check my ballot")
     ada.see("Your ballot was counted as you marked it.")

@@ -26,7 +26,7 @@ def test_the_own_part_beside_the_vote(village, phone, tmp_path):
     village.do("dan", "treasury.close_year", 1, 2060)
     signer = ("--wallet", str(village.net.member_home), "--as", "dan", "--yes")
     village.coopd("year", "plan", str(tmp_path / "plan.toml"), *signer)
-    village.coop("bo", "year", "propose", 1)
+    village.coop("bo", "surplus", "propose", 1)
     village.advance("25h")
     wait_until(lambda: len(village.ask("surplus_confirmations", plan=1)) == 3, "all lists")
     ada = village.let_in(phone(), "ada")

@@ -127,7 +127,16 @@ def test_a_job_is_proven_behind_a_change_of_validators_and_a_lie_is_not(village,
     wait_until(lambda: village.net.node("n1").status(PATIENCE_SECONDS).epoch == 1, "the next epoch")
     first = datetime.fromtimestamp(village.ask("page_getSetup")["time"] + 86_400, UTC)
     village.coop(
-        "ada", "order", "create", "qiu", 7, f"{first:%Y-%m-%dT%H:%M}", "--every", "once", "--memo", "rent"
+        "ada",
+        "standing-order",
+        "create",
+        "qiu",
+        7,
+        f"{first:%Y-%m-%dT%H:%M}",
+        "--every",
+        "once",
+        "--memo",
+        "rent",
     )
     village.advance("2d")
     qiu = village.let_in(laptop(), "qiu")

@@ -80,7 +80,7 @@ def save_and_borrow(village, nia, letter):
 
 def test_a_newcomer_gets_in_pays_borrows_votes_and_proves_it(village, phone, laptop, tmp_path):
     till, ren, bo = (village.let_in(laptop(), who) for who in ("till", "ren", "bo"))
-    letter = village.coop("ren", "desk", "letter", "Nia", tmp_path / "letter.html")
+    letter = village.coop("ren", "teller", "enrol", "Nia", tmp_path / "letter.html")
     nia = phone().open(letter["link"])
     confirm(till, show_at_the_counter(nia), nia)
     assert letter["code"] not in nia.run("location.href + JSON.stringify(localStorage)")
@@ -89,7 +89,7 @@ def test_a_newcomer_gets_in_pays_borrows_votes_and_proves_it(village, phone, lap
     ren.click("Back office")
     ren.click("Verify identity", near=f"Member {letter['member']}")
     ren.fill("National ID number (does not leave this device)", "ab-１２３ 4")
-    pepper = village.coop("ren", "papers", "pepper")["pepper"]
+    pepper = village.coop("ren", "kyc", "secret")["pepper"]
     ren.fill("ID hashing secret (first time only), from “coop kyc secret”", pepper)
     ren.click("Continue")
     ren.sign("Confirm the identity of member")
@@ -327,7 +327,7 @@ def test_guarantors_the_committee_and_treasurers(village, phone, laptop):
 
 def test_a_recovery_is_confirmed_at_the_desk_and_stopped_by_its_owner(village, phone, laptop, tmp_path):
     uma, eve = village.let_in(phone(), "uma"), village.let_in(laptop(), "eve")
-    village.coop("dan", "desk", "reissue", 21, "Uma", tmp_path / "letter.html")
+    village.coop("dan", "teller", "reissue", 21, "Uma", tmp_path / "letter.html")
     eve.click("Back office")
     eve.click("Approve", near="Member 21")
     eve.sign("Confirm new keys")

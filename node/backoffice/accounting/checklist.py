@@ -114,7 +114,7 @@ def _check_old_books(view: View, asset: int, year: int) -> Iterator[Missing]:
         )
     else:
         return
-    yield Missing("opening", what, "coopd books load FOLDER")
+    yield Missing("opening", what, "coopd import load FOLDER")
 
 
 def _check_waiting(view: View, asset: int, year: int) -> Iterator[Missing]:
@@ -132,13 +132,13 @@ def _check_waiting(view: View, asset: int, year: int) -> Iterator[Missing]:
         what = _(
             "Journal entries for the year that have not been posted: no. {numbers}", numbers=_join(bookings)
         )
-        yield Missing("bookings", what, "coop treasury book list")
+        yield Missing("bookings", what, "coop treasury journal list")
     if payments:
         what = _(
             "Unpaid bills from the year's budget, which are not yet counted as its expenses: no. {numbers}",
             numbers=_join(payments),
         )
-        yield Missing("bills", what, f"coop treasury book 5020 2110 AMOUNT --year {year}")
+        yield Missing("bills", what, f"coop treasury journal 5020 2110 AMOUNT --year {year}")
     if findings := [number for _, number in FINDINGS.scan_index(view, UNSETTLED)]:
         what = _("Open audit findings: no. {numbers}", numbers=_join(findings))
         yield Missing("findings", what, "coop audit findings")
@@ -148,7 +148,7 @@ def _check_classes(view: View, asset: int, year: int) -> Iterator[Missing]:
     find = partial(_format_year_end, view, asset, year=year)
     if (amount := find(GeneralClass.EQUIPMENT)) and not _is_written_down(view, asset, year):
         what = _("Equipment of {amount} was not depreciated during the year", amount=amount)
-        yield Missing("depreciation", what, f"coop treasury book 5020 1510 AMOUNT --year {year}")
+        yield Missing("depreciation", what, f"coop treasury journal 5020 1510 AMOUNT --year {year}")
     if amount := find(GeneralClass.SUSPENSE):
         what = _("{amount} is still in suspense (general ledger account 2190)", amount=amount)
         yield Missing("suspense", what, "coopd export csv --report ledger --out FILE")

@@ -89,7 +89,7 @@ class YearEndStatus:
             lines.append(
                 tr(
                     "Until that year is closed, bills for it that arrived later can still be posted to it: "
-                    "coop treasury book 5020 2110 AMOUNT --year {year}",
+                    "coop treasury journal 5020 2110 AMOUNT --year {year}",
                     year=self.year,
                 )
             )
@@ -102,11 +102,11 @@ class YearEndStatus:
         if not self.is_closed:
             return tr("Next: coopd year close {year}", year=self.year)
         if self.plan is None:
-            return tr("Next: coopd year try plan.toml")
+            return tr("Next: coopd year preview plan.toml")
         number, plan = self.plan
         if self.refusal:
             return tr(
-                "Distribution plan {n} can no longer be paid. {why} Next: coopd year try plan.toml",
+                "Distribution plan {n} can no longer be paid. {why} Next: coopd year preview plan.toml",
                 n=number,
                 why=fill(by_code(self.refusal), session.terminal.language, {}).what,
             )
@@ -122,8 +122,8 @@ class YearEndStatus:
                 "各节点正在计算 {n} 号方案的清单。",
             ),
             PlanState.CONFIRMED: (
-                "Distribution plan {n} is waiting for a members' vote: coop year propose {n}",
-                "{n} 号方案等待社员表决：coop year propose {n}",
+                "Distribution plan {n} is waiting for a members' vote: coop surplus propose {n}",
+                "{n} 号方案等待社员表决：coop surplus propose {n}",
             ),
             PlanState.DECLARED: (
                 "Distribution plan {n} is being paid: {paid} of {parts} parts.",
@@ -151,7 +151,7 @@ def load_standing(config: Config, currency: str, to_close: int | None = None) ->
             raise Failure(
                 _("This co-op cannot yet close a year on the basis of its own twelve months."),
                 _("it is running the first version of the treasury contract."),
-                _("ask the members to approve the contract upgrades: coop rules propose"),
+                _("ask the members to approve the contract upgrades: coop upgrades propose"),
                 "year.old_rules",
             )
         context = QueryContext(view, Seconds(place.time), None, place.utc_offset_seconds)

@@ -205,7 +205,7 @@ def check_year(year: int, ended: range) -> None:
             _("the years {a} to {b} have ended.", a=ended[0], b=ended[-1])
             if ended
             else _("no financial year has ended on this ledger yet."),
-            _("specify a year that has ended; for the current year, run: coopd watch"),
+            _("specify a year that has ended; for the current year, run: coopd indicators"),
         )
 
 

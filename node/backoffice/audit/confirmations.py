@@ -101,8 +101,8 @@ def render_letters(
         sheets.append(
             f"<section><h1>{tr(*heading)}</h1>{''.join(f'<p>{escape(line)}' for line in lines)}"
             f"<table>{''.join(rows)}</table>"
-            f"<p>☐ {tr('These balances are correct:')} <code>coop audit agree {code}</code>"
-            f"<p>☐ {tr('These balances are not correct:')} <code>coop audit differ "
+            f"<p>☐ {tr('These balances are correct:')} <code>coop audit confirm {code}</code>"
+            f"<p>☐ {tr('These balances are not correct:')} <code>coop audit dispute "
             f"{code}</code>"
             f"<p>{escape(by_post)}</section>"
         )

@@ -15,7 +15,7 @@ from node.common.toml_file import read_toml_file
 from protocol.params import CHAIN_NAME_BYTES_MAX
 
 ADDED_FILE: Final = "added-products.toml"
-"""Beside founding.toml: what `coopd books product` has made since."""
+"""Beside founding.toml: what `coopd import product` has made since."""
 SUFFIX: Final = "-rehearsal"
 _KEPT: Final = ("members", "currency", "calendar", "shares", "payments", "security")
 

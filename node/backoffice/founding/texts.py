@@ -91,9 +91,9 @@ WORDS: Final[dict[str, tuple[str, str]]] = {
     "number": ("number", "创立号"),
     "next": (
         "Next: coopd run        then, in a second terminal: coop me\nIf the co-op has existing records, "
-        "import them before any member joins: coopd books read FOLDER",
+        "import them before any member joins: coopd import check FOLDER",
         "下一步：coopd run        然后在另一个终端：coop me\n"
-        "如果本社已有旧账，请在有人入社之前导入：coopd books read 文件夹",
+        "如果本社已有旧账，请在有人入社之前导入：coopd import check 文件夹",
     ),
     "written": ("Wrote {0} with all values filled in.", "已写好 {0}，每一项都在里面。"),
     "filled": (

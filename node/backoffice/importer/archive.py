@@ -18,7 +18,7 @@ from protocol.crypto import sha256
 SUFFIX: Final = ".sealed"
 HEAD: Final = b"""\
 coopd sealed books 1
-Open with: coopd books unseal FILE --out FOLDER
+Open with: coopd import extract FILE --out FOLDER
 Or by hand: after the empty line follow a nonce of 12 bytes, a ZIP file encrypted with AES-256-GCM, and
 its tag of 16 bytes. The AES key is the SHA-256 of the 24 signs of the archive key, without hyphens.
 The SHA-256 of this whole file is on record in the co-op's ledger: coop query docs find 0xDIGEST
@@ -130,7 +130,7 @@ def find_archive(folder: Path, key: str) -> tuple[Path, bytes, dict[str, bytes]]
         "archive.key",
         _NOT_OPENED,
         _("{folder} contains no archive that this key can decrypt.", folder=folder),
-        _("restore the archive, or create it again: coopd books seal"),
+        _("restore the archive, or create it again: coopd import archive"),
     )
 
 
@@ -174,5 +174,5 @@ def _malformed() -> OperationError:
         "archive.malformed",
         _NOT_OPENED,
         _("this is not an archive of the previous system's records, or it has been modified."),
-        _("specify the file created by: coopd books seal"),
+        _("specify the file created by: coopd import archive"),
     )

@@ -178,7 +178,7 @@ def _begun(folder: Path) -> OperationError:
         _NOT_MADE,
         _("the chain has already started importing the existing opening balances."),
         _(
-            "continue the import: coopd books load {folder}; afterwards, make corrections with journal "
+            "continue the import: coopd import load {folder}; afterwards, make corrections with journal "
             "entries",
             folder=folder,
         ),

@@ -60,7 +60,7 @@ def fetch_facts(chain: Chain, symbol: str | None = None) -> CoopFacts:
     ):
         raise refuse_chain(
             _("it does not run the contract opening."),
-            _("adopt the contract upgrades first: coopd contract newer"),
+            _("adopt the contract upgrades first: coopd contract upgrades"),
         )
     assets = [row for row in _fetch_pages(chain, "assets_assets", "asset") if symbol in (None, row["symbol"])]
     if not assets:

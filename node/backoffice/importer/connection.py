@@ -1,4 +1,4 @@
-"""The chain and the keys with which the commands of `coopd books` work."""
+"""The chain and the keys with which the commands of `coopd import` work."""
 
 from collections.abc import Callable, Sequence
 from contextlib import closing
@@ -97,7 +97,7 @@ def open_chain(place: "TargetNode", urls: Sequence[str] = ()) -> Gateways:
 
 
 def open_registrar(place: "TargetNode", options: RegistrarOptions) -> "Registrar":
-    """Open the key of who brings the books, and the vault that `coop papers` has for it.
+    """Open the key of who brings the books, and the vault that `coop kyc` has for it.
 
     Raises:
         Failure: there is no key, or one must be named.

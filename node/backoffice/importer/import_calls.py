@@ -80,8 +80,10 @@ _STATUS: Final = {
 _NO_CARD: Final = _(
     "there is no key card for {name} in the founding files: specify their folder with --founding"
 )
-_NO_SAVINGS: Final = _('there is no savings product {name}: coopd books product savings "{name}" --rate RATE')
-_NO_LOAN: Final = _('there is no loan product {name}: coopd books product loan "{name}" --rate RATE')
+_NO_SAVINGS: Final = _(
+    'there is no savings product {name}: coopd import product savings "{name}" --rate RATE'
+)
+_NO_LOAN: Final = _('there is no loan product {name}: coopd import product loan "{name}" --rate RATE')
 _NO_FUND: Final = _("there is no fund {name}")
 _NO_CUSTODIAN: Final = _("no custodian is responsible for the money at the bank")
 _NO_CASHIER: Final = _("there is no cashier to hold the cash")

@@ -1,4 +1,4 @@
-"""The opening balances that `coopd books make` writes: their parts, and what each old number became.
+"""The opening balances that `coopd import build` writes: their parts, and what each old number became.
 
     FOLDER/opening-HASH/       one for each chain, so that a rehearsal never touches the real book
         opening.book           this file's subject; it has balances, but no name and no code
@@ -156,7 +156,7 @@ def read_book(folder: Path, genesis: Genesis) -> OpeningBook:
             "books.not_made",
             _("There are no opening balances for {chain}.", chain=genesis.name),
             _("{path} does not exist.", path=path),
-            _("build them: coopd books make {folder}", folder=folder),
+            _("build them: coopd import build {folder}", folder=folder),
         )
     with disk_errors("books.disk", _("read the opening balances")):
         data = path.read_bytes()
@@ -199,7 +199,7 @@ def is_proposed(folder: Path, genesis: Genesis) -> bool:
 
 
 def mark_printed(folder: Path, genesis: Genesis) -> None:
-    """Note that letters show this book's numbers and balances, so that `make` keeps them unless told."""
+    """Note that letters show this book's numbers and balances, so that `build` keeps them unless told."""
     with disk_errors("books.disk", _("write the opening balances")):
         write_whole(find_opening_folder(folder, genesis) / PRINTED_FILE, b"")
 

@@ -1,4 +1,4 @@
-"""What the commands of `coopd books` know ahead of the files: from options, a file, or the founded co-op."""
+"""What the commands of `coopd import` know ahead of the files: from options, a file, or the founded co-op."""
 
 from dataclasses import dataclass
 from pathlib import Path

@@ -258,5 +258,5 @@ def _stalled(why: Message) -> OperationError:
         "books.stalled",
         _("The import has paused; the parts already imported are kept."),
         why,
-        _("check coopd status, then continue: coopd books load FOLDER"),
+        _("check coopd status, then continue: coopd import load FOLDER"),
     )

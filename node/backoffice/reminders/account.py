@@ -176,7 +176,7 @@ def list_quarantined(view: View, owner: Address) -> Iterator[tuple[int, sched.Jo
 def _list_orders(at: StateAtTime, owner: Owner) -> Iterator[Reminder]:
     for number, job in list_quarantined(at.view, owner.account):
         text = _("Standing order {n} has failed and stopped", n=number)
-        command = f"coop order retry {number}"
+        command = f"coop standing-order retry {number}"
         yield Reminder("order", f"{number}.{job.runs}", "stopped", text, command, facts={"job": number})
 
 
@@ -186,7 +186,7 @@ def _list_claims(at: StateAtTime, owner: Owner) -> Iterator[Reminder]:
         text = _(
             "{sum} of the surplus is waiting for you to collect", sum=at.format_amount(claim.amount, asset)
         )
-        yield Reminder("claim", str(plan), "waits", text, "coop year claim", facts={"plan": plan})
+        yield Reminder("claim", str(plan), "waits", text, "coop surplus claim", facts={"plan": plan})
 
 
 _SOURCES: Final = (

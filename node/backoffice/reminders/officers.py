@@ -205,7 +205,9 @@ def _list_paid(at: StateAtTime) -> Iterator[SharedReminder]:
         if plan.state == surplus.PlanState.PAID and at.today <= plan.declared_day + SURPLUS_DAYS:
             text = _("The surplus of {year} has been paid; see your part", year=plan.terms.year)
             time, facts = at.begin_of(plan.declared_day), {"plan": declaration.plan}
-            matter = Reminder("surplus", str(declaration.plan), "paid", text, "coop year", time, facts=facts)
+            matter = Reminder(
+                "surplus", str(declaration.plan), "paid", text, "coop surplus", time, facts=facts
+            )
             yield SharedReminder(matter, concerns=lambda view, member: True)
 
 

@@ -108,6 +108,6 @@ def _make_opening(at: StateAtTime, number: int, proposal: v.Proposal, policy: v.
         ends=at.format_time(proposal.ends),
         until=at.format_time(until),
     )
-    stage, command = "open" if proposal.ends <= at.now else "", f"coop vote open {number}"
+    stage, command = "open" if proposal.ends <= at.now else "", f"coop vote reveal {number}"
     matter = Reminder("ballot", str(number), stage, text, command, until, facts={"proposal": number})
     return SharedReminder(matter, concerns=has_sealed)

@@ -219,7 +219,7 @@ def describe_trial(trial: Trial) -> str:
 def _describe_breach(one: Crossed) -> str:
     return tr(
         "Paying it would breach the limit of {limit} on {name}, which would go from {now} to {then} (coopd "
-        "watch).",
+        "indicators).",
         name=one.name,
         **{
             key: "-" if bp is None else session.terminal.translate(write_percent(bp))

@@ -1,4 +1,4 @@
-"""`coop claim`: a letter opens its account to a key of this machine, together with somebody at the desk."""
+"""`coop activate`: activate an account with a key on this machine, countersigned by a teller."""
 
 import re
 from collections.abc import Callable
@@ -152,7 +152,7 @@ def claim_account(
 
 
 def offer_file(file: Path) -> None:
-    """Hand to the gateway what `coop claim --out` has written, however a mail has wrapped its lines."""
+    """Hand to the gateway what `coop activate --out` has written, however a mail has wrapped its lines."""
     try:
         txs = re.findall(r"0x(?:[0-9a-f]{2})+", "".join(read_text_file(file).split()))
         why = _("it contains no activation request")
@@ -162,7 +162,7 @@ def offer_file(file: Path) -> None:
         raise Failure(
             NOTHING_SIGNED,
             SENTENCE_ABOUT(subject=file, text=why),
-            _("ask the member for the file written by: coop claim --out FILE"),
+            _("ask the member for the file written by: coop activate --out FILE"),
             "claim.file",
             Exit.USAGE,
         )

@@ -1,4 +1,4 @@
-"""`coop treasury book`: bookings by hand, of equipment, debts, and other income and cost."""
+"""`coop treasury journal`: bookings by hand, of equipment, debts, and other income and cost."""
 
 import re
 from typing import Annotated, Any, Final
@@ -41,7 +41,7 @@ def book(
 ) -> None:
     """Request a journal entry; other treasurers approve it as they would a payment of the same amount.
 
-    For example, coop treasury book 2110 ada 500 settles a payable; 5020 1510 120 depreciates equipment.
+    For example, coop treasury journal 2110 ada 500 settles a payable; 5020 1510 120 depreciates equipment.
 
     Args:
         debit: A general ledger account such as 2110, a sub-account such as 2110.7, or yourself for your

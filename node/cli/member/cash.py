@@ -1,4 +1,4 @@
-"""`coop cash`, `coop escrow` and `coop order`: cash at the counter, escrow and standing orders."""
+"""`coop cash`, `coop escrow` and `coop standing-order`: cash at the counter, escrow and standing orders."""
 
 from typing import Any
 

@@ -1,4 +1,4 @@
-"""`coop papers`: a registrar's vault of identity papers, and the tags that detect a second application.
+"""`coop kyc`: a registrar's vault of identity papers, and the tags that detect a second application.
 
 The chain has commitments, tags and how long papers must be kept; the papers themselves never leave this
 machine (`node/wallet/kyc_vault.py`). A desk gets a sealed copy of the register's entries
@@ -205,7 +205,7 @@ def erase(member: str, /, *, dry_run: bool = False) -> None:
         raise Failure(
             _("There are no ID documents for this member here."),
             _("the vault has none, or they have already been erased."),
-            _("see: coop papers list"),
+            _("see: coop kyc list"),
             "papers.none",
         )
     documents = {one: _find_document(client, one) for one in mine}
@@ -243,7 +243,7 @@ def share(officer: str, file: Path, /) -> None:
     session.terminal.show(
         {"entries": len(records), "file": str(file)},
         tr(
-            "Entries encrypted: {count}. {officer} can import them with: coop papers take {file}",
+            "Entries encrypted: {count}. {officer} can import them with: coop kyc import {file}",
             count=len(records),
             officer=officer,
             file=file,
@@ -253,7 +253,8 @@ def share(officer: str, file: Path, /) -> None:
 
 @papers_app.command(name="export-member")
 def tell(member: str, file: Path, /) -> None:
-    """Export all KYC records that you hold on a member, encrypted for that member to open with coop data.
+    """Export all KYC records that you hold on a member, encrypted for that member to open with coop
+    export-data.
 
     Args:
         member: Contact or address.

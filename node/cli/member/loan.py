@@ -70,7 +70,7 @@ def quote(
     )
     asset = words.usual_asset = words.asset(kept["asset"])
     principal = parse_amount(amount, asset.decimals, asset.symbol)
-    read_number(rows, kept["rowsMin"], kept["rowsMax"], "ROWS")
+    read_number(rows, kept["rowsMin"], kept["rowsMax"], "INSTALMENTS")
     asked: dict[str, Any] = {"product": product, "principal": str(principal), "rows": rows}
     if income:
         asked["address"] = session.home.format_address(session.me().address)
@@ -320,7 +320,7 @@ def prepay(loan: int, /, *, dry_run: bool = False) -> None:
     if not dry_run and (left := int(run_query(actor.client, "lending_state", loan=loan)["payoff"])):
         session.terminal.note(
             tr(
-                "A further {left} has accrued in the meantime. To pay that too: coop loan prepay {loan}",
+                "A further {left} has accrued in the meantime. To pay that too: coop loan payoff {loan}",
                 left=actor.words.format_amount(left),
                 loan=loan,
             )
@@ -474,7 +474,7 @@ def _not_running(loan: int, kept: dict[str, Any]) -> Failure:
         what, why, do = (
             NOTHING_SIGNED,
             _("loan {loan} was charged off.", loan=loan),
-            _("make a repayment with: coop loan recover"),
+            _("make a repayment with: coop loan repay-charged-off"),
         )
     return Failure(what, why, do, "cli.nothing", Exit.USAGE)
 

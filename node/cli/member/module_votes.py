@@ -61,7 +61,7 @@ def fetch_module_statuses(client: RpcClient) -> dict[str, ModuleStatus]:
 
 
 def list_modules() -> None:
-    """List the modules, such as saving circles and campaigns, with their purpose and whether each is enabled."""
+    """List the modules, such as saving circles and campaigns, with their purpose and status."""
     client, newest = session.client(), list_newest()
     words, standings = open_words(client, session.home.chain().genesis), fetch_module_statuses(client)
     rows: list[dict[str, Any]] = []
@@ -178,7 +178,7 @@ def _check_switch(
 def _find_deciding_type(actor: Account) -> int:
     if dict(session.fetch_versions()).get(adopt.contract, 1) < MODULES_VERSION:
         why = _("the contracts of this co-op do not support modules yet")
-        raise _refused(why, _("adopt the contract upgrades first: coop rules"))
+        raise _refused(why, _("adopt the contract upgrades first: coop upgrades"))
     try:
         return int(find_vote_for(actor.words, {(adopt.contract, adopt.id): "registry.adopt"}))
     except Failure as failure:

@@ -1,4 +1,4 @@
-"""`coop data`: one file with all that is kept of a member, who has read it, and what can be erased."""
+"""`coop export-data`: one file with all that is kept of a member, who has read it, and what can be erased."""
 
 from collections.abc import Iterator
 from pathlib import Path
@@ -52,7 +52,7 @@ def export_data(file: Path, /, *, registrar: Path | None = None) -> None:
 
     Args:
         file: File to write; it must not already exist.
-        registrar: File that the registrar encrypted for you with coop papers tell.
+        registrar: File that the registrar encrypted for you with coop kyc export-member.
     """
     actor = open_actor()
     held = registrar and decode_json(
@@ -76,7 +76,7 @@ def export_data(file: Path, /, *, registrar: Path | None = None) -> None:
     if held is None:
         lines.append(
             tr(
-                "To include your KYC records, ask the registrar to run coop papers tell; then add "
+                "To include your KYC records, ask the registrar to run coop kyc export-member; then add "
                 "--registrar FILE."
             )
         )

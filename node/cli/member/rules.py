@@ -1,4 +1,4 @@
-"""`coop rules`: the newer rules that this software has, and one proposal that takes them all."""
+"""`coop upgrades`: the newer rules that this software has, and one proposal that takes them all."""
 
 from cyclopts import App
 
@@ -42,7 +42,7 @@ def propose(*, dry_run: bool = False) -> None:
         raise Failure(
             NOTHING_PROPOSED,
             _("all contract upgrades in this software are already in effect or approved."),
-            _("see: coop rules"),
+            _("see: coop upgrades"),
             "cli.nothing",
         )
     program = pin_program(tuple(map(make_upgrade, wanted)))

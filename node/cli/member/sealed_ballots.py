@@ -78,7 +78,7 @@ def seal(proposal: int, choice: str, /, *, dry_run: bool = False) -> None:
 
     def keep() -> None:
         ballots = [*_load_ballots(file), (choice, salt.hex())]
-        task = tr("Reveal your ballot on {title}: coop vote open {n}", **told)
+        task = tr("Reveal your ballot on {title}: coop vote reveal {n}", **told)
         appointment = format_appointment(f"{file.name}@{actor.genesis.name}", task, opens, closes, words.now)
         with disk_errors("member.disk", _("save the file")):
             write_whole(file, "".join(f"{' '.join(ballot)}\n" for ballot in ballots).encode())
@@ -100,7 +100,7 @@ def seal(proposal: int, choice: str, /, *, dry_run: bool = False) -> None:
         return
     then = tr(
         "It counts only if it is revealed between {opens} and {closes}.\n  Any coop command on this machine "
-        "reveals it during that time, or run: coop vote open {n}\n  For your calendar: {file}",
+        "reveals it during that time, or run: coop vote reveal {n}\n  For your calendar: {file}",
         opens=words.format_time(opens),
         closes=words.format_time(closes),
         file=calendar,
@@ -192,7 +192,7 @@ def _follow(reminder: Reminder, path: Path) -> str:
         )
     if session.home.keyring.entry(key).encrypted:
         task = tr(
-            "The sealed ballot of {key} must be revealed before {closes}: coop --as {key} vote open {n}",
+            "The sealed ballot of {key} must be revealed before {closes}: coop --as {key} vote reveal {n}",
             **told,
         )
         if not sys.stdin.isatty() or session.acts_as not in (None, key) or session.terminal.json:

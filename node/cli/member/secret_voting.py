@@ -1,4 +1,4 @@
-"""`coop vote secret`, `clerk` and `count`: the steps of a secret ballot, for voters and for clerks."""
+"""`coop vote secret`, `clerk` and `recount`: the steps of a secret ballot, for voters and for clerks."""
 
 import secrets
 from collections import Counter
@@ -124,7 +124,7 @@ def _hand_in(actor: Account, proposal: int, moduli: list[int], *, dry_run: bool)
         client.call("gov_castSecret", ballot=to_hex(codec.encode((proposal, to_value(ballot)))))
         said = tr(
             "{url} has your ballot, and will cast it together with others. To check that it is counted: coop "
-            "vote count {n}",
+            "vote recount {n}",
             url=client.url,
             n=proposal,
         )

@@ -20,7 +20,7 @@ from protocol.vm.records import from_value, replace, shape_of
 
 
 def describe_part(actor: Account, part: dict[str, Any], checked: Checked) -> str:
-    """Return all lines of `coop year`."""
+    """Return all lines of `coop surplus`."""
     plan, sums, asset = checked.plan, checked.summary.sums, actor.words.asset(checked.plan.terms.asset)
     money, lines = partial(format_amount, decimals=asset.decimals), plan.terms.lines
     days = plan.last_day - plan.first_day + 1
@@ -39,7 +39,9 @@ def describe_part(actor: Account, part: dict[str, Any], checked: Checked) -> str
         session.terminal.translate(describe_steps(steps, amounts, money)),
         *_describe_checks(part, checked),
         int(part["waits"])
-        and tr("{amount} is waiting for you to collect: coop year claim", amount=money(int(part["waits"]))),
+        and tr(
+            "{amount} is waiting for you to collect: coop surplus claim", amount=money(int(part["waits"]))
+        ),
     )
     return "\n".join(line for line in told if line)
 
@@ -95,7 +97,8 @@ def _describe_outcome(part: dict[str, Any], plan: Plan, rows: list[Row], money: 
     start = "" if plan.state >= PlanState.DECLARED else tr("If the members approve, ")
     more = tr(", and {kept} will be retained as shares", kept=kept) if has_kept else ""
     return tr(
-        "{start}{paid} will be paid into your {place}{more}. To choose another account: coop year into",
+        "{start}{paid} will be paid into your {place}{more}. To choose another account: coop surplus "
+        "payout-to",
         start=start,
         paid=paid,
         place=place,

@@ -1,4 +1,4 @@
-"""`coop desk`: what officers do for members at the counter: letters, claims, and members without a phone."""
+"""`coop teller`: enrolment, activation, and service at the counter for members without a phone."""
 
 from collections.abc import Callable
 from dataclasses import replace
@@ -160,7 +160,7 @@ def reissue(member: int, name: str, file: Path, /, *, page: str = "", dry_run: b
     _hand_out(file, printed, account)
     _note(
         _(
-            "It takes effect in seven days, provided that another board member runs: coop desk confirm "
+            "It takes effect in seven days, provided that another board member runs: coop teller confirm "
             "{member}",
             member=member,
         )
@@ -187,7 +187,7 @@ def claim(
 
     Args:
         check: Six-digit verification code, read from the member's own screen.
-        file: File with a remote activation request, as written by `coop claim --out`.
+        file: File with a remote activation request, as written by `coop activate --out`.
         name: Name of an applicant who is joining now, for your encrypted register.
         papers: ID document that the teller should ask to see, such as "ID card 2345678"; encrypted with the
             name.
@@ -567,7 +567,7 @@ def _describe(item: dict[str, Any]) -> str:
 def _describe_entry(name: str, papers: str) -> str:
     if not name:
         return tr(
-            "The register on this machine has no name for this member. Ask the registrar to run: coop papers "
+            "The register on this machine has no name for this member. Ask the registrar to run: coop kyc "
             "share"
         )
     return tr("name: {name}   ID documents: {papers}", name=name, papers=papers or "-")
@@ -602,6 +602,6 @@ def _other_device(check: str) -> Failure:
             "no activation request with the verification code {check} is waiting for you at this gateway.",
             check=check[:20],
         ),
-        _("check the code, and ask the member to use the same gateway; see: coop desk claim"),
+        _("check the code, and ask the member to use the same gateway; see: coop teller activate"),
         "desk.no_claim",
     )

@@ -1,4 +1,4 @@
-"""`coop year`: a member's part of the surplus, the vote on it, where it goes, and a recorder's points."""
+"""`coop surplus`: a member's part of the surplus, the vote on it, where it goes, and a recorder's points."""
 
 from pathlib import Path
 from typing import Any, Final
@@ -91,7 +91,7 @@ def propose(plan: int, /, *, kept_days: str = "", dry_run: bool = False) -> None
 def _not_proposed(plan: dict[str, Any]) -> Failure:
     if plan["state"] >= PlanState.DECLARED:
         why = _("the members have already decided on this distribution plan.")
-        return Failure(NOTHING_PROPOSED, why, _("see: coop year"), "E2410 surplus.declared")
+        return Failure(NOTHING_PROPOSED, why, _("see: coop surplus"), "E2410 surplus.declared")
     if plan["isOutdated"]:
         why = _("the patronage that it is based on has since been recorded again.")
         return Failure(NOTHING_PROPOSED, why, _PLAN_AGAIN, "E2415 surplus.outdated")
@@ -175,7 +175,7 @@ def into(place: str, number: int = 0, /, *, dry_run: bool = False) -> None:
         raise Failure(
             NOTHING_SIGNED,
             _("savings and shares need a number; balance does not take one."),
-            _("for example: coop year into savings 12"),
+            _("for example: coop surplus payout-to savings 12"),
             "cli.usage",
             Exit.USAGE,
         )

@@ -1,4 +1,4 @@
-"""`coopd audit letters`: balance confirmation requests for a sample, their replies, and reminders."""
+"""`coopd audit confirmations`: balance confirmation requests for a sample, their replies, and reminders."""
 
 from collections import Counter
 from pathlib import Path

@@ -1,4 +1,4 @@
-"""`coopd audit log` and `coopd audit forget`: what a node's folder keeps for audits."""
+"""`coopd audit log` and `coopd audit erase-pseudonyms`: what a node's folder keeps for audits."""
 
 from contextlib import closing
 

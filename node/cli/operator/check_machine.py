@@ -129,7 +129,7 @@ def check_keys(config: Config) -> Iterator[Finding]:
             "keys",
             _("The keys are not encrypted."),
             _("anyone who can read this disk, or a copy of it, can sign as this node."),
-            _("encrypt them: coopd keys seal"),
+            _("encrypt them: coopd keys encrypt"),
         )
     else:
         yield fine("keys", _("The keys are encrypted and can be decrypted."))

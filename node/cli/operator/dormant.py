@@ -1,4 +1,4 @@
-"""`coopd year silent`: members who have signed nothing for years, and whose money lies unfetched."""
+"""`coopd year dormant`: members who have signed nothing for years, and whose money lies unfetched."""
 
 from contextlib import closing
 from typing import NamedTuple

@@ -1,4 +1,4 @@
-"""`coopd books seal` and `unseal`: keep the imported records in an encrypted archive for later audits."""
+"""`coopd import archive` and `extract`: keep the imported records in an encrypted archive for audits."""
 
 import shlex
 import sys
@@ -82,7 +82,7 @@ def unseal(
     """Verify an encrypted archive against its ledger record and extract it; for auditors.
 
     Args:
-        archive: Archive written by `coopd books seal`.
+        archive: Archive written by `coopd import archive`.
         out: Directory to extract the files to; asks for the archive key. If omitted, the archive is only
             verified.
         offline: Do not contact a node; show the hash so that you can look it up elsewhere.
@@ -140,7 +140,8 @@ def _seal(folder: Path, place: TargetNode, options: RegistrarOptions) -> None:
     said = _(
         "Encrypted in {archive}, and recorded on the ledger as document {document}: {digest}\nArchive key: "
         "{key}\nThis key is not stored anywhere: write it down and keep it in the safe, and copy the archive "
-        "to a second location.\nThe unencrypted copies contain names. To erase them, run: coopd books seal "
+        "to a second location.\nThe unencrypted copies contain names. To erase them, run: coopd import "
+        "archive "
         "{folder} --erase",
         folder=shlex.quote(str(folder)),
         **shown,
@@ -156,7 +157,7 @@ def _collect(folder: Path, place: TargetNode) -> dict[str, bytes]:
         raise Failure(
             _NOT_SEALED,
             why,
-            _("first run: coopd books load"),
+            _("first run: coopd import load"),
             "archive.not_loaded",
         )
     given = find_given(folder, GivenOptions(str(book.cut_over), book.symbol))
@@ -186,7 +187,9 @@ def _erase(folder: Path, place: TargetNode, typed: str) -> None:
     copies = list_open_copies(folder)
     erased = list(erase_archived(copies, files))
     kept = [one.name for one in copies if one not in erased]
-    said = _("Files erased: {count}. The answers have been kept for coopd books compare.", count=len(erased))
+    said = _(
+        "Files erased: {count}. The answers have been kept for coopd import reconcile.", count=len(erased)
+    )
     if kept:
         said += _("\nKept because they are not in the archive: {kept}", kept=list_some(kept))
     session.terminal.show(

@@ -1,4 +1,4 @@
-"""`coopd books read` and `coopd books answer`: check the existing records and resolve open questions."""
+"""`coopd import check` and `coopd import resolve`: check the existing records and resolve open questions."""
 
 import sys
 import textwrap
@@ -57,7 +57,7 @@ def answer(
 ) -> int:
     """Resolve the open questions one by one. Answers are saved in answers.toml and not asked for again.
 
-    The exit codes are the same as for `coopd books read`.
+    The exit codes are the same as for `coopd import check`.
 
     Args:
         folder: Directory with the existing records.
@@ -165,7 +165,7 @@ def _no_answer(why: Message) -> Failure:
     return Failure(
         _("An answer was not accepted."),
         why,
-        _('list the questions with coopd books read, then add --set "ID=ANSWER"'),
+        _('list the questions with coopd import check, then add --set "ID=ANSWER"'),
         "books.answer",
         Exit.USAGE,
     )

@@ -1,4 +1,4 @@
-"""`coopd books letters`: an activation letter with balances for each imported member."""
+"""`coopd import letters`: an activation letter with balances for each imported member."""
 
 import shlex
 from pathlib import Path
@@ -81,7 +81,7 @@ def _show(folder: Path, out: Path, files: list[str], key: str, count: int, other
     said = _(
         "Activation letters: {count:,}, in {out}. Members who need none (deceased, left, or already have a "
         "key): {others:,}.\nPrint key: {key}\nThis key is not stored anywhere. Open each file in a browser, "
-        "enter the key and print. Then run:\ncoopd books letters {folder} --out {out} --done",
+        "enter the key and print. Then run:\ncoopd import letters {folder} --out {out} --done",
         count=count,
         others=others,
         key=key,
@@ -123,7 +123,7 @@ def _codes_erased() -> Failure:
     return Failure(
         _NO_LETTERS,
         _("the activation codes were erased after printing."),
-        _("to replace a lost activation letter, run: coop desk reissue"),
+        _("to replace a lost activation letter, run: coop teller reissue"),
         "letters.erased",
     )
 

@@ -1,4 +1,4 @@
-"""`coopd books make` and `coopd books load`: build the opening balances and submit them."""
+"""`coopd import build` and `coopd import load`: build the opening balances and submit them."""
 
 import shlex
 import sys
@@ -70,7 +70,7 @@ def make(
         raise Failure(
             _("The opening balances were not built."),
             _("the files have unanswered questions or unresolved problems."),
-            _("to list them, run: coopd books read {folder}", folder=_quote(folder)),
+            _("to list them, run: coopd import check {folder}", folder=_quote(folder)),
             "books.not_ready",
         )
     book = make_book(
@@ -83,7 +83,7 @@ def make(
         progress=_show_progress,
     )
     then = _(
-        "The opening balances have been prepared; nothing was sent. Next: coopd books load {folder}",
+        "The opening balances have been prepared; nothing was sent. Next: coopd import load {folder}",
         folder=_quote(folder),
     )
     _show(summarize(book), [*describe_book(book), then])
@@ -126,7 +126,7 @@ def load(
         _begin(chain, book, council)
     load_book(chain, book, sender, _show_progress)
     then = _(
-        "The records have been imported, and all totals agree. Next: coopd books letters {folder} --out DIR",
+        "The records have been imported, and all totals agree. Next: coopd import letters {folder} --out DIR",
         folder=_quote(folder),
     )
     _show({"state": "finished", **summarize(book)}, [describe_book(book)[0], then])
@@ -179,7 +179,7 @@ def write_proposal(folder: Path, chain: Gateways, book: OpeningBook, *, by_board
 
 def _request_decision(folder: Path, chain: Gateways, book: OpeningBook, *, by_board: bool) -> None:
     program, command, who = write_proposal(folder, chain, book, by_board=by_board)
-    then = _("Then run: coopd books load {folder}", folder=_quote(folder))
+    then = _("Then run: coopd import load {folder}", folder=_quote(folder))
     waits = {
         "state": "waits",
         "decidedBy": "board" if by_board else "members",

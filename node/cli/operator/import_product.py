@@ -1,4 +1,4 @@
-"""`coopd books product`: create a product or fund that the existing records name and the co-op lacks."""
+"""`coopd import product`: create a product or fund that the existing records name and the co-op lacks."""
 
 from pathlib import Path
 from typing import Literal

@@ -1,4 +1,4 @@
-"""`coopd books compare`: reconcile a day's export of the previous system with the chain."""
+"""`coopd import reconcile`: reconcile a day's export of the previous system with the chain."""
 
 from contextlib import closing
 from dataclasses import replace

@@ -1,4 +1,4 @@
-"""`coopd load`: measure the throughput and latency of a cluster."""
+"""`coopd bench`: measure the throughput and latency of a cluster."""
 
 import math
 from typing import Literal

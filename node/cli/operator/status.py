@@ -96,7 +96,7 @@ def _fetch_alarms() -> list[dict[str, Any]] | None:
 
 def _format_alarms(alarms: list[dict[str, Any]] | None) -> list[str]:
     if alarms is None:
-        return [tr("limits: not reported by the gateway; see coopd watch")]
+        return [tr("limits: not reported by the gateway; see coopd indicators")]
     return [tr("limit breached, {currency}: {text}", **one) for one in alarms]
 
 

@@ -1,4 +1,4 @@
-"""`coopd validator ready|evidence|lift`: declare readiness, show double signing, lift a suspension.
+"""`coopd validator ready|evidence|reinstate`: declare readiness, show double signing, lift a suspension.
 
 A fresh key for it is `rotation.py`; which engine and validators certify is `consensus.py`.
 """

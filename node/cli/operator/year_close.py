@@ -50,7 +50,7 @@ def close(
     session.terminal.show(
         {"id": receipt["id"], "year": year, "result": str(result)},
         tr(
-            "{year} has been closed with a net result of {result}. Next: coopd year try plan.toml",
+            "{year} has been closed with a net result of {result}. Next: coopd year preview plan.toml",
             year=year,
             result=standing.money(result),
         ),

@@ -1,4 +1,4 @@
-"""`coopd year try` and `coopd year plan`: from plan.toml to a plan whose list the nodes have confirmed."""
+"""`coopd year preview` and `plan`: from plan.toml to a plan whose allocation the nodes have confirmed."""
 
 import time
 from pathlib import Path
@@ -63,7 +63,7 @@ def plan(
         )
     else:
         said = tr(
-            "Distribution plan {plan} is confirmed. Put it to a members' vote: coop year propose {plan}",
+            "Distribution plan {plan} is confirmed. Put it to a members' vote: coop surplus propose {plan}",
             plan=number,
         )
     session.terminal.show({"id": receipt["id"], "plan": number, "root": root}, said)

@@ -288,5 +288,5 @@ def report_newer(found: list[Newer], tr: Callable[[str, str], str]) -> tuple[lis
     if not found:
         lines.append(tr("The co-op is running the latest contract versions that this software provides."))
     elif not all(one.is_decided for one in found):
-        lines.append(tr("Any member can put them to a vote: coop rules propose"))
+        lines.append(tr("Any member can put them to a vote: coop upgrades propose"))
     return rows, "\n".join(lines)

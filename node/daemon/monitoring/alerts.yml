@@ -161,4 +161,4 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.indicator }} is beyond its limit since {{ $value | humanizeTimestamp }}"
-          do: "coopd watch, and tell the board; only a vote changes a limit"
+          do: "coopd indicators, and tell the board; only a vote changes a limit"

@@ -1,7 +1,7 @@
 """Network partitions for tests: a transport that drops all frames to and from named peers.
 
-For tests of a development chain only (`coopd localnet cut`); the connection below stays up, so this is the
-partition that keepalives do not see.
+For tests of a development chain only (`coopd localnet partition`); the connection below stays up, so this is
+the partition that keepalives do not see.
 """
 
 from collections.abc import Iterable

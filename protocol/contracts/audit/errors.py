@@ -47,6 +47,6 @@ class AuditError(ContractError):
          "No action is needed. If you find an error later, run: coop audit raise."),
         ("这封对账函已经回复过。", "无需操作；以后发现有误：coop audit raise"))
     NO_INDICATOR = (5012, Retry.CHANGE,
-        ("There is no indicator with this name.", "Use one of the names that coopd watch shows."),
-        ("没有这个指标。", "请使用 coopd watch 列出的名称。"))
+        ("There is no indicator with this name.", "Use one of the names that coopd indicators shows."),
+        ("没有这个指标。", "请使用 coopd indicators 列出的名称。"))
     # fmt: on

@@ -147,7 +147,7 @@ def test_a_bug_shows_its_traceback_when_asked_for(monkeypatch: pytest.MonkeyPatc
         ("pay bo 1 x", "Unused Tokens: ['x'].", "多出的参数：['x']。"),
         ("verify chain --accept-raft --accept-raft", "specified multiple times.", "出现了多次。"),
         ("vote show abc", 'unable to convert "abc" into int.', "PROPOSAL 的值无效"),
-        ("loan schedule 1 --form pdf", 'value "pdf" for --form. Choose from:', '"pdf" 不是 --form 的'),
+        ("loan schedule 1 --format pdf", 'value "pdf" for --format. Choose from:', '"pdf" 不是 --form 的'),
     ],
 )
 def test_what_cannot_be_read_as_a_command_is_said_as_every_refusal_is(

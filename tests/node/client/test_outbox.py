@@ -43,7 +43,7 @@ def test_the_payment_without_an_answer_is_the_one_that_is_sent_again(typed: Vill
         ("pay cy 4 --memo a", "pay CY 4.00"),
         ("shares buy 1", "call shares buy 1 1"),
         ("escrow open cy 5 --arbiter bo", "escrow open cy 5 --arbiter bo"),
-        ("order create cy 5 +3d", "order create cy 5 +3d"),
+        ("standing-order create cy 5 +3d", "standing-order create cy 5 +3d"),
     ],
 )
 def test_a_script_is_warned_of_an_equal_one(typed: Village, first: str, second: str) -> None:

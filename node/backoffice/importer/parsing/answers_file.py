@@ -26,7 +26,7 @@ CONFIRM: Final = "confirm"
 _CUT_OVER: Final = "cut_over"
 _SUBJECTS: Final = "subjects"
 _FILE_BYTES: Final = 64_000_000
-_HEAD: Final = "# Answers for coopd books. Change or remove any line; amounts are minor units (cents)."
+_HEAD: Final = "# Answers for coopd import. Change or remove any line; amounts are minor units (cents)."
 
 
 @dataclass(slots=True)
@@ -164,5 +164,5 @@ def _bad_answer(question: Question, answer: object, allowed: list[str]) -> BadIn
             answer=answer,
             allowed=list_some(allowed),
         ),
-        _("see the choices: coopd books read FOLDER"),
+        _("see the choices: coopd import check FOLDER"),
     )

@@ -213,7 +213,7 @@ class _Candidates:
         text = _("what does this column contain?")
         if column.heading and self.holds_amounts(at):
             text += _(
-                " (for a savings product that the co-op does not have yet, first run: coopd books product "
+                " (for a savings product that the co-op does not have yet, first run: coopd import product "
                 "savings NAME)"
             )
         finding = Finding(

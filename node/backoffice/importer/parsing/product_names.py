@@ -45,7 +45,7 @@ def choose_product(
     name = match_name(text, names) or (names[0] if is_alone and len(names) == 1 else None)
     if name is None:
         question = _(
-            "which of the co-op's products or funds is this? (to add a product: coopd books product)"
+            "which of the co-op's products or funds is this? (to add a product: coopd import product)"
         )
         finding = Finding("product.which", place, question, text, {"value": text})
         answer = inquiry.ask(finding, [*map(Choice, names), *extra], (fold(text), sorted(names)))

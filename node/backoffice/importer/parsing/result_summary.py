@@ -84,10 +84,10 @@ def describe_outcome(reading: ParseResult) -> Message:
             questions=len(reading.questions),
         )
     if reading.outcome is Outcome.QUESTIONS:
-        return _("Open questions: {count:,}. Next: coopd books answer FOLDER", count=len(reading.questions))
+        return _("Open questions: {count:,}. Next: coopd import resolve FOLDER", count=len(reading.questions))
     if reading.only:
         return _("Everything was read, but control totals were not checked.")
-    return _("All totals agree. Next: coopd books make FOLDER")
+    return _("All totals agree. Next: coopd import build FOLDER")
 
 
 def describe_choice(choice: Choice, *, private: bool = False) -> Message:

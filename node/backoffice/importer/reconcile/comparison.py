@@ -163,7 +163,7 @@ def _read_same(
 
 
 def _unclear(why: Message) -> BadInput:
-    do = _("see: coopd books compare --help")
+    do = _("see: coopd import reconcile --help")
     return BadInput("cli.usage", NOT_COMPARED, why, do)
 
 
@@ -172,7 +172,7 @@ def _empty(reading: ParseResult) -> OperationError:
         "compare.empty",
         NOT_COMPARED,
         _("no members or loans for {day} could be read from the export.", day=reading.given.cut_over),
-        _("check the folder and --day; to list the causes, run: coopd books read"),
+        _("check the folder and --day; to list the causes, run: coopd import check"),
     )
 
 
@@ -184,5 +184,5 @@ def _not_loaded(reading: ParseResult) -> OperationError:
             "the opening balances had not been fully imported by the end of {day}.",
             day=reading.given.cut_over,
         ),
-        _("reconcile the export of a day after the import, which is done with: coopd books load"),
+        _("reconcile the export of a day after the import, which is done with: coopd import load"),
     )

@@ -175,7 +175,7 @@ def _list_faults(report: Report, export: Path) -> list[Message]:
         )
         said += [verbatim("  ") + one.describe() for one in report.faults[:SHOWN_LINES_MAX]]
     if any(isinstance(one, Question) for one in report.faults):
-        command = f"coopd books answer {shlex.quote(str(export))} --cut-over {report.summary.day}"
+        command = f"coopd import resolve {shlex.quote(str(export))} --cut-over {report.summary.day}"
         said.append(_("Answer the questions about the export: {command}", command=command))
     return said
 

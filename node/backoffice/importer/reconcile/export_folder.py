@@ -39,7 +39,7 @@ def find_export_day(export: Path, typed: str, today: date) -> date:
 
 
 def copy_answers(folder: Path, export: Path) -> None:
-    """Give an export the answers of the loaded books, unless it has its own; `books answer` adds more.
+    """Give an export the answers of the loaded books, unless it has its own; `import resolve` adds more.
 
     Raises:
         OperationError: compare.disk.

@@ -1,1 +1,1 @@
-"""`coopd books page`: the commands of `coopd books` in a browser, on this machine alone."""
+"""`coopd import ui`: the commands of `coopd import` in a browser, on this machine alone."""

@@ -36,7 +36,7 @@ _HEADERS: Final = {**HEADERS, "Cache-Control": "no-store"}
 _WRONG_LINK: Final = Failure(
     _("This link does not give access to the import page."),
     _("it is not the link that the running command printed."),
-    _("copy the whole link from the terminal that is running: coopd books page"),
+    _("copy the whole link from the terminal that is running: coopd import ui"),
     "books.link",
 )
 

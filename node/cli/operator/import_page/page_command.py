@@ -1,4 +1,4 @@
-"""`coopd books page`: open the keys in the terminal, then serve the page until Ctrl-C."""
+"""`coopd import ui`: open the keys in the terminal, then serve the page until Ctrl-C."""
 
 from contextlib import suppress
 from pathlib import Path
@@ -59,7 +59,7 @@ def page(
 def _open_destination(
     options: RegistrarOptions, founding: Path | None, board: Path | None, gateways: tuple[str, ...]
 ) -> Destination | Failure:
-    """Without a node the files can still be read, as by `coopd books read`."""
+    """Without a node the files can still be read, as by `coopd import check`."""
     try:
         place = find_place()
     except Failure as failure:

@@ -85,7 +85,7 @@ def test_nothing_after_his_time_or_once_he_holds_an_office(village):
 
 def test_a_member_sees_who_read_what_of_him(village, monkeypatch):
     village.engage()
-    assert village.ok("--as ada audit readers") == "No auditor has accessed your records.\n"
+    assert village.ok("--as ada audit access-log") == "No auditor has accessed your records.\n"
     statement(village), statement(village), statement(village, days=None)
     village.chain.go_to("2040-01-02")
     village.ask("audit", "audit_listHoldings", of="shares", day="2040-01-01")
@@ -93,12 +93,12 @@ def test_a_member_sees_who_read_what_of_him(village, monkeypatch):
 
     def seen(who):
         return [
-            (row["day"], row["method"], row["calls"]) for row in village.json(f"--as {who} audit readers")
+            (row["day"], row["method"], row["calls"]) for row in village.json(f"--as {who} audit access-log")
         ]
 
     assert seen("ada") == [("2040-01-02", "audit_listHoldings", 1), ("2040-01-01", "member_getStatement", 2)]
     assert seen("bo") == seen("ada")[:1]
-    assert "1 号审计委托" in village.ok("--lang zh --as ada audit readers")
+    assert "1 号审计委托" in village.ok("--lang zh --as ada audit access-log")
     assert "books, accounts, loans" in village.ok("--as ada audit engagements")
     assert village.ask("bo", "audit_listReadings", address=village.address("ada")) == NOT_YOURS
 
@@ -112,7 +112,7 @@ def test_what_cannot_be_logged_is_not_shown_and_a_cut_line_spoils_nothing(villag
     with (tmp_path / "readers/2040-01-01.log").open("ab") as file:
         file.write(b'\n{"time":1,"rea\xff')
     statement(village)
-    assert village.json("--as ada audit readers")[0]["calls"] == 2
+    assert village.json("--as ada audit access-log")[0]["calls"] == 2
 
 
 def test_the_digest_of_a_day_goes_on_record_once(village, tmp_path):

@@ -38,10 +38,10 @@ def test_a_pack_has_the_quarter_as_far_as_the_engagement_opens_it(village, node)
         "pack.refused" in pack(*asked)[1]
         for asked in ((2, "2040-03-31"), (2, "2040-07-01"), (3, "2040-06-30"))
     )
-    assert pack(1, "2040-06-30")[0] == 0 and village.json("--as ada audit readers") == []
+    assert pack(1, "2040-06-30")[0] == 0 and village.json("--as ada audit access-log") == []
     assert "envelope.not_for_you" in village("--as ada audit open pack.bin mine.zip").text
     village.ok("--as audit audit open pack.bin books.zip")
-    assert pack(2, "2040-06-30")[0] == 0 and village.json("--as ada audit readers")[0]["method"] == "pack"
+    assert pack(2, "2040-06-30")[0] == 0 and village.json("--as ada audit access-log")[0]["method"] == "pack"
     village.ok("--as audit audit open pack.bin all.zip")
     with zipfile.ZipFile("books.zip") as books, zipfile.ZipFile("all.zip") as whole:
         assert {name.partition(".")[0] for name in books.namelist()} == {
@@ -67,8 +67,8 @@ def test_a_log_that_was_changed_is_not_on_record(village, node, tmp_path):
 
 
 def test_the_secret_of_a_year_is_destroyed_for_good(village, node, tmp_path):
-    assert "cli.nothing" in village.coopd(f"{node} --yes audit forget 2040")[1]
+    assert "cli.nothing" in village.coopd(f"{node} --yes audit erase-pseudonyms 2040")[1]
     load_year_secret(tmp_path, 2040)
-    assert village.coopd(f"{node} --yes audit forget 2040")[0] == 0
+    assert village.coopd(f"{node} --yes audit erase-pseudonyms 2040")[0] == 0
     with pytest.raises(OperationError, match="destroyed"):
         load_year_secret(tmp_path, 2040)

@@ -47,17 +47,17 @@ def test_letters_answers_and_second_letters(village):
     village.ok("--as ada -y savings open 1 300")
     village.engage()
     draw(village, "loans 9")
-    command = "audit letters sample.json --as audit"
+    command = "audit confirmations sample.json --as audit"
     assert "letters.incomplete" in village.coopd(command)[1]
     written = village.coopd_json(f"{command} --contact '<b>Box 12'")
     ada, bo, *_ = codes = [one["code"] for one in written["letters"]]
     page = Path(written["file"]).read_text()
-    assert all(f"coop audit differ {code}" in page for code in codes) and "<b>" not in page
+    assert all(f"coop audit dispute {code}" in page for code in codes) and "<b>" not in page
     assert all(sum_ in page.split("<section>")[1] for sum_ in ("1,000.00 CNY", "300.00 CNY", "600.00 CNY"))
-    assert "letter.code" in village(f"--as ada -y audit agree {bo}").text
-    village.ok(f"--as ada -y audit agree {ada}")
+    assert "letter.code" in village(f"--as ada -y audit confirm {bo}").text
+    village.ok(f"--as ada -y audit confirm {ada}")
     height = village.chain.executor.head.height
-    village.ok(f"--as bo -y audit differ {bo}")
+    village.ok(f"--as bo -y audit dispute {bo}")
     (finding,) = village.json("--as eve audit findings")
     assert (finding["raisedBy"], village.chain.executor.head.height) == (village.address("bo"), height + 1)
     assert village.ask("eve", "audit_replied", engagement=1, member=1, letter=1) == "rpc.not_yours"
@@ -77,6 +77,6 @@ def test_letters_answers_and_second_letters(village):
 def test_names_are_for_the_scope_of_names_alone(village):
     village.ok("--as audit -y memo publish")
     village.engage()
-    assert "papers.no_names" in village("--as ren papers share audit copy.bin").text
+    assert "papers.no_names" in village("--as ren kyc share audit copy.bin").text
     village.engage("accounts,names")
-    village.ok("--as ren papers share audit copy.bin")
+    village.ok("--as ren kyc share audit copy.bin")

@@ -1,4 +1,4 @@
-"""Public methods tell nothing of four savers; a payment to fifty shows each the own row; `coop data`."""
+"""Public methods reveal nothing about four savers, and each of fifty payees sees only their own entry."""
 
 import base64
 import json
@@ -130,11 +130,11 @@ def test_one_file_has_all_of_mine_and_nothing_of_others(village):
     vault = Vault(find_vault(village.home.path, demo_address("ren")), demo_key("ren"))
     for member in (1, 2):
         vault.keep(KycRecord(member, "id.txt", bytes(32), b"papers of %d" % member))
-    assert "papers.no_view_key" in village("--as ren papers tell ada told.bin").text
+    assert "papers.no_view_key" in village("--as ren kyc export-member ada told.bin").text
     village.ok("--as ada -y memo publish")
-    village.ok("--as ren papers tell ada told.bin")
-    assert "envelope.not_for_you" in village("--as bo data bo.json --registrar told.bin").text
-    village.ok("--as ada data ada.json --registrar told.bin")
+    village.ok("--as ren kyc export-member ada told.bin")
+    assert "envelope.not_for_you" in village("--as bo export-data bo.json --registrar told.bin").text
+    village.ok("--as ada export-data ada.json --registrar told.bin")
     data = json.loads(Path("ada.json").read_text())
     assert [(one["loan"], one["principalOut"]) for one in data["loans"]] == [(2, "0")]
     balances = [str(village.balance("ada")), data["savings"][0]["balance"]]
@@ -142,4 +142,4 @@ def test_one_file_has_all_of_mine_and_nothing_of_others(village):
     assert [one["method"] for one in data["readBy"]] == ["savings_get"] and data["notifier"] is None
     assert [base64.b64decode(one["base64"]) for one in data["registrar"]["papers"]] == [b"papers of 1"]
     assert data["transactions"] and village.address("bo") not in json.dumps(data)
-    assert village("--as ada data ada.json").code, "it replaces no file"
+    assert village("--as ada export-data ada.json").code, "it replaces no file"

@@ -51,8 +51,8 @@ class Office(Village):
         return Ran(int(ended.value.code or 0), out.getvalue())
 
     def books(self, line, typed=""):
-        """Return what `coopd books` says as JSON; of a refusal, its name."""
-        said = json.loads(self.coopd(f"--json --yes books {line}", typed).text)
+        """Return what `coopd import` says as JSON; of a refusal, its name."""
+        said = json.loads(self.coopd(f"--json --yes import {line}", typed).text)
         return said["error"]["label"].rpartition(" ")[2] if "error" in said else said
 
 

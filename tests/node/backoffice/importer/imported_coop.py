@@ -334,11 +334,11 @@ def founded_node(folder: Path, *options: str, sample=SACCO) -> Iterator[FoundedN
 
 @contextmanager
 def moved_node(folder: Path, *options: str) -> Iterator[FoundedNode]:
-    """Do what a lone founder types, from `coopd found` to `coopd books load` of sample 02."""
+    """Do what a lone founder types, from `coopd found` to `coopd import load` of sample 02."""
     with founded_node(folder, *options) as node:
         for name in given_of().savings_products:
-            node.coopd("books", "product", "savings", name, "--rate", SAVINGS_RATE)
+            node.coopd("import", "product", "savings", name, "--rate", SAVINGS_RATE)
         write_answers(node.folder, {f"member.card {FOUNDER}": "none"})
-        node.coopd("books", "make", node.folder)
-        node.coopd("books", "load", node.folder)
+        node.coopd("import", "build", node.folder)
+        node.coopd("import", "load", node.folder)
         yield node

@@ -53,7 +53,7 @@ def print_codes(office):
 
 def claim(office, code, name, *more):
     check = office.json(f"claim --plain {code} --name {name} {' '.join(more)}")["check"]
-    return office.ok(f"--as wema -y desk claim {check}")
+    return office.ok(f"--as wema -y teller activate {check}")
 
 
 def test_letters_are_written_again_until_they_are_done(office):
@@ -61,8 +61,8 @@ def test_letters_are_written_again_until_they_are_done(office):
     assert office.books("letters books --out print --done") == "letters.unfinished"
     codes = print_codes(office)
     assert list(codes) == [1, 2, 3] and print_codes(office) == codes
-    assert "已在 print 生成 3 封开户信" in office.coopd(f"--lang zh books {LETTERS}").text
-    assert "cli.not_confirmed" in office.coopd("books letters books --out print --done").text
+    assert "已在 print 生成 3 封开户信" in office.coopd(f"--lang zh import {LETTERS}").text
+    assert "cli.not_confirmed" in office.coopd("import letters books --out print --done").text
     assert office.books("letters books --out print --done") == {"erased": 1}
     assert not list(Path("print").iterdir()) and not has_codes(Path("books"), office.chain.genesis)
     assert office.books(LETTERS) == "letters.erased"
@@ -107,13 +107,13 @@ def test_letter_and_desk_open_an_account_and_neither_does_alone(office):
     assert office("--as first -y pay wema 5").code != 0
     assert office.balance("second") == 49_500
     assert "claim.dead" in office(f"claim --plain {code} --name third").text
-    assert "claim.dead" in office("--as wema -y desk cash 1 R-1", code.encode()).text
+    assert "claim.dead" in office("--as wema -y teller withdraw 1 R-1", code.encode()).text
 
 
 def test_a_lost_letter_is_replaced_by_two_of_the_board_after_seven_days(office):
     lost = print_codes(office)[2]
-    new = office.json("--as board -y desk reissue 2 Zawadi new.html")["code"]
-    office.ok("--as wema -y desk confirm 2")
+    new = office.json("--as board -y teller reissue 2 Zawadi new.html")["code"]
+    office.ok("--as wema -y teller confirm 2")
     office.chain.pass_days(6)
     assert "claim.dead" in office(f"claim --plain {new} --member 2").text
     office.chain.pass_days(2)
@@ -126,11 +126,11 @@ def test_a_member_without_a_phone_takes_cash_under_two_signatures(office):
     code = print_codes(office)[3].encode()
     office.ok("--as wema -y cash in wema 1000 R-0")
     account = office.chain.book.members[2].deposits[0].account
-    office.ok(f"--as wema -y desk call 'savings.withdraw {account} 100'", code)
-    shown = office.ok("--as wema -y desk cash 550 R-1", code)
+    office.ok(f"--as wema -y teller call 'savings.withdraw {account} 100'", code)
+    shown = office.ok("--as wema -y teller withdraw 550 R-1", code)
     assert "name: Zawadi Kisheto3" in shown and "Member 3 (" in shown and "550.00 KES" in shown
-    assert "ledger.funds" in office("--as wema -y desk cash 50.01 R-2", code).text
-    paid = json.loads(office.ok("--as wema -y --json desk cash 50 R-2", code))
+    assert "ledger.funds" in office("--as wema -y teller withdraw 50.01 R-2", code).text
+    paid = json.loads(office.ok("--as wema -y --json teller withdraw 50 R-2", code))
     signed = decode_signed(
         office.chain.store.transaction(bytes.fromhex(paid["id"][2:]))[2], office.chain.genesis_hash
     )

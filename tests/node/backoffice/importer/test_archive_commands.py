@@ -1,4 +1,4 @@
-"""`coopd books seal` and `unseal`, with the workbook of a SACCO."""
+"""`coopd import archive` and `extract`, with the workbook of a SACCO."""
 
 import hashlib
 from pathlib import Path
@@ -42,7 +42,7 @@ def test_what_was_loaded_is_sealed_erased_and_proven_ten_years_later(office):
     opened = office.books(f"unseal {archive} --out audit", key)
     assert opened["record"]["kind"] == "old books" and Path("audit", workbook.name).read_bytes() == content
     assert {Path(name).name for name in opened["files"]} >= {"opening.book", "report.txt", "report.json"}
-    assert "于 2026-12-01 09:" in office.coopd(f"--lang zh books unseal {archive}").text
-    assert sealed["digest"] in office.coopd(f"books unseal {archive} --offline").text
+    assert "于 2026-12-01 09:" in office.coopd(f"--lang zh import extract {archive}").text
+    assert sealed["digest"] in office.coopd(f"import extract {archive} --offline").text
     archive.write_bytes(archive.read_bytes() + b"\n")
     assert office.books(f"unseal {archive}") == "archive.not_on_record"

@@ -53,7 +53,7 @@ def test_a_registrar_hands_over_for_all_who_have_not_decided_themselves(post: Po
     rows = "Member;Address;Channel;Language\r\n1;a@x.test;mail\r\n\r\n"
     rows += "2; b@x.test ;Mail;zh\r\n3;+86 138;webhook;\r\n"
     Path("agreed.csv").write_text(rows, encoding="utf-8-sig", newline="")
-    assert post.village.json("--as ren -y notify hand-over agreed.csv") == {
+    assert post.village.json("--as ren -y notify import agreed.csv") == {
         "taken": 2,
         "kept": [post.village.address("ada")],
     }
@@ -61,17 +61,17 @@ def test_a_registrar_hands_over_for_all_who_have_not_decided_themselves(post: Po
     Path("titled.csv").write_text(
         "sep=;\n同意收信的社员\n社员号;方式;地址\n4.0;mail;d@x.test\n", encoding="gbk"
     )
-    assert post.village.json("--as ren -y notify hand-over titled.csv")["taken"] == 1
+    assert post.village.json("--as ren -y notify import titled.csv")["taken"] == 1
     Path("titled.csv").write_text("member,channel,address\n")
-    assert "has no rows" in post.village("--as ren -y notify hand-over titled.csv").text
-    assert "auth.role" in post.village("--as dan -y notify hand-over agreed.csv").text
+    assert "has no rows" in post.village("--as ren -y notify import titled.csv").text
+    assert "auth.role" in post.village("--as dan -y notify import agreed.csv").text
     for bad, why in (
         ("2;c@x.test;mail", "twice"),
         ("4;c@;mail", "not a valid address"),
         ("4;c@x.test;fax", "channel"),
     ):
         Path("agreed.csv").write_text(rows + bad, newline="")
-        text = post.village("--as ren -y notify hand-over agreed.csv").text
+        text = post.village("--as ren -y notify import agreed.csv").text
         assert "agreed.csv, line 6" in text and why in text
 
 

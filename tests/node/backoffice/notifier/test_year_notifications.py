@@ -107,7 +107,7 @@ def test_a_job_in_quarantine_is_told_to_its_owner_and_that_of_a_contract_to_oper
     post.subscribe("ada")
     post.act("ada savings open 1 300", "ada order create bo 60000 +1h")
     mails = [mail for seconds in (3_700, *JOB_RETRY_SECONDS, 60) for mail in post.work(seconds)]
-    assert count_rows(mails, "coop order retry") == {("ada", "coop order retry"): 1}
+    assert count_rows(mails, "coop standing-order retry") == {("ada", "coop standing-order retry"): 1}
     with post.village.chain.store.view() as state:
         view = View(state)
         key, job = next((key, job) for key, job in sched.JOBS.scan(view) if job.owner == SAVINGS)

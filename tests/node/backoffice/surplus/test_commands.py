@@ -110,37 +110,37 @@ def test_a_refusal_names_the_rule_and_the_line_of_the_file(try_plan) -> None:
 
 
 def test_a_member_sees_the_own_part_from_the_vote_to_the_slip(village: Village, try_plan) -> None:
-    assert "No distribution plan" in village.ok("--as ada year")
+    assert "No distribution plan" in village.ok("--as ada surplus")
     file = make_plan(village, try_plan())
-    assert "--kept-days" in village("-y --as bo year propose 1").text
-    village.ok("-y --as bo year propose 1 --kept-days 1826")
-    village.ok("-y --as ada year into shares 1")
+    assert "--kept-days" in village("-y --as bo surplus propose 1").text
+    village.ok("-y --as bo surplus propose 1 --kept-days 1826")
+    village.ok("-y --as ada surplus payout-to shares 1")
     assert "class 1, or your current account if you have reached the holding limit" in village.ok(
-        "--as ada year"
+        "--as ada surplus"
     )
-    village.ok("-y --as ada year into savings 1")
+    village.ok("-y --as ada surplus payout-to savings 1")
     village.advance(DAY + 1)
     for who in ("ada", "bo", "cy", "dan", "eve"):
         village.ok(f"-y --as {who} vote 1 yes")
-        assert village.json(f"--as {who} year")["uncheckedLines"] == []
-    shown = village.ok("--as ada year")
+        assert village.json(f"--as {who} surplus")["uncheckedLines"] == []
+    shown = village.ok("--as ada surplus")
     assert (
         "coop vote 1 yes|no" in shown
         and "If the members approve, 44.9" in shown
         and "savings account 1" in shown
     )
-    assert "如果表决通过" in village.ok("--lang zh --as bo year")
+    assert "如果表决通过" in village.ok("--lang zh --as bo surplus")
     expected, before = (
-        sum(int(row["paid"]) for row in village.json("--as bo year")["rows"]),
+        sum(int(row["paid"]) for row in village.json("--as bo surplus")["rows"]),
         village.balance("bo"),
     )
     for days in (6, 3):
         village.advance(days * DAY)
     pay(village.chain, file, 1)
     assert village.balance("bo") - before == expected
-    assert "Paid on 2041-02-" in village.ok("--as ada year --year 2040")
-    assert "decided on this distribution plan" in village("-y --as bo year propose 1").text
-    assert "surplus.nothing" in village("-y --as bo year claim").text
+    assert "Paid on 2041-02-" in village.ok("--as ada surplus --year 2040")
+    assert "decided on this distribution plan" in village("-y --as bo surplus propose 1").text
+    assert "surplus.nothing" in village("-y --as bo surplus claim").text
 
 
 def test_a_list_that_is_not_what_the_own_statements_give_is_found(
@@ -153,16 +153,16 @@ def test_a_list_that_is_not_what_the_own_statements_give_is_found(
     monkeypatch.setattr("node.backoffice.surplus.allocation.compute_payout", cheat)
     make_plan(village, trial)
     for who in ("ada", "bo"):
-        code, text = village(f"--as {who} year")
+        code, text = village(f"--as {who} surplus")
         assert code and "year.differs" in text and "line 1" in text
-    assert village("--as dan year").code == 0
+    assert village("--as dan surplus").code == 0
 
 
 @pytest.mark.slow
 def test_a_row_that_the_gateway_changed_is_found(village: Village, try_plan, monkeypatch) -> None:
     make_plan(village, try_plan())
     monkeypatch.setattr(surplus_part.OwnRow, "of", partial(surplus_part.OwnRow.of, tax=0))
-    code, text = village("--as ada year")
+    code, text = village("--as ada surplus")
     assert code and "not the allocation that the operators confirmed" in text
 
 
@@ -188,12 +188,12 @@ def test_a_member_reads_no_records_of_another(village: Village) -> None:
 @pytest.mark.slow
 def test_rules_are_proposed_from_a_file(village: Village) -> None:
     Path("rules.toml").write_text('by_use = "60 %"\n[[reserve]]\npart = "10 %"\nuntil = "30 %"\n')
-    village.ok("-y --as ada year rules rules.toml")
+    village.ok("-y --as ada surplus rules rules.toml")
     (call,) = village.gateway.call("gov_get", proposal=1)["calls"]
     assert call["arguments"]["reserves"] == [{"fund": 0, "bp": 1_000, "untilBp": 3_000}]
     assert call["arguments"]["byUseBp"] == 6_000
     Path("rules.toml").write_text('\nby_use = "160 %"\n')
-    assert "rules.toml, line 2" in village("-y --as ada year rules rules.toml").text
+    assert "rules.toml, line 2" in village("-y --as ada surplus rules rules.toml").text
 
 
 @pytest.mark.slow

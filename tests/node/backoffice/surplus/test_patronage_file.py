@@ -68,8 +68,10 @@ def test_a_recorder_notes_in_several_calls_and_again_changes_nothing(typed: Vill
     monkeypatch.setattr(notes, "NOTES_MAX", 20)
     typed.home.keyring.save("ren", demo_key("ren"), None)
     Path("hours.csv").write_text("".join(f"{n},{10 * n}\n" for n in range(1, 51)))
-    assert typed("-y --as ada year note Hours 2040 hours.csv").code
-    answers = [typed.json("-y --quiet --as ren year note Hours 2040 hours.csv") for _ in range(2)]
+    assert typed("-y --as ada surplus record-patronage Hours 2040 hours.csv").code
+    answers = [
+        typed.json("-y --quiet --as ren surplus record-patronage Hours 2040 hours.csv") for _ in range(2)
+    ]
     assert answers == [{"members": 50, "points": 12_750, "changed": changed} for changed in (50, 0)]
     assert typed.gateway.post(
         {

@@ -61,7 +61,7 @@ def test_a_name_never_leads_to_somebody_else_unnoticed(typed: Village) -> None:
 
 
 def test_a_long_memo_and_an_unreadable_amount_are_refused_before_signing(typed: Village) -> None:
-    for line in ("pay bo 5", "order create bo 5 +1d", "request 5"):
+    for line in ("pay bo 5", "standing-order create bo 5 +1d", "request 5"):
         code, text = typed(f"--as ada -y {line} --memo {'x' * (MEMO_BYTES_MAX + 1)}")
         assert code == 2 and "at most 256 bytes; yours has 257" in text
     assert typed("--as ada -y pay bo abc").code == 2 and not typed.daemon.submitted

@@ -49,10 +49,10 @@ def test_an_order_that_is_refused_or_tried_leaves_no_grant(typed: Village) -> No
         ("01/04/2041", "can mean"),
         ("2041-02-03 --until 2041-02-02", "before it begins"),
     ):
-        code, text = typed(f"--as bo -y order create cy 5 {rest}")
+        code, text = typed(f"--as bo -y standing-order create cy 5 {rest}")
         assert code == 2 and why in text
     for day in ("2040-1-2", "2040/01/02", "2.1.2040", "tomorrow", "２０４０年1月2日"):
-        assert "first on 2040-01-02 00:00" in typed.ok(f"--as bo order create cy 5 {day} --dry-run")
+        assert "first on 2040-01-02 00:00" in typed.ok(f"--as bo standing-order create cy 5 {day} --dry-run")
     assert not typed.daemon.submitted
 
 
@@ -65,16 +65,18 @@ def test_grant_and_order_come_and_go_together_when_somebody_takes_the_number(typ
         return False
 
     typed.is_lost = come_between
-    first, second = (typed.json(f"--as bo -y order create cy {amount} tomorrow") for amount in (5, 6))
+    first, second = (
+        typed.json(f"--as bo -y standing-order create cy {amount} tomorrow") for amount in (5, 6)
+    )
     assert len(typed.daemon.submitted) == 3 and list_grants(typed) == [first["grant"], second["grant"]]
-    typed.ok(f"--as bo -y order cancel {first['job']}")
+    typed.ok(f"--as bo -y standing-order cancel {first['job']}")
     assert list_grants(typed) == [second["grant"]]
 
 
 def test_the_last_day_of_an_order_is_paid(typed: Village) -> None:
     before = typed.balance("cy")
     for amount, until in ((5, "2040-01-03"), (1, "2040-01-03T07:00")):
-        typed.ok(f"--as bo -y order create cy {amount} 2040-01-02T07:00 --every day --until {until}")
+        typed.ok(f"--as bo -y standing-order create cy {amount} 2040-01-02T07:00 --every day --until {until}")
     for _ in range(3):
         typed.advance(86_400)
     assert typed.balance("cy") == before + 1_200

@@ -19,7 +19,7 @@ def test_votes_wait_until_they_are_cast_and_sealed_ballots_until_they_are_opened
     typed.advance(4 * DAY)
     assert list_kinds(typed) == ["vote"] and "“Gus”等您投票" in typed.ok("--as ada --lang zh me")
     typed.ok("--as ada -y vote seal 1 yes")
-    assert list_kinds(typed) == ["ballot"] and "coop vote open 1" in typed.ok("--as ada me")
+    assert list_kinds(typed) == ["ballot"] and "coop vote reveal 1" in typed.ok("--as ada me")
 
 
 def test_the_next_instalment_is_shown_and_then_what_is_due(typed: Village) -> None:

@@ -73,11 +73,11 @@ def test_what_the_old_key_sealed_opens_after_a_rotation(typed_at_node: Village) 
     typed = typed_at_node
     typed.ok("--as cy -y memo publish")
     paid = typed.json("--as ada -y pay cy 1 --memo seeds --private")
-    pepper = typed.ok("--as cy papers pepper")
+    pepper = typed.ok("--as cy kyc secret")
     typed.ok("key new next --plain")
     typed.ok("--as cy -y key rotate next")
     assert typed.ok(f"--as next memo read {paid['id']}") == "seeds\n"
-    assert typed.ok("--as next papers pepper") == pepper
+    assert typed.ok("--as next kyc secret") == pepper
 
 
 def test_the_transcript_shows_what_its_commands_show(typed_at_node: Village) -> None:

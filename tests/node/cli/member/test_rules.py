@@ -1,4 +1,4 @@
-"""`coop rules`: newer rules are shown and proposed in plain words, and validators say that they have them."""
+"""`coop upgrades`: contract upgrades are shown and proposed, and validators declare that they have them."""
 
 import time
 from collections.abc import Iterator

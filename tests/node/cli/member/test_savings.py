@@ -26,10 +26,10 @@ def test_an_order_reads_dates_as_typed_and_leaves_nothing_when_it_is_not_made(ty
     assert "+100.00  your account" in typed.ok("--as ada savings statement 1")
     sent = len(typed.daemon.submitted)
     for day in ("2041-1-31", "31.01.2041", "2041年1月31日"):
-        said = typed.ok(f"--as ada savings order 1 ５元 {day} --dry-run")
+        said = typed.ok(f"--as ada savings autosave 1 ５元 {day} --dry-run")
         assert "Save 5.00 CNY in account 1 each month, first on 2041-01-31" in said
     for day in ("2041-02-30", "soon", "2039-01-01"):
-        assert typed(f"--as ada -y savings order 1 5 {day}").code in (1, 2)
+        assert typed(f"--as ada -y savings autosave 1 5 {day}").code in (1, 2)
     assert len(typed.daemon.submitted) == sent
 
 

@@ -30,13 +30,13 @@ def test_a_sealed_yes_is_never_called_an_abstention(voting: Village) -> None:
     receipt = voting.json("--as bo -y vote seal 1 赞成")
     shown = voting.ok("--as ada vote show 1 --prove")
     assert "sealed, 2 ballots of 50, not counted yet" in shown and "more yes" not in shown
-    right = voting.ok("--as ada vote may 1")
+    right = voting.ok("--as ada vote eligibility 1")
     assert "has cast a sealed ballot" in right and "until 2040-01-12 08:00" in voting.ok("vote list")
     voting.advance(7 * DAY)
     assert "abstain" not in sealed + shown + right + voting.ok(f"--as bo explain {receipt['ref']}")
     calendar = Path(receipt["calendar"]).read_bytes().decode()
     assert "DTSTART:20400111T0000" in calendar and "DTEND:20400112T0000" in calendar
-    assert '"Dan\\, go": coop vote open 1\r\n' in calendar and calendar.count("BEGIN:VALARM") == 2
+    assert '"Dan\\, go": coop vote reveal 1\r\n' in calendar and calendar.count("BEGIN:VALARM") == 2
 
 
 def test_any_command_of_that_day_opens_what_is_left_once(voting: Village) -> None:
@@ -50,7 +50,7 @@ def test_any_command_of_that_day_opens_what_is_left_once(voting: Village) -> Non
     assert voting.json("--as cy me")["name"] == "cy"
     assert "yes 1, no 1, not revealed or blank 0 of 50" in voting.ok("vote show 1")
     sent = len(voting.daemon.submitted)
-    assert voting.json("--as ada -y vote open 1")["ok"] and len(voting.daemon.submitted) == sent
+    assert voting.json("--as ada -y vote reveal 1")["ok"] and len(voting.daemon.submitted) == sent
 
 
 def test_a_ballot_is_opened_by_the_key_that_the_account_has_now(voting: Village) -> None:
@@ -68,7 +68,7 @@ def test_a_key_with_a_passphrase_is_reminded_and_a_missed_day_is_told_once(
     monkeypatch.setattr("getpass.getpass", lambda prompt: "rain")
     voting.ok("--as fay -y vote seal 1 yes")
     voting.advance(7 * DAY)
-    assert "before 2040-01-12 08:00: coop --as fay vote open 1" in voting.ok("vote list")
+    assert "before 2040-01-12 08:00: coop --as fay vote reveal 1" in voting.ok("vote list")
     voting.advance(DAY)
     assert "did not reveal the ballot of fay" in voting.ok("vote list")
     assert "fay" not in voting.ok("vote list") and count_yes(voting) == 0

@@ -102,7 +102,7 @@ def test_an_election_from_the_clerks_keys_to_the_count(village: Village) -> None
     assert cast_what_goes(village, HOUR_SECONDS) == [], "fewer than a crowd wait for the last day"
     restart_box(village)
     assert len(cast_what_goes(village, 6 * DAY)) == 1
-    assert [village.json(f"--as {name} vote count 1")["hasOwn"] for name in ("ada", "cy")] == [True, False]
+    assert [village.json(f"--as {name} vote recount 1")["hasOwn"] for name in ("ada", "cy")] == [True, False]
     village.advance(seconds_left(village) - LAST_CALL_SECONDS)
     cast_what_goes(village, 1)
     village.ok("--as cy vote secret 1")
@@ -110,7 +110,7 @@ def test_an_election_from_the_clerks_keys_to_the_count(village: Village) -> None
     village.advance(seconds_left(village) - CLOSING_SECONDS)
     assert "voting.state" in village("--as cy vote secret 1").text
     village.advance(DAY)
-    counted = village.json("--as cy vote count 1")
+    counted = village.json("--as cy vote recount 1")
     assert counted == {"askers": 3, "ballots": 3, "elected": [3], "hasOwn": True, "isSound": True}
     village.ok("--as eve vote clerk 1")
     assert len(list(village.home.path.glob("clerk-*"))) == 1
@@ -155,7 +155,7 @@ def test_nothing_on_a_node_joins_a_ballot_to_its_asker(
     assert sorted(kept, key=lambda one: raw.index(one.token)) == sorted(kept, key=lambda one: one.token)
     logged = "".join(capfd.readouterr())
     assert not any(one.hex()[:16] in logged for one in secrets) and not list(Path("ballots").iterdir())
-    counted = village.json("--as ada vote count 1")
+    counted = village.json("--as ada vote recount 1")
     assert (counted["yes"], counted["no"], counted["isSound"]) == (voters * 4 // 5, voters // 5, True)
 
 

@@ -22,7 +22,11 @@ def test_a_paper_of_an_election_is_no_yes(typed: Village) -> None:
     typed.ok("--as ada -y call-election seat board")
     typed.ok("--as bo -y vote stand 1")
     typed.advance(7 * DAY)
-    said = typed.ok("--as ada -y vote rank 1 bo") + typed.ok("vote show 1") + typed.ok("--as ada vote may 1")
+    said = (
+        typed.ok("--as ada -y vote rank 1 bo")
+        + typed.ok("vote show 1")
+        + typed.ok("--as ada vote eligibility 1")
+    )
     assert (
         "proposal 1: bo" in said and "ranked ballots 1 of 50" in said and "has cast a ranked ballot" in said
     )
@@ -30,6 +34,6 @@ def test_a_paper_of_an_election_is_no_yes(typed: Village) -> None:
 
 
 def test_a_file_that_is_not_there_is_named(typed: Village) -> None:
-    for line in ("docs register gone bylaws", "propose budget x --text @gone", "apply --papers gone"):
+    for line in ("docs register gone bylaws", "propose budget x --text @gone", "apply --id-document gone"):
         code, text = typed(f"--as ada -y {line}")
         assert code == 2 and "gone cannot be read" in text

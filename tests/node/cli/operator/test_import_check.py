@@ -1,4 +1,4 @@
-"""`coopd books read` and `coopd books answer` as a treasurer types them."""
+"""`coopd import check` and `coopd import resolve` as a treasurer types them."""
 
 import json
 import os
@@ -31,13 +31,13 @@ def coopd(tmp_path):
 def test_questions_are_answered_by_options_and_never_asked_again(coopd, tmp_path):
     sample = Sample("05", tmp_path)
     given = (sample.folder, "--given", sample.file)
-    asked = coopd("--json", "books", "read", *given)
+    asked = coopd("--json", "import", "check", *given)
     assert (asked.returncode, len(json.loads(asked.stdout)["questions"])) == (6, 3)
     assert not (sample.folder / "answers.toml").exists()
-    wrong = coopd("books", "answer", *given, "--set", "member.same=three")
+    wrong = coopd("import", "resolve", *given, "--set", "member.same=three")
     assert wrong.returncode == 2 and "one, two" in wrong.stderr
     settings = ["member.same members_export.csv!8,12=one", "member.same=two", "member.no_number=next"]
-    done = coopd("--lang", "zh", "books", "answer", *given, *(f"--set={one}" for one in settings))
+    done = coopd("--lang", "zh", "import", "resolve", *given, *(f"--set={one}" for one in settings))
     assert done.returncode == 0 and "已全部读取" in done.stdout
     assert len(sample.read().members) == 11
 
@@ -47,7 +47,7 @@ def test_questions_are_asked_at_a_terminal(coopd, tmp_path):
     given = ("--currency", "KES", "--share-price", "500", "--funds", "Social fund")
     keyboard, terminal = pty.openpty()
     os.write(keyboard, b"yes\nconfirm\n")
-    done = coopd("books", "answer", sample.folder, *given, stdin=terminal)
+    done = coopd("import", "resolve", sample.folder, *given, stdin=terminal)
     os.close(keyboard)
     os.close(terminal)
     assert done.returncode == 0 and "All totals agree" in done.stdout
@@ -62,7 +62,7 @@ def test_questions_are_asked_at_a_terminal(coopd, tmp_path):
 
 def test_problems_end_with_1_and_private_output_shows_cells(coopd, tmp_path):
     sample = Sample("09", tmp_path)
-    done = coopd("books", "read", sample.folder, "--given", sample.file, "--private")
+    done = coopd("import", "check", sample.folder, "--given", sample.file, "--private")
     assert done.returncode == 1 and "E6" in done.stdout and "five" not in done.stdout
 
 
@@ -70,12 +70,12 @@ def test_the_founded_co_op_says_what_is_given(coopd, tmp_path):
     folder = tmp_path / "books"
     folder.mkdir()
     (folder / "members.csv").write_text(MEMBERS)
-    unfounded = coopd("books", "read", folder)
+    unfounded = coopd("import", "check", folder)
     assert unfounded.returncode == 2 and "--currency" in unfounded.stderr
     founding = ["--name", "Lakeside", "--kind", "sacco", "--currency", "UGX", "--zone", "Africa/Kampala"]
     founded = coopd("--yes", "found", *founding, "--share-price", "5000", "--who", "ada", "--plain")
     assert founded.returncode == 0, founded.stderr
-    found = json.loads(coopd("--json", "books", "read", folder, "--cut-over", "2026-11-30").stdout)
+    found = json.loads(coopd("--json", "import", "check", folder, "--cut-over", "2026-11-30").stdout)
     assert [found["given"][key] for key in ("asset", "decimals", "share_par")] == ["UGX", 0, 5000]
     assert found["given"]["products"]["savings"] and found["given"]["products"]["loans"]
     assert "member.card ada" in [one["id"] for one in found["questions"]]

@@ -1,4 +1,4 @@
-"""Whom `coopd books page` answers, and what it takes: the real command, by HTTP."""
+"""Whom `coopd import ui` answers, and what it takes: the real command, by HTTP."""
 
 import http.client
 import json

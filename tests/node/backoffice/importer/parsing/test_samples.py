@@ -64,7 +64,7 @@ def test_private_output_has_no_name(case, tmp_path):
 @pytest.mark.parametrize("case", CASES)
 def test_the_chinese_summary_has_no_english_sentence(case, tmp_path):
     text = describe_reading(Sample(case, tmp_path).read(), "zh", private=True)
-    assert not re.findall(r"[a-z]+ [a-z]+ [a-z]+", re.sub(r"coopd books \w+|members old laptop", "", text))
+    assert not re.findall(r"[a-z]+ [a-z]+ [a-z]+", re.sub(r"coopd import \w+|members old laptop", "", text))
 
 
 # --- saved again

@@ -135,7 +135,7 @@ class Both:
         self.slips += 1
         address = self.office.home.format_address(self.office.chain.book.members[member - 1].address)
         self.office.ok(f"--as wema -y cash in {address} {money(amount)} R-{self.slips}")
-        self.office.ok(f"--as wema -y desk call '{call}'", self.codes[member].encode())
+        self.office.ok(f"--as wema -y teller call '{call}'", self.codes[member].encode())
 
     def deposit(self, member, amount):
         self.enter(member, amount, f"savings.deposit {member} {money(amount)}")
@@ -224,7 +224,7 @@ def test_each_planted_difference_is_found_on_its_day_and_none_is_invented(both):
     report = both.compare(dec(32), "--accept m-0003 --by omari --reason '=two days late'")
     assert report["ready"] and report["repeated"] and both.compare(dec(32))["ready"]
     for language, verdict in (("en", "The previous system can be retired"), ("zh", "可以停用旧系统")):
-        ran = both.office.coopd(f"--lang {language} books compare books --export exports/{dec(32)}")
+        ran = both.office.coopd(f"--lang {language} import reconcile books --export exports/{dec(32)}")
         assert ran.code == 0 and verdict in ran.text and "omari" in ran.text and "0.22" in ran.text
 
     both.old.savings["M-0003"] -= 22
@@ -263,7 +263,7 @@ def test_a_new_member_with_two_numbers_is_paired_once(both):
     both.old.shares["M-0009"], both.old.cash = 5, both.old.cash + 250_000
     both.old.begin(dec(1))
     both.old.export(Path("exports/1"), dec(1))
-    shown = both.office.coopd("books compare books --export exports/1")
+    shown = both.office.coopd("import reconcile books --export exports/1")
     assert (
         shown.code == 1
         and "only in the export" in shown.text

@@ -8,7 +8,6 @@ import datetime
 import re
 import shlex
 import unicodedata
-from collections.abc import Sequence
 from contextlib import suppress
 from difflib import get_close_matches
 from pathlib import Path
@@ -16,18 +15,15 @@ from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 import msgspec
 
-from node.cli.member.member_session import is_chinese, session, tr
+from node.client.describe.formatter import ValueFormatter
 from node.client.instructions import name_call
 from node.client.json_values import AMOUNT_NAMES, camel, from_hex, kind_value
-from node.client.known_contracts import get_contract
-from node.client.lookups import find_currency
-from node.client.plugin_enums import find_plugin_words
-from node.client.profile import Profile
-from node.client.rpc import RpcClient
+from node.client.known_contracts import INSTALLED, KnownContracts
+from node.client.plugin_enums import words_of
 from node.client.transactions import Asset
-from node.common.amounts import format_amount
 from node.common.failure import Exit, Failure
-from node.common.i18n.message import Message, _, join_messages, two_texts
+from node.common.i18n.catalogue import ENGLISH
+from node.common.i18n.message import Message, _, computed, join_messages, verbatim
 from node.common.i18n.shared_messages import NOTHING_SIGNED, SENTENCE
 from node.common.parsing import (
     BadInput,
@@ -57,7 +53,6 @@ from protocol.vm.kinds import (
     Kind,
     Many,
     Maybe,
-    Named,
 )
 
 if TYPE_CHECKING:
@@ -82,26 +77,8 @@ class NoMember(Failure, ValueError):
     """Somebody has not applied for membership."""
 
 
-class CallParser:
-    """Parse the arguments of calls as they are typed.
-
-    Args:
-        now: time of the chain, Unix seconds, from which `+3d` counts.
-        utc_offset_seconds: of the co-op's calendar.
-
-    Attributes:
-        usual_asset: is meant where none is named; without it, the first one of the chain.
-    """
-
-    def __init__(self, client: RpcClient, home: Profile, now: int, utc_offset_seconds: int) -> None:
-        self.client = client
-        self.home = home
-        self.now = now
-        self.zone = datetime.timezone(datetime.timedelta(seconds=utc_offset_seconds))
-        self.usual_asset: Asset | None = None
-        self._offset_seconds = utc_offset_seconds
-        self._assets: dict[int, Asset] = {}
-        self._height = 0
+class CallParser(ValueFormatter):
+    """Parse the arguments of calls as they are typed, by the currencies and names that format them."""
 
     # --- calls
 
@@ -117,7 +94,7 @@ class CallParser:
         """
         from protocol.vm.program import literal
 
-        contract, method = find_method(name)
+        contract, method = find_method(name, self.contracts)
         fields, at = list(method.arguments), method.owner_at
         given: list[str | None] = list(texts)
         if owner is not None and at >= 0 and len(texts) < len(fields):
@@ -159,7 +136,7 @@ class CallParser:
         for part in text.split(";"):
             name, *texts = split_call(part)
             calls.append(self.parse_call(name, texts, owner, actor))
-        return pin_program(tuple(calls))
+        return pin_program(tuple(calls), self.contracts)
 
     # --- values
 
@@ -232,7 +209,7 @@ class CallParser:
         if kind.name == "asset" and not text:
             return self.asset().number
         if kind.name == "asset":
-            return {a.symbol: a.number for a in self._all_assets().values()}.get(text.upper(), -1)
+            return {a.symbol: a.number for a in self.list_assets().values()}.get(text.upper(), -1)
         if kind.name == "member":
             return self.member(text)
         if kind.name == "seconds":
@@ -240,13 +217,13 @@ class CallParser:
         if field.name in ("contract", "method"):
             contract = known.get("contract")
             if not isinstance(contract, int):
-                return find_contract(text).id
-            if (found := get_contract(contract)) is None:
+                return find_contract(text, self.contracts).id
+            if (found := self.contracts.get(contract)) is None:
                 raise ValueError(
                     f"contract {contract} is not known here: give the number of its {field.name}"
                 )
-            return find_method(f"{found.name}.{text}").method.id
-        words = {word: number for number, word in words_of(kind, field.doc).items()}
+            return find_method(f"{found.name}.{text}", self.contracts).method.id
+        words = {word: number for number, word in words_of(kind, field.doc, self.contracts).items()}
         if word := find_name(text, words) or find_name(f"{text}/{text}", words):  # ACT is short for ACT/ACT
             return words[word]
         raise ValueError("a whole number" if not words else f"one of {', '.join(words)}")
@@ -258,7 +235,7 @@ class CallParser:
             return int(span[2]) * UNIT_SECONDS[_CHINESE_UNITS.get(span[3], span[3])] + (
                 self.now if span[1] else 0
             )
-        return parse_moment(text, self._offset_seconds, self.now)
+        return parse_moment(text, self.utc_offset_seconds, self.now)
 
     def last_second(self, text: str) -> int:
         """Read an end as `seconds` does; a day without a time belongs to it whole."""
@@ -285,66 +262,19 @@ class CallParser:
             )
         return int(found["member"])
 
-    def asset(self, number: Value = None) -> Asset:
-        """Return an asset, or the usual one."""
-        assets = self._all_assets()
-        if isinstance(number, int) and number in assets:
-            return assets[number]
-        return self.usual_asset or next(iter(assets.values()))
-
-    def has_currencies(self) -> bool:
-        """Return whether the co-op has more than one asset."""
-        return len(self._all_assets()) > 1
-
-    def find_currency(self, fields: Sequence[Field], values: dict[str, Any]) -> int | None:
-        """Return the asset of the amounts in a record: the one it names, or that of its account or loan."""
-        if isinstance(
-            named := values.get("asset", values.get("depositAsset", values.get("deposit_asset"))), int
-        ):
-            return named
-        return find_currency(self.client, fields, values) if self.has_currencies() else None
-
-    def height(self) -> int:
-        """Return a height that the chain has reached in this run."""
-        self._all_assets()
-        return self._height
-
-    def format_amount(self, minor: int, asset_number: Value = None) -> str:
-        """Write an amount with its currency."""
-        asset = self.asset(asset_number)
-        is_yuan = is_chinese() and asset.symbol == "CNY" and len(self._assets) == 1
-        return format_amount(minor, asset.decimals, "元" if is_yuan else asset.symbol)
-
     def find_asset(self, symbol: str) -> Asset:
         """Return the asset of a symbol, or the first one of the chain when none is named.
 
         Raises:
             Failure: there is no such asset.
         """
-        for asset in self._all_assets().values():
+        for asset in self.list_assets().values():
             if normalise(symbol).upper() in ("", asset.symbol):
                 return asset
         raise _refused(
             _("there is no currency {symbol}", symbol=symbol[:20]),
             _("see: coop query assets assets 0"),
         )
-
-    def format_time(self, seconds: int) -> str:
-        """Write a time as the co-op's calendar and clocks show it."""
-        try:
-            at = datetime.datetime.fromtimestamp(seconds, self.zone)
-        except (ValueError, OverflowError, OSError):
-            return f"{seconds:,}"  # beyond the calendar
-        return tr("{at:%Y-%m-%d %H:%M}", at=at)
-
-    def _all_assets(self) -> dict[int, Asset]:
-        if not self._assets:
-            answer = self.client.call("assets_assets", after=0)
-            self._height = answer.get("height", 0)
-            for item in answer["value"]:
-                number = int(item["asset"])
-                self._assets[number] = Asset(number, str(item["symbol"]), int(item["decimals"]))
-        return self._assets
 
 
 def _is_day(text: str) -> bool:
@@ -371,21 +301,14 @@ def parse_memo(text: str) -> bytes:
     return memo
 
 
-def words_of(kind: Integer, doc: str) -> dict[int, str]:
-    """Return the words for the numbers of a field; nothing for plain numbers."""
-    if isinstance(kind, Named):
-        return kind.words
-    return find_plugin_words(kind, doc) if session.has_plugins else {}
-
-
-def pin_program(calls: tuple[Value, ...]) -> bytes:
+def pin_program(calls: tuple[Value, ...], contracts: KnownContracts) -> bytes:
     """Return the bytes of a stored program that runs with today's versions of its contracts, or fails."""
     from protocol.builtins import NEWEST
 
-    used: list[int] = sorted({call.contract.id for call in map(name_call, calls) if call})
-    versions = {number: session.contracts().by_id[number].version for number in used}
+    used: list[int] = sorted({named.contract.id for call in calls if (named := name_call(call, contracts))})
+    versions: dict[int, int] = {number: contracts.load_registry().by_id[number].version for number in used}
     if any(number in versions for number, _ in NEWEST):
-        versions = dict.fromkeys(used, 1) | dict(session.fetch_versions())
+        versions = dict.fromkeys(used, 1) | contracts.fetch_versions()
     return codec.encode((tuple([(number, versions[number]) for number in used]), calls))
 
 
@@ -409,15 +332,15 @@ def parse_digest(text: str) -> bytes:
     return digest_file(Path(text[1:])) if text.startswith("@") else from_hex(text)
 
 
-def find_contract(name: str) -> "Contract":
+def find_contract(name: str, contracts: KnownContracts = INSTALLED) -> "Contract":
     """Return a contract by name.
 
     Raises:
         Failure: there is none.
     """
-    found = get_contract(name)
+    found = contracts.get(name)
     if found is None:
-        close = join_messages(get_close_matches(name, sorted(session.contracts().by_name)))
+        close = join_messages(get_close_matches(name, sorted(contracts.load_registry().by_name)))
         raise _refused(
             _("there is no contract {name}", name=name[:40]),
             _("closest matches: {close}", close=close) if close else _("see: coop call --help"),
@@ -425,13 +348,13 @@ def find_contract(name: str) -> "Contract":
     return found
 
 
-def find_method(name: str) -> FoundMethod:
+def find_method(name: str, contracts: KnownContracts = INSTALLED) -> FoundMethod:
     """Return `contract.method`, also as it is written in JSON.
 
     Raises:
         Failure: there is none.
     """
-    contract = find_contract(name.partition(".")[0])
+    contract = find_contract(name.partition(".")[0], contracts)
     wanted = name.partition(".")[2]
     for method in contract.methods:
         if wanted in (method.name, camel(method.name)):
@@ -443,31 +366,31 @@ def find_method(name: str) -> FoundMethod:
     )
 
 
-def explain_kind(kind: Kind) -> str:
+def explain_kind(kind: Kind) -> Message:
     """Say how a value of a kind is typed."""
     match kind:
         case Maybe(kind=inner):
-            return explain_kind(inner) + tr(", or -")
+            return explain_kind(inner) + _(", or -")
         case Data(name="address"):
-            return tr("a contact or an address")
+            return _("a contact or an address")
         case Data(name="hash"):
-            return tr("0x-hex, or @FILE for the hash of a file")
+            return _("0x-hex, or @FILE for the hash of a file")
         case Data(name=name) if name.startswith("program"):
-            return tr("calls such as ") + "'treasury.approve 3; assets.set_status CNY 1'"
+            return _("calls such as ") + "'treasury.approve 3; assets.set_status CNY 1'"
         case Integer(name=name) if name in AMOUNT_NAMES:
-            return tr("an amount such as 25.50")
+            return _("an amount such as 25.50")
         case Integer(name="seconds"):
-            return tr("3d, +3d from now, or a date")
+            return _("3d, +3d from now, or a date")
         case Integer(name="member" | "asset" as name):
-            return tr("{name}: number or name", name=name)
+            return _("{name}: number or name", name=name)
         case Many() | Fields() | Anything():
-            return f"JSON of {kind.name[:60]}"
-        case Integer():
-            return tr("{kind.name}", kind=kind)
+            return _("JSON of {kind}", kind=kind.name[:60])
+        case Integer(low=low, high=high):
+            return _("a whole number from {low:,} to {high:,}", low=low, high=high)
         case Flag():
-            return tr(kind.name, "是或否")
+            return _("yes or no", "kind of argument")
         case _:
-            return kind.name
+            return verbatim(kind.name)
 
 
 def read_plain(value: Any) -> Value:
@@ -484,7 +407,9 @@ def _misfit(field: Field, kind: Kind, text: str, cause: str = "") -> Failure:
     why = _(
         "{name}: {text!r} is no {kind}{cause}", name=field.name, text=text[:60], kind=kind.name, cause=cause
     )
-    return _refused(why, two_texts(field.doc or "see: coop call --help", f"请填写：{explain_kind(kind)}"))
+    how = _("enter {how}", "value of a field", how=explain_kind(kind))
+    english = field.doc or "see: coop call --help"
+    return _refused(why, computed(lambda language: english if language == ENGLISH else how.render(language)))
 
 
 def _refused(why: Message, how: Message) -> Failure:

@@ -2,7 +2,7 @@
 
 from typing import TYPE_CHECKING, NamedTuple
 
-from node.client.known_contracts import get_method
+from node.client.known_contracts import INSTALLED, KnownContracts
 from protocol import codec
 from protocol.codec import Value
 
@@ -23,11 +23,11 @@ class NamedCall(NamedTuple):
         return f"{self.contract.name}.{self.method.name}"
 
 
-def name_call(instruction: Value) -> NamedCall | None:
+def name_call(instruction: Value, contracts: KnownContracts = INSTALLED) -> NamedCall | None:
     """Return the call that an instruction makes; None for an assertion, or if it fits no known method."""
     match instruction:
         case (int(contract_id), int(method_id), _, tuple(values)):
-            if found := get_method(contract_id, method_id):
+            if found := contracts.get_method(contract_id, method_id):
                 contract, method = found
                 names = [field.name for field in method.arguments]
                 if len(names) == len(values):

@@ -5,13 +5,12 @@ import unicodedata
 from collections.abc import Mapping, Sequence
 from typing import Final
 
-from node.cli.member.member_session import session, tr
 from node.client.arguments import NOTHING, CallParser, explain_kind
 from node.client.describe.module_context import list_objects, open_speaker
 from node.client.describe.module_formatter import AMOUNTS, PERCENT_DIGITS, ModuleTexts
 from node.client.describe.schema import Given, Scope, find_object, is_optional, leave_out, list_actions
 from node.common.failure import Exit, Failure
-from node.common.i18n.message import Message, _, verbatim
+from node.common.i18n.message import Message, Translator, _, verbatim
 from node.common.i18n.shared_messages import SENTENCE
 from node.common.journal.memo_text import format_line
 from node.common.parsing import BadInput, fold_name, normalise, parse_amount
@@ -95,7 +94,7 @@ class ArgumentReader:
                 return unicodedata.normalize("NFC", text)
             case Data(name="seal"):
                 secret = self.read(Field(field.name, SECRET), text, scope)
-                return compute_seal(session.me().address, str(secret))
+                return compute_seal(self.words.find_account(), str(secret))
             case Number():
                 return self._find_object(kind.name, text)
             case Named() if found := self._find_state(kind, text):
@@ -106,7 +105,7 @@ class ArgumentReader:
                 number = normalise(text).removesuffix("%").strip()
                 return parse_amount(number, PERCENT_DIGITS[name], may_be_zero=True)
             case Integer(name="day"):
-                offset = session.home.chain().genesis.utc_offset_seconds
+                offset = self.words.utc_offset_seconds
                 return compute_day(Seconds(self.words.seconds(text)), offset)
             case Integer(name="fund") if not normalise(text).isdecimal():
                 funds = self.words.client.call("treasury_funds", after=0)["value"]
@@ -176,6 +175,7 @@ def _choose(called: str, text: str, titles: dict[int, str]) -> int:
 
 def explain_argument(wording: ModuleTexts, kind: Kind) -> str:
     """Say how a value of a kind is typed."""
+    tr = Translator(wording.language)
     match kind := bare(kind):
         case Many(kind=inner, high=high):
             each = explain_argument(wording, inner)
@@ -200,7 +200,7 @@ def explain_argument(wording: ModuleTexts, kind: Kind) -> str:
             return tr("a secret phrase, to be entered again later")
         case Flag():
             return tr("yes or no")
-    return explain_kind(kind)
+    return tr(explain_kind(kind))
 
 
 def refuse(why: Message, how: Message) -> Failure:

@@ -3,17 +3,24 @@
 import re
 from typing import Final
 
-from node.cli.member.member_session import session
-from protocol.vm.kinds import U8, U16, U32, U48, U63, Integer
+from node.client.known_contracts import KnownContracts
+from protocol.vm.kinds import U8, U16, U32, U48, U63, Integer, Named
 
 _PLAIN_KINDS: Final = (U8, U16, U32, U48, U63)
 
 
-def find_plugin_words(kind: Integer, doc: str) -> dict[int, str]:
+def words_of(kind: Integer, doc: str, contracts: KnownContracts) -> dict[int, str]:
+    """Return the words for the numbers of a field; nothing for plain numbers."""
+    if isinstance(kind, Named):
+        return kind.words
+    return _find_plugin_words(kind, doc, contracts) if contracts.has_plugins else {}
+
+
+def _find_plugin_words(kind: Integer, doc: str, known: KnownContracts) -> dict[int, str]:
     """Return the words that a field's text lists, else those on which all fields of its kind agree."""
     if (own := _parse_labels(doc)) or kind in _PLAIN_KINDS:
         return own
-    contracts = session.contracts().contracts
+    contracts = known.load_registry().contracts
     fields = [field for one in contracts for table in one.tables for field in table.fields]
     fields += [field for one in contracts for method in one.methods for field in method.arguments]
     found = [words for field in fields if field.kind == kind and (words := _parse_labels(field.doc))]

@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, Any
 from node.cli.member.member_session import session, tr
 from node.client.arguments import CallParser
 from node.client.gas import TRIAL_GAS_BOUGHT, TRIAL_GAS_MIN, GasTerms
-from node.client.known_contracts import BUILTIN_NAMES
+from node.client.known_contracts import BUILTIN_NAMES, KnownContracts
 from node.client.lookups import check_list_length
 from node.client.outbox import Outbox, Record, TxStatus, Unanswered
 from node.client.rpc import WRONG_KEY, RpcClient
@@ -80,7 +80,15 @@ def open_actor() -> Account:
 
 def open_words(client: RpcClient, genesis: Genesis) -> CallParser:
     """Return what reads and writes names, amounts and times of a chain."""
-    return ModuleCallParser(client, session.home, read_time(client, genesis), genesis.utc_offset_seconds)
+    return ModuleCallParser(
+        client,
+        session.home,
+        read_time(client, genesis),
+        genesis.utc_offset_seconds,
+        language=session.terminal.language,
+        contracts=KnownContracts(lambda: client, has_plugins=session.has_plugins),
+        find_account=lambda: session.me().address,
+    )
 
 
 def simulate(actor: Account, calls: tuple[Value, ...], terms: GasTerms, gas: int = 0) -> dict[str, Any]:

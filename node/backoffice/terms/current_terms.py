@@ -1,14 +1,14 @@
 """Read a co-op's current currencies, funds, products and types of votes from the chain."""
 
 from collections.abc import Callable
-from functools import cache
+from functools import cache, partial
 from typing import Any, Final, NamedTuple
 
 from node.backoffice.terms.all_forms import FORMS
 from node.backoffice.terms.context import Coop, Currency, Existing
-from node.cli.member.member_session import session
 from node.client.arguments import CallParser, find_method
 from node.client.json_values import camel, kind_value
+from node.client.profile import Profile
 from node.client.submit import query_all, run_query
 from node.common.failure import Failure
 from node.common.i18n.message import _
@@ -63,11 +63,11 @@ def open_coop(words: CallParser) -> Coop:
         funds=number("fund"),
         share_classes=number("shares"),
         votes=number("vote"),
-        find_address=_find_address,
-        name_of=_name_address,
+        find_address=partial(_find_address, words.home),
+        name_of=partial(_name_address, words.home),
         find_existing=lambda form, name: _find_existing(form, name, list_rows(form), words),
         list_existing=lambda form: tuple(number(form)),
-        registry=session.contracts(),
+        registry=words.contracts.load_registry(),
     )
 
 
@@ -89,10 +89,12 @@ def _find_existing(form: str, wanted: str, rows: list[Row], words: CallParser) -
             return None
         # A product that was replaced has the name of the new one, and is closed.
         row = max(same, key=lambda row: (row.get("isOpen", True), row[key]))
-        return _read(form, int(row[key]), str(row["name"]), {**row, **_find_rest(form, row, words)})
+        return _read(form, int(row[key]), str(row["name"]), {**row, **_find_rest(form, row, words)}, words)
     query = _SINGLE.get(form)
     found = None if query is None else query(words, wanted)
-    return None if found is None else _read(form, 0, "" if FORMS[form].known_by == "" else wanted, found)
+    return (
+        None if found is None else _read(form, 0, "" if FORMS[form].known_by == "" else wanted, found, words)
+    )
 
 
 def _find_rest(form: str, row: Row, words: CallParser) -> Row:
@@ -105,9 +107,9 @@ def _find_rest(form: str, row: Row, words: CallParser) -> Row:
     return {}
 
 
-def _read(form: str, number: int, name: str, row: Row) -> Existing:
+def _read(form: str, number: int, name: str, row: Row, words: CallParser) -> Existing:
     """Return a row of the chain as the arguments that would make it."""
-    method, hrp = find_method(FORMS[form].method).method, session.home.chain().hrp
+    method, hrp = find_method(FORMS[form].method, words.contracts).method, words.home.chain().hrp
     values = [kind_value(f.kind, row[camel(f.name)], hrp, f.name) for f in method.arguments]
     return Existing(number, name, tuple(values))
 
@@ -118,8 +120,8 @@ def _fetch_office(words: CallParser, name: str) -> Row | None:
 
 
 def _fetch_cashier(words: CallParser, name: str) -> Row | None:
-    asset, hrp = words.asset().number, session.home.chain().hrp
-    cashier = format_address(session.home.find_address(name), hrp)
+    asset, hrp = words.asset().number, words.home.chain().hrp
+    cashier = format_address(words.home.find_address(name), hrp)
     row = words.client.call("assets_cashier", cashier=cashier, asset=asset)["value"]
     return None if row is None else {**row, "cashier": cashier, "asset": asset}
 
@@ -150,14 +152,14 @@ _SINGLE: Final[dict[str, Callable[[CallParser, str], Row | None]]] = {
 """Queries of what a co-op has once, or for each name."""
 
 
-def _find_address(name: str) -> Address:
+def _find_address(home: Profile, name: str) -> Address:
     try:
-        return session.home.find_address(name)
+        return home.find_address(name)
     except Failure as nobody:
         raise ValueError(_("a contact or an address: {what}", what=nobody.what)) from None
 
 
-def _name_address(address: Address) -> str:
+def _name_address(home: Profile, address: Address) -> str:
     """Return a contact's name, or the whole address, which can be read again."""
-    text = session.home.format_address(address)
-    return next((name for name, known in session.home.contacts().items() if known == text), text)
+    text = home.format_address(address)
+    return next((name for name, known in home.contacts().items() if known == text), text)

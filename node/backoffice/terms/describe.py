@@ -8,14 +8,13 @@ from node.backoffice.terms.current_terms import open_coop
 from node.backoffice.terms.decision import Decision, recognise
 from node.backoffice.terms.form import Form, Terms
 from node.backoffice.terms.toml_writer import describe_value
-from node.cli.member.member_session import session, tr
 from node.client.arguments import CallParser
 from node.client.describe.calls import describe_call
 from node.client.describe.module_proposals import explain_adoption
-from node.client.describe.values import quote
+from node.client.describe.values import say_title
 from node.client.instructions import list_calls, name_call, unwrap
 from node.client.lookups import find_title
-from node.common.i18n.message import _
+from node.common.i18n.message import Translator, _
 from node.common.i18n.rule_changes import explain_upgrade, format_changes
 from node.common.i18n.shared_messages import ABOUT
 from node.common.journal.memo_text import format_line
@@ -32,14 +31,14 @@ def describe_program(raw: bytes, words: CallParser) -> list[str]:
     """Write what a stored program does: of a decision with many values those that differ, else the call."""
     lines, name_type = [], partial(find_title, words.client, "proposal type")
     for call in list_calls(raw):
-        changes = format_changes(explain_upgrade(call) or explain_adoption(call, name_type), tr)
+        changes = format_changes(explain_upgrade(call) or explain_adoption(call, name_type), words.tr)
         lines += changes or _describe_named(call, words) or [describe_call(call, words)]
     return [f"  {format_line(line)}" for line in lines]
 
 
 def _describe_named(call: Value, words: CallParser) -> list[str]:
     """Write a call as the decision that it makes; nothing when it has few values, or no form."""
-    if (found := name_call(call)) is None:
+    if (found := name_call(call, words.contracts)) is None:
         return []
     values = tuple(map(unwrap, found.arguments.values()))
     if not Fields(found.method.arguments).holds(values):
@@ -48,38 +47,38 @@ def _describe_named(call: Value, words: CallParser) -> list[str]:
         typed = Terms(form, found.contract, found.method, values)
         if typed.name == form.closed_by:
             closed = open_coop(words).find_existing(form.name, str(found.arguments["product"]))
-            return [] if closed is None else [_name(form, closed.name) + tr(", closed")]
+            return [] if closed is None else [_name(form, closed.name, words.tr) + words.tr(", closed")]
         if typed.name in (form.method, form.set_by) and len(form.keys) > KEYS_SHORT:
             decision = recognise(typed, open_coop(words))
-            return [] if decision is None else describe_decision(decision)
+            return [] if decision is None else describe_decision(decision, words.tr)
     return []
 
 
-def describe_decision(decision: Decision) -> list[str]:
+def describe_decision(decision: Decision, tr: Translator) -> list[str]:
     """Say what is decided, and in which values it differs from what it is like."""
     is_change = decision.changed is not None
-    title = _title(decision)
-    like = tr(", based on {like}", like=quote(decision.like))
+    title = _title(decision, tr)
+    like = tr(", based on {like}", like=say_title(decision.like))
     lines = [title + (tr(", changed") if is_change else like)]
     for key, value, usual in decision.differences:
-        lines.append(f"  {key.name:<18} " + _label(_format_change(value, usual), key.doc))
+        lines.append(f"  {key.name:<18} " + _label(_format_change(value, usual, tr), key.doc, tr))
     if is_change and decision.form.closed_by:
         lines.append("  " + tr("It replaces the old one; existing loans keep their terms."))
     return lines
 
 
-def _title(decision: Decision) -> str:
+def _title(decision: Decision, tr: Translator) -> str:
     if decision.changed is not None:
-        return _name(decision.form, decision.changed.name)
-    return _label(_("New ") + decision.form.title, decision.name).rstrip(":： ")
+        return _name(decision.form, decision.changed.name, tr)
+    return _label(_("New ") + decision.form.title, decision.name, tr).rstrip(":： ")
 
 
-def _name(form: Form, name: str) -> str:
-    title = session.terminal.translate(form.title)
-    return _label(title[0].upper() + title[1:], name).rstrip(":： ")
+def _name(form: Form, name: str, tr: Translator) -> str:
+    title = tr(form.title)
+    return _label(title[0].upper() + title[1:], name, tr).rstrip(":： ")
 
 
-def _format_change(value: Any, usual: Any) -> str:
+def _format_change(value: Any, usual: Any, tr: Translator) -> str:
     """Write a value and what it was; of a list what comes and goes."""
     if usual is None:
         return describe_value(value) or tr("none")
@@ -93,19 +92,19 @@ def _format_change(value: Any, usual: Any) -> str:
     return tr("{now} instead of {was}", now=now, was=was)
 
 
-def _label(subject: str, text: str) -> str:
-    return session.terminal.translate(ABOUT(subject=subject, text=text))
+def _label(subject: str, text: str, tr: Translator) -> str:
+    return tr(ABOUT(subject=subject, text=text))
 
 
-def title_of(decisions: list[Decision]) -> str:
+def title_of(decisions: list[Decision], tr: Translator) -> str:
     """Return the title of a proposal that names none."""
     titles = []
     for decision in decisions:
-        titles.append(_title(decision))
+        titles.append(_title(decision, tr))
         if decision.changed is not None:
             values = [
                 f"{key.name.replace('_', ' ')} {describe_value(value)}"
                 for key, value, _ in decision.differences
             ]
-            titles[-1] = _label(titles[-1], ", ".join(values))
+            titles[-1] = _label(titles[-1], ", ".join(values), tr)
     return "; ".join(titles).encode()[:TITLE_BYTES].decode(errors="ignore")

@@ -1,7 +1,7 @@
 """Turn a TOML file or options into the program of a decision, for a vote or for the board."""
 
 import tomllib
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from dataclasses import make_dataclass
 from pathlib import Path
 from typing import TYPE_CHECKING, Annotated, Any, NamedTuple, TypeAlias
@@ -23,7 +23,6 @@ from node.backoffice.terms.form import (
     describe_problems,
     locate_nothing,
 )
-from node.cli.member.member_session import session
 from node.client.arguments import CallParser, pin_program
 from node.client.submit import run_query
 from node.common.failure import Exit, Failure
@@ -114,11 +113,12 @@ def find_named(text: str, coop: Coop) -> tuple[Form, Existing]:
     )
 
 
-def read_shown(words: CallParser, asked: Asked, program: str) -> list[Decision]:
+def read_shown(words: CallParser, asked: Asked, program: str, show: Callable[[str], None]) -> list[Decision]:
     """Read what shall be decided by name, and show it in words.
 
     Args:
         program: calls that were typed; there must be none.
+        show: is given the description of the decisions.
 
     Raises:
         Failure: terms.refused, with all problems at once; or nothing can be decided.
@@ -129,8 +129,8 @@ def read_shown(words: CallParser, asked: Asked, program: str) -> list[Decision]:
             _("propose the calls separately"),
         )
     decisions = read_decisions(words, asked)
-    lines = [line for decision in decisions for line in describe_decision(decision)]
-    session.terminal.note("\n".join(lines))
+    lines = [line for decision in decisions for line in describe_decision(decision, words.tr)]
+    show("\n".join(lines))
     return decisions
 
 
@@ -215,9 +215,11 @@ def read_options(options: Options | None) -> dict[str, Any]:
 # --- who decides
 
 
-def make_program(decisions: list[Decision], actor: Value) -> bytes:
+def make_program(words: CallParser, decisions: list[Decision], actor: Value) -> bytes:
     """Return the bytes of a stored program that carries decisions out."""
-    return pin_program(tuple([step.make_call(actor) for found in decisions for step in found.steps]))
+    return pin_program(
+        tuple([step.make_call(actor) for found in decisions for step in found.steps]), words.contracts
+    )
 
 
 def find_type(words: CallParser, kind: str) -> int:
@@ -265,7 +267,7 @@ def check_account(words: CallParser, account: Address, decisions: list[Decision]
     Raises:
         Failure: only members can, or holders of an office that the account does not have.
     """
-    address = session.home.format_address(account)
+    address = words.home.format_address(account)
     held = set(words.client.call("auth_roles", address=address)["value"])
     for step in [step for found in decisions for step in found.steps]:
         offices = {known.name for known in step.method.capabilities if isinstance(known, Role)}

@@ -9,10 +9,10 @@ from cyclopts import App, Parameter
 
 from node.cli.member import finding_commands
 from node.cli.member.actions import act, show_receipt
+from node.cli.member.formatting import format_choice, format_day, name_of
 from node.cli.member.member_session import session, tr
 from node.client.arguments import CallParser, pin_program
 from node.client.decrypt import open_own_envelope
-from node.client.describe.values import format_choice, format_day, name_of
 from node.client.submit import Account, open_actor, open_words, query_all
 from node.common.errors import disk_errors
 from node.common.failure import Exit, Failure
@@ -112,7 +112,7 @@ def _decide(
 
         contract, method = session.contracts().methods[call[:2]]  # type: ignore[index]
         kind = int(find_vote_for(actor.words, {(contract.id, method.id): f"{contract.name}.{method.name}"}))
-        program = pin_program((acted_by(NO_ACTOR, call),))
+        program = pin_program((acted_by(NO_ACTOR, call),), actor.words.contracts)
         call = propose.instruction(actor.address, kind, tr(*title), NO_DOCUMENT, program)
     show_receipt(act(actor, (call,), dry_run=dry_run), actor.words)
 

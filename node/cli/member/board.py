@@ -220,9 +220,9 @@ def propose(
     address = session.home.find_address(account)
     asked = Asked(file, new, change, values)
     if asked.is_given:
-        decisions = read_shown(actor.words, asked, program)
+        decisions = read_shown(actor.words, asked, program, session.terminal.note)
         check_account(actor.words, address, decisions)
-        raw = make_program(decisions, 0)
+        raw = make_program(actor.words, decisions, 0)
     elif not program:
         raise Failure(
             NOTHING_PROPOSED,

@@ -6,9 +6,10 @@ from cyclopts import Parameter
 
 from node.backoffice.disclosure import FEWER
 from node.cli.member.actions import act, show_receipt
+from node.cli.member.formatting import open_contracts
 from node.cli.member.member_session import session, tr
 from node.cli.member.module_pages import format_rows
-from node.client.arguments import CallParser, explain_kind, find_contract, find_method
+from node.client.arguments import CallParser, explain_kind, find_contract
 from node.client.describe.calls import describe_method, describe_purpose
 from node.client.describe.schema import name_rows, name_values
 from node.client.describe.values import format_field, format_value
@@ -91,7 +92,7 @@ def query_contract(
     known: dict[str, Value] = {}
     if len(texts) != len(found.arguments):
         raise _too_many(found, contract)
-    if isinstance(module := find_contract(contract), Module):
+    if isinstance(module := find_contract(contract, open_contracts()), Module):
         _query_module(ArgumentReader(module, words), found, texts, at)
         return
     for field, text in zip(found.arguments, texts, strict=True):
@@ -152,7 +153,7 @@ def _record(kind: Fields, value: dict[str, Any], words: CallParser, asset: Value
 
 
 def _find_query(contract: str, name: str) -> Query:
-    found = find_contract(contract)
+    found = find_contract(contract, open_contracts())
     for query in found.queries:
         if name in (query.name, camel(query.name)):
             return query
@@ -183,15 +184,15 @@ def _list_methods(contract: str) -> None:
     if not contract:
         _list_contracts()
         return
-    found = find_contract(contract)
+    found = find_contract(contract, open_contracts())
     rows = [
         {
             "method": method.name,
-            "doc": describe_method(found, method),
+            "doc": describe_method(found, method, session.terminal.language),
             "arguments": [
-                {"name": field.name, "typed": explain_kind(field.kind), "doc": field.doc}
+                {"name": field.name, "typed": tr(explain_kind(field.kind)), "doc": field.doc}
                 for at, field in enumerate(method.arguments)
-                if at != find_method(f"{found.name}.{method.name}").method.owner_at
+                if at != method.owner_at
             ],
         }
         for method in found.methods
@@ -210,7 +211,7 @@ def _list_queries(contract: str) -> None:
         return
     rows = [
         {"query": q.name, "doc": q.doc, "arguments": [f.name for f in q.arguments]}
-        for q in find_contract(contract).queries
+        for q in find_contract(contract, open_contracts()).queries
     ]
     session.terminal.show(
         rows,
@@ -222,6 +223,7 @@ def _list_queries(contract: str) -> None:
 
 def _list_contracts() -> None:
     rows = [
-        {"contract": found.name, "doc": describe_purpose(found)} for found in session.contracts().contracts
+        {"contract": found.name, "doc": tr(describe_purpose(found))}
+        for found in open_contracts().load_registry().contracts
     ]
     session.terminal.show(rows, "\n".join(f"{row['contract']:<10} {row['doc']}" for row in rows))

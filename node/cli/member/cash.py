@@ -5,9 +5,9 @@ from typing import Any
 from cyclopts import App
 
 from node.cli.member.actions import act, act_and_show, describe_receipt
+from node.cli.member.formatting import name_of
 from node.cli.member.member_session import session, tr
 from node.client.arguments import NOTHING, CallParser, find_method, pin_program
-from node.client.describe.values import name_of
 from node.client.instructions import list_calls
 from node.client.json_values import from_hex
 from node.client.submit import Account, find_gas_terms, open_actor, query_all, run_query, simulate
@@ -176,7 +176,7 @@ def make_order(
     actor = open_actor()
     words = actor.words
     unit = parse_unit(every)
-    contract, method = find_method(name)
+    contract, method = find_method(name, words.contracts)
     known: dict[str, Any] = {} if asset is None else {"asset": asset}
     for field, text in zip(method.arguments[1:], texts, strict=True):
         known[field.name] = words.read(field, text, known)
@@ -229,7 +229,7 @@ def place_order(
     for tries_left in reversed(range(ORDER_TRIES)):
         # The job names its grant by number, so the program asserts that it gets the number of the trial.
         grant = int(simulate(actor, (granting,), find_gas_terms(actor))["results"][0])
-        program = pin_program(((contract, method, (0, grant), (me, *values)),))
+        program = pin_program(((contract, method, (0, grant), (me, *values)),), actor.words.contracts)
         job = sched.create.instruction(me, program, NO_PARAMETERS, first, unit, 1, ends, per_period, JOB_GAS)
         is_that_grant = (0, 0, int(Operator.EQ), (TAG_RESULT, 0), grant, 0)
         try:

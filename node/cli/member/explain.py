@@ -9,13 +9,13 @@ from collections.abc import Iterator
 from contextlib import suppress
 from typing import Any, Final
 
+from node.cli.member.formatting import format_role, name_of
 from node.cli.member.member_session import is_chinese, session, tr
 from node.client.arguments import CallParser
 from node.client.describe.calls import describe_event, describe_told_call
 from node.client.describe.error_values import format_bounds
 from node.client.describe.failures import describe_bound
 from node.client.describe.module_context import NodeBooks
-from node.client.describe.values import format_role, name_of
 from node.client.exports.descriptions import CODES
 from node.client.json_values import from_hex
 from node.client.submit import open_words

@@ -27,7 +27,7 @@ def check_funding(actor: Account, calls: tuple[Value, ...]) -> None:
     Raises:
         Failure: invoice.known_elsewhere.
     """
-    for call in map(name_call, calls):
+    for call in [name_call(one, actor.words.contracts) for one in calls]:
         if call is None or call.name not in _FUNDING or not isinstance(call.contract, Module):
             continue
         module, kind = call.contract, call.contract.objects[0]

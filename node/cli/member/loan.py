@@ -14,10 +14,10 @@ from node.cli.export_options import save_export
 from node.cli.member import loan_output as told
 from node.cli.member.actions import act, act_and_show, show_receipt
 from node.cli.member.cash import place_order
+from node.cli.member.formatting import format_day
 from node.cli.member.member_session import session, tr
 from node.cli.terminal import in_language
 from node.client.arguments import CallParser, NoMember, find_method
-from node.client.describe.values import format_day
 from node.client.exports.schedule import Schedule, format_csv, format_icalendar, parse_rows
 from node.client.rpc import RpcClient
 from node.client.submit import call_unredacted, open_actor, open_words, query_all, run_query

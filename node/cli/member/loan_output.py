@@ -6,8 +6,8 @@ Is given the answers of a node, and asks for nothing.
 from collections.abc import Callable
 from typing import Any, Final, TypeAlias
 
+from node.cli.member.formatting import format_percent, name_of
 from node.cli.member.member_session import tr
-from node.client.describe.values import format_percent, name_of
 from node.client.exports.schedule import ScheduleRow, format_date
 from node.common.i18n.columns import pad
 from node.common.journal.memo_text import format_line

@@ -9,6 +9,7 @@ from dataclasses import replace
 from typing import Final, NamedTuple
 
 from node.cli.member.actions import act, describe_receipt
+from node.cli.member.formatting import format_role
 from node.cli.member.member_session import session, tr
 from node.cli.member.module_pages import format_rows, list_required, row_json, show_object, show_objects
 from node.cli.member.module_votes import check_on, propose_call
@@ -26,7 +27,6 @@ from node.client.describe.schema import (
     list_newest,
     name_values,
 )
-from node.client.describe.values import format_role
 from node.client.json_values import from_hex
 from node.client.module_arguments import ArgumentReader, explain_argument, refuse
 from node.client.submit import Account, open_actor

@@ -203,7 +203,7 @@ def propose_call(
 
 
 def _propose(actor: Account, kind: int, title: str, calls: tuple[Any, ...], *, dry_run: bool) -> None:
-    program = pin_program(tuple([acted_by(NO_ACTOR, call) for call in calls]))
+    program = pin_program(tuple([acted_by(NO_ACTOR, call) for call in calls]), actor.words.contracts)
     title = title.encode()[:TITLE_BYTES].decode(errors="ignore")
     paper = "\n".join(describe_program(program, actor.words))
     call = voting.propose.instruction(actor.address, kind, title, NO_DOCUMENT, program)

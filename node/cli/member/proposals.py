@@ -71,9 +71,9 @@ def propose(
         return
     asked = Asked(file, new, change, values)
     if asked.is_given:
-        decisions = read_shown(actor.words, asked, program.removeprefix(NOTHING))
-        kind, title = kind or find_vote(actor.words, decisions), title or title_of(decisions)
-        raw = make_program(decisions, NO_ACTOR)
+        decisions = read_shown(actor.words, asked, program.removeprefix(NOTHING), session.terminal.note)
+        kind, title = kind or find_vote(actor.words, decisions), title or title_of(decisions, actor.words.tr)
+        raw = make_program(actor.words, decisions, NO_ACTOR)
     elif not kind or not title:
         raise Failure(
             NOTHING_PROPOSED,

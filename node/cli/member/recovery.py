@@ -5,10 +5,10 @@ from typing import Any
 from cyclopts import App
 
 from node.cli.member.actions import act, show_receipt
+from node.cli.member.formatting import name_of
 from node.cli.member.keys import use_account
 from node.cli.member.member_session import session, tr
 from node.client.arguments import NOTHING
-from node.client.describe.values import name_of
 from node.client.json_values import to_hex
 from node.client.rpc import NOT_YOURS
 from node.client.signers import list_policy_keys, not_signer, query_is_signer

@@ -45,7 +45,7 @@ def propose(*, dry_run: bool = False) -> None:
             _("see: coop upgrades"),
             "cli.nothing",
         )
-    program = pin_program(tuple(map(make_upgrade, wanted)))
+    program = pin_program(tuple(map(make_upgrade, wanted)), actor.words.contracts)
     _check_not_proposed(actor.client, program)
     kind = int(find_vote_for(actor.words, {UPGRADE: "registry.upgrade"}))
     subjects = tr(", ").join([tr(*SUBJECTS[one.name]).lower() for one in wanted[:NAMED_IN_TITLE]])

@@ -15,9 +15,9 @@ from typing import Any, Final
 import msgspec
 
 from node.cli.member.actions import act, describe_receipt, show_receipt
+from node.cli.member.formatting import quote
 from node.cli.member.member_session import session, tr
 from node.cli.member.vote_output import CHOICES, compute_closing
-from node.client.describe.values import quote
 from node.client.exports.schedule import format_appointment
 from node.client.profile import REMINDERS
 from node.client.submit import Account, open_actor, open_words

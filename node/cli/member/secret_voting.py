@@ -9,11 +9,11 @@ from typing import Any, Final
 import msgspec
 
 from node.cli.member.actions import act, show_receipt
+from node.cli.member.formatting import name_of
 from node.cli.member.member_session import session, tr
 from node.cli.member.rankings import read_ranking
 from node.cli.member.sealed_ballots import parse_choice
 from node.cli.member.vote_output import CHOICES
-from node.client.describe.values import name_of
 from node.client.json_values import to_hex
 from node.client.profile import Connection
 from node.client.rows import decode_row

@@ -5,8 +5,8 @@ from typing import Final, Literal
 from cyclopts import App
 
 from node.cli.member.actions import act, show_receipt
+from node.cli.member.formatting import name_of
 from node.cli.member.member_session import session, tr
-from node.client.describe.values import name_of
 from node.client.submit import open_actor, query_all, run_query
 from node.common.parsing import read_number
 from protocol.addresses import parse_address

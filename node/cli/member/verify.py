@@ -156,7 +156,7 @@ def explain(proven: Proven) -> Iterator[str]:
     else:
         from node.client.describe.calls import describe_code  # It loads all contracts.
 
-        yield tr("result       failed: ") + describe_code(receipt.code)
+        yield tr("result       failed: ") + tr(describe_code(receipt.code))
 
 
 @verify_app.command(name="report-fork")

@@ -133,7 +133,7 @@ def _put_to_vote(actor: Account, title: str, calls: tuple[tuple[Value, ...], ...
 
     named = [call for call in map(name_call, calls) if call is not None]
     kind = find_vote_for(actor.words, {(call.contract.id, call.method.id): call.name for call in named})
-    program = pin_program(tuple(acted_by(NO_ACTOR, call) for call in calls))
+    program = pin_program(tuple(acted_by(NO_ACTOR, call) for call in calls), actor.words.contracts)
     put_forward(actor, "propose", kind, title, NOTHING, program, dry_run=dry_run)
 
 

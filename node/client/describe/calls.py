@@ -10,24 +10,24 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from typing import Any, Final
 
-from node.cli.member.member_session import is_chinese, session, tr
-from node.client.arguments import CallParser
+from node.client.describe.formatter import ValueFormatter
 from node.client.describe.values import (
     SPAN_SECONDS_MAX,
     find_word,
-    format_day,
     format_field,
-    format_percent,
-    format_role,
     format_value,
-    name_of,
-    quote,
+    say_role,
+    say_title,
 )
 from node.client.instructions import list_calls, name_call, unwrap
 from node.client.json_values import camel, from_hex, kind_json, kind_value, plain_json
-from node.client.known_contracts import BUILTIN_NAMES, get_contract
+from node.client.known_contracts import BUILTIN_NAMES
 from node.client.lookups import find_title, try_asking
 from node.common.amounts import format_amount
+from node.common.i18n.dates import say_day
+from node.common.i18n.message import Message, _, computed
+from node.common.i18n.message import declared as declared_pair
+from node.common.i18n.percent import PPM, write_percent
 from node.common.i18n.sentences import fill_gaps, join, list_gaps, load_table
 from node.common.i18n.vocabulary import reword
 from node.common.journal.memo_text import format_line
@@ -78,7 +78,7 @@ class _Piped:
     reference: Any
 
 
-def describe_call(call: Value, words: CallParser, signer: Address | None = None, depth: int = 0) -> str:
+def describe_call(call: Value, words: ValueFormatter, signer: Address | None = None, depth: int = 0) -> str:
     """Write a call on one line; what is not known here is written as plain values.
 
     Args:
@@ -87,14 +87,14 @@ def describe_call(call: Value, words: CallParser, signer: Address | None = None,
     """
     match call:
         case (0, _, _, terms):
-            return _describe_condition(plain_json(terms))
+            return words.tr(_describe_condition(plain_json(terms)))
         case (int(contract_id), int(method_id), _, tuple(arguments)):
-            if (found := name_call(call)) is None:
+            if (found := name_call(call, words.contracts)) is None:
                 return f"{contract_id}.{method_id} {plain_json(arguments)}"
         case _:
             return str(plain_json(call))
     contract, method = found.contract, found.method
-    values, hrp = dict[str, Any](), session.home.chain().hrp
+    values, hrp = dict[str, Any](), words.home.chain().hrp
     for field, argument in zip(method.arguments, arguments, strict=True):
         value = unwrap(argument)
         is_literal = field.kind.holds(value) and not (isinstance(argument, tuple) and value is argument)
@@ -104,11 +104,11 @@ def describe_call(call: Value, words: CallParser, signer: Address | None = None,
     return _describe(contract, method, values, words, signer, depth)
 
 
-def describe_told_call(call: dict[str, Any], words: CallParser) -> str:
+def describe_told_call(call: dict[str, Any], words: ValueFormatter) -> str:
     """Write a call that JSON-RPC has told by name."""
     if (call["contract"], call["method"]) == ("kernel", "assert"):
-        return _describe_condition(call["arguments"])
-    contract, given = get_contract(call["contract"]), call["arguments"]
+        return words.tr(_describe_condition(call["arguments"]))
+    contract, given = words.contracts.get(call["contract"]), call["arguments"]
     method = (
         next((m for m in contract.methods if camel(m.name) == call["method"]), None) if contract else None
     )
@@ -118,35 +118,35 @@ def describe_told_call(call: dict[str, Any], words: CallParser) -> str:
     for field in method.arguments:
         key = camel(field.name)
         try:
-            kind_value(field.kind, given[key], session.home.chain().hrp, key)
+            kind_value(field.kind, given[key], words.home.chain().hrp, key)
         except (Rejected, KeyError):
             values[key] = _Piped(given.get(key))
     return _describe(contract, method, values, words, None, 0)
 
 
-def _describe_condition(terms: Any) -> str:
-    return tr("kernel.assert {terms}", terms=terms)
+def _describe_condition(terms: Any) -> Message:
+    return _("kernel.assert {terms}", terms=terms)
 
 
 def _describe(
     contract: Contract,
     method: Method,
     values: dict[str, Any],
-    words: CallParser,
+    words: ValueFormatter,
     signer: Address | None,
     depth: int,
 ) -> str:
     if spoken := _describe_in_module(contract.name, method, values, words, signer):
         return spoken
     record = _Record(values, words, words.find_currency(method.arguments, values), depth)
-    sentence = _find_sentence(method)
+    sentence = _find_sentence(method, words.language)
     if not sentence:
         return f"{contract.name}.{method.name}: {record.list_fields(method.arguments)}"
     told, said = list_gaps(sentence), record.fill(sentence, method.arguments)
     name = method.arguments[method.owner_at].name if method.owner_at >= 0 else ""
     if name not in told and isinstance(address := values.get(camel(name)), str):
         if (owner := parse_address(address)[1]) != signer:
-            said = join("由", name_of(owner), said)
+            said = join("由", words.name_of(owner), said)
         told.append(name)
     if not words.has_currencies():
         told.append("asset")
@@ -158,7 +158,7 @@ def _describe_in_module(
     name: str,
     what: Method | EventType,
     values: dict[str, Any],
-    words: CallParser,
+    words: ValueFormatter,
     signer: Address | None = None,
 ) -> str | None:
     """Say a call or an event in its module's words; None for a builtin, or when a value is not known."""
@@ -166,25 +166,25 @@ def _describe_in_module(
         return None
     from node.client.describe.module_context import find_wording, open_speaker
 
-    wording = find_wording(name)
+    wording = find_wording(name, words)
     if wording is None or any(isinstance(value, _Piped) for value in values.values()):
         return None
     fields = what.arguments if isinstance(what, Method) else what.fields
     try:
-        plain: Any = kind_value(Fields(fields), values, session.home.chain().hrp, "")
+        plain: Any = kind_value(Fields(fields), values, words.home.chain().hrp, "")
     except Rejected:
         return None
     speaker = open_speaker(wording.module, words)
     return speaker.call(what, plain, signer) if isinstance(what, Method) else speaker.event(what, plain)
 
 
-def describe_event(event: dict[str, Any], words: CallParser, time: int | None = None) -> str:
+def describe_event(event: dict[str, Any], words: ValueFormatter, time: int | None = None) -> str:
     """Write an event on one line, with names for addresses and amounts as people read them.
 
     Args:
         time: when it happened, Unix seconds; just now without it.
     """
-    declared, values = _find_event(event), event["fields"]
+    declared, values = _find_event(event, words), event["fields"]
     if declared is None or not isinstance(values, dict):
         return f"{event['contract']}.{event['event']} {values}"
     if spoken := _describe_in_module(event["contract"], declared, values, words):
@@ -193,7 +193,7 @@ def describe_event(event: dict[str, Any], words: CallParser, time: int | None = 
     if name == "voting.cast" and (ballot := _describe_ballot(values, words, time or words.now)):
         return ballot
     asset = words.find_currency(declared.fields, values)
-    if sentence := _find_sentence(declared):
+    if sentence := _find_sentence(declared, words.language):
         sentence = _find_case(name, values) or sentence
         return _Record(values, words, asset).fill(sentence, declared.fields).removesuffix("。") + "。"
     shown = [
@@ -214,70 +214,75 @@ def _find_case(event: str, values: dict[str, Any]) -> str | None:
     return None
 
 
-def _describe_ballot(cast: dict[str, Any], words: CallParser, time: int) -> str | None:
+def _describe_ballot(cast: dict[str, Any], words: ValueFormatter, time: int) -> str | None:
     """Write what is no choice: the contract books a sealed ballot as abstain, and a ranking as yes."""
     proposal = (
         {} if cast["choice"] == Vote.NO else try_asking(words.client, "gov_get", proposal=cast["proposal"])
     )
     if proposal and proposal["kind"] != "program":
-        return tr("voting.cast: proposal {proposal}, member {member}, a ranked ballot", **cast)
+        return words.tr("voting.cast: proposal {proposal}, member {member}, a ranked ballot", **cast)
     if (
         proposal
         and proposal["policy"]["sealed"]
         and cast["choice"] == Vote.ABSTAIN
         and time < proposal["ends"]
     ):
-        return tr("voting.cast: proposal {proposal}, member {member}, sealed, weight {weight}", **cast)
+        return words.tr("voting.cast: proposal {proposal}, member {member}, sealed, weight {weight}", **cast)
     return None
 
 
-def describe_sums(events: list[dict[str, Any]], words: CallParser) -> Iterator[str]:
+def describe_sums(events: list[dict[str, Any]], words: ValueFormatter) -> Iterator[str]:
     """Say from a trial what the call does not: what is paid for shares, what follows in a module."""
     for event in events:
-        if (declared := _find_event(event)) is None:
+        if (declared := _find_event(event, words)) is None:
             continue
         if spoken := _describe_in_module(event["contract"], declared, event["fields"], words):
-            yield tr("Expected result: ") + spoken
+            yield words.tr("Expected result: ") + spoken
         elif found := _SUMS.get((event["contract"], event["event"])):
             key, english, chinese = found
             if minor := int(event["fields"][key]):
                 asset = words.find_currency(declared.fields, event["fields"])
-                yield tr(english, chinese, sum=words.format_amount(minor, asset))
+                yield words.tr(english, chinese, sum=words.format_amount(minor, asset))
 
 
-def _find_event(event: dict[str, Any]) -> EventType | None:
-    contract = get_contract(event["contract"])
+def _find_event(event: dict[str, Any], words: ValueFormatter) -> EventType | None:
+    contract = words.contracts.get(event["contract"])
     return next((e for e in contract.events if camel(e.name) == event["event"]), None) if contract else None
 
 
-def describe_code(code: int) -> str:
+def describe_code(code: int) -> Message:
     """Return the sentence for the code of a failure, with its number."""
     from node.common.error_catalog import by_code, fill
 
-    what = fill(by_code(code), session.terminal.language, {}).what
-    return tr("{what} (code {code})", what=what.rstrip(".。"), code=code)
+    what = computed(lambda language: fill(by_code(code), language, {}).what).without_stop()
+    return _("{what} (code {code})", what=what, code=code)
 
 
-def describe_method(contract: Contract, method: Method) -> str:
-    """Say what a method does: its text, or its Chinese sentence with the names of the arguments."""
-    from node.client.describe.module_context import find_wording
+def describe_method(contract: Contract, method: Method, language: str) -> str:
+    """Say what a method does: its text, or its translated sentence with the names of the arguments."""
+    from node.client.describe.module_formatter import ModuleTexts
+    from protocol.plugin.v2 import Module
 
-    if is_chinese() and (wording := find_wording(contract.name)):
-        return wording.purpose(method)
-    sentence = _find_sentence(method)
+    if language != "en" and isinstance(contract, Module):
+        return ModuleTexts(contract, language).purpose(method)
+    sentence = _find_sentence(method, language)
     return fill_gaps(sentence, {gap: gap.upper() for gap in list_gaps(sentence)}) if sentence else method.doc
 
 
-def describe_purpose(contract: Contract) -> str:
+def describe_purpose(contract: Contract) -> Message:
     """Say what a contract is for; the text of a builtin's later version says only what changes."""
     from protocol.builtins import FIRST_VERSIONS
 
     first = next((one for one in FIRST_VERSIONS if one.id == contract.id), contract)
-    return tr("{doc}", load_table("contracts")["purposes"].get(contract.name, "{doc}"), doc=first.doc)
+    return declared_pair(first.doc, load_table("contracts")["purposes"].get(contract.name, first.doc))
 
 
-def _find_sentence(declared: Method | EventType) -> str:
-    return declared.zh if isinstance(declared, DeclaredMethod | DeclaredEvent) and is_chinese() else ""
+def _find_sentence(declared: Method | EventType, language: str) -> str:
+    return (
+        declared.zh
+        if isinstance(declared, DeclaredMethod | DeclaredEvent) and language.startswith("zh")
+        else ""
+    )
 
 
 @dataclass(frozen=True, slots=True)
@@ -285,7 +290,7 @@ class _Record:
     """The values of one call or event, as JSON-RPC writes them, and the asset that its amounts are of."""
 
     values: dict[str, Any]
-    words: CallParser
+    words: ValueFormatter
     asset: int | None
     depth: int = 0
 
@@ -294,12 +299,12 @@ class _Record:
         gaps = list_gaps(sentence)
         shown = {field.name: self._show(field) for field in fields if field.name in gaps}
         if "code" in shown:
-            shown["code"] = describe_code(self.values["code"])
+            shown["code"] = self.words.tr(describe_code(self.values["code"]))
         return fill_gaps(sentence, shown)
 
     def list_fields(self, fields: Sequence[Field]) -> str:
         """Write fields, each after its name."""
-        if not is_chinese():
+        if not self.words.language.startswith("zh"):
             return ", ".join(f"{_name_field(field)} {self._show(field)}" for field in fields)
         names = load_table("contracts")["fields"]
         return "，".join(f"{reword(names.get(f.name, f.name))}：{self._show(f)}" for f in fields)
@@ -307,47 +312,57 @@ class _Record:
     def _show(self, field: Field) -> str:
         kind, key = bare(field.kind), camel(field.name)
         match kind, value := self.values[key]:
-            case _, _Piped([tag, int(step)]) if tag == TAG_RESULT and not is_chinese():
+            case _, _Piped([tag, int(step)]) if tag == TAG_RESULT and not self.words.language.startswith(
+                "zh"
+            ):
                 return f"the result of call {step + 1}"
             case _, _Piped(reference):
-                return tr("{at}", "这笔贷款" if kind.name == "loan" else "前一步的结果", at=reference)
+                return self.words.tr(
+                    "{at}", "这笔贷款" if kind.name == "loan" else "前一步的结果", at=reference
+                )
             case Many(kind=inner), list():
                 items = [replace(self, values={**self.values, key: item}) for item in value]
                 shown = [item._show(Field(field.name, inner)) for item in items]
-                return ("、".join(shown) or "无") if is_chinese() else f"[{', '.join(shown)}]"
+                return (
+                    ("、".join(shown) or "无")
+                    if self.words.language.startswith("zh")
+                    else f"[{', '.join(shown)}]"
+                )
             case Fields(fields=fields), dict():
                 inside = replace(self, values=value, asset=value.get("asset", self.asset))
-                return tr("({fields})", fields=inside.list_fields(fields))
+                return self.words.tr("({fields})", fields=inside.list_fields(fields))
             case Integer(), str() if field.name == "cap" and {"symbol", "decimals"} <= self.values.keys():
                 return format_amount(int(value), self.values["decimals"], format_line(self.values["symbol"]))
             case Integer() as integer, int():
-                said = find_word(field, self.values) or self._format_number(field.name, integer.name, value)
+                said = find_word(field, self.values, self.words) or self._format_number(
+                    field.name, integer.name, value
+                )
             case Data(name=name), str() if name.startswith("program"):
                 said = self._format_program(from_hex(value))
             case Data(name="public key"), str():
                 said = value  # Whole: another key with the same beginning is quickly made.
-            case Text(name=name), str() if is_chinese():
-                said = format_role(value) if name == "role" else quote(value)
-            case _, list() if kind.name == "policy" and is_chinese():
-                said = _describe_policy(value)
+            case Text(name=name), str() if self.words.language.startswith("zh"):
+                said = self.words.tr(say_role(value)) if name == "role" else self.words.tr(say_title(value))
+            case _, list() if kind.name == "policy" and self.words.language.startswith("zh"):
+                said = _describe_policy(value, self.words)
             case _:
                 said = None
         return said or format_value(kind, value, self.words, self.asset)
 
     def _format_number(self, name: str, kind: str, number: int) -> str | None:
         if name.endswith("_bp"):
-            return format_percent(number * _PPM_PER_BP)
+            return self.words.tr(write_percent(number * _PPM_PER_BP, PPM))
         if name.endswith("_ppm") or "ppm" in kind:
-            return format_percent(number)
+            return self.words.tr(write_percent(number, PPM))
         if name in _DAY_FIELDS and kind == "u32":
-            return format_day(number) if number else tr("-")
+            return self.words.tr(say_day(number)) if number else self.words.tr("-")
         if (name, number) == ("year", 0):
-            return tr("this one")
+            return self.words.tr("this one")
         if name in ("year", "class") and kind != "share class":
             return str(number)
         title = find_title(self.words.client, kind, number)
-        if not is_chinese():
-            return f"{number} {quote(title)}" if title else None
+        if not self.words.language.startswith("zh"):
+            return f"{number} {self.words.tr(say_title(title))}" if title else None
         if kind == "seconds" and number <= SPAN_SECONDS_MAX:
             return (
                 next(f"{number // size:,} {unit}" for size, unit in _SPANS if number % size == 0)
@@ -356,37 +371,45 @@ class _Record:
             )
         called = load_table("contracts")["kinds"].get(kind)
         return (
-            None if called is None else fill_gaps(called, {"": str(number)}) + (quote(title) if title else "")
+            None
+            if called is None
+            else fill_gaps(called, {"": str(number)}) + (self.words.tr(say_title(title)) if title else "")
         )
 
     def _format_program(self, raw: bytes) -> str | None:
         if not raw:
-            return tr("-")
+            return self.words.tr("-")
         try:
             calls = list_calls(raw) if self.depth < PROGRAM_DEPTH_MAX else ()
         except Rejected:
             return None
         said = [describe_call(call, self.words, depth=self.depth + 1) for call in calls]
-        return "".join(said).removesuffix("。") if is_chinese() or not said else f"({'; '.join(said)})"
+        return (
+            "".join(said).removesuffix("。")
+            if self.words.language.startswith("zh") or not said
+            else f"({'; '.join(said)})"
+        )
 
 
 def _name_field(field: Field) -> str:
     return field.name.removesuffix("_bp").removesuffix("_ppm").replace("_", " ")
 
 
-def _describe_policy(tree: Any) -> str:
+def _describe_policy(tree: Any, words: ValueFormatter) -> str:
     """Say who signs by a policy, or by one of its leaves; see `contracts/policies.py`."""
     match tree:
         case [1, [[LeafTag.KEY, str(key), 1]]]:
             return f"只认密钥 {format_line(key)}"
         case [int(threshold), list(leaves)]:
-            return f"签名满 {threshold} 份有效（{'、'.join(map(_describe_policy, leaves))}）"
+            return (
+                f"签名满 {threshold} 份有效（{'、'.join(_describe_policy(leaf, words) for leaf in leaves)}）"
+            )
         case [LeafTag.KEY, str(key), int(weight)]:
             return f"密钥 {format_line(key)} 算 {weight} 份"
         case [LeafTag.ACCOUNT, str(address), int(weight)] if re.fullmatch("0x[0-9a-f]{40}", address):
-            return join(name_of(Address(from_hex(address))), f"算 {weight} 份")
+            return join(words.name_of(Address(from_hex(address))), f"算 {weight} 份")
         case [LeafTag.ROLE, str(role), int(weight)]:
-            return f"{format_role(role)}算 {weight} 份"
+            return f"{words.tr(say_role(role))}算 {weight} 份"
         case [LeafTag.TREE, threshold, leaves, int(weight)]:
-            return f"{_describe_policy([threshold, leaves])}算 {weight} 份"
+            return f"{_describe_policy([threshold, leaves], words)}算 {weight} 份"
     return repr(tree)

@@ -2,12 +2,12 @@
 
 from typing import Any, Final
 
-from node.cli.member.member_session import session, tr
-from node.client.arguments import CallParser
 from node.client.describe.error_values import format_bounds
+from node.client.describe.formatter import ValueFormatter
 from node.client.describe.module_context import NodeBooks
-from node.client.describe.values import SPAN_SECONDS_MAX, format_bytes, format_choice, name_of
+from node.client.describe.values import SPAN_SECONDS_MAX, say_bytes, say_choice
 from node.common.failure import Failure, failure_of_entry
+from node.common.i18n.message import Message, verbatim
 from node.common.rpc_errors import failure_of_receipt, format_bound, room_left
 from protocol.chain.receipt import Receipt, decode_receipt
 from protocol.contracts.audit.records import FindingState
@@ -56,39 +56,37 @@ _KIND_NAMES: Final[dict[type[Choice], str]] = {
 }
 
 
-def failure_of(receipt: dict[str, Any], words: CallParser) -> Failure:
+def failure_of(receipt: dict[str, Any], words: ValueFormatter) -> Failure:
     """Return the three lines for a receipt of a program that failed: rule, limit, actual value."""
     decoded: Receipt = decode_receipt(bytes.fromhex(str(receipt["raw"])[2:]))
-    failure = failure_of_receipt(decoded, session.contracts())
+    failure = failure_of_receipt(decoded, words.contracts.load_registry())
     params, reason = dict(failure.params), decoded.reason
     if reason is not None:
         shown = {"limit": describe_bound(reason.rule, room_left(reason.limit), words)}
         shown["actual"] = shown["asked"] = describe_bound(reason.rule, reason.actual, words)
         if decoded.code == SavingsError.KIND and isinstance(reason.limit, int) and reason.rule in _OF_PRODUCT:
-            limit, actual = (_format_kind_or_day(value) for value in (reason.limit, reason.actual))
+            limit, actual = (words.tr(_say_kind_or_day(value)) for value in (reason.limit, reason.actual))
             shown = {"limit": limit, "actual": actual}
-        params.update(
-            shown | format_bounds(decoded.code, reason, NodeBooks(words), session.terminal.language)
-        )
-    return failure_of_entry(failure.entry, session.terminal.language, params)
+        params.update(shown | format_bounds(decoded.code, reason, NodeBooks(words), words.language))
+    return failure_of_entry(failure.entry, words.language, params)
 
 
-def _format_kind_or_day(value: Any) -> str:
+def _say_kind_or_day(value: Any) -> Message:
     """Write what does not fit a savings product: its kind, or a day before the end of its term."""
     word = ProductKind.words().get(value)
-    return format_choice("", word) if word else "{:04d}-{:02d}-{:02d}".format(*date_from_days(value))
+    return say_choice("", word) if word else verbatim("{:04d}-{:02d}-{:02d}".format(*date_from_days(value)))
 
 
-def describe_bound(rule: str, value: int | str | bytes | None, words: CallParser) -> str:
+def describe_bound(rule: str, value: int | str | bytes | None, words: ValueFormatter) -> str:
     """Write the limit of a rule, or what was found instead, as people read it."""
     if isinstance(value, bytes) and len(value) == len(Address(bytes(20))):
-        return name_of(Address(value))
+        return words.name_of(Address(value))
     if isinstance(value, bytes):
-        return format_bytes(value)
+        return words.tr(say_bytes(value))
     if (states := STATE_RULES.get(rule)) and isinstance(value, int) and value in states.words():
-        return format_choice(_KIND_NAMES.get(states, ""), states.words()[value])
+        return words.tr(say_choice(_KIND_NAMES.get(states, ""), states.words()[value]))
     if said := format_bound(rule, value, words.format_amount):
-        return said.replace(" %", tr(" %"))
+        return said.replace(" %", words.tr(" %"))
     if isinstance(value, int) and value > SPAN_SECONDS_MAX:
         return words.format_time(value)
     return "-" if value is None else f"{value:,}" if isinstance(value, int) else str(value)

@@ -1,12 +1,9 @@
-"""What a command of `coop` knows of the co-op when it speaks of a module, and the queries that it asks."""
+"""What a client knows of the co-op when it speaks of a module, and the queries that it asks."""
 
-from node.cli.member.member_session import session, tr
-from node.client.arguments import CallParser
+from node.client.describe.formatter import ValueFormatter
 from node.client.describe.module_formatter import ModuleFormatter, ModuleTexts
 from node.client.describe.schema import AFTER, Scope, name_rows
-from node.client.describe.values import name_of
 from node.client.json_values import camel, kind_json, kind_value
-from node.client.known_contracts import get_contract
 from node.client.lookups import check_list_length, find_title
 from node.common.failure import Failure
 from protocol.codec import Value
@@ -19,7 +16,7 @@ from protocol.vm.kinds import Many
 class NodeBooks:
     """Believes the node, so a title is always shown beside its number."""
 
-    def __init__(self, words: CallParser) -> None:
+    def __init__(self, words: ValueFormatter) -> None:
         self.words = words
         self._answers: dict[tuple[int, str, tuple[Value, ...]], Value] = {}
 
@@ -36,7 +33,7 @@ class NodeBooks:
     def format_money(self, minor: int, asset: int | None) -> str:
         """Write an amount; one of an unknown currency is not taken for the usual one."""
         if asset is None and self.words.has_currencies():
-            return tr("{n:,} minor units", n=minor)
+            return self.words.tr("{n:,} minor units", n=minor)
         return self.words.format_amount(minor, asset)
 
     def format_asset(self, asset: int) -> str:
@@ -50,38 +47,38 @@ class NodeBooks:
 
     def name_person(self, address: Address) -> str:
         """Return a contact's name, or the short form of the address."""
-        return name_of(address)
+        return self.words.name_of(address)
 
     def name_fund(self, fund: int) -> str:
         """Return the name of a fund."""
         return find_title(self.words.client, "fund", fund)
 
 
-def find_wording(contract: str) -> ModuleTexts | None:
+def find_wording(contract: str, words: ValueFormatter) -> ModuleTexts | None:
     """Return the words of a contract that is a module, in the member's language."""
-    found = get_contract(contract)
-    return ModuleTexts(found, session.terminal.language) if isinstance(found, Module) else None
+    found = words.contracts.get(contract)
+    return ModuleTexts(found, words.language) if isinstance(found, Module) else None
 
 
-def open_speaker(module: Module, words: CallParser) -> ModuleFormatter:
+def open_speaker(module: Module, words: ValueFormatter) -> ModuleFormatter:
     """Return what speaks of a module in the member's language."""
-    return ModuleFormatter(module, session.terminal.language, NodeBooks(words))
+    return ModuleFormatter(module, words.language, NodeBooks(words))
 
 
-def query_module(words: CallParser, module: Module, query: Query, *arguments: Value) -> Value:
+def query_module(words: ValueFormatter, module: Module, query: Query, *arguments: Value) -> Value:
     """Return the plain answer of a query.
 
     Raises:
         Failure: the node refused.
     """
-    hrp = session.home.chain().hrp
+    hrp = words.home.chain().hrp
     named = zip(query.arguments, arguments, strict=True)
     params = {camel(field.name): kind_json(field.kind, value, hrp) for field, value in named}
     answer = words.client.call(f"{module.name}_{camel(query.name)}", **params)["value"]
     return kind_value(query.result, answer, hrp, query.name)
 
 
-def list_rows(words: CallParser, module: Module, query: Query, *arguments: Value) -> list[Scope]:
+def list_rows(words: ValueFormatter, module: Module, query: Query, *arguments: Value) -> list[Scope]:
     """Return what a query answers as records: none, one, or all of its pages; `after` is not given.
 
     Raises:
@@ -99,6 +96,6 @@ def list_rows(words: CallParser, module: Module, query: Query, *arguments: Value
     return rows
 
 
-def list_objects(words: CallParser, module: Module, listed: Query) -> list[Scope]:
+def list_objects(words: ValueFormatter, module: Module, listed: Query) -> list[Scope]:
     """List the objects of a kind, the newest first: all, or the member's own where only these are shown."""
-    return list_rows(words, module, listed, *[session.me().address for _ in listed.arguments[:-1]])
+    return list_rows(words, module, listed, *[words.find_account() for _ in listed.arguments[:-1]])

@@ -7,10 +7,9 @@ from typing import Final, Protocol
 
 from node.client.describe.schema import ASSET, Given, Scope, find_object, list_answer_fields, name_values
 from node.common.i18n.dates import say_day
-from node.common.i18n.message import Translator
+from node.common.i18n.message import Translator, declared
 from node.common.i18n.percent import write_percent
 from node.common.i18n.translation import translate
-from node.common.i18n.vocabulary import reword
 from node.common.journal.memo_text import format_line
 from protocol.codec import Value
 from protocol.money import SECONDS_PER_DAY
@@ -58,7 +57,7 @@ class ModuleTexts:
 
     def pick(self, sentence: tuple[str, str]) -> str:
         """Return one of (English, Chinese), its gaps still open."""
-        return reword(sentence[1]) if self.language == "zh" else sentence[0]
+        return declared(*sentence).render(self.language)
 
     def name(self, field: str) -> str:
         """Return what a field, an argument or an object is called."""
@@ -118,7 +117,7 @@ class ModuleFormatter(ModuleTexts):
         said = ""
         for text, gap, _, _ in Formatter().parse(sentence):
             value = "" if gap is None else self.show(scope[gap], scope) if gap in scope else "?"
-            if self.language == "zh":
+            if self.language.startswith("zh"):
                 text = text if said[-1:].isascii() else text.lstrip(" ")
                 text = text if value[:1].isascii() else text.rstrip(" ")
             said += text + value

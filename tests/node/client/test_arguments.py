@@ -10,7 +10,6 @@ import msgspec
 import pytest
 
 import protocol
-from node.cli.member.member_session import session
 from node.client.arguments import CallParser, find_method, parse_digest, pin_program
 from node.client.describe.failures import STATE_RULES, describe_bound
 from node.client.describe.values import format_field
@@ -35,7 +34,7 @@ ADA, BO = demo_address("ada"), demo_address("bo")
 
 
 class Node:
-    """Answers the two questions that reading asks."""
+    """Answers the questions that reading asks."""
 
     def call(self, method: str, **params: Any) -> Any:
         if method == "assets_assets":
@@ -43,6 +42,8 @@ class Node:
             return {
                 "value": [{"asset": at, "symbol": s, "decimals": d} for at, (s, d) in enumerate(assets, 1)]
             }
+        if method == "registry_versions":
+            return {"value": []}
         assert method == "members_byAccount"
         is_ada = params["account"] == format_address(ADA, HRP_TEST)
         return {"value": {"member": 7} if is_ada else None}
@@ -147,10 +148,7 @@ def test_a_call_with_too_few_or_unknown_words_says_what_it_takes(words: CallPars
             words.parse_call(name, [], ADA)
 
 
-def test_a_typed_program_is_one_that_a_chain_can_run(
-    words: CallParser, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    monkeypatch.setattr(session, "fetch_versions", lambda: ())
+def test_a_typed_program_is_one_that_a_chain_can_run(words: CallParser) -> None:
     raw = words.parse_program("registry.pause assets transfer 1d; members.admit ada", None, NO_ACTOR)
     template = parse_template(codec.decode(raw, len(raw)), REGISTRY, 0)
     assert [step.method.name for step in template.program] == ["pause", "admit"]  # type: ignore[union-attr]
@@ -158,7 +156,8 @@ def test_a_typed_program_is_one_that_a_chain_can_run(
         (
             registry.pause(contract=16, method=7, seconds=86_400, actor=NO_ACTOR),
             members.admit(member=7, actor=NO_ACTOR),
-        )
+        ),
+        words.contracts,
     )
     pins = codec.decode(raw, len(raw))[0]  # type: ignore[index]
     assert pins == tuple((number, REGISTRY.by_id[number].version) for number in (4, 17))
@@ -233,10 +232,8 @@ def test_a_day_count_is_typed_by_its_name(words: CallParser) -> None:
         assert [words.read(fields["day_count"], text, {}) for text in ("act/360", "ACT")] == [3, 6]
 
 
-def test_a_plugin_names_its_numbers_in_the_text_of_a_field(
-    words: CallParser, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    monkeypatch.setattr(session, "has_plugins", True)
+def test_a_plugin_names_its_numbers_in_the_text_of_a_field(words: CallParser) -> None:
+    words.contracts.has_plugins = True
     assert words.read(Field("turn", U8, "1 by lot, 2 by bid"), "by bid", {}) == 2
 
 

@@ -3,7 +3,7 @@
 import subprocess
 import sys
 
-from node.client.known_contracts import BUILTIN_NAMES, get_contract, get_method, name_contract
+from node.client.known_contracts import BUILTIN_NAMES, INSTALLED
 from protocol.builtins import LATEST
 from protocol.modules import MODULES
 from protocol.types import Address
@@ -12,20 +12,20 @@ from protocol.types import Address
 def test_every_builtin_and_module_is_found_by_number_name_and_address() -> None:
     assert {one.id: one.name for one in LATEST.contracts} == BUILTIN_NAMES
     for one in (*LATEST.contracts, *MODULES):
-        assert get_contract(one.id) is one and get_contract(one.name) is one
-        assert name_contract(one.address) == one.name
-        assert get_method(one.id, one.methods[0].id) == (one, one.methods[0])
+        assert INSTALLED.get(one.id) is one and INSTALLED.get(one.name) is one
+        assert INSTALLED.find_name(one.address) == one.name
+        assert INSTALLED.get_method(one.id, one.methods[0].id) == (one, one.methods[0])
 
 
 def test_what_does_not_exist_is_not_found() -> None:
-    assert get_contract(999) is get_contract("documents") is name_contract(Address(bytes(20))) is None
-    assert get_method(999, 1) is get_method(LATEST.by_name["shares"].id, 999) is None
+    assert INSTALLED.get(999) is INSTALLED.get("documents") is INSTALLED.find_name(Address(bytes(20))) is None
+    assert INSTALLED.get_method(999, 1) is INSTALLED.get_method(LATEST.by_name["shares"].id, 999) is None
 
 
 def test_builtins_are_loaded_without_the_registry_and_its_modules() -> None:
     code = (
         "import sys; from node.client.known_contracts import *\n"
-        "print(name_contract(get_contract('shares').address), 'protocol.modules' in sys.modules)"
+        "print(INSTALLED.find_name(INSTALLED.get('shares').address), 'protocol.modules' in sys.modules)"
     )
     ran = subprocess.run([sys.executable, "-c", code], capture_output=True, text=True, check=True)
     assert ran.stdout.split() == ["shares", "False"]

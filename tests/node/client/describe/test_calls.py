@@ -69,7 +69,7 @@ def test_every_method_and_event_has_a_sentence_whose_gaps_are_its_fields() -> No
 
 def test_a_sentence_has_no_english_and_changes_with_each_argument(words: CallParser) -> None:
     said, unsaid = [], []
-    for contract in session.contracts().contracts:
+    for contract in words.contracts.load_registry().contracts:
         for method in contract.methods:
 
             def say(
@@ -107,7 +107,7 @@ def test_programs_inside_programs_are_said_to_a_depth(words: CallParser) -> None
 
 
 def test_ratios_are_per_cent_and_a_code_is_a_sentence(words: CallParser) -> None:
-    session.terminal = Terminal()
+    words.language = "en"
     said = describe_call(make_call("shares.set_terms", 1, 5, 500, 30, 1_000, 0, 80_000), words)
     assert "yearly cap 10.00 %" in said and "dividend cap 8.00 %" in said
     assert describe_code(2005) == "The budget lines would be allotted more than the fund holds (code 2005)"

@@ -9,11 +9,10 @@ import time
 from collections.abc import Callable
 from dataclasses import dataclass, replace
 from functools import partial
-from typing import Any, Final, TypeVar
+from typing import Any, Final, Literal, NamedTuple, TypeVar
 
 import msgspec
 
-from node.cli.terminal import Terminal, render_failure
 from node.client.board import check_receipt
 from node.client.json_values import from_hex, to_hex
 from node.client.rpc import ASK_ANOTHER, RpcClient
@@ -110,6 +109,14 @@ class Certified:
         return self.header.time_ms // 1_000
 
 
+class Progress(NamedTuple):
+    """A step that the relay has completed for a payment."""
+
+    packet: int
+    step: Literal["delivered", "back", "done"]
+    text: Message
+
+
 class _OtherGateway(RpcClient):
     """The gateway of the other co-op, which nobody here can start."""
 
@@ -203,12 +210,25 @@ class Side:
 
 
 class Relay:
-    """Relays from the co-op of this node to one other."""
+    """Relays from the co-op of this node to one other.
+
+    Args:
+        on_warning: receives what is held up and why, once for each reason.
+    """
 
     def __init__(
-        self, own: RpcClient, genesis: Genesis, url: str, key: SecretKey, terminal: Terminal
+        self,
+        own: RpcClient,
+        genesis: Genesis,
+        url: str,
+        key: SecretKey,
+        *,
+        language: str,
+        on_progress: Callable[[Progress], None],
+        on_warning: Callable[[str, Failure], None],
     ) -> None:
-        self._here, self._url, self._key, self._terminal = Side(own, genesis, key), url, key, terminal
+        self._here, self._url, self._key = Side(own, genesis, key), url, key
+        self._language, self._on_progress, self._on_warning = language, on_progress, on_warning
         self._there: Side | None = None
         self._warned: dict[str, str] = {}
 
@@ -218,14 +238,14 @@ class Relay:
         Raises:
             Failure: a gateway does not answer, or the two are not connected.
         """
-        client = _OtherGateway(self._url, None, self._terminal.language)
+        client = _OtherGateway(self._url, None, self._language)
         try:
             if self._there is None:
                 genesis = decode_genesis(from_hex(_call(client, _Raw, "chain_getGenesis").raw))
                 self._there = Side(client, genesis, self._key)
             client.close()
             # A client signs in once, and such a proof does not last: each round has its own.
-            client = _OtherGateway(self._url, None, self._terminal.language, sign_in=self._there.sign_in)
+            client = _OtherGateway(self._url, None, self._language, sign_in=self._there.sign_in)
             self._there.client = client
             self._relay(self._here, self._there)
             self._warned.pop(self._url, None)
@@ -238,7 +258,7 @@ class Relay:
         """Say why something waits, once for each reason."""
         if self._warned.get(about) != failure.label:
             self._warned[about] = failure.label
-            self._terminal.warn(f"{about}: {render_failure(failure, self._terminal.language)}")
+            self._on_warning(about, failure)
 
     def _relay(self, here: Side, there: Side) -> None:
         here.read_epochs()
@@ -290,18 +310,15 @@ class Relay:
                         amount=format_amount(packet.amount, packet.decimals, packet.symbol),
                     )
                 raise
-            self._say(number, "delivered", _("payment {n}: delivered", n=number))
+            self._on_progress(Progress(number, "delivered", _("payment {n}: delivered", n=number)))
             paid, outcome_proof, outcome = there.fetch(RECEIVED, here.chain, number)
         paid_at = None if paid is None else paid.time
         call = bridge.prove.instruction(number, paid_at, outcome.header.height, outcome_proof)
         here.run(outcome, _update(own, outcome), call)
         if paid is None:
-            self._say(number, "back", _("payment {n}: refunded", n=number))
+            self._on_progress(Progress(number, "back", _("payment {n}: refunded", n=number)))
         else:
-            self._say(number, "done", _("payment {n}: completed", n=number))
-
-    def _say(self, number: int, step: str, text: Message) -> None:
-        self._terminal.show({"packet": number, "step": step}, self._terminal.translate(text))
+            self._on_progress(Progress(number, "done", _("payment {n}: completed", n=number)))
 
 
 def _follow(side: Side, other: Side, link: _Link) -> None:

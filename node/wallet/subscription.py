@@ -9,7 +9,7 @@ signer and accounts, so it cannot be copied into the request of somebody else.
 
 import re
 import secrets
-from typing import Final, Literal, NamedTuple, TypeAlias, TypeVar
+from typing import Annotated, Final, Literal, NamedTuple, TypeAlias, TypeVar
 
 import msgspec
 from cryptography.exceptions import InvalidTag
@@ -37,6 +37,8 @@ _ADDRESSES: Final = {
 }
 
 Channel: TypeAlias = Literal["mail", "webhook"]
+LanguageName: TypeAlias = Annotated[str, msgspec.Meta(pattern="^[a-z]{2,3}(_[a-z0-9]{2,8})?$")]
+"""The name of a catalogue. A notifier that lacks the catalogue writes in English."""
 T = TypeVar("T")
 
 
@@ -45,7 +47,7 @@ class Contact(msgspec.Struct, frozen=True):
 
     channel: Channel
     address: str
-    language: Literal["en", "zh"] = "en"
+    language: LanguageName = "en"
     has_detail: bool = False
 
     @property

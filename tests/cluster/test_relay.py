@@ -17,7 +17,6 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 import pytest
 
 from node.backoffice.relay import Relay
-from node.cli.terminal import Terminal
 from node.client.rpc import RpcClient
 from node.client.transactions import build_transaction, read_clock, send, sign_transaction
 from node.common.config import NODE_KEY
@@ -169,7 +168,7 @@ def run_round(home, url):
     net = LocalNet.open(home)
     key = Keyring(home / "n1" / "keys", demo=True).load(NODE_KEY, None)
     with closing(RpcClient(net.node("n1").url)) as own:
-        Relay(own, net.genesis, url, key, Terminal()).run_round()
+        Relay(own, net.genesis, url, key, language="en", on_progress=print, on_warning=print).run_round()
 
 
 def run_round_and_die(home, url, seen):

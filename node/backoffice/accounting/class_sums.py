@@ -11,12 +11,12 @@ from node.common.i18n.message import _
 from node.common.journal.postings import format_day
 
 _COLUMNS: Final = make_columns(
-    class_="科目",
-    name="科目名称",
-    opening="期初余额",
-    debits="借方发生额",
-    credits="贷方发生额",
-    closing="期末余额",
+    class_=_("class", "column of a trial balance"),
+    name=_("name", "column of a trial balance"),
+    opening=_("opening", "column of a trial balance"),
+    debits=_("debits", "column of a trial balance"),
+    credits=_("credits", "column of a trial balance"),
+    closing=_("closing", "column of a trial balance"),
 )
 
 

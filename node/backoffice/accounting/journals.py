@@ -32,19 +32,19 @@ from protocol.types import Address
 
 _ACCOUNT: Final = re.compile(r"([^/]+)(?:/([0-9]{4})(?:/([0-9]{1,10}))?)?")
 _LEDGER: Final = make_columns(
-    class_="科目",
-    name="科目名称",
-    account="账户",
-    party="户名",
-    date="日期",
-    height="区块",
-    description="摘要",
-    contra="对方账户",
-    debit="借方",
-    credit="贷方",
-    balance="余额",
-    reference="单据号",
-    memo="附言",
+    class_=_("class", "column of a general ledger"),
+    name=_("name", "column of a general ledger"),
+    account=_("account", "column of a general ledger"),
+    party=_("party", "column of a general ledger"),
+    date=_("date", "column of a general ledger"),
+    height=_("height", "column of a general ledger"),
+    description=_("description", "column of a general ledger"),
+    contra=_("contra", "column of a general ledger"),
+    debit=_("debit", "column of a general ledger"),
+    credit=_("credit", "column of a general ledger"),
+    balance=_("balance", "column of a general ledger"),
+    reference=_("reference", "column of a general ledger"),
+    memo=_("memo", "column of a general ledger"),
 )
 
 

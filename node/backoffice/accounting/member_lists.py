@@ -30,14 +30,17 @@ from protocol.types import Address
 NOBODY: Final = 0
 """Stands for all who are no members, and for what cannot be traced to one."""
 
-_WHO: Final = make_columns(member="社员", name="姓名")
+_WHO: Final = make_columns(
+    member=_("member", "column of a member list"),
+    name=_("name", "column of a member list"),
+)
 _BALANCES: Final = make_columns(
-    free_balance="可用余额",
-    savings="存款",
-    term_deposits="定期存款",
-    shares="股金",
-    instalments="不足一股的股金",
-    loans="贷款本金",
+    free_balance=_("free balance", "column of a member list"),
+    savings=_("savings", "column of a member list"),
+    term_deposits=_("term deposits", "column of a member list"),
+    shares=_("shares", "column of a member list"),
+    instalments=_("instalments", "column of a member list"),
+    loans=_("loans", "column of a member list"),
 )
 _HELD: Final = (
     (savings.ADDRESS_OF, Chart.SAVINGS),
@@ -81,11 +84,11 @@ def tabulate_late_loans(source: Source) -> Table:
             number = loan if source.options.find_name else None
             rows.append((debt.member, (number, products[debt.product].name, *late)))
     columns = make_columns(
-        loan="贷款编号",
-        product="品种",
-        due_since="最早未还的到期日",
-        days_late="逾期天数",
-        principal="贷款本金",
+        loan=_("loan", "column of a member list"),
+        product=_("product", "column of a member list"),
+        due_since=_("due since", "column of a member list"),
+        days_late=_("days late", "column of a member list"),
+        principal=_("principal", "column of a member list"),
     )
     return _tabulate(source, source.place.tr("Late loans"), columns, rows, day)
 
@@ -101,7 +104,10 @@ def tabulate_tax(source: Source) -> Table:
         if posting.code == PostingCode.SURPLUS_TAX and owner_of(posting.contra) == surplus.ADDRESS_OF:
             kept[surplus.read_member(posting.ref)].update({2: posting.amount, 3: posting.amount})
     columns = make_columns(
-        interest="税前利息", tax_on_interest="利息税", tax_on_surplus="盈余返还代扣税", tax="代扣合计"
+        interest=_("interest", "column of a member list"),
+        tax_on_interest=_("tax on interest", "column of a member list"),
+        tax_on_surplus=_("tax on surplus", "column of a member list"),
+        tax=_("tax", "column of the tax list"),
     )
     return _tabulate_sums(source, source.place.tr("Tax kept back"), columns, kept)
 
@@ -150,7 +156,12 @@ def tabulate_plan(source: Source) -> Table:
         for r in payout.rows
     )
     columns = make_columns(
-        line="项目", points="计算基数", gross="税前金额", tax="代扣税", kept="转为股金", paid="实发"
+        line=_("line", "column of a member list"),
+        points=_("points", "column of a member list"),
+        gross=_("gross", "column of a member list"),
+        tax=_("tax", "column of a member list"),
+        kept=_("kept", "column of a member list"),
+        paid=_("paid", "column of a member list"),
     )
     title = source.place.tr("Plan {plan}", plan=number)
     return _tabulate(source, title, columns, rows, plan.last_day)

@@ -3,19 +3,18 @@
 from collections.abc import Callable
 from contextlib import closing
 from dataclasses import dataclass
-from typing import Any
+from typing import Any, Final
 
 from node.backoffice.accounting.checklist import Missing, list_missing
 from node.backoffice.accounting.source import Options, Source, open_source
 from node.backoffice.surplus.plan_states import find_refusal, find_votes
-from node.cli.session import session, tr
 from node.common.amounts import format_amount
 from node.common.config import Config
 from node.common.error_catalog import by_code, fill
 from node.common.failure import Failure
-from node.common.i18n.message import _
+from node.common.i18n.message import Translator, _
 from node.common.i18n.vocabulary import choose_vocabulary
-from node.common.journal.model import ALL_DAYS
+from node.common.journal.model import ALL_DAYS, IN_ENGLISH
 from node.common.journal.postings import format_day
 from node.store.store import Store
 from protocol.contracts.ledger.books import sum_leading
@@ -28,6 +27,13 @@ from protocol.contracts.treasury.years import YEARS_VERSION, list_results
 from protocol.types import Seconds
 from protocol.vm.context import QueryContext
 from protocol.vm.view import View
+
+_PLAN_STEPS: Final = {
+    PlanState.PLANNED: _("The nodes are calculating the allocation for distribution plan {n}."),
+    PlanState.CONFIRMED: _("Distribution plan {n} is waiting for a members' vote: coop surplus propose {n}"),
+    PlanState.DECLARED: _("Distribution plan {n} is being paid: {paid} of {parts} parts."),
+    PlanState.PAID: _("Distribution plan {n} has been paid."),
+}
 
 
 @dataclass(frozen=True, slots=True)
@@ -54,20 +60,19 @@ class YearEndStatus:
     refusal: int
     money: Callable[[int], str]
 
-    def to_json(self) -> dict[str, Any]:
+    def to_json(self, tr: Translator) -> dict[str, Any]:
         """Return it for programs."""
-        translate = session.terminal.translate
         return {
             "year": self.year,
             "firstDay": format_day(self.first_day),
             "lastDay": format_day(self.last_day),
             "state": "closed" if self.is_closed else "over" if self.is_over else "running",
             "result": str(self.result),
-            "missing": [one._asdict() | {"what": translate(one.what)} for one in self.missing],
+            "missing": [one._asdict() | {"what": tr(one.what)} for one in self.missing],
             "plan": self.plan and {"plan": self.plan[0], "state": PlanState.words()[self.plan[1].state]},
         }
 
-    def describe(self) -> str:
+    def describe(self, tr: Translator) -> str:
         """Say what the year has brought, and what is missing."""
         if self.is_closed:
             state = tr("is closed")
@@ -84,7 +89,7 @@ class YearEndStatus:
             )
         ]
         for one in self.missing:
-            lines += [f"  - {session.terminal.translate(one.what)}", f"      {one.command}"]
+            lines += [f"  - {tr(one.what)}", f"      {one.command}"]
         if self.is_over and not self.is_closed:
             lines.append(
                 tr(
@@ -95,7 +100,7 @@ class YearEndStatus:
             )
         return "\n".join(lines)
 
-    def describe_next_step(self) -> str:
+    def describe_next_step(self, tr: Translator) -> str:
         """Say what comes next."""
         if not self.is_over:
             return tr("It can be closed on or after {day}.", day=format_day(self.last_day + 1))
@@ -108,7 +113,7 @@ class YearEndStatus:
             return tr(
                 "Distribution plan {n} can no longer be paid. {why} Next: coopd year preview plan.toml",
                 n=number,
-                why=fill(by_code(self.refusal), session.terminal.language, {}).what,
+                why=fill(by_code(self.refusal), tr.language, {}).what,
             )
         if self.proposal is not None and plan.state == PlanState.CONFIRMED:
             return tr(
@@ -116,22 +121,12 @@ class YearEndStatus:
                 n=number,
                 proposal=self.proposal,
             )
-        words = {
-            PlanState.PLANNED: (
-                "The nodes are calculating the allocation for distribution plan {n}.",
-                "各节点正在计算 {n} 号方案的清单。",
-            ),
-            PlanState.CONFIRMED: (
-                "Distribution plan {n} is waiting for a members' vote: coop surplus propose {n}",
-                "{n} 号方案等待社员表决：coop surplus propose {n}",
-            ),
-            PlanState.DECLARED: (
-                "Distribution plan {n} is being paid: {paid} of {parts} parts.",
-                "{n} 号方案正在发放：共 {parts} 部分，已发 {paid} 部分。",
-            ),
-            PlanState.PAID: ("Distribution plan {n} has been paid.", "{n} 号方案已发放完毕。"),
-        }[plan.state]
-        return tr(*words, n=number, paid=plan.parts_paid, parts=plan.summary.parts if plan.summary else 0)
+        return tr(
+            _PLAN_STEPS[plan.state],
+            n=number,
+            paid=plan.parts_paid,
+            parts=plan.summary.parts if plan.summary else 0,
+        )
 
 
 def load_standing(config: Config, currency: str, to_close: int | None = None) -> YearEndStatus:
@@ -144,7 +139,7 @@ def load_standing(config: Config, currency: str, to_close: int | None = None) ->
     choose_vocabulary(config.chinese_words)
     with (
         closing(Store.open(config.store_path, readonly=True)) as store,
-        open_source(store, tr, lambda _: ALL_DAYS, Options(currency=currency)) as source,
+        open_source(store, IN_ENGLISH, lambda _: ALL_DAYS, Options(currency=currency)) as source,
     ):
         view, place = source.books.view, source.place
         if dict(get_versions(view)).get(TREASURY, 1) < YEARS_VERSION:

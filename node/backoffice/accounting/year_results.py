@@ -22,10 +22,17 @@ from protocol.contracts.treasury.years import LATE_DAYS, get_calendar, is_income
 from protocol.money import Rounding, add_months, mul_div
 
 _BESIDE_LAST_YEAR: Final = make_columns(
-    class_="科目", name="项目", amount="本期", last_year="上年同期", difference="增减", per_cent="增减 %"
+    class_=_("class", "column of a financial statement"),
+    name=_("name", "column of a financial statement"),
+    amount=_("amount", "column of a financial statement"),
+    last_year=_("last year", "column of a financial statement"),
+    difference=_("difference", "column of a financial statement"),
+    per_cent=_("per cent", "column of a financial statement"),
 )
 _BESIDE_BUDGET: Final = make_columns(
-    budget="全年预算", budget_difference="与预算差额", budget_per_cent="与预算相差 %"
+    budget=_("budget", "column of a financial statement"),
+    budget_difference=_("budget difference", "column of a financial statement"),
+    budget_per_cent=_("budget per cent", "column of a financial statement"),
 )
 
 

@@ -14,8 +14,10 @@ from msgspec import Meta, Struct
 
 from node.backoffice.annual_report.figures import Basis, read_figures
 from node.backoffice.annual_report.render import Sheet, make_sheet, render_html
+from node.common.i18n.catalogue import list_languages
 from node.common.i18n.message import Message, _
 from node.common.i18n.vocabulary import choose_vocabulary
+from node.common.parsing import BadInput
 from protocol.chain.block import Header
 from protocol.chain.genesis import Genesis
 from protocol.errors import Code, Rejected
@@ -47,7 +49,7 @@ class Proofs(Struct, frozen=True, forbid_unknown_fields=True):
     format: Literal["coop-report/1"]
     program: Annotated[str, Meta(pattern="^[!-~]{1,32}$")]
     name: str
-    language: Literal["en", "zh"]
+    language: str
     chinese_words: Literal["licensed", "mutual"]
     basis: Basis
     header: str
@@ -86,8 +88,15 @@ def render_report(proofs: Proofs, genesis: Genesis, header: Header) -> tuple[She
 
     Raises:
         Rejected: BAD_PROOF.
-        OperationError: as `read_figures`.
+        OperationError: as `read_figures`; the language of the report has no catalogue on this machine.
     """
+    if proofs.language not in list_languages():
+        raise BadInput(
+            "cli.bad_file",
+            _("The report cannot be checked on this machine."),
+            _("there is no catalogue for its language, {language!r}.", language=proofs.language[:20]),
+            _("ask the co-op for its catalogue, and set COOPD_LOCALE to the directory that holds it"),
+        )
     for one in proofs.records:
         if not verify_state(header.state_root, one.key, one.value, StateProof(one.page, one.siblings)):
             raise _unproven(_("a record does not match the ledger"))

@@ -11,7 +11,7 @@ from msgspec import Struct
 from node.backoffice.annual_report.figures import Figures
 from node.backoffice.annual_report.sections import STATED, list_sections
 from node.common.i18n.dates import say_day
-from node.common.i18n.message import Message, Translator
+from node.common.i18n.message import Message, Translator, _
 from node.wallet.activation_letter import render_weave
 from protocol.money import compute_day
 
@@ -70,6 +70,7 @@ footer {{ margin-top: .6em; padding-top: .3em; border-top: 1px solid #1d5743; fo
 """
 _WHOLE_ROWS: Final = 16
 """A section of no more rows is not broken across columns."""
+_CURRENCY_NAMES: Final = {"CNY": _("CNY", "currency of the annual report")}
 
 
 class SheetRow(Struct, frozen=True):
@@ -106,7 +107,7 @@ def make_sheet(figures: Figures, height: int, language: str) -> Sheet:
     """Put the figures of the state at a height into words."""
 
     def words(text: str) -> str:
-        return text.zh if language == "zh" and isinstance(text, Message) else str(text)
+        return text.render(language) if isinstance(text, Message) else text
 
     tr, year = Translator(language), figures.years[0]
     sections = [
@@ -125,20 +126,15 @@ def make_sheet(figures: Figures, height: int, language: str) -> Sheet:
     ]
     period = tr(
         "From {first} to {last}. What we own and owe is as of the last day. Amounts are in {currency}.",
-        first=_format_day(figures.first_day, tr),
-        last=_format_day(figures.last_day, tr),
-        currency="元" if (language, figures.currency) == ("zh", "CNY") else figures.currency,
+        first=say_day(figures.first_day),
+        last=say_day(figures.last_day),
+        currency=_CURRENCY_NAMES.get(figures.currency, figures.currency),
     )
     draft = tr("A draft: the year is not closed, and its figures may change.")
     title = tr("Annual report {year}", year=year.number)
     is_any_stated = any(row.label.endswith(STATED) for section in sections for row in section.rows)
     notes = _list_notes(figures, height, tr, is_any_stated=is_any_stated)
     return Sheet(year.number, title, period, "" if year.is_closed else draft, sections, notes)
-
-
-def _format_day(day: int, tr: Translator) -> str:
-    words = say_day(day)
-    return tr(words, words.zh)
 
 
 def _list_notes(figures: Figures, height: int, tr: Translator, *, is_any_stated: bool) -> list[str]:
@@ -149,7 +145,7 @@ def _list_notes(figures: Figures, height: int, tr: Translator, *, is_any_stated:
             "Budget and findings are as of that day.",
             chain=genesis.name,
             hash=genesis.compute_hash().hex()[:16],
-            day=_format_day(compute_day(figures.time, genesis.utc_offset_seconds), tr),
+            day=say_day(compute_day(figures.time, genesis.utc_offset_seconds)),
             height=height,
         ),
         tr(

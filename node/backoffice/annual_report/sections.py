@@ -1,13 +1,15 @@
 """The annual report in plain words: its sections, and their rows with last year beside each number."""
 
 from collections.abc import Callable, Iterator, Sequence
+from functools import reduce
 from typing import Final, NamedTuple, TypeAlias
 
 from node.backoffice.annual_report.figures import Figures, Sharing, Year
 from node.backoffice.disclosure import FEWER
 from node.backoffice.risk.indicators import Ratio
-from node.common.i18n.message import Message, _, declared, join_messages, two_texts, verbatim
+from node.common.i18n.message import Message, _, computed, verbatim
 from node.common.i18n.percent import PPM, write_percent
+from node.common.i18n.vocabulary import LICENSED
 from node.common.journal.model import format_amount
 from node.common.journal.postings import format_day
 from protocol.contracts.audit.records import Finding, FindingState, Weight
@@ -88,11 +90,11 @@ _FINDING_STATES: Final[dict[int, Message]] = {
     FindingState.CLOSED: _("closed"),
     FindingState.ACCEPTED: _("members accept it"),
 }
-_OFFICES: Final = {
-    "board": "理事会",
-    "treasurer": "财务审批人",
-    "registrar": "登记员",
-    "credit": "贷款审批小组",
+_ROLES: Final = {
+    "board": _("board", "role in the annual report"),
+    "treasurer": _("treasurer", "role in the annual report"),
+    "registrar": _("registrar", "role in the annual report"),
+    "credit": _("credit", "role in the annual report"),
 }
 
 _Value: TypeAlias = Callable[[Year], int | str | None]
@@ -139,6 +141,16 @@ def list_sections(figures: Figures) -> list[Section]:
         report.describe_decisions(),
         report.describe_findings(),
     ]
+
+
+def _name_role(role: str) -> Message:
+    """Name a role. Issued reports name it alike in every vocabulary."""
+    name = _ROLES.get(role) or _("{role}", "untranslated role in the annual report", role=role)
+    return computed(lambda language: name.render(f"{language.partition('@')[0]}@{LICENSED}"))
+
+
+def _join_sentences(first: str, second: str) -> str:
+    return _("{first} {second}", "two sentences", first=first, second=second)
 
 
 def _format_members(year: Year) -> str | None:
@@ -408,7 +420,7 @@ class _Report:
         if not rows:
             return Section(title, (), [], _("The year had no budget."))
         heads = (_("planned"), _("actual"), self._years[1])
-        return Section(title, heads, rows, join_messages(texts, declared(" ", "")))
+        return Section(title, heads, rows, reduce(_join_sentences, texts))
 
     def _list_planned_income(self, planned: dict[int, int]) -> Iterator[Row]:
         columns = [planned, *self._by_year(lambda year: _select_results(year, 4))]
@@ -464,7 +476,7 @@ class _Report:
         note = _(
             "raised {raised}; {owner} to answer by {due}",
             raised=self._format_day(finding.raised),
-            owner=two_texts(finding.owner, _OFFICES.get(finding.owner, f"{finding.owner} ")),
+            owner=_name_role(finding.owner),
             due=self._format_day(finding.due),
         )
         return Row(

@@ -7,8 +7,7 @@ from typing import Final, Literal, TypeAlias
 import msgspec
 
 from node.backoffice.audit.reply_codes import ReplyCode
-from node.common.i18n.message import Translator
-from node.common.i18n.vocabulary import reword
+from node.common.i18n.message import Translator, _
 
 SECOND_LETTER_SECONDS: Final = 14 * 86_400
 """Who is silent for so long gets a second letter."""
@@ -16,10 +15,10 @@ SECOND_LETTER_SECONDS: Final = 14 * 86_400
 Answer: TypeAlias = Literal["agrees", "differs", "silent"]
 
 _LABELS: Final = {
-    "shares": ("Shares", "股金"),
-    "balances": ("Current account", "可用余额"),
-    "savings": ("Savings", "存款"),
-    "loans": ("Loans, excluding interest", "贷款本金"),
+    "shares": _("Shares", "balance confirmation"),
+    "balances": _("Current account", "balance confirmation"),
+    "savings": _("Savings", "balance confirmation"),
+    "loans": _("Loans, excluding interest", "balance confirmation"),
 }
 _STYLE: Final = (
     "body{font:12pt/1.5 sans-serif}section{break-after:page;max-width:40em;margin:3em auto}"
@@ -76,9 +75,9 @@ def render_letters(
     sheets = []
     for letter in letters:
         code = book.format_code(letter)
-        heading = ("Balance confirmation request", "对账函")
+        heading = _("Balance confirmation request", "balance confirmation")
         if len(letter.written) > 1:
-            heading = ("Balance confirmation request (reminder)", "对账函（第二次）")
+            heading = _("Balance confirmation request (reminder)", "balance confirmation")
         lines = [
             tr("To member {n} {name}", n=letter.member, name=names.get(letter.member, "")),
             tr(
@@ -89,8 +88,8 @@ def render_letters(
             ),
         ]
         rows = [
-            f"<tr><td>{escape(tr(en, reword(zh)))}<td>{escape(letter.amounts[name])}"
-            for name, (en, zh) in _LABELS.items()
+            f"<tr><td>{escape(tr(label))}<td>{escape(letter.amounts[name])}"
+            for name, label in _LABELS.items()
             if name in letter.amounts
         ]
         by_post = tr(
@@ -99,7 +98,7 @@ def render_letters(
             contact=contact,
         )
         sheets.append(
-            f"<section><h1>{tr(*heading)}</h1>{''.join(f'<p>{escape(line)}' for line in lines)}"
+            f"<section><h1>{tr(heading)}</h1>{''.join(f'<p>{escape(line)}' for line in lines)}"
             f"<table>{''.join(rows)}</table>"
             f"<p>☐ {tr('These balances are correct:')} <code>coop audit confirm {code}</code>"
             f"<p>☐ {tr('These balances are not correct:')} <code>coop audit dispute "

@@ -10,7 +10,8 @@ from urllib.parse import SplitResult, urlsplit
 
 from node.common.config import is_loopback
 from node.common.errors import OperationError
-from node.common.i18n.message import _
+from node.common.i18n.catalogue import list_languages
+from node.common.i18n.message import _, join_messages
 from node.common.i18n.shared_messages import CORRECT_THE_LINE, SENTENCE_ABOUT
 from node.common.parsing import BadInput, normalise, read_number, read_passphrase_text
 from node.common.toml_file import TomlFile, read_toml_file
@@ -211,9 +212,12 @@ def _read_quiet(top: _Table) -> tuple[int, int]:
 
 def _read_operator(top: _Table) -> Contact | None:
     address, language = top.text("operator", ""), top.text("language", "en")
-    if language not in ("en", "zh"):
-        top.refuse("language", _("it is en or zh"))
-    contact = Contact(guess_channel(address), address, "zh" if language == "zh" else "en", has_detail=True)
+    if language not in list_languages():
+        top.refuse(
+            "language",
+            _("it must be one of {languages}", languages=join_messages(list_languages())),
+        )
+    contact = Contact(guess_channel(address), address, language, has_detail=True)
     if address and not (contact.is_valid and contact.channel in top.values):
         top.refuse(
             "operator",

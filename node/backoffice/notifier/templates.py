@@ -4,7 +4,7 @@ from collections.abc import Sequence
 from typing import Any, NamedTuple
 
 from node.common.i18n.dates import say_day
-from node.common.i18n.message import _
+from node.common.i18n.message import Message, _, join_messages
 from node.common.i18n.translation import translate
 from node.common.journal.memo_text import format_line
 from node.wallet.subscription import Contact
@@ -40,10 +40,14 @@ def write_letter(
         subject = _("Something is due at {name} on {day}", name=name, day=day)
     else:
         subject = _("Something is waiting for you at {name}", name=name)
-    colon = "：" if to.language == "zh" else ": "
-    lines = [colon.join(filter(None, (item["text"], item["command"]))) for item in items if to.has_detail]
-    said = translate(subject, to.language)
-    return Notification(letter_id, to, said, "\n".join([f"{said}{colon}coop due", *lines]))
+    lines = [_add_command(subject, "coop due")]
+    lines += [_add_command(item["text"], item["command"]) for item in items if to.has_detail]
+    text = "\n".join(line.render(to.language) for line in lines)
+    return Notification(letter_id, to, subject.render(to.language), text)
+
+
+def _add_command(text: str, command: str) -> Message:
+    return join_messages(filter(None, (text, command)), _(": ", "separator"))
 
 
 def write_test(letter_id: str, to: Contact) -> Notification:

@@ -98,7 +98,7 @@ class Books:
         year, month, __ = date_from_days(day)
         later = self.sum_days(asset, day + 1, find_month_end(day))
         found = {}
-        for key, __ in TOTAL.scan(self.view, asset):
+        for key, _total in TOTAL.scan(self.view, asset):
             __, account_class = TOTAL.parts(key)
             closing = find_closing(self.view, asset, account_class, year * 100 + month)
             debits, credits = later.get(account_class, Sums())

@@ -5,7 +5,7 @@ from typing import Final
 from node.backoffice.disclosure import FEWER
 from node.backoffice.risk.indicators import Limit
 from node.backoffice.risk.limits import Watch
-from node.common.i18n.message import Message, _, two_texts, verbatim
+from node.common.i18n.message import Message, _, verbatim
 from node.common.i18n.percent import write_percent
 from node.common.journal.postings import format_day
 
@@ -52,14 +52,10 @@ def format_limit(limit: Limit) -> Message:
 def describe_breach(watch: Watch, name: str) -> Message:
     """Write on which side of its limit an indicator is, and since when."""
     alarm = watch.alarms[name]
-    day = format_day(alarm.since)
-    return _(
-        "{side} since {day}",
-        side=_("too low") if alarm.side == "below" else _("too high"),
-        day=two_texts(f"{day} or earlier", f"{day} 或更早起")
-        if alarm.is_older
-        else two_texts(day, f"{day} 起"),
-    )
+    side, day = _("too low") if alarm.side == "below" else _("too high"), format_day(alarm.since)
+    if alarm.is_older:
+        return _("{side} since {day} or earlier", side=side, day=day)
+    return _("{side} since {day}", side=side, day=day)
 
 
 def describe_alarm(watch: Watch, name: str) -> Message:
@@ -69,7 +65,7 @@ def describe_alarm(watch: Watch, name: str) -> Message:
         "{name} ({meaning}): {value}{since}; the limit is {limit}",
         name=name,
         meaning=MEANINGS[name],
-        value=format_value(watch, name) + two_texts(", ", "，") if is_told else "",
+        value=format_value(watch, name) + _(", ", "between clauses") if is_told else "",
         since=describe_breach(watch, name),
         limit=format_limit(watch.limits[name]),
     )

@@ -26,7 +26,7 @@ def format_row(line: Line, row: Row, all_points: int, days: int, money: Money, t
             Sample.LOWEST_OF_MONTH: tr(" over 12 monthly lows / 12"),
         }
         rate = write_percent(line.rate_ppm, PPM, decimals=0)
-        reckoning = f"{points}{samples.get(line.points.sample, '')} x {tr(rate, rate.zh)}"
+        reckoning = f"{points}{samples.get(line.points.sample, '')} x {tr(rate)}"
     less = [
         tr("tax {amount}", amount=money(row.tax)) if row.tax else "",
         tr("as shares {amount}", amount=money(row.kept)) if row.kept else "",

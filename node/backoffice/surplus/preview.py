@@ -1,7 +1,7 @@
 """Try the plan of a file on a node's database, and say what it would give or why it is refused."""
 
-from collections.abc import Iterator
-from contextlib import closing, contextmanager
+from collections.abc import Callable, Iterator
+from contextlib import AbstractContextManager, closing, contextmanager
 from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
@@ -15,14 +15,13 @@ from node.backoffice.surplus.stored_journal import find_height_before
 from node.backoffice.terms.context import Coop, Currency, Existing
 from node.backoffice.terms.form import BadTerms, describe_problems
 from node.backoffice.terms.surplus_files import read_plan
-from node.cli.session import session, tr
 from node.client.json_values import record_json
 from node.common.amounts import format_amount
 from node.common.config import Config
 from node.common.error_catalog import by_code
 from node.common.failure import Exit, Failure, failure_of_entry
 from node.common.i18n.columns import line_up
-from node.common.i18n.message import _
+from node.common.i18n.message import Translator, _
 from node.common.i18n.percent import BP, PPM, write_percent
 from node.common.i18n.vocabulary import choose_vocabulary
 from node.common.journal.memo_text import format_line
@@ -65,7 +64,7 @@ class Trial:
     crossed: list[Crossed]
 
 
-def run_trial(config: Config, path: Path) -> Trial:
+def run_trial(config: Config, path: Path, language: str) -> Trial:
     """Read a plan, compute its list and check the rules.
 
     Raises:
@@ -79,37 +78,40 @@ def run_trial(config: Config, path: Path) -> Trial:
             coop = _open_coop(View(state))
             terms = _read(file, coop)
             money = partial(format_amount, decimals=coop.using(terms.asset).currency.decimals)
-            _check_terms(View(state), terms, money, file)
+            refusing = partial(_refusing, money, file, language)
+            _check_terms(View(state), terms, refusing)
             books, calendar = read_books(View(state), terms), get_calendar(View(state))
         year = Year(calendar.compute_first_day(terms.year), store.genesis().utc_offset_seconds)
         if find_height_before(store, year.times.start) is None:
             raise _lacks_rows(terms.year)
-        with _refusing(money, file):
+        with refusing(None):
             payout = compute_list(store, terms, year)
             sums = payout.summary.sums
             base = compute_steps(terms, sums, books).base
             for at, line in enumerate(terms.lines):
-                with _refusing(money, file, at):
+                with refusing(at):
                     check_line(line, sums[at], books.caps_ppm[at], books, base)
             steps = check_allocation(terms, sums, books)
         return Trial(terms, year.days, payout, steps, money, list_crossed(store, terms.asset, sums))
 
 
-def _check_terms(view: View, terms: Terms, money: Money, file: TomlFile) -> None:
+def _check_terms(
+    view: View, terms: Terms, refusing: Callable[[int | None], AbstractContextManager[None]]
+) -> None:
     """Check what needs no list, a line at a time so that a refusal can name it."""
-    with _refusing(money, file):
+    with refusing(None):
         check_terms(view, replace(terms, lines=()))
     for at, line in enumerate(terms.lines):
-        with _refusing(money, file, at):
+        with refusing(at):
             check_terms(view, replace(terms, lines=(line,)))
 
 
 @contextmanager
-def _refusing(money: Money, file: TomlFile, line: int | None = None) -> Iterator[None]:
+def _refusing(money: Money, file: TomlFile, language: str, line: int | None) -> Iterator[None]:
     try:
         yield
     except CallFailed as failed:
-        raise _refused(failed, money, file, line) from None
+        raise _refused(failed, money, file, language, line) from None
 
 
 def _read(file: TomlFile, coop: Coop) -> Terms:
@@ -122,13 +124,13 @@ def _read(file: TomlFile, coop: Coop) -> Terms:
         ) from None
 
 
-def _refused(failed: CallFailed, money: Money, file: TomlFile, line: int | None = None) -> Failure:
+def _refused(failed: CallFailed, money: Money, file: TomlFile, language: str, line: int | None) -> Failure:
     """Return what the contract would say, and where in the file."""
     reason = failed.reason
     rule = reason.rule
     limit, actual = (_describe_bound(rule, value, money) for value in (reason.limit, reason.actual))
     params: dict[str, object] = {"rule": rule, "limit": limit, "actual": actual, "asked": actual}
-    said = failure_of_entry(by_code(failed.code), session.terminal.language, params)
+    said = failure_of_entry(by_code(failed.code), language, params)
     path: KeyPath = ("year",) if rule == "surplus.year" else ()
     if line is not None:
         path = ("line", line, _KEYS.get(rule, ""))
@@ -189,7 +191,7 @@ def _parse_address(text: str) -> Address:
         raise ValueError(_("a full address: coop contacts")) from None
 
 
-def describe_trial(trial: Trial) -> str:
+def describe_trial(trial: Trial, tr: Translator) -> str:
     """Say what all lines give, what stays, and what some members get."""
     terms, sums, money = trial.terms, trial.payout.summary.sums, trial.money
     heading = tr("{year}|members|amount|tax|as shares|paid", year=terms.year)
@@ -209,20 +211,20 @@ def describe_trial(trial: Trial) -> str:
     ]
     parts = (
         line_up([heading.split("|"), *totals], right=range(1, 6)),
-        session.terminal.translate(describe_steps(trial.steps, amounts, money)),
+        tr(describe_steps(trial.steps, amounts, money)),
         line_up(examples, right=(3, 5)),
-        *map(_describe_breach, trial.crossed),
+        *(_describe_breach(one, tr) for one in trial.crossed),
     )
     return "\n".join(filter(None, parts))
 
 
-def _describe_breach(one: Crossed) -> str:
+def _describe_breach(one: Crossed, tr: Translator) -> str:
     return tr(
         "Paying it would breach the limit of {limit} on {name}, which would go from {now} to {then} (coopd "
         "indicators).",
         name=one.name,
         **{
-            key: "-" if bp is None else session.terminal.translate(write_percent(bp))
+            key: "-" if bp is None else tr(write_percent(bp))
             for key, bp in zip(("limit", "now", "then"), one[1:], strict=True)
         },
     )

@@ -11,14 +11,14 @@ from typing import Any
 
 from node.backoffice.surplus import measures
 from node.backoffice.surplus.balances import Year
-from node.cli.member.member_session import session
 from node.client.rows import decode_row
 from node.client.submit import Account
-from node.client.verify.epochs import parse_hex
+from node.client.verify.epochs import EpochChain, parse_hex
 from node.client.verify.statements import check_record_proof, fetch_statement
-from node.common.failure import Failure, failure_of_rejection
+from node.common.failure import Failure
 from node.common.i18n.message import _
 from node.common.journal.postings import Posting, class_of, owner_of
+from protocol.addresses import choose_hrp
 from protocol.contracts.ledger.accounts import AccountName, account_key
 from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.members.records import HEIGHT_LAST
@@ -48,8 +48,8 @@ class Checked:
 class _OwnBooks:
     """A member's proven records and statements, fetched as they are needed; a `measures.Journal`."""
 
-    def __init__(self, actor: Account, part: dict[str, Any]) -> None:
-        self._actor, self._part, self._epochs = actor, part, session.home.epochs()
+    def __init__(self, actor: Account, part: dict[str, Any], epochs: EpochChain) -> None:
+        self._actor, self._part, self._epochs = actor, part, epochs
         self.state = MemoryState()
         self._asset, self._members = int(part["asset"]), [int(one) for one in part["members"]]
         self.prove, self._fetch = cache(self._prove), cache(self._fetch_postings)
@@ -75,7 +75,9 @@ class _OwnBooks:
             if name.class_ == Chart.FREE_BALANCE
             else partial(client.call, "surplus_getStatement", **place)
         )
-        return fetch_statement(client, account, session.home.chain().hrp, self._epochs, pages).postings
+        return fetch_statement(
+            client, account, choose_hrp(self._actor.genesis.is_dev), self._epochs, pages
+        ).postings
 
     def list_own(self) -> tuple[Posting, ...]:
         """List the postings of the free balance."""
@@ -137,21 +139,19 @@ def _make_row(one: Posting) -> measures.Row:
     )
 
 
-def check_part(actor: Account, part: dict[str, Any]) -> Checked:
+def check_part(actor: Account, part: dict[str, Any], epochs: EpochChain) -> Checked:
     """Check what `surplus_getPart` has answered.
 
     Raises:
-        Failure: a proof does not hold, or the list does not give what the member's statements do.
+        Rejected: a proof does not hold.
+        Failure: the allocation does not give what the member's statements do.
     """
-    books = _OwnBooks(actor, part)
-    try:
-        raw = books.prove(PLANS.key(int(part["plan"])))
-        plan = None if raw is None else decode_row(PLANS, raw)
-        if plan is None or plan.summary is None or plan.terms.asset != part["asset"]:
-            raise _not_proven()
-        rows = tuple(_check_row(row, plan.summary, part["members"]) for row in part["rows"])
-    except Rejected as rejected:
-        raise failure_of_rejection(rejected, session.terminal.language) from None
+    books = _OwnBooks(actor, part, epochs)
+    raw = books.prove(PLANS.key(int(part["plan"])))
+    plan = None if raw is None else decode_row(PLANS, raw)
+    if plan is None or plan.summary is None or plan.terms.asset != part["asset"]:
+        raise _not_proven()
+    rows = tuple(_check_row(row, plan.summary, part["members"]) for row in part["rows"])
     year = Year(plan.first_day, actor.genesis.utc_offset_seconds)
     numbers = range(1, len(plan.terms.lines) + 1)
     unchecked = [n for n in numbers if not _check_line(books, plan, plan.summary, n, year, rows)]

@@ -160,8 +160,8 @@ def _name(address: str) -> str:
 
 def _describe_code(code: int) -> str:
     """Say what a movement was, where its code alone tells it; the call names the loan or the account."""
-    english, chinese = CODES.get(code, ("", ""))
-    return tr(f", {english}", f"，{chinese}") if english and "{" not in english else ""
+    text = CODES.get(code)
+    return tr(", ", "between clauses") + tr(text) if text and "{" not in text else ""
 
 
 def _name_account(account: str) -> str:

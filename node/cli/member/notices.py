@@ -11,6 +11,7 @@ from cyclopts import App
 from node.cli.member.member_session import is_chinese, session, tr
 from node.client.submit import Account, open_actor
 from node.common.failure import Exit, Failure
+from node.common.i18n.catalogue import list_languages
 from node.common.i18n.message import Message, _
 from node.common.i18n.shared_messages import SENTENCE, SENTENCE_ABOUT
 from node.common.journal.memo_text import format_line
@@ -148,12 +149,14 @@ def _make_contact(channel: str, address: str, language: str, *, has_detail: bool
     address = normalise(address).strip()
     if channel == "webhook":
         address = address.replace(" ", "")
-    try:
-        fields = {"channel": channel, "address": address, "language": language, "has_detail": has_detail}
-        contact = msgspec.convert(fields, Contact)
-    except msgspec.ValidationError:
-        why = _("the channel must be mail or webhook, and the language en or zh")
-        raise _bad_row(why) from None
+    if channel not in ("mail", "webhook") or language not in list_languages():
+        raise _bad_row(
+            _(
+                "the channel must be mail or webhook, and the language one of {languages}",
+                languages=", ".join(list_languages()),
+            )
+        )
+    contact = Contact("mail" if channel == "mail" else "webhook", address, language, has_detail)
     if not contact.is_valid:
         why = _("{text!r} is not a valid address for {way}", text=address[:60], way=channel)
         raise _bad_row(why)

@@ -55,7 +55,7 @@ def show(*, year: str = "", plan: str = "") -> None:
     if part is None:
         session.terminal.show(None, tr("No distribution plan has been confirmed."))
         return
-    checked = check_part(actor, part)
+    checked = check_part(actor, part, session.home.epochs())
     session.terminal.show(
         {**part, "uncheckedLines": checked.unchecked}, lambda: describe_part(actor, part, checked)
     )

@@ -30,7 +30,11 @@ from protocol.contracts.audit import methods
 from protocol.contracts.audit.records import NO_TEXT, Scope, Weight
 from protocol.contracts.treasury.records import TREASURER
 
-_ANSWERS: Final = {"agrees": "核对无误", "differs": "核对不符", "silent": "没有回复"}
+_ANSWERS: Final = {
+    "agrees": _("agrees", "reply to a balance confirmation"),
+    "differs": _("differs", "reply to a balance confirmation"),
+    "silent": _("silent", "reply to a balance confirmation"),
+}
 _LIST_BYTES: Final = 16 << 20
 
 
@@ -57,7 +61,7 @@ def write_letters(
         (
             tr("member {n}", n=one.member),
             book.format_code(one),
-            tr(one.answer, _ANSWERS[one.answer]),
+            tr(_ANSWERS[one.answer]),
         )
         for one in book.letters
     ]

@@ -5,7 +5,7 @@ from collections import Counter
 from node.cli.operator.check_machine import check_machine
 from node.cli.operator.check_public import check_public
 from node.cli.operator.finding import Finding, Level
-from node.cli.session import session
+from node.cli.session import session, tr
 from node.common.failure import Exit
 
 
@@ -29,11 +29,10 @@ def check(*, public: str = "") -> None:
 
 
 def _format(findings: list[Finding], counts: Counter[Level]) -> str:
-    language = session.terminal.language
-    lines = [finding.to_text(language) for finding in findings]
-    refused, warned = counts[Level.REFUSED], counts[Level.WARNING]
-    if language == "zh":
-        lines.append(f"{refused} 项不行，{warned} 项请注意，{counts[Level.FINE]} 项正常。")
-    else:
-        lines.append(f"{refused} refused, {warned} warnings, {counts[Level.FINE]} fine.")
-    return "\n".join(lines)
+    summary = tr(
+        "{refused} refused, {warnings} warnings, {fine} fine.",
+        refused=counts[Level.REFUSED],
+        warnings=counts[Level.WARNING],
+        fine=counts[Level.FINE],
+    )
+    return "\n".join([*(finding.to_text(session.terminal.language) for finding in findings), summary])

@@ -1,10 +1,10 @@
 """A finding of `coopd check`: fine, warning or refused, with its reason and remedy."""
 
 from enum import Enum
-from typing import Any, NamedTuple
+from typing import Any, Final, NamedTuple
 
 from node.common.errors import OperationError
-from node.common.i18n.message import Message
+from node.common.i18n.message import Message, _
 from node.common.i18n.translation import translate
 
 
@@ -14,6 +14,13 @@ class Level(Enum):
     FINE = "fine"
     WARNING = "warning"
     REFUSED = "refused"
+
+
+_LEVELS: Final = {
+    Level.FINE: _("fine", "result of a check"),
+    Level.WARNING: _("warning", "result of a check"),
+    Level.REFUSED: _("refused", "result of a check"),
+}
 
 
 class Finding(NamedTuple):
@@ -37,12 +44,10 @@ class Finding(NamedTuple):
     def to_text(self, language: str) -> str:
         """Write the finding for people: one line, and two more when something is wrong."""
         what, why, do = (translate(line, language) for line in self[2:])
-        levels = {Level.FINE: "正常", Level.WARNING: "注意", Level.REFUSED: "不行"}
-        name = levels[self.level] if language == "zh" else self.level.value
-        labels = ("原因：", "办法：") if language == "zh" else ("Why: ", "Do:  ")
-        lines = [f"{name:<8} {self.about:<10} {what}"]
+        lines = [f"{_LEVELS[self.level].render(language):<8} {self.about:<10} {what}"]
         if why:
-            lines += [f"{'':<20}{labels[0]}{why}", f"{'':<20}{labels[1]}{do}"]
+            details = _("Why: {why}", why=why), _("Do:  {do}", do=do)
+            lines += [" " * 20 + line.render(language) for line in details]
         return "\n".join(lines)
 
 

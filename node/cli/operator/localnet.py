@@ -13,7 +13,7 @@ from typing import Annotated, Any, Literal
 
 from cyclopts import App, Parameter
 
-from node.cli.operator.node_roles import ROLES
+from node.cli.operator.node_roles import name_role
 from node.cli.operator.target_node import default_localnet_home, localnet_home
 from node.cli.session import session, tr
 from node.client.rpc import RpcClient
@@ -38,7 +38,12 @@ localnet_app = App(name="localnet", help="Run a demo co-operative with several n
 LISTEN_SECONDS = 30.0
 """How long `up` waits for validators that listen for their own keys before they sign."""
 RAFT_NODES = 3
-STATES = {"down": "已停止", "paused": "已暂停", "starting": "启动中", "up": "运行中"}
+STATES = {
+    "down": _("down", "state of a node"),
+    "paused": _("paused", "state of a node"),
+    "starting": _("starting", "state of a node"),
+    "up": _("up", "state of a node"),
+}
 NOT_MOVED = _("The clocks were not advanced.")
 
 
@@ -331,10 +336,10 @@ def _describe_row(row: dict[str, Any]) -> str:
         "peers {peers}   mempool {mempool:,}   {url}",
         **row
         | {
-            "state": pad(tr(row["state"], STATES[row["state"]]), 8),
-            "role": pad(tr(row["role"], ROLES.get(row["role"], row["role"])), 9),
+            "state": pad(tr(STATES[row["state"]]), 8),
+            "role": pad(tr(name_role(row["role"])), 9),
             "engine": row["protocol"].upper() or "-",
-            "first": tr(first, ROLES[first]),
+            "first": name_role(first),
             "leader": row["leader"] or "-",
         },
     )

@@ -95,7 +95,7 @@ def send_test(address: str, /) -> None:
     Args:
         address: Recipient; an address with @ is sent by e-mail, and any other to the webhook.
     """
-    contact = Contact(guess_channel(address), address, "zh" if session.terminal.language == "zh" else "en")
+    contact = Contact(guess_channel(address), address, session.terminal.language)
     try:
         if not contact.is_valid:
             raise Undelivered(_("{text!r} is not a valid address", text=address[:60]))

@@ -3,9 +3,10 @@
 import time
 from typing import Final
 
-from node.backoffice.relay import NOT_CONNECTED, Relay
+from node.backoffice.relay import NOT_CONNECTED, Progress, Relay
 from node.cli.operator.target_node import client_of, find_place, read_passphrase
-from node.cli.session import session
+from node.cli.session import session, tr
+from node.cli.terminal import render_failure
 from node.common.config import NODE_KEY
 from node.common.failure import Failure, slug_of
 from node.wallet.keyring import Keyring
@@ -26,7 +27,15 @@ def relay(url: str, /, *, once: bool = False) -> None:
     place = find_place()
     config = place.configs[0]
     key = Keyring(config.keys_path).load(NODE_KEY, read_passphrase(config))
-    running = Relay(client_of(config), place.genesis, url, key, session.terminal)
+    running = Relay(
+        client_of(config),
+        place.genesis,
+        url,
+        key,
+        language=session.terminal.language,
+        on_progress=_show_progress,
+        on_warning=_warn,
+    )
     while True:
         try:
             running.run_round()
@@ -37,3 +46,11 @@ def relay(url: str, /, *, once: bool = False) -> None:
         if once:
             return
         time.sleep(ROUND_SECONDS)
+
+
+def _show_progress(progress: Progress) -> None:
+    session.terminal.show({"packet": progress.packet, "step": progress.step}, tr(progress.text))
+
+
+def _warn(about: str, failure: Failure) -> None:
+    session.terminal.warn(f"{about}: {render_failure(failure, session.terminal.language)}")

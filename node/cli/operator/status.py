@@ -3,7 +3,7 @@
 from collections.abc import Sequence
 from typing import Any, Final
 
-from node.cli.operator.node_roles import ROLES
+from node.cli.operator.node_roles import name_role
 from node.cli.operator.target_node import client_of
 from node.cli.session import session, tr
 from node.common.config import load
@@ -179,7 +179,7 @@ def status_text(status: Status) -> str:
         tr(
             "{operator}   {role} under {engine}, epoch {epoch}, {place}",
             operator=status.operator or "node",
-            role=tr(status.role, ROLES.get(status.role, status.role)),
+            role=name_role(status.role),
             engine=status.protocol.upper(),
             epoch=status.epoch,
             place=place,

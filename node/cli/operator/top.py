@@ -18,11 +18,12 @@ from rich.live import Live
 from rich.table import Table
 from rich.text import Text
 
-from node.cli.operator.node_roles import ROLES
+from node.cli.operator.node_roles import name_role
 from node.cli.operator.status import fetch_network, fetch_status, list_warnings, node_json, status_json
 from node.cli.session import session
 from node.common.errors import OperationError
 from node.common.failure import Failure
+from node.common.i18n.message import Translator
 from node.common.i18n.translation import translate
 from node.common.ipc.messages import BlockState, Network, NodeState, Status
 
@@ -42,28 +43,6 @@ NAME_WIDTH: Final = 14
 PROPOSED: Final = "P"
 SIGNED: Final = "+"
 UNSEEN: Final = "."
-
-CHINESE: Final = {
-    "operator": "运营方",
-    "role": "角色",
-    "height": "高度",
-    "signed": "已签",
-    "rtt ms": "延迟 ms",
-    "version": "版本",
-    "last blocks": "最近区块",
-    **ROLES,
-    "away": "未连接",
-    "older": "较旧",
-    "epoch {epoch}, term {view}": "第 {epoch} 届，任期 {view}",
-    "epoch {epoch}, round {view}": "第 {epoch} 届，第 {view} 轮",
-    "ready": "就绪",
-    "not ready": "未就绪",
-    "{height:,} blocks   {rate:.1f} tx/s   {waiting:,} waiting   last block {age:,} s ago": (
-        "区块 {height:,}   每秒 {rate:.1f} 笔   等待 {waiting:,} 笔   上个区块在 {age:,} 秒前"
-    ),
-    "P proposed   + signed   . in no certificate": "P 提议   + 签名   . 签名中未见",
-    "q ends": "按 q 退出",
-}
 
 
 class NetworkStatus(NamedTuple):
@@ -142,10 +121,7 @@ def mark_blocks(operator: str, blocks: Sequence[BlockState]) -> str:
 
 def draw(picture: NetworkStatus, width: int, language: str) -> RenderableType:
     """Draw a picture for a terminal of so many columns."""
-
-    def tr(text: str) -> str:
-        return CHINESE.get(text, text) if language == "zh" else text
-
+    tr = Translator(language)
     status, network, now_ms = picture
     is_wide = width >= WIDE
     room = width - OTHER_COLUMNS_WIDTH - SIGNED_COLUMN_WIDTH * is_wide
@@ -153,8 +129,8 @@ def draw(picture: NetworkStatus, width: int, language: str) -> RenderableType:
     blocks = network.blocks[-count:] if count else ()
     table = Table(box=None, pad_edge=False, padding=(0, 2, 0, 0), header_style="bold")
     table.add_column(tr("operator"), no_wrap=True, max_width=NAME_WIDTH, overflow="ellipsis")
-    table.add_column(tr("role"), no_wrap=True)
-    table.add_column(tr("height"), no_wrap=True, justify="right")
+    table.add_column(tr("role", "top"), no_wrap=True)
+    table.add_column(tr("height", "top"), no_wrap=True, justify="right")
     if is_wide:
         table.add_column(tr("signed"), no_wrap=True, justify="right")
     table.add_column(tr("rtt ms"), no_wrap=True, justify="right")
@@ -165,14 +141,24 @@ def draw(picture: NetworkStatus, width: int, language: str) -> RenderableType:
         name, role, height, *rest = _cells(node, tr)
         table.add_row(name, role, height, *signed, *rest, mark_blocks(node.operator, blocks))
     age = max(now_ms - status.time_ms, 0) // 1_000 if status.time_ms else 0
-    figures = tr("{height:,} blocks   {rate:.1f} tx/s   {waiting:,} waiting   last block {age:,} s ago")
-    rate = compute_rate(network.blocks, now_ms)
-    office = tr("epoch {epoch}, round {view}" if status.protocol == "bft" else "epoch {epoch}, term {view}")
-    name, condition = status.operator or "node", tr("ready" if status.ready else "not ready")
-    place = office.format(epoch=status.epoch, view=status.view)
+    figures = tr(
+        "{height:,} blocks   {rate:.1f} tx/s   {waiting:,} waiting   last block {age:,} s ago",
+        height=status.height,
+        rate=compute_rate(network.blocks, now_ms),
+        waiting=status.mempool_txs,
+        age=age,
+    )
+    if status.protocol == "bft":
+        place = tr("epoch {epoch}, round {view}", epoch=status.epoch, view=status.view)
+    else:
+        place = tr("epoch {epoch}, term {view}", epoch=status.epoch, view=status.view)
+    name, condition = (
+        status.operator or "node",
+        tr("ready") if status.ready else tr("not ready"),
+    )
     lines = [
         Text.assemble((f"{name}   {condition}", "bold"), f"   {status.protocol.upper()}   {place}"),
-        Text(figures.format(height=status.height, rate=rate, waiting=status.mempool_txs, age=age)),
+        Text(figures),
         Text(),
     ]
     legend = Text(tr("P proposed   + signed   . in no certificate"), "dim")
@@ -180,10 +166,10 @@ def draw(picture: NetworkStatus, width: int, language: str) -> RenderableType:
     return Group(*lines, table, Text(), legend, *warnings)
 
 
-def _cells(node: NodeState, tr: Callable[[str], str]) -> tuple[str, ...]:
+def _cells(node: NodeState, tr: Translator) -> tuple[str, ...]:
     return (
         node.operator or node.node_key.hex()[:12],
-        tr(node.role if node.is_connected else "away"),
+        tr(name_role(node.role)) if node.is_connected else tr("away"),
         _number(node.height),
         f"{node.rtt_us / 1_000:.1f}" if node.rtt_us else "-",
         node.program or (tr("older") if node.is_connected else "-"),
@@ -197,7 +183,8 @@ def _number(height: int) -> str:
 def _watch(console: Any, picture: NetworkStatus) -> None:
     """Draw anew each second until somebody types q."""
     language = session.terminal.language
-    hint = Text(CHINESE["q ends"] if language == "zh" else "q ends", "dim")
+    tr = Translator(language)
+    hint = Text(tr("q ends"), "dim")
     trouble = Text()
     with _keys() as typed, Live(console=console, screen=True, auto_refresh=False) as live:
         while True:

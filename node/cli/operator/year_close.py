@@ -9,7 +9,7 @@ from node.backoffice.accounting.year_end import load_standing
 from node.cli.operator.board_access import send_as_board
 from node.cli.operator.target_node import find_place
 from node.cli.session import session, tr
-from node.common.i18n.message import _
+from node.common.i18n.message import Translator, _
 from protocol.contracts.treasury.closing import close_year
 
 
@@ -20,8 +20,10 @@ def show_year(*, currency: str = "") -> None:
         currency: Currency symbol. Default: the chain's first currency.
     """
     standing = load_standing(find_place().configs[0], currency)
+    translator = Translator(session.terminal.language)
     session.terminal.show(
-        standing.to_json(), lambda: f"{standing.describe()}\n{standing.describe_next_step()}"
+        standing.to_json(translator),
+        lambda: f"{standing.describe(translator)}\n{standing.describe_next_step(translator)}",
     )
 
 
@@ -43,7 +45,7 @@ def close(
     """
     place = find_place()
     standing = load_standing(place.configs[0], currency, year)
-    session.terminal.note(standing.describe())
+    session.terminal.note(standing.describe(Translator(session.terminal.language)))
     session.terminal.confirm(_("Close {year} permanently?", year=year))
     receipt = send_as_board(place, wallet, key, close_year.instruction(standing.asset, year))
     result = int(receipt["results"][0])

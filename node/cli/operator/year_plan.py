@@ -11,7 +11,7 @@ from node.cli.operator.board_access import send_as_board
 from node.cli.operator.target_node import find_place
 from node.cli.session import session, tr
 from node.client.rpc import RpcClient
-from node.common.i18n.message import _
+from node.common.i18n.message import Translator, _
 from protocol.contracts.surplus import plans
 
 CONFIRM_SECONDS: Final = 900
@@ -24,8 +24,10 @@ def try_plan(file: Path, /) -> None:
     Args:
         file: File with the distribution plan, as described in docs/year/surplus.md.
     """
-    trial = run_trial(find_place().configs[0], file)
-    session.terminal.show(trial_json(trial), lambda: describe_trial(trial))
+    trial = run_trial(find_place().configs[0], file, session.terminal.language)
+    session.terminal.show(
+        trial_json(trial), lambda: describe_trial(trial, Translator(session.terminal.language))
+    )
 
 
 def plan(
@@ -40,8 +42,8 @@ def plan(
         key: Name of your key, if you have several.
     """
     place = find_place()
-    trial = run_trial(place.configs[0], file)
-    session.terminal.note(describe_trial(trial))
+    trial = run_trial(place.configs[0], file, session.terminal.language)
+    session.terminal.note(describe_trial(trial, Translator(session.terminal.language)))
     session.terminal.confirm(_("Sign this distribution plan on behalf of the board?"))
     receipt = send_as_board(place, wallet, key, plans.plan.instruction(trial.terms))
     number = int(receipt["results"][0])

@@ -22,16 +22,13 @@ from node.store.store import Store
 from protocol.contracts.assets.records import ASSETS
 
 _NOT_WRITTEN: Final = _("No report was written.")
-_HAND_OUT: Final = (
+_HAND_OUT: Final = _(
     "{title} was written to {out}, and its proofs to {beside}. Distribute both; members can check them with: "
-    "coop verify report {out.name}",
-    "{title}已写入 {out}，证明在 {beside}。请把两个文件一起发出，社员可以这样核对："
-    "coop verify report {out.name}",
+    "coop verify report {name}"
 )
-_KEEP_PROOFS: Final = (
+_KEEP_PROOFS: Final = _(
     "{title} was written to {out}, and anyone may read it. {beside} reveals the savings of a group of fewer "
-    "than 5 members: distribute it only if they agree.",
-    "{title}已写入 {out}，可以发给任何人。{beside} 里有不足 5 位社员的存款合计，征得他们同意才能发出。",
+    "than 5 members: distribute it only if they agree."
 )
 
 
@@ -88,9 +85,10 @@ def write_annual_report(
         beside.write_bytes(msgspec.json.encode(proofs))
         out.write_bytes(html.encode())
     done = tr(
-        *(_KEEP_PROOFS if proofs.basis.has_few_savers else _HAND_OUT),
+        _KEEP_PROOFS if proofs.basis.has_few_savers else _HAND_OUT,
         title=sheet.title,
         out=out,
+        name=out.name,
         beside=beside,
     )
     session.terminal.show(
@@ -111,7 +109,7 @@ def _make_proofs(config: Config, books: Books, asset: int, year: int, budget: Pa
         "coop-report/1",
         VERSION,
         config.page_name or books.genesis.name,
-        "zh" if session.terminal.language == "zh" else "en",
+        session.terminal.language,
         "mutual" if config.chinese_words == "mutual" else "licensed",
         basis,
         to_hex(header.encode()),

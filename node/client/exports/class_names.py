@@ -1,4 +1,4 @@
-"""The names of the classes of accounts, in both languages."""
+"""The names of the classes of accounts."""
 
 from typing import Final
 
@@ -49,4 +49,4 @@ CLASS_NAMES: Final = {
 def name_class(account_class: int, tr: Translator) -> str:
     """Return the name of a class; one that a plugin or a vote has opened goes by its number."""
     name = CLASS_NAMES.get(account_class)
-    return tr(name, name.zh) if name else tr("class {n}", n=account_class)
+    return tr(name) if name else tr("class {n}", n=account_class)

@@ -1,10 +1,11 @@
-"""Descriptions of postings in both languages, made from their code and their two accounts.
+"""Descriptions of postings, made from their code and their two accounts.
 
-A test holds that each posting code has its words.
+A test checks that each posting code has a description.
 """
 
 from typing import Final
 
+from node.common.i18n.message import Message, _, declared
 from node.common.journal.memo_text import format_memo
 from node.common.journal.model import ExportContext, format_ref
 from node.common.journal.postings import Posting, class_of, owner_of
@@ -19,104 +20,97 @@ _SURPLUS_CODES: Final = range(2400, 2500)
 SAVINGS_CLASSES: Final = (Chart.SAVINGS, Chart.TERM_DEPOSITS)
 
 CODES: Final = {
-    PostingCode.GAS_FEE: ("transaction fee", "手续费"),
-    PostingCode.CASH_IN: ("cash paid in", "现金存入"),
-    PostingCode.CASH_OUT: ("cash paid out", "现金取出"),
-    PostingCode.PAYMENT: ("payment", "转账"),
-    PostingCode.CASH_TO_BANK: ("cash taken to the bank", "现金送存银行"),
-    PostingCode.CASH_FROM_BANK: ("cash drawn from the bank", "从银行提取现金"),
-    PostingCode.ESCROW_PAID: ("payment from escrow", "代管款付款"),
-    PostingCode.ENTRY_FEE: ("entry fee", "入社费"),
-    PostingCode.ENTRY_FEE_BACK: ("entry fee given back", "退还入社费"),
-    PostingCode.FUND_APPROPRIATED: ("surplus put into a fund", "盈余转入专项资金"),
-    PostingCode.FUND_GIFT: ("gift to a fund", "捐入专项资金"),
-    PostingCode.FUND_TRANSFER: ("moved between funds", "专项资金之间划转"),
-    PostingCode.YEAR_CLOSED: ("closing of the year", "年终结转"),
-    PostingCode.COOP_PAID: ("paid by the co-op", "本社付款"),
-    PostingCode.FUND_USED: ("fund used for spending", "动用专项资金"),
-    PostingCode.FUND_LOSS: ("loss borne by a fund", "专项资金弥补损失"),
-    PostingCode.FUND_LOSS_BACK: ("loss made good to a fund", "收回损失，归还专项资金"),
-    PostingCode.BOOKED: ("booked by the treasurer", "手工记账"),
-    PostingCode.PROPOSAL_DEPOSIT: ("deposit for a proposal", "提案押金"),
-    PostingCode.PROPOSAL_DEPOSIT_BACK: ("deposit for a proposal given back", "退还提案押金"),
-    PostingCode.PROPOSAL_DEPOSIT_LOST: ("deposit for a proposal forfeited", "提案押金不退"),
-    PostingCode.SHARES_BOUGHT: ("shares bought", "缴纳股金"),
-    PostingCode.SHARES_INSTALMENT: ("instalment on shares", "分期缴纳股金"),
-    PostingCode.SHARES_INSTALMENT_BACK: ("instalments on shares given back", "退还分期缴纳的股金"),
-    PostingCode.SHARES_REDEEMED: ("shares redeemed", "退股"),
-    PostingCode.SHARES_LOSS: ("loss borne by shares", "股金分担亏损"),
-    PostingCode.SHARES_REFUNDED: ("shares refunded", "退还股金"),
-    PostingCode.SHARES_CLAIMED: ("redeemed shares paid out", "领取退股款"),
-    PostingCode.SURPLUS_DECLARED: ("surplus of the year declared", "年度盈余分配"),
-    PostingCode.SURPLUS_TAX: ("tax on the surplus", "盈余返还代扣税"),
-    PostingCode.SURPLUS_KEPT: ("surplus kept as shares", "盈余返还转为股金"),
-    PostingCode.SURPLUS_PAID: ("surplus paid", "盈余返还"),
-    PostingCode.SURPLUS_CLAIMED: ("surplus claimed", "领取盈余返还"),
-    PostingCode.SURPLUS_LAPSED: ("unclaimed surplus handed on", "转出逾期未领的盈余返还"),
-    PostingCode.SAVINGS_ACCRUED: ("interest on savings accrued", "计提存款利息"),
-    PostingCode.SAVINGS_ACCRUED_BACK: ("accrued interest on savings taken back", "冲回存款利息"),
-    PostingCode.SAVINGS_INTEREST: ("interest", "利息"),
-    PostingCode.SAVINGS_TAX: ("tax on interest", "利息税"),
-    PostingCode.SAVINGS_IN: ("to savings account {savings}", "存入 {savings} 号存款账户"),
-    PostingCode.SAVINGS_OUT: ("from savings account {savings}", "从 {savings} 号存款账户取出"),
-    PostingCode.SAVINGS_OUT_QUEUED: (
-        "from savings account {savings}, after waiting",
-        "排队后从 {savings} 号存款账户取出",
-    ),
-    PostingCode.LOAN_ACCRUED: ("interest on loans accrued", "计提贷款利息"),
-    PostingCode.LOAN_ACCRUED_BACK: ("accrued interest on loans taken back", "冲回贷款利息"),
-    PostingCode.LOAN_MOVED: ("loan {loan} paid back", "归还 {loan} 号贷款"),
-    PostingCode.LOAN_PENALTY: ("loan {loan}: penalty booked", "{loan} 号贷款：计提罚息"),
-    PostingCode.LOAN_ALLOWANCE: ("loan {loan}: loss allowance", "{loan} 号贷款：损失准备"),
-    PostingCode.GENERAL_ALLOWANCE: ("general loss allowance", "一般贷款损失准备"),
-    PostingCode.LOAN_FEE_DEFERRED: ("loan {loan}: fee deferred", "{loan} 号贷款：手续费待摊"),
-    PostingCode.LOAN_FEE_EARNED: ("loan {loan}: fee earned", "{loan} 号贷款：手续费转收入"),
-    PostingCode.LOAN_FEE: ("loan {loan}: fee", "{loan} 号贷款：手续费"),
-    PostingCode.LOAN_SET_OFF: ("savings set off against a loan", "用存款抵还贷款"),
-    PostingCode.LOAN_RECOVERED: ("loan {loan} paid back after charge-off", "归还已核销的 {loan} 号贷款"),
-    PostingCode.LOAN_PROCEEDS_REST: ("loan {loan}: rest of the proceeds", "{loan} 号贷款：退还处置余款"),
-    PostingCode.GUARANTEE_GIVEN: ("guarantee given", "提供担保"),
-    PostingCode.GUARANTEE_ENDED: ("guarantee ended", "担保解除"),
-    PostingCode.GUARANTEE_CALLED: ("paid as guarantor", "担保人代还"),
-    PostingCode.COLLATERAL_PLEDGED: ("collateral pledged", "交存担保物"),
-    PostingCode.COLLATERAL_BACK: ("collateral given back", "退还担保物"),
-    PostingCode.COLLATERAL_SOLD: ("collateral sold", "担保物成交款"),
-    PostingCode.COLLATERAL_REST: ("collateral sold: rest for its owner", "担保物成交余款"),
-    PostingCode.COLLATERAL_COLLECTED: ("proceeds of collateral collected", "收取担保物处置款"),
-    PostingCode.GUARANTOR_REPAID: ("loan {loan}: guarantor paid back", "{loan} 号贷款：归还担保人"),
-    PostingCode.BROUGHT_IN: ("balance of the old books", "旧账转入的余额"),
+    PostingCode.GAS_FEE: _("transaction fee", "posting"),
+    PostingCode.CASH_IN: _("cash paid in", "posting"),
+    PostingCode.CASH_OUT: _("cash paid out", "posting"),
+    PostingCode.PAYMENT: _("payment", "posting"),
+    PostingCode.CASH_TO_BANK: _("cash taken to the bank", "posting"),
+    PostingCode.CASH_FROM_BANK: _("cash drawn from the bank", "posting"),
+    PostingCode.ESCROW_PAID: _("payment from escrow", "posting"),
+    PostingCode.ENTRY_FEE: _("entry fee", "posting"),
+    PostingCode.ENTRY_FEE_BACK: _("entry fee given back", "posting"),
+    PostingCode.FUND_APPROPRIATED: _("surplus put into a fund", "posting"),
+    PostingCode.FUND_GIFT: _("gift to a fund", "posting"),
+    PostingCode.FUND_TRANSFER: _("moved between funds", "posting"),
+    PostingCode.YEAR_CLOSED: _("closing of the year", "posting"),
+    PostingCode.COOP_PAID: _("paid by the co-op", "posting"),
+    PostingCode.FUND_USED: _("fund used for spending", "posting"),
+    PostingCode.FUND_LOSS: _("loss borne by a fund", "posting"),
+    PostingCode.FUND_LOSS_BACK: _("loss made good to a fund", "posting"),
+    PostingCode.BOOKED: _("booked by the treasurer", "posting"),
+    PostingCode.PROPOSAL_DEPOSIT: _("deposit for a proposal", "posting"),
+    PostingCode.PROPOSAL_DEPOSIT_BACK: _("deposit for a proposal given back", "posting"),
+    PostingCode.PROPOSAL_DEPOSIT_LOST: _("deposit for a proposal forfeited", "posting"),
+    PostingCode.SHARES_BOUGHT: _("shares bought", "posting"),
+    PostingCode.SHARES_INSTALMENT: _("instalment on shares", "posting"),
+    PostingCode.SHARES_INSTALMENT_BACK: _("instalments on shares given back", "posting"),
+    PostingCode.SHARES_REDEEMED: _("shares redeemed", "posting"),
+    PostingCode.SHARES_LOSS: _("loss borne by shares", "posting"),
+    PostingCode.SHARES_REFUNDED: _("shares refunded", "posting"),
+    PostingCode.SHARES_CLAIMED: _("redeemed shares paid out", "posting"),
+    PostingCode.SURPLUS_DECLARED: _("surplus of the year declared", "posting"),
+    PostingCode.SURPLUS_TAX: _("tax on the surplus", "posting"),
+    PostingCode.SURPLUS_KEPT: _("surplus kept as shares", "posting"),
+    PostingCode.SURPLUS_PAID: _("surplus paid", "posting"),
+    PostingCode.SURPLUS_CLAIMED: _("surplus claimed", "posting"),
+    PostingCode.SURPLUS_LAPSED: _("unclaimed surplus handed on", "posting"),
+    PostingCode.SAVINGS_ACCRUED: _("interest on savings accrued", "posting"),
+    PostingCode.SAVINGS_ACCRUED_BACK: _("accrued interest on savings taken back", "posting"),
+    PostingCode.SAVINGS_INTEREST: _("interest", "posting"),
+    PostingCode.SAVINGS_TAX: _("tax on interest", "posting"),
+    PostingCode.SAVINGS_IN: _("to savings account {savings}", "posting"),
+    PostingCode.SAVINGS_OUT: _("from savings account {savings}", "posting"),
+    PostingCode.SAVINGS_OUT_QUEUED: _("from savings account {savings}, after waiting", "posting"),
+    PostingCode.LOAN_ACCRUED: _("interest on loans accrued", "posting"),
+    PostingCode.LOAN_ACCRUED_BACK: _("accrued interest on loans taken back", "posting"),
+    PostingCode.LOAN_MOVED: _("loan {loan} paid back", "posting"),
+    PostingCode.LOAN_PENALTY: _("loan {loan}: penalty booked", "posting"),
+    PostingCode.LOAN_ALLOWANCE: _("loan {loan}: loss allowance", "posting"),
+    PostingCode.GENERAL_ALLOWANCE: _("general loss allowance", "posting"),
+    PostingCode.LOAN_FEE_DEFERRED: _("loan {loan}: fee deferred", "posting"),
+    PostingCode.LOAN_FEE_EARNED: _("loan {loan}: fee earned", "posting"),
+    PostingCode.LOAN_FEE: _("loan {loan}: fee", "posting"),
+    PostingCode.LOAN_SET_OFF: _("savings set off against a loan", "posting"),
+    PostingCode.LOAN_RECOVERED: _("loan {loan} paid back after charge-off", "posting"),
+    PostingCode.LOAN_PROCEEDS_REST: _("loan {loan}: rest of the proceeds", "posting"),
+    PostingCode.GUARANTEE_GIVEN: _("guarantee given", "posting"),
+    PostingCode.GUARANTEE_ENDED: _("guarantee ended", "posting"),
+    PostingCode.GUARANTEE_CALLED: _("paid as guarantor", "posting"),
+    PostingCode.COLLATERAL_PLEDGED: _("collateral pledged", "posting"),
+    PostingCode.COLLATERAL_BACK: _("collateral given back", "posting"),
+    PostingCode.COLLATERAL_SOLD: _("collateral sold", "posting"),
+    PostingCode.COLLATERAL_REST: _("collateral sold: rest for its owner", "posting"),
+    PostingCode.COLLATERAL_COLLECTED: _("proceeds of collateral collected", "posting"),
+    PostingCode.GUARANTOR_REPAID: _("loan {loan}: guarantor paid back", "posting"),
+    PostingCode.BROUGHT_IN: _("balance of the old books", "posting"),
 }
 _TAKEN_BACK: Final = {
     (PostingCode.LOAN_ACCRUED, Chart.INTEREST_RECEIVABLE): CODES[PostingCode.LOAN_ACCRUED_BACK],
-    (PostingCode.LOAN_PENALTY, Chart.PENALTIES_RECEIVABLE): (
-        "loan {loan}: penalty taken back",
-        "{loan} 号贷款：冲回罚息",
-    ),
+    (PostingCode.LOAN_PENALTY, Chart.PENALTIES_RECEIVABLE): _("loan {loan}: penalty taken back", "posting"),
 }
 """Codes that are posted the other way round, too, with the class that is credited then."""
 _PAID_ON_LOAN: Final = {
-    Chart.INTEREST_RECEIVABLE: ("loan {loan}: interest paid", "{loan} 号贷款：付利息"),
-    Chart.PENALTIES_RECEIVABLE: ("loan {loan}: penalty paid", "{loan} 号贷款：付罚息"),
-    Chart.ESCROW: ("loan {loan} paid back in advance", "提前归还 {loan} 号贷款"),
-    Chart.FREE_BALANCE: ("loan {loan}: overpayment given back", "{loan} 号贷款：退还多付的钱"),
+    Chart.INTEREST_RECEIVABLE: _("loan {loan}: interest paid", "posting"),
+    Chart.PENALTIES_RECEIVABLE: _("loan {loan}: penalty paid", "posting"),
+    Chart.ESCROW: _("loan {loan} paid back in advance", "posting"),
+    Chart.FREE_BALANCE: _("loan {loan}: overpayment given back", "posting"),
 }
 """By the class that is credited."""
 _PARTS_OF_BOOKS: Final = {
-    (Chart.LOANS, Chart.INTEREST_RECEIVABLE, Chart.PENALTIES_RECEIVABLE, Chart.LOSS_ALLOWANCE): (
-        "loans",
-        "贷款",
+    (Chart.LOANS, Chart.INTEREST_RECEIVABLE, Chart.PENALTIES_RECEIVABLE, Chart.LOSS_ALLOWANCE): _(
+        "loans", "party"
     ),
-    SAVINGS_CLASSES: ("savings", "存款"),
-    (Chart.SHARE_CAPITAL,): ("shares", "股金"),
-    (Chart.FUNDS,): ("funds", "专项资金"),
-    (Chart.OPENING_BALANCE,): ("the old books", "旧账"),
+    SAVINGS_CLASSES: _("savings", "party"),
+    (Chart.SHARE_CAPITAL,): _("shares", "party"),
+    (Chart.FUNDS,): _("funds", "party"),
+    (Chart.OPENING_BALANCE,): _("the old books", "party"),
 }
 _BUILTIN_KEEPERS: Final = tuple(map(compute_contract_address, ("lending", "security", "shares", "voting")))
 """Who else sets money aside is a plugin, which posts under its number: that may equal a code."""
 _OF_PERSONS: Final = (Chart.FREE_BALANCE, Chart.CASH, Chart.BANK)
 
 
-def find_movement(code: int, ref: bytes) -> tuple[tuple[str, str], int] | None:
+def find_movement(code: int, ref: bytes) -> tuple[Message, int] | None:
     """Return a module's words for a movement of its money, and the `{number}` in them; None for any other."""
     if code in CODES:
         return None
@@ -126,42 +120,42 @@ def find_movement(code: int, ref: bytes) -> tuple[tuple[str, str], int] | None:
     modules = [one for one in REGISTRY.newer if one.id == code and isinstance(one, Module)]
     for module in reversed(modules):
         if found := module.find_movement(ref):
-            return (found[0].en, found[0].zh), found[1]
+            return declared(found[0].en, found[0].zh), found[1]
     return None
 
 
 def describe(posting: Posting, place: ExportContext) -> str:
     """Say what a movement was; the same for both of its accounts."""
     if moved := find_movement(posting.code, posting.ref):
-        return place.tr(*moved[0], number=moved[1])
+        return place.tr(moved[0], number=moved[1])
     savings = posting.account if class_of(posting.account) in SAVINGS_CLASSES else posting.contra
     return place.tr(
-        *_choose_words(posting),
+        _choose_description(posting),
         code=posting.code,
         loan=int.from_bytes(posting.ref, "big"),
         savings=AccountName.from_key(savings).sub,
     )
 
 
-def _choose_words(posting: Posting) -> tuple[str, str]:
+def _choose_description(posting: Posting) -> Message:
     debit, credit = class_of(posting.debit), class_of(posting.credit)
     if not posting.height and credit == Chart.FREE_BALANCE and debit in (Chart.CASH, Chart.BANK):
-        return "balance at the founding", "创立时的余额"
+        return _("balance at the founding", "posting")
     keeper = posting.debit if debit == Chart.ESCROW else posting.credit
     if Chart.ESCROW in (debit, credit) and owner_of(keeper) not in _BUILTIN_KEEPERS:
         if credit == Chart.FREE_BALANCE:
-            return "paid by contract {code}", "按 {code} 号规则收款"
-        return "set aside in contract {code}", "按 {code} 号规则交存"
+            return _("paid by contract {code}", "posting")
+        return _("set aside in contract {code}", "posting")
     if (posting.code, credit) in _TAKEN_BACK:
         return _TAKEN_BACK[posting.code, credit]
     if posting.code != PostingCode.LOAN_MOVED:
-        return CODES.get(posting.code, ("other entry, code {code}", "其他业务（{code}）"))
+        return CODES.get(posting.code, _("other entry, code {code}", "posting"))
     if posting.is_reversal:
-        return "loan {loan}: payment reversed", "{loan} 号贷款：撤销还款"
+        return _("loan {loan}: payment reversed", "posting")
     if debit == Chart.LOANS:
-        return "loan {loan} paid out", "发放 {loan} 号贷款"
+        return _("loan {loan} paid out", "posting")
     if debit == Chart.LOSS_ALLOWANCE:
-        return "loan {loan} charged off", "核销 {loan} 号贷款"
+        return _("loan {loan} charged off", "posting")
     return _PAID_ON_LOAN.get(credit, CODES[PostingCode.LOAN_MOVED])
 
 
@@ -175,7 +169,7 @@ def name_party(account: bytes, place: ExportContext) -> str:
     if is_personal(account):
         return place.owner(owner_of(account))
     parts = (words for classes, words in _PARTS_OF_BOOKS.items() if class_of(account) in classes)
-    return place.tr(*next(parts, ("the co-op", "本社")))
+    return place.tr(next(parts, _("the co-op", "party")))
 
 
 def describe_memo(posting: Posting, place: ExportContext) -> str:

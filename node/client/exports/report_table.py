@@ -9,6 +9,7 @@ from dataclasses import dataclass
 from typing import Final, NamedTuple, TypeAlias
 
 from node.client.exports.descriptions import describe, describe_memo, name_party
+from node.common.i18n.message import Message, _
 from node.common.journal.model import AccountExport, ExportContext, format_amount, format_ref
 from node.common.journal.postings import Posting, asset_of
 
@@ -33,7 +34,7 @@ class Column(NamedTuple):
     """A column: programs know it by its key, people by its heading in their language."""
 
     key: str
-    zh: str
+    heading: Message
 
 
 @dataclass(frozen=True, slots=True)
@@ -45,27 +46,55 @@ class Table:
     rows: Iterable[Sequence[Cell]]
 
 
-def make_columns(**zh: str) -> tuple[Column, ...]:
-    """Return columns from their keys and Chinese headings; `class_` is `class`."""
-    return tuple(Column(key.rstrip("_"), heading) for key, heading in zh.items())
+def make_columns(**headings: Message) -> tuple[Column, ...]:
+    """Return columns from their keys and headings; `class_` is `class`."""
+    return tuple(Column(key.rstrip("_"), heading) for key, heading in headings.items())
 
 
-_PLACE: Final = make_columns(date="日期", time="时间", height="区块", index="序号")
-_KIND: Final = make_columns(currency="币种", code="业务类别", reference="单据号")
-_WORDS: Final = make_columns(description="摘要", memo="附言", timestamp="时间戳")
+_PLACE: Final = make_columns(
+    date=_("date", "column of a statement or journal"),
+    time=_("time", "column of a statement or journal"),
+    height=_("height", "column of a statement or journal"),
+    index=_("index", "column of a statement or journal"),
+)
+_KIND: Final = make_columns(
+    currency=_("currency", "column of a statement or journal"),
+    code=_("code", "column of a statement or journal"),
+    reference=_("reference", "column of a statement or journal"),
+)
+_WORDS: Final = make_columns(
+    description=_("description", "column of a statement or journal"),
+    memo=_("memo", "column of a statement or journal"),
+    timestamp=_("timestamp", "column of a statement or journal"),
+)
 _OF_ACCOUNT: Final = (
-    *make_columns(sequence="流水号"),
+    *make_columns(sequence=_("sequence", "column of a statement or journal")),
     *_PLACE,
-    *make_columns(contra="对方账户", side="借贷", amount="金额", balance="余额"),
+    *make_columns(
+        contra=_("contra", "column of a statement or journal"),
+        side=_("side", "column of a statement or journal"),
+        amount=_("amount", "column of a statement or journal"),
+        balance=_("balance", "column of a statement or journal"),
+    ),
     *_KIND,
-    *make_columns(signed_amount="收支", party="对方"),
+    *make_columns(
+        signed_amount=_("signed amount", "column of a statement or journal"),
+        party=_("party", "column of a statement or journal"),
+    ),
     *_WORDS,
 )
 _OF_JOURNAL: Final = (
     *_PLACE,
-    *make_columns(debit="借方账户", credit="贷方账户", amount="金额"),
+    *make_columns(
+        debit=_("debit", "column of a statement or journal"),
+        credit=_("credit", "column of a statement or journal"),
+        amount=_("amount", "column of a statement or journal"),
+    ),
     *_KIND,
-    *make_columns(debit_party="借方", credit_party="贷方"),
+    *make_columns(
+        debit_party=_("debit party", "column of a statement or journal"),
+        credit_party=_("credit party", "column of a statement or journal"),
+    ),
     *_WORDS,
 )
 

@@ -58,7 +58,7 @@ def _add_sheet(book: Any, table: Table, place: ExportContext) -> Any:
     sheet.freeze_panes = "A2"
     for number, column in enumerate(table.columns, 1):
         sheet.column_dimensions[get_column_letter(number)].width = 34 if column.key in _WIDE else 18
-    headings = [_make_cell(sheet, place.tr(one.key.replace("_", " "), one.zh)) for one in table.columns]
+    headings = [_make_cell(sheet, place.tr(one.heading)) for one in table.columns]
     for heading in headings:
         heading.font = Font(bold=True)
     sheet.append(headings)

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
-from typing import Annotated, Any, Final, Literal
+from typing import Annotated, Any, Final
 
 import msgspec
 
@@ -21,6 +21,7 @@ from node.gateway.dispatch import Method
 from node.gateway.methods.param_types import AddressParam, HeightParam, Params
 from node.gateway.schemas import Form
 from node.gateway.service import Call
+from node.wallet.subscription import LanguageName
 from protocol import crypto
 from protocol.contracts.assets.records import get_asset
 from protocol.contracts.auth import holds_role
@@ -43,7 +44,7 @@ class DueParams(Params):
 class Reader(DueParams):
     """An account, and the language of its list."""
 
-    language: Literal["en", "zh"] = "en"
+    language: LanguageName = "en"
 
 
 class ReadersParams(Params):

@@ -221,7 +221,7 @@ def _show(call: Call, view: View, row: StatementEntry, receipt: Receipt | None, 
         id=to_hex(receipt.tx_id) if receipt else None,
         kind=kind,
         amount=row.amount if row.side == Side.CREDIT else -row.amount,
-        words=Translator(call.language)(*moved[0], number=moved[1]) if moved else read_words(memo) or None,
+        words=Translator(call.language)(moved[0], number=moved[1]) if moved else read_words(memo) or None,
         member=find_by_account(view, other) if kind == "payment" else None,
         with_=call.name(other) if kind == "payment" else None,
     )

@@ -20,6 +20,7 @@ from node.backoffice.accounting.source import Options, open_source
 from node.client.exports import xlsx
 from node.client.exports.report_table import Figure, Table, make_columns
 from node.common.errors import OperationError
+from node.common.i18n.message import Message
 from node.common.journal.model import ALL_DAYS, IN_ENGLISH, Asset, ExportContext
 from protocol.addresses import HRP_TEST, format_address
 from tests.node.backoffice.surplus.year_chain import address_of
@@ -66,7 +67,9 @@ def test_a_workbook_keeps_long_numbers_and_odd_texts_as_text_and_goes_on_in_shee
     monkeypatch.setattr(xlsx, "SHEET_ROWS_MAX", 5)
     most = 10**xlsx.DIGITS_MAX - 1
     cells = [Figure(most, 2), Figure(most + 1, 2), Figure(-most - 1, 0), "#N/A", "@a\x00", "sixth"]
-    first, second, _ = read_sheets(xlsx.write_table(Table("T", make_columns(a="甲"), zip(cells)), PLACE))
+    first, second, _ = read_sheets(
+        xlsx.write_table(Table("T", make_columns(a=Message("a")), zip(cells)), PLACE)
+    )
     assert [(row[0].data_type, row[0].value) for row in first.iter_rows(2)] == [
         ("n", 9_999_999_999_999.99),
         ("s", "10000000000000.00"),

@@ -7,9 +7,12 @@ import pytest
 from node.backoffice.accounting.year_end import load_standing
 from node.common.config import Config
 from node.common.failure import Failure
+from node.common.i18n.message import Translator
 from node.store.store import Store
 from tests.node.backoffice.surplus.sample_histories import write_address
 from tests.node.backoffice.surplus.year_chain import ASSET, CLERK, SHOP, TILL, address_of
+
+ENGLISH, CHINESE = Translator("en"), Translator("zh")
 
 
 @pytest.fixture
@@ -20,13 +23,13 @@ def load(unclosed, monkeypatch):
     return lambda *year: load_standing(Config(unclosed.folder), "", *year)
 
 
-def test_the_list_gets_shorter_and_the_steps_follow_each_other(unclosed, load, terminal):
+def test_the_list_gets_shorter_and_the_steps_follow_each_other(unclosed, load):
     unclosed.book(5020, 2110, 5, year=2026, is_approved=False)
     unclosed.book(2190, 2110, 7, year=2026)
     standing = load()
     assert [one.kind for one in standing.missing] == ["statements", "bookings", "depreciation", "suspense"]
-    assert "Equipment of 600.00 was not depreciated during" in standing.describe()
-    assert standing.describe_next_step() == "Next: coopd year close 2026"
+    assert "Equipment of 600.00 was not depreciated during" in standing.describe(ENGLISH)
+    assert standing.describe_next_step(ENGLISH) == "Next: coopd year close 2026"
     unclosed.do(SHOP, "assets.attest", address_of(SHOP), ASSET, 0, bytes(32), unclosed.now)
     unclosed.do(CLERK, "treasury.reject_booking", 5)
     unclosed.book(2110, 2190, 7, year=2026)
@@ -34,8 +37,7 @@ def test_the_list_gets_shorter_and_the_steps_follow_each_other(unclosed, load, t
     assert load(2026).missing == []
     expected = load().result - 4_000
     unclosed.end_the_year()
-    terminal.language = "zh"
-    assert load().to_json() | {"result": ""} == {
+    assert load().to_json(CHINESE) | {"result": ""} == {
         "year": 2026,
         "firstDay": "2026-01-01",
         "lastDay": "2026-12-31",
@@ -44,7 +46,7 @@ def test_the_list_gets_shorter_and_the_steps_follow_each_other(unclosed, load, t
         "missing": [],
         "plan": {"plan": 1, "state": "paid"},
     }
-    assert (load().result, load().describe_next_step()) == (expected, "1 号方案已发放完毕。")
+    assert (load().result, load().describe_next_step(CHINESE)) == (expected, "1 号方案已发放完毕。")
 
 
 def test_only_the_next_year_is_closed(unclosed, load):
@@ -59,7 +61,7 @@ def test_only_the_next_year_is_closed(unclosed, load):
         assert why in raised.value.why
 
 
-def test_a_statement_is_compared_with_the_books_of_its_time(unclosed, load, terminal):
+def test_a_statement_is_compared_with_the_books_of_its_time(unclosed, load):
     def attest(amount):
         """The till brings 10.00 between the time of the statement and its attestation."""
         as_of = unclosed.now
@@ -71,9 +73,8 @@ def test_a_statement_is_compared_with_the_books_of_its_time(unclosed, load, term
     assert attest(6_000) == ["differs"]
     assert (
         f"{write_address(SHOP)} had a statement balance of 60.00 on 2027-02-10, but a book balance of 50.00"
-        in load().describe()
+        in load().describe(ENGLISH)
     )
     assert attest(6_000) == ["short"]
     assert attest(6_999) == ["short", "differs"]
-    terminal.language = "zh"
-    assert "对账单余额为 69.99，账面为 70.00" in load().describe()
+    assert "对账单余额为 69.99，账面为 70.00" in load().describe(CHINESE)

@@ -4,15 +4,18 @@ import hmac
 import json
 import re
 from collections import Counter
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from pathlib import Path
 
 import pytest
+from babel.messages.catalog import Catalog
+from babel.messages.mofile import write_mo
 
 from node.backoffice.notifier.channels import deliver
 from node.backoffice.notifier.database import RETRY_SECONDS
 from node.backoffice.notifier.settings import load_notify_settings
 from node.backoffice.notifier.templates import Notification
+from node.common.i18n import catalogue
 from node.devtools.localnet.demo_coop import board_policy
 from node.wallet.subscription import Contact
 from protocol.addresses import HRP_TEST, format_address
@@ -211,3 +214,23 @@ def test_a_round_costs_the_same_calls_whatever_the_number_of_members(post: Post)
     assert post.calls.total() == 3
     post.work(DAY)
     assert post.calls["notify_listDue"] == 5
+
+
+@pytest.fixture
+def swahili(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
+    texts = Catalog("sw")
+    texts.add("Something at {name} needs your attention now", "Taarifa kutoka {name}")
+    texts.add("Something is waiting for you at {name}", "Taarifa kutoka {name}")
+    with (tmp_path / "sw.mo").open("wb") as file:
+        write_mo(file, texts)
+    monkeypatch.setenv(catalogue.EXTRA_LOCALE, str(tmp_path))
+    catalogue._find_catalogues.cache_clear()
+    yield
+    catalogue._find_catalogues.cache_clear()
+    catalogue._load_catalogue.cache_clear()
+
+
+def test_a_notification_is_sent_in_any_language_with_a_catalogue(post: Post, swahili: None) -> None:
+    post.start('operator = "ops@members.test"\nlanguage = "sw"')
+    post.village.daemon.is_up = False
+    assert "Taarifa kutoka" in dict(post.work() + post.work(60))["ops"]

@@ -13,6 +13,7 @@ from node.cli.session import session
 from node.cli.terminal import Terminal, render_failure
 from node.common.config import Config
 from node.common.failure import Failure
+from node.common.i18n.message import Translator
 from node.devtools.localnet.demo_genesis import UTC_OFFSET_SECONDS
 from node.gateway.methods import surplus_part
 from node.store.store import Store
@@ -73,7 +74,7 @@ def try_plan(village: Village, tmp_path: Path, monkeypatch: pytest.MonkeyPatch):
         with monkeypatch.context() as patch:
             patch.setattr(Store, "open", lambda *_, **__: village.chain.store)
             patch.setattr(Store, "close", lambda _: None)
-            return preview.run_trial(Config(tmp_path), tmp_path / "plan.toml")
+            return preview.run_trial(Config(tmp_path), tmp_path / "plan.toml", session.terminal.language)
 
     return run
 
@@ -92,7 +93,7 @@ def refusal_of(run, text: str, language: str = "en") -> str:
 
 @pytest.mark.slow
 def test_a_trial_shows_totals_and_examples(try_plan) -> None:
-    shown = " ".join(preview.describe_trial(try_plan()).split())
+    shown = " ".join(preview.describe_trial(try_plan(), Translator("en")).split())
     assert "Dividend 50 250.83 0.00 0.00 250.83" in shown
     assert "member 1 Purchases 20.00 / 30.00 x 90.00 60.00 as shares 30.00 30.00" in shown
     assert "member 2 Bonus on savings 600.00 at 12 months' lows / 12 x 1 % 0.50 tax 0.05 0.45" in shown

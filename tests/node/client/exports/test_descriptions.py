@@ -43,7 +43,7 @@ def test_one_code_has_several_meanings(
     contra = account_key(compute_contract_address(contract), contra_class, 1, 1)
     posting = Posting(FREE, 1, 0, 7, 0, contra, came, 5, 3106, (2).to_bytes(5, "big"), 5)
     for language, words in (("en", english), ("zh", chinese)):
-        assert describe(posting, ExportContext("x", HRP_TEST, 0, {}, 0, 0, say=Translator(language))) == words
+        assert describe(posting, ExportContext("x", HRP_TEST, 0, {}, 0, 0, tr=Translator(language))) == words
 
 
 def test_two_years_of_a_village_in_words(tmp_path: Path) -> None:

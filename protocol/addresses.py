@@ -8,7 +8,7 @@ There is no witness version; the data part is the bytes alone, in 5-bit groups.
 
 from typing import Final
 
-from protocol.errors import Code, Rejected
+from protocol.errors import Code, Detail, Rejected
 from protocol.types import Address, TxId
 
 HRP_MAIN: Final = "coop"
@@ -47,7 +47,7 @@ def parse_address(text: str) -> tuple[str, Address]:
     """
     hrp, groups = decode_bech32m(text)
     if hrp not in (HRP_MAIN, HRP_TEST):
-        raise _bad(f"the human part must be {HRP_MAIN} or {HRP_TEST}")
+        raise _bad(Detail("the human part must be {main} or {test}", main=HRP_MAIN, test=HRP_TEST))
     return hrp, Address(_to_bytes(groups, ADDRESS_BYTES))
 
 
@@ -65,7 +65,7 @@ def parse_tx_id(text: str) -> TxId:
     """
     hrp, groups = decode_bech32m(text)
     if hrp != HRP_TX:
-        raise _bad(f"the human part must be {HRP_TX}")
+        raise _bad(Detail("the human part must be {rule}", rule=HRP_TX))
     return TxId(_to_bytes(groups, TX_ID_BYTES))
 
 
@@ -85,25 +85,25 @@ def decode_bech32m(text: str) -> tuple[str, tuple[int, ...]]:
         Rejected: BAD_ADDRESS; the message says which rule, and never repeats the text.
     """
     if len(text) > TEXT_CHARS_MAX:
-        raise _bad(f"longer than {TEXT_CHARS_MAX} characters")
+        raise _bad(Detail("longer than {most} characters", most=TEXT_CHARS_MAX))
     # "The human-readable part ... each having a value in the range [33-126]"
     if any(not "!" <= char <= "~" for char in text):
-        raise _bad("a character outside printable ASCII")
+        raise _bad(Detail("a character outside printable ASCII"))
     # "Decoders MUST NOT accept strings where some characters are uppercase and some are lowercase"
     lower = text.lower()
     if text != lower and text != text.upper():
-        raise _bad("upper and lower case are mixed")
+        raise _bad(Detail("upper and lower case are mixed"))
     # "The separator is the last 1 in the string"
     hrp, separator, data = lower.rpartition("1")
     if not separator or not hrp:
-        raise _bad("no human part before the separator 1")
+        raise _bad(Detail("no human part before the separator 1"))
     if len(data) < _CHECKSUM_CHARS:
-        raise _bad(f"fewer than {_CHECKSUM_CHARS} characters after the separator")
+        raise _bad(Detail("fewer than {least} characters after the separator", least=_CHECKSUM_CHARS))
     groups = [_VALUES.get(char, -1) for char in data]
     if -1 in groups:
-        raise _bad("a character that is not in the alphabet of bech32")
+        raise _bad(Detail("a character that is not in the alphabet of bech32"))
     if _polymod([*_expand(hrp), *groups]) != _BECH32M:
-        raise _bad("the checksum is wrong: probably a typing error")
+        raise _bad(Detail("the checksum is wrong: probably a typing error"))
     return hrp, tuple(groups[:-_CHECKSUM_CHARS])
 
 
@@ -133,15 +133,15 @@ def _to_groups(data: bytes) -> list[int]:
 def _to_bytes(groups: tuple[int, ...], size_bytes: int) -> bytes:
     """Join 5-bit groups to exactly this many bytes; the padding must be as short as it can be, and zero."""
     if len(groups) != (size_bytes * 8 + 4) // 5:
-        raise _bad(f"the data must be {size_bytes} bytes")
+        raise _bad(Detail("the data must be {size} bytes", size=size_bytes))
     number = 0
     for group in groups:
         number = number << 5 | group
     padding = len(groups) * 5 - size_bytes * 8
     if number & ((1 << padding) - 1):
-        raise _bad("the padding bits are not zero")
+        raise _bad(Detail("the padding bits are not zero"))
     return (number >> padding).to_bytes(size_bytes, "big")
 
 
-def _bad(detail: str) -> Rejected:
+def _bad(detail: Detail) -> Rejected:
     return Rejected(Code.BAD_ADDRESS, detail)

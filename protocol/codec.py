@@ -14,7 +14,7 @@ from typing import Final, NoReturn, TypeAlias, TypeVar
 
 import msgpack
 
-from protocol.errors import Code, Rejected
+from protocol.errors import Code, Detail, Rejected
 from protocol.params import DECODE_DEPTH_MAX, DECODE_LIST_ITEMS_MAX
 
 Value: TypeAlias = "int | bytes | str | bool | tuple[Value, ...] | None"
@@ -88,7 +88,7 @@ def decode_unchecked(data: bytes, size_bytes_max: int, values_max: int = INT_MAX
     """
     size = len(data)
     if size > size_bytes_max:
-        raise Rejected(Code.TOO_LARGE, f"{size} bytes, limit {size_bytes_max}")
+        raise Rejected(Code.TOO_LARGE, Detail("{size} bytes, limit {limit}", size=size, limit=size_bytes_max))
     if size > values_max:
         _walk(data, values_max)
     try:

@@ -80,6 +80,14 @@ class Reason:
     actual: int | str | bytes | None = None
 
 
+class Detail:
+    """The detail of a refusal that members meet, with its values apart so that the shell can translate it."""
+
+    def __init__(self, text: str, /, **values: int | str) -> None:
+        self.text = text
+        self.values = values
+
+
 class Rejected(Exception):
     """Somebody else's data is wrong; nothing was applied.
 
@@ -87,9 +95,15 @@ class Rejected(Exception):
         code: stable code.
         detail: one line for a log: what was expected and what came.
         retry: whether the same bytes can succeed later (`NONCE_GAP` can, `BAD_SIG` cannot).
+
+    Attributes:
+        parts: the text and values of the detail, if it was given as a `Detail`.
     """
 
-    def __init__(self, code: int, detail: str = "", *, retry: bool = False) -> None:
+    def __init__(self, code: int, detail: str | Detail = "", *, retry: bool = False) -> None:
+        self.parts = detail if isinstance(detail, Detail) else None
+        if isinstance(detail, Detail):
+            detail = detail.text.format_map(detail.values)
         super().__init__(f"{_name_of(code)}: {detail}" if detail else _name_of(code))
         self.code = code
         self.detail = detail

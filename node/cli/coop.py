@@ -12,8 +12,8 @@ from typing import Annotated, Any
 
 from cyclopts import App, Parameter
 
-from node.cli.chinese.help_page import choose_help
 from node.cli.command_table import list_positional
+from node.cli.help_page import choose_help
 from node.cli.member.commands import TABLE
 from node.cli.member.language import recall_vocabulary
 from node.cli.terminal import QUIET, Terminal, check_utf8, default_language, peek_options, run_command
@@ -57,7 +57,7 @@ def launch(
         json: Print each result as one line of JSON; a list is one array.
         home: Directory of keys, contacts and receipts. Default: COOP_HOME.
         rpc: Node to use for this command only, such as http://127.0.0.1:9501.
-        lang: en or zh.
+        lang: Language: en, zh, or another for which a catalogue is installed.
         quiet: Print results only.
         yes: Sign without asking for confirmation.
         acts_as: Name of the key to sign with.

@@ -7,8 +7,8 @@ from typing import Annotated, Any
 
 from cyclopts import App, Parameter
 
-from node.cli.chinese.help_page import choose_help
 from node.cli.command_table import list_positional
+from node.cli.help_page import choose_help
 from node.cli.operator.commands import TABLE
 from node.cli.session import session
 from node.cli.terminal import QUIET, Terminal, check_utf8, default_language, peek_options, run_command
@@ -32,7 +32,7 @@ def launch(
     Args:
         home: Data directory. Default: COOPD_HOME, or COOPD_LOCALNET for a local cluster.
         json: Print each result as one line of JSON; a list is one array.
-        lang: en or zh.
+        lang: Language: en, zh, or another for which a catalogue is installed.
         quiet: Print results only.
         yes: Do not ask for confirmation.
     """

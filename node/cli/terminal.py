@@ -16,7 +16,8 @@ import msgspec
 
 from node.common.errors import OperationError
 from node.common.failure import Exit, Failure, failure_of_error, failure_of_rejection
-from node.common.i18n.message import Message, _
+from node.common.i18n.catalogue import ENGLISH, find_language
+from node.common.i18n.message import Message, Translator, _
 from node.common.i18n.shared_messages import NO_KEY_SAVED, NOTHING_SIGNED, SENTENCE, SENTENCE_ABOUT
 from node.common.i18n.translation import as_message, translate
 from node.common.parsing import normalise
@@ -36,6 +37,7 @@ DEBUG: Final = "COOPD_DEBUG"
 """With this in the environment, a fault of the program shows its traceback."""
 
 UNREADABLE_COMMAND: Final = _("The command cannot be read.")
+YES: Final = _("y yes", "the answers that confirm, separated by spaces")
 BAD_PATH: Final = frozenset({errno.EACCES, errno.EISDIR, errno.ENAMETOOLONG, errno.ENOTDIR, errno.EROFS})
 """What the system says of a path that was chosen badly; no fault of the program."""
 
@@ -49,7 +51,7 @@ class Terminal:
         self.json = json
         self.quiet = quiet
         self.yes = yes
-        self.language = "zh" if language.lower().startswith(("zh", "中文")) else "en"
+        self.language = find_language(language) or ENGLISH
 
     def show(self, value: Any, text: str | Callable[[], str]) -> None:
         """Print a result: the value as one line of JSON, or the text for people."""
@@ -86,10 +88,10 @@ class Terminal:
                 _("add --yes to let a script sign"),
                 "cli.not_confirmed",
             )
-        how = "输入“是”确认，直接回车取消：" if self.language == "zh" else " [y/N] "
-        sys.stderr.write(self.translate(question) + how)
+        sys.stderr.write(self.translate(question + _(" [y/N] ")))
         sys.stderr.flush()
-        if normalise(sys.stdin.readline()).lower().rstrip(".") not in ("y", "yes", "是", "是的", "确认"):
+        accepted = f"{YES} {YES.render(self.language)} {YES.render('zh')}".split()
+        if normalise(sys.stdin.readline()).lower().rstrip(".") not in accepted:
             raise Failure(
                 NOTHING_SIGNED,
                 _("you answered no."),
@@ -101,7 +103,7 @@ class Terminal:
         """Read a secret from the terminal without showing it; never from arguments."""
         import getpass
 
-        colon = "：" if self.language == "zh" else ": "
+        colon = self.translate(_(": "))
         try:
             return getpass.getpass(self.translate(prompt).rstrip(":： ") + colon)
         except EOFError:
@@ -167,7 +169,7 @@ def _silence(stream: TextIO) -> None:
 
 
 def in_language(failure: Failure, language: str) -> tuple[str, str, str]:
-    """Return the three lines in a language, `zh` or any other for English."""
+    """Return the three lines in a language."""
     return (
         translate(failure.what, language),
         translate(failure.why, language),
@@ -179,11 +181,12 @@ def render_failure(failure: Failure, language: str, *, is_coloured: bool = False
     """Write a failure as three lines and a label; several reasons stand below each other."""
     # Only where money could have moved is it said whether it did.
     is_local = not failure.is_applied_unknown and not failure.label.startswith(("E1", "E-"))
-    why, do = ("  原因：", "  办法：") if language == "zh" else ("  Why: ", "  Do:  ")
+    tr = Translator(language)
+    why, do = tr("  Why: "), tr("  Do:  ")
     if failure.is_applied_unknown:
-        outcome = "结果未知" if language == "zh" else "the outcome is unknown"
+        outcome = tr("the outcome is unknown")
     else:
-        outcome = "账目没有任何变动" if language == "zh" else "nothing was changed"
+        outcome = tr("nothing was changed")
     bold, plain = ("\x1b[1m", "\x1b[0m") if is_coloured else ("", "")
     last = failure.label if is_local else f"{failure.label}   {outcome}"
     said, reason, cure = in_language(failure, language)
@@ -274,12 +277,12 @@ def peek_options(words: list[str]) -> dict[str, str]:
 
 
 def default_language() -> str:
-    """Return `zh` for a Chinese locale, else `en`."""
+    """Return the language of the locale, or English if there is no catalogue for it."""
     for name in ("COOP_LANG", "LC_ALL", "LC_MESSAGES", "LANG"):
         value = os.environ.get(name)
         if value:
-            return "zh" if value.lower().startswith("zh") else "en"
-    return "en"
+            return find_language(value) or ENGLISH
+    return ENGLISH
 
 
 def _encode_message(value: object) -> str:

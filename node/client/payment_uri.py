@@ -12,6 +12,7 @@ from typing import Final
 from urllib.parse import unquote
 
 from node.common.i18n.message import _
+from node.common.i18n.translation import detail_of
 from node.common.journal.memo_text import format_line
 from protocol.addresses import parse_address
 from protocol.codec import is_text
@@ -56,7 +57,7 @@ def parse_payment_uri(text: str) -> PaymentUri:
     try:
         parse_address(address)
     except Rejected as rejected:
-        raise BadPaymentUri(rejected.detail) from None
+        raise BadPaymentUri(detail_of(rejected)) from None
     values = _parse_query(query)
     amount, expires = values.get("amount"), values.get("exp")
     if amount is not None and not _AMOUNT.fullmatch(amount):

@@ -20,7 +20,7 @@ from node.common.failure import Exit, Failure
 from node.common.files import write_whole
 from node.common.i18n.message import Message, _, join_messages
 from node.common.i18n.shared_messages import NOTHING_SIGNED, SENTENCE, SENTENCE_ABOUT, UNREADABLE_FILE
-from node.common.i18n.translation import as_message
+from node.common.i18n.translation import as_message, detail_of
 from node.common.parsing import (
     BadInput,
     decode_json,
@@ -257,7 +257,7 @@ class Profile:
                 ) from None
             raise Failure(
                 _("The address is not valid."),
-                SENTENCE(text=as_message(rejected.detail)),
+                SENTENCE(text=as_message(detail_of(rejected))),
                 _("copy it again; a typing error is likely"),
                 "E1130 auth.bad_address",
                 Exit.USAGE,

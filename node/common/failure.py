@@ -5,7 +5,7 @@ from typing import TYPE_CHECKING, Any, Final
 
 from node.common.errors import OperationError
 from node.common.i18n.message import Message, verbatim
-from node.common.i18n.translation import as_message
+from node.common.i18n.translation import detail_of
 from node.common.parsing import BadInput
 from protocol.errors import Rejected
 
@@ -73,7 +73,7 @@ def failure_of_rejection(rejected: Rejected, language: str) -> Failure:
     """Return the failure for data that was refused on this side."""
     from node.common.error_catalog import by_code
 
-    return failure_of_entry(by_code(rejected.code), language, {"detail": rejected.detail})
+    return failure_of_entry(by_code(rejected.code), language, {"detail": detail_of(rejected)})
 
 
 def failure_of_entry(entry: "Entry", language: str, params: dict[str, object]) -> Failure:
@@ -103,9 +103,9 @@ def failure_of_rpc(error: dict[str, Any], language: str) -> Failure:
     entry = by_slug(slug)
     text = fill(entry, language, dict(data.get("params") or {}))
     return Failure(
-        as_message(error.get("message") or text.what),
-        as_message(data.get("why") or text.why),
-        as_message(data.get("fix") or text.fix),
+        verbatim(error.get("message") or text.what),
+        verbatim(data.get("why") or text.why),
+        verbatim(data.get("fix") or text.fix),
         f"E{error.get('code', entry.number)} {slug}",
         code,
         is_applied_unknown=is_unknown,

@@ -6,6 +6,7 @@ from typing import Any, Final
 from node.common.error_catalog import Entry, by_code, by_slug, fill
 from node.common.i18n.message import Message, _
 from node.common.i18n.percent import write_percent
+from node.common.i18n.translation import detail_of
 from protocol.chain.receipt import Receipt
 from protocol.errors import Rejected
 from protocol.money import date_from_days
@@ -52,7 +53,7 @@ def failure_of_rejection(code: int, detail: str, **params: Any) -> RpcFailure:
 
 def failure_of(rejected: Rejected) -> RpcFailure:
     """Return the failure for something that was `Rejected`."""
-    return failure_of_rejection(rejected.code, rejected.detail)
+    return failure_of_rejection(rejected.code, detail_of(rejected))
 
 
 def failure_of_receipt(receipt: Receipt, registry: Registry) -> RpcFailure:

@@ -21,7 +21,7 @@ from node.common.clock import Clock, SystemClock
 from node.common.config import NODE_KEY, Config, is_loopback, load
 from node.common.errors import OperationError, first_of
 from node.common.i18n.message import _
-from node.common.i18n.translation import as_message
+from node.common.i18n.translation import as_message, detail_of
 from node.common.log import get_logger, operators
 from node.common.plugins.loading import install_plugins
 from node.common.process.garbage_collection import calm_collector
@@ -341,7 +341,7 @@ class Daemon:
                 _("Node did not start: this validator's consensus state cannot be read."),
                 _(
                     "{detail}: the block that it has committed to is unknown.",
-                    detail=as_message(refusal.detail),
+                    detail=as_message(detail_of(refusal)),
                 ),
                 _("check the disk; then run the node without validating, and give the validator a new key."),
             ) from refusal

@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import Final
 
 from node.common.i18n.message import _
-from node.common.ipc.framing import FrameReader
+from node.common.ipc.answers import AnswerReader
 from node.common.ipc.messages import (
     SUBMIT_TXS_MAX,
     Answer,
@@ -22,7 +22,6 @@ from node.common.ipc.messages import (
     Submit,
     Submitted,
     Verdict,
-    decode_message,
     encode_message,
 )
 from protocol.errors import Rejected
@@ -159,13 +158,12 @@ class DaemonClient:
                     future.set_result(verdict)
 
     async def _read(self, reader: asyncio.StreamReader) -> None:
-        frames = FrameReader()
+        answers = AnswerReader()
         while data := await reader.read(_READ_BYTES):
-            for data_of_frame in frames.feed(data):
-                request_id, message = decode_message(data_of_frame)
+            for request_id, message in answers.feed(data):
                 if isinstance(message, Committed):
                     self._on_committed(message.height)
-                elif isinstance(message, Answer):
+                else:
                     waiting = self._waiting.get(request_id)
                     if waiting is not None and not waiting.done():
                         waiting.set_result(message)

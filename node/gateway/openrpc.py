@@ -116,4 +116,4 @@ def _explain(method: Method[Any], param: str, shape: dict[str, Any]) -> str:
 
 def _error(slug: str) -> dict[str, Any]:
     entry = by_slug(slug)
-    return {"code": entry.number, "message": entry.en.what, "data": {"slug": slug, "fix": entry.en.fix}}
+    return {"code": entry.number, "message": str(entry.what), "data": {"slug": slug, "fix": str(entry.fix)}}

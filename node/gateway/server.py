@@ -25,8 +25,9 @@ from starlette.types import ASGIApp, Receive, Scope, Send
 from starlette.websockets import WebSocket, WebSocketDisconnect
 
 from node.common.config import VERSION
-from node.common.error_catalog import by_number, by_slug, choose_language
+from node.common.error_catalog import by_number, by_slug
 from node.common.errors import OperationError
+from node.common.i18n.catalogue import choose_language, list_languages
 from node.common.ipc.messages import AskStatus, Status
 from node.common.log import get_logger
 from node.common.rpc_errors import RpcFailure, error_object, failure_of
@@ -328,7 +329,7 @@ class Web:
         if status is None:
             reasons.append("the daemon does not answer")
         elif not status.ready:
-            reasons += list(status.warnings) or ["the node does not follow the chain yet"]
+            reasons += list(map(str, status.warnings)) or ["the node does not follow the chain yet"]
         return _json({"ready": not reasons, "reasons": reasons}, 503 if reasons else 200)
 
     async def _metrics(self, request: Request) -> Response:
@@ -370,16 +371,17 @@ class Web:
         entry = by_number(int(text)) if re.fullmatch(r"-?[0-9]{1,6}", text, re.ASCII) else None
         if entry is None:
             return _json({"error": "no such number"}, 404)
+        messages = {"what": entry.what, "why": entry.why, "fix": entry.fix}
         lines = {
-            language: {"what": text.what, "why": text.why, "fix": text.fix}
-            for language, text in (("en", entry.en), ("zh", entry.zh))
+            language: {name: message.render(language) for name, message in messages.items()}
+            for language in list_languages()
         }
         return _json({"number": entry.number, "slug": entry.slug, "retry": entry.retry.value, **lines}, 200)
 
     def _count_call(self, method: str, code: int) -> None:
         self._numbers.count_call(method, code)
         if code == NOT_YOURS.number and not self._policy.is_open:
-            self._log_token_refusal(method, NOT_YOURS.en.fix)
+            self._log_token_refusal(method, str(NOT_YOURS.fix))
 
     def _log_token_refusal(self, asked: str, do: str) -> None:
         """Log once that a program was refused: nobody may read what such a program says itself."""

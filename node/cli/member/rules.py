@@ -48,7 +48,7 @@ def propose(*, dry_run: bool = False) -> None:
     program = pin_program(tuple(map(make_upgrade, wanted)), actor.words.contracts)
     _check_not_proposed(actor.client, program)
     kind = int(find_vote_for(actor.words, {UPGRADE: "registry.upgrade"}))
-    subjects = tr(", ").join([tr(*SUBJECTS[one.name]).lower() for one in wanted[:NAMED_IN_TITLE]])
+    subjects = tr(", ").join([tr(SUBJECTS[one.name]).lower() for one in wanted[:NAMED_IN_TITLE]])
     title = tr("New rules for {subjects}", subjects=subjects)
     title += tr(" and more") * (len(wanted) > NAMED_IN_TITLE)
     session.terminal.note("\n".join([title, *describe_program(program, actor.words)]))

@@ -83,7 +83,7 @@ def contract_ls(*, builtin: bool = False) -> None:
 def contract_newer() -> None:
     """Show the contract upgrades included in this software, and what they change."""
     found, terminal = list_newer(find_place().client().call), session.terminal
-    terminal.show(*report_newer(found, lambda en, zh: zh if terminal.language == "zh" else en))
+    terminal.show(*report_newer(found, terminal.translate))
 
 
 @contract_app.command(name="decide")

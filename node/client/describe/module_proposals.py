@@ -4,8 +4,7 @@ from collections.abc import Callable
 
 from node.client.describe.module_formatter import ModuleTexts
 from node.client.describe.schema import find_module, list_commands
-from node.common.i18n.rule_changes import Saying
-from node.common.i18n.vocabulary import reword
+from node.common.i18n.message import Message, _, computed, declared
 from protocol.builtins import REGISTRY
 from protocol.codec import Value
 from protocol.contracts.registry.adoption import adopt
@@ -13,7 +12,7 @@ from protocol.plugin.v2 import VOTE, Module
 from protocol.vm.contract import RETIRED, Method
 
 
-def explain_adoption(call: Value, name_type: Callable[[int], str]) -> tuple[Saying, ...]:
+def explain_adoption(call: Value, name_type: Callable[[int], str]) -> tuple[Message, ...]:
     """Return a heading and what a call decides; nothing unless it names the very version that is here.
 
     Args:
@@ -29,43 +28,33 @@ def explain_adoption(call: Value, name_type: Callable[[int], str]) -> tuple[Sayi
     return ()
 
 
-def _explain_end(module: Module) -> tuple[Saying, ...]:
-    en, zh = module.words.title
+def _explain_end(module: Module) -> tuple[Message, ...]:
     return (
-        Saying(f"{en}: switch the module off", reword(f"停用模块“{zh}”")),
-        Saying(
+        _("{title}: switch the module off", title=declared(*module.words.title)),
+        _(
             "This is refused while the module holds money or has unsettled items. Its records remain "
-            "readable.",
-            "模块里还有钱或有事没了结时，不能停用。已有的记录仍可查看。",
+            "readable."
         ),
     )
 
 
-def _explain_version(module: Module, calling: str) -> tuple[Saying, ...]:
-    (en, zh), version = module.words.title, module.version
+def _explain_version(module: Module, calling: str) -> tuple[Message, ...]:
+    title, version = declared(*module.words.title), module.version
     said = [
-        Saying(f"{en}: run version {version} of the module", reword(f"启用模块“{zh}”的第 {version} 版")),
-        Saying(module.words.purpose[0], reword(module.words.purpose[1])),
-        Saying(
-            "The module can move only money that is paid into it, or that the owner authorises it to "
-            "collect.",
-            "模块只能动用交给它的钱，和本人授权它扣的钱。",
-        ),
+        _("{title}: run version {version} of the module", title=title, version=version),
+        declared(*module.words.purpose),
+        _("The module can move only money that is paid into it, or that the owner authorises it to collect."),
     ]
     commands = list_commands(module)
     if earlier := REGISTRY.find(module.id, version - 1) if version > 1 else None:
         new = [one for one in commands if one.id not in [old.id for old in earlier.methods]]
-        said += [_quote(module, one, "New in this version: ", "这一版新增：") for one in new]
+        said += [_("New in this version: {purpose}", purpose=_describe_purpose(module, one)) for one in new]
     for one in commands if calling else ():
         if VOTE in one.capabilities:
-            said.append(
-                _quote(module, one, f'A vote of the type "{calling}" may: ', f"“{calling}”类表决可以：")
-            )
+            purpose = _describe_purpose(module, one)
+            said.append(_('A vote of the type "{name}" may: {purpose}', name=calling, purpose=purpose))
     return tuple(said)
 
 
-def _quote(module: Module, method: Method, english: str, chinese: str) -> Saying:
-    return Saying(
-        english + ModuleTexts(module, "en").purpose(method),
-        chinese + ModuleTexts(module, "zh").purpose(method),
-    )
+def _describe_purpose(module: Module, method: Method) -> Message:
+    return computed(lambda language: ModuleTexts(module, language).purpose(method))

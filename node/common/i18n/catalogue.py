@@ -37,6 +37,12 @@ def find_language(name: str) -> str | None:
     return next((known for known in (f"{general}_{rest}", general) if known in _find_catalogues()), None)
 
 
+def choose_language(accept_language: str | None) -> str:
+    """Return the first language of an HTTP Accept-Language header that there is a catalogue for."""
+    tags = [part.partition(";")[0] for part in (accept_language or "")[:200].split(",")]
+    return next(filter(None, map(find_language, tags)), ENGLISH)
+
+
 def look_up(language: str, text: str, context: str = "") -> str:
     """Return the translation of a text, or the text itself if the language has none."""
     if language == ENGLISH or not text or language not in _find_catalogues():

@@ -1,7 +1,4 @@
-"""Warnings and refusals that the daemon sends over IPC.
-
-Only the English crosses the socket; `translation.py` recognises it by these same declarations.
-"""
+"""Warnings and refusals that the daemon sends to the gateway and to commands."""
 
 from typing import Final
 

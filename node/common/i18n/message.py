@@ -8,6 +8,7 @@ A message is also its English text, so logs and programs treat it as any `str`. 
 only after `str(message)`. docs/internals/contributing.md says how texts reach the catalogues.
 """
 
+import re
 from collections.abc import Callable, Iterable, Mapping
 from typing import Any, Final, NamedTuple, Self
 
@@ -41,7 +42,7 @@ class Message(str):
         return filled
 
     def __reduce__(self) -> tuple[Any, ...]:
-        return _restore, ({language: self.render(language) for language in list_languages()},)
+        return _restore, (self.render_all(),)
 
     def __add__(self, other: str) -> "Message":
         return Message("{first}{second}", first=self, second=other)
@@ -64,6 +65,10 @@ class Message(str):
         except (LookupError, ValueError):  # A co-op's own catalogue may have a faulty placeholder.
             return str(self)
 
+    def render_all(self) -> dict[str, str]:
+        """Return the text in every language that has a catalogue."""
+        return {language: self.render(language) for language in list_languages()}
+
     def without_stop(self) -> "Message":
         """Return the message without its full stop, as a part of another sentence."""
         return computed(lambda language: self.render(language).removesuffix(_FULL_STOP.render(language)))
@@ -80,10 +85,11 @@ class Message(str):
 
 
 class _Declared(Message):
+    english: str
     chinese: str
 
     def _translate(self, language: str) -> str:
-        return self.chinese if language == "zh" else super()._translate(language)
+        return _drop_kinds(self.chinese if language == "zh" else look_up(language, self.english))
 
 
 class _Computed(Message):
@@ -117,9 +123,14 @@ _LIST_SEPARATOR: Final = _(", ", "between the items of a list")
 
 def declared(english: str, chinese: str) -> Message:
     """Return the message for a text that a contract declares in both languages; others use the catalogue."""
-    message = _Declared(english)
-    message.chinese = chinese
+    message = _Declared(_drop_kinds(english))
+    message.english, message.chinese = english, chinese
     return message
+
+
+def _drop_kinds(text: str) -> str:
+    """Turn a module's `{limit:money}` into `{limit}`: whoever fills it has formatted the value."""
+    return re.sub(r"\{(\w+):[a-z_]+\}", r"{\1}", text) if ":" in text else text
 
 
 def computed(compute: Callable[[str], str]) -> Message:

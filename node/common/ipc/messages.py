@@ -1,4 +1,4 @@
-"""The messages between gateway and daemon: requests, answers and one notice, as canonical bytes.
+"""The messages between gateway and daemon: requests, answers and notices, as canonical bytes.
 
 Both ends are of one user, still nothing is believed that does not decode. What the daemon does with a request
 is `handlers.py`; what a member sees of it is `rpc/`.
@@ -27,6 +27,8 @@ SUBMIT_TXS_MAX: Final = 2_000
 PEERS_LISTED_MAX: Final = 1_024
 BLOCKS_LISTED_MAX: Final = 64
 WARNINGS_MAX: Final = 64
+TEXTS_MAX: Final = 4_096
+PLACEHOLDERS_MAX: Final = 16
 SAMPLES_MAX: Final = 4_096
 DETAIL_BYTES_MAX: Final = 4_096
 NOTICE_ID: Final = 0
@@ -157,7 +159,7 @@ class Submitted:
 
     def to_value(self) -> Value:
         """Return the fields."""
-        return (tuple((v.code, v.detail) for v in self.verdicts),)
+        return (tuple((v.code, str(v.detail)) for v in self.verdicts),)
 
 
 @dataclass(frozen=True, slots=True)
@@ -237,7 +239,7 @@ class Status:
             self.mempool_oldest_ms,
             self.last_commit_ms,
             self.ready,
-            self.warnings,
+            tuple(map(str, self.warnings)),
             tuple((s.name, s.micro, s.labels) for s in self.samples),
             self.epoch,
             self.protocol,
@@ -382,10 +384,10 @@ class Refused:
 
     def to_value(self) -> Value:
         """Return the fields."""
-        return (self.code, self.detail)
+        return (self.code, str(self.detail))
 
 
-# --- notice
+# --- notices
 
 
 @dataclass(frozen=True, slots=True)
@@ -399,11 +401,37 @@ class Committed:
         return (self.height,)
 
 
+@dataclass(frozen=True, slots=True)
+class Text:
+    """A message for people, as its id and values.
+
+    Args:
+        values: each placeholder with a number or a text.
+        parts: each placeholder that another message fills, with the position of that earlier message.
+    """
+
+    id: str
+    context: str
+    values: tuple[tuple[str, int | str], ...]
+    parts: tuple[tuple[str, int], ...]
+
+
+@dataclass(frozen=True, slots=True)
+class Texts:
+    """Notice of the messages whose English the next answer has, so that its reader can translate them."""
+
+    texts: tuple[Text, ...]
+
+    def to_value(self) -> Value:
+        """Return the fields."""
+        return (tuple((text.id, text.context, text.values, text.parts) for text in self.texts),)
+
+
 Request: TypeAlias = (
     Submit | AskStatus | AskPeers | Prove | Accuse | Admin | AskNetwork | KeepBallot | Unknown
 )
 Answer: TypeAlias = Submitted | Status | Peers | Proved | Done | Refused | Network
-Message: TypeAlias = Request | Answer | Committed
+Message: TypeAlias = Request | Answer | Committed | Texts
 
 
 def encode_message(request_id: int, message: Message) -> bytes:
@@ -607,6 +635,33 @@ def _read_committed(value: Value) -> Committed:
     return Committed(Height(Reader(value, "committed", 1).integer(0, INT64_MAX)))
 
 
+def _read_texts(value: Value) -> Texts:
+    return Texts(Reader(value, "texts", 1).records(TEXTS_MAX, _read_text))
+
+
+def _read_text(value: Value) -> Text:
+    fields = Reader(value, "text", 4)
+    return Text(
+        fields.text(DETAIL_BYTES_MAX),
+        fields.text(DETAIL_BYTES_MAX),
+        fields.records(PLACEHOLDERS_MAX, _read_placeholder),
+        fields.records(PLACEHOLDERS_MAX, _read_part),
+    )
+
+
+def _read_placeholder(value: Value) -> tuple[str, int | str]:
+    fields = Reader(value, "placeholder", 2)
+    name, filling = fields.text(64), fields.any()
+    if not isinstance(filling, int | str):
+        raise Rejected(Code.MALFORMED, "placeholder: neither a number nor a text")
+    return name, filling
+
+
+def _read_part(value: Value) -> tuple[str, int]:
+    fields = Reader(value, "part", 2)
+    return fields.text(64), fields.uint(16)
+
+
 _READERS: Final = cast(
     "tuple[tuple[type[Message], Callable[[Value], Message]], ...]",
     (
@@ -626,6 +681,7 @@ _READERS: Final = cast(
         (AskNetwork, _read_ask_network),
         (Network, _read_network),
         (KeepBallot, _read_keep_ballot),
+        (Texts, _read_texts),
     ),
 )
 _KINDS: Final[dict[type[Message], int]] = {kind: number for number, (kind, _) in enumerate(_READERS)}

@@ -7,8 +7,8 @@ from node.common.errors import OperationError
 from node.common.i18n.message import _
 from node.common.i18n.shared_messages import SENTENCE_ABOUT
 from node.common.i18n.translation import as_message
-from node.common.ipc.framing import FrameReader
-from node.common.ipc.messages import Answer, Committed, Refused, Request, decode_message, encode_message
+from node.common.ipc.answers import AnswerReader
+from node.common.ipc.messages import Answer, Committed, Refused, Request, encode_message
 from protocol.errors import Rejected
 
 _READ_BYTES = 64 * 1024
@@ -26,15 +26,13 @@ def send_request(path: Path, request: Request, timeout_seconds: float = 5) -> An
             sock.settimeout(timeout_seconds)
             sock.connect(str(path))
             sock.sendall(encode_message(1, request))
-            frames = FrameReader()
+            answers = AnswerReader()
             while data := sock.recv(_READ_BYTES):
-                for data_of_frame in frames.feed(data):
-                    request_id, message = decode_message(data_of_frame)
+                for request_id, message in answers.feed(data):
                     if isinstance(message, Committed) or request_id != 1:
                         continue
                     if isinstance(message, Refused):
                         raise Rejected(message.code, message.detail)
-                    assert isinstance(message, Answer)
                     return message
         raise ConnectionResetError("it closed the connection")
     except OSError as failure:

@@ -8,6 +8,8 @@ import trio
 
 from node.common.clock import SystemClock
 from node.common.config import VERSION
+from node.common.i18n.message import _
+from node.common.i18n.translation import detail_of
 from node.common.ipc.messages import BlockState, Network, NodeState, Peers, PeerState, Proved, Status, Verdict
 from node.common.log import LEVELS, set_level
 from node.daemon.ipc.metric_samples import take_samples
@@ -37,10 +39,12 @@ class NodeHandlers:
     async def submit(self, transactions: tuple[bytes, ...]) -> tuple[Verdict, ...]:
         """Take transactions into the mempool and pass them on."""
         if self._parts.driver.is_disk_low:
-            return (Verdict(Code.FULL, "the disk of this node is almost full"),) * len(transactions)
+            return (Verdict(Code.FULL, _("the disk of this node is almost full")),) * len(transactions)
         outcomes = await self._parts.intake.submit(transactions)
         return tuple(
-            Verdict(0) if outcome.refusal is None else Verdict(outcome.refusal.code, outcome.refusal.detail)
+            Verdict(0)
+            if outcome.refusal is None
+            else Verdict(outcome.refusal.code, detail_of(outcome.refusal))
             for outcome in outcomes
         )
 
@@ -122,7 +126,7 @@ class NodeHandlers:
             parts.intake.oldest_ms(),
             parts.driver.last_commit_ms,
             is_ready(warnings),
-            tuple(str(warning.text) for warning in warnings),
+            tuple(warning.text for warning in warnings),
             take_samples(parts, warnings),
             record.number,
             record.engine.name.lower(),

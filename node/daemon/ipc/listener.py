@@ -14,7 +14,8 @@ import trio
 from node.common.errors import OperationError
 from node.common.i18n.message import _
 from node.common.i18n.shared_messages import SENTENCE
-from node.common.i18n.translation import as_message
+from node.common.i18n.translation import as_message, detail_of
+from node.common.ipc.answers import encode_answer
 from node.common.ipc.framing import FrameReader
 from node.common.ipc.messages import (
     NOTICE_ID,
@@ -27,7 +28,6 @@ from node.common.ipc.messages import (
     Committed,
     Done,
     KeepBallot,
-    Message,
     Network,
     Peers,
     Prove,
@@ -40,7 +40,6 @@ from node.common.ipc.messages import (
     Unknown,
     Verdict,
     decode_request,
-    encode_message,
 )
 from protocol.errors import Code, Rejected
 from protocol.types import Height
@@ -161,7 +160,7 @@ class IpcServer:
         try:
             answer = await self._handle(request)
         except Rejected as refusal:
-            answer = Refused(refusal.code, refusal.detail)
+            answer = Refused(refusal.code, detail_of(refusal))
         finally:
             client.running.release()
         await client.send(request_id, answer)
@@ -215,7 +214,7 @@ class _Client:
         self.running = trio.Semaphore(REQUESTS_RUNNING_MAX)
         self._writing = trio.Lock()
 
-    async def send(self, request_id: int, message: Message) -> None:
-        data = encode_message(request_id, message)
+    async def send(self, request_id: int, answer: Answer | Committed) -> None:
+        data = encode_answer(request_id, answer)
         async with self._writing:
             await self.stream.send_all(data)

@@ -20,6 +20,7 @@ from node.backoffice.surplus.stored_journal import find_height_before
 from node.backoffice.surplus.worker import EXIT_ROWS_MISSING
 from node.common.config import Config
 from node.common.i18n.daemon_texts import LIST_DIFFERS, LIST_FAILED
+from node.common.i18n.message import Message
 from node.common.log import get_logger
 from node.daemon.jobs.peer_journal import NotFetched, PeerJournal
 from node.daemon.wakeup import Wakeup
@@ -55,7 +56,7 @@ class ListMaker:
         self._failures: dict[int, tuple[int, float]] = {}
         """By plan: how often it failed, and when to try again."""
         self._log = get_logger("surplus")
-        self._differing: list[str] = []
+        self._differing: list[Message] = []
 
     @property
     def warnings(self) -> list[str]:
@@ -91,7 +92,7 @@ class ListMaker:
             for number, plan in list_plans(view):
                 if plan.state != PlanState.PAID:
                     names = find_said(view, number, plan, validators).differing
-                    differing += [str(LIST_DIFFERS(name=name, plan=number)) for name in names]
+                    differing += [LIST_DIFFERS(name=name, plan=number) for name in names]
                 try:
                     summary = ListFile(self._folder, number, plan).load_summary()
                 except ListMissing:

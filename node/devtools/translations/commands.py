@@ -9,23 +9,21 @@ from babel.messages.catalog import Catalog
 from babel.messages.pofile import read_po, write_po
 
 from node.common.i18n.catalogue import LOCALE
-from node.devtools.translations.extract import Text, list_texts
+from node.devtools.translations.extract import Text
 
 CHINESE: Final = "zh"
 """The one language that must be complete. Any other falls back to English where it is not."""
 
 
-def main(arguments: list[str], usage: str) -> int:
+def main(arguments: list[str], usage: str, texts: Sequence[Text]) -> int:
     """Run `scripts/translations`, and return its exit code."""
     paths = sorted(LOCALE.glob("*.po"))
     match arguments:
         case ["update", *languages]:
-            texts = list_texts()
             for path in [LOCALE / f"{language}.po" for language in languages] or paths:
                 print(f"{path}: {update_catalogue(path, texts):,} texts have no translation.")
             return 0
         case ["check"]:
-            texts = list_texts()
             problems = [f"{path.name}: {problem}" for path in paths for problem in find_problems(path, texts)]
             print("\n".join(problems) or "The catalogues agree with the source.")
             return 1 if problems else 0

@@ -6,7 +6,7 @@ from pathlib import Path
 from typing import Final, NamedTuple
 
 NODE: Final = Path(__file__).resolve().parents[2]
-MARKERS: Final = ("_", "tr")
+MARKERS: Final = ("_", "tr", "Detail")
 """The functions whose first argument is a text to translate, and whose second is its context."""
 
 
@@ -32,17 +32,17 @@ def list_texts() -> list[Text]:
 
 
 def list_marked_texts() -> Iterator[Text]:
-    """List the texts that the source of `node/` passes to `_` or `tr`."""
-    for path in sorted(NODE.rglob("*.py")):
+    """List the texts that the source passes to one of the markers."""
+    for path in sorted([*NODE.rglob("*.py"), *NODE.with_name("protocol").rglob("*.py")]):
         for call in find_marked_calls(ast.parse(path.read_bytes())):
             english, context, *_ = [ast.literal_eval(argument) for argument in call.args] + [""]
             yield Text(english, context, f"{path.relative_to(NODE.parent)}:{call.lineno}")
 
 
 def find_marked_calls(tree: ast.AST) -> Iterator[ast.Call]:
-    """List the calls of `_` and `tr` that spell out their text."""
+    """List the calls of a marker that spell out their text."""
     for node in ast.walk(tree):
         match node:
-            case ast.Call(func=ast.Name(id=name) | ast.Attribute(attr=name), args=[ast.Constant(), *_]):
-                if name in MARKERS:
+            case ast.Call(func=ast.Name(id=name) | ast.Attribute(attr=name), args=[_, *_] as arguments):
+                if name in MARKERS and all(isinstance(one, ast.Constant) for one in arguments):
                     yield node

@@ -13,7 +13,7 @@ from node.backoffice.risk.limits import Watch
 from node.client.json_values import parse_network_address
 from node.common.amounts import format_amount
 from node.common.errors import OperationError
-from node.common.i18n.message import two_texts
+from node.common.i18n.message import _
 from node.common.i18n.translation import translate
 from node.common.ipc.messages import AskPeers, Peers
 from node.common.rpc_errors import RpcFailure
@@ -173,10 +173,8 @@ def _open_moment(call: Call) -> Iterator[StateAtTime]:
 
         def format_money(minor: int, number: int) -> str:
             asset = get_asset(view, number)
-            sum_ = format_amount(minor, asset.decimals)
-            return two_texts(
-                f"{sum_} {asset.symbol}", f"{sum_} {'元' if asset.symbol == 'CNY' else asset.symbol}"
-            )
+            amount = format_amount(minor, asset.decimals)
+            return _("{amount} CNY", amount=amount) if asset.symbol == "CNY" else f"{amount} {asset.symbol}"
 
         registry = call.facts.registry.at(get_versions(view)) or call.facts.registry
         yield StateAtTime(view, registry, call.now(), call.facts.genesis.utc_offset_seconds, format_money)

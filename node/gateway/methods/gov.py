@@ -140,7 +140,7 @@ class ProposalForm(Form):
     `signers` are the members who have signed for it, as its policy may ask before it is discussed; `ends` of
     a draft is until when. `objections` are those of members who would stop what has passed. `calls`
     are the program by name, `words` the memo with which it was proposed, `credits` what each member spreads.
-    `changes` has, for each call that takes newer rules or concerns a module, a heading and what it
+    `changes` has, for each call that upgrades a contract or concerns a module, a heading and what it
     changes, by language.
     """
 
@@ -269,8 +269,8 @@ async def get_proposal(call: Call, params: ProposalParams) -> ProposalForm:
 def _list_changes(call: Call, raw: bytes) -> list[list[dict[str, str]]]:
     match codec.decode(raw, len(raw)) if raw else None:
         case (_, tuple(calls)):
-            said = [explain_upgrade(made) or explain_module_call(call, made) for made in calls]
-            return [[saying._asdict() for saying in sayings] for sayings in said]
+            changes = [explain_upgrade(made) or explain_module_call(call, made) for made in calls]
+            return [[line.render_all() for line in lines] for lines in changes]
     return []
 
 

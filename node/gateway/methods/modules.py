@@ -10,8 +10,7 @@ from node.client.describe.schema import find_module
 from node.client.json_values import kind_json
 from node.common.amounts import format_amount
 from node.common.i18n.dates import say_time
-from node.common.i18n.message import Translator
-from node.common.i18n.rule_changes import Saying
+from node.common.i18n.message import Message, _, computed
 from node.common.i18n.translation import translate
 from node.gateway.dispatch import Method
 from node.gateway.methods.contracts import read_query
@@ -29,6 +28,7 @@ from protocol.plugin.v2 import Module
 from protocol.transition import answer_query
 from protocol.types import Address
 from protocol.vm.contract import RETIRED, Query
+from protocol.vm.contract import Method as ContractMethod
 from protocol.vm.kinds import Fields
 
 
@@ -61,7 +61,7 @@ class GatewayBooks:
         """Write an amount; one of an unknown currency in minor units."""
         symbol, decimals = self._find_currency(asset or 0)
         if not symbol:
-            return Translator(self._call.language)("{n:,} minor units", n=minor)
+            return _("{n:,} minor units", n=minor).render(self._call.language)
         return format_amount(minor, decimals, symbol)
 
     def format_asset(self, asset: int) -> str:
@@ -88,7 +88,7 @@ class GatewayBooks:
         return ("", 0) if found is None else (found.record.symbol, found.record.decimals)
 
 
-def explain_module_call(call: Call, made: Value) -> tuple[Saying, ...]:
+def explain_module_call(call: Call, made: Value) -> tuple[Message, ...]:
     """Say the call of a proposal that decides about a module, or calls one; nothing for any other."""
 
     def name_type(number: int) -> str:
@@ -102,12 +102,16 @@ def explain_module_call(call: Call, made: Value) -> tuple[Saying, ...]:
             values = tuple(map(untag, arguments))
             for method in () if module is None else module.methods:
                 if module is not None and method.id == number and Fields(method.arguments).holds(values):
-                    speakers = [
-                        ModuleFormatter(module, one, GatewayBooks(replace(call, language=one)))
-                        for one in Saying._fields
-                    ]
-                    return (Saying(*[speaker.call(method, values) for speaker in speakers]),)
+                    return (_describe_call(call, module, method, values),)
     return explain_adoption(made, name_type)
+
+
+def _describe_call(call: Call, module: Module, method: ContractMethod, values: tuple[Value, ...]) -> Message:
+    def describe_in(language: str) -> str:
+        books = GatewayBooks(replace(call, language=language))
+        return ModuleFormatter(module, language, books).call(method, values)
+
+    return computed(describe_in)
 
 
 def list_running(call: Call) -> list[Module]:

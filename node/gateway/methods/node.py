@@ -133,7 +133,7 @@ async def get_status(call: Call, params: NoParams) -> NodeStatus:
         status.mempool_txs,
         status.last_commit_ms,
         status.ready,
-        list(status.warnings),
+        list(map(str, status.warnings)),
         status.epoch,
         status.protocol,
         status.clock_ms,

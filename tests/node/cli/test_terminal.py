@@ -13,7 +13,7 @@ from node.cli.coop import app
 from node.cli.terminal import QUIET, Terminal, render_failure, run_command
 from node.common.errors import OperationError
 from node.common.failure import Exit, Failure, failure_of_error, failure_of_rpc
-from node.common.i18n.message import Message, join_messages
+from node.common.i18n.message import declared, join_messages
 from node.common.i18n.shared_messages import NAME_ONE, NOTHING_SIGNED
 from node.common.rpc_errors import RpcFailure, error_object
 from protocol.errors import Code, Rejected
@@ -43,10 +43,10 @@ def test_three_lines_of_a_refusal_in_both_languages() -> None:
 
 def test_several_reasons_stand_below_each_other_each_in_its_language() -> None:
     reasons = (
-        Message("loan 1 has been repaid.", "1 号贷款已还清。"),
-        Message("no amount was given.", "没有给出金额。"),
+        declared("loan 1 has been repaid.", "1 号贷款已还清。"),
+        declared("no amount was given.", "没有给出金额。"),
     )
-    failure = Failure(NOTHING_SIGNED, join_messages(reasons, "\n", "\n"), NAME_ONE, "cli.usage")
+    failure = Failure(NOTHING_SIGNED, join_messages(reasons, "\n"), NAME_ONE, "cli.usage")
     english, chinese = (render_failure(failure, language).splitlines()[1:3] for language in ("en", "zh"))
     assert english == ["  Why: loan 1 has been repaid.", "       no amount was given."]
     assert chinese == ["  原因：1 号贷款已还清。", "       没有给出金额。"]
@@ -147,7 +147,7 @@ def test_a_bug_shows_its_traceback_when_asked_for(monkeypatch: pytest.MonkeyPatc
         ("pay bo 1 x", "Unused Tokens: ['x'].", "多出的参数：['x']。"),
         ("verify chain --accept-raft --accept-raft", "specified multiple times.", "出现了多次。"),
         ("vote show abc", 'unable to convert "abc" into int.', "PROPOSAL 的值无效"),
-        ("loan schedule 1 --format pdf", 'value "pdf" for --format. Choose from:', '"pdf" 不是 --form 的'),
+        ("loan schedule 1 --format pdf", 'value "pdf" for --format. Choose from:', '"pdf" 不是 --format 的'),
     ],
 )
 def test_what_cannot_be_read_as_a_command_is_said_as_every_refusal_is(

@@ -15,10 +15,10 @@ from node.common.error_catalog import (
     by_code,
     by_number,
     by_slug,
-    choose_language,
     fill,
     label_of,
 )
+from node.common.i18n.catalogue import choose_language
 from protocol.builtins import BUILTINS, LATER_VERSIONS
 from protocol.errors import USER_ASSERT_BASE, Code
 from protocol.vm.contract import Contract
@@ -32,7 +32,7 @@ def placeholders(text: str) -> set[str]:
 
 
 def lines(entry: Entry) -> list[tuple[str, str]]:
-    return [(entry.en.what, entry.zh.what), (entry.en.why, entry.zh.why), (entry.en.fix, entry.zh.fix)]
+    return [(line, line.render("zh")) for line in (entry.what, entry.why, entry.fix)]
 
 
 @pytest.mark.parametrize("entry", ENTRIES, ids=lambda entry: entry.slug)

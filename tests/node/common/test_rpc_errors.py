@@ -24,5 +24,5 @@ def test_who_never_had_money_is_told_when_a_balance_exists() -> None:
     receipt = Receipt(TxId(bytes(32)), Height(1), 0, Code.NO_ACCOUNT, Gas(9), (), (), 0, reason)
     assert (
         "A balance exists only after the first payment into it."
-        in failure_of_receipt(receipt, REGISTRY).entry.en.fix
+        in failure_of_receipt(receipt, REGISTRY).entry.fix
     )

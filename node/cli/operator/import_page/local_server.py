@@ -20,9 +20,9 @@ from starlette.types import Receive, Scope, Send
 from node.backoffice.importer.parsing.input_files import FILE_BYTES_MAX
 from node.backoffice.importer.workbench import Workbench
 from node.cli.operator.import_page.page_state import Starts, describe_failure, describe_state, encode_json
-from node.common.error_catalog import choose_language
 from node.common.errors import OperationError
 from node.common.failure import Failure, failure_of_error
+from node.common.i18n.catalogue import choose_language
 from node.common.i18n.message import _
 from node.common.i18n.translation import as_message
 from node.gateway.page_files import MEDIA_TYPES, load_books_page

@@ -18,7 +18,7 @@ import websockets
 
 from node.common.error_catalog import by_slug
 from node.common.errors import OperationError
-from node.common.i18n.message import Message, _, join_messages, two_texts
+from node.common.i18n.message import Message, _, join_messages
 from node.common.i18n.shared_messages import NOTHING_SENT, SENTENCE_ABOUT
 from node.common.i18n.translation import as_message
 from node.devtools.localnet.cluster import LocalNet
@@ -90,7 +90,7 @@ class LoadReport(msgspec.Struct, rename="camel"):
             lines.append(" " * 12 + "  ".join(f"{phase} {us:.0f}" for phase, us in node.phases.items()))
         lines.append(_("loader    {us:>14.0f}", us=self.loader_us))
         for slug, count in sorted(self.refusals.items()):
-            why = two_texts(by_slug(slug).en.what, by_slug(slug).zh.what)
+            why = by_slug(slug).what
             lines.append(_("refused: ") + f"{slug}  {count:,}  " + why)
         if "tx.no_quota" in self.refusals:
             # The new quota counts some blocks later; a day's gas lets the members make them.

@@ -19,4 +19,4 @@ from node.common.i18n.percent import BP, PPM, write_percent
 )
 def test_a_rate_in_both_languages(value, unit, decimals, number):
     written = write_percent(value, unit, decimals=decimals)
-    assert (written, written.zh) == (f"{number} %", f"{number}%")
+    assert (written, written.render("zh")) == (f"{number} %", f"{number}%")

@@ -13,8 +13,10 @@ from node.common.ipc.messages import (
     BLOCKS_LISTED_MAX,
     DETAIL_BYTES_MAX,
     PEERS_LISTED_MAX,
+    PLACEHOLDERS_MAX,
     SAMPLES_MAX,
     SUBMIT_TXS_MAX,
+    TEXTS_MAX,
     WARNINGS_MAX,
     Accuse,
     Admin,
@@ -37,6 +39,8 @@ from node.common.ipc.messages import (
     Status,
     Submit,
     Submitted,
+    Text,
+    Texts,
     Unknown,
     Verdict,
     decode_message,
@@ -85,6 +89,7 @@ EVERY: list[Message] = [
     Done(),
     Refused(int(Code.FULL), "the mempool is full"),
     Committed(Height(12)),
+    Texts((Text("none", "", (), ()), Text("{n} of {what}", "count", (("n", 3),), (("what", 0),)))),
     AskNetwork(),
     Network((NODE,), (BLOCK,)),
 ]
@@ -100,6 +105,8 @@ PEER = PeerState("n2", bytes(33), "127.0.0.1:9400", True, False, 80, 1, 2)
 @pytest.mark.parametrize(
     ("limit", "make"),
     [
+        (TEXTS_MAX, lambda n: Texts((Text("a", "", (), ()),) * n)),
+        (PLACEHOLDERS_MAX, lambda n: Texts((Text("a", "", (("n", 1),) * n, ()),))),
         (DETAIL_BYTES_MAX, lambda n: Refused(int(Code.FULL), "x" * n)),
         (DETAIL_BYTES_MAX, lambda n: Submitted((Verdict(30, "x" * n),))),
         (DETAIL_BYTES_MAX, lambda n: replace(STATUS, warnings=("x" * n,))),

@@ -1,1 +1,0 @@
-"""Chinese texts of help pages, and of the calls and events of contracts."""

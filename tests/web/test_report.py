@@ -5,9 +5,7 @@ import re
 
 import pytest
 
-from node.cli.operator.year_report import write_annual_report
-from node.cli.session import session
-from node.cli.terminal import Terminal
+from node.backoffice.annual_report.publish import write_annual_report
 from tests.cluster.real_cluster import coopd, wait_until
 from tests.node.backoffice.risk.village_report import BUDGET, make_reported_village
 from tests.web.looking import look_at, need_axe, prefer
@@ -17,14 +15,13 @@ pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 A4_INCHES = {"paperWidth": 8.27, "paperHeight": 11.69}
 
 
-def test_it_prints_on_one_sheet_and_begins_with_what_members_got(phone, tmp_path, monkeypatch):
+def test_it_prints_on_one_sheet_and_begins_with_what_members_got(phone, tmp_path):
     village, tab = make_reported_village(tmp_path / "store"), phone()
     config = village.copy_home(tmp_path / "node")
     village.store.close()
     (config.home / "budget-2026.toml").write_bytes(BUDGET)
     for language, got in (("en", "Members got"), ("zh", "分给社员")):
-        monkeypatch.setattr(session, "terminal", Terminal(language=language))
-        write_annual_report(config, 2026, tmp_path / f"{language}.html", "")
+        write_annual_report(config, 2026, tmp_path / f"{language}.html", "", language=language)
         tab.send("Page.navigate", url=(tmp_path / f"{language}.html").as_uri())
         is_shown = f"document.documentElement?.lang === {language!r} && document.readyState === 'complete'"
         wait_until(lambda is_shown=is_shown: tab.run(is_shown), "the report")

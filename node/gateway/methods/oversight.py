@@ -7,12 +7,8 @@ import msgspec
 from node.backoffice.annual_report.build import list_ended_years
 from node.backoffice.annual_report.render import Sheet, make_sheet
 from node.backoffice.risk.day_balances import Books, NoJournal
-from node.backoffice.risk.descriptions import MEANINGS, describe_alarm
-from node.backoffice.risk.indicators import Limit
-from node.backoffice.risk.limits import Watch
+from node.backoffice.risk.forms import AlarmForm, IndicatorForm, list_alarms, list_indicators
 from node.common.i18n.message import _
-from node.common.i18n.translation import translate
-from node.common.journal.postings import format_day
 from node.common.rpc_errors import RpcFailure
 from node.gateway.dispatch import Method
 from node.gateway.methods.books import Day, parse_day
@@ -43,32 +39,6 @@ class ReportForm(Form):
     height: int
     years: list[int]
     report: Sheet | None
-
-
-class IndicatorForm(Form):
-    """An indicator in basis points; nil when there is nothing to divide by, or it `isOfFew` members."""
-
-    asset: int
-    currency: str
-    name: str
-    meaning: str
-    bp: int | None
-    is_of_few: bool
-    low_bp: int | None
-    high_bp: int | None
-
-
-class AlarmForm(Form):
-    """A limit that has been crossed at the end of each day from `since` on; `isOlder`: perhaps longer."""
-
-    asset: int
-    currency: str
-    name: str
-    side: str
-    limit_bp: int
-    since: str
-    is_older: bool
-    text: str
 
 
 class WatchForm(Form):
@@ -105,37 +75,6 @@ async def get_report(call: Call, params: ReportParams) -> ReportForm:
             return ReportForm(state.height, list(years), None)
     figures, height = await call.service.report_worker.read_year(params.asset, year)
     return ReportForm(height, list(years), make_sheet(figures, height, call.language))
-
-
-def list_indicators(
-    asset: int, currency: str, watch: Watch, language: str, *, is_private: bool = False
-) -> list[IndicatorForm]:
-    """List the indicators of a currency; those of few members have their value only in private."""
-    found = []
-    for name, ratio in watch.reading.ratios.items():
-        is_of_few, limit = name in watch.reading.of_few, watch.limits.get(name, Limit())
-        bp = None if is_of_few and not is_private else ratio.bp
-        found.append(
-            IndicatorForm(asset, currency, name, translate(MEANINGS[name], language), bp, is_of_few, *limit)
-        )
-    return found
-
-
-def list_alarms(asset: int, currency: str, watch: Watch, language: str) -> list[AlarmForm]:
-    """List the limits of a currency that are crossed."""
-    return [
-        AlarmForm(
-            asset,
-            currency,
-            name,
-            alarm.side,
-            alarm.limit_bp,
-            format_day(alarm.since),
-            alarm.is_older,
-            translate(describe_alarm(watch, name), language),
-        )
-        for name, alarm in watch.alarms.items()
-    ]
 
 
 METHODS: tuple[Method[Any], ...] = (

@@ -12,12 +12,11 @@ from msgspec.structs import replace
 
 from node.backoffice.annual_report import proofs as files
 from node.backoffice.annual_report.proofs import Proofs
+from node.backoffice.annual_report.publish import write_annual_report
 from node.backoffice.risk.budget import BUDGET_BYTES_MAX
 from node.backoffice.risk.limits import Watcher
 from node.cli.member.annual_report import verify_report
 from node.cli.member.member_session import session as member
-from node.cli.operator.year_report import write_annual_report
-from node.cli.session import session as operator
 from node.cli.terminal import Terminal
 from node.client.profile import Connection, Profile
 from node.common.config import Config
@@ -58,8 +57,9 @@ def write(village, tmp_path, monkeypatch, capsys):
         home.pin(Connection("http://127.0.0.1:1"), chain.genesis, replace=True)
         monkeypatch.setattr(member, "home", home)
         monkeypatch.setattr(member, "terminal", Terminal())
-        monkeypatch.setattr(operator, "terminal", Terminal(language=language))
-        write_annual_report(chain.config, year, tmp_path / "report.html", "", budget, **options)
+        write_annual_report(
+            chain.config, year, tmp_path / "report.html", "", budget, language=language, **options
+        )
         capsys.readouterr()
         return tmp_path / "report.html"
 
@@ -236,7 +236,7 @@ def test_a_year_that_has_not_ended_a_wrong_currency_and_a_wrong_name_write_nothi
             write(year=year)
     for name, currency in (("report.proofs", ""), ("report.html", "EUR")):
         with pytest.raises(BadInput, match=r"web page|no currency"):
-            write_annual_report(village.config, 2026, tmp_path / name, currency)
+            write_annual_report(village.config, 2026, tmp_path / name, currency, language="en")
     assert not list(tmp_path.glob("report.*"))
 
 

@@ -10,7 +10,7 @@ from node.backoffice.risk.day_balances import Books, NoJournal
 from node.backoffice.risk.exposures import list_ageing
 from node.backoffice.risk.limits import Alarm, Watcher
 from node.backoffice.risk.portfolio import CurrentLoans, PastLoans
-from node.cli.operator.indicators import show_watch
+from node.cli.operator import indicators
 from node.cli.session import session
 from node.cli.terminal import Terminal
 from node.common.parsing import BadInput
@@ -255,10 +255,11 @@ def test_the_command_shows_the_tables_and_members_own_numbers_only_in_private(
 ):
     def run(day="", *, is_private=False, **terminal):
         monkeypatch.setattr(session, "terminal", Terminal(**terminal))
-        show_watch(config, day, is_private=is_private)
+        indicators.watch(day=day, private=is_private)
         return capsys.readouterr().out
 
     config = years.copy_home(tmp_path)
+    monkeypatch.setattr(indicators, "load", lambda _: config)
     (today,) = json.loads(run(json=True, is_private=True))
     assert today["late"][0]["principal"][1:] == ["0", "0", "300000", "250000"] and len(today["late"]) == 13
     assert today["due"][0]["instalments"] == "27505"  # five rows of 55.01 today; the others are 31 days off

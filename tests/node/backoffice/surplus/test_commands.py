@@ -6,9 +6,9 @@ from pathlib import Path
 
 import pytest
 
+from node.backoffice.accounting.dormant import list_dormant
 from node.backoffice.surplus import preview
 from node.backoffice.surplus.allocation_file import ListFile
-from node.cli.operator.dormant import list_silent
 from node.cli.session import session
 from node.cli.terminal import Terminal, render_failure
 from node.common.config import Config
@@ -200,7 +200,7 @@ def test_rules_are_proposed_from_a_file(village: Village) -> None:
 @pytest.mark.slow
 def test_the_silent_are_those_who_signed_nothing(village: Village) -> None:
     with village.chain.store.view() as state:
-        silent = list_silent(View(state), day_of("2040-01-14"), UTC_OFFSET_SECONDS)
-        since_january = list_silent(View(state), day_of("2040-01-15"), UTC_OFFSET_SECONDS)
+        silent = list_dormant(View(state), day_of("2040-01-14"), UTC_OFFSET_SECONDS)
+        since_january = list_dormant(View(state), day_of("2040-01-15"), UTC_OFFSET_SECONDS)
     assert [one.member for one in silent] == [3, *range(5, 51)]
     assert (silent[0].free, since_january[0].member) == (5_003_000, 1)

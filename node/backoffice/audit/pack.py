@@ -1,5 +1,6 @@
-"""`coopd audit pack`: the reports of a quarter that an engagement opens, sealed for its reader."""
+"""The reports of a quarter that an engagement covers, encrypted for its auditor."""
 
+import datetime
 import io
 import time
 import zipfile
@@ -10,14 +11,13 @@ from typing import Final
 from node.backoffice.accounting.formats import REPORTS
 from node.backoffice.accounting.source import Options, Source, open_source, refuse
 from node.backoffice.audit.access_log import Reading, ReadLog
-from node.cli.export_options import parse_days
-from node.cli.operator.target_node import find_place
-from node.cli.session import session, tr
+from node.common.config import Config
 from node.common.errors import disk_errors
 from node.common.files import write_whole
 from node.common.i18n.message import Translator, _
 from node.common.i18n.vocabulary import choose_vocabulary
 from node.common.journal.model import Days
+from node.common.parsing import parse_date
 from node.store.store import Store
 from node.wallet.envelopes import seal_envelope
 from protocol.addresses import format_address
@@ -43,20 +43,22 @@ _SCOPES: Final = {
 _FORMS: Final = ("csv", "xlsx")
 
 
-def write_pack(engagement: int, until: str, out: Path, currency: str) -> None:
-    """Write the pack, once the readers' log has it."""
-    config = find_place().configs[0]
+def write_pack(
+    config: Config, engagement: int, until: str, out: Path, currency: str, language: str
+) -> list[str]:
+    """Record the access in the node's log and write the pack; returns the names of its reports."""
     choose_vocabulary(config.chinese_words)
 
     def read_quarter(today: str) -> Days:
-        last = parse_days("", until, today).last or 0
+        date = parse_date(until, datetime.date.fromisoformat(today)) if until else None
+        last = Days.between(None, date).last or 0
         year, month, _ = date_from_days(last)
         return Days(days_from_date(year, month - (month - 1) % 3, 1), last)
 
-    options, language = Options(config.home, currency), Translator(session.terminal.language)
+    options = Options(config.home, currency)
     with (
         closing(Store.open(config.store_path, readonly=True)) as store,
-        open_source(store, language, read_quarter, options) as source,
+        open_source(store, Translator(language), read_quarter, options) as source,
     ):
         now = max(int(time.time()), source.place.time)
         terms = _find_terms(source, engagement, now)
@@ -75,14 +77,7 @@ def write_pack(engagement: int, until: str, out: Path, currency: str) -> None:
     with disk_errors("export.disk", _("write the export")):
         ReadLog(config.home).append(day, reading)
         write_whole(out, sealed)
-    session.terminal.show(
-        {"file": str(out), "reports": names},
-        tr(
-            "Reports encrypted: {count}. The auditor can open them with: coop audit open {file} reports.zip",
-            count=len(names),
-            file=out,
-        ),
-    )
+    return names
 
 
 def _find_terms(source: Source, engagement: int, now: int) -> Terms:

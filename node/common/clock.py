@@ -1,7 +1,7 @@
 """The node's wall clock and monotonic clock.
 
 The wall clock gives block times and is trusted for nothing else; durations are measured by the monotonic one.
-Tests use `FakeClock`; tasks that sleep do so by trio's own clock, which tests replace apart.
+Tasks that sleep do so by trio's own clock, which tests replace separately.
 """
 
 import time
@@ -37,31 +37,3 @@ class SystemClock:
     def monotonic_ms(self) -> int:
         """Milliseconds since the machine started."""
         return time.monotonic_ns() // 1_000_000
-
-
-class FakeClock:
-    """A clock that moves only when a test says so."""
-
-    __slots__ = ("_monotonic_ms", "_wall_ms")
-
-    def __init__(self, wall_ms: int = 1_700_000_000_000) -> None:
-        self._wall_ms = wall_ms
-        self._monotonic_ms = 0
-
-    def wall_ms(self) -> int:
-        """Unix time in milliseconds."""
-        return self._wall_ms
-
-    def monotonic_ms(self) -> int:
-        """Milliseconds since the clock was made."""
-        return self._monotonic_ms
-
-    def advance(self, duration_ms: int) -> None:
-        """Let time pass."""
-        assert duration_ms >= 0
-        self._wall_ms += duration_ms
-        self._monotonic_ms += duration_ms
-
-    def set_wall(self, wall_ms: int) -> None:
-        """Set the wall clock, as a person or a time server does; the monotonic one does not notice."""
-        self._wall_ms = wall_ms

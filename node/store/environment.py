@@ -367,11 +367,6 @@ class Environment:
             with _translated(self._path), self._lmdb.begin(write=True) as raw:
                 return work(Txn(raw, self._handles))
 
-    def used_bytes(self) -> int:
-        """Return the size of the database in bytes, free pages included."""
-        info = self._lmdb.info()
-        return (info["last_pgno"] + 1) * self._lmdb.stat()["psize"]
-
     def map_bytes(self) -> int:
         """Return the address space reserved, the largest size of the database."""
         return self._lmdb.info()["map_size"]

@@ -267,11 +267,6 @@ class Store:
         with self._environment.read() as txn:
             return txn.get(CERTIFICATES, blocks.height_key(height))
 
-    def block_height_of(self, block_id: bytes) -> Height | None:
-        """Return the height of a committed block."""
-        with self._environment.read() as txn:
-            return blocks.load_block_height(txn, block_id)
-
     def epoch(self, number: int) -> EpochRecord | None:
         """Return an epoch record."""
         with self._environment.read() as txn:

@@ -18,6 +18,7 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 from node.store.records import BlockCommit
 from node.store.store import Store
 from tests.node.store.chain_maker import ChainMaker, address, journal_key, transfer
+from tests.node.store.inspection import count_used_bytes
 
 TXS = 1_000
 
@@ -66,7 +67,7 @@ def main(accounts: int, blocks: int) -> None:
     report("commit_blocks, CPU us a transfer", cpu)
     report("commit_blocks, ms wall a block", wall)
     print(f"written, KB a transfer: {(written_bytes() - start_bytes) / 1_000 / TXS / blocks:.2f}")
-    print(f"database MB: {store.environment.used_bytes() / 1e6:.0f}")
+    print(f"database MB: {count_used_bytes(store) / 1e6:.0f}")
 
     def timed(label: str, work: object, rounds: int = 200) -> None:
         times = []

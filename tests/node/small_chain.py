@@ -15,7 +15,6 @@ from node.devtools.localnet.demo_genesis import (
     demo_address,
     demo_key,
     make_genesis,
-    make_operators,
 )
 from node.store.bootstrap import found_store
 from node.store.executor import Executor
@@ -40,6 +39,7 @@ from protocol.contracts.registry.records import UPGRADES
 from protocol.crypto import SecretKey, public_key_of
 from protocol.types import BlockId, Hash32, Height, Seconds, TimeMs, View
 from protocol.vm.view import View as StateView
+from tests.node.operators import make_operators
 from tests.node.transfers import build_transfer
 from tests.protocol.accuse import double_vote_by
 from tests.protocol.calls import registry

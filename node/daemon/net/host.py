@@ -138,16 +138,6 @@ def decode_libp2p_id(libp2p_id: ID) -> PeerId | None:
     return PeerId(data[len(ID_PREFIX) :])
 
 
-def format_peer_id(peer: PeerId) -> str:
-    """Write a peer id as every libp2p tool does: base58, `16Uiu2HA...`."""
-    return str(encode_libp2p_id(peer))
-
-
-def peer_id_from_secret(secret: bytes) -> PeerId:
-    """Derive a node's public name from its 32-byte secret key."""
-    return PeerId(create_new_key_pair(secret).public_key.to_bytes())
-
-
 class _Session(BaseSession):
     """Take over the socket after libp2p's Noise handshake: one send for many records, no lock, one buffer.
 

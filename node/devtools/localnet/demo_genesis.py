@@ -5,7 +5,6 @@ so anybody can sign for them. Never found a real chain with this.
 """
 
 import hashlib
-import secrets
 from dataclasses import dataclass
 from functools import cache
 from typing import Final
@@ -52,14 +51,6 @@ class Operator:
     name: str
     node_key: SecretKey
     consensus_key: SecretKey
-
-
-def make_operators(count: int) -> tuple[Operator, ...]:
-    """Draw the keys of so many operators, n1 .. nX."""
-    return tuple(
-        Operator(f"n{number}", SecretKey(secrets.token_bytes(32)), SecretKey(secrets.token_bytes(32)))
-        for number in range(1, count + 1)
-    )
 
 
 def demo_phrase(name: str) -> Phrase:

@@ -18,7 +18,7 @@ from node.client.profile import Profile
 from node.common.failure import Exit, Failure
 from node.common.i18n.sentences import load_table
 from node.common.rpc_errors import DAY_RULES, MONEY_RULES
-from node.devtools.localnet.demo_genesis import demo_address, make_genesis, make_operators
+from node.devtools.localnet.demo_genesis import demo_address, make_genesis
 from protocol import codec
 from protocol.addresses import HRP_TEST, format_address
 from protocol.builtins import REGISTRY
@@ -26,6 +26,7 @@ from protocol.codec import Value
 from protocol.contracts import ledger
 from protocol.vm.kinds import U8, Field, Fields, Kind, Many, Maybe
 from protocol.vm.program import NO_ACTOR, parse_template
+from tests.node.operators import make_operators
 from tests.protocol.calls import assets, members, registry
 
 NOW = 1_767_225_600

@@ -31,6 +31,7 @@ from node.store.tables import SCHEMA
 from node.store.verified_reads import RowDamaged, VerifiedReader
 from protocol.types import TxId
 from tests.node.small_chain import SmallChain
+from tests.node.store.inspection import count_used_bytes
 
 CHILD_SECONDS_MAX: Final = 60
 ENDED, FOUND, HARMLESS, MISSED, WRONG = range(5)
@@ -112,7 +113,7 @@ def flip_many(home: Path, flips: int, seed: int) -> Counter[str]:
     served = [chain.store.served_block(height) for height in range(1, 31)]
     ids = [tx_id for height in range(1, 31) for tx_id in chain.store.tx_ids(height)]
     told = answer_members(chain.store, [*ids, TxId(bytes(32))], 30)
-    used_bytes = chain.store.environment.used_bytes()
+    used_bytes = count_used_bytes(chain.store)
     chain.store.close()
     shutil.copytree(home / "chain", home / "copy")
     numbers, found = random.Random(seed), Counter[str]()

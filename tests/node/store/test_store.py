@@ -24,6 +24,7 @@ from tests.node.store.chain_maker import (
     ledger_account,
     transfer,
 )
+from tests.node.store.inspection import find_block_height
 
 
 @pytest.fixture
@@ -65,7 +66,7 @@ def test_a_committed_block_comes_back(store: Store, maker: ChainMaker) -> None:
     assert store.served_block(1) == (block.encode(), commit.certificate.encode())
     assert store.header(1) == block.header and store.header_bytes(1) == block.header.encode()
     assert store.certificate(1) == commit.certificate
-    assert store.block_height_of(block.id) == 1 and store.block_height_of(bytes(32)) is None
+    assert find_block_height(store, block.id) == 1 and find_block_height(store, bytes(32)) is None
     assert store.receipts(1) == commit.receipt_bytes and store.receipts(2) == ()
     assert store.tx_ids(1) == tuple(t.id for t in txs)
     for index, signed in enumerate(txs):
@@ -95,7 +96,7 @@ def test_scan_stays_inside_its_prefix(store: Store) -> None:
 @pytest.mark.parametrize("key", [b"", bytes(64), bytes(65), b"\xff" * 600])
 def test_any_bytes_may_be_asked_for(store: Store, key: bytes) -> None:
     """Keys come from outside: none may be taken for a broken disk."""
-    assert store.block_height_of(key) is store.transaction(key) is store.receipt(key) is None
+    assert find_block_height(store, key) is store.transaction(key) is store.receipt(key) is None
     with store.view() as view:
         assert view.get(key) is None
         assert list(view.scan(key, key)) == (list(view.items()) if key == b"" else [])

@@ -3,13 +3,14 @@
 import pytest
 
 from node.backoffice.founding.programs import call
-from node.devtools.localnet.demo_genesis import demo_address, make_genesis, make_operators
+from node.devtools.localnet.demo_genesis import demo_address, make_genesis
 from protocol.chain.genesis import Genesis, read_founding
 from protocol.codec import Value
 from protocol.errors import Code, Rejected
 from protocol.params import ACTORS_MAX
 from protocol.transition import apply_genesis
 from protocol.types import Address
+from tests.node.operators import make_operators
 
 PLAIN: Value = ((), ((0, 0, 0, 1, 1, 0),))
 

@@ -3,12 +3,13 @@
 import pytest
 
 from node.backoffice.accounting.invariants import find_money_faults
-from node.devtools.localnet.demo_genesis import CURRENCY_NUMBER, demo_address, make_genesis, make_operators
+from node.devtools.localnet.demo_genesis import CURRENCY_NUMBER, demo_address, make_genesis
 from protocol import codec
 from protocol.contracts.ledger.accounts import ACCOUNT, TOTAL, account_key
 from protocol.contracts.ledger.chart import Chart
 from protocol.transition import apply_genesis
 from protocol.vm.view import MemoryState
+from tests.node.operators import make_operators
 
 KEY = ACCOUNT.prefix + account_key(demo_address("ada"), Chart.FREE_BALANCE, CURRENCY_NUMBER)
 

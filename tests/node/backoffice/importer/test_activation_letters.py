@@ -18,9 +18,10 @@ from node.backoffice.importer.activation_letters import (
 )
 from node.backoffice.importer.opening_balances import MovedDeposit, MovedLoan, MovedMember, OpeningBook
 from node.backoffice.importer.source_data import OldStanding
-from node.devtools.localnet.demo_genesis import make_genesis, make_operators
+from node.devtools.localnet.demo_genesis import make_genesis
 from node.wallet.activation import generate_code, parse_code
 from node.wallet.paper_key import generate_paper_key, unseal
+from tests.node.operators import make_operators
 
 SENDER = Sender(
     make_genesis(make_operators(1), 2_208_988_800_000),

@@ -13,12 +13,7 @@ from node.client.transactions import build_transaction, sign_transaction
 from node.common.config import Config
 from node.daemon.mempool.own_transactions import sign_as_node
 from node.devtools.localnet.demo_coop import decide
-from node.devtools.localnet.demo_genesis import (
-    UTC_OFFSET_SECONDS,
-    assemble_genesis,
-    make_operators,
-    operator_programs,
-)
+from node.devtools.localnet.demo_genesis import UTC_OFFSET_SECONDS, assemble_genesis, operator_programs
 from node.store import history
 from node.store.blocks import height_key
 from node.store.bootstrap import found_store
@@ -43,6 +38,7 @@ from protocol.crypto import SecretKey
 from protocol.money import compute_day, compute_midnight
 from protocol.types import TimeMs
 from protocol.vm.view import View
+from tests.node.operators import make_operators
 from tests.node.small_chain import SmallChain
 from tests.protocol.calls import make_call, result_of, shares, surplus
 from tests.protocol.contracts import lending_world, savings_world

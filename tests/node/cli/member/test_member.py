@@ -10,8 +10,9 @@ import pytest
 from node.client.profile import Connection, Profile
 from node.client.rpc import RpcClient
 from node.common.failure import Exit, Failure
-from node.devtools.localnet.demo_genesis import demo_address, demo_phrase, make_genesis, make_operators
+from node.devtools.localnet.demo_genesis import demo_address, demo_phrase, make_genesis
 from protocol.addresses import HRP_MAIN, HRP_TEST, format_address
+from tests.node.operators import make_operators
 
 GENESIS = make_genesis(make_operators(1), 1_767_225_600_000)
 OTHER = make_genesis(make_operators(1), 1_767_225_600_000)

@@ -7,7 +7,6 @@ import pytest
 import trio
 from trio.testing import MockClock
 
-from node.common.clock import FakeClock
 from node.daemon.consensus.block_builder import (
     EXECUTION_BUDGET_SECONDS,
     RETRY_SECONDS,
@@ -20,6 +19,7 @@ from node.daemon.mempool.mempool import Mempool
 from protocol.chain.transaction import SignedTransaction
 from protocol.params import BLOCK_INTERVAL_MS_MIN
 from protocol.types import Address, View
+from tests.node.fake_clock import FakeClock
 from tests.node.small_chain import SmallChain
 
 PACE = Pace(window_ms=50, interval_ms_min=BLOCK_INTERVAL_MS_MIN, txs_max=1_000, idle_seconds=300)

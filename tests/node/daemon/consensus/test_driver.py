@@ -17,7 +17,6 @@ import pytest
 import trio
 from trio.testing import MockClock
 
-from node.common.clock import FakeClock
 from node.common.errors import OperationError
 from node.daemon.consensus import driver as driver_module
 from node.daemon.consensus import peer_messages as hearing_module
@@ -79,6 +78,7 @@ from protocol.crypto import Hash32
 from protocol.errors import Rejected
 from protocol.params import CLOCK_AHEAD_MS_MAX, CLOCK_AHEAD_PROPOSE_MS_MAX
 from protocol.types import EpochNumber, Height, Signature, View
+from tests.node.fake_clock import FakeClock
 from tests.node.small_chain import SmallChain
 
 POLLS = 4_000

@@ -9,7 +9,6 @@ import pytest
 import trio
 from trio.testing import MockClock
 
-from node.common.clock import FakeClock
 from node.daemon.consensus.block_builder import Builder, Pace
 from node.daemon.consensus.evidence_pool import DEAF_SECONDS, REPEAT_SECONDS, WAITING_MAX, EvidencePool
 from node.daemon.mempool.mempool import Mempool
@@ -19,6 +18,7 @@ from protocol.chain.evidence import Evidence, decode_evidence
 from protocol.errors import Code, Rejected
 from protocol.params import BLOCK_EVIDENCE_MAX
 from protocol.types import PublicKey, View
+from tests.node.fake_clock import FakeClock
 from tests.node.small_chain import SmallChain
 
 PEER, OTHER = PeerId(bytes(33)), PeerId(bytes([1]) * 33)

@@ -7,13 +7,14 @@ from types import SimpleNamespace
 import pytest
 import trio
 
-from node.common.clock import Clock, FakeClock, SystemClock
+from node.common.clock import Clock, SystemClock
 from node.common.ipc.messages import Proved, Verdict
 from node.daemon.ipc.handlers import OFFSET_DIGITS_MAX, NodeHandlers
 from node.daemon.monitoring.scrubber import Scrubber
 from node.store.tables import BLOCKS
 from protocol.errors import Code, Rejected
 from protocol.merkle.proof import verify_state
+from tests.node.fake_clock import FakeClock
 from tests.node.small_chain import SmallChain
 from tests.patience import PATIENCE_SECONDS
 

@@ -28,6 +28,7 @@ from node.store.tables import (
 from protocol.types import Height
 from tests.node.job_chain import make_job_chain
 from tests.node.small_chain import SmallChain
+from tests.node.store.inspection import find_block_height
 
 
 def make_chain(folder: Path, blocks: int = 4) -> SmallChain:
@@ -160,10 +161,10 @@ def test_a_block_that_is_not_found_by_its_id_is_fetched_again(tmp_path: Path) ->
         key = next(key for key, height in txn.ascend(BLOCK_HEIGHTS) if height == (2).to_bytes(8, "big"))
     chain.store.environment.write(lambda txn: txn.delete(BLOCK_HEIGHTS, key))
     scrub(chain)
-    assert chain.store.damaged == {2} and chain.store.block_height_of(key) is None
+    assert chain.store.damaged == {2} and find_block_height(chain.store, key) is None
     chain.store.repair_block(Height(2), block, certificate)
     scrub(chain)
-    assert not chain.store.damaged and chain.store.block_height_of(key) == 2
+    assert not chain.store.damaged and find_block_height(chain.store, key) == 2
 
 
 @pytest.mark.parametrize("table", [TX_RUNS, ACCOUNT_RUNS, JOURNAL_RUNS, JOURNAL])

@@ -23,9 +23,10 @@ from node.daemon.net.gossip import (
     GossipNet,
     compute_message_id,
 )
-from node.daemon.net.host import RPC, Host, Message, peer_id_from_secret
+from node.daemon.net.host import RPC, Host, Message
 from node.daemon.net.mux import StreamReset
 from node.daemon.net.transport import Address
+from tests.node.daemon.net.peer_ids import peer_id_from_secret
 from tests.patience import PATIENCE_SECONDS
 
 TX = "coopd/test/tx/1"

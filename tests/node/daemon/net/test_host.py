@@ -23,17 +23,10 @@ from multiaddr import Multiaddr
 
 from node.daemon.net.connection import Connection, Keepalive, Pipe
 from node.daemon.net.handshake_limits import AT_ONCE_PER_SOURCE_MAX
-from node.daemon.net.host import (
-    CONNECTIONS_MAX,
-    DialFailed,
-    Host,
-    decode_libp2p_id,
-    encode_libp2p_id,
-    format_peer_id,
-    peer_id_from_secret,
-)
+from node.daemon.net.host import CONNECTIONS_MAX, DialFailed, Host, decode_libp2p_id, encode_libp2p_id
 from node.daemon.net.mux import StreamReset
 from node.daemon.net.transport import Address, PeerId
+from tests.node.daemon.net.peer_ids import format_peer_id, peer_id_from_secret
 from tests.patience import PATIENCE_SECONDS
 
 ECHO = "/test/echo/1"

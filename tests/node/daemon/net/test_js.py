@@ -18,8 +18,9 @@ import pytest
 import trio
 
 from node.daemon.net.connection import Pipe
-from node.daemon.net.host import Host, format_peer_id, peer_id_from_secret
+from node.daemon.net.host import Host
 from node.daemon.net.transport import Address
+from tests.node.daemon.net.peer_ids import format_peer_id, peer_id_from_secret
 from tests.patience import PATIENCE_SECONDS
 
 NODE_VERSION_MIN = 22

@@ -9,9 +9,9 @@ import trio
 from node.common.errors import OperationError
 from node.daemon.net.connection import Keepalive
 from node.daemon.net.frames import FRAME_BYTES_MAX
-from node.daemon.net.host import peer_id_from_secret
 from node.daemon.net.links import QUEUE_BYTES_MAX, STRANGERS_MAX, TURN_FRAMES, TURN_S, Links
 from node.daemon.net.transport import Address, Channel, Frame, PeerDown, PeerEntry, PeerId, PeerUp
+from tests.node.daemon.net.peer_ids import peer_id_from_secret
 from tests.patience import PATIENCE_SECONDS
 
 ANY_PORT = (Address("127.0.0.1", 0),)

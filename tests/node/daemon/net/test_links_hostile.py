@@ -9,9 +9,10 @@ import trio
 from node.daemon.net import links as links_module
 from node.daemon.net.connection import Connection, Keepalive, Pipe
 from node.daemon.net.frames import FRAME_BYTES_MAX, LENGTH
-from node.daemon.net.host import DialFailed, Host, peer_id_from_secret
+from node.daemon.net.host import DialFailed, Host
 from node.daemon.net.links import FRAME_COST_BYTES, INBOX_BYTES_MAX, PROTOCOLS, READ_BYTES, Links
 from node.daemon.net.transport import Address, Channel, Frame, PeerDown, PeerEntry, PeerUp
+from tests.node.daemon.net.peer_ids import peer_id_from_secret
 from tests.patience import PATIENCE_SECONDS
 
 ANY_PORT = (Address("127.0.0.1", 0),)

@@ -6,8 +6,8 @@ import pytest
 import trio
 from trio.testing import MockClock
 
-from node.daemon.net.simulated_network import SimHub, SimTransport
 from node.daemon.net.transport import Channel, Frame, PeerDown, PeerId, PeerUp, Received, Transport
+from tests.node.daemon.net.simulated_network import SimHub, SimTransport
 
 A, B, C, D = (PeerId(bytes([2]) + bytes([letter]) * 32) for letter in b"abcd")
 

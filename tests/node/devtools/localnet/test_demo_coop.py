@@ -21,12 +21,7 @@ from node.devtools.localnet.demo_coop import (
     board_policy,
     make_village,
 )
-from node.devtools.localnet.demo_genesis import (
-    LOAD_OPENING_MINOR,
-    demo_address,
-    load_openings,
-    make_operators,
-)
+from node.devtools.localnet.demo_genesis import LOAD_OPENING_MINOR, demo_address, load_openings
 from node.devtools.localnet.scenarios import SCENARIOS
 from protocol.builtins import LATEST, REGISTRY
 from protocol.chain.genesis import decode_genesis
@@ -38,6 +33,7 @@ from protocol.contracts.registry.records import COUNCIL
 from protocol.transition import answer_query, apply_genesis
 from protocol.types import Seconds
 from protocol.vm.view import MemoryState
+from tests.node.operators import make_operators
 from tests.protocol.answers import name_fields, pick
 
 TIME_MS = 1_767_225_600_000

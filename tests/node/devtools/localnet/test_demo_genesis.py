@@ -22,7 +22,6 @@ from node.devtools.localnet.demo_genesis import (
     demo_phrase,
     load_key,
     make_genesis,
-    make_operators,
 )
 from node.wallet.derivation import compute_member_key
 from protocol.chain.genesis import decode_genesis
@@ -34,6 +33,7 @@ from protocol.transition import answer_query, apply_genesis
 from protocol.types import Seconds
 from protocol.vm.view import MemoryState
 from tests.cluster.real_cluster import own_port
+from tests.node.operators import make_operators
 from tests.protocol.answers import name_fields
 
 TIME_MS = 1_767_225_600_000

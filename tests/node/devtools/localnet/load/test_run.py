@@ -9,10 +9,11 @@ import pytest
 from node.cli.operator.load import run
 from node.common.errors import OperationError
 from node.common.failure import Failure
-from node.devtools.localnet.demo_genesis import make_genesis, make_operators
+from node.devtools.localnet.demo_genesis import make_genesis
 from node.devtools.localnet.load.run import LoadReport
 from node.devtools.localnet.load.transfers import Transfers
 from protocol.chain.transaction import decode_signed
+from tests.node.operators import make_operators
 
 
 @pytest.mark.parametrize(

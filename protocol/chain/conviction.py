@@ -218,7 +218,7 @@ def check_evidence(
     for testimony in pair:
         statement = testimony.statement
         if not verify(evidence.accused, statement.compute_digest(genesis_hash), statement.signature):
-            raise Rejected(Code.BAD_PROOF, "evidence: a signature does not hold")
+            raise Rejected(Code.BAD_PROOF, "evidence: a signature is invalid")
     return Conviction(record.validators[index], max(testimony.view for testimony in pair))
 
 

@@ -171,7 +171,7 @@ class PeerMessages:
         if epoch_of(message) == record.number:
             for public_key, digest, signature in list_signature_checks(message, record, self._genesis_hash):
                 if not crypto.verify(public_key, digest, signature):
-                    raise Rejected(Code.BAD_SIG, f"{type(message).__name__}: a signature does not hold")
+                    raise Rejected(Code.BAD_SIG, f"{type(message).__name__}: a signature is invalid")
 
     def _gather(self, complete: list[Deliver], asks: list[Ask]) -> None:
         """Hand on proposals that are complete, and ask for what others lack."""

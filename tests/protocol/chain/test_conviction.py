@@ -81,13 +81,13 @@ def test_what_was_signed_says_the_same_as_the_message(message: Signed) -> None:
 SPOILED: list[tuple[str, Callable[[Evidence], Evidence]]] = [
     ("record is of 0", lambda e: replace(e, epoch=EpochNumber(1))),
     ("no validator", lambda e: replace(e, accused=OUTSIDER)),
-    ("signature does not hold", lambda e: replace(e, accused=RECORD.validators[0].consensus_key)),
+    ("signature is invalid", lambda e: replace(e, accused=RECORD.validators[0].consensus_key)),
     ("do not show AMNESIA", lambda e: replace(e, kind=EvidenceKind.AMNESIA)),
     ("do not show", lambda e: replace(e, height=Height(6))),
     ("do not show", lambda e: replace(e, second=e.first)),
-    ("signature does not hold", lambda e: replace(e, first=replace(e.first, signature=e.second.signature))),
+    ("signature is invalid", lambda e: replace(e, first=replace(e.first, signature=e.second.signature))),
     (
-        "signature does not hold",
+        "signature is invalid",
         lambda e: replace(e, second=replace(e.second, signature=Signature(bytes(64)))),
     ),
 ]

@@ -451,12 +451,12 @@ async def test_a_stranger_is_refused_before_anything_is_decoded(
 async def test_a_signature_that_does_not_hold_is_refused(tmp_path: Path) -> None:
     stage = make_stage(tmp_path, 3)
     claim = Claim(EPOCH, Height(1), View(1), 1, View(0), None, False)
-    with pytest.raises(Rejected, match="a signature does not hold"):
+    with pytest.raises(Rejected, match="a signature is invalid"):
         stage.hear(1, stage.sign(2, VoteRequest(claim)))
     block = stage.chain.build()
     certificate = stage.chain.certify(block)
     forged = replace(certificate, signatures=tuple(reversed(certificate.signatures)))
-    with pytest.raises(Rejected, match="a signature does not hold"):
+    with pytest.raises(Rejected, match="a signature is invalid"):
         stage.hear(1, Decided(block, forged))
     assert stage.waiting() == []
 

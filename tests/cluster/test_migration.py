@@ -246,7 +246,7 @@ def test_back_to_raft_by_an_explicit_act_that_members_must_accept(spare_net: Loc
     wait_roles(net, {"leader", "follower", "observer"})
     assert_same_chain(net, payers.acknowledged)
     chain = coop("verify", "chain", home=net.member_home, check=False)
-    assert chain.returncode == 1 and "has switched back from BFT to Raft" in chain.stderr
+    assert chain.returncode == 1 and "went back from BFT to Raft" in chain.stderr
     paid = coop("pay", "bo", "1", "--as", "ada", "--yes", home=net.member_home, check=False)
     assert paid.returncode == 1 and "member.fell_back" in paid.stderr and "committed tx1" in paid.stderr
     assert verify(net, under_bft["receipt"])["protocol"] == "bft"

@@ -194,7 +194,7 @@ def test_connect_remembers_all_and_nodes_shows_them(
         with pytest.raises(SystemExit) as ended:
             show_nodes()
         assert ended.value.code == Exit.UNREACHABLE
-        assert capsys.readouterr().out.count("serves a different chain") == 2
+        assert capsys.readouterr().out.count("serves another chain") == 2
 
 
 def test_a_connection_of_the_first_release_is_read() -> None:

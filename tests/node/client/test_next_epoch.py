@@ -67,8 +67,15 @@ def test_a_new_key_takes_the_place_of_the_old_one_of_an_operator() -> None:
             "registry.too_few",
             "at least 1 are required; this change has 0",
         ),
-        (world(), "bft", ("n4",), (), "registry.no_operator", "who is ready: n1, n2, n3"),
-        (world(), "raft", (), ("n9",), "registry.no_operator", "who is a current validator: n1, n2, n3"),
+        (world(), "bft", ("n4",), (), "registry.no_operator", "is ready (at present: n1, n2, n3)"),
+        (
+            world(),
+            "raft",
+            (),
+            ("n9",),
+            "registry.no_operator",
+            "is a current validator (at present: n1, n2, n3)",
+        ),
         (
             world(said("n1", "ab" * 33)),
             "raft",
@@ -77,7 +84,14 @@ def test_a_new_key_takes_the_place_of_the_old_one_of_an_operator() -> None:
             "registry.twice",
             "n1 is already a validator",
         ),
-        (world(said("n4", "aa" * 33), said("n4", "bb" * 33)), "bft", ("n4",), (), "registry.which", "2 are"),
+        (
+            world(said("n4", "aa" * 33), said("n4", "bb" * 33)),
+            "bft",
+            ("n4",),
+            (),
+            "registry.which",
+            "2 operators with that name are ready",
+        ),
         (
             world(said("n4", left=0, height=3)),
             "bft",

@@ -31,7 +31,7 @@ def test_the_payment_without_an_answer_is_the_one_that_is_sent_again(typed: Vill
     text = typed.ok("tx resend")
     assert f"{ref} was processed once" in text and "4.00 CNY" in text and " cy" in text
     assert typed.daemon.submitted[-1] == typed.daemon.submitted[1] and typed.balance("cy") == before + 700
-    assert "Nothing is pending" in typed.ok("--as ada tx resend")
+    assert "No transactions are awaiting a result" in typed.ok("--as ada tx resend")
     typed.advance(3_600)
     assert "was processed once" in typed.ok(f"--as ada tx resend {ref}")
     assert "Warning" not in typed.ok(PAY)

@@ -77,7 +77,7 @@ def test_every_entry_is_raised_somewhere() -> None:
     source = "".join(
         path.read_text()
         for path in NODE.rglob("*.py")
-        if path.stem != "catalog" and path.parent.name != "messages"
+        if path.stem != "error_catalog" and path.parent.name != "i18n"
     )
     unused = [e.slug for e in ENTRIES if e.slug not in from_codes and f'"{e.slug}"' not in source]
     assert unused == []
@@ -98,7 +98,7 @@ def test_every_failure_of_our_machine_has_a_number() -> None:
                 and path.parent.name == "wallet"
                 and isinstance(first, ast.Constant)
             ):
-                group = {"phrase": "phrase", "vault": "papers"}.get(path.stem, "key")
+                group = {"phrase": "phrase", "kyc_vault": "papers"}.get(path.stem, "key")
                 found.add(f"{group}.{first.value}")
     assert found <= set(OPERATION_NUMBERS), found - set(OPERATION_NUMBERS)
     assert len(set(OPERATION_NUMBERS.values())) == len(OPERATION_NUMBERS)

@@ -112,9 +112,9 @@ def test_one_amount_in_many_forms(text: str) -> None:
         ),
         ("did you mean '1234.50'", ["1234,50", "1.234,50", "1 234,50 CNY"]),
         ("above zero", ["0", "0.00"]),
-        ("3 decimal places", ["1.005", "1.000"]),
+        ("3 decimals", ["1.005", "1.000"]),
         ("a currency other than", ["25EUR", "$25", "¥25EUR"]),
-        ("more than the ledger", ["9" * 20, "9" * 5_000, "1" + ",000" * 1_500]),
+        ("more than the books", ["9" * 20, "9" * 5_000, "1" + ",000" * 1_500]),
     ],
 )
 def test_a_refused_amount_names_its_cause(cause: str, texts: list[str]) -> None:
@@ -156,7 +156,7 @@ def test_files_in_any_form_of_unicode(encoding: str, tmp_path: Path) -> None:
         (b"", "line 1"),
         (b"```json\n{}\n```", "line 1"),
         (b'{"a": "x", "a": "y"}', "'a' appears in it twice"),
-        (b"[]", "something else"),
+        (b"[]", "not what was expected"),
         ('{\n"阿波": "x"}'.encode("gbk"), "line 2 contains a character"),
     ],
 )
@@ -170,9 +170,9 @@ def test_files_that_are_missing_too_large_or_too_deep(tmp_path: Path) -> None:
     assert "No such file" in refusal(read_text_file, path)
     assert "directory" in refusal(read_text_file, tmp_path)
     path.write_text("[" * FILE_BYTES_MAX)
-    assert "something else" in refusal(read_json_file, path, list)
+    assert "not what was expected" in refusal(read_json_file, path, list)
     path.write_text("[" * (FILE_BYTES_MAX + 1))
-    assert "more than 1,000,000 bytes" in refusal(read_text_file, path)
+    assert "larger than 1,000,000 bytes" in refusal(read_text_file, path)
 
 
 @pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16"])

@@ -38,7 +38,7 @@ def test_evidence_is_taken_and_seen_on_the_chain(gateway: Any) -> None:
     raw = gateway.call("registry_convictions")["value"]
     assert [one["operator"] for one in raw] == [validator.operator]
     header, line, last = evidence_lines(gateway.call("chain_getEvidence"))
-    assert "deed" in header and "duplicate vote" in line and "suspended, still a validator" in line
+    assert "offence" in header and "duplicate vote" in line and "suspended, still a validator" in line
     assert last.endswith(f": {validator.operator}")
     gateway.chain.commit(gateway.chain.sign_as_board(registry.lift(validator.operator)))
     lifted = gateway.call("chain_getEvidence")

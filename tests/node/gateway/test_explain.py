@@ -78,7 +78,7 @@ def test_an_explanation_reads_as_lines(
     assert re.search(r"ledger.nonneg_credit: limit [\d,.]+ CNY, actual [\d,.]+ CNY", text)
     (tx_id,) = gateway.call("chain_getBlock", block=4)["transactions"]
     text = "\n".join(describe(gateway.call("audit_explain", id=tx_id), words))
-    assert "moved       0.07 CNY, payment" in text and "  debit     bo, then 50,000.93 CNY" in text
+    assert "moved       0.07 CNY, payment" in text and "  debit     bo, new balance 50,000.93 CNY" in text
 
 
 def test_what_is_no_longer_kept_is_left_open(gateway: Caller) -> None:

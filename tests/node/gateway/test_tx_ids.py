@@ -18,6 +18,6 @@ def test_both_forms_are_read() -> None:
     "text", ["", "7", "0x", "0x" + "00" * 31, "0x" + "00" * 33, "00" * 33, "0x" + "g" * 64]
 )
 def test_anything_else_is_no_id(text: str) -> None:
-    with pytest.raises(RpcFailure, match="an id is") as refused:
+    with pytest.raises(RpcFailure, match="an id must be") as refused:
         parse_id(text)
     assert refused.value.entry.slug == "rpc.bad_params"

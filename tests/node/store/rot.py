@@ -63,7 +63,7 @@ def answer_members(store: Store, ids: list[TxId], height: int) -> list[Any]:
 
     parts = ("header", "certificate", "block", "tx_ids", "receipts", "runs")
     told = [answer(partial(tell, at=at, part=part)) for at in range(1, height + 1) for part in parts]
-    found = [answer(lambda chain, tx_id=tx_id: chain.find(tx_id) or "not on this machine") for tx_id in ids]  # type: ignore[misc]
+    found = [answer(lambda chain, tx_id=tx_id: chain.find(tx_id) or "not here") for tx_id in ids]  # type: ignore[misc]
     return told + found
 
 

@@ -43,7 +43,7 @@ def test_the_size_at_its_limit_and_one_above(readers: tuple[SecretKey, ...], lim
     assert m.compute_text_bytes_max(len(readers)) == limit
     memo = sealed("x" * limit, *readers)
     assert len(memo) == MEMO_BYTES_MAX and opened(memo, ADA) == "x" * limit
-    with pytest.raises(OperationError, match="at most"):
+    with pytest.raises(OperationError, match=f"the limit is {limit}"):
         sealed("x" * (limit + 1), *readers)
 
 
@@ -51,7 +51,7 @@ def test_readers_are_one_to_three_and_each_counts_once() -> None:
     assert len(sealed("hi", ADA, ADA)) == len(sealed("hi", ADA))
     assert len((ADA, BO, CY)) == m.READERS_MAX
     for readers in ((), (ADA, BO, CY, EVE)):
-        with pytest.raises(OperationError, match="readers"):
+        with pytest.raises(OperationError, match="recipients"):
             sealed("hi", *readers)
 
 
@@ -68,7 +68,7 @@ def test_a_changed_byte_is_never_read() -> None:
 def test_a_memo_is_not_read_at_another_payment() -> None:
     memo = sealed("hi", ADA, BO)
     for payer, payee in ((PAYEE, PAYER), (PAYER, PAYER)):
-        with pytest.raises(OperationError, match="a different payment"):
+        with pytest.raises(OperationError, match="another payment"):
             opened(memo, BO, payer, payee)
 
 

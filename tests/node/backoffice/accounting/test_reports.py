@@ -64,7 +64,7 @@ def test_a_journal_that_lost_a_row_is_named_by_its_class(chain, monkeypatch):
     honest = Books.sum_days
     monkeypatch.setattr(Books, "sum_days", lambda *asked: honest(*asked) | {1510: Sums()})
     refused = refusal_of(chain, "csv", "trial-balance", *YEAR)
-    assert refused.slug == "export.differs" and "class 1510" in refused.why
+    assert refused.slug == "export.differs" and "general ledger account 1510" in refused.why
 
 
 def test_results_stand_beside_last_year_and_the_budget(chain, budget):
@@ -200,7 +200,7 @@ def test_a_statement_is_that_of_one_account(chain):
     [
         ("csv", "profit", {}, "no report 'profit'"),
         ("ofx", "results", {}, "no format 'ofx'"),
-        ("csv", "tax", {"plan": 1}, "--plan is for --report plan alone"),
+        ("csv", "tax", {"plan": 1}, "--plan applies only to --report plan"),
         ("csv", "tax", {"currency": "EUR"}, "no currency 'EUR'"),
     ],
 )

@@ -77,4 +77,4 @@ def test_members_engage_and_accept_by_vote(village):
 def test_members_can_propose_the_office_and_the_type_of_votes(village):
     office = village.ok("--as ada -y propose --new office --like supervisors --name overseers --dry-run")
     vote = village.ok("--as ada -y propose --new vote --like audit --name checks --dry-run")
-    assert 'like "supervisors"' in office and 'like "audit"' in vote and "would succeed" in vote
+    assert 'based on "supervisors"' in office and 'based on "audit"' in vote and "would succeed" in vote

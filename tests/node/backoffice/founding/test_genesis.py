@@ -96,7 +96,7 @@ def test_all_faults_are_named_at_once_with_file_and_line(tmp_path: Path) -> None
     def line(text: str) -> str:
         return f"founding.toml, line {next(n for n, one in enumerate(lines, 1) if one.startswith(text))}"
 
-    assert found["found.threshold", line("threshold")] == "6 out of 3 can never be reached"
+    assert found["found.threshold", line("threshold")] == "a threshold of 6 out of 3 can never be reached"
     assert found["found.engine", line("engine")] == "bft needs at least 4 operators, but the file lists 3"
     assert found["found.key", line("decimal")] == "currency.decimal is not a known key here"
     assert found["found.begins", line("begins")].startswith("2030-12-01T06:00:00+03:00 is in the future")

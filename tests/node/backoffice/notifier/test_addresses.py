@@ -57,7 +57,7 @@ def test_a_registrar_hands_over_for_all_who_have_not_decided_themselves(post: Po
         "taken": 2,
         "kept": [post.village.address("ada")],
     }
-    assert "b@x.test\nA registrar gave" in post.village.ok("--as bo notify show")
+    assert "b@x.test\nA registrar provided" in post.village.ok("--as bo notify show")
     Path("titled.csv").write_text(
         "sep=;\n同意收信的社员\n社员号;方式;地址\n4.0;mail;d@x.test\n", encoding="gbk"
     )

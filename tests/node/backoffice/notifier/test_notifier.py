@@ -103,7 +103,7 @@ def test_the_end_of_an_office_and_of_a_term_are_told(post: Post) -> None:
     left = office["termEnd"] - post.call("page_getSetup")["time"]
     assert post.work(left - 30 * DAY - 1) == []
     ((to, text),) = pass_days(post, 2)
-    assert to == "dan" and "office board of member 4 ends" in text and "office treasurer of member 5" in text
+    assert to == "dan" and "role board of member 4 ends" in text and "office treasurer of member 5" in text
 
 
 def test_a_plain_letter_has_no_amount_and_a_long_stop_makes_one_letter(post: Post) -> None:
@@ -199,7 +199,7 @@ def test_the_operator_hears_of_a_node_that_is_down_and_members_of_nothing(post: 
     post.act(PAYMENT)
     post.start('operator = "ops@members.test"')
     post.village.daemon.is_up = False
-    assert count_rows(post.work() + post.work(60), "is missing") == {("ops", "is missing"): 1}
+    assert count_rows(post.work() + post.work(60), "is unreachable") == {("ops", "is unreachable"): 1}
 
 
 def test_a_round_costs_the_same_calls_whatever_the_number_of_members(post: Post) -> None:

@@ -33,7 +33,7 @@ def home(tmp_path: Path) -> Path:
         ('quiet = "20:00-24:30"', "such as 20:00-07:00"),
         (f"letters_a_minute = {LETTERS_A_MINUTE_MAX + 1}", "6,000"),
         ('gateway = "http://other.example"', "https"),
-        ('operator = "+8613800000000"', "no address"),
+        ('operator = "+8613800000000"', "not an address"),
         ('webhook = "https://sms.example"', "table"),
         ('webhook = { url = "https://sms.example" }', "'webhook.secret_file': it is missing"),
         ('webhook = { url = "http://sms.example", secret_file = "secret" }', "https"),

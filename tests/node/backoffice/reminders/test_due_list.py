@@ -60,7 +60,7 @@ def test_a_vote_calls_those_who_have_not_voted(village: Village) -> None:
     quorum = int(village.gateway.call("gov_getTally", proposal=1)["quorum"])
     assert f"{quorum - 1} more must vote: coop vote show 1" in village.ok("--as ada due")
     village.advance(DAY)
-    assert stages(village, "ada")["vote"] == "expires soon" and stages(village, "bo") == {"ballot": ""}
+    assert stages(village, "ada")["vote"] == "ends soon" and stages(village, "bo") == {"ballot": ""}
     village.advance(2 * DAY)
     assert stages(village, "ada") == {} and stages(village, "bo") == {"ballot": "open"}
 

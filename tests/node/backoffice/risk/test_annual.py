@@ -181,7 +181,7 @@ def test_proofs_that_were_changed_or_are_of_other_books_are_refused(write, tmp_p
     report, other = write(), Village(tmp_path / "other", "2025-01-07")
     other.store.close()
     member.home.pin(Connection("http://127.0.0.1:1"), other.genesis, replace=True)
-    with pytest.raises(Rejected, match="a different chain"):
+    with pytest.raises(Rejected, match="another chain"):
         verify_report(report)
 
 
@@ -201,7 +201,10 @@ def test_planned_income_stands_beside_what_came_and_is_proven(village, write, tm
     )
     with pytest.raises(OperationError, match="not been recorded on the ledger"):
         verify_report(report)
-    for size, words in ((BUDGET_BYTES_MAX, "put on record"), (BUDGET_BYTES_MAX + 1, "more than")):
+    for size, words in (
+        (BUDGET_BYTES_MAX, "had not been recorded on the ledger"),
+        (BUDGET_BYTES_MAX + 1, "more than"),
+    ):
         budget.write_bytes(BUDGET.ljust(size))
         with pytest.raises(OperationError, match=words):
             write(budget=budget)
@@ -235,7 +238,7 @@ def test_a_year_that_has_not_ended_a_wrong_currency_and_a_wrong_name_write_nothi
         with pytest.raises(OperationError, match="the years 2025 to 2026 have ended"):
             write(year=year)
     for name, currency in (("report.proofs", ""), ("report.html", "EUR")):
-        with pytest.raises(BadInput, match=r"web page|no currency"):
+        with pytest.raises(BadInput, match=r"HTML file|no currency"):
             write_annual_report(village.config, 2026, tmp_path / name, currency, language="en")
     assert not list(tmp_path.glob("report.*"))
 

@@ -96,7 +96,7 @@ def test_a_trial_shows_totals_and_examples(try_plan) -> None:
     shown = " ".join(preview.describe_trial(try_plan(), Translator("en")).split())
     assert "Dividend 50 250.83 0.00 0.00 250.83" in shown
     assert "member 1 Purchases 20.00 / 30.00 x 90.00 60.00 as shares 30.00 30.00" in shown
-    assert "member 2 Bonus on savings 600.00 at 12 months' lows / 12 x 1 % 0.50 tax 0.05 0.45" in shown
+    assert "member 2 Bonus on savings 600.00 over 12 monthly lows / 12 x 1 % 0.50 tax 0.05 0.45" in shown
 
 
 @pytest.mark.slow

@@ -57,7 +57,7 @@ def url(typed: Village) -> Iterator[str]:
 
 def test_the_help_says_what_each_command_does_and_loads_none() -> None:
     page, loaded = run("--lang", "en", "--help")
-    assert "Loans: what" in page
+    assert "Get a quote for a loan" in page
     assert not loaded & {*HEAVY, "protocol.contracts", "protocol.chain", "node.cli.member.member_session"}
 
 

@@ -42,7 +42,7 @@ def test_cash_is_paid_in_one_transaction_with_the_name_shown_and_a_slip(typed, l
         typed.ok(line)
     assert "Nothing was signed" in typed.ok("--as till -y teller withdraw 30 R-2 --dry-run", letter["typed"])
     shown = typed.ok("--as till -y teller withdraw 30 R-2", letter["typed"])
-    assert "The activation letter belongs to member 51.\n  name: Nia   papers: ID 77" in shown
+    assert "The activation letter belongs to member 51.\n  name: Nia   ID documents: ID 77" in shown
     assert f"Member 51 ({letter['address']}), served by till" in shown and "30.00 CNY" in shown
     assert free_balance(typed, letter) == (7_000, 0)
     assert "柜台单据" in typed.ok("--as till -y --lang zh teller pay bo 5", letter["typed"])

@@ -73,7 +73,7 @@ def test_an_officer_gives_a_payment_its_value_date(chain: SmallChain, capsys: Ou
     chain.commit_later(40 * DAY)
     loan.repay(1, "53.31")
     loan.show()
-    assert "days late: still rated sound, first reminder sent" in capsys.readouterr().out
+    assert "days overdue: still rated sound, first reminder sent" in capsys.readouterr().out
     taken = format_date(session.client().call("loan_getSchedule", loan=1)["rows"][0]["dueDay"])
     session.home.keyring.recover("lou", demo_phrase("lou"), None)
     session.acts_as = "lou"

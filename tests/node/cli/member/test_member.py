@@ -99,7 +99,7 @@ def test_commands_and_their_exit_codes(home: Profile) -> None:
     assert made.returncode == 0 and len(json.loads(made.stdout)["phrase"].split()) == 12
     recovered = coop(home.path, "key", "recover", "ada", "--plain", stdin=demo_phrase("ada").reveal() + "\n")
     assert format_address(demo_address("ada"), HRP_TEST) in recovered.stdout
-    assert "unsealed" in coop(home.path, "key", "show").stdout
+    assert "unencrypted" in coop(home.path, "key", "show").stdout
     assert coop(home.path, "contacts", "add", "bo", BO).returncode == 0
     assert json.loads(coop(home.path, "contacts", "ls", "--json").stdout) == {"bo": BO}
     assert coop(home.path, "me", "--as", "ada").returncode == 3

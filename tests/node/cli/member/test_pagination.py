@@ -41,4 +41,4 @@ def test_a_list_at_the_limit_is_shown_and_one_row_more_is_said() -> None:
     assert len(whole) == LIST_ROWS_MAX
     with pytest.raises(Failure) as caught:
         query_all(cast(RpcClient, Listing(LIST_ROWS_MAX + 1)), "sched_byOwner", owner="ada")
-    assert caught.value.label == "cli.list_too_long" and f"{LIST_ROWS_MAX:,} rows" in caught.value.why
+    assert caught.value.label == "cli.list_too_long" and f"{LIST_ROWS_MAX:,} entries" in caught.value.why

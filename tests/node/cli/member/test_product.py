@@ -88,7 +88,7 @@ def test_members_see_by_name_what_a_proposal_changes(coop: Coop) -> None:
     assert "Proposal type: bylaw, changed\n    quorum             40 % instead of 30 %" in shown[0]
     assert "thirty days, changed\n    rate               3.5 % instead of 3 %" in shown[1]
     assert "Savings product: thirty days: rate 3.5 %" in shown[1]
-    assert 'Roof, like "small loan"\n    most               2,000.00 instead of 10,000.00' in shown[2]
+    assert 'Roof, based on "small loan"\n    most               2,000.00 instead of 10,000.00' in shown[2]
     types = [session.client().call("gov_get", proposal=number)["type"] for number in (1, 2, 3)]
     assert types == ["bylaw", "products", "products"]
 
@@ -101,7 +101,7 @@ def test_whoever_decides_reads_what_takes_the_place_of_what(coop: Coop) -> None:
     coop("multisig", "propose", "board", "--change", "loan small loan", "--most", "12,000", who="dan")
     shown = coop("multisig", "show", coop("multisig", "list", "board").split()[-1])
     assert shown.endswith(
-        """  New loan product: small loan, like "small loan"
+        """  New loan product: small loan, based on "small loan"
     most               12,000.00 instead of 10,000.00: largest loan
   Loan product: small loan, closed
 """
@@ -129,7 +129,7 @@ def test_what_is_decided_is_said_in_chinese(coop: Coop, monkeypatch: pytest.Monk
         (("--new", "lown"), "there is nothing called lown"),
         (("--rate", "4 %"), "you did not specify which item --rate applies to"),
         (("--new", "loan", "--change", "small loan"), "both a new item and a change"),
-        (("a", "b", "treasury.approve 1", "--new", "loan"), "calls cannot be combined with items that are"),
+        (("a", "b", "treasury.approve 1", "--new", "loan"), "calls cannot be combined with items"),
         ((), "it has no type, or no title"),
     ],
 )
@@ -154,7 +154,7 @@ def test_a_file_is_refused_with_all_its_problems_and_lines(coop: Coop, tmp_path:
 def test_a_board_is_told_what_members_alone_decide(coop: Coop) -> None:
     with pytest.raises(Failure, match="This account cannot decide it") as refused:
         coop("multisig", "propose", "board", "--change", "vote bylaw", "--quorum", "40 %", who="dan")
-    assert refused.value.why == "voting.set_policy takes a vote of the members."
+    assert refused.value.why == "voting.set_policy requires a vote of the members."
     with pytest.raises(Failure, match="Nothing was proposed"):
         coop("multisig", "propose", "board", who="dan")
 

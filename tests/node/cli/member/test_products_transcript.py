@@ -16,7 +16,7 @@ from node.devtools.localnet.demo_coop import board_policy
 from node.devtools.localnet.demo_genesis import demo_phrase
 from protocol.addresses import format_address
 from protocol.contracts.policies import compute_address
-from tests.cluster.transcript import TRANSCRIPTS, Step, normalise, read_steps
+from tests.cluster.transcript import TRANSCRIPTS, Step, check_page, read_steps
 from tests.node.cli.member.in_process import open_session
 from tests.node.small_chain import SmallChain
 
@@ -49,7 +49,4 @@ def test_the_transcript_shows_what_its_commands_show(tmp_path: Path, monkeypatch
         session.home.save_contacts({"board": board})
         steps = read_steps(PAGE.read_text(encoding="utf-8"))
         assert len(steps) > 15
-        for step in steps:
-            assert normalise(run(step, monkeypatch)) == normalise(step.shown), (
-                f"line {step.line}: {step.command}"
-            )
+        check_page(PAGE, {step.line: run(step, monkeypatch) for step in steps})

@@ -83,4 +83,4 @@ def test_what_keeps_a_ballot_shut_fails_no_command_and_loses_no_ballot(voting: V
     voting.is_lost = lambda method: True
     assert voting.ok("key show").count("A sealed ballot is waiting to be revealed") == 2
     voting.is_lost = lambda method: False
-    assert "Opened" in voting.ok("key show") and count_yes(voting) == 1
+    assert "Revealed" in voting.ok("key show") and count_yes(voting) == 1

@@ -111,7 +111,7 @@ def test_the_account_of_the_node_is_shown(folder: Folder, capsys: pytest.Capture
     keys_show()
     lines = capsys.readouterr().out.splitlines()
     assert [line.split()[0] for line in lines[:3]] == [CONSENSUS_KEY, NODE_KEY, "address"]
-    assert lines[2].split()[1].startswith("coop1") and "unsealed" in lines[1]
+    assert lines[2].split()[1].startswith("coop1") and "unencrypted" in lines[1]
 
 
 def test_nobody_to_type_a_secret_is_no_fault_of_the_program(monkeypatch: pytest.MonkeyPatch) -> None:

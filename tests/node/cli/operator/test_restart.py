@@ -129,7 +129,7 @@ def test_members_of_the_council_sign_one_after_another(
         return shown
 
     first, second, third = BOARD
-    with pytest.raises(OperationError, match="no key"):
+    with pytest.raises(OperationError, match="none of the keys here"):
         sign_at("nowhere")
     shown = sign_at("village", first)
     assert not shown["ratified"] and len(shown["signed"]) == 1 and len(shown["missing"]) == 2
@@ -141,7 +141,7 @@ def test_members_of_the_council_sign_one_after_another(
     check_fits(_read(file), chain.store)
     other = replace(_read(file), council=demo_address("ada"))
     file.write_bytes(other.encode())
-    with pytest.raises(OperationError, match="no key"):
+    with pytest.raises(OperationError, match="none of the keys here"):
         sign_at("elsewhere", second)
 
 
@@ -165,7 +165,7 @@ def test_who_voted_above_the_newest_block_is_warned(chain: SmallChain, tmp_path:
     chain.store.save_safety(promise.encode()[:-1] + b"?")
     assert "cannot be read" in find_promises(config, chain.store)[0]
     config.guard_path.unlink()
-    assert "unknown" in find_promises(config, chain.store)[1]
+    assert "it is not known" in find_promises(config, chain.store)[1]
 
 
 def test_a_client_refuses_until_its_owner_accepts(chain: SmallChain) -> None:

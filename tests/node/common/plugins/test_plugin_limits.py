@@ -51,4 +51,6 @@ def test_the_bytes_of_a_module(tmp_path: Path) -> None:
     assert len(read(tmp_path, 1, MODULE_BYTES_MAX)["m"]) == MODULE_BYTES_MAX
     with pytest.raises(OperationError) as refused:
         read(tmp_path, 1, MODULE_BYTES_MAX + 1)
-    assert refused.value.slug == "plugin.malformed" and f"limit {MODULE_BYTES_MAX}" in refused.value.why
+    assert (
+        refused.value.slug == "plugin.malformed" and f"the limit is {MODULE_BYTES_MAX}" in refused.value.why
+    )

@@ -269,7 +269,7 @@ def test_a_machine_that_was_started_anew_listens(
 def test_a_lease_that_is_lost_costs_time_only(chain: SmallChain, guard: Path) -> None:
     os.unlink(guard.with_name(guard.name + ".lease"))
     life = Life(chain, guard, chain.secret(0))
-    assert life.permission.is_holding and "listens" in life.permission.why
+    assert life.permission.is_holding and "is checking" in life.permission.why
     vote(life.signer, 2)
 
 

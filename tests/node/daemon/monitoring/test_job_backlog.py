@@ -61,7 +61,7 @@ def test_what_is_late_is_warned_of_at_the_limit_and_not_below(
         assert warning.startswith(f"2 scheduled jobs are overdue, the oldest by {seconds} s")
     monkeypatch.setattr("node.daemon.monitoring.job_backlog.JOBS_PER_BLOCK_MAX", 2)
     backlog.look()
-    assert all("2 or more jobs" in warning for warning in backlog.warnings)
+    assert all("2 or more scheduled jobs" in warning for warning in backlog.warnings)
 
 
 @pytest.mark.parametrize("limit", [1, 2])

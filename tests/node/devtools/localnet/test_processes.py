@@ -84,7 +84,7 @@ def test_no_free_ports_at_all_is_said(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(cluster, "is_free", lambda port: False)
     with pytest.raises(OperationError) as refused:
         find_ports(23_000, 3)
-    assert refused.value.slug == "localnet.ports" and "busy" in refused.value.why
+    assert refused.value.slug == "localnet.ports" and "has a port in use" in refused.value.why
 
 
 def test_a_cluster_is_made_once_and_found_again(tmp_path: Path) -> None:

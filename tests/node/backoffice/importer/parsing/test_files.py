@@ -58,7 +58,7 @@ def test_our_own_files_and_litter_are_no_input(folder):
     (folder.path / "old").mkdir()
     (folder.path / "readme.txt").write_text("These are our books, as promised.\n")
     reading = folder.read("members", members=MEMBERS)
-    assert (is_open(reading), found(reading.skipped)) == ([], ["folder", "not a table"])
+    assert (is_open(reading), found(reading.skipped)) == ([], ["folder", "no table"])
 
 
 def test_a_pipe_is_not_waited_for(folder):

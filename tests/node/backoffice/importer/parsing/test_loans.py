@@ -201,7 +201,7 @@ AL-3,M3,Cy Oduvari,Normal Loan,500,12,Repay Over Number of Periods,6,15-01-2025,
 """
     reading = folder.read("loans", members=MEMBERS, loans=loans)
     assert describe(reading, "principal", "open_rows", "days_late", loan="AL-1") == [100981, 10, 0]
-    assert found(reading.skipped) == ["not disbursed 3", "repaid 4"]
+    assert found(reading.skipped) == ["not paid out 3", "repaid 4"]
 
 
 def test_the_export_of_a_credit_union_without_a_register(folder):

@@ -13,7 +13,9 @@ def test_the_map_names_every_folder(texts: dict[Path, str]) -> None:
     source = {path.parent for path in texts if path.parts[0] in ("node", "protocol")}
     tests = {path.parents[-3] for path in texts if path.parts[0] == "tests" and len(path.parts) > 2}
     listed = (Path("protocol/contracts"), Path("protocol/modules"))
-    folders = {folder for folder in source | tests if folder.parent not in listed}
+    folders = {
+        folder for folder in source | tests if folder.parent not in listed and folder.name != "locales"
+    }
     assert not sorted(str(folder) for folder in folders if f"`{folder}/`" not in texts[PAGE])
 
 

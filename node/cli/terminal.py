@@ -15,10 +15,10 @@ from typing import TYPE_CHECKING, Any, Final, NoReturn, TextIO
 import msgspec
 
 from node.common.errors import OperationError
-from node.common.failure import Exit, Failure, failure_of_error, failure_of_rejection
+from node.common.failure import DEBUG, Exit, Failure, failure_of_bug, failure_of_error, failure_of_rejection
 from node.common.i18n.catalogue import ENGLISH, find_language
 from node.common.i18n.message import Message, Translator, _
-from node.common.i18n.shared_messages import NO_KEY_SAVED, NOTHING_SIGNED, SENTENCE, SENTENCE_ABOUT
+from node.common.i18n.shared_messages import NO_KEY_SAVED, NOTHING_SIGNED, SENTENCE
 from node.common.i18n.translation import as_message, translate
 from node.common.parsing import normalise
 from protocol.errors import Rejected
@@ -32,9 +32,6 @@ QUIET: Final[dict[str, Any]] = {
 }  # fmt: skip
 """How a command line is read: what is wrong with it is said by `run_command`, as everything is."""
 
-
-DEBUG: Final = "COOPD_DEBUG"
-"""With this in the environment, a fault of the program shows its traceback."""
 
 UNREADABLE_COMMAND: Final = _("The command cannot be read.")
 YES: Final = _("y yes", "the answers that confirm, separated by spaces")
@@ -258,17 +255,6 @@ def check_utf8(words: Iterable[str]) -> None:
         why = _("it has bytes that are not UTF-8.")
         do = _("set your terminal to UTF-8")
         raise Failure(UNREADABLE_COMMAND, why, do, "cli.usage", Exit.USAGE) from None
-
-
-def failure_of_bug(bug: Exception) -> Failure:
-    """Return the failure for an exception that nothing expects."""
-    return Failure(
-        _("An internal error occurred."),
-        SENTENCE_ABOUT(subject=type(bug).__name__, text=str(bug)[:300]),
-        _("run the command again with {debug}=1 in the environment and report what it prints", debug=DEBUG),
-        "cli.bug",
-        is_applied_unknown=True,
-    )
 
 
 def peek_options(words: list[str]) -> dict[str, str]:

@@ -4,7 +4,8 @@ from enum import IntEnum
 from typing import TYPE_CHECKING, Any, Final
 
 from node.common.errors import OperationError
-from node.common.i18n.message import Message, verbatim
+from node.common.i18n.message import Message, _, verbatim
+from node.common.i18n.shared_messages import SENTENCE_ABOUT
 from node.common.i18n.translation import detail_of
 from node.common.parsing import BadInput
 from protocol.errors import Rejected
@@ -13,6 +14,8 @@ if TYPE_CHECKING:
     from node.common.error_catalog import Entry
 
 UNREACHABLE_SLUGS: Final = frozenset({"rpc.unreachable", "ipc.unreachable", "node.not_ready"})
+DEBUG: Final = "COOPD_DEBUG"
+"""With this in the environment, a fault of the program shows its traceback."""
 
 
 class Exit(IntEnum):
@@ -109,4 +112,15 @@ def failure_of_rpc(error: dict[str, Any], language: str) -> Failure:
         f"E{error.get('code', entry.number)} {slug}",
         code,
         is_applied_unknown=is_unknown,
+    )
+
+
+def failure_of_bug(bug: Exception) -> Failure:
+    """Return the failure for an exception that nothing expects."""
+    return Failure(
+        _("An internal error occurred."),
+        SENTENCE_ABOUT(subject=type(bug).__name__, text=str(bug)[:300]),
+        _("run the command again with {debug}=1 in the environment and report what it prints", debug=DEBUG),
+        "cli.bug",
+        is_applied_unknown=True,
     )

@@ -29,6 +29,8 @@ from protocol.errors import Rejected
 from protocol.transition import apply_genesis
 from protocol.types import EpochNumber, Hash32, Height, PublicKey, TimeMs
 
+FOUNDING_FOLDER: Final = "founding"
+"""In the data directory of a node that took part in the founding."""
 FOUNDING_FILE: Final = "founding.toml"
 CARDS_FOLDER: Final = "cards"
 GENESIS_FILE: Final = "genesis.bin"

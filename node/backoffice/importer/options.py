@@ -1,24 +1,31 @@
-"""What the commands of `coopd import` know ahead of the files: from options, a file, or the founded co-op."""
+"""The settings of an import, taken from options, a file or the founded co-op."""
 
-from dataclasses import dataclass
+from collections.abc import Callable
+from dataclasses import dataclass, replace
+from datetime import date
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated
 
-from cyclopts import Parameter
-
-from node.cli.session import session
+from node.backoffice.founding.cards import BOARD, OFFICER
+from node.backoffice.founding.genesis import CARDS_FOLDER, FOUNDING_FOLDER
+from node.backoffice.founding.locale_defaults import usual_decimals
+from node.backoffice.importer.chain_facts import fetch_facts
+from node.backoffice.importer.connection import Gateways
+from node.backoffice.importer.parsing.answers_file import list_answered_cards
+from node.backoffice.importer.parsing.context import (
+    Known,
+    find_cut_over,
+    load_known,
+    make_terms,
+    read_genesis,
+)
+from node.backoffice.importer.source_data import ImportOptions
+from node.common.errors import OperationError
 from node.common.failure import Exit, Failure
 from node.common.i18n.message import Message, _, verbatim
-
-if TYPE_CHECKING:
-    from node.backoffice.importer.parsing.context import Known
-    from node.backoffice.importer.source_data import ImportOptions
-    from node.cli.operator.target_node import TargetNode
-
-Names = Annotated[tuple[str, ...], Parameter(negative=())]
+from node.common.parsing import parse_amount, parse_date, read_number
+from protocol.params import ASSET_DECIMALS_MAX
 
 
-@Parameter(name="*")
 @dataclass(frozen=True)
 class GivenOptions:
     """Options of every command that reads a folder.
@@ -39,28 +46,29 @@ class GivenOptions:
     currency: str | None = None
     decimals: int | None = None
     share_price: str | None = None
-    savings: Names = ()
-    loans: Names = ()
-    funds: Names = ()
-    cards: Names = ()
+    savings: tuple[str, ...] = ()
+    loans: tuple[str, ...] = ()
+    funds: tuple[str, ...] = ()
+    cards: tuple[str, ...] = ()
     given: Path | None = None
 
 
-def find_given(folder: Path, options: GivenOptions) -> "ImportOptions":
-    """Return what is known ahead of the files of a folder; say where the cut-over day is from.
+def resolve_options(
+    folder: Path,
+    options: GivenOptions,
+    chain: Gateways | None,
+    notify: Callable[[Message], None] = lambda source: None,
+) -> ImportOptions:
+    """Return the settings with which the files of a folder are read.
+
+    Args:
+        chain: supplies the values that the options leave out, unless these name a file of values.
+        notify: is told where the cut-over date was found, if it was not given.
 
     Raises:
         Failure: the currency or the price of a share is said nowhere.
         OperationError: an option or a file cannot be read, or no cut-over day is known.
     """
-    from datetime import date
-
-    from node.backoffice.founding.locale_defaults import usual_decimals
-    from node.backoffice.importer.parsing.answers_file import list_answered_cards
-    from node.backoffice.importer.parsing.context import Known, find_cut_over, load_known
-    from node.backoffice.importer.source_data import ImportOptions
-    from node.common.parsing import parse_amount, parse_date, read_number
-    from protocol.params import ASSET_DECIMALS_MAX
 
     day = None if options.cut_over is None else parse_date(options.cut_over)
     asset = options.currency.strip().upper() if options.currency else None
@@ -70,7 +78,7 @@ def find_given(folder: Path, options: GivenOptions) -> "ImportOptions":
         else read_number(options.decimals, 0, ASSET_DECIMALS_MAX, "--decimals")
     )
     said = Known(day, asset, decimals, None, options.savings, options.loans, options.funds, options.cards)
-    known = said.over(load_known(options.given) if options.given else _fetch_coop(asset))
+    known = said.over(load_known(options.given) if options.given else _fetch_coop(chain, asset))
     if known.asset is None:
         raise _not_given(verbatim("--currency"))
     decimals = usual_decimals(known.asset) if known.decimals is None else known.decimals
@@ -83,7 +91,7 @@ def find_given(folder: Path, options: GivenOptions) -> "ImportOptions":
         raise _not_given(verbatim("--share-price"))
     if (day := known.cut_over) is None:
         day, source = find_cut_over(folder, date.today())
-        session.terminal.note(session.terminal.translate(source))
+        notify(source)
     cards = known.cards or list_answered_cards(folder)
     return ImportOptions(
         day,
@@ -100,35 +108,22 @@ def find_given(folder: Path, options: GivenOptions) -> "ImportOptions":
 
 def find_only(options: GivenOptions) -> str | None:
     """Return the one kind that the file of --given says to read."""
-    from node.backoffice.importer.parsing.context import load_known
 
     return load_known(options.given).only if options.given else None
 
 
-def _fetch_coop(asset: str | None) -> "Known":
+def _fetch_coop(chain: Gateways | None, asset: str | None) -> Known:
     """Return what the co-op of this node has in a currency: as its chain says, else as it was founded."""
-    from dataclasses import replace
 
-    from node.backoffice.founding.cards import BOARD, OFFICER
-    from node.backoffice.founding.genesis import CARDS_FOLDER
-    from node.backoffice.importer.parsing.context import Known, read_genesis
-    from node.cli.operator.found_alone import FOUNDING_FOLDER
-    from node.cli.operator.target_node import find_place
-    from node.common.errors import OperationError
-
-    try:
-        place = find_place()
-    except Failure:
-        return Known()
-    if not place.configs[0].genesis_path.exists():
+    if chain is None:
         return Known()
     try:
-        known = _fetch_from_chain(place, asset)
+        known = _fetch_from_chain(chain, asset)
     except OperationError:
-        known = read_genesis(place.genesis)
+        known = read_genesis(chain.genesis)
         if asset not in (None, known.asset):
             return Known()
-    cards = place.configs[0].home / FOUNDING_FOLDER / CARDS_FOLDER
+    cards = chain.config.home / FOUNDING_FOLDER / CARDS_FOLDER
     names = {
         path.name.partition(".")[0]
         for purpose in (BOARD, OFFICER)
@@ -137,12 +132,8 @@ def _fetch_coop(asset: str | None) -> "Known":
     return replace(known, cards=tuple(sorted(names)))
 
 
-def _fetch_from_chain(place: "TargetNode", asset: str | None) -> "Known":
-    from node.backoffice.importer.chain_facts import fetch_facts
-    from node.backoffice.importer.connection import open_chain
-    from node.backoffice.importer.parsing.context import Known, make_terms
+def _fetch_from_chain(chain: Gateways, asset: str | None) -> Known:
 
-    chain = open_chain(place)
     facts = fetch_facts(chain, asset)
     products = [
         row for row in chain.call("lending_products")["value"] if int(row["product"]) in facts.loans.values()

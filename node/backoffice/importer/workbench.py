@@ -15,23 +15,21 @@ from typing import NamedTuple
 
 from node.backoffice.importer.build import make_book
 from node.backoffice.importer.connection import Gateways
-from node.backoffice.importer.dry_run import try_book
+from node.backoffice.importer.decision import Proposal, begin_as_board, needs_decision, prepare_decision
 from node.backoffice.importer.opening_balances import OpeningBook, has_book, is_proposed, read_book
 from node.backoffice.importer.opening_summary import Holding, count_holdings
-from node.backoffice.importer.options import GivenOptions, find_given
+from node.backoffice.importer.options import GivenOptions, resolve_options
 from node.backoffice.importer.parsing.answers_file import load_answers, read_answer, save_answers
 from node.backoffice.importer.parsing.reader import read_books
 from node.backoffice.importer.parsing.result import ParseResult
 from node.backoffice.importer.parsing.result_summary import TotalLine, list_totals
 from node.backoffice.importer.ports import Registrar, Step
-from node.backoffice.importer.submit import BookState, Stage, find_state, load_book, make_begin
+from node.backoffice.importer.submit import BookState, Stage, find_state, load_book
 from node.backoffice.importer.uploads import Upload, list_uploads, remove_upload, save_upload
-from node.cli.operator.import_load import Proposal, write_proposal
-from node.cli.terminal import failure_of_bug
-from node.client.board import BoardSigner, send_as_council
+from node.client.board import BoardSigner
 from node.client.json_values import to_hex
 from node.common.errors import OperationError
-from node.common.failure import Failure, failure_of_error
+from node.common.failure import Failure, failure_of_bug, failure_of_error
 from node.common.i18n.message import Message, _
 from node.common.parsing import parse_date
 
@@ -208,7 +206,8 @@ class Workbench:
         # The same files may give other books now: on another day, or with the chain's new products.
         self._made = self._made and self._made._replace(files=None)
         self._last_read, files = None, list_uploads(self.folder)
-        reading = read_books(self.folder, find_given(self.folder, self._options))
+        chain = self.destination.chain if isinstance(self.destination, Destination) else None
+        reading = read_books(self.folder, resolve_options(self.folder, self._options, chain))
         self._last_read = Read(files, reading, list_totals(reading))
 
     def _keep(self, book: OpeningBook, files: tuple[Upload, ...] | None) -> None:
@@ -217,13 +216,13 @@ class Workbench:
     def _load(self, book: OpeningBook, board: BoardSigner | None) -> None:
         to = self._need_destination()
         chain = to.chain
-        if find_state(chain, book).stage in (Stage.NOT_BEGUN, Stage.STOPPED):
+        if needs_decision(chain, book):
             if board is None:
-                is_first = try_book(chain, book, to.registrar.address, self._count).is_first
-                here = to.board if is_first else None
-                self.decision = here or write_proposal(self.folder, chain, book, by_board=is_first)
+                self.decision = prepare_decision(
+                    self.folder, chain, book, to.registrar.address, lambda: to.board, self._count
+                )
                 return
-            send_as_council(chain.find_client(), chain.genesis, board, make_begin(chain, book))
+            begin_as_board(chain, book, board)
         self.book_state, self.decision = find_state(chain, book), None
         load_book(chain, book, to.registrar, self._count)
         self.book_state = find_state(chain, book)

@@ -8,7 +8,7 @@ from typing import Annotated, Any, Final
 from cyclopts import Parameter
 
 from node.backoffice.audit.auditor import Auditor
-from node.backoffice.importer.connection import open_named_key
+from node.cli.operator.wallet_keys import open_named_key
 from node.cli.session import session
 from node.client.rpc import RpcClient
 from node.client.transactions import read_time

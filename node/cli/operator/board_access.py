@@ -4,8 +4,8 @@ from contextlib import closing
 from pathlib import Path
 from typing import Any
 
-from node.backoffice.importer.connection import open_wallet_key
 from node.cli.operator.target_node import BOARD_FILE, TargetNode
+from node.cli.operator.wallet_keys import open_wallet_key
 from node.client.board import BoardSigner, load_council, read_council, send_as_council, send_call
 from node.client.transactions import sign_transaction
 from node.common.parsing import find_name

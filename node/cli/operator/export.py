@@ -10,8 +10,8 @@ from cyclopts import Parameter
 
 from node.backoffice.accounting.formats import REPORTS, Writer, Written
 from node.backoffice.accounting.source import Options, open_source, refuse
-from node.backoffice.importer.connection import RegistrarOptions, open_registrar
 from node.cli.export_options import parse_days, parse_format, save_export
+from node.cli.operator.import_options import RegistrarOptions, open_registrar
 from node.cli.operator.target_node import find_place
 from node.cli.session import session, tr
 from node.common.i18n.message import Message, Translator, _

@@ -8,6 +8,7 @@ from typing import Final, NamedTuple
 
 import msgspec
 
+from node.backoffice.founding.genesis import FOUNDING_FOLDER
 from node.backoffice.founding.problems import FoundingRefused
 from node.backoffice.founding.rehearsal import name_rehearsal, read_earlier
 from node.backoffice.founding.single_founder import FoundingSetup, prepare, write_folder
@@ -32,7 +33,6 @@ from node.wallet.home import CONNECTION_FILE, DEFAULT_KEY_FILE, FOUNDER_FOLDER, 
 from node.wallet.keyring import Keyring
 from node.wallet.phrase import Language, Phrase, new_phrase
 
-FOUNDING_FOLDER: Final = "founding"
 PHRASE_FILE: Final = "recovery-phrase.txt"
 BOARD_KEY: Final = "board"
 PLACES_ASKED: Final = (3, 9)

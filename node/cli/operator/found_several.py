@@ -12,6 +12,7 @@ from node.backoffice.founding.ceremony import SUMMARY_FILE, Checked, save_folder
 from node.backoffice.founding.genesis import (
     CARDS_FOLDER,
     FOUNDING_FILE,
+    FOUNDING_FOLDER,
     GENESIS_FILE,
     Founding,
     make_founding,
@@ -22,7 +23,6 @@ from node.backoffice.founding.summary import describe_founding
 from node.backoffice.founding.texts import tr
 from node.backoffice.terms.form import BadTerms, describe_problems
 from node.cli.found_output import accept, check, failure_of_founding, show_founding
-from node.cli.operator.found_alone import FOUNDING_FOLDER
 from node.cli.operator.found_questions import Said, prompt_coop
 from node.cli.operator.target_node import own_secrets
 from node.cli.session import session

@@ -8,13 +8,14 @@ from typing import Annotated, Final, Literal
 
 from cyclopts import Parameter
 
-from node.backoffice.importer.options import GivenOptions, find_given, find_only
+from node.backoffice.importer.options import GivenOptions, find_only
 from node.backoffice.importer.parsing.answers_file import read_answer, save_answers
 from node.backoffice.importer.parsing.findings import Answer, Question
 from node.backoffice.importer.parsing.json_form import to_json
 from node.backoffice.importer.parsing.reader import read_books
 from node.backoffice.importer.parsing.result import ParseResult
 from node.backoffice.importer.parsing.result_summary import describe_choice, describe_reading
+from node.cli.operator.import_options import Given, find_given
 from node.cli.prompts import Unclear, prompt_for
 from node.cli.session import session
 from node.common.failure import Exit, Failure
@@ -27,9 +28,7 @@ Settings = Annotated[tuple[str, ...], Parameter(negative=())]
 _EXITS: Final = {"ready": Exit.OK, "refused": Exit.REFUSED, "questions": Exit.QUESTIONS}
 
 
-def read(
-    folder: Path, /, *, only: Only | None = None, private: bool = False, given: GivenOptions | None = None
-) -> int:
+def read(folder: Path, /, *, only: Only | None = None, private: bool = False, given: Given = None) -> int:
     """Check the files from the previous system, and show totals, problems and questions. Nothing is written.
 
     The exit code is 0 if the files are ready, 1 if there are problems and 6 if there are open questions.
@@ -53,7 +52,7 @@ def answer(
     settings: Annotated[Settings, Parameter(name="--set")] = (),
     only: Only | None = None,
     private: bool = False,
-    given: GivenOptions | None = None,
+    given: Given = None,
 ) -> int:
     """Resolve the open questions one by one. Answers are saved in answers.toml and not asked for again.
 

@@ -16,8 +16,8 @@ from node.backoffice.importer.activation_letters import (
     write_letters,
 )
 from node.backoffice.importer.build import check_may_draw
-from node.backoffice.importer.connection import RegistrarOptions, open_chain, open_registrar
 from node.backoffice.importer.opening_balances import mark_printed, read_book
+from node.cli.operator.import_options import RegistrarOptions, open_chain, open_registrar
 from node.cli.operator.target_node import find_place
 from node.cli.session import session
 from node.common.failure import Exit, Failure

@@ -2,28 +2,37 @@
 
 import shlex
 import sys
-from dataclasses import replace
+from functools import partial
 from pathlib import Path
-from typing import Annotated, Any, Final, NamedTuple
+from typing import Annotated, Any, Final
 
 from cyclopts import Parameter
 
 from node.backoffice.importer.build import make_book
-from node.backoffice.importer.connection import Gateways, RegistrarOptions, open_chain, open_registrar
+from node.backoffice.importer.connection import Gateways
+from node.backoffice.importer.decision import Proposal, begin_as_board, needs_decision, prepare_decision
 from node.backoffice.importer.dry_run import Trial, try_book
-from node.backoffice.importer.opening_balances import OpeningBook, read_book, write_decision
+from node.backoffice.importer.opening_balances import OpeningBook, read_book
 from node.backoffice.importer.opening_summary import describe_book, summarize
-from node.backoffice.importer.options import GivenOptions, find_given
+from node.backoffice.importer.options import GivenOptions
 from node.backoffice.importer.parsing.reader import read_books
 from node.backoffice.importer.ports import Step
-from node.backoffice.importer.submit import Stage, find_state, format_call, load_book, make_begin
-from node.cli.operator.found_alone import FOUNDING_FOLDER
-from node.cli.operator.target_node import TargetNode, find_place
+from node.backoffice.importer.submit import load_book
+from node.cli.operator.import_options import (
+    Given,
+    RegistrarOptions,
+    find_board,
+    find_founding,
+    find_given,
+    open_chain,
+    open_registrar,
+)
+from node.cli.operator.target_node import find_place
 from node.cli.session import session
-from node.client.board import BoardSigner, read_council, send_as_council
+from node.client.board import BoardSigner
 from node.common.amounts import format_amount
 from node.common.failure import Exit, Failure
-from node.common.i18n.message import Message, _
+from node.common.i18n.message import _
 
 STEPS: Final = {
     "members": _("members: {done:,} of {total:,}"),
@@ -36,19 +45,11 @@ BEGIN_AS_BOARD: Final = _(
 )
 
 
-class Proposal(NamedTuple):
-    """The call that begins a book, the command that proposes it, and who must type that."""
-
-    program: str
-    command: str
-    text: Message
-
-
 def make(
     folder: Path,
     /,
     *,
-    given: GivenOptions | None = None,
+    given: Given = None,
     registrar: RegistrarOptions | None = None,
     founding: Path | None = None,
     again: bool = False,
@@ -117,13 +118,13 @@ def load(
     if dry_run:
         _show_trial(book, try_book(chain, book, sender.address, _show_progress))
         return Exit.OK
-    if find_state(chain, book).stage in (Stage.NOT_BEGUN, Stage.STOPPED):
-        is_first = try_book(chain, book, sender.address, _show_progress).is_first
-        council = find_board(board or place.board, is_named=board is not None) if is_first else None
-        if council is None:
-            _request_decision(folder, chain, book, by_board=is_first)
+    if needs_decision(chain, book):
+        own_board = partial(find_board, board or place.board, is_named=board is not None)
+        decision = prepare_decision(folder, chain, book, sender.address, own_board, _show_progress)
+        if isinstance(decision, Proposal):
+            _show_proposal(folder, book, decision)
             return Exit.MORE_SIGNATURES
-        _begin(chain, book, council)
+        _begin(chain, book, decision)
     load_book(chain, book, sender, _show_progress)
     then = _(
         "The records have been imported, and all totals agree. Next: coopd import letters {folder} --out DIR",
@@ -133,52 +134,15 @@ def load(
     return Exit.OK
 
 
-def find_founding(place: TargetNode) -> Path | None:
-    """Return the folder of the founding, if this node took part in it."""
-    own = place.configs[0].home / FOUNDING_FOLDER
-    return own if own.exists() else None
-
-
-def find_board(folder: Path, *, is_named: bool) -> BoardSigner | None:
-    """Return the board, if as many of its keys are here as decide."""
-    council = read_council(folder) if is_named or folder.exists() else None
-    if council is None or not council.is_complete:
-        return None
-    return replace(council, names=council.names[: council.threshold])
-
-
 def _begin(chain: Gateways, book: OpeningBook, council: BoardSigner) -> None:
     terminal = session.terminal
     terminal.note("\n".join(map(terminal.translate, describe_book(book))))
     terminal.confirm(BEGIN_AS_BOARD)
-    send_as_council(chain.find_client(), chain.genesis, council, make_begin(chain, book))
+    begin_as_board(chain, book, council)
 
 
-def write_proposal(folder: Path, chain: Gateways, book: OpeningBook, *, by_board: bool) -> Proposal:
-    """Write the call that the board or the members must decide into the folder."""
-    program = format_call(make_begin(chain, book))
-    typed = f'"$(cat {_quote(write_decision(folder, chain.genesis, program))})"'
-    if by_board:
-        command = f"coop multisig propose board {typed}"
-        who = _(
-            "The dry run succeeded. The board must start the import, but its keys are not on this machine. "
-            "Unless this is already under way, one board member should run\n  {command}\nand the others: "
-            "coop multisig approve NUMBER",
-            command=command,
-        )
-    else:
-        command = f'coop propose books "Books of {book.cut_over}" {typed}'
-        who = _(
-            "The dry run succeeded. The co-op already has members, so they must vote on the import. Unless "
-            "this is already under way, a member should run\n  {command}\nThe vote must take effect within "
-            "31 days of the cut-over.",
-            command=command,
-        )
-    return Proposal(program, command, who)
-
-
-def _request_decision(folder: Path, chain: Gateways, book: OpeningBook, *, by_board: bool) -> None:
-    program, command, who = write_proposal(folder, chain, book, by_board=by_board)
+def _show_proposal(folder: Path, book: OpeningBook, proposal: Proposal) -> None:
+    program, command, who, by_board = proposal
     then = _("Then run: coopd import load {folder}", folder=_quote(folder))
     waits = {
         "state": "waits",

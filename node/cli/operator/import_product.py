@@ -3,13 +3,13 @@
 from pathlib import Path
 from typing import Literal
 
+from node.backoffice.founding.genesis import FOUNDING_FOLDER
 from node.backoffice.founding.rehearsal import record_product
 from node.backoffice.importer.chain_facts import fetch_facts
-from node.backoffice.importer.connection import open_chain
 from node.backoffice.terms.form import LIKE, BadTerms, describe_problems, read_terms, write_terms
 from node.backoffice.terms.products import LOAN, SAVINGS
 from node.backoffice.terms.toml_writer import format_table
-from node.cli.operator.found_alone import FOUNDING_FOLDER
+from node.cli.operator.import_options import open_chain
 from node.cli.operator.target_node import find_place
 from node.cli.session import session
 from node.client.board import load_council, send_as_council

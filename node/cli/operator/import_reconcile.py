@@ -8,7 +8,7 @@ from typing import Annotated
 from cyclopts import Parameter
 
 from node.backoffice.importer.opening_balances import read_book
-from node.backoffice.importer.options import GivenOptions, find_given
+from node.backoffice.importer.options import GivenOptions
 from node.backoffice.importer.parsing.reader import read_books
 from node.backoffice.importer.reconcile.comparison import Remarks, compare_day
 from node.backoffice.importer.reconcile.day_end import find_today
@@ -20,6 +20,7 @@ from node.backoffice.importer.reconcile.day_report import (
     write_json,
 )
 from node.backoffice.importer.reconcile.export_folder import copy_answers, find_export_day
+from node.cli.operator.import_options import find_given
 from node.cli.operator.target_node import find_place
 from node.cli.session import session
 from node.common.failure import Exit

@@ -6,10 +6,16 @@ from typing import Annotated, Final
 
 from cyclopts import Parameter
 
-from node.backoffice.importer.connection import RegistrarOptions, open_chain, open_registrar
 from node.backoffice.importer.options import GivenOptions
 from node.backoffice.importer.workbench import Destination, Workbench
-from node.cli.operator.import_load import find_board, find_founding
+from node.cli.operator.import_options import (
+    Given,
+    RegistrarOptions,
+    find_board,
+    find_founding,
+    open_chain,
+    open_registrar,
+)
 from node.cli.operator.target_node import find_place
 from node.cli.session import session
 from node.common.failure import Failure, slug_of
@@ -23,7 +29,7 @@ def page(
     folder: Path = _FOLDER,
     /,
     *,
-    given: GivenOptions | None = None,
+    given: Given = None,
     registrar: RegistrarOptions | None = None,
     founding: Path | None = None,
     board: Path | None = None,

@@ -23,12 +23,12 @@ import pytest
 from node.backoffice.founding.answers import Answers
 from node.backoffice.founding.single_founder import prepare, write_folder
 from node.backoffice.importer.build import make_book
-from node.backoffice.importer.connection import RegistrarOptions, open_chain, open_registrar
 from node.backoffice.importer.opening_balances import read_book
 from node.backoffice.importer.parsing.reader import read_books
 from node.backoffice.importer.ports import Registrar
 from node.backoffice.importer.source_data import ImportOptions, SourceData
 from node.backoffice.importer.submit import load_book, make_begin
+from node.cli.operator.import_options import RegistrarOptions, open_chain, open_registrar
 from node.cli.operator.target_node import TargetNode
 from node.client.transactions import build_transaction, sign_transaction
 from node.common.config import CONSENSUS_KEY, NODE_KEY, load

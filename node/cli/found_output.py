@@ -6,6 +6,7 @@ from datetime import UTC, datetime
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Final
 
+from node.backoffice.founding import texts
 from node.backoffice.founding.problems import FoundingRefused
 from node.cli.prompts import Unclear, prompt_for
 from node.cli.terminal import Terminal
@@ -40,11 +41,12 @@ def check(terminal: Terminal, folder: Path, own_keys: "Mapping[str, PublicKey]")
 
 def show_checked(terminal: Terminal, folder: Path, checked: "Checked") -> None:
     """Show summary, number, and who one is."""
-    from node.backoffice.founding.texts import tr
 
-    who = [tr(terminal.language, f"you_{card.purpose}", card.name) for card in checked.own]
+    who = [terminal.translate(texts.YOU_ARE[card.purpose](name=card.name)) for card in checked.own]
     value = {"you": [{"name": card.name, "purpose": card.purpose} for card in checked.own]}
-    show_founding(terminal, checked.founding, value, [*who, tr(terminal.language, "read_out", folder)])
+    show_founding(
+        terminal, checked.founding, value, [*who, terminal.translate(texts.READ_OUT(folder=folder))]
+    )
 
 
 def accept(
@@ -60,14 +62,13 @@ def accept(
         Failure: it is not the number of this folder.
     """
     from node.backoffice.founding.ceremony import accept_number
-    from node.backoffice.founding.texts import tr
 
     def read(text: str) -> str:
         if not text:
             raise Unclear(_("a 40-digit number"))
         return text
 
-    typed = prompt_for(terminal, "--number", tr(terminal.language, "ask_number"), read, number)
+    typed = prompt_for(terminal, "--number", terminal.translate(texts.ASK_FINGERPRINT), read, number)
     try:
         secret = load(checked.own[0].key)
         return accept_number(folder, checked, typed, secret, datetime.now(UTC).date().isoformat())
@@ -80,7 +81,6 @@ def show_founding(
 ) -> None:
     """Show what is founded in words, with its number."""
     from node.backoffice.founding.summary import describe_founding
-    from node.backoffice.founding.texts import tr
 
     lines = describe_founding(founding, terminal.language)
     value = {
@@ -90,7 +90,7 @@ def show_founding(
         "summary": lines,
         **more,
     }
-    number = f"{tr(terminal.language, 'number')}   {founding.number}"
+    number = f"{terminal.translate(texts.FINGERPRINT_LABEL)}   {founding.number}"
     terminal.show(value, "\n".join(["\n  ".join(lines), "", number, *following]))
 
 

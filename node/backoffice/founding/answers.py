@@ -32,7 +32,7 @@ class Answers:
     price: str
     chain: str
 
-    def tr(self, now: datetime) -> dict[str, Any]:
+    def to_table(self, now: datetime) -> dict[str, Any]:
         """Return them as `format_founding` takes them; the chain begins in this minute."""
         return {
             "kind": self.kind,

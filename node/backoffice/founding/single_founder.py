@@ -108,7 +108,7 @@ def write_folder(folder: Path, sitting: FoundingSetup, summary: str) -> None:
 def _say(answers: Answers, who: str, now: datetime, *, trial: bool) -> dict[str, Any]:
     """Return what the founding file says, with what one person needs to do all alone."""
     return {
-        **answers.tr(now),
+        **answers.to_table(now),
         "trial": trial,
         "officers": ANYBODY,
         "admission": {"papers": 0, "by_itself": True},

@@ -2,16 +2,18 @@
 
 from typing import Any
 
-from node.backoffice.founding import sections
+from node.backoffice.founding import sections, texts
 from node.backoffice.founding.genesis import Founding
 from node.backoffice.founding.plan import Plan
 from node.backoffice.founding.plan_writer import format_founding
 from node.backoffice.founding.sections import VERSIONS
-from node.backoffice.founding.texts import KINDS, tr
 from node.backoffice.terms.form import Terms, write_terms
 from node.backoffice.terms.notation import Money
 from node.backoffice.terms.products import LOAN, SAVINGS
 from node.common.amounts import format_amount
+from node.common.i18n.dates import say_long_date
+from node.common.i18n.message import Message, _, join_messages
+from node.common.i18n.shared_messages import TWO_SENTENCES
 from node.common.toml_file import TomlFile
 from protocol.chain.validators import EngineKind
 from protocol.contracts.lending.product_records import Product
@@ -31,24 +33,25 @@ def describe_founding(founding: Founding, language: str) -> list[str]:
     plan = founding.plan
     table = plan.file.table
     shares, cash = table["shares"], table["cashiers"]
-    lines = [tr(language, "begins", plan.name, _format_time(plan, language), _format_place(plan))]
-    lines += [tr(language, "trial")] if plan.trial else []
-    lines += [_describe_operators(founding, language), _describe_board(plan, language)]
-    counts = [f"{shares[name]:,}" for name in ("least", "most")]
-    lines.append(tr(language, "shares", *counts, shares["price"]))
+    lines = [texts.BEGINS(name=plan.name, time=_format_time(plan), place=_format_place(plan))]
+    lines += [texts.TRIAL] if plan.trial else []
+    lines += [_describe_operators(founding), _describe_board(plan)]
+    lines.append(
+        texts.SHARES(least=f"{shares['least']:,}", most=f"{shares['most']:,}", price=shares["price"])
+    )
     entry_fee = table["admission"]["entry_fee"]
     if any(Money().read(entry_fee, plan.coop)):
-        lines.append(tr(language, "entry_fee", entry_fee))
+        lines.append(texts.ENTRY_FEE(fee=entry_fee))
     for terms in founding.products:
         if terms.form is SAVINGS:
             written = write_terms(SAVINGS, terms.arguments, plan.coop)
-            lines.append(tr(language, "savings", written["name"], _format_rate(written["rate"], language)))
+            lines.append(texts.SAVINGS(product=written["name"], rate=_format_rate(written["rate"])))
         elif terms.form is LOAN:
-            lines.append(_describe_loan(plan, terms, language))
-    limits = [cash[name] for name in ("most_cash", "most_in_a_day", "second_person_above")]
-    lines.append(tr(language, "cashiers", *limits))
-    kind = KINDS[plan.kind][language == "zh"]
-    return lines + [tr(language, "unusual", kind, *one) for one in list_unusual(plan)]
+            lines.append(_describe_loan(plan, terms))
+    lines.append(texts.CASHIERS(**cash))
+    for key, value, usual in list_unusual(plan):
+        lines.append(texts.UNUSUAL(kind=texts.KINDS[plan.kind], key=key, value=value, usual=usual))
+    return [line.render(language) for line in lines]
 
 
 def list_unusual(plan: Plan) -> list[tuple[str, str, str]]:
@@ -75,58 +78,56 @@ def _select_asked(plan: Plan) -> dict[str, Any]:
     return {**asked, "operators": table["operators"], "calendar": table["calendar"]}
 
 
-def _describe_operators(founding: Founding, language: str) -> str:
+def _describe_operators(founding: Founding) -> Message:
     record = founding.genesis.epoch
     names, count = ", ".join(founding.plan.operators.validators), len(record.validators)
     if count == 1:
-        return tr(language, "one_operator", names)
+        return texts.ONE_OPERATOR(name=names)
     spare = count - record.quorum
     lying = (
-        tr(language, "may_lie", (count - 1) // 3)
+        texts.TOLERATES_DISHONEST(count=(count - 1) // 3)
         if record.engine is EngineKind.BFT
-        else tr(language, "none_may_lie")
+        else texts.ALL_MUST_BE_HONEST
     )
-    return (
-        tr(language, "operators", count, names, record.quorum, spare)
-        + (" " if language != "zh" else "")
-        + lying
+    return TWO_SENTENCES(
+        first=texts.OPERATORS(count=count, names=names, quorum=record.quorum, spare=spare), second=lying
     )
 
 
-def _describe_board(plan: Plan, language: str) -> str:
+def _describe_board(plan: Plan) -> Message:
     names = plan.board.members
     if len(names) == 1:
-        return tr(language, "one_on_board", names[0])
-    return tr(language, "board", len(names), plan.board.threshold, ", ".join(names))
+        return texts.ONE_ON_BOARD(name=names[0])
+    return texts.BOARD(count=len(names), threshold=plan.board.threshold, names=", ".join(names))
 
 
-def _describe_loan(plan: Plan, terms: Terms, language: str) -> str:
+def _describe_loan(plan: Plan, terms: Terms) -> Message:
     """Say what a borrower pays, by the schedule that the contract itself will make."""
     product = from_value(Product, terms.arguments)
     principal = min(max(EXAMPLE_SHARES * plan.coop.share_price, product.principal_min), product.principal_max)
     count = min(max(EXAMPLE_ROWS, product.rows_min), product.rows_max)
     day = compute_day(Seconds(int(plan.begins.timestamp())), plan.utc_offset_seconds)
     rows = make_rows(product, principal, count, day, dict(VERSIONS)[LENDING])
-    sums = (sum([row.interest for row in rows]), compute_fee(product, principal))
-    ends = [row.principal + row.interest for row in (rows[0], rows[-1])]
-    shown: list[Any] = [
-        format_amount(minor, plan.coop.currency.decimals) for minor in (principal, *sums, *ends)
-    ]
-    return tr(language, "loan", shown[0], count, product.name, *shown[1:])
+    amounts = {
+        "principal": principal,
+        "interest": sum(row.interest for row in rows),
+        "fees": compute_fee(product, principal),
+        "first": rows[0].principal + rows[0].interest,
+        "last": rows[-1].principal + rows[-1].interest,
+    }
+    shown = {name: format_amount(minor, plan.coop.currency.decimals) for name, minor in amounts.items()}
+    return texts.LOAN(product=product.name, count=count, **shown)
 
 
-def _format_rate(rate: Any, language: str) -> str:
+def _format_rate(rate: Any) -> Message:
     """Write a rate, or the first and the last one of those that follow the balance."""
     ends = [rate] if isinstance(rate, str) else [*rate.values()][:: max(len(rate) - 1, 1)]
-    return " – ".join(ends) if language != "zh" else "至".join(ends).replace(" ", "")
+    rates = [_("{rate} %", rate=end.removesuffix(" %")) for end in ends]
+    return join_messages(rates, _(" – ", "between the ends of a range"))
 
 
-def _format_time(plan: Plan, language: str) -> str:
-    begins = plan.begins
-    if language == "zh":
-        return f"{begins.year}年{begins.month}月{begins.day}日 {begins:%H:%M}"
-    months = "January February March April May June July August September October November December"
-    return f"{begins.day} {months.split()[begins.month - 1]} {begins.year}, {begins:%H:%M}"
+def _format_time(plan: Plan) -> Message:
+    return _("{date}, {time}", date=say_long_date(plan.begins), time=f"{plan.begins:%H:%M}")
 
 
 def _format_place(plan: Plan) -> str:

@@ -18,7 +18,8 @@ from node.backoffice.importer.ports import Chain, Progress, Registrar, Step, ign
 from node.client.json_values import from_hex, kind_json, to_hex
 from node.common.error_catalog import fill
 from node.common.errors import OperationError
-from node.common.i18n.message import Message, _, two_texts
+from node.common.i18n.message import Message, _, computed
+from node.common.i18n.shared_messages import TWO_SENTENCES
 from node.common.rpc_errors import failure_of_receipt
 from protocol.addresses import HRP_MAIN
 from protocol.builtins import REGISTRY
@@ -169,12 +170,16 @@ def load_book(
 def refuse_step(subject: Message, receipt: Receipt) -> OperationError:
     """Return the error of a call of the book that failed."""
     failure = failure_of_receipt(receipt, REGISTRY)
-    english, chinese = (fill(failure.entry, language, failure.params) for language in ("en", "zh"))
+
+    def explain(language: str) -> str:
+        text = fill(failure.entry, language, failure.params)
+        return TWO_SENTENCES(first=text.what, second=text.why).render(language)
+
     return OperationError(
         "books.refused",
         _("The chain rejected {subject}.", subject=subject),
-        two_texts(f"{english.what} {english.why}", chinese.what + chinese.why),
-        two_texts(english.fix, chinese.fix),
+        computed(explain),
+        computed(lambda language: fill(failure.entry, language, failure.params).fix),
     )
 
 

@@ -35,8 +35,8 @@ def card(
         name: Your name, as one word. Default: the name of your key.
         out: Directory to write the key card to.
     """
+    from node.backoffice.founding import texts
     from node.backoffice.founding.cards import Card, format_card, is_name
-    from node.backoffice.founding.texts import tr
 
     key, __ = session.me()
     if not is_name(name or key):
@@ -57,7 +57,9 @@ def card(
     with disk_errors("found.disk", _("write {file}", file=file)):
         write_whole(file, format_card(written, (secret,)).encode())
     terminal = session.terminal
-    terminal.show({"file": str(file), "name": written.name}, tr(terminal.language, "card", file))
+    terminal.show(
+        {"file": str(file), "name": written.name}, terminal.translate(texts.CARD_WRITTEN(file=file))
+    )
 
 
 @found_app.command(name="check")
@@ -78,7 +80,7 @@ def accept_founding(folder: Path, /, *, number: str | None = None) -> None:
         folder: Founding directory, as it was sent to you.
         number: Genesis fingerprint, as you heard it on the phone. If omitted, you are asked for it.
     """
-    from node.backoffice.founding.texts import tr
+    from node.backoffice.founding import texts
 
     terminal, home = session.terminal, session.home
     checked = check(terminal, folder, _own_keys())
@@ -100,7 +102,7 @@ def accept_founding(folder: Path, /, *, number: str | None = None) -> None:
     write_whole(home.path / "account-board.json", msgspec.json.encode(account))
     write_whole(pinned, genesis)
     terminal.show(
-        {"slip": str(slip), "number": founding.number}, tr(terminal.language, "accepted_person", slip)
+        {"slip": str(slip), "number": founding.number}, terminal.translate(texts.ACCEPTED_PERSON(file=slip))
     )
 
 

@@ -8,18 +8,18 @@ from typing import Final, NamedTuple
 
 import msgspec
 
+from node.backoffice.founding import texts
 from node.backoffice.founding.genesis import FOUNDING_FOLDER
 from node.backoffice.founding.problems import FoundingRefused
 from node.backoffice.founding.rehearsal import name_rehearsal, read_earlier
 from node.backoffice.founding.single_founder import FoundingSetup, prepare, write_folder
 from node.backoffice.founding.summary import describe_founding
-from node.backoffice.founding.texts import tr
 from node.cli.found_output import failure_of_founding
 from node.cli.operator.found_questions import Said, prompt_coop, prompt_founders
 from node.cli.operator.init import generate_node_keys, make_node_folder
 from node.cli.operator.target_node import BOARD_FILE, own_secrets
 from node.cli.prompts import Unclear, prompt_for
-from node.cli.session import session
+from node.cli.session import session, tr
 from node.common.config import CONFIG_FILE, Config
 from node.common.errors import OperationError
 from node.common.failure import Exit, Failure
@@ -37,6 +37,8 @@ PHRASE_FILE: Final = "recovery-phrase.txt"
 BOARD_KEY: Final = "board"
 PLACES_ASKED: Final = (3, 9)
 """Words of the phrase that the founder must have written down."""
+WORD_LISTS: Final = {"zh": Language.CHINESE}
+"""The languages other than English in which a recovery phrase can be written."""
 CLEAR_SCREEN: Final = "\x1b[2J\x1b[3J\x1b[H"
 
 
@@ -73,7 +75,7 @@ def found(config: Config, said: Said, keys: Keys, *, trial: bool, again: bool, r
     if rehearsal:
         answers = replace(answers, chain=name_rehearsal(said.chain or answers.chain))
     passphrase = None if keys.plain else _read_passphrase(keys.passphrase_file)
-    phrase = new_phrase(Language.CHINESE if terminal.language == "zh" else Language.ENGLISH)
+    phrase = new_phrase(WORD_LISTS.get(terminal.language, Language.ENGLISH))
     is_made = (config.home / CONFIG_FILE).exists() and not again
     node_keys = own_secrets(config) if is_made else generate_node_keys()
     try:
@@ -162,21 +164,21 @@ def _read_passphrase(file: Path | None) -> str:
             Exit.USAGE,
         )
     while True:
-        first = terminal.secret(tr(terminal.language, "ask_passphrase") + ": ")
-        if first and terminal.secret(tr(terminal.language, "ask_again") + ": ") == first:
+        first = terminal.secret(tr(texts.ASK_PASSPHRASE) + ": ")
+        if first and terminal.secret(tr(texts.ASK_AGAIN) + ": ") == first:
             return first
-        sys.stderr.write(f"  {tr(terminal.language, 'differ')}\n")
+        sys.stderr.write(f"  {tr(texts.PASSPHRASES_DIFFER)}\n")
 
 
 def _show_phrase(phrase: Phrase) -> None:
     """Show the recovery phrase once, and ask for two of its words."""
-    language, words = session.terminal.language, phrase.reveal().split()
+    words = phrase.reveal().split()
     rows = [words[at : at + 4] for at in range(0, len(words), 4)]
     shown = "\n".join(
         "  " + "".join(f"{at * 4 + n:>3} {word:<12}" for n, word in enumerate(row, 1))
         for at, row in enumerate(rows)
     )
-    sys.stderr.write(f"\n{tr(language, 'phrase')}\n\n{shown}\n\n{tr(language, 'on_paper')}")
+    sys.stderr.write(f"\n{tr(texts.PHRASE)}\n\n{shown}\n\n{tr(texts.ON_PAPER)}")
     sys.stderr.flush()
     sys.stdin.readline()
     sys.stderr.write(CLEAR_SCREEN)
@@ -184,9 +186,9 @@ def _show_phrase(phrase: Phrase) -> None:
 
         def read(text: str, word: str = words[place - 1]) -> None:
             if unicodedata.normalize("NFKD", text).lower() != word:
-                raise Unclear(tr(language, "not_that_word"))
+                raise Unclear(tr(texts.NOT_THAT_WORD))
 
-        prompt_for(session.terminal, "", tr(language, "ask_word", place), read, None)
+        prompt_for(session.terminal, "", tr(texts.ASK_WORD, number=place), read, None)
 
 
 # --- files
@@ -214,12 +216,12 @@ def _write(config: Config, who: str, sitting: FoundingSetup, summary: str, passp
 
 
 def _show_founded(config: Config, sitting: FoundingSetup) -> None:
-    language, founding = session.terminal.language, sitting.founding
+    founding = sitting.founding
     wallet = config.home / FOUNDER_FOLDER
     lines = [
-        tr(language, "founded", founding.plan.name),
-        f"  {tr(language, 'chain'):<8} {founding.genesis.name}",
-        f"  {tr(language, 'number'):<8} {founding.number}",
+        tr(texts.FOUNDED, name=founding.plan.name),
+        f"  {tr(texts.CHAIN_LABEL):<8} {founding.genesis.name}",
+        f"  {tr(texts.FINGERPRINT_LABEL):<8} {founding.number}",
     ]
     value = {
         "home": str(config.home),
@@ -230,7 +232,7 @@ def _show_founded(config: Config, sitting: FoundingSetup) -> None:
     }
     if session.terminal.yes:
         value["phraseFile"] = str(config.home / PHRASE_FILE)
-        lines.append(tr(language, "phrase_file", value["phraseFile"]))
+        lines.append(tr(texts.PHRASE_FILE, file=value["phraseFile"]))
     if find_wallet() != wallet:
-        lines.append(tr(language, "wallet", wallet))
-    session.terminal.show(value, "\n".join([*lines, tr(language, "next")]))
+        lines.append(tr(texts.WALLET, folder=wallet))
+    session.terminal.show(value, "\n".join([*lines, tr(texts.NEXT_RUN)]))

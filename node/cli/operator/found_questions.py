@@ -8,6 +8,7 @@ from datetime import datetime, timedelta
 from typing import Final, NamedTuple, TypeVar
 from zoneinfo import ZoneInfo
 
+from node.backoffice.founding import texts
 from node.backoffice.founding.answers import Answers, suggest_chain
 from node.backoffice.founding.cards import is_name
 from node.backoffice.founding.locale_defaults import (
@@ -18,12 +19,11 @@ from node.backoffice.founding.locale_defaults import (
     usual_decimals,
 )
 from node.backoffice.founding.plan_writer import find_usual
-from node.backoffice.founding.texts import tr
 from node.backoffice.terms.context import KINDS, Coop, Currency
 from node.backoffice.terms.notation import Money, Unreadable
 from node.cli.prompts import Unclear, prompt_for
-from node.cli.session import session
-from node.common.i18n.message import _
+from node.cli.session import session, tr
+from node.common.i18n.message import Message, _
 from node.common.i18n.translation import as_message
 from protocol.params import ASSET_DECIMALS_MAX
 
@@ -51,21 +51,29 @@ def prompt_coop(said: Said) -> Answers:
     terminal = session.terminal
 
     def put(
-        option: str, question: str, read: Callable[[str], T], given: str | None, usual: str = "", *more: str
+        option: str, question: Message, read: Callable[[str], T], given: str | None, usual: str = ""
     ) -> T:
-        return prompt_for(terminal, f"--{option}", tr(terminal.language, question, *more), read, given, usual)
+        return prompt_for(terminal, f"--{option}", tr(question), read, given, usual)
 
-    name = put("name", "ask_name", _parse_name, said.name)
-    kind = put("kind", "ask_kind", _parse_kind, said.kind, str(KIND_USUAL))
-    symbol = put("currency", "ask_currency", _parse_symbol, said.currency, guess_currency())
-    decimals = put("decimals", "ask_decimals", _parse_decimals, said.decimals, str(usual_decimals(symbol)))
-    zone = put("zone", "ask_zone", _parse_zone, said.zone, guess_zone())
+    name = put("name", texts.ASK_NAME, _parse_name, said.name)
+    kind = put("kind", texts.ASK_KIND, _parse_kind, said.kind, str(KIND_USUAL))
+    symbol = put("currency", texts.ASK_CURRENCY, _parse_symbol, said.currency, guess_currency())
+    decimals = put(
+        "decimals", texts.ASK_DECIMALS, _parse_decimals, said.decimals, str(usual_decimals(symbol))
+    )
+    zone = put("zone", texts.ASK_ZONE, _parse_zone, said.zone, guess_zone())
     offsets = list_offsets(zone, datetime.now().year)
     ahead = offsets[0]
     if len(offsets) > 1 or said.offset is not None:
-        ahead = put("offset", "ask_offset", _parse_offset, said.offset, _format_offset(offsets[0]))
+        ahead = put("offset", texts.ASK_OFFSET, _parse_offset, said.offset, _format_offset(offsets[0]))
     usual = str(find_usual(kind)["price"])
-    price = put("share-price", "ask_price", _price_reader(symbol, decimals), said.share_price, usual, symbol)
+    price = put(
+        "share-price",
+        texts.ASK_PRICE(currency=symbol),
+        _price_reader(symbol, decimals),
+        said.share_price,
+        usual,
+    )
     chain = said.chain or suggest_chain(name, kind)
     return Answers(name, kind, symbol, decimals, zone.key, ahead, price, chain)
 
@@ -73,7 +81,7 @@ def prompt_coop(said: Said) -> Answers:
 def prompt_founders(given: str | None) -> str:
     """Ask who founds, in one word."""
     terminal = session.terminal
-    return prompt_for(terminal, "--who", tr(terminal.language, "ask_who"), _parse_who, given, _guess_who())
+    return prompt_for(terminal, "--who", tr(texts.ASK_WHO), _parse_who, given, _guess_who())
 
 
 def _parse_name(text: str) -> str:

@@ -7,6 +7,7 @@ from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
 
+from node.backoffice.founding import texts
 from node.backoffice.founding.cards import OPERATOR, Card, format_card, is_host, is_name
 from node.backoffice.founding.ceremony import SUMMARY_FILE, Checked, save_folder
 from node.backoffice.founding.genesis import (
@@ -20,12 +21,11 @@ from node.backoffice.founding.genesis import (
 from node.backoffice.founding.plan_writer import find_lost, format_founding
 from node.backoffice.founding.problems import Fault, FoundingRefused
 from node.backoffice.founding.summary import describe_founding
-from node.backoffice.founding.texts import tr
 from node.backoffice.terms.form import BadTerms, describe_problems
 from node.cli.found_output import accept, check, failure_of_founding, show_founding
 from node.cli.operator.found_questions import Said, prompt_coop
 from node.cli.operator.target_node import own_secrets
-from node.cli.session import session
+from node.cli.session import session, tr
 from node.common.config import CONFIG_FILE, CONSENSUS_KEY, NODE_KEY, Config, Peer, is_loopback, render
 from node.common.errors import disk_errors
 from node.common.failure import Exit, Failure
@@ -53,22 +53,22 @@ def begin(
         known = _place_fee(read_toml_file(file).table)
         text = _fill_up(known)
         if text == read_text_file(file):
-            done = "complete"
+            done, message = "complete", texts.COMPLETE
         else:
             write_whole(file.with_suffix(".before.toml"), file.read_bytes())
-            done = "filled"
+            done, message = "filled", texts.FILLED
     else:
         known = {
-            **prompt_coop(said).tr(datetime.now(UTC)),
+            **prompt_coop(said).to_table(datetime.now(UTC)),
             "board": {"threshold": threshold or len(board) // 2 + 1, "members": list(board)},
             "operators": {"validators": list(operators)},
             "offices": {"cashier": [], "custodian": [], "registrar": [], "desk": []},
         }
-        text, done = _fill_up(known), "written"
+        text, done, message = _fill_up(known), "written", texts.WRITTEN
     with disk_errors("found.disk", _("write {file}", file=file)):
         (folder / CARDS_FOLDER).mkdir(parents=True, exist_ok=True)
         write_whole(file, text.encode())
-    lines = [tr(terminal.language, done, file), tr(terminal.language, "next_new", folder)]
+    lines = [tr(message, file=file), tr(texts.NEXT_NEW, folder=folder)]
     terminal.show({"file": str(file), "done": done}, "\n".join(lines))
 
 
@@ -142,7 +142,7 @@ def write_operator_card(config: Config, name: str, host: str, port: int, out: Pa
     with disk_errors("found.disk", _("write {file}", file=file)):
         write_whole(file, format_card(card, (node, consensus)).encode())
     terminal = session.terminal
-    terminal.show({"file": str(file), "name": name}, tr(terminal.language, "card", file))
+    terminal.show({"file": str(file), "name": name}, tr(texts.CARD_WRITTEN, file=file))
 
 
 def make_document(folder: Path, *, dry_run: bool) -> None:
@@ -162,7 +162,7 @@ def make_document(folder: Path, *, dry_run: bool) -> None:
         with disk_errors("found.disk", _("write {genesis_file}", genesis_file=GENESIS_FILE)):
             write_whole(folder / SUMMARY_FILE, ("\n".join(summary) + "\n").encode())
             write_whole(folder / GENESIS_FILE, founding.genesis.encode())
-    following = tr(terminal.language, "next_dry" if dry_run else "next_make", folder)
+    following = tr(texts.NEXT_DRY if dry_run else texts.NEXT_MAKE, folder=folder)
     show_founding(terminal, founding, {"written": not dry_run}, ["", following])
 
 
@@ -221,7 +221,7 @@ def accept_as_operator(config: Config, folder: Path, number: str | None) -> None
         write_whole(config.home / CONFIG_FILE, settings.encode())
         write_whole(config.genesis_path, genesis)
     value = {"slip": str(slip), "number": checked.founding.number, "home": str(config.home)}
-    terminal.show(value, tr(terminal.language, "accepted_node", slip))
+    terminal.show(value, tr(texts.ACCEPTED_NODE, file=slip))
 
 
 def _add_peers(config: Config, checked: Checked) -> Config:

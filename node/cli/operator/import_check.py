@@ -141,7 +141,7 @@ def _prompt(question: Question, decimals: int, *, private: bool) -> Answer | Non
     if question.amounts:
         form = "; ".join(f"{name}=..." for name in question.amounts)
         lines.append(_("or other amounts: {form}", form=form))
-    sys.stderr.write(_list([terminal.translate(line) for line in lines]))
+    sys.stderr.write(_list(lines))
 
     def read_typed(text: str) -> Answer | None:
         try:
@@ -155,9 +155,10 @@ def _prompt(question: Question, decimals: int, *, private: bool) -> Answer | Non
 
 def _list(lines: Sequence[str]) -> str:
     """Return choices below each other; many short ones as a paragraph."""
-    if all(" " not in line and "（" not in line for line in lines):
-        return textwrap.fill("  ".join(lines), 100, initial_indent="  ", subsequent_indent="  ") + "\n"
-    return "".join(f"  {line}\n" for line in lines)
+    shown = list(map(session.terminal.translate, lines))
+    if all(" " not in line for line in lines):
+        return textwrap.fill("  ".join(shown), 100, initial_indent="  ", subsequent_indent="  ") + "\n"
+    return "".join(f"  {line}\n" for line in shown)
 
 
 def _no_answer(why: Message) -> Failure:

@@ -9,12 +9,13 @@ from typing import Final
 
 from node.backoffice.importer.parsing.account_classes import AccountClasses
 from node.backoffice.importer.parsing.dates import read_day
+from node.backoffice.importer.parsing.field_labels import FIELD_LABELS
 from node.backoffice.importer.parsing.findings import CellRef, Choice, Finding
 from node.backoffice.importer.parsing.layout import Layout
 from node.backoffice.importer.parsing.numbers import is_damaged, split_number
 from node.backoffice.importer.parsing.questions import Findings
 from node.backoffice.importer.parsing.sheets import Cell, get_cell, name_cell, show
-from node.backoffice.importer.parsing.synonyms import Meaning, describe_fields, fold
+from node.backoffice.importer.parsing.synonyms import Meaning, fold
 from node.common.i18n.message import _
 
 
@@ -225,7 +226,7 @@ class _Candidates:
         )
         about = (sorted(map(fold, filter(None, self._headings))), fold(column.heading) or at)
         choices = [Choice(IGNORE, _("ignore this column"))]
-        choices += [Choice(field, usual) for field, usual in describe_fields().items() if field != IGNORE]
+        choices += [Choice(field, usual) for field, usual in FIELD_LABELS.items() if field != IGNORE]
         answer = self._inquiry.ask(finding, choices, about)
         if answer is None:
             self.open.add(at)

@@ -189,7 +189,5 @@ def _list_findings(findings: Sequence[Finding], private: bool) -> Iterator[Messa
 
 def _line_up(rows: Sequence[Sequence[str]], language: str, right: tuple[int, ...]) -> list[str]:
     """Return rows as indented lines whose columns line up."""
-    texts = [
-        [one.zh if language == "zh" and isinstance(one, Message) else one for one in row] for row in rows
-    ]
+    texts = [[one.render(language) if isinstance(one, Message) else one for one in row] for row in rows]
     return indent(line_up(texts, right), "  ").splitlines()

@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Any, Final, NamedTuple
 
 from node.backoffice.importer.source_data import ImportOptions
-from node.common.i18n.message import Message, _, two_texts
+from node.common.i18n.message import _
 from node.common.i18n.shared_messages import CORRECT_THE_LINE
 from node.common.parsing import BadInput
 from node.common.toml_file import read_toml_file
@@ -42,14 +42,6 @@ class Meaning(NamedTuple):
 def fold(text: str) -> str:
     """Return the letters and digits of a text, in lower case and without accents."""
     return re.sub(r"[^\w%]|_", "", unicodedata.normalize("NFKD", text).casefold().replace("#", "no"))
-
-
-def describe_fields() -> dict[str, Message]:
-    """Return all that a column can be, each with its most usual heading in both languages."""
-    return {
-        field: two_texts(headings[0], next(one for one in headings if not one.isascii()))
-        for field, headings in load_packaged(HEADINGS_FILE)["headings"].items()
-    }
 
 
 @cache

@@ -24,7 +24,8 @@ from node.backoffice.importer.parsing.numbers import (
 from node.backoffice.importer.parsing.questions import Findings
 from node.backoffice.importer.parsing.sheets import Cell, Row, get_cell, name_cell, show
 from node.backoffice.importer.parsing.synonyms import fold
-from node.common.i18n.message import Message, _, two_texts
+from node.common.i18n.dates import say_long_date
+from node.common.i18n.message import Message, _
 from node.common.parsing import normalise
 from protocol.params import AMOUNT_MAX
 
@@ -354,7 +355,7 @@ class Table:
         sample = next((cell for cell, days in known.items() if len(set(days.values())) > 1), None)
         if proofs or sample is None:
             return next(iter(proofs), DAY_FIRST)
-        choices = [Choice(order, _format_day(known[sample][order])) for order in (DAY_FIRST, MONTH_FIRST)]
+        choices = [Choice(order, say_long_date(known[sample][order])) for order in (DAY_FIRST, MONTH_FIRST)]
         text = _("which date is this?")
         facts = {"column": name_cell(column.index), "value": show(sample)}
         finding = Finding("date.order", self._locate(column, cells, sample), text, show(sample), facts)
@@ -376,8 +377,8 @@ class Table:
             return False
         day = doubtful[0]
         choices = [
-            Choice("right", _format_day(day)),
-            Choice("swapped", _format_day(day.replace(month=day.day, day=day.month))),
+            Choice("right", say_long_date(day)),
+            Choice("swapped", say_long_date(day.replace(month=day.day, day=day.month))),
         ]
         text = _(
             "only days up to the 12th were stored as dates in this column, so day and month may have been "
@@ -395,10 +396,6 @@ def _any_after_12th(days: Iterable[date]) -> bool:
 
 def _is_no_day(cell: Cell) -> bool:
     return cell is None or (not isinstance(cell, date) and not str(cell).strip(" -–—0/."))
-
-
-def _format_day(day: date) -> Message:
-    return two_texts(f"{day.day} {day:%B} {day.year}", f"{day.year}年{day.month}月{day.day}日")
 
 
 def _parse_rate(text: str, heading: str) -> int | None:

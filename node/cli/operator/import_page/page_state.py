@@ -37,11 +37,11 @@ Starts: TypeAlias = dict[str, Annotated[int, msgspec.Meta(ge=0)]]
 def encode_json(value: object, language: str) -> bytes:
     """Encode data, and the messages in it in a language."""
 
-    def tr(message: object) -> str:
+    def render(message: object) -> str:
         assert isinstance(message, Message), f"{type(message).__name__} has no JSON"
-        return _as_text(message.zh if language == "zh" else str(message))
+        return _as_text(message.render(language))
 
-    return msgspec.json.encode(value, enc_hook=tr)
+    return msgspec.json.encode(value, enc_hook=render)
 
 
 def describe_failure(failure: Failure) -> dict[str, Any]:

@@ -7,7 +7,6 @@ from tempfile import TemporaryDirectory
 
 from cyclopts import App
 
-from node.cli.operator.rejoin import find_own
 from node.cli.operator.target_node import read_passphrase
 from node.cli.session import session, tr
 from node.common.config import CONFIG_FILE, CONSENSUS_KEY, NODE_KEY, Config, load
@@ -16,6 +15,7 @@ from node.common.failure import Failure
 from node.common.files import write_whole
 from node.common.i18n.message import _
 from node.common.plugins.loading import install_plugins
+from node.daemon.admin.rejoin import find_own
 from node.store.backup.create import OnHeight, write_backup
 from node.store.backup.folder import GENESIS, SETTINGS, BackupFolder, missing
 from node.store.backup.key_backup import read_passphrase_file, restore_keys, save_keys

@@ -29,6 +29,7 @@ from protocol.chain.genesis import Genesis, decode_genesis
 from protocol.crypto import SecretKey
 
 if TYPE_CHECKING:
+    from node.daemon.admin.readiness import LocalNode
     from node.daemon.consensus.consensus_keys import OwnKeys
 
 BOARD_FOLDER = "board"
@@ -133,6 +134,13 @@ def find_place() -> TargetNode:
         "cli.no_node",
         Exit.USAGE,
     )
+
+
+def open_node(config: Config) -> "LocalNode":
+    """Return a node of this machine; its passphrase is asked for when a key is needed."""
+    from node.daemon.admin.readiness import LocalNode
+
+    return LocalNode(config, client_of(config), lambda: read_passphrase(config))
 
 
 def own_keys(config: Config) -> "OwnKeys":

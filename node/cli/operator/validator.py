@@ -4,31 +4,19 @@ A fresh key for it is `rotation.py`; which engine and validators certify is `con
 """
 
 from pathlib import Path
-from typing import Annotated, Any, Final
+from typing import Annotated, Any
 
 from cyclopts import Parameter
 
-from node.cli.operator.target_node import client_of, find_place, own_keys, read_passphrase
+from node.cli.operator.target_node import find_place, open_node
 from node.cli.session import session, tr
-from node.client.board import load_council, send_as_council, send_call
-from node.client.rpc import RpcClient
-from node.client.transactions import sign_transaction
-from node.common.config import NODE_KEY, VERSION, Config
+from node.client.board import load_council, send_as_council
 from node.common.errors import OperationError
 from node.common.failure import Exit, Failure, failure_of_error, slug_of
 from node.common.i18n.message import _
 from node.common.i18n.shared_messages import NAME_ONE, NOBODY
-from node.daemon.consensus.consensus_keys import OwnKey, OwnKeys
-from node.wallet.keyring import Keyring
-from protocol import crypto
-from protocol.chain.genesis import decode_genesis
-from protocol.chain.validators import EngineKind
-from protocol.contracts.policies import address_of_key
-from protocol.contracts.registry import conduct, epochs
-from protocol.contracts.registry.epochs import compute_ready_digest
-
-LAG_BLOCKS_MAX: Final = 10
-"""Further behind, a node is still catching up."""
+from node.daemon.admin.readiness import report_ready
+from protocol.contracts.registry import conduct
 
 
 def validator_ready(*, node: Annotated[tuple[str, ...], Parameter(negative=())] = ()) -> None:
@@ -51,7 +39,7 @@ def validator_ready(*, node: Annotated[tuple[str, ...], Parameter(negative=())] 
     for config in configs:
         if not node or config.operator in node:
             try:
-                said.append(report_ready(config))
+                said.append(report_ready(open_node(config)))
             except (Failure, OperationError) as refusal:
                 refused.append((config.operator, refusal))
     if said:
@@ -141,56 +129,3 @@ def evidence_lines(answer: dict[str, Any]) -> list[str]:
     if names:
         lines.append(tr("Excluded from future epochs until reinstated by the board: {names}", names=names))
     return lines
-
-
-def report_ready(config: Config, key: OwnKey | None = None) -> dict[str, Any]:
-    """Say that a node could take part in a next epoch, under the key that it signs with, or under another.
-
-    Raises:
-        Failure: it lags, has no key that may sign, or it is refused.
-    """
-    client = client_of(config)
-    status = client.call("node_getStatus")
-    if status["targetHeight"] - status["height"] > LAG_BLOCKS_MAX:
-        raise Failure(
-            _("{operator} was not declared ready: it is too far behind.", operator=config.operator),
-            _(
-                "rule: a node must be at most {most} blocks behind to be ready; it is at block {height:,} of "
-                "{target_height:,}.",
-                most=LAG_BLOCKS_MAX,
-                height=status["height"],
-                target_height=status["targetHeight"],
-            ),
-            _("wait until it has caught up: coopd status"),
-            "registry.not_synced",
-        )
-    ring = Keyring(config.keys_path)
-    node = ring.load(NODE_KEY, read_passphrase(config))
-    keys = own_keys(config)
-    key = key or _choose_key(config, keys, client)
-    public_key = key.public_key
-    proof = crypto.sign(keys.load(key), compute_ready_digest(node.public_key, public_key))
-    genesis = decode_genesis(config.genesis_path.read_bytes())
-    address = address_of_key(node.public_key)
-    said = (config.operator, f"coopd {VERSION}", sum(EngineKind), int(status["height"]))
-    call = epochs.ready.instruction(address, node.public_key, public_key, proof, *said)
-    receipt = send_call(client, genesis, address, call, lambda tx: sign_transaction(genesis, tx, node))
-    return {"operator": config.operator, "height": receipt["height"], "consensusKey": "0x" + public_key.hex()}
-
-
-def _choose_key(config: Config, keys: OwnKeys, client: RpcClient) -> OwnKey:
-    """Return the key with which a node signs now, else the newest one that may sign."""
-    running = {one["consensusKey"] for one in client.call("chain_getMigration")["epoch"]["validators"]}
-    usable = [key for key in keys.list() if key.may_sign]
-    signing = [key for key in usable if "0x" + key.public_key.hex() in running]
-    if not usable:
-        raise Failure(
-            _(
-                "{operator} was not declared ready: it has no consensus key that is allowed to sign.",
-                operator=config.operator,
-            ),
-            _("rule: a key whose signing state has been lost can no longer sign."),
-            _("give it a new key: coopd validator rotate", "validator"),
-            "sign_state.missing",
-        )
-    return (signing or usable)[-1]

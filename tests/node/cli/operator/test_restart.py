@@ -9,13 +9,14 @@ from typing import Any
 
 import pytest
 
-from node.cli.operator.restart import _describe, _read, check_fits, find_promises, sign
+from node.cli.operator.restart import sign
 from node.cli.session import session
 from node.cli.terminal import Terminal
 from node.client.verify.epochs import EpochChain, Seal
 from node.common.config import CONSENSUS_KEY, Config
 from node.common.errors import OperationError
 from node.common.failure import Failure
+from node.daemon.admin.restart import check_fits, describe_restart, find_promises, read_restart
 from node.daemon.consensus.signer import Signer, SignKind, SignPosition
 from node.devtools.localnet.cluster import write_board
 from node.devtools.localnet.demo_genesis import BOARD, BOARD_THRESHOLD, board_policy, demo_address, demo_key
@@ -99,8 +100,8 @@ def test_no_file_raises_anything_but_a_refusal(chain: SmallChain, tmp_path: Path
         file = tmp_path / "restart"
         file.write_bytes(codec.encode(value))
         try:
-            restart = _read(file)
-            _describe(restart)
+            restart = read_restart(file)
+            describe_restart(restart)
             check_fits(restart, chain.store)
         except OperationError:
             refused += 1
@@ -109,7 +110,7 @@ def test_no_file_raises_anything_but_a_refusal(chain: SmallChain, tmp_path: Path
     assert refused > 500
     file.write_bytes(good.encode() + bytes(RESTART_BYTES_MAX))
     with pytest.raises(OperationError):
-        _read(file)
+        read_restart(file)
 
 
 def test_members_of_the_council_sign_one_after_another(
@@ -134,12 +135,12 @@ def test_members_of_the_council_sign_one_after_another(
     shown = sign_at("village", first)
     assert not shown["ratified"] and len(shown["signed"]) == 1 and len(shown["missing"]) == 2
     with pytest.raises(OperationError):
-        check_fits(_read(file), chain.store)
+        check_fits(read_restart(file), chain.store)
     assert sign_at("village again", first)["signed"] == shown["signed"]
     shown = sign_at("town", third)
     assert shown["ratified"] and len(shown["signed"]) == 2 and shown["unsound"] == []
-    check_fits(_read(file), chain.store)
-    other = replace(_read(file), council=demo_address("ada"))
+    check_fits(read_restart(file), chain.store)
+    other = replace(read_restart(file), council=demo_address("ada"))
     file.write_bytes(other.encode())
     with pytest.raises(OperationError, match="none of the keys here"):
         sign_at("elsewhere", second)

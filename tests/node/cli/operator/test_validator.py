@@ -7,22 +7,19 @@ from typing import Any
 import pytest
 
 from node.cli.operator import validator
-from node.cli.operator.validator import LAG_BLOCKS_MAX, report_ready, validator_ready
+from node.cli.operator.validator import validator_ready
 from node.cli.terminal import render_failure
 from node.common.config import Config
 from node.common.errors import OperationError
 from node.common.failure import Failure
+from node.daemon.admin.readiness import LAG_BLOCKS_MAX, LocalNode, report_ready
 
 
 @pytest.mark.parametrize("behind", [LAG_BLOCKS_MAX, LAG_BLOCKS_MAX + 1])
-def test_who_lags_by_more_blocks_is_not_ready(
-    behind: int, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_who_lags_by_more_blocks_is_not_ready(behind: int, tmp_path: Path) -> None:
     client: Any = SimpleNamespace(call=lambda _: {"height": 100, "targetHeight": 100 + behind})
-    monkeypatch.setattr(validator, "client_of", lambda _: client)
-    monkeypatch.setattr(validator, "read_passphrase", lambda _: None)
     with pytest.raises((Failure, OperationError)) as refused:
-        report_ready(Config(tmp_path))
+        report_ready(LocalNode(Config(tmp_path), client, lambda: None))
     lags = isinstance(refused.value, Failure) and refused.value.label == "registry.not_synced"
     assert lags is (behind > LAG_BLOCKS_MAX), "else it goes on, and has no key here"
 
@@ -37,6 +34,7 @@ def test_one_node_that_is_down_keeps_no_other_from_saying_it(
 
     nodes = [SimpleNamespace(operator=name) for name in ("n1", "n2", "n3")]
     monkeypatch.setattr(validator, "find_place", lambda: SimpleNamespace(configs=nodes))
+    monkeypatch.setattr(validator, "open_node", lambda config: config)
     monkeypatch.setattr(validator, "report_ready", say)
     with pytest.raises(Failure) as refused:
         validator_ready()

@@ -2,8 +2,8 @@
 
 import pytest
 
-from node.cli.operator.rejoin import Own, find_first_block
 from node.common.failure import Failure
+from node.daemon.admin.rejoin import Own, find_first_block
 from node.daemon.sync.peer_heights import PeerAnswer
 from protocol.types import Height
 

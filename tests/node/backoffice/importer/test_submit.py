@@ -146,7 +146,7 @@ def test_a_load_gives_up_when_nothing_moves(chain, tmp_path, monkeypatch):
 
     def fail_after_the_start(calls, call):
         if calls > 1:
-            raise OperationError("node.not_ready", *[verbatim("no quorum", "不足法定数")] * 3)
+            raise OperationError("node.not_ready", *[verbatim("no quorum")] * 3)
         return call()
 
     error = refusal("books.stalled", load_book, Disturbed(chain, fail_after_the_start), book, chain.registrar)

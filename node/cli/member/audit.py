@@ -18,7 +18,7 @@ from node.common.errors import disk_errors
 from node.common.failure import Exit, Failure
 from node.common.files import write_new
 from node.common.i18n.columns import line_up
-from node.common.i18n.message import _
+from node.common.i18n.message import Message, _
 from node.common.i18n.shared_messages import NOTHING_SIGNED
 from node.common.parsing import normalise, parse_date, read_number
 from protocol.addresses import parse_address
@@ -30,11 +30,11 @@ from protocol.params import UINT32_MAX
 from protocol.vm.program import NO_ACTOR, acted_by
 
 SCOPES: Final = {
-    "books": (Scope.BOOKS, "本社账簿"),
-    "accounts": (Scope.ACCOUNTS, "社员账户"),
-    "loans": (Scope.LOANS, "贷款"),
-    "votes": (Scope.VOTES, "表决和职务"),
-    "names": (Scope.NAMES, "姓名"),
+    "books": (Scope.BOOKS, _("books", "audit scope")),
+    "accounts": (Scope.ACCOUNTS, _("accounts", "audit scope")),
+    "loans": (Scope.LOANS, _("loans", "audit scope")),
+    "votes": (Scope.VOTES, _("votes", "audit scope")),
+    "names": (Scope.NAMES, _("names", "audit scope")),
 }
 
 audit_app = App(
@@ -73,7 +73,7 @@ def engage(
     first, last = (_parse_day(text, actor.words) for text in (from_day, to_day))
     address, ends = session.home.find_address(reader), actor.words.last_second(until)
     terms = Terms(address, getattr(ReaderKind, kind.upper()), _parse_scope(scope), first, last, ends)
-    _decide(actor, methods.engage.instruction(terms), ("Engage a reader", "委托查账"), propose, dry_run)
+    _decide(actor, methods.engage.instruction(terms), _("Engage a reader"), propose, dry_run)
 
 
 @audit_app.command
@@ -86,7 +86,7 @@ def end(engagement: int, /, *, propose: bool = False, dry_run: bool = False) -> 
         dry_run: Show what would happen, without signing or sending anything.
     """
     call = methods.end.instruction(read_number(engagement, 1, UINT32_MAX, "ENGAGEMENT"))
-    _decide(open_actor(), call, ("End an engagement", "结束审计委托"), propose, dry_run)
+    _decide(open_actor(), call, _("End an engagement"), propose, dry_run)
 
 
 @audit_app.command
@@ -99,12 +99,10 @@ def accept(finding: int, /, *, dry_run: bool = False) -> None:
     """
     actor, number = open_actor(), read_number(finding, 1, UINT32_MAX, "FINDING")
     call = methods.settle.instruction(actor.address, number, FindingState.ACCEPTED)
-    _decide(actor, call, ("Live with a finding", "审计问题不再整改"), True, dry_run)
+    _decide(actor, call, _("Live with a finding"), True, dry_run)
 
 
-def _decide(
-    actor: Account, call: tuple[Value, ...], title: tuple[str, str], by_vote: bool, dry_run: bool
-) -> None:
+def _decide(actor: Account, call: tuple[Value, ...], title: Message, by_vote: bool, dry_run: bool) -> None:
     if by_vote:
         from node.backoffice.terms.proposals import find_vote_for
         from protocol.contracts.voting.hearings import NO_DOCUMENT
@@ -113,7 +111,7 @@ def _decide(
         contract, method = session.contracts().methods[call[:2]]  # type: ignore[index]
         kind = int(find_vote_for(actor.words, {(contract.id, method.id): f"{contract.name}.{method.name}"}))
         program = pin_program((acted_by(NO_ACTOR, call),), actor.words.contracts)
-        call = propose.instruction(actor.address, kind, tr(*title), NO_DOCUMENT, program)
+        call = propose.instruction(actor.address, kind, tr(title), NO_DOCUMENT, program)
     show_receipt(act(actor, (call,), dry_run=dry_run), actor.words)
 
 
@@ -146,11 +144,11 @@ def engagements() -> None:
     lines = []
     for row in rows:
         terms = row["terms"]
-        scope = tr(", ").join(tr(en, zh) for en, (bit, zh) in SCOPES.items() if terms["scope"] & bit)
+        scope = tr(", ").join(tr(name) for bit, name in SCOPES.values() if terms["scope"] & bit)
         last = row["ended"] or terms["until"]
-        state = ("until {time}", "有效至 {time}")
+        state = _("until {time}")
         if row["ended"] or last < words.now:
-            state = ("ended {time}", "已于 {time} 结束")
+            state = _("ended {time}")
         lines.append(
             (
                 str(row["engagement"]),
@@ -158,7 +156,7 @@ def engagements() -> None:
                 format_choice("reader kind", ReaderKind.words()[terms["kind"]]),
                 scope,
                 f"{format_day(terms['firstDay'])} - {format_day(terms['lastDay'])}",
-                tr(*state, time=words.format_time(last)),
+                tr(state, time=words.format_time(last)),
             )
         )
     session.terminal.show(rows, line_up(lines) or tr("No auditor has been engaged."))

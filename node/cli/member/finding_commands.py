@@ -30,7 +30,7 @@ from protocol.crypto import sha256
 from protocol.params import ROLE_NAME_BYTES_MAX, UINT32_MAX
 from protocol.types import PublicKey
 
-_PARTS: Final = {"text": ("Found", "问题"), "answer": ("Answer", "答复")}
+_PARTS: Final = {"text": _("Found", "part of a finding"), "answer": _("Answer", "part of a finding")}
 
 
 def raise_finding(
@@ -120,7 +120,7 @@ def show_finding(finding: int, /) -> None:
     for part, label in _PARTS.items():
         if row[part] is not None:
             lines += [
-                tr(*label) + tr(":"),
+                tr(label) + tr(":"),
                 *["  " + format_line(one) for one in (said[part] or missing).splitlines()],
             ]
     session.terminal.show({**row, "words": said}, "\n".join(lines))

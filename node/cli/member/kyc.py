@@ -26,7 +26,7 @@ from node.client.submit import open_actor, open_words, query_all, run_query
 from node.common.errors import OperationError, disk_errors
 from node.common.failure import Failure
 from node.common.files import write_new, write_over
-from node.common.i18n.message import _
+from node.common.i18n.message import Message, _
 from node.common.i18n.shared_messages import KEEP_THE_PAPERS, NAME_A_NEW_FILE, SENTENCE_ABOUT
 from node.common.i18n.translation import as_message
 from node.common.parsing import read_json_file
@@ -68,7 +68,7 @@ def find_entries(commitments: list[bytes]) -> dict[bytes, Entry]:
     return {one: found[one] for one in commitments if one in found}
 
 
-def read_secret(prompt: str) -> str:
+def read_secret(prompt: Message) -> str:
     """Read a line that must not stand in the history of a shell: typed unseen, or from standard input."""
     return session.terminal.secret(prompt) if sys.stdin.isatty() else sys.stdin.readline().strip()
 
@@ -219,11 +219,11 @@ def erase(member: str, /, *, dry_run: bool = False) -> None:
     for commitment in () if dry_run else mine:
         vault.erase(commitment)
     said = (
-        ("ID documents of {member} that would be destroyed: {count}", "将销毁 {member} 的 {count} 份证件")
+        _("ID documents of {member} that would be destroyed: {count}")
         if dry_run
-        else ("ID documents of {member} destroyed: {count}", "已销毁 {member} 的 {count} 份证件")
+        else _("ID documents of {member} destroyed: {count}")
     )
-    session.terminal.note(tr(*said, member=member, count=len(mine)))
+    session.terminal.note(tr(said, member=member, count=len(mine)))
 
 
 @papers_app.command

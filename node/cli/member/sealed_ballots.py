@@ -15,9 +15,10 @@ from typing import Any, Final
 import msgspec
 
 from node.cli.member.actions import act, describe_receipt, show_receipt
-from node.cli.member.formatting import quote
+from node.cli.member.formatting import format_choice, quote
 from node.cli.member.member_session import session, tr
-from node.cli.member.vote_output import CHOICES, compute_closing
+from node.cli.member.vote_output import compute_closing
+from node.client.describe.values import say_choice
 from node.client.exports.schedule import format_appointment
 from node.client.profile import REMINDERS
 from node.client.submit import Account, open_actor, open_words
@@ -44,13 +45,14 @@ class Reminder(msgspec.Struct, frozen=True):
 
 
 def parse_choice(text: str) -> str:
-    """Return yes, no or abstain for what was typed in either language, or as the number of the choice.
+    """Return yes, no or abstain for what was typed in any language, or as the number of the choice.
 
     Raises:
         Failure: it is none of them.
     """
-    for choice, chinese in CHOICES.items():
-        if fold_name(text) in (choice, chinese, str(_NUMBERS[choice])):
+    for choice, number in _NUMBERS.items():
+        names = say_choice("vote", choice).render_all().values()
+        if fold_name(text) in (*map(fold_name, names), str(number)):
             return choice
     raise Failure(
         _("This is not a valid ballot."),
@@ -74,7 +76,7 @@ def seal(proposal: int, choice: str, /, *, dry_run: bool = False) -> None:
     member, file = words.member(actor.account), _ballot_file(actor, proposal)
     commitment = compute_commitment(actor.genesis.compute_hash(), proposal, member, _NUMBERS[choice], salt)
     opens, closes, calendar = found["ends"], compute_closing(found), file.with_suffix(".ics")
-    told = {"n": proposal, "title": quote(found["title"]), "en": choice, "zh": CHOICES[choice]}
+    told = {"n": proposal, "title": quote(found["title"]), "choice": format_choice("vote", choice)}
 
     def keep() -> None:
         ballots = [*_load_ballots(file), (choice, salt.hex())]
@@ -89,8 +91,8 @@ def seal(proposal: int, choice: str, /, *, dry_run: bool = False) -> None:
             )
 
     said = tr(
-        "Cast a sealed ballot ({en}) on proposal {n} {title}. After voting ends, this machine reveals it for "
-        "all to see.",
+        "Cast a sealed ballot ({choice}) on proposal {n} {title}. After voting ends, this machine reveals it "
+        "for all to see.",
         **told,
     )
     call = voting.commit.instruction(actor.address, proposal, commitment)

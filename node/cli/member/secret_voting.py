@@ -9,11 +9,10 @@ from typing import Any, Final
 import msgspec
 
 from node.cli.member.actions import act, show_receipt
-from node.cli.member.formatting import name_of
+from node.cli.member.formatting import format_choice, name_of
 from node.cli.member.member_session import session, tr
 from node.cli.member.rankings import read_ranking
 from node.cli.member.sealed_ballots import parse_choice
-from node.cli.member.vote_output import CHOICES
 from node.client.json_values import to_hex
 from node.client.profile import Connection
 from node.client.rows import decode_row
@@ -214,12 +213,8 @@ def _sign_tokens(actor: Account, proposal: int, place: int, key: ClerkKey, *, dr
         ]
         call = secret_ballots.sign_tokens.instruction(actor.address, proposal, tuple(signed))
         act(actor, (call,), said=tr("Sign {n} tokens.", n=len(signed)))
-    texts = (
-        ("Tokens awaiting signature: {n}", "等待签名的票：{n} 张")
-        if dry_run
-        else ("Tokens signed: {n}", "已签名：{n} 张")
-    )
-    session.terminal.show({"signed": 0 if dry_run else count}, tr(*texts, n=count))
+    text = _("Tokens awaiting signature: {n}") if dry_run else _("Tokens signed: {n}")
+    session.terminal.show({"signed": 0 if dry_run else count}, tr(text, n=count))
 
 
 def _prove_request(actor: Account, proposal: int, place: int, waiting: dict[str, Any]) -> bytes:
@@ -227,7 +222,7 @@ def _prove_request(actor: Account, proposal: int, place: int, waiting: dict[str,
     key = UNSIGNED.key(proposal, place, waiting["member"])
     proof = actor.client.call("gov_proveToken", proposal=proposal, clerk=place, member=waiting["member"])
     try:
-        __, value, __ = check_record_proof(proof, key, session.home.epochs())
+        value = check_record_proof(proof, key, session.home.epochs())[1]
         if value is None:
             raise Rejected(Code.BAD_PROOF, _("no such token was requested"))
     except Rejected as rejected:
@@ -256,7 +251,7 @@ def count_secret(proposal: int, /) -> None:
         result = {name: sums[number,] for name, number in _VOTES.items()}
         is_same = all(int(tally[name]) == count for name, count in result.items())
         line = tr(", ", "between clauses").join(
-            f"{tr(name, CHOICES[name])} {count:,}" for name, count in result.items()
+            f"{format_choice('vote', name)} {count:,}" for name, count in result.items()
         )
     else:
         standing = client.call("voting_candidates", proposal=proposal, at=at)["value"]

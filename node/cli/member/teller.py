@@ -11,7 +11,7 @@ from node.cli.member.actions import act, act_and_show, describe_calls, describe_
 from node.cli.member.activate import ActivationLetter, offer_file, open_letter
 from node.cli.member.devices import find_page
 from node.cli.member.kyc import find_entries, open_vault
-from node.cli.member.member_session import is_chinese, session, tr
+from node.cli.member.member_session import session, tr
 from node.client.arguments import NOTHING, split_call
 from node.client.instructions import list_calls
 from node.client.json_values import from_hex, to_hex
@@ -400,8 +400,7 @@ def _act_for(
     tx = card.build(actor.address, make_calls, COUNTER_GAS, read_clock(actor.client, actor.genesis))
     if dry_run:
         return _show_untried(actor, tx)
-    if is_chinese() or not session.terminal.yes:
-        session.terminal.note("\n".join(describe_calls(tx, actor.words)))
+    session.terminal.note("\n".join(describe_calls(tx, actor.words)))
     coop = actor.client.call("page_getSetup")["name"]
     receipt = _countersign(actor, card.sign(tx))
     slip = [
@@ -581,7 +580,7 @@ def _contact(address: str) -> str:
     return session.home.name_of(session.home.find_address(address))
 
 
-def _note(text: str) -> None:
+def _note(text: Message) -> None:
     session.terminal.note(session.terminal.translate(text))
 
 

@@ -144,7 +144,7 @@ def join_circles(village, dan):
     dan.click("Continue")
     dan.sign("2 seats pay 20.00 CNY every 7 days", "Order bid", "members Ada; Dan")
     dan.click("market", "Take a seat in circle 1 “market” and pay the deposit", "yes", "Continue")
-    dan.sign("goes down by 20.00 CNY", "could lose 20.00 CNY", "20.00 CNY each time and 40.00 CNY in all")
+    dan.sign("goes down by 20.00 CNY", "could lose 20.00 CNY", "20.00 CNY each time and 40.00 CNY in total")
     dan.see("Your participation", "40.00 CNY may still be collected")
     assert "Take a seat" not in dan.text()
     look_at(dan, "module-circle", ["en"], SIGHTS[1:])

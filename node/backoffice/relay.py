@@ -16,11 +16,11 @@ import msgspec
 from node.client.board import check_receipt
 from node.client.json_values import from_hex, to_hex
 from node.client.rpc import ASK_ANOTHER, RpcClient
+from node.client.signers import sign_proof
 from node.client.transactions import build_transaction, read_clock, send, sign_transaction
 from node.common.amounts import format_amount
 from node.common.failure import Failure, slug_of
 from node.common.i18n.message import Message, _
-from node.wallet.sign_in_proof import sign_proof
 from protocol import codec
 from protocol.addresses import choose_hrp, format_address
 from protocol.chain.block import Header, decode_header

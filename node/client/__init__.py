@@ -1,1 +1,53 @@
-"""The Python client of a co-op."""
+"""The Python client of a co-op: connect, query, simulate, sign, submit and verify.
+
+The names in `__all__` are the public API; the modules of this package are not. docs/python-client.md
+introduces it. Each name is imported when it is first used, so that a program loads only what it needs.
+"""
+
+from importlib import import_module
+from typing import TYPE_CHECKING, Final
+
+if TYPE_CHECKING:
+    from node.client.account import Account, Prepared
+    from node.client.client import Client
+    from node.client.errors import Duplicate, OutcomeUnknown, Refused
+    from node.client.receipt import Receipt
+    from node.client.signers import Signer
+    from node.client.verify.fork import Fork
+    from node.client.verify.statements import ProvenStatement
+    from node.common.failure import Failure
+
+__all__ = [
+    "Account",
+    "Client",
+    "Duplicate",
+    "Failure",
+    "Fork",
+    "OutcomeUnknown",
+    "Prepared",
+    "ProvenStatement",
+    "Receipt",
+    "Refused",
+    "Signer",
+]
+
+_MODULES: Final = {
+    "Account": "node.client.account",
+    "Client": "node.client.client",
+    "Duplicate": "node.client.errors",
+    "Failure": "node.common.failure",
+    "Fork": "node.client.verify.fork",
+    "OutcomeUnknown": "node.client.errors",
+    "Prepared": "node.client.account",
+    "ProvenStatement": "node.client.verify.statements",
+    "Receipt": "node.client.receipt",
+    "Refused": "node.client.errors",
+    "Signer": "node.client.signers",
+}
+
+if not TYPE_CHECKING:  # A type checker that saw this function would accept any name.
+
+    def __getattr__(name: str) -> object:
+        if name not in _MODULES:
+            raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
+        return getattr(import_module(_MODULES[name]), name)

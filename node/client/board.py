@@ -1,4 +1,4 @@
-"""Sign and send a decision of the council, with those of its keys that are in one folder.
+"""Sign and send a decision of the board, with those of its keys that are in one folder.
 
 The folder holds `account.json` (threshold and public keys, from which the address is made) and the keys that
 its owner has. When they are as many as decide, they sign one transaction. When they are fewer, one of them
@@ -6,37 +6,34 @@ proposes the call on the chain, and the others approve it there: no key ever tra
 """
 
 from collections.abc import Callable
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
+from functools import partial
 from pathlib import Path
-from typing import Any, Final, NoReturn
+from typing import Any, Final, NamedTuple
 
 import msgspec
 
-from node.cli.session import session, tr
+from node.client.account import Account
+from node.client.client import Client, trust_gateway
+from node.client.gas import GasTerms
+from node.client.receipt import Receipt
 from node.client.rpc import RpcClient
-from node.client.transactions import build_transaction, read_clock, send, sign_transaction
+from node.client.signers import KeyringSigner
+from node.client.transactions import read_clock
 from node.common.failure import Exit, Failure, failure_of_entry
 from node.common.i18n.message import _
 from node.common.parsing import read_json_file
 from node.common.rpc_errors import failure_of_receipt
 from node.wallet.keyring import Keyring
 from protocol import codec
-from protocol.addresses import choose_hrp, format_address
 from protocol.builtins import REGISTRY
 from protocol.chain.genesis import Genesis
 from protocol.chain.receipt import decode_receipt
-from protocol.chain.transaction import (
-    SignedTransaction,
-    Transaction,
-    assemble,
-    compute_tx_id,
-    make_signature,
-)
 from protocol.codec import Value
 from protocol.contracts.multisig.methods import propose, reveal
 from protocol.contracts.policies import LeafTag, address_of_key, compute_address
 from protocol.crypto import SecretKey
-from protocol.types import Address, Hash32
+from protocol.types import Address
 
 GAS_LIMIT: Final = 200_000
 """Above what any call of the registry takes; what is not used is not taken from the quota."""
@@ -57,6 +54,7 @@ class BoardSigner:
 
     Args:
         account: where the policy is not the one from which the address was made.
+        open_key: returns the key of a name. By default it opens only keys without a passphrase.
     """
 
     policy: Value
@@ -65,11 +63,16 @@ class BoardSigner:
     ring: Keyring
     names: tuple[str, ...]
     account: Address | None = None
+    open_key: Callable[[Keyring, str], SecretKey] = lambda ring, name: ring.load(name, None)
 
     @property
     def address(self) -> Address:
         """Return its address."""
         return self.account or compute_address(self.policy)
+
+    def list_signers(self) -> list[KeyringSigner]:
+        """List the keys that are here, as signers."""
+        return [KeyringSigner(self.ring, name, partial(self.open_key, self.ring)) for name in self.names]
 
     @property
     def is_complete(self) -> bool:
@@ -77,35 +80,12 @@ class BoardSigner:
         return len(self.names) >= self.threshold
 
 
-def load_council(home: Path) -> BoardSigner:
-    """Read the folder of a council's keys: no more of them than decide.
+class Proposed(NamedTuple):
+    """A call that waits for the other keys: its number, and the name of the key that proposed it."""
 
-    Raises:
-        Failure: there is none, it is malformed, or it holds no key of the council.
-    """
-    council = read_council(home)
-    if not council.names:
-        raise Failure(
-            _("Nothing was signed: none of the board's keys is here."),
-            _(
-                "rule: {threshold} of {size} keys must sign; none of them is in {path}.",
-                threshold=council.threshold,
-                size=council.size,
-                path=home / "keys",
-            ),
-            _("put a key there, or run the command on a machine that has one"),
-            "E1112 tx.needs_signatures",
-            Exit.MORE_SIGNATURES,
-        )
-    council = replace(council, names=council.names[: council.threshold])
-    session.terminal.note(
-        tr(
-            "Using the board's keys {names}, in {folder}:",
-            names=", ".join(council.names),
-            folder=home / "keys",
-        )
-    )
-    return council
+    receipt: Receipt
+    pending: int
+    key: str
 
 
 def read_council(home: Path) -> BoardSigner:
@@ -132,89 +112,82 @@ def read_council(home: Path) -> BoardSigner:
     return BoardSigner(policy, account.threshold, len(keys), ring, names)
 
 
-def send_as_council(
-    client: RpcClient,
-    genesis: Genesis,
-    council: BoardSigner,
-    call: Value,
-) -> dict[str, Any]:
-    """Sign a call with as many keys as decide, send it, and return the receipt.
+def submit_as_board(client: Client, board: BoardSigner, call: Value) -> Receipt:
+    """Sign a call with the board's keys, of which enough must be here, and submit it.
 
-    With fewer keys the call is proposed to the others, and the command ends with `Exit.MORE_SIGNATURES`.
+    Raises:
+        Refused, OutcomeUnknown: as `Prepared.submit`.
+    """
+    return submit_call(
+        client.account(*board.list_signers(), address=board.address, policy=board.policy), call
+    )
+
+
+def propose_as_board(client: Client, board: BoardSigner, call: Value) -> Proposed:
+    """Propose a call with one of the keys that are here, for the other key holders to approve.
+
+    Raises:
+        Failure: no key that is here has an account of its own; or as `submit_as_board`.
+    """
+    state = client.query("auth_account", address=board.address)
+    program = codec.encode(((_fetch_pin(client, call),), (call,)))
+    name = _find_proposer(client, board)
+    signer = board.list_signers()[board.names.index(name)]
+    proposer = client.account(signer, address=address_of_key(signer.public_key))
+    until = read_clock(client.context.rpc, client.genesis) + APPROVAL_SECONDS
+    calls = [propose.instruction(proposer.address, board.address, program, until)]
+    if state is None or state["policy"] is None:
+        calls.insert(0, reveal.instruction(board.address, board.policy))
+    receipt = submit_call(proposer, *calls)
+    return Proposed(receipt, int(propose.read(receipt.results[-1]).pending), name)
+
+
+def send_call(
+    rpc: RpcClient, genesis: Genesis, actor: Address, call: Value, key: SecretKey
+) -> dict[str, Any]:
+    """Sign a call with one key, send it to the operator's own node, and return the receipt.
 
     Raises:
         Failure: refused, or the outcome is unknown.
     """
-    known = _fetch_account(client, genesis, council.address)
-    is_revealed = known is not None and known["policy"] is not None
-    if not council.is_complete:
-        program = codec.encode(((_fetch_pin(client, call),), (call,)))
-        _propose_to_others(client, genesis, council, program, is_revealed=is_revealed)
-
-    def sign(tx: Transaction) -> SignedTransaction:
-        genesis_hash = genesis.compute_hash()
-        digest = Hash32(compute_tx_id(tx.encode(), genesis_hash))
-        signatures = [make_signature(open_key(council.ring, name), digest) for name in council.names]
-        reveals = () if is_revealed else ((0, council.policy),)
-        return assemble(tx, genesis_hash, tuple(signatures), reveals)
-
-    return send_call(client, genesis, council.address, call, sign)
+    account = trust_gateway(rpc, genesis).account(key, address=actor)
+    return submit_call(account, call).json
 
 
-def _fetch_pin(client: RpcClient, call: Value) -> tuple[int, int]:
+def submit_call(account: Account, *calls: Value) -> Receipt:
+    """Submit an operator's calls without a simulation. They use free gas only, since nobody is shown a fee.
+
+    Raises:
+        Refused, OutcomeUnknown: as `Prepared.submit`.
+    """
+    prepared = account.prepare(*calls, gas_limit=GAS_LIMIT)
+    prepared.terms = GasTerms(0, GAS_LIMIT)
+    return prepared.submit()
+
+
+def _fetch_pin(client: Client, call: Value) -> tuple[int, int]:
     """Return the contract of a call, and the version of it that the chain runs."""
     assert type(call) is tuple and type(call[0]) is int, "an instruction"
-    versions = {
-        int(one["contract"]): int(one["version"]) for one in client.call("registry_versions")["value"]
-    }
+    versions = {int(one["contract"]): int(one["version"]) for one in client.query("registry_versions")}
     return call[0], versions.get(call[0], 1)
 
 
-def _propose_to_others(
-    client: RpcClient, genesis: Genesis, council: BoardSigner, program: bytes, *, is_revealed: bool
-) -> NoReturn:
-    """Propose a program with one of the keys that are here, and end the command: the others decide."""
-
-    name = _find_proposer(client, genesis, council)
-    secret = open_key(council.ring, name)
-    proposer, now = address_of_key(secret.public_key), read_clock(client, genesis)
-    calls: tuple[Value, ...] = (
-        propose.instruction(proposer, council.address, program, now + APPROVAL_SECONDS),
-    )
-    if not is_revealed:
-        calls = (reveal.instruction(council.address, council.policy), *calls)
-    tx = build_transaction(genesis, proposer, calls, GAS_LIMIT, now)
-    receipt = check_receipt(send(client, sign_transaction(genesis, tx, secret)))
-    pending = int(propose.read(receipt["results"][-1]).pending)
-    others = council.threshold - 1
-    session.terminal.show(
-        {"id": receipt["id"], "height": receipt["height"], "pending": pending, "approvalsMissing": others},
-        tr(
-            "Proposed as program {pending} with the key {name}: {others} more of the {size} keys must "
-            "approve within {days} days.\nEach key holder runs: coop multisig approve {pending}",
-            pending=pending,
-            name=name,
-            others=others,
-            size=council.size,
-            days=APPROVAL_SECONDS // 86400,
-        ),
-    )
-    raise SystemExit(Exit.MORE_SIGNATURES)
-
-
-def _find_proposer(client: RpcClient, genesis: Genesis, council: BoardSigner) -> str:
+def _find_proposer(client: Client, board: BoardSigner) -> str:
     """Return the first key whose owner has an account: the chain asks who proposes."""
-    for name in council.names:
-        if _fetch_account(client, genesis, address_of_key(council.ring.entry(name).public_key)) is not None:
+    for name in board.names:
+        if (
+            client.query("auth_account", address=address_of_key(board.ring.entry(name).public_key))
+            is not None
+        ):
             return name
     raise Failure(
         _("Nothing was signed: more keys are needed."),
         _(
             "rule: {threshold} of {size} keys must sign; none of the {count} on this machine has an account "
             "to propose from.",
-            threshold=council.threshold,
-            size=council.size,
-            count=len(council.names),
+            threshold=board.threshold,
+            size=board.size,
+            count=len(board.names),
         ),
         _("ask the registrar to open that account, or bring the other keys here"),
         "E1112 tx.needs_signatures",
@@ -222,36 +195,7 @@ def _find_proposer(client: RpcClient, genesis: Genesis, council: BoardSigner) ->
     )
 
 
-def _fetch_account(client: RpcClient, genesis: Genesis, address: Address) -> Any:
-    hrp = choose_hrp(genesis.is_dev)
-    return client.call("auth_account", address=format_address(address, hrp))["value"]
-
-
-def open_key(ring: Keyring, name: str) -> SecretKey:
-    """Open a key; asks for its passphrase when it is sealed."""
-    sealed = ring.entry(name).encrypted
-    passphrase = session.terminal.secret(_("passphrase of {name}", name=name)) if sealed else None
-    return ring.load(name, passphrase)
-
-
-def send_call(
-    client: RpcClient,
-    genesis: Genesis,
-    actor: Address,
-    call: Value,
-    sign: Callable[[Transaction], SignedTransaction],
-) -> dict[str, Any]:
-    """Build one call of a contract, sign it, send it, and return the receipt.
-
-    Raises:
-        Failure: refused with the rule, limit and actual value, or the outcome is unknown.
-    """
-
-    tx = build_transaction(genesis, actor, (call,), GAS_LIMIT, read_clock(client, genesis))
-    return check_receipt(send(client, sign(tx)))
-
-
-def check_receipt(receipt: dict[str, Any]) -> dict[str, Any]:
+def check_receipt(receipt: dict[str, Any], language: str = "en") -> dict[str, Any]:
     """Return the receipt of a call that succeeded.
 
     Raises:
@@ -259,5 +203,5 @@ def check_receipt(receipt: dict[str, Any]) -> dict[str, Any]:
     """
     if not receipt["ok"]:
         failure = failure_of_receipt(decode_receipt(bytes.fromhex(str(receipt["raw"])[2:])), REGISTRY)
-        raise failure_of_entry(failure.entry, session.terminal.language, failure.params)
+        raise failure_of_entry(failure.entry, language, failure.params)
     return receipt

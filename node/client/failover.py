@@ -3,13 +3,15 @@
 A transaction is signed once: whoever is asked next gets the same one, and the chain takes it once.
 """
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterable, Sequence
+from contextlib import closing
 from functools import partial
 from typing import Final, NamedTuple
 
 from node.client.rpc import RpcClient
-from node.common.failure import Failure
+from node.common.failure import Exit, Failure
 from node.common.i18n.message import _
+from protocol.chain.genesis import Genesis, decode_genesis
 
 LOOK_SECONDS: Final = 10.0
 """How long a gateway may take to say how it is."""
@@ -104,6 +106,27 @@ class Gateways:
             assert failure is not None, "there is at least one"
             raise failure
         self._left, self._is_chosen = usable, True
+
+
+def fetch_genesis(clients: Iterable[RpcClient]) -> Genesis:
+    """Return the genesis file of the first gateway that answers.
+
+    Raises:
+        Failure: none answers.
+    """
+    failure: Failure | None = None
+    for client in clients:
+        try:
+            with closing(client):
+                answer = client.call("chain_getGenesis")
+        except Failure as silence:
+            if silence.code is not Exit.UNREACHABLE:
+                raise
+            failure = failure or silence
+        else:
+            return decode_genesis(bytes.fromhex(str(answer["raw"])[2:]))
+    assert failure is not None, "there is at least one gateway"
+    raise failure
 
 
 def check_chain(url: str, served: str, pinned: str) -> None:

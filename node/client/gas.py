@@ -2,7 +2,7 @@
 
 Free gas is enough for hundreds of payments a day. What a program may use beyond it is bought at the price in
 force, if the co-op sells any. A sponsor lends free gas to those to whom he has granted it, and buys none for
-them. `submit.py` asks for the terms.
+them. `simulation.py` asks for the terms.
 
 *Source*: docs/programs.md#fees.
 """

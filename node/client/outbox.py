@@ -36,7 +36,7 @@ class Record(msgspec.Struct, frozen=True):
     """The file of one transaction.
 
     Args:
-        key: name of the key that has signed here, for `account`.
+        key: name of the key that has signed for `account`; empty if the profile does not have it.
         command: digest of the words that were typed.
         height: of the chain before it was sent.
         signed_at: Unix seconds of this machine.
@@ -119,10 +119,18 @@ class Outbox:
         Raises:
             BadInput: a file cannot be read.
         """
-        found = [one for file in self._folder.glob("*.json") if (one := self._load(file))]
-        found = [one for one in found if not self._home.receipt_file(one.signed.id).exists()]
+        found = [one for one in self._list() if not self._home.receipt_file(one.signed.id).exists()]
         found = [one for one in found if account is None or account in one.signed.tx.actors]
         return sorted(found, key=lambda one: -one.record.signed_at)
+
+    def find(self, tx_id: TxId) -> Unanswered | None:
+        """Return a transaction, or None if it is not in the outbox.
+
+        Raises:
+            BadInput: its file cannot be read.
+        """
+        file = self._file(tx_id)
+        return self._load(file) if file.exists() else None
 
     def save(self, one: Unanswered) -> None:
         """Bring a transaction to the disk.
@@ -144,6 +152,9 @@ class Outbox:
     def remove(self, tx_id: TxId) -> None:
         """Forget a transaction that has its answer."""
         self._file(tx_id).unlink(missing_ok=True)
+
+    def _list(self) -> list[Unanswered]:
+        return [one for file in self._folder.glob("*.json") if (one := self._load(file))]
 
     def _file(self, tx_id: TxId) -> Path:
         return self._folder / f"{tx_id.hex()}.json"

@@ -80,6 +80,8 @@ class Chain:
 class Profile:
     """The data directory of one member."""
 
+    is_persistent = True
+
     def __init__(self, path: Path | None) -> None:
         self.path = (path or find_wallet()).expanduser().absolute()
 
@@ -356,7 +358,7 @@ class Profile:
             Exit.USAGE,
         )
 
-    def save_receipt(self, tx_id: TxId, bundle: "Bundle") -> Path:
+    def save_receipt(self, tx_id: TxId, bundle: "Bundle") -> Path | None:
         """Save a receipt; returns the file."""
         file = self.receipt_file(tx_id)
         self._write(file, msgspec.json.format(msgspec.json.encode(bundle)) + b"\n")

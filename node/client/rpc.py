@@ -1,6 +1,6 @@
-"""JSON-RPC over HTTP for the command line: one connection, the standard library, nothing else to load.
+"""JSON-RPC over HTTP for the client: one connection, the standard library, nothing else to load.
 
-Answers are believed in form only: what they say about money is proved elsewhere (`member/receipts.py`).
+Answers are believed in form only: what they say about money is proved elsewhere (`verify/`).
 """
 
 import http.client
@@ -21,6 +21,7 @@ from node.common.i18n.shared_messages import SENTENCE_ABOUT
 ANSWER_BYTES_MAX: Final = 64 * 1024 * 1024
 NOT_YOURS: Final = "rpc.not_yours"
 WRONG_KEY: Final = "signin.wrong_key"
+EXPIRED: Final = "signin.expired"
 FIND_KEY: Final = "member_findKey"
 """Its refusal is of the key that it was asked about, not of the caller's."""
 
@@ -51,8 +52,8 @@ class RpcClient:
 
     Args:
         url: such as http://127.0.0.1:9500; `/rpc` is added when no path is given.
-        sign_in: gives a proof for the host that it is told; asked once, when the gateway shows rows to their
-            member alone.
+        sign_in: gives a proof for the host that it is told; asked when the gateway shows records only
+            to their member, and again when the proof has expired.
 
     Attributes:
         timeout: seconds that an answer may take; read when the connection is made.
@@ -81,10 +82,11 @@ class RpcClient:
         self.timeout = timeout
         self._connection = kind(address.host, address.port, timeout=min(timeout, CONNECT_SECONDS))
         self._path = address.path if address.path not in ("", "/") else "/rpc"
-        self._language = language
+        self.language = language
         # As the gateway reads it from the header Host: an IPv6 address stands in brackets.
         self._host = f"[{address.host}]" if ":" in address.host else address.host
         self._sign_in = sign_in
+        self._is_signed_in = False
         self._ids = itertools.count(1)
         self._headers = {"Content-Type": "application/json", "Accept-Language": language}
         if token:
@@ -115,9 +117,9 @@ class RpcClient:
 
     def sign_in(self) -> None:
         """Show a proof from now on, if there is one to be had, without waiting for a refusal."""
-        if self._sign_in is not None:
-            sign_in, self._sign_in = self._sign_in, None
-            self._headers["Authorization"] = f"Member {sign_in(self._host)}"
+        if self._sign_in is not None and not self._is_signed_in:
+            self._is_signed_in = True
+            self._headers["Authorization"] = f"Member {self._sign_in(self._host)}"
 
     def _call(self, method: str, params: dict[str, Any]) -> Any:
         body = msgspec.json.encode(
@@ -125,7 +127,8 @@ class RpcClient:
         )
         sends = "submit" in method
         answer = self._post(body, sends=sends)
-        if self._sign_in is not None and _slug_of(answer) == NOT_YOURS:
+        if self._sign_in is not None and _slug_of(answer) == (EXPIRED if self._is_signed_in else NOT_YOURS):
+            self._is_signed_in = False
             self.sign_in()
             answer = self._post(body, sends=sends)
         while (
@@ -134,7 +137,7 @@ class RpcClient:
             self._headers["Authorization"] = f"Member {proof}"
             answer = self._post(body, sends=sends)
         if isinstance(answer, dict) and isinstance(answer.get("error"), dict):
-            raise failure_of_rpc(answer["error"], self._language)
+            raise failure_of_rpc(answer["error"], self.language)
         if not isinstance(answer, dict) or "result" not in answer:
             raise self._unusable(_("its answer is not JSON-RPC"), sends)
         return answer["result"]

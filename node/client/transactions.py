@@ -6,6 +6,7 @@ expiry, so that two programs of one member never wait for each other, and sendin
 
 import secrets
 import time
+from collections.abc import Collection
 from dataclasses import dataclass
 from typing import Any, Final
 
@@ -49,11 +50,17 @@ def find_asset(client: RpcClient, symbol: str | None, amount: str = "") -> Asset
     Raises:
         Failure: there is none.
     """
-    found: list[dict[str, Any]] = client.call("assets_assets", after=0)["value"]
-    for item in sorted(found, key=lambda item: not fits_currency(amount, item["symbol"])):
-        if not symbol or item["symbol"] == normalise(symbol).upper():
-            return Asset(int(item["asset"]), str(item["symbol"]), int(item["decimals"]))
-    names = ", ".join(str(item["symbol"]) for item in found) or NONE
+    rows = client.call("assets_assets", after=0)["value"]
+    assets = [Asset(int(row["asset"]), str(row["symbol"]), int(row["decimals"])) for row in rows]
+    return choose_asset(assets, symbol, amount)
+
+
+def choose_asset(assets: Collection[Asset], symbol: str | None, amount: str = "") -> Asset:
+    """As `find_asset`, among assets that are known already."""
+    for asset in sorted(assets, key=lambda asset: not fits_currency(amount, asset.symbol)):
+        if not symbol or asset.symbol == normalise(symbol).upper():
+            return asset
+    names = ", ".join(asset.symbol for asset in assets) or NONE
     raise Failure(
         _("There is no currency{named} here.", named=f" {symbol}" if symbol else ""),
         _("this chain has: {names}.", names=names),

@@ -24,9 +24,9 @@ from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.x509.oid import NameOID
 
+from node.client.signers import sign_proof
 from node.devtools.localnet.cluster import LocalNet
 from node.devtools.localnet.demo_genesis import demo_address, demo_key
-from node.wallet.sign_in_proof import sign_proof
 from protocol.chain.genesis import Genesis
 from tests.netns.namespaces import Namespaces
 from tests.system_tools import find_tool

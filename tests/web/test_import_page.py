@@ -9,8 +9,9 @@ from contextlib import contextmanager
 import pytest
 
 from node.backoffice.importer.submit import Stage, find_state, make_begin
+from node.cli.operator.board_signing import send_as_council
 from node.cli.operator.import_page.page_state import FINDINGS_SHOWN_MAX
-from node.client.board import read_council, send_as_council
+from node.client.board import read_council
 from tests.node.backoffice.importer.imported_coop import (
     SACCO,
     SAMPLES,

@@ -5,9 +5,9 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from node.client.board import send_call
+from node.client.board import submit_call
+from node.client.client import trust_gateway
 from node.client.rpc import RpcClient
-from node.client.transactions import sign_transaction
 from node.common.failure import Failure
 from node.common.i18n.message import _
 from node.common.parsing import parse_date
@@ -46,13 +46,8 @@ class Auditor:
         Raises:
             Failure: it was refused.
         """
-        return send_call(
-            self.client,
-            self.genesis,
-            self.address,
-            call,
-            lambda tx: sign_transaction(self.genesis, tx, self.secret),
-        )
+        account = trust_gateway(self.client, self.genesis).account(self.secret, address=self.address)
+        return submit_call(account, call).json
 
     def list_engagements(self) -> list[dict[str, Any]]:
         """List the engagements of all auditors, oldest first."""

@@ -28,7 +28,6 @@ from node.backoffice.importer.reconcile.export_folder import ANSWER_FILES
 from node.backoffice.importer.reconcile.run_log import CSV_FILE
 from node.backoffice.importer.submit import Stage, find_state
 from node.client.board import send_call
-from node.client.transactions import sign_transaction
 from node.common.failure import Failure
 from node.common.i18n.message import _
 from node.wallet.paper_key import generate_paper_key
@@ -110,7 +109,7 @@ def record_archive(
             genesis,
             keeper.address,
             call,
-            lambda tx: sign_transaction(genesis, tx, keeper.secret),
+            keeper.secret,
         )
     except BaseException:
         path.unlink()  # Nobody has seen its key.

@@ -10,7 +10,8 @@ from node.backoffice.importer.dry_run import try_book
 from node.backoffice.importer.opening_balances import OpeningBook, write_decision
 from node.backoffice.importer.ports import Chain, Progress
 from node.backoffice.importer.submit import Stage, find_state, format_call, make_begin
-from node.client.board import BoardSigner, send_as_council
+from node.client.board import BoardSigner, submit_as_board
+from node.client.client import trust_gateway
 from node.common.i18n.message import Message, _
 from protocol.types import Address
 
@@ -49,7 +50,7 @@ def prepare_decision(
 
 def begin_as_board(chain: Gateways, book: OpeningBook, board: BoardSigner) -> None:
     """Start or resume an import with the board's keys."""
-    send_as_council(chain.find_client(), chain.genesis, board, make_begin(chain, book))
+    submit_as_board(trust_gateway(chain.find_client(), chain.genesis), board, make_begin(chain, book))
 
 
 def _write_proposal(folder: Path, chain: Chain, book: OpeningBook, *, by_board: bool) -> Proposal:

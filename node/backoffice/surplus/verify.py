@@ -11,8 +11,8 @@ from typing import Any
 
 from node.backoffice.surplus import measures
 from node.backoffice.surplus.balances import Year
+from node.cli.member.actor import Account
 from node.client.rows import decode_row
-from node.client.submit import Account
 from node.client.verify.epochs import EpochChain, parse_hex
 from node.client.verify.statements import check_record_proof, fetch_statement
 from node.common.failure import Failure

@@ -9,7 +9,7 @@ from node.backoffice.terms.context import Coop, Currency, Existing
 from node.client.arguments import CallParser, find_method
 from node.client.json_values import camel, kind_value
 from node.client.profile import Profile
-from node.client.submit import query_all, run_query
+from node.client.queries import query_all, run_query
 from node.common.failure import Failure
 from node.common.i18n.message import _
 from protocol.addresses import format_address

@@ -24,7 +24,7 @@ from node.backoffice.terms.form import (
     locate_nothing,
 )
 from node.client.arguments import CallParser, pin_program
-from node.client.submit import run_query
+from node.client.queries import run_query
 from node.common.failure import Exit, Failure
 from node.common.i18n.message import Message, _, join_messages
 from node.common.i18n.shared_messages import NAME_ONE, SENTENCE, SENTENCE_ABOUT

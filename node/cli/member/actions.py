@@ -1,18 +1,22 @@
 """Run a program as a member and describe it: its calls ahead of the signature, its events afterwards.
 
-`call_words` is imported where it is used: commands that only read do without it.
+What describes calls is imported where it is used: commands that only read do without it.
 """
 
 from collections.abc import Callable
 from typing import Any, Final
 
-from node.cli.member.member_session import is_chinese, session, tr
+from node.cli.member.actor import (
+    Account,
+    confirm_and_sign,
+    open_actor,
+    to_json,
+    warn_of_equal,
+)
+from node.cli.member.member_session import session, tr
 from node.client.arguments import CallParser
 from node.client.instructions import list_calls
-from node.client.signers import record_new_keys
-from node.client.submit import Account, deliver, find_gas_terms, open_actor, sign, simulate, warn_of_equal
 from node.common.i18n.message import _
-from node.common.i18n.sentences import join
 from protocol.chain.transaction import Transaction
 from protocol.codec import Value
 
@@ -37,33 +41,27 @@ def act(
     Raises:
         Failure: refused with rule, limit and actual value; or the outcome is unknown.
     """
-    terms = find_gas_terms(actor, will_sign=not dry_run)
     if not dry_run:
         warn_of_equal(actor, (actor.address,), calls)
-    trial = simulate(actor, calls, terms)
-    if any(event["contract"] == "invoices" for event in trial["events"]):
+    prepared = None if dry_run else actor.prepare(*calls)
+    simulation = actor.simulate(*calls) if prepared is None else prepared.simulation
+    assert simulation is not None, "no gas limit was given"
+    if any(event["contract"] == "invoices" for event in simulation["events"]):
         from node.cli.member.invoice_funding import check_funding
 
         check_funding(actor, calls)
-    if said := said or _describe_program(actor, calls, trial):
-        session.terminal.note(said)
-    if dry_run:
-        return {**trial, "proven": False}
-    signed = sign(actor, calls, terms, terms.choose_limit(int(trial["gas"])))
+    if not (session.terminal.quiet or session.terminal.json):
+        from node.client.preview import describe_program
+
+        session.terminal.note(
+            said or describe_program(calls, simulation["events"], actor.words, actor.address)
+        )
+    if prepared is None:
+        return {**simulation, "proven": False}
+    confirm_and_sign(actor, prepared)
     if keep is not None:
         keep()
-    record_new_keys(actor.client, calls)
-    return deliver(actor, signed)
-
-
-def _describe_program(actor: Account, calls: tuple[Value, ...], trial: dict[str, Any]) -> str:
-    """Say what is about to be signed; in English to somebody who will be asked."""
-    from node.client.describe.calls import describe_call, describe_sums
-
-    if session.terminal.yes and not is_chinese():
-        return ""
-    lines = [join(tr("", "将"), describe_call(call, actor.words, actor.address)) for call in calls]
-    return "\n".join([*lines, *describe_sums(trial["events"], actor.words)])
+    return to_json(prepared.submit(allow_duplicate=True))  # The member has been warned.
 
 
 def act_and_show(
@@ -104,7 +102,7 @@ def describe_receipt(receipt: dict[str, Any], words: CallParser) -> list[str]:
     lines = [describe_event(event, words) for event in receipt["events"] if event["contract"] != BOOKS]
     if not receipt["proven"]:
         would = tr("It would succeed, using {gas:,} gas. Nothing was signed or sent.", gas=receipt["gas"])
-        return [*[tr("", "（试算）") + line for line in lines], would]
+        return [*[tr("{event}", "of a dry run", event=line) for line in lines], would]
     returned = [value for value in receipt["results"] if value not in (True, None)]
     if returned and not lines:
         lines = [tr("returned ") + ", ".join(map(str, returned))]

@@ -9,11 +9,12 @@ from cyclopts import App, Parameter
 
 from node.cli.member import finding_commands
 from node.cli.member.actions import act, show_receipt
+from node.cli.member.actor import Account, open_actor, open_words
+from node.cli.member.decrypt import open_own_envelope
 from node.cli.member.formatting import format_choice, format_day, name_of
 from node.cli.member.member_session import session, tr
 from node.client.arguments import CallParser, pin_program
-from node.client.decrypt import open_own_envelope
-from node.client.submit import Account, open_actor, open_words, query_all
+from node.client.queries import query_all
 from node.common.errors import disk_errors
 from node.common.failure import Exit, Failure
 from node.common.files import write_new

@@ -9,6 +9,7 @@ from cyclopts import App
 from node.backoffice.terms.describe import describe_program
 from node.backoffice.terms.proposals import Asked, Values, check_account, make_program, read_shown
 from node.cli.member.actions import act, act_and_show, show_receipt
+from node.cli.member.actor import open_actor, open_words
 from node.cli.member.bookkeeping import book_app
 from node.cli.member.calls import format_answer
 from node.cli.member.keys import add_contact
@@ -16,7 +17,7 @@ from node.cli.member.member_session import session, tr
 from node.client.arguments import NOTHING, CallParser
 from node.client.board import BoardAccount
 from node.client.instructions import list_calls
-from node.client.submit import open_actor, open_words, query_all, run_query
+from node.client.queries import query_all, run_query
 from node.common.amounts import format_amount
 from node.common.failure import Exit, Failure
 from node.common.files import write_whole

@@ -6,11 +6,12 @@ from typing import Annotated, Any, Final
 from cyclopts import App, Parameter
 
 from node.cli.member.actions import act, show_receipt
+from node.cli.member.actor import open_actor, open_words
 from node.cli.member.member_session import session, tr
 from node.client.arguments import NOTHING, CallParser
 from node.client.describe.calls import describe_call
 from node.client.json_values import kind_value
-from node.client.submit import open_actor, open_words, query_all
+from node.client.queries import query_all
 from node.common.failure import Exit, Failure
 from node.common.i18n.message import _
 from node.common.i18n.shared_messages import NOTHING_SIGNED

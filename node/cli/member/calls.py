@@ -6,6 +6,7 @@ from cyclopts import Parameter
 
 from node.backoffice.disclosure import FEWER
 from node.cli.member.actions import act, show_receipt
+from node.cli.member.actor import open_actor, open_words
 from node.cli.member.formatting import open_contracts
 from node.cli.member.member_session import session, tr
 from node.cli.member.module_pages import format_rows
@@ -15,7 +16,7 @@ from node.client.describe.schema import name_rows, name_values
 from node.client.describe.values import format_field, format_value
 from node.client.json_values import camel, kind_json, kind_value
 from node.client.module_arguments import ArgumentReader
-from node.client.submit import call_unredacted, open_actor, open_words
+from node.client.queries import call_unredacted
 from node.common.failure import Exit, Failure
 from node.common.i18n.message import _
 from node.common.i18n.shared_messages import NAME_ONE

@@ -5,12 +5,13 @@ from typing import Any
 from cyclopts import App
 
 from node.cli.member.actions import act, act_and_show, describe_receipt
+from node.cli.member.actor import Account, open_actor
 from node.cli.member.formatting import name_of
 from node.cli.member.member_session import session, tr
 from node.client.arguments import NOTHING, CallParser, find_method, pin_program
 from node.client.instructions import list_calls
 from node.client.json_values import from_hex
-from node.client.submit import Account, find_gas_terms, open_actor, query_all, run_query, simulate
+from node.client.queries import query_all, run_query
 from node.client.transactions import parse_typed_amount
 from node.common.failure import Exit, Failure, slug_of
 from node.common.i18n.message import _
@@ -228,7 +229,7 @@ def place_order(
     )
     for tries_left in reversed(range(ORDER_TRIES)):
         # The job names its grant by number, so the program asserts that it gets the number of the trial.
-        grant = int(simulate(actor, (granting,), find_gas_terms(actor))["results"][0])
+        grant = int(actor.simulate(granting)["results"][0])
         program = pin_program(((contract, method, (0, grant), (me, *values)),), actor.words.contracts)
         job = sched.create.instruction(me, program, NO_PARAMETERS, first, unit, 1, ends, per_period, JOB_GAS)
         is_that_grant = (0, 0, int(Operator.EQ), (TAG_RESULT, 0), grant, 0)

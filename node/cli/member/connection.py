@@ -4,14 +4,13 @@ from pathlib import Path
 from typing import Any
 
 from node.cli.member.member_session import session, tr
-from node.client.failover import check_chain, look_at
+from node.client.failover import check_chain, fetch_genesis, look_at
 from node.client.profile import Connection
 from node.common.config import read_token
 from node.common.errors import disk_errors
 from node.common.failure import Exit, Failure
 from node.common.i18n.message import _
 from node.common.parsing import normalise
-from protocol.chain.genesis import Genesis, decode_genesis
 
 
 def connect(url: str, /, *others: str, replace: bool = False, token_file: Path | None = None) -> None:
@@ -26,7 +25,7 @@ def connect(url: str, /, *others: str, replace: bool = False, token_file: Path |
     url, others = normalise(url), tuple(map(normalise, others))
     token = None if token_file is None else _read_token_file(token_file)
     connection = Connection(url, token, tuple(dict.fromkeys(one for one in others if one != url)))
-    genesis = _fetch_genesis(connection)
+    genesis = fetch_genesis(session.open_client(connection, one) for one in (url, *connection.others))
     genesis_hash = "0x" + genesis.compute_hash().hex()
     states = [_describe(connection, one) for one in connection.others]
     for state in states:
@@ -86,22 +85,6 @@ def _read_token_file(path: Path) -> str:
             Exit.USAGE,
         )
     return token
-
-
-def _fetch_genesis(connection: Connection) -> Genesis:
-    """Return the founding document as the first gateway that answers has it."""
-    failure: Failure | None = None
-    for url in (connection.url, *connection.others):
-        try:
-            answer = session.open_client(connection, url).call("chain_getGenesis")
-        except Failure as silence:
-            if silence.code is not Exit.UNREACHABLE:
-                raise
-            failure = failure or silence
-        else:
-            return decode_genesis(bytes.fromhex(str(answer["raw"])[2:]))
-    assert failure is not None, "there is at least one gateway"
-    raise failure
 
 
 def _describe(connection: Connection, url: str) -> dict[str, Any]:

@@ -8,9 +8,9 @@ from typing import Any, Final
 from cyclopts import App
 
 from node.cli.member.actions import act_and_show
+from node.cli.member.actor import open_words
 from node.cli.member.formatting import format_percent
 from node.cli.member.member_session import session, tr
-from node.client.submit import open_words
 from node.common.failure import Exit, Failure
 from node.common.i18n.message import _
 from node.common.parsing import find_name

@@ -6,11 +6,11 @@ from typing import Annotated, Any, Final
 from cyclopts import App, Parameter
 
 from node.cli.member.actions import act, show_receipt
+from node.cli.member.actor import Account, open_actor
 from node.cli.member.member_session import session, tr
+from node.client.account_keys import not_opened
 from node.client.arguments import read_plain
 from node.client.json_values import from_hex, to_hex
-from node.client.signers import not_opened
-from node.client.submit import Account, open_actor
 from node.common.failure import Exit, Failure
 from node.common.i18n.message import Message, _
 from node.common.i18n.shared_messages import NOTHING_SIGNED
@@ -107,7 +107,7 @@ def list_leaves(actor: Account) -> list[Any]:
     """List the leaves of the account's policy, of which each is enough alone."""
     account = actor.client.call("auth_account", address=actor.account)["value"]
     if account is None:
-        raise not_opened(actor.address)
+        raise not_opened(session.home, actor.address)
     policy = account["policy"]
     if policy is None:
         return [(LeafTag.KEY, session.home.keyring.entry(actor.name).public_key, 1)]

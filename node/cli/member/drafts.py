@@ -11,11 +11,11 @@ from typing import Any, Final
 from cyclopts import App
 
 from node.cli.member.actions import act, describe_receipt, show_receipt
+from node.cli.member.actor import Account, open_actor
 from node.cli.member.member_session import session, tr
 from node.client.arguments import split_call
 from node.client.describe.calls import describe_call, describe_sums
 from node.client.lookups import try_asking
-from node.client.submit import Account, find_gas_terms, open_actor, simulate
 from node.common.failure import Exit, Failure
 from node.common.i18n.message import Message, _
 from node.common.i18n.shared_messages import NOTHING_SIGNED, SENTENCE
@@ -63,7 +63,7 @@ def sign_draft(file: Path, /) -> None:
 def _act(actor: Account, calls: tuple[Value, ...], said: str, *, dry_run: bool) -> dict[str, Any]:
     """Say the calls whatever the flags are, and also when the trial fails: the member has not typed them."""
     session.terminal.warn(said)
-    events = [] if dry_run else simulate(actor, calls, find_gas_terms(actor))["events"]
+    events = [] if dry_run else actor.simulate(*calls)["events"]
     lines = [
         *describe_sums(events, actor.words),
         tr("Either all of these succeed, or none does."),

@@ -3,8 +3,8 @@
 from pathlib import Path
 from typing import Any
 
+from node.cli.member.actor import Account, open_actor
 from node.cli.member.member_session import session, tr
-from node.client.submit import Account, open_actor
 from node.common.files import write_whole
 from node.common.journal.memo_text import format_line
 

@@ -9,6 +9,7 @@ from collections.abc import Iterator
 from contextlib import suppress
 from typing import Any, Final
 
+from node.cli.member.actor import open_words
 from node.cli.member.formatting import format_role, name_of
 from node.cli.member.member_session import is_chinese, session, tr
 from node.client.arguments import CallParser
@@ -18,7 +19,6 @@ from node.client.describe.failures import describe_bound
 from node.client.describe.module_context import NodeBooks
 from node.client.exports.descriptions import CODES
 from node.client.json_values import from_hex
-from node.client.submit import open_words
 from node.common.error_catalog import by_code, fill
 from node.common.i18n.columns import pad
 from node.common.i18n.message import _

@@ -6,12 +6,13 @@ from typing import Any, Final, Literal
 
 from node.backoffice.audit.finding_text import read_words, salt_words
 from node.cli.member.actions import act, show_receipt
+from node.cli.member.actor import Account, open_actor
+from node.cli.member.decrypt import try_envelope
 from node.cli.member.formatting import format_choice, format_role, name_of
 from node.cli.member.member_session import session, tr
 from node.client.arguments import CallParser
-from node.client.decrypt import try_envelope
 from node.client.json_values import from_hex, to_hex
-from node.client.submit import Account, open_actor, query_all
+from node.client.queries import query_all
 from node.common.errors import disk_errors
 from node.common.failure import Failure
 from node.common.files import write_whole

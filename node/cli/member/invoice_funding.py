@@ -3,6 +3,7 @@
 from contextlib import closing
 from typing import Final
 
+from node.cli.member.actor import Account
 from node.cli.member.member_session import session, tr
 from node.cli.member.module_pages import list_lines
 from node.client.describe.module_context import list_rows, open_speaker
@@ -11,7 +12,6 @@ from node.client.failover import LOOK_SECONDS
 from node.client.instructions import name_call
 from node.client.json_values import to_hex
 from node.client.rpc import RpcClient
-from node.client.submit import Account
 from node.common.failure import Failure
 from node.common.i18n.message import _
 from node.common.i18n.shared_messages import NOTHING_SIGNED

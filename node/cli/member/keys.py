@@ -7,14 +7,14 @@ from typing import TYPE_CHECKING, Any
 from cyclopts import App
 
 from node.cli.member.actions import act, show_receipt
+from node.cli.member.actor import open_actor
 from node.cli.member.devices import list_leaves
 from node.cli.member.member_session import session, tr
+from node.client.account_keys import is_unused, not_signer, query_is_signer
 from node.client.failover import look_at
 from node.client.json_values import to_hex
 from node.client.profile import is_address
 from node.client.rpc import WRONG_KEY, RpcClient
-from node.client.signers import is_unused, not_signer, query_is_signer
-from node.client.submit import open_actor
 from node.common.errors import OperationError
 from node.common.failure import Exit, Failure, slug_of
 from node.common.i18n.columns import pad
@@ -112,8 +112,8 @@ def key_use(account: str, /) -> None:
     home = session.home
     name, address = home.pick_key(session.acts_as), home.find_address(account)
     is_own = address == address_of_key(home.keyring.entry(name).public_key)
-    if not is_own and not query_is_signer(session.client(), name, address):
-        raise not_signer(name, address)
+    if not is_own and not query_is_signer(session.client(), session.home, session.open_signer(name), address):
+        raise not_signer(session.home, name, address)
     use_account(name, address)
 
 
@@ -145,7 +145,9 @@ def key_rotate(new: str, /, *, alone: bool = False, dry_run: bool = False) -> No
         session.acts_as = rest.pop()
     actor = open_actor()
     old = home.keyring.entry(actor.name).public_key
-    if key == old or (name and home.account_of(name) != actor.address and not is_unused(actor.client, name)):
+    if key == old or (
+        name and home.account_of(name) != actor.address and not is_unused(actor.client, session.home, name)
+    ):
         why = _("the key {name} is already in use.", name=name)
         do = _("create a new one: coop key new NAME")
         raise Failure(NOTHING_SIGNED, why, do, "cli.bad_key", Exit.USAGE)

@@ -16,13 +16,14 @@ import msgspec
 from cyclopts import App
 
 from node.cli.member.actions import act_and_show
+from node.cli.member.actor import open_actor, open_words
 from node.cli.member.member_session import session, tr
 from node.cli.member.memos import fetch_view_key
 from node.cli.member.national_id import prompt_national_id
 from node.client.arguments import NOTHING, CallParser
 from node.client.json_values import from_hex
+from node.client.queries import query_all, run_query
 from node.client.rpc import RpcClient
-from node.client.submit import open_actor, open_words, query_all, run_query
 from node.common.errors import OperationError, disk_errors
 from node.common.failure import Failure
 from node.common.files import write_new, write_over

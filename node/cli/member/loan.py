@@ -13,14 +13,15 @@ from cyclopts import App, Parameter
 from node.cli.export_options import save_export
 from node.cli.member import loan_output as told
 from node.cli.member.actions import act, act_and_show, show_receipt
+from node.cli.member.actor import open_actor, open_words
 from node.cli.member.cash import place_order
 from node.cli.member.formatting import format_day
 from node.cli.member.member_session import session, tr
 from node.cli.terminal import in_language
 from node.client.arguments import CallParser, NoMember, find_method
 from node.client.exports.schedule import Schedule, format_csv, format_icalendar, parse_rows
+from node.client.queries import call_unredacted, query_all, run_query
 from node.client.rpc import RpcClient
-from node.client.submit import call_unredacted, open_actor, open_words, query_all, run_query
 from node.common.failure import Exit, Failure
 from node.common.i18n.message import _
 from node.common.i18n.shared_messages import NOTHING_SIGNED

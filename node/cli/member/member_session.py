@@ -1,10 +1,9 @@
 """The state of one run of `coop`: global options, gateways, opened keys."""
 
-import time
 from collections.abc import Iterator
 from contextlib import contextmanager
 from functools import partial
-from typing import TYPE_CHECKING, Any, Final, NamedTuple
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from node.cli.member.language import learn_vocabulary
 from node.cli.terminal import Terminal, default_language
@@ -13,17 +12,15 @@ from node.client.local_token import find_own_token
 from node.client.lookups import try_asking
 from node.client.profile import Connection, Profile
 from node.client.rpc import RpcClient
+from node.client.signers import KeyringSigner, sign_proof
 from node.common.failure import Failure
 from node.common.i18n.message import Translator
-from node.wallet.sign_in_proof import sign_proof
 from protocol.crypto import SecretKey
 from protocol.types import Address, PublicKey
 
 if TYPE_CHECKING:
+    from node.client import Client
     from protocol.vm.contract import Registry
-
-SIGNED_IN_SECONDS: Final = 3_600
-"""How long a proof holds that a command shows to a gateway."""
 
 
 class Identity(NamedTuple):
@@ -56,6 +53,29 @@ class Session:
         self._readers: list[str] = []
         self._secrets: dict[PublicKey, SecretKey] = {}
         self._gateways: dict[Connection, Gateways] = {}
+
+    def connect(self) -> "Client":
+        """Return the client of this run, through which every transaction is signed, sent and verified."""
+        from node.cli.member.progress import Progress
+        from node.client.client import Client
+        from node.client.context import Context
+        from node.client.known_contracts import KnownContracts
+        from node.client.outbox import Outbox
+
+        rpc, terminal = self.client(), self.terminal
+        context = Context(
+            rpc,
+            self.home,
+            Outbox(self.home),
+            KnownContracts(lambda: rpc, has_plugins=self.has_plugins),
+            terminal.language,
+            command=self.command,
+            observer=Progress(lambda text: terminal.note(terminal.translate(text)), self._mark_sent),
+        )
+        return Client(context)
+
+    def _mark_sent(self) -> None:
+        self.has_sent = True
 
     def client(self) -> RpcClient:
         """Return a connection to the node; of several known ones to the first that is ready."""
@@ -114,8 +134,7 @@ class Session:
         return None
 
     def _make_proof(self, host: str, name: str, address: Address) -> str:
-        genesis_hash, expires = self.home.chain().genesis.compute_hash(), int(time.time()) + SIGNED_IN_SECONDS
-        return sign_proof(self.load_key(name), genesis_hash, host, address, expires)
+        return sign_proof(self.load_key(name), self.home.chain().genesis.compute_hash(), host, address)
 
     def me(self) -> Identity:
         """Return who acts.
@@ -187,6 +206,14 @@ class Session:
             passphrase = self.terminal.secret(asked) if entry.encrypted else None
             self._secrets[entry.public_key] = self.home.keyring.load(name, passphrase)
         return self._secrets[entry.public_key]
+
+    def open_signer(self, name: str) -> KeyringSigner:
+        """Return a key of this directory as a signer; its passphrase is asked for when it first signs."""
+        return KeyringSigner(self.home.keyring, name, self.load_key)
+
+    def find_sponsor(self) -> Address | None:
+        """Return the account that `--sponsor` names."""
+        return None if self.sponsor is None else self.home.find_address(self.sponsor)
 
     def load_other_keys(self) -> Iterator[SecretKey]:
         """Open one by one the account's other keys of this folder: what an earlier one sealed, it opens."""

@@ -8,10 +8,11 @@ from typing import Annotated, Final, Literal
 from cyclopts import App, Parameter
 
 from node.cli.member.actions import act_and_show
+from node.cli.member.actor import open_words
 from node.cli.member.formatting import format_role
 from node.cli.member.member_session import session, tr
 from node.client.arguments import NOTHING
-from node.client.submit import open_words, query_all, run_query
+from node.client.queries import query_all, run_query
 from node.common.files import write_whole
 from node.common.journal.memo_text import format_line
 from node.common.parsing import digest_file

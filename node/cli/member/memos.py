@@ -6,10 +6,10 @@ from typing import Any
 from cyclopts import App
 
 from node.cli.member.actions import act, describe_receipt
+from node.cli.member.actor import open_actor
 from node.cli.member.member_session import session
 from node.client.json_values import from_hex
 from node.client.rpc import RpcClient
-from node.client.submit import open_actor
 from node.common.failure import Failure
 from node.common.i18n.message import _
 from node.common.journal.memo_text import format_line, format_memo

@@ -9,6 +9,7 @@ from dataclasses import replace
 from typing import Final, NamedTuple
 
 from node.cli.member.actions import act, describe_receipt
+from node.cli.member.actor import Account, open_actor
 from node.cli.member.formatting import format_role
 from node.cli.member.member_session import session, tr
 from node.cli.member.module_pages import format_rows, list_required, row_json, show_object, show_objects
@@ -29,7 +30,6 @@ from node.client.describe.schema import (
 )
 from node.client.json_values import from_hex
 from node.client.module_arguments import ArgumentReader, explain_argument, refuse
-from node.client.submit import Account, open_actor
 from node.common.i18n.columns import line_up
 from node.common.i18n.message import _
 from protocol.chain.receipt import decode_receipt

@@ -2,6 +2,7 @@
 
 from typing import Any
 
+from node.cli.member.actor import Account, find_gas_terms, simulate_calls
 from node.cli.member.member_session import session, tr
 from node.client.describe.module_context import list_objects, list_rows, open_speaker
 from node.client.describe.module_formatter import AMOUNTS, ModuleFormatter
@@ -22,7 +23,6 @@ from node.client.describe.schema import (
 from node.client.gas import GasTerms
 from node.client.json_values import camel, kind_json
 from node.client.lookups import try_asking
-from node.client.submit import Account, find_gas_terms, simulate_calls
 from node.common.i18n.columns import line_up
 from protocol.codec import Value
 from protocol.errors import Code

@@ -5,6 +5,7 @@ from typing import Any, Final, NamedTuple
 from node.backoffice.terms.describe import TITLE_BYTES, describe_program
 from node.backoffice.terms.proposals import find_type, find_vote_for
 from node.cli.member.actions import act, show_receipt
+from node.cli.member.actor import Account, open_words
 from node.cli.member.invoice_funding import check_funding
 from node.cli.member.member_session import session, tr
 from node.client.arguments import CallParser, pin_program
@@ -12,7 +13,6 @@ from node.client.describe.module_context import open_speaker
 from node.client.describe.module_formatter import ModuleTexts
 from node.client.describe.schema import list_newest, name_values
 from node.client.rpc import RpcClient
-from node.client.submit import Account, open_words
 from node.common.failure import Failure, slug_of
 from node.common.i18n.message import Message, _, join_messages
 from node.common.i18n.rule_changes import UPGRADE

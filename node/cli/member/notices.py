@@ -8,8 +8,8 @@ from typing import Any, Final, Literal
 import msgspec
 from cyclopts import App
 
+from node.cli.member.actor import Account, open_actor
 from node.cli.member.member_session import is_chinese, session, tr
-from node.client.submit import Account, open_actor
 from node.common.failure import Exit, Failure
 from node.common.i18n.catalogue import list_languages
 from node.common.i18n.message import Message, _

@@ -3,11 +3,12 @@
 from collections.abc import Iterator
 from typing import Any, NamedTuple
 
+from node.cli.member.actor import Account, open_actor
 from node.cli.member.due_list import fetch_reminders, format_reminder
 from node.cli.member.member_session import session, tr
+from node.client.account_keys import KEY_USE_HINT, is_signer
 from node.client.outbox import Outbox
-from node.client.signers import describe_usage, is_signer
-from node.client.submit import Account, open_actor, query_all_at
+from node.client.queries import query_all_at
 
 
 class Reminder(NamedTuple):
@@ -53,7 +54,8 @@ def _list_due(actor: Account) -> Iterator[Reminder]:
 def _describe_next(actor: Account, member: dict[str, Any] | None, *, has_money: bool) -> Iterator[str]:
     """Say what somebody does next who is no member yet, or whose key is not the account's."""
     account = actor.client.call("auth_account", address=actor.account)["value"]
-    if account is not None and not is_signer(actor.name, actor.address, account["policy"]):
+    key = session.home.keyring.entry(actor.name).public_key
+    if account is not None and not is_signer(key, actor.address, account["policy"]):
         yield tr("This key does not sign for this account.")
     elif member is not None and not _is_applicant(member):
         return
@@ -61,7 +63,7 @@ def _describe_next(actor: Account, member: dict[str, Any] | None, *, has_money: 
         yield tr("No money yet. Give cash to a cashier, who runs:")
         yield f"  coop cash in {actor.account} " + tr("AMOUNT SLIP")
         if account is None:
-            yield describe_usage()
+            yield tr(KEY_USE_HINT)
     elif member is None:
         yield tr("You are not a member yet. To join: coop apply")
     else:

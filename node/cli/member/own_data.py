@@ -6,13 +6,14 @@ from typing import Any, Final
 
 import msgspec
 
+from node.cli.member.actor import Account, open_actor
 from node.cli.member.audit import walk_readings
+from node.cli.member.decrypt import open_own_envelope
 from node.cli.member.finding_commands import walk_findings
 from node.cli.member.member_session import session, tr
 from node.cli.member.notices import fetch_holding
-from node.client.decrypt import open_own_envelope
 from node.client.json_values import from_hex
-from node.client.submit import Account, open_actor, query_all
+from node.client.queries import query_all
 from node.client.verify.statements import PAGE_ROWS
 from node.common.errors import disk_errors
 from node.common.failure import Failure, slug_of

@@ -3,19 +3,19 @@
 import time
 from urllib.parse import quote, urlencode
 
-from node.cli.member.member_session import is_chinese, session, tr
+from node.cli.member.actor import Account, confirm_and_sign, open_actor, warn_of_equal
+from node.cli.member.member_session import session, tr
+from node.client import Prepared
 from node.client.arguments import parse_memo
 from node.client.payment_uri import BadPaymentUri, PaymentUri, parse_payment_uri
-from node.client.submit import Account, find_gas_terms, open_actor, send_once, sign, simulate, warn_of_equal
-from node.client.transactions import GAS_LIMIT, Asset, parse_typed_amount
+from node.client.transactions import GAS_LIMIT, Asset, choose_asset, parse_typed_amount
 from node.common.amounts import format_amount
 from node.common.failure import Exit, Failure
 from node.common.i18n.message import _
 from node.common.i18n.shared_messages import SENTENCE
 from node.common.i18n.translation import as_message
 from node.common.journal.memo_text import format_line
-from protocol.addresses import format_tx_id
-from protocol.chain.transaction import SignedTransaction
+from node.common.parsing import parse_amount
 from protocol.contracts.assets import payments as assets
 from protocol.types import Address
 
@@ -57,31 +57,35 @@ def pay(
         )
     note, payee, actor = parse_memo(memo), session.home.find_address(who), open_actor()
     _check_expiry(expires, actor)
-    minor, asset = parse_typed_amount(actor.client, amount, currency)
-    actor.words.usual_asset = asset
-    terminal, terms = session.terminal, find_gas_terms(actor, will_sign=not dry_run)
-    terminal.note(_describe_payment(actor, payee, minor, asset, memo))
+    asset = actor.words.usual_asset = choose_asset(actor.words.list_assets().values(), currency, amount)
+    minor, terminal = parse_amount(amount, asset.decimals, asset.symbol), session.terminal
     if private:
         from node.cli.member.memos import seal_for
 
         note = seal_for(actor.client, actor.name, memo, actor.address, payee, auditor)
-    calls = (assets.transfer.instruction(actor.address, payee, asset.number, minor, note or None),)
-    if dry_run:
-        trial = simulate(actor, calls, terms, GAS_LIMIT)
+    call = assets.transfer.instruction(actor.address, payee, asset.number, minor, note or None)
+    prepared = None if dry_run else actor.prepare(call, gas_limit=GAS_LIMIT)
+    if not (terminal.quiet or terminal.json):
+        terminal.note(_describe_payment(actor, payee, minor, asset, memo))
+    if prepared is None:
+        trial = actor.simulate(call, gas_limit=GAS_LIMIT)
         said = tr(
             "It would succeed, using {gas:,} gas of your free quota. Nothing was signed or sent.", **trial
         )
         return terminal.show({"ok": True, "gas": trial["gas"], "height": trial["height"]}, said)
-    warn_of_equal(actor, (actor.address,), calls)
-    _send_payment(actor, sign(actor, calls, terms, GAS_LIMIT), minor, asset)
+    warn_of_equal(actor, (actor.address,), (call,))
+    confirm_and_sign(actor, prepared)
+    _send_payment(prepared, minor, asset)
 
 
-def _send_payment(actor: Account, signed: SignedTransaction, minor: int, asset: Asset) -> None:
+def _send_payment(prepared: Prepared, minor: int, asset: Asset) -> None:
     began = time.monotonic()
-    receipt, proven, file = send_once(actor, signed)
+    receipt = prepared.submit(allow_duplicate=True)  # The member has been warned.
+    proven, file = receipt.proof, receipt.file
+    assert proven is not None, "coop verifies every receipt"
     paid = {
-        "id": format_tx_id(signed.id),
-        "height": receipt["height"],
+        "id": receipt.ref,
+        "height": receipt.height,
         "amount": str(minor),
         "currency": asset.symbol,
         "ms": round((time.monotonic() - began) * 1_000),
@@ -156,8 +160,11 @@ def _describe_payment(actor: Account, payee: Address, minor: int, asset: Asset, 
     )
     if memo:
         said += tr(', memo "{memo}"', memo=format_line(memo))
-    if is_chinese():
-        has = actor.client.call("assets_balance", address=actor.account, asset=asset.number)["value"]
-        if has and payee != actor.address and (left := int(has["available"]) - minor) >= 0:
-            said += f"付款后可用余额 {actor.words.format_amount(left, asset.number)}。"
+    balance = actor.client.call("assets_balance", address=actor.account, asset=asset.number)["value"]
+    if balance and payee != actor.address and (left := int(balance["available"]) - minor) >= 0:
+        said = tr(
+            "{payment}\nAvailable balance after this payment: {balance}",
+            payment=said,
+            balance=actor.words.format_amount(left, asset.number),
+        )
     return said

@@ -11,9 +11,9 @@ from node.backoffice.terms.form import CHANGES, LIKE, BadTerms, Form, choose_lik
 from node.backoffice.terms.proposals import Values, failure_of_terms, find_form, find_named, read_options
 from node.backoffice.terms.templates import list_templates
 from node.backoffice.terms.toml_writer import describe_value, format_table
+from node.cli.member.actor import open_words
 from node.cli.member.member_session import session, tr
 from node.client.arguments import CallParser
-from node.client.submit import open_words
 from node.common.i18n.columns import pad
 from node.common.journal.memo_text import format_line
 

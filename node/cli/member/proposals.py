@@ -8,11 +8,11 @@ from cyclopts import App, Parameter
 from node.backoffice.terms.describe import title_of
 from node.backoffice.terms.proposals import Asked, Values, find_type, find_vote, make_program, read_shown
 from node.cli.member.actions import act, act_and_show, show_receipt
+from node.cli.member.actor import Account, open_actor, open_words
 from node.cli.member.member_session import session, tr
 from node.cli.member.module_votes import SWITCHES, propose_switch
 from node.cli.member.votes import fetch_proposals
 from node.client.arguments import NOTHING, explain_kind, find_method
-from node.client.submit import Account, open_actor, open_words
 from node.common.failure import Exit, Failure
 from node.common.i18n.message import _
 from node.common.i18n.shared_messages import NOTHING_PROPOSED

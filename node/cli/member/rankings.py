@@ -2,8 +2,8 @@
 
 from collections.abc import Sequence
 
+from node.cli.member.actor import Account
 from node.cli.member.member_session import session
-from node.client.submit import Account
 from node.common.failure import Failure
 from node.common.i18n.message import _
 from node.common.parsing import read_number

@@ -5,14 +5,15 @@ from typing import Any
 from cyclopts import App
 
 from node.cli.member.actions import act, show_receipt
+from node.cli.member.actor import Account, open_actor
 from node.cli.member.formatting import name_of
 from node.cli.member.keys import use_account
 from node.cli.member.member_session import session, tr
+from node.client.account_keys import list_policy_keys, not_signer, query_is_signer
 from node.client.arguments import NOTHING
 from node.client.json_values import to_hex
+from node.client.queries import query_all, run_query
 from node.client.rpc import NOT_YOURS
-from node.client.signers import list_policy_keys, not_signer, query_is_signer
-from node.client.submit import Account, find_gas_terms, open_actor, query_all, run_query, simulate
 from node.common.failure import Failure, slug_of
 from node.common.parsing import fold_name
 from node.wallet.activation import compute_check_number
@@ -68,7 +69,7 @@ def start(account: str, key: str, /, *, paper: str = "", dry_run: bool = False) 
     )
     call = actor.words.parse_call("recovery.start", texts, actor.address)
     try:
-        simulate(actor, (call,), find_gas_terms(actor))  # Who the guardian is, the owner alone may read.
+        actor.simulate(call)  # Who the guardian is, the owner alone may read.
     except Failure as failure:
         roles = query_all(actor.client, "auth_roles", address=actor.account)
         if slug_of(failure) != "recovery.not_guardian" or BOARD not in roles:
@@ -123,10 +124,10 @@ def finish(account: str = "", /, *, dry_run: bool = False) -> None:
     """
     actor = open_actor()
     address = _find_account(actor, account)
-    if query_is_signer(actor.client, actor.name, address):
+    if query_is_signer(actor.client, session.home, session.open_signer(actor.name), address):
         return use_account(actor.name, address, dry_run=dry_run)
     if account and actor.client.call("auth_account", address=actor.account)["value"] is None:
-        raise not_signer(actor.name, address)
+        raise not_signer(session.home, actor.name, address)
     said = tr("Complete the recovery of {name}.", name=name_of(address))
     _act(actor, recovery.finish.instruction(address), said, dry_run)
 

@@ -5,10 +5,10 @@ from cyclopts import App
 from node.backoffice.terms.describe import describe_program
 from node.backoffice.terms.proposals import find_vote_for
 from node.cli.member.actions import act, show_receipt
+from node.cli.member.actor import open_actor
 from node.cli.member.member_session import session, tr
 from node.client.arguments import pin_program
 from node.client.rpc import RpcClient
-from node.client.submit import open_actor
 from node.common.failure import Failure
 from node.common.i18n.message import _
 from node.common.i18n.rule_changes import SUBJECTS, UPGRADE, list_newer, make_upgrade, report_newer

@@ -9,12 +9,13 @@ from typing import Any
 from cyclopts import App
 
 from node.cli.member.actions import act, describe_receipt
+from node.cli.member.actor import Account, open_actor, open_words
 from node.cli.member.cash import CHINESE_UNITS, UNITS, make_order, parse_unit
 from node.cli.member.formatting import format_day, format_percent
 from node.cli.member.member_session import session, tr
 from node.cli.member.statements import show_statement
 from node.client.arguments import CallParser, find_method
-from node.client.submit import Account, open_actor, open_words, run_query
+from node.client.queries import run_query
 from node.common.i18n.columns import pad
 from node.common.journal.memo_text import format_line
 from node.common.parsing import parse_amount

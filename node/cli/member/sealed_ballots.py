@@ -15,13 +15,13 @@ from typing import Any, Final
 import msgspec
 
 from node.cli.member.actions import act, describe_receipt, show_receipt
+from node.cli.member.actor import Account, open_actor, open_words
 from node.cli.member.formatting import format_choice, quote
 from node.cli.member.member_session import session, tr
 from node.cli.member.vote_output import compute_closing
 from node.client.describe.values import say_choice
 from node.client.exports.schedule import format_appointment
 from node.client.profile import REMINDERS
-from node.client.submit import Account, open_actor, open_words
 from node.common.errors import OperationError, disk_errors
 from node.common.failure import Exit, Failure, slug_of
 from node.common.files import write_whole

@@ -9,6 +9,7 @@ from typing import Any, Final
 import msgspec
 
 from node.cli.member.actions import act, show_receipt
+from node.cli.member.actor import Account, open_actor
 from node.cli.member.formatting import format_choice, name_of
 from node.cli.member.member_session import session, tr
 from node.cli.member.rankings import read_ranking
@@ -17,7 +18,6 @@ from node.client.json_values import to_hex
 from node.client.profile import Connection
 from node.client.rows import decode_row
 from node.client.rpc import RpcClient
-from node.client.submit import Account, open_actor
 from node.client.verify.statements import check_record_proof
 from node.common.failure import Exit, Failure, failure_of_entry, failure_of_rejection
 from node.common.files import wipe, write_new

@@ -5,9 +5,10 @@ from typing import Final, Literal
 from cyclopts import App
 
 from node.cli.member.actions import act, show_receipt
+from node.cli.member.actor import open_actor
 from node.cli.member.formatting import name_of
 from node.cli.member.member_session import session, tr
-from node.client.submit import open_actor, query_all, run_query
+from node.client.queries import query_all, run_query
 from node.common.parsing import read_number
 from protocol.addresses import parse_address
 from protocol.contracts import grants

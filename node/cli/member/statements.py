@@ -12,10 +12,10 @@ from typing import Annotated, Any
 from cyclopts import Parameter
 
 from node.cli.export_options import parse_days, parse_format, save_export
+from node.cli.member.actor import open_words
 from node.cli.member.formatting import name_of
 from node.cli.member.member_session import session, tr
 from node.client.exports.descriptions import describe, describe_memo, is_personal, name_party
-from node.client.submit import open_words
 from node.client.transactions import find_asset
 from node.client.verify.epochs import parse_hex
 from node.client.verify.statements import (

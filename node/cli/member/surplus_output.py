@@ -5,10 +5,10 @@ from typing import Any
 
 from node.backoffice.surplus.describe import Money, describe_steps, format_row
 from node.backoffice.surplus.verify import Checked
+from node.cli.member.actor import Account
 from node.cli.member.member_session import session, tr
 from node.client.describe.calls import describe_code
 from node.client.json_values import kind_value
-from node.client.submit import Account
 from node.common.amounts import format_amount
 from node.common.i18n.columns import line_up
 from node.common.i18n.message import join_messages

@@ -9,13 +9,12 @@ from cyclopts import App, Parameter
 
 from node.cli.member.actions import act, act_and_show, describe_calls, describe_receipt, show_receipt
 from node.cli.member.activate import ActivationLetter, offer_file, open_letter
+from node.cli.member.actor import Account, countersign, open_actor
 from node.cli.member.devices import find_page
 from node.cli.member.kyc import find_entries, open_vault
 from node.cli.member.member_session import session, tr
 from node.client.arguments import NOTHING, split_call
-from node.client.instructions import list_calls
 from node.client.json_values import from_hex, to_hex
-from node.client.submit import Account, deliver, open_actor, warn_of_equal
 from node.client.transactions import parse_typed_amount, read_clock
 from node.common.amounts import format_amount
 from node.common.failure import Exit, Failure
@@ -34,7 +33,7 @@ from node.wallet.activation import (
 )
 from node.wallet.activation_letter import PrintedLetter, render_letters
 from node.wallet.member_register import Entry
-from protocol.chain.transaction import SignedTransaction, Transaction, assemble, decode_signed, make_signature
+from protocol.chain.transaction import Transaction, decode_signed
 from protocol.codec import Value
 from protocol.contracts import auth, recovery
 from protocol.contracts.assets.cash import confirm_cash
@@ -228,7 +227,7 @@ def claim(
         )
         if dry_run:
             return _show_untried(actor, signed.tx)
-        receipt = _countersign(actor, signed)
+        receipt = countersign(actor, signed)
     show_receipt(receipt, actor.words)
 
 
@@ -402,7 +401,7 @@ def _act_for(
         return _show_untried(actor, tx)
     session.terminal.note("\n".join(describe_calls(tx, actor.words)))
     coop = actor.client.call("page_getSetup")["name"]
-    receipt = _countersign(actor, card.sign(tx))
+    receipt = countersign(actor, card.sign(tx))
     slip = [
         tr(
             "{coop}: counter slip, {time}\nMember {member} ({account}), served by {officer}",
@@ -426,14 +425,6 @@ def _show_untried(actor: Account, tx: Transaction) -> None:
     calls = describe_calls(tx, actor.words)
     end = tr("Nothing was signed. No dry run was made either: an officer cannot read the member's balances.")
     session.terminal.show({"calls": calls, "proven": False}, "\n".join([*calls, end]))
-
-
-def _countersign(actor: Account, half: SignedTransaction) -> dict[str, Any]:
-    warn_of_equal(actor, half.tx.actors, list_calls(half.tx.program))
-    session.terminal.confirm(_("Sign and send?"))
-    secret = session.load_key(actor.name)
-    signatures = (*half.signatures, make_signature(secret, half.id, half.tx.actors.index(actor.address)))
-    return deliver(actor, assemble(half.tx, actor.genesis.compute_hash(), signatures, half.reveals))
 
 
 def _draw(actor: Account, name: str, file: Path, page: str) -> tuple[PrintedLetter, PublicKey]:

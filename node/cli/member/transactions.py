@@ -8,20 +8,18 @@ from typing import Any, Final
 from cyclopts import App
 
 from node.cli.member.actions import describe_calls
+from node.cli.member.actor import open_words
 from node.cli.member.member_session import session, tr
 from node.client.arguments import CallParser
 from node.client.json_values import from_hex
 from node.client.outbox import FOLDER, Outbox, TxStatus, Unanswered
-from node.client.rpc import RpcClient
-from node.client.signers import label_of_refusal
-from node.client.submit import leave_open, open_words, settle
-from node.client.transactions import send
+from node.client.submit import fetch_or_send, unknown_outcome
 from node.client.verify.receipts import load_bundle
 from node.common.failure import Exit, Failure
 from node.common.i18n.message import _
 from node.common.i18n.shared_messages import NOTHING_SENT
 from node.common.parsing import normalise
-from protocol.addresses import format_tx_id, parse_tx_id
+from protocol.addresses import parse_tx_id
 from protocol.chain.transaction import SignedTransaction, decode_signed
 from protocol.types import Address, TxId
 
@@ -29,7 +27,12 @@ NOTHING_WAITS: Final = _("No transactions are awaiting a result.")
 
 tx_app = App(name="tx", help="Track and resend transactions.")
 
-_STATUS = {"pending": "等待入账", "committed": "已入账", "failed": "没有办成", "expired": "已过期"}
+_STATUS: Final = {
+    "pending": _("pending   ", "status of a transaction"),
+    "committed": _("committed ", "status of a transaction"),
+    "failed": _("failed    ", "status of a transaction"),
+    "expired": _("expired   ", "status of a transaction"),
+}
 
 
 @tx_app.command(name="show")
@@ -84,7 +87,7 @@ def tx_resend(receipt: str = "", /) -> None:
         signed = _load_answered(session.home.receipt_file(tx_id) if tx_id else receipt, account)
         if not receipt:
             session.terminal.note(session.terminal.translate(NOTHING_WAITS) + tr(" The latest receipt:"))
-        found = _fetch_receipt(session.client(), signed)
+        found = fetch_or_send(session.client(), signed)
     done = tr("{ref} was processed once, in block {height:,}", **found)
     if not found["ok"]:
         done = tr("{ref} failed in block {height:,}", **found)
@@ -95,36 +98,13 @@ def tx_resend(receipt: str = "", /) -> None:
 
 def _resend(one: Unanswered) -> dict[str, Any]:
     """Bring a transaction to its end; one that is in a block is not sent, since it may have expired since."""
-    session.acts_as, session.account = one.record.key, one.record.account
+    session.acts_as, session.account = one.record.key or session.acts_as, one.record.account
     try:
-        words = _open_words()
-        again = tr("No result so far: {ref}", ref=one.ref)
-        session.terminal.note(f"{again}\n{_describe(one.signed, words)}")
-        standing = one.fetch_status(words.client)
-        if standing is not TxStatus.EXPIRED:
-            receipt = (send if standing is TxStatus.OPEN else _fetch_receipt)(words.client, one.signed)
+        client, again = session.connect(), tr("No result so far: {ref}", ref=one.ref)
+        session.terminal.note(f"{again}\n{_describe(one.signed, _open_words())}")
     except Failure as failure:
-        raise leave_open(failure, one) from None  # A refusal of this copy says nothing of the first.
-    if standing is TxStatus.EXPIRED:
-        Outbox(session.home).remove(one.signed.id)
-        raise Failure(
-            _("The transaction was not processed, and never will be."),
-            _("{ref} expired before it was included in a block.", ref=one.ref),
-            _("run the command again if you still want it"),
-            label_of_refusal("tx.expired"),
-        )
-    settle(words, one, receipt)
-    return receipt
-
-
-def _fetch_receipt(client: RpcClient, signed: SignedTransaction) -> dict[str, Any]:
-    try:
-        found: dict[str, Any] = client.call("tx_getReceipt", id=format_tx_id(signed.id))["receipt"]
-    except Failure as failure:
-        if failure.code is Exit.UNREACHABLE:
-            raise
-        return send(client, signed)  # It is somebody else's, or this node is behind.
-    return found
+        raise unknown_outcome(session.home, failure, one) from None
+    return client.resend(one.signed.id).json
 
 
 def _named_account() -> Address | None:
@@ -171,7 +151,7 @@ def _describe(signed: SignedTransaction, words: CallParser) -> str:
 def _show_state(state: dict[str, Any]) -> None:
     def text() -> str:
         status = state["status"]
-        line = tr("{en:<10}", en=status, zh=_STATUS.get(status, status)) + str(state["id"])
+        line = (tr(_STATUS[status]) if status in _STATUS else f"{status:<10}") + str(state["id"])
         if state["height"] is not None:
             line += tr("   height {height:,}, position {index}", **state)
         if state.get("job") is not None:

@@ -1,21 +1,20 @@
 """`coop verify`: what a member checks on this machine, trusting no node; and evidence of the forks seen here.
 
-What proves a receipt is `proving.py`, what is believed of the chain of epochs `epochs.py`.
+The verification itself is in `node/client/verify`.
 """
 
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
-import msgspec
 from cyclopts import App
 
 from node.cli.member.annual_report import verify_report
 from node.cli.member.member_session import session, tr
 from node.cli.member.served_page import verify_page
 from node.client.rpc import RpcClient
-from node.client.verify.epochs import EpochChain, Seal
-from node.client.verify.fetch import prove, verify
+from node.client.verify.epochs import EpochChain
+from node.client.verify.fetch import fetch_epochs, fetch_receipt, verify
 from node.client.verify.receipts import Proven, load_bundle
 from node.common.failure import Exit, Failure
 from node.common.i18n.message import _
@@ -23,8 +22,6 @@ from protocol.addresses import format_tx_id, parse_tx_id
 from protocol.contracts.ledger.chart import Chart
 from protocol.params import JOB_INDEX_FIRST
 from protocol.types import TxId
-
-EPOCHS_PAGE = 30
 
 verify_app = App(name="verify", help="Verify data on this machine, without trusting any node.")
 verify_app.command(verify_page, name="page")
@@ -43,7 +40,7 @@ def verify_chain(*, accept_raft: bool = False, accept_restart: str = "") -> None
     epochs = home.epochs()
     if accept_restart:
         epochs.accept_restart(accept_restart)
-    _fetch_epochs(client, epochs)
+    fetch_epochs(client, epochs)
     if accept_raft:
         epochs.accept_raft()
     header = client.call("chain_getHeader", block="latest")
@@ -96,15 +93,18 @@ def verify_receipt(receipt: str = "", /, *, accept_raft: bool = False) -> None:
     if not path.is_file() and receipt.startswith(("tx1", "0x")):
         path = home.receipt_file(_parse_id(receipt))
     if path.is_file():
-        proven = verify(load_bundle(path), epochs, accept_raft=accept_raft)
+        proven = verify(home, load_bundle(path), epochs, accept_raft=accept_raft)
     elif receipt.startswith(("tx1", "0x")):
         client = session.client()
         state = client.call("tx_get", id=receipt)
         if "legs" in (state["receipt"] or ()):
             return _verify_own_legs(client, state, epochs)
         raw = "" if state["transaction"] is None else state["transaction"]["raw"]
-        _fetch_epochs(client, epochs)
-        proven, path = prove(client, _parse_id(receipt), raw, epochs, accept_raft=accept_raft)
+        fetch_epochs(client, epochs)
+        context = session.connect().context
+        fetched = fetch_receipt(context, _parse_id(receipt), raw, epochs, accept_raft=accept_raft)
+        assert fetched.proof is not None, "it has been verified"
+        proven = fetched.proof
     else:
         raise Failure(
             _("There is no such receipt."),
@@ -185,16 +185,6 @@ def verify_accuse() -> None:
             "operator."
         ),
     )
-
-
-def _fetch_epochs(client: RpcClient, epochs: EpochChain) -> None:
-    """Follow the epochs that a node knows, from the last one on that was proved before."""
-    number: int | None = max(1, len(epochs.records) - 1)
-    while number is not None:
-        page = client.call("chain_getEpochs", first=number, limit=EPOCHS_PAGE)
-        seals = msgspec.convert(page["seals"], list[Seal])
-        epochs.follow(seals, number)
-        number = page["next"] if seals else None
 
 
 def _verify_own_legs(client: RpcClient, state: dict[str, Any], epochs: EpochChain) -> None:

@@ -7,6 +7,7 @@ from typing import Annotated, Any, Final
 from cyclopts import App, Parameter
 
 from node.cli.member.actions import act_and_show
+from node.cli.member.actor import open_actor, open_words
 from node.cli.member.member_session import session, tr
 from node.cli.member.rankings import read_ranking
 from node.cli.member.sealed_ballots import open_ballot, parse_choice, seal
@@ -22,9 +23,9 @@ from node.cli.member.vote_output import (
 from node.client.arguments import NOTHING, CallParser
 from node.client.json_values import camel
 from node.client.lookups import check_list_length
+from node.client.queries import run_query
 from node.client.rows import decode_row
 from node.client.rpc import RpcClient
-from node.client.submit import open_actor, open_words, run_query
 from node.client.verify.statements import check_record_proof
 from node.common.failure import Exit, Failure, failure_of_rejection
 from node.common.i18n.message import _, join_messages

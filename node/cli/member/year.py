@@ -6,8 +6,9 @@ from typing import Any, Final
 from cyclopts import App
 
 from node.cli.member.actions import act, act_and_show
+from node.cli.member.actor import Account, open_actor
 from node.cli.member.member_session import session, tr
-from node.client.submit import Account, open_actor, run_query
+from node.client.queries import run_query
 from node.common.error_catalog import by_code
 from node.common.failure import Exit, Failure, failure_of_entry
 from node.common.i18n.message import _

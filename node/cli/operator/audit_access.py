@@ -11,12 +11,12 @@ from node.backoffice.audit.auditor import Auditor
 from node.cli.operator.wallet_keys import open_named_key
 from node.cli.session import session
 from node.client.rpc import RpcClient
+from node.client.signers import sign_proof
 from node.client.transactions import read_time
 from node.common.failure import Failure
 from node.common.i18n.message import _
 from node.common.parsing import read_file, read_json_file
 from node.wallet.home import CONNECTION_FILE, find_wallet
-from node.wallet.sign_in_proof import sign_proof
 from protocol.chain.genesis import GENESIS_BYTES_MAX, decode_genesis
 
 _SIGNED_IN_SECONDS: Final = 3_600

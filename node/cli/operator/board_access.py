@@ -4,10 +4,10 @@ from contextlib import closing
 from pathlib import Path
 from typing import Any
 
+from node.cli.operator.board_signing import load_council, send_as_council
 from node.cli.operator.target_node import BOARD_FILE, TargetNode
 from node.cli.operator.wallet_keys import open_wallet_key
-from node.client.board import BoardSigner, load_council, read_council, send_as_council, send_call
-from node.client.transactions import sign_transaction
+from node.client.board import BoardSigner, read_council, send_call
 from node.common.parsing import find_name
 from node.store.store import Store
 from node.wallet.keyring import Keyring
@@ -35,7 +35,7 @@ def send_as_board(place: TargetNode, wallet: Path | None, key: str | None, call:
     if council is not None:
         return send_as_council(client, genesis, council, call)
     _, actor, secret = open_wallet_key(place, wallet, key)
-    return send_call(client, genesis, actor, call, lambda tx: sign_transaction(genesis, tx, secret))
+    return send_call(client, genesis, actor, call, secret)
 
 
 def _find_council(view: View, ring: Keyring, key: str | None) -> BoardSigner | None:

@@ -11,9 +11,9 @@ from typing import Annotated, Any, Final, Literal
 
 from cyclopts import App, Parameter
 
+from node.cli.operator.board_signing import load_council, send_as_council
 from node.cli.operator.target_node import TargetNode, find_place
 from node.cli.session import session, tr
-from node.client.board import load_council, send_as_council
 from node.client.next_epoch import (
     choose_validators,
     describe_remaining,

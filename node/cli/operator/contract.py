@@ -8,10 +8,10 @@ from typing import Annotated, Any
 
 from cyclopts import App, Parameter
 
+from node.cli.operator.board_signing import load_council, send_as_council
 from node.cli.operator.target_node import client_of, find_place, read_passphrase
 from node.cli.session import session, tr
-from node.client.board import load_council, send_as_council, send_call
-from node.client.transactions import sign_transaction
+from node.client.board import send_call
 from node.common.config import NODE_KEY
 from node.common.failure import Exit, Failure
 from node.common.i18n.message import _
@@ -168,7 +168,7 @@ def contract_installed(number: int, version: int, /) -> None:
                 genesis,
                 address,
                 upgrades.installed.instruction(address, key.public_key, number, version, Hash32(fingerprint)),
-                lambda tx, key=key: sign_transaction(genesis, tx, key),  # type: ignore[misc]
+                key,
             )
         except Failure:
             # Nodes say it by themselves of a builtin, so it may run already.

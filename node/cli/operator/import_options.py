@@ -12,6 +12,7 @@ from node.backoffice.importer.connection import Gateways
 from node.backoffice.importer.options import GivenOptions, resolve_options
 from node.backoffice.importer.ports import Registrar
 from node.backoffice.importer.source_data import ImportOptions
+from node.cli.operator.board_signing import open_key
 from node.cli.operator.target_node import TargetNode, client_of, find_place
 from node.cli.operator.wallet_keys import open_wallet_key
 from node.cli.session import session
@@ -81,7 +82,7 @@ def find_board(folder: Path, *, is_named: bool) -> BoardSigner | None:
     council = read_council(folder) if is_named or folder.exists() else None
     if council is None or not council.is_complete:
         return None
-    return replace(council, names=council.names[: council.threshold])
+    return replace(council, names=council.names[: council.threshold], open_key=open_key)
 
 
 def _find_founded_chain() -> Gateways | None:

@@ -9,10 +9,10 @@ from node.backoffice.importer.chain_facts import fetch_facts
 from node.backoffice.terms.form import LIKE, BadTerms, describe_problems, read_terms, write_terms
 from node.backoffice.terms.products import LOAN, SAVINGS
 from node.backoffice.terms.toml_writer import format_table
+from node.cli.operator.board_signing import load_council, send_as_council
 from node.cli.operator.import_options import open_chain
 from node.cli.operator.target_node import find_place
 from node.cli.session import session
-from node.client.board import load_council, send_as_council
 from node.common.failure import Exit, Failure
 from node.common.i18n.message import Message, _
 from node.common.i18n.shared_messages import SIGN_AS_COUNCIL

@@ -8,9 +8,9 @@ from typing import Any
 
 from cyclopts import App
 
+from node.cli.operator.board_signing import load_council, send_as_council
 from node.cli.operator.target_node import find_place
 from node.cli.session import session, tr
-from node.client.board import load_council, send_as_council
 from node.common.failure import Exit, Failure
 from node.common.i18n.message import _, join_messages
 from node.common.i18n.shared_messages import NAME_ONE, SIGN_AS_COUNCIL

@@ -5,8 +5,9 @@ from typing import Annotated, Any, Final, Literal
 
 from cyclopts import App, Parameter
 
+from node.cli.operator.board_signing import open_key
 from node.cli.session import session, tr
-from node.client.board import open_key, read_council
+from node.client.board import read_council
 from node.common.config import Config, load
 from node.common.files import write_whole
 from node.common.i18n.columns import pad

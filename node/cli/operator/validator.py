@@ -8,9 +8,9 @@ from typing import Annotated, Any
 
 from cyclopts import Parameter
 
+from node.cli.operator.board_signing import load_council, send_as_council
 from node.cli.operator.target_node import find_place, open_node
 from node.cli.session import session, tr
-from node.client.board import load_council, send_as_council
 from node.common.errors import OperationError
 from node.common.failure import Exit, Failure, failure_of_error, slug_of
 from node.common.i18n.message import _

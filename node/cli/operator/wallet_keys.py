@@ -2,8 +2,8 @@
 
 from pathlib import Path
 
+from node.cli.operator.board_signing import open_key
 from node.cli.operator.target_node import TargetNode
-from node.client.board import open_key
 from node.common.failure import Exit, Failure
 from node.common.i18n.message import _
 from node.common.parsing import find_name, read_text_file

@@ -1,38 +1,73 @@
-"""Fetch the receipt of a transaction with its proof, check it on this machine, and save it."""
+"""Fetch receipts and epochs with their proofs, verify them on this machine, and save what is verified."""
 
-from pathlib import Path
+from collections.abc import Iterator
+from contextlib import contextmanager
+from typing import Final
 
-from node.cli.member.member_session import session
+import msgspec
+
+from node.client.context import Context
+from node.client.profile import Profile
+from node.client.receipt import Receipt
 from node.client.rpc import RpcClient
-from node.client.verify.epochs import EpochChain
+from node.client.verify.epochs import EpochChain, Seal
+from node.client.verify.fork import Fork
 from node.client.verify.receipts import Bundle, Proven, make_bundle, verify_bundle
 from node.common.failure import failure_of_rejection
-from protocol.errors import Rejected
+from node.common.i18n.message import _
+from protocol.errors import Code, Rejected
 from protocol.types import TxId
 
+EPOCHS_PAGE: Final = 30
 
-def prove(
-    client: RpcClient, tx_id: TxId, raw: str, epochs: EpochChain, *, accept_raft: bool = False
-) -> tuple[Proven, Path]:
-    """Fetch a receipt with its proof, check it here, and save it.
+
+@contextmanager
+def verifying(context: Context) -> Iterator[None]:
+    """Save the evidence of a fork, and raise a proof that does not hold as a `Failure`."""
+    try:
+        yield
+    except Fork as fork:
+        context.profile.save_evidence(fork.evidence)
+        raise
+    except Rejected as rejected:
+        raise failure_of_rejection(rejected, context.language) from None
+
+
+def fetch_receipt(
+    context: Context, tx_id: TxId, raw: str, epochs: EpochChain, *, accept_raft: bool = False
+) -> Receipt:
+    """Fetch a receipt with its proof, verify it, and save it.
+
+    Args:
+        raw: The signed transaction as 0x-hex; empty for the run of a job.
 
     Raises:
         Failure: the proof does not hold.
     """
-    answer = client.call("tx_getReceipt", id="0x" + tx_id.hex(), prove=True)
-    bundle: Bundle = make_bundle(answer, raw)
-    try:
-        proven = verify(bundle, epochs, accept_raft=accept_raft)
-    except Rejected as rejected:
-        raise failure_of_rejection(rejected, session.terminal.language) from None
-    return proven, session.home.save_receipt(tx_id, bundle)
+    answer = context.rpc.call("tx_getReceipt", id="0x" + tx_id.hex(), prove=True)
+    bundle = make_bundle(answer, raw)
+    with verifying(context):
+        proven = verify(context.profile, bundle, epochs, accept_raft=accept_raft)
+        if proven.receipt.tx_id != tx_id:
+            raise Rejected(Code.BAD_PROOF, _("the receipt belongs to another transaction"))
+    return Receipt(proven.receipt, proven, context.profile.save_receipt(tx_id, bundle), answer["receipt"])
 
 
-def verify(bundle: Bundle, epochs: EpochChain, *, accept_raft: bool) -> Proven:
-    """Check a receipt against what is known of the chain, and remember what it adds to that."""
+def verify(profile: Profile, bundle: Bundle, epochs: EpochChain, *, accept_raft: bool = False) -> Proven:
+    """Verify a receipt against what is known of the chain, and save what it adds to that."""
     if accept_raft:
         epochs.follow(bundle.seals)
         epochs.accept_raft()
     proven = verify_bundle(bundle, epochs)
-    session.home.save_epochs(epochs)
+    profile.save_epochs(epochs)
     return proven
+
+
+def fetch_epochs(rpc: RpcClient, epochs: EpochChain) -> None:
+    """Follow the epochs that a node knows, starting with the last one that was verified before."""
+    number: int | None = max(1, len(epochs.records) - 1)
+    while number is not None:
+        page = rpc.call("chain_getEpochs", first=number, limit=EPOCHS_PAGE)
+        seals = msgspec.convert(page["seals"], list[Seal])
+        epochs.follow(seals, number)
+        number = page["next"] if seals else None

@@ -96,7 +96,7 @@ def fetch_statement(
 
 
 def _check_asset(proof: dict[str, Any] | None, account: bytes, epochs: EpochChain) -> Asset:
-    __, value, __ = check_record_proof(proof, ASSETS.key(asset_of(account)), epochs)
+    value = check_record_proof(proof, ASSETS.key(asset_of(account)), epochs)[1]
     if value:
         asset = decode_row(ASSETS, value)
         return Asset(asset.symbol, asset.decimals)

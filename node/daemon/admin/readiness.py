@@ -5,7 +5,6 @@ from typing import Any, Final, NamedTuple
 
 from node.client.board import send_call
 from node.client.rpc import RpcClient
-from node.client.transactions import sign_transaction
 from node.common.config import NODE_KEY, VERSION, Config
 from node.common.failure import Failure
 from node.common.i18n.message import _
@@ -69,7 +68,7 @@ def report_ready(local: LocalNode, key: OwnKey | None = None) -> dict[str, Any]:
     address = address_of_key(node.public_key)
     said = (config.operator, f"coopd {VERSION}", sum(EngineKind), int(status["height"]))
     call = epochs.ready.instruction(address, node.public_key, public_key, proof, *said)
-    receipt = send_call(client, genesis, address, call, lambda tx: sign_transaction(genesis, tx, node))
+    receipt = send_call(client, genesis, address, call, node)
     return {"operator": config.operator, "height": receipt["height"], "consensusKey": "0x" + public_key.hex()}
 
 

@@ -10,10 +10,10 @@ import pytest
 
 from node.backoffice.founding.programs import call
 from node.cli.member.actions import act
+from node.cli.member.actor import announce_fee, find_gas_terms, open_actor
 from node.cli.member.member_session import session
 from node.cli.member.sponsors import end, give, list_sponsored
 from node.client.gas import GAS_SPARE, TRIAL_GAS_BOUGHT, TRIAL_GAS_MIN, GasTerms
-from node.client.submit import announce_fee, find_gas_terms, open_actor
 from node.common.failure import Failure
 from node.devtools.localnet import demo_genesis
 from node.devtools.localnet.demo_genesis import CURRENCY_NUMBER, demo_address

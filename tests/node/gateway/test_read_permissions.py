@@ -9,6 +9,7 @@ from typing import Any
 import pytest
 
 from node.client.json_values import camel
+from node.client.signers import sign_proof
 from node.common.rpc_errors import RpcFailure
 from node.devtools.localnet.demo_genesis import demo_address, demo_key
 from node.gateway import read_permissions, server, sign_in
@@ -18,7 +19,6 @@ from node.gateway.methods.table import build_methods
 from node.gateway.read_permissions import BY_TOPIC, FOR_ACCOUNTS, FOR_ACTIVE_MEMBERS, OWN, PUBLIC
 from node.gateway.sign_in import HOST_BYTES_MAX, PROOF_BYTES_MAX, SIGN_IN_SECONDS_MAX
 from node.gateway.subscriptions import follow
-from node.wallet.sign_in_proof import sign_proof
 from protocol import codec, crypto
 from protocol.addresses import HRP_TEST, format_address
 from protocol.builtins import REGISTRY

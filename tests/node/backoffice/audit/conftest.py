@@ -11,8 +11,8 @@ import pytest
 from node.cli import main
 from node.cli.session import session
 from node.cli.terminal import QUIET, run_command
+from node.client.signers import sign_proof
 from node.devtools.localnet.demo_genesis import demo_address, demo_key
-from node.wallet.sign_in_proof import sign_proof
 from tests.node.backoffice.risk import village_years
 from tests.node.cli.member.member_shell import Village
 from tests.node.gateway.conftest import open_gateway

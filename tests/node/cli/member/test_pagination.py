@@ -5,8 +5,8 @@ from typing import Any, cast
 import pytest
 
 from node.client.lookups import LIST_ROWS_MAX
+from node.client.queries import query_all, query_all_at
 from node.client.rpc import RpcClient
-from node.client.submit import query_all, query_all_at
 from node.common.failure import Failure
 from protocol.params import QUERY_ITEMS_MAX
 

@@ -4,9 +4,9 @@ from pathlib import Path
 
 import pytest
 
+from node.cli.operator.board_signing import load_council
 from node.cli.operator.target_node import find_place
 from node.cli.session import session
-from node.client.board import load_council
 from node.common.failure import Exit, Failure
 from node.devtools.localnet.cluster import LocalNet
 

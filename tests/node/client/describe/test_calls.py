@@ -4,13 +4,13 @@ import re
 
 import pytest
 
+from node.cli.member.actor import open_actor
 from node.cli.member.member_session import session
 from node.cli.terminal import Terminal
 from node.client.arguments import CallParser
 from node.client.describe.calls import PROGRAM_DEPTH_MAX, describe_call, describe_code, describe_event
 from node.client.describe.values import SPAN_SECONDS_MAX
 from node.client.json_values import camel, kind_json
-from node.client.submit import open_actor
 from node.common.i18n.sentences import list_gaps, load_table
 from protocol import codec
 from protocol.builtins import BUILTINS, LATER_VERSIONS

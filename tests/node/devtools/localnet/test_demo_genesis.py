@@ -6,7 +6,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from node.client.board import load_council
+from node.cli.operator.board_signing import load_council
 from node.common.errors import OperationError
 from node.common.failure import Exit, Failure
 from node.devtools.localnet import cluster, demo_genesis

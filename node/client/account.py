@@ -1,0 +1,263 @@
+"""An account with its signers, and a transaction that is prepared but not yet signed."""
+
+from collections.abc import Sequence
+from typing import Any, NamedTuple
+
+from node.client.account_keys import is_signer, not_signer, record_new_keys
+from node.client.context import Context
+from node.client.errors import Duplicate
+from node.client.gas import GasTerms
+from node.client.reader import Reader
+from node.client.receipt import Receipt
+from node.client.signers import KeyringSigner, Signer
+from node.client.simulation import (
+    AccountState,
+    Draft,
+    check_success,
+    fetch_account,
+    fetch_own_terms,
+    fetch_sponsored_terms,
+    simulate,
+)
+from node.client.submit import list_duplicates, send_once
+from node.client.transactions import read_clock
+from node.common.failure import Failure
+from node.common.i18n.message import _
+from node.common.i18n.shared_messages import NOTHING_SENT
+from protocol import crypto
+from protocol.chain.transaction import (
+    SCHEME_ECDSA,
+    SignedTransaction,
+    TxSignature,
+    assemble,
+    compute_tx_id,
+)
+from protocol.codec import Value
+from protocol.contracts.policies import list_keys, read_policy
+from protocol.types import Address, PublicKey, Signature, TxId
+
+
+class AuthorisedCall(NamedTuple):
+    """A call that another account makes and signs; see `Account.authorise`."""
+
+    account: "Account"
+    call: Value
+
+
+class Account(Reader):
+    """An account and the keys that sign for it. `Client.account` returns one.
+
+    Its queries are made as the account's holder: it signs in when the gateway shows records only to their
+    member.
+
+    Attributes:
+        address: The address of the account.
+    """
+
+    def __init__(self, context: Context, address: Address, signers: Sequence[Signer], policy: Value) -> None:
+        super().__init__(context)
+        self.address = address
+        self._signers = signers
+        self._policy = policy
+
+    def prepare(
+        self, *calls: "Value | AuthorisedCall", sponsor: Address | None = None, gas_limit: int | None = None
+    ) -> "Prepared":
+        """Simulate calls as one atomic transaction, and work out its gas and its fee. Nothing is signed.
+
+        Args:
+            calls: Each is made by the `instruction` method of a contract's method, or by `authorise`.
+            sponsor: An account that has granted gas to this one, and pays for it.
+            gas_limit: Use this limit and skip the simulation. A failure then shows in `Prepared.submit`.
+
+        Raises:
+            Refused: the transaction would fail, or a key does not sign for its account.
+        """
+        draft, accounts = self._compose(calls)
+        states = {account: account._fetch_checked_state() for account in accounts}
+        terms, simulation = self._fetch_terms(states[self], sponsor), None
+        if gas_limit is None:
+            simulation = check_success(self.context, simulate(self.context, draft, terms), self.address)
+            gas_limit = terms.choose_limit(int(simulation["gas"]))
+        return Prepared(self, draft, states, terms, gas_limit, simulation)
+
+    def simulate(
+        self, *calls: "Value | AuthorisedCall", sponsor: Address | None = None, gas_limit: int | None = None
+    ) -> dict[str, Any]:
+        """Return the receipt that calls would have, as JSON-RPC writes it, whichever keys could sign them.
+
+        Raises:
+            Refused: the transaction would fail.
+        """
+        receipt = simulate(self.context, self._compose(calls)[0], self.fetch_gas_terms(sponsor), gas_limit)
+        return check_success(self.context, receipt, self.address)
+
+    def fetch_gas_terms(self, sponsor: Address | None = None) -> GasTerms:
+        """Return how much gas is free now, and the price of more."""
+        return self._fetch_terms(fetch_account(self.context, self.address), sponsor)
+
+    def authorise(self, call: Value) -> AuthorisedCall:
+        """Return a call for another account's `prepare`. This account makes it, and signs the transaction."""
+        return AuthorisedCall(self, call)
+
+    def countersign(self, partial: SignedTransaction) -> Receipt:
+        """Add this account's signatures to a transaction that others have signed, and submit it.
+
+        Raises:
+            Refused, OutcomeUnknown: as `Prepared.submit`.
+        """
+        state, place = fetch_account(self.context, self.address), partial.tx.actors.index(self.address)
+        signatures = (*partial.signatures, *self._sign(partial.id, place))
+        reveals = (*partial.reveals, *self._reveal(state, place))
+        signed = assemble(partial.tx, self.context.genesis.compute_hash(), signatures, reveals)
+        return self._send(signed, state.height)
+
+    def _compose(self, calls: Sequence["Value | AuthorisedCall"]) -> tuple[Draft, list["Account"]]:
+        """Return the transaction of some calls, and the accounts that must sign it."""
+        others = {call.account.address: call.account for call in calls if isinstance(call, AuthorisedCall)}
+        accounts = others | {self.address: self}
+        actors = tuple(sorted(accounts))
+
+        def assign(given: "Value | AuthorisedCall") -> Value:
+            account, call = given if isinstance(given, AuthorisedCall) else (self, given)
+            match call:
+                case (contract, method, 0, arguments) if contract != 0:  # An assertion has no actor.
+                    return (contract, method, actors.index(account.address), arguments)
+            return call
+
+        return Draft(self.address, actors, tuple(map(assign, calls))), list(accounts.values())
+
+    def _fetch_checked_state(self) -> AccountState:
+        state = fetch_account(self.context, self.address)
+        for signer in self._signers:
+            key = PublicKey(signer.public_key)
+            if state.policy is None and self._policy is not None:
+                is_own = key in list_keys(read_policy(self._policy))
+            else:
+                is_own = is_signer(key, self.address, state.policy)
+            if not is_own:
+                raise not_signer(self.context.profile, self._name(signer) or key.hex(), self.address)
+        return state
+
+    def _fetch_terms(self, state: AccountState, sponsor: Address | None) -> GasTerms:
+        if sponsor is None:
+            return fetch_own_terms(self.context, state.free_gas)
+        name = self._name(self._signers[0]) or self.context.profile.name_of(self.address)
+        return fetch_sponsored_terms(self.context, self.address, name, sponsor)
+
+    def _name(self, signer: Signer) -> str:
+        if isinstance(signer, KeyringSigner):
+            return signer.name
+        return self.context.profile.name_of_key(signer.public_key) or ""
+
+    def _open_keys(self) -> None:
+        for signer in self._signers:
+            if isinstance(signer, KeyringSigner):
+                signer.open()
+
+    def _sign(self, tx_id: TxId, place: int) -> list[TxSignature]:
+        return [
+            TxSignature(place, PublicKey(signer.public_key), SCHEME_ECDSA, _sign_checked(signer, tx_id))
+            for signer in self._signers
+        ]
+
+    def _reveal(self, state: AccountState, place: int) -> list[tuple[int, Value]]:
+        """List the policy if the chain does not know it yet; the first transaction must reveal it."""
+        return [(place, self._policy)] if state.policy is None and self._policy is not None else []
+
+    def _send(self, signed: SignedTransaction, height: int) -> Receipt:
+        return send_once(self.context, signed, self.address, self._name(self._signers[0]), height)
+
+
+class Prepared:
+    """A transaction that is ready to be signed. `Account.prepare` returns one.
+
+    It is signed at most once, so submitting it twice never executes it twice.
+
+    Attributes:
+        fee: What the gas above the free quota costs, in minor units. It is usually 0.
+        fee_asset: The asset in which the fee is paid.
+        gas_limit: The most gas that the transaction may use.
+        simulation: The receipt of the simulation as JSON-RPC writes it, or None if it was skipped.
+    """
+
+    def __init__(
+        self,
+        sender: Account,
+        draft: Draft,
+        states: dict[Account, AccountState],
+        terms: GasTerms,
+        gas_limit: int,
+        simulation: dict[str, Any] | None,
+    ) -> None:
+        self.terms = terms
+        self.fee = terms.compute_fee(gas_limit)
+        self.fee_asset = terms.asset
+        self.gas_limit = gas_limit
+        self.simulation = simulation
+        self._sender, self._draft, self._states = sender, draft, states
+        self._signed: SignedTransaction | None = None
+
+    def describe(self, language: str | None = None) -> str:
+        """Describe each call with all its arguments, and the amounts that the simulation predicts.
+
+        Args:
+            language: Such as `en`, `zh` or `zh@mutual`. Default: the client's.
+        """
+        from node.client.preview import describe_program
+
+        context, sender = self._sender.context, self._sender.address
+        formatter = context.open_formatter(language or context.language, sender)
+        events = [] if self.simulation is None else self.simulation["events"]
+        return describe_program(self._draft.calls, events, formatter, sender)
+
+    def sign(self) -> SignedTransaction:
+        """Sign the transaction without sending it. It expires two minutes after the first call."""
+        if self._signed is None:
+            for account in self._states:
+                account._open_keys()  # Entering a passphrase must not use up the transaction's lifetime.
+            context = self._sender.context
+            genesis, genesis_hash = context.genesis, context.genesis.compute_hash()
+            tx = self._draft.build(genesis, self.terms, self.gas_limit, read_clock(context.rpc, genesis))
+            tx_id, signatures, reveals = compute_tx_id(tx.encode(), genesis_hash), [], []
+            for account, state in self._states.items():
+                place = tx.actors.index(account.address)
+                signatures += account._sign(tx_id, place)
+                reveals += account._reveal(state, place)
+            self._signed = assemble(tx, genesis_hash, tuple(signatures), tuple(reveals))
+        return self._signed
+
+    def submit(self, *, allow_duplicate: bool = False) -> Receipt:
+        """Sign the transaction, save it in the outbox, send it, and verify its receipt.
+
+        Args:
+            allow_duplicate: Send it even if an identical transaction is in the outbox.
+
+        Raises:
+            Refused: it was refused or has failed.
+            OutcomeUnknown: it may have taken effect.
+            Duplicate: an identical transaction is pending, or was committed without this client learning it.
+            Failure: any other error. If `is_applied_unknown` is true, the gateway has reported the
+                transaction as committed, but the profile does not accept the proof, as after a `Fork`.
+        """
+        sender, draft, context = self._sender, self._draft, self._sender.context
+        if not allow_duplicate:
+            for entry, __ in list_duplicates(context, sender.address, draft.actors, draft.calls):
+                if self._signed is None or entry.signed.id != self._signed.id:
+                    raise Duplicate(entry.signed.id)
+        signed = self.sign()
+        record_new_keys(context.rpc, context.profile, draft.calls)
+        return sender._send(signed, self._states[sender].height)
+
+
+def _sign_checked(signer: Signer, digest: bytes) -> Signature:
+    """Sign a digest. A faulty signature is caught here, since it would make the outbox unreadable."""
+    signature = bytes(signer.sign(digest))
+    if not crypto.verify(signer.public_key, digest, signature):
+        raise Failure(
+            NOTHING_SENT,
+            _("the signer returned an invalid signature."),
+            _("return r and s as 64 bytes, with s in the lower half"),
+            "member.bad_signer",
+        )
+    return Signature(signature)

@@ -1,5 +1,5 @@
 # One operator's node with Docker or Podman. From a checkout: docker compose -f docs/compose.yaml up --detach
-# What has to be done before the first start stands in docs/operators.md.
+# What has to be done before the first start is described in docs/operators.md.
 services:
   coopd:
     image: coopd
@@ -12,7 +12,7 @@ services:
     environment:
       # Names under which members reach the gateway, with commas between them.
       COOPD_GATEWAY_NAMES: ${COOPD_GATEWAY_NAMES:-}
-      # Whether members come without the token, each for his own rows.
+      # Whether members come without the token, each to read their own records.
       COOPD_GATEWAY_OPEN: ${COOPD_GATEWAY_OPEN:-false}
     volumes:
       - node:/var/lib/coopd

@@ -4,7 +4,7 @@ The contract `opening` writes the record and runs the parts. While it is there, 
 nothing and nobody joins, so that a part runs as it did in a trial. Each amount stands against an account of
 class 3990, one for each book and class: together they are the trial balance that has come in so far.
 
-*Source*: docs/internals/ledger.md#opening-books.
+*Source*: docs/internals/ledger.md#opening-balances.
 """
 
 from collections.abc import Callable

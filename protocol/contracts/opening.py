@@ -3,7 +3,7 @@
 The books are cut into *parts*, programs that hold take-over methods alone, and a list root stands for all of
 them. Only `begin` needs a decision. Anybody may send the parts, since each is proven and runs once, in order.
 
-*Source*: docs/internals/ledger.md#opening-books.
+*Source*: docs/internals/ledger.md#opening-balances.
 """
 
 from collections.abc import Iterator

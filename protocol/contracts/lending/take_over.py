@@ -3,7 +3,7 @@
 A loan comes in as it stood on the cut-over day, with what its rows still ask for as its schedule. From there
 it is settled like any other, so the days since then are income of the chain, and a reversal goes back to it.
 
-*Source*: docs/internals/ledger.md#opening-books.
+*Source*: docs/internals/ledger.md#opening-balances.
 """
 
 from typing import Annotated

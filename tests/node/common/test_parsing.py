@@ -172,7 +172,7 @@ def test_files_that_are_missing_too_large_or_too_deep(tmp_path: Path) -> None:
     path.write_text("[" * FILE_BYTES_MAX)
     assert "not what was expected" in refusal(read_json_file, path, list)
     path.write_text("[" * (FILE_BYTES_MAX + 1))
-    assert "larger than 1,000,000 bytes" in refusal(read_text_file, path)
+    assert "more than 1,000,000 bytes" in refusal(read_text_file, path)
 
 
 @pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16"])

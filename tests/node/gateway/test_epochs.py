@@ -111,7 +111,7 @@ def test_an_epoch_that_people_began_is_told_from_one_that_a_quorum_handed_over(s
     assert [item["isRestart"] for item in answer["epochs"]] == [False, True]
     assert raw(answer["epochs"][1]["decidedBy"]) == record.decided_by
     [line] = _restart_lines(answer)
-    assert f"after block {head.height}" in line and "no quorum" in line
+    assert f"after block {head.height}" in line and "without a handover signed by a quorum" in line
     [seal] = gateway.call("chain_getEpochs")["seals"]
     assert raw(seal["header"]) == head.header.encode()
     assert find_restart(chain.store) == record

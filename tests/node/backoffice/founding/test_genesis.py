@@ -104,7 +104,7 @@ def test_all_faults_are_named_at_once_with_file_and_line(tmp_path: Path) -> None
         found["found.missing_card", line("members = [")] == "board member lulu: cards/ has no lulu.board.toml"
     )
     assert found["found.card_signature", "cards/market.operator.toml"].startswith(
-        "changed after it was signed"
+        "the key card was changed after it was signed"
     )
     assert found["found.card_twice", "cards/till.officer.toml"] == "salma and till have the same key"
 

@@ -152,7 +152,7 @@ def test_what_was_not_accepted_is_said_and_changes_nothing(chain: Restarted, tmp
     node = Newcomer(chain, tmp_path / "new")
     crossing = node.crossing(Hash32(b"\1" * 32))
     crossing.note(PEER, Height(3), chain.hash)
-    assert node.sent == [] and chain.hash.hex() in crossing.warning and "above block 2" in crossing.warning
+    assert node.sent == [] and chain.hash.hex() in crossing.warning and "after block 2" in crossing.warning
     assert not crossing.on_frame(PEER, chain.answer(GetEpochs(EpochNumber(1))))
     for number in range(2, CLAIMS_MAX + 1):
         crossing.note(PEER, Height(3), Hash32(bytes([number]) * 32))

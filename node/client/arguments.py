@@ -370,19 +370,21 @@ def explain_kind(kind: Kind) -> Message:
     """Say how a value of a kind is typed."""
     match kind:
         case Maybe(kind=inner):
-            return explain_kind(inner) + _(", or -")
+            return _("{value}, or -", value=explain_kind(inner))
         case Data(name="address"):
             return _("a contact or an address")
         case Data(name="hash"):
             return _("0x-hex, or @FILE for the hash of a file")
         case Data(name=name) if name.startswith("program"):
-            return _("calls such as ") + "'treasury.approve 3; assets.set_status CNY 1'"
+            return _("calls such as {example}", example="'treasury.approve 3; assets.set_status CNY 1'")
         case Integer(name=name) if name in AMOUNT_NAMES:
             return _("an amount such as 25.50")
         case Integer(name="seconds"):
             return _("3d, +3d from now, or a date")
-        case Integer(name="member" | "asset" as name):
-            return _("{name}: number or name", name=name)
+        case Integer(name="member"):
+            return _("member: number or name")
+        case Integer(name="asset"):
+            return _("asset: number or name")
         case Many() | Fields() | Anything():
             return _("JSON of {kind}", kind=kind.name[:60])
         case Integer(low=low, high=high):
@@ -407,7 +409,7 @@ def _misfit(field: Field, kind: Kind, text: str, cause: str = "") -> Failure:
     why = _(
         "{name}: {text!r} is no {kind}{cause}", name=field.name, text=text[:60], kind=kind.name, cause=cause
     )
-    how = _("enter {how}", "value of a field", how=explain_kind(kind))
+    how = _("enter {how}", how=explain_kind(kind))
     english = field.doc or "see: coop call --help"
     return _refused(why, computed(lambda language: english if language == ENGLISH else how.render(language)))
 

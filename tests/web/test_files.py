@@ -5,8 +5,8 @@ import re
 import pytest
 
 from node.client.arguments import find_method
+from node.client.describe.contract_words import say_role
 from node.client.json_values import camel, choice_json
-from node.common.i18n.sentences import load_table
 from node.gateway.methods.loan import SECURED
 from node.gateway.page_files import FOLDER, load_books_page, load_page
 from node.gateway.page_script import LATER
@@ -72,7 +72,7 @@ def test_only_the_tables_know_a_language_other_than_english():
 
 def test_roles_are_called_as_coop_calls_them():
     offices = {key.removeprefix("office."): word for key, word in ZH.items() if key.startswith("office.")}
-    assert "board" in offices and offices.items() <= load_table("contracts")["roles"].items()
+    assert "board" in offices and offices == {role: say_role(role).render("zh") for role in offices}
 
 
 @pytest.mark.parametrize(

@@ -70,12 +70,12 @@ def describe_decision(decision: Decision, tr: Translator) -> list[str]:
 def _title(decision: Decision, tr: Translator) -> str:
     if decision.changed is not None:
         return _name(decision.form, decision.changed.name, tr)
-    return _label(_("New ") + decision.form.title, decision.name, tr).rstrip(":： ")
+    return _label(tr("New {form}", form=decision.form.title), decision.name, tr)
 
 
 def _name(form: Form, name: str, tr: Translator) -> str:
     title = tr(form.title)
-    return _label(title[0].upper() + title[1:], name, tr).rstrip(":： ")
+    return _label(title[0].upper() + title[1:], name, tr)
 
 
 def _format_change(value: Any, usual: Any, tr: Translator) -> str:
@@ -84,16 +84,16 @@ def _format_change(value: Any, usual: Any, tr: Translator) -> str:
         return describe_value(value) or tr("none")
     if isinstance(value, list) and isinstance(usual, list) and set(value) != set(usual):
         parts = (
-            (tr("with "), [item for item in value if item not in usual]),
-            (tr("without "), [item for item in usual if item not in value]),
+            (_("with {items}"), [item for item in value if item not in usual]),
+            (_("without {items}"), [item for item in usual if item not in value]),
         )
-        return "; ".join([text + describe_value(items) for text, items in parts if items])
+        return "; ".join([tr(text, items=describe_value(items)) for text, items in parts if items])
     now, was = [describe_value(one) or tr("none") for one in (value, usual)]
     return tr("{now} instead of {was}", now=now, was=was)
 
 
 def _label(subject: str, text: str, tr: Translator) -> str:
-    return tr(ABOUT(subject=subject, text=text))
+    return tr(ABOUT(subject=subject, text=text)) if text else subject
 
 
 def title_of(decisions: list[Decision], tr: Translator) -> str:

@@ -7,7 +7,7 @@ from node.cli.member.member_session import session, tr
 from node.client.verify.epochs import Seal, parse_proof
 from node.common.config import VERSION
 from node.common.failure import Failure
-from node.common.i18n.message import _, two_texts
+from node.common.i18n.message import _
 
 if TYPE_CHECKING:
     from node.backoffice.annual_report.proofs import WrongLine, WrongNumber
@@ -74,7 +74,7 @@ def _refuse(difference: "WrongNumber | WrongLine", program: str) -> Failure:
         why = _(
             "{place}: the page has {shown}, the books have {proven}.",
             place=" · ".join(filter(None, (difference.label, difference.head))),
-            shown=difference.shown or two_texts("nothing", "空白"),
+            shown=difference.shown or _("nothing", "in a cell of the annual report"),
             proven=difference.proven,
         )
     else:

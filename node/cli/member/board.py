@@ -42,19 +42,24 @@ multisig_app = App(
 )
 
 STATES = {
-    PaymentState.REQUESTED: ("requested", "待审批"),
-    PaymentState.APPROVED: ("approved, payable from {due}", "已批准，{due} 起可付"),
-    PaymentState.PAID: ("paid", "已付"),
-    PaymentState.REJECTED: ("rejected", "未批准"),
+    PaymentState.REQUESTED: _("requested", "state of a payment"),
+    PaymentState.APPROVED: _("approved, payable from {due}", "state of a payment"),
+    PaymentState.PAID: _("paid", "state of a payment"),
+    PaymentState.REJECTED: _("rejected", "state of a payment"),
 }
-BUDGET = (("budget", "预算"), ("spent", "已付"), ("promised", "待付"), ("left", "剩余"))
+BUDGET = (
+    _("budget", "budget column"),
+    _("spent", "budget column"),
+    _("promised", "budget column"),
+    _("left", "budget column"),
+)
 REPORT = {
-    "assets": "资产",
-    "liabilities": "负债",
-    "equity": "所有者权益",
-    "income": "收入",
-    "cost": "支出",
-    "result": "本年盈余",
+    "assets": _("assets", "financial report"),
+    "liabilities": _("liabilities", "financial report"),
+    "equity": _("equity", "financial report"),
+    "income": _("income", "financial report"),
+    "cost": _("cost", "financial report"),
+    "result": _("result", "financial report"),
 }
 
 
@@ -105,7 +110,7 @@ def show(payment: int, /) -> None:
         amount=words.format_amount(int(row["amount"]), fund["asset"]),
         payee=payee,
         line=format_line(line["name"]),
-        state=tr(*STATES[row["state"]], due=words.format_time(row["due"])),
+        state=tr(STATES[row["state"]], due=words.format_time(row["due"])),
     )
     if names:
         text += tr("; approved by ") + tr(", ").join(names)
@@ -124,7 +129,7 @@ def budget(fund: int = 1, /) -> None:
         return f"{format_amount(int(amount), asset.decimals):>12}"
 
     lines = [format_line(found["name"]) + tr(": ") + words.format_amount(int(found["balance"]), asset.number)]
-    headings = "".join([pad(tr(*heading), 12, is_right=True) for heading in BUDGET])
+    headings = "".join([pad(tr(heading), 12, is_right=True) for heading in BUDGET])
     lines.append(f"  {pad(tr('line'), 18)}{headings}")
     for row in rows:
         left = int(row["amount"]) - int(row["spent"]) - int(row["committed"])
@@ -140,9 +145,8 @@ def report(*, currency: str = "") -> None:
     asset = words.find_asset(currency)
     found = run_query(client, "treasury_report", asset=asset.number)
     lines = [
-        pad(tr(name, chinese), 12)
-        + pad(words.format_amount(int(found[name]), asset.number), 24, is_right=True)
-        for name, chinese in REPORT.items()
+        pad(tr(label), 12) + pad(words.format_amount(int(found[name]), asset.number), 24, is_right=True)
+        for name, label in REPORT.items()
     ]
     lines.append(tr("The books balance.") if found["isBalanced"] else tr("THE BOOKS DO NOT BALANCE."))
     session.terminal.show(found, "\n".join(lines))

@@ -11,7 +11,8 @@ from node.cli.member.formatting import open_contracts
 from node.cli.member.member_session import session, tr
 from node.cli.member.module_pages import format_rows
 from node.client.arguments import CallParser, explain_kind, find_contract
-from node.client.describe.calls import describe_method, describe_purpose
+from node.client.describe.calls import describe_method
+from node.client.describe.contract_words import say_purpose
 from node.client.describe.schema import name_rows, name_values
 from node.client.describe.values import format_field, format_value
 from node.client.json_values import camel, kind_json, kind_value
@@ -224,7 +225,7 @@ def _list_queries(contract: str) -> None:
 
 def _list_contracts() -> None:
     rows = [
-        {"contract": found.name, "doc": tr(describe_purpose(found))}
+        {"contract": found.name, "doc": tr(say_purpose(found))}
         for found in open_contracts().load_registry().contracts
     ]
     session.terminal.show(rows, "\n".join(f"{row['contract']:<10} {row['doc']}" for row in rows))

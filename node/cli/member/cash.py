@@ -14,7 +14,7 @@ from node.client.json_values import from_hex
 from node.client.queries import query_all, run_query
 from node.client.transactions import parse_typed_amount
 from node.common.failure import Exit, Failure, slug_of
-from node.common.i18n.message import _
+from node.common.i18n.message import Message, _
 from node.common.parsing import fold_name
 from protocol import codec
 from protocol.codec import Value
@@ -33,9 +33,15 @@ JOB_GAS = 100_000
 NO_PARAMETERS = codec.encode(())
 UNITS = {"once": Unit.ONCE, "day": Unit.DAYS, "week": Unit.WEEKS, "month": Unit.MONTHS}
 CHINESE_UNITS = ("一次", "每天", "每周", "每月")
+"""Recognised in what is typed."""
+INTERVALS: dict[int, Message] = {
+    Unit.DAYS: _("each day"),
+    Unit.WEEKS: _("each week"),
+    Unit.MONTHS: _("each month"),
+}
 STATES = {
-    sched.JobState.WAITING: ("waits", "等待中"),
-    sched.JobState.QUARANTINED: ("quarantined", "因出错停用"),
+    sched.JobState.WAITING: _("waits", "state of an order"),
+    sched.JobState.QUARANTINED: _("quarantined", "state of an order"),
 }
 GRANT_SPARE_SECONDS = 30 * SECONDS_PER_DAY
 """A grant outlives its order: the last payment runs after its time, and is tried again when it fails."""
@@ -135,19 +141,14 @@ def create_order(
     """
     words, unit = open_actor().words, parse_unit(every)
     minor, asset = parse_typed_amount(words.client, amount, currency)
-    texts = (
-        "Pay {amount} to {name} each {en}, first on {day}",
-        "自 {day} 起，将{zh}自动付给 {name} {amount}。",
-    )
-    if unit == UNITS["once"]:
-        texts = ("Pay {amount} to {name} once, on {day}", "将于 {day} 自动付给 {name} {amount}。")
+    repeated = _("Pay {amount} to {name} {every}, first on {day}")
+    once = _("Pay {amount} to {name} once, on {day}")
     said = tr(
-        *texts,
+        once if unit == Unit.ONCE else repeated,
         amount=words.format_amount(minor, asset.number),
         name=name_of(session.home.find_address(payee)),
         day=words.format_time(words.seconds(first)),
-        en=list(UNITS)[unit],
-        zh=CHINESE_UNITS[unit],
+        every=INTERVALS.get(unit),
     )
     make_order(
         "assets.transfer", [payee, asset.symbol, amount, memo], said, first, every, until, dry_run=dry_run
@@ -294,7 +295,7 @@ def list_orders() -> None:
         tr(
             "order {job}   next {time}   {word}   {runs} runs",
             time=actor.words.format_time(row["due"]),
-            word=tr(*STATES.get(row["state"], ("-", "-"))),
+            word=tr(STATES[row["state"]]) if row["state"] in STATES else "-",
             **row,
         )
         for row in rows

@@ -12,7 +12,9 @@ from node.cli.member.actor import open_words
 from node.cli.member.formatting import format_percent
 from node.cli.member.member_session import session, tr
 from node.common.failure import Exit, Failure
+from node.common.i18n.catalogue import list_languages
 from node.common.i18n.message import _
+from node.common.i18n.vocabulary import LICENSED
 from node.common.parsing import find_name
 from protocol.addresses import format_address
 from protocol.contracts.credit.records import PART_POINTS
@@ -22,38 +24,28 @@ credit_app = App(
 )
 
 PARTS: Final = {
-    "punctuality": ("paying on time", "按时还款"),
-    "regularity": ("saving regularly", "坚持存款"),
-    "depth": ("savings to debt", "存款与欠款"),
-    "tenure": ("time as a member", "入社时间"),
-    "guarantees": ("guarantees given", "担保记录"),
-    "use": ("use of loans", "贷款使用"),
-    "attestations": ("attestations", "证明"),
+    "punctuality": _("paying on time", "part of a credit score"),
+    "regularity": _("saving regularly", "part of a credit score"),
+    "depth": _("savings to debt", "part of a credit score"),
+    "tenure": _("time as a member", "part of a credit score"),
+    "guarantees": _("guarantees given", "part of a credit score"),
+    "use": _("use of loans", "part of a credit score"),
+    "attestations": _("attestations", "part of a credit score"),
 }
-_NONE: Final = ("no record yet: two fifths of the points", "尚无记录：按五分之二计")
+_NONE: Final = _("no record yet: two fifths of the points")
 _REASONS: Final = {
-    "punctuality": (
-        "{count} instalments counted; paying on time scores 1,000, and your average is {value}",
-        "计入 {count} 期还款；按时计 1,000 分，平均 {value} 分",
-    ),
-    "regularity": (
-        "a deposit in {count} of the last 24 months; a member for {beside} months",
-        "近 24 个月中有 {count} 个月存入；入社 {beside} 个月",
-    ),
-    "depth": ("{count} saved for each 1,000 owed", "每欠 1,000，有存款 {count}"),
-    "tenure": ("{count} months; full points from 36 months", "入社 {count} 个月；满 36 个月得满分"),
-    "guarantees": (
+    "punctuality": _("{count} instalments counted; paying on time scores 1,000, and your average is {value}"),
+    "regularity": _("a deposit in {count} of the last 24 months; a member for {beside} months"),
+    "depth": _("{count} saved for each 1,000 owed"),
+    "tenure": _("{count} months; full points from 36 months"),
+    "guarantees": _(
         "guarantees that ended well count {count}, the others {beside} (2 each, or 1 within a ring of "
-        "guarantors)",
-        "担保过的贷款：顺利还清计 {count} 分，出问题计 {beside} 分（每笔 2 分，互保圈内 1 分）",
+        "guarantors)"
     ),
-    "use": ("{count} of each 1,000 borrowed is still outstanding", "每借 1,000，还有 {count} 没还"),
-    "attestations": (
-        "attestations of income, community and courses: {count}",
-        "收入、社区、课程中有 {count} 项",
-    ),
+    "use": _("{count} of each 1,000 borrowed is still outstanding"),
+    "attestations": _("attestations of income, community and courses: {count}"),
 }
-_DEBT_FREE: Final = ("nothing is owed", "没有欠款")
+_DEBT_FREE: Final = _("nothing is owed")
 
 
 @credit_app.command
@@ -82,7 +74,7 @@ def _format_score(found: dict[str, Any]) -> str:
 
 
 def _format_part(part: dict[str, Any]) -> str:
-    return tr("  {points:>4} of {most:>3}  ", **part) + tr(*PARTS[part["part"]])
+    return tr("  {points:>4} of {most:>3}  ", **part) + tr(PARTS[part["part"]])
 
 
 @credit_app.command
@@ -104,11 +96,11 @@ def explain(member: str = "", /) -> None:
 def explain_part(part: dict[str, Any]) -> str:
     """Say in words what a part of a score comes from."""
     if not part["evidence"]:
-        said = tr(*_NONE)
+        said = tr(_NONE)
     elif part["part"] in ("depth", "use") and not part["count"] and part["value"]:
-        said = tr(*_DEBT_FREE)
+        said = tr(_DEBT_FREE)
     else:
-        said = tr(*_REASONS[part["part"]], **part)
+        said = tr(_REASONS[part["part"]], **part)
     return said + (tr("; +{relief}", **part) if part["relief"] else "")
 
 
@@ -121,7 +113,15 @@ def dispute(part: str, document: str, /, *, dry_run: bool = False) -> None:
         document: Supporting evidence: @FILE (only its hash is sent), or its hash as 0x-hex.
         dry_run: Show what would happen, without signing or sending anything.
     """
-    numbers = {name: n for n, (key, both) in enumerate(PARTS.items(), 1) for name in (key, *both, tr(*both))}
+    numbers = {
+        name: number
+        for number, (key, label) in enumerate(PARTS.items(), 1)
+        for name in (
+            key,
+            tr(label),
+            *[label.render(f"{language}@{LICENSED}") for language in list_languages()],
+        )
+    }
     found = find_name(part, numbers)
     if found is None:
         raise Failure(

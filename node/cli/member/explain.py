@@ -11,7 +11,7 @@ from typing import Any, Final
 
 from node.cli.member.actor import open_words
 from node.cli.member.formatting import format_role, name_of
-from node.cli.member.member_session import is_chinese, session, tr
+from node.cli.member.member_session import session, tr
 from node.client.arguments import CallParser
 from node.client.describe.calls import describe_event, describe_told_call
 from node.client.describe.error_values import format_bounds
@@ -20,8 +20,9 @@ from node.client.describe.module_context import NodeBooks
 from node.client.exports.descriptions import CODES
 from node.client.json_values import from_hex
 from node.common.error_catalog import by_code, fill
+from node.common.i18n.catalogue import ENGLISH
 from node.common.i18n.columns import pad
-from node.common.i18n.message import _
+from node.common.i18n.message import Message, _, verbatim
 from node.common.journal.memo_text import format_line
 from node.common.parsing import normalise
 from node.common.rpc_errors import room_left
@@ -30,6 +31,11 @@ from protocol.contracts.ledger.chart import Chart
 from protocol.errors import Reason, Rejected
 
 _LABEL_CELLS: Final = 12
+_INDENT: Final = verbatim("  ")
+_SIDES: Final = {
+    "debit": _("debit", "label of an explanation"),
+    "credit": _("credit", "label of an explanation"),
+}
 
 
 def explain_transaction(tx_id: str, /) -> None:
@@ -57,52 +63,53 @@ def describe(told: dict[str, Any], words: CallParser) -> Iterator[str]:
     comma = tr(", ")
     certified = comma.join(told["certifiedBy"])
     place = tr("{height:,}, position {index}, certified by {who}", who=certified, **told)
-    yield _line("block", "账页", place)
+    yield _line(_("block", "label of an explanation"), place)
     keys = [
         tr("{who} with key {key}...", who=_name(one["actor"]), key=one["publicKey"][:12])
         for one in told["signers"]
     ]
     if not told.get("isWhole", True):
         yield _line(
-            "shown",
-            "范围",
+            _("shown", "label of an explanation"),
             tr("only your part: the transaction also involves others"),
         )
     if keys:
-        yield _line("signed by", "签名人", comma.join(keys))
+        yield _line(_("signed by", "label of an explanation"), comma.join(keys))
     if told["memo"]:
-        yield _line("memo", "附言", format_line(told["memo"]))
+        yield _line(_("memo", "label of an explanation"), format_line(told["memo"]))
     for number, call in enumerate(told["calls"]):
-        yield _line(f"call {number}", f"事项 {number}", describe_told_call(call, words))
+        yield _line(_("call {n}", "label of an explanation", n=number), describe_told_call(call, words))
         yield from _describe_rule(call)
     yield from _describe_result(told, words)
     for leg in told["legs"]:
         yield _line(
-            "moved",
-            "记账",
+            _("moved", "label of an explanation"),
             words.format_amount(int(leg["amount"]), leg["asset"]) + _describe_code(leg["code"]),
         )
-        for side, chinese in (("debit", "借方"), ("credit", "贷方")):
+        for side, label in _SIDES.items():
             text, balance = _name_account(leg[side]), leg[f"{side}Balance"]
             if balance is not None:
                 text += tr(", new balance ") + words.format_amount(int(balance), leg["asset"])
-            yield _line(f"  {side}", f"  {chinese}", text)
+            yield _line(_INDENT + label, text)
     for event in told["events"]:
-        yield _line("said", "记录", describe_event(event, words, told["time"] // 1_000))
+        yield _line(_("said", "label of an explanation"), describe_event(event, words, told["time"] // 1_000))
 
 
-def _line(english: str, chinese: str, text: str) -> str:
-    return pad(tr(english, chinese), _LABEL_CELLS) + text
+def _line(label: Message, text: str) -> str:
+    return pad(tr(label), _LABEL_CELLS) + text
 
 
 def _describe_rule(call: dict[str, Any]) -> Iterator[str]:
-    if call["does"] and not is_chinese():  # In Chinese the call itself is that sentence.
-        yield _line("  does", "", call["does"])
+    if call["does"] and session.terminal.language == ENGLISH:  # A translated call is that sentence.
+        yield _line(_INDENT + "does", call["does"])
     if call["version"] is not None:
-        yield _line("  version", "  规则版本", str(call["version"]))
+        yield _line(_INDENT + _("version", "label of an explanation"), str(call["version"]))
     if call["needs"]:
-        yield _line("  needs", "  需要", tr(" or ").join(map(_describe_authority, call["needs"])))
-    yield _line("  authority", "  依据", _describe_authority(call["authority"]))
+        yield _line(
+            _INDENT + _("needs", "label of an explanation"),
+            tr(" or ").join(map(_describe_authority, call["needs"])),
+        )
+    yield _line(_INDENT + _("authority", "label of an explanation"), _describe_authority(call["authority"]))
 
 
 def _describe_authority(text: str | None) -> str:
@@ -111,18 +118,20 @@ def _describe_authority(text: str | None) -> str:
         return tr("cannot be determined")
     if grant := re.fullmatch(r"grant (\d+), used by (\w+)", text):
         return tr("grant {n}, used by {who}", n=grant[1], who=_name(grant[2]))
-    if not is_chinese():
-        return text
-    kind, _, name = text.partition(" ")
-    return {"owner": "本人签名", "role": f"{format_role(name)}的职权", "system": f"本社办理（{name}）"}.get(
-        kind, "任何账户的签名"
-    )
+    match text.split(" ", 1):
+        case ["owner", argument]:
+            return tr("owner of {argument}", argument=argument.removeprefix("of "))
+        case ["role", name]:
+            return tr("role {name}", "authority", name=format_role(name))
+        case ["system", name]:
+            return tr("system {name}", "authority", name=name)
+    return tr("any account's signature", "authority")
 
 
 def _describe_result(told: dict[str, Any], words: CallParser) -> Iterator[str]:
     failure = told["failure"]
     if failure is None:
-        yield _line("result", "结果", tr("applied, {gas:,} gas", **told))
+        yield _line(_("result", "label of an explanation"), tr("applied, {gas:,} gas", **told))
         return
     rule = failure["rule"] or "-"
     limit = describe_bound(rule, room_left(_read_bound(failure["limit"])), words)
@@ -139,10 +148,14 @@ def _describe_result(told: dict[str, Any], words: CallParser) -> Iterator[str]:
     params |= format_bounds(failure["code"], reason, NodeBooks(words), session.terminal.language)
     text = fill(by_code(failure["code"]), session.terminal.language, params)
     place = "" if failure["instruction"] is None else tr(" in call {instruction}", **failure)
-    yield _line("result", "结果", tr("failed{place}: {what}", place=place, what=text.what))
-    yield _line("  rule", "  规则", tr("{rule}: limit {limit}, actual {actual}", **params))
-    yield _line("  why", "  原因", text.why)
-    yield _line("  do", "  办法", text.fix)
+    yield _line(
+        _("result", "label of an explanation"), tr("failed{place}: {what}", place=place, what=text.what)
+    )
+    yield _line(
+        _INDENT + _("rule", "label of an explanation"), tr("{rule}: limit {limit}, actual {actual}", **params)
+    )
+    yield _line(_INDENT + _("why", "label of an explanation"), text.why)
+    yield _line(_INDENT + _("do", "label of an explanation"), text.fix)
 
 
 def _read_bound(value: int | str | None) -> int | str | bytes | None:

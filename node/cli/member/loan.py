@@ -86,7 +86,7 @@ def quote(
 def _format_decision(found: dict[str, Any], words: CallParser) -> Iterator[str]:
     from node.client.describe.failures import describe_bound  # It loads all contracts.
 
-    yield tr(*told.OUTCOMES[found["outcome"]])
+    yield tr(told.OUTCOMES[found["outcome"]])
     if found["rule"] is not None:
         yield tr(
             "Rule {rule}: the limit is {limit}, here it is {actual}.",

@@ -10,6 +10,7 @@ from node.cli.member.formatting import format_percent, name_of
 from node.cli.member.member_session import tr
 from node.client.exports.schedule import ScheduleRow, format_date
 from node.common.i18n.columns import pad
+from node.common.i18n.message import _
 from node.common.journal.memo_text import format_line
 from protocol.addresses import parse_address
 from protocol.contracts.lending.records import EntryKind
@@ -19,49 +20,49 @@ Money: TypeAlias = Callable[[int | str], str]
 PPM_PER_BP: Final = 100
 
 STATUSES: Final = {
-    "applied": ("applied", "待审批"),
-    "secured": ("secured", "担保已齐，待审批"),
-    "approved": ("approved", "已批准"),
-    "active": ("active", "还款中"),
-    "closed": ("closed", "已还清"),
-    "charged_off": ("charged off", "已核销，仍须归还"),
-    "rejected": ("rejected", "未获批准"),
-    "withdrawn": ("withdrawn", "已撤回"),
-    "recovered": ("recovered", "核销后已还清"),
-    "lapsed": ("lapsed", "批准已过期"),
+    "applied": _("applied", "state of a loan"),
+    "secured": _("secured", "state of a loan"),
+    "approved": _("approved", "state of a loan"),
+    "active": _("active", "state of a loan"),
+    "closed": _("closed", "state of a loan"),
+    "charged_off": _("charged off", "state of a loan"),
+    "rejected": _("rejected", "state of a loan"),
+    "withdrawn": _("withdrawn", "state of a loan"),
+    "recovered": _("recovered", "state of a loan"),
+    "lapsed": _("lapsed", "state of a loan"),
 }
 _CLASSES: Final = (
-    ("still rated sound", "仍列为正常"),
-    ("rated special mention", "已列为关注"),
-    ("rated substandard", "已列为次级"),
-    ("rated doubtful", "已列为可疑"),
-    ("rated a likely loss", "已列为损失"),
+    _("still rated sound"),
+    _("rated special mention"),
+    _("rated substandard"),
+    _("rated doubtful"),
+    _("rated a likely loss"),
 )
 """The last one stands for all further classes of a product, too."""
 _NOTICES: Final = (
-    ("no reminder yet", "还没有提醒"),
-    ("first reminder sent", "已第一次提醒"),
-    ("second reminder sent", "已第二次提醒"),
-    ("third reminder sent", "已第三次提醒"),
-    ("final reminder sent", "已最后一次提醒"),
+    _("no reminder yet"),
+    _("first reminder sent"),
+    _("second reminder sent"),
+    _("third reminder sent"),
+    _("final reminder sent"),
 )
 _PAYMENTS: Final = {
-    EntryKind.PAID: ("paid by {who}", "{who} 归还"),
-    EntryKind.REFUNDED: ("refunded to {who}", "退还给 {who}"),
-    EntryKind.PENALTIES_WAIVED: ("penalties waived", "减免罚息"),
-    EntryKind.TAKEN_FROM_SECURITY: ("recovered from security", "从存款或担保中扣还"),
-    EntryKind.INTEREST_FORGIVEN: ("interest waived", "减免利息"),
+    EntryKind.PAID: _("paid by {who}", "loan payment"),
+    EntryKind.REFUNDED: _("refunded to {who}", "loan payment"),
+    EntryKind.PENALTIES_WAIVED: _("penalties waived", "loan payment"),
+    EntryKind.TAKEN_FROM_SECURITY: _("recovered from security", "loan payment"),
+    EntryKind.INTEREST_FORGIVEN: _("interest waived", "loan payment"),
 }
 OUTCOMES: Final = {
-    "approved": ("you would be approved at once", "申请后将立即批准"),
-    "committee": ("the committee would decide", "申请后将由贷款审批小组决定"),
-    "refused": ("it would be refused", "按现在的情况不能批准"),
+    "approved": _("you would be approved at once"),
+    "committee": _("the committee would decide"),
+    "refused": _("it would be refused"),
 }
 
 
 def format_count(rows: int) -> str:
     """Write a number of instalments."""
-    return tr("1 instalment" if rows == 1 else "{rows} instalments", "{rows} 期", rows=rows)
+    return tr("1 instalment") if rows == 1 else tr("{rows} instalments", rows=rows)
 
 
 def format_product(one: dict[str, Any], money: Money) -> str:
@@ -148,7 +149,7 @@ def format_loan(one: dict[str, Any], money: Money) -> list[str]:
             loan=one["loan"],
             amount=money(one["principal"]),
             count=format_count(one["rows"]),
-            status=tr(*STATUSES[one["status"]]),
+            status=tr(STATUSES[one["status"]]),
         )
     ]
     if one["owed"] is not None:
@@ -167,19 +168,18 @@ def _format_late(one: dict[str, Any]) -> str:
     if not one["daysLate"]:
         return ""
     return tr(
-        ", 1 day overdue: {rated}, {told}"
+        _(", 1 day overdue: {rated}, {told}")
         if one["daysLate"] == 1
-        else ", {days} days overdue: {rated}, {told}",
-        "，逾期 {days} 天：{rated}，{told}",
+        else _(", {days} days overdue: {rated}, {told}"),
         days=one["daysLate"],
-        rated=tr(*_CLASSES[min(one["loanClass"], len(_CLASSES) - 1)]),
-        told=tr(*_NOTICES[one["notices"]]),
+        rated=tr(_CLASSES[min(one["loanClass"], len(_CLASSES) - 1)]),
+        told=tr(_NOTICES[one["notices"]]),
     )
 
 
 def format_payment(row: dict[str, Any], money: Money) -> str:
     """Write what was paid, forgiven, given back or taken."""
-    what = tr(*_PAYMENTS[row["kind"]], who=name_of(parse_address(row["payer"])[1]))
+    what = tr(_PAYMENTS[row["kind"]], who=name_of(parse_address(row["payer"])[1]))
     what += tr("   reversed") if row["isReversed"] else ""
     return f"{row['event']:>3}{_format_dated(row['day'], money(row['amount']))}  {what}"
 
@@ -196,13 +196,13 @@ def format_risk(found: dict[str, Any], money: Money) -> list[str]:
         )
     ]
     for line in found["atRisk"]:
-        name = ("late ", pad("全部逾期", 12)) if line["days"] == 1 else ("PAR{days}", "逾期超 {days} 天")
+        name = _("late ", "as wide as PAR30") if line["days"] == 1 else _("PAR{days}")
         count = tr("{loans:>6,} loans", loans=line["loans"])
         out, part = (
             pad(money(line["principal"]), 18, is_right=True),
             format_percent(line["partBp"] * PPM_PER_BP),
         )
-        lines.append(f"  {tr(*name, days=line['days'])}  {count}  {out}  {part:>8}")
+        lines.append(f"  {tr(name, days=line['days'])}  {count}  {out}  {part:>8}")
     if "hidden" in found:
         lines.append(tr("  lines that cover fewer than 5 members are not shown"))
     if not found["isComplete"]:

@@ -14,6 +14,7 @@ from node.cli.member.member_session import session, tr
 from node.client.arguments import NOTHING
 from node.client.queries import query_all, run_query
 from node.common.files import write_whole
+from node.common.i18n.message import _
 from node.common.journal.memo_text import format_line
 from node.common.parsing import digest_file
 from protocol import crypto
@@ -23,15 +24,15 @@ from protocol.contracts.members.records import MemberStatus
 shares_app = App(name="shares", help="Manage your shares in the co-operative.")
 
 STATUSES: Final = {
-    MemberStatus.APPLICANT: ("applicant", "申请中"),
-    MemberStatus.PROBATION: ("on probation", "考察期"),
-    MemberStatus.ACTIVE: ("active", "正式"),
-    MemberStatus.SUSPENDED: ("suspended", "暂停"),
-    MemberStatus.EXITING: ("leaving", "退社中"),
-    MemberStatus.EXITED: ("has left", "已退社"),
-    MemberStatus.DECEASED: ("deceased", "已故"),
-    MemberStatus.EXPELLED: ("expelled", "已除名"),
-    MemberStatus.DECLINED: ("declined", "未获批准"),
+    MemberStatus.APPLICANT: _("applicant", "state of a member"),
+    MemberStatus.PROBATION: _("on probation", "state of a member"),
+    MemberStatus.ACTIVE: _("active", "state of a member"),
+    MemberStatus.SUSPENDED: _("suspended", "state of a member"),
+    MemberStatus.EXITING: _("leaving", "state of a member"),
+    MemberStatus.EXITED: _("has left", "state of a member"),
+    MemberStatus.DECEASED: _("deceased", "state of a member"),
+    MemberStatus.EXPELLED: _("expelled", "state of a member"),
+    MemberStatus.DECLINED: _("declined", "state of a member"),
 }
 
 
@@ -94,7 +95,7 @@ def show_member(who: str = "", /) -> None:
     name = session.home.name_of(session.home.find_address(member["account"]))
     paid, count = words.format_amount(int(member["sharesPaid"])), sum(h["count"] for h in holdings)
     lines = [
-        tr("member {n}", n=number) + f"   {name}   {tr(*STATUSES[member['status']])}",
+        tr("member {n}", n=number) + f"   {name}   {tr(STATUSES[member['status']])}",
         tr("  account  {account}", **member),
         tr("  shares   {count}, {paid} paid in", count=count, paid=paid),
     ]

@@ -30,6 +30,7 @@ from node.client.describe.schema import (
 )
 from node.client.json_values import from_hex
 from node.client.module_arguments import ArgumentReader, explain_argument, refuse
+from node.common.i18n.catalogue import ENGLISH
 from node.common.i18n.columns import line_up
 from node.common.i18n.message import _
 from protocol.chain.receipt import decode_receipt
@@ -238,7 +239,7 @@ def _describe_who(method: Method) -> str:
 
 def explain_field(wording: ModuleTexts, field: Field) -> tuple[str, str, str]:
     """Return the name of an argument, how it is typed, and what it means."""
-    meaning = wording.pick((field.doc, wording.name(field.name)))
+    meaning = field.doc if wording.language == ENGLISH else wording.name(field.name)
     return f"    {field.name.upper()}", explain_argument(wording, field.kind), meaning
 
 

@@ -14,7 +14,7 @@ from node.client.describe.module_formatter import ModuleTexts
 from node.client.describe.schema import list_newest, name_values
 from node.client.rpc import RpcClient
 from node.common.failure import Failure, slug_of
-from node.common.i18n.message import Message, _, join_messages
+from node.common.i18n.message import Message, _, declared, join_messages
 from node.common.i18n.rule_changes import UPGRADE
 from node.common.i18n.shared_messages import NOTHING_PROPOSED, SENTENCE
 from protocol.codec import Value
@@ -143,7 +143,7 @@ def propose_switch(actor: Account, switch: str, name: str, called_by: str, *, dr
             )
             for one in (*lacking, module)
         ]
-    called = tr(*module.words.title)
+    called = tr(declared(*module.words.title))
     title = {
         "on": tr("Switch on: {called}", called=called),
         "upgrade": tr("{called}: version {n}", called=called, n=module.version),

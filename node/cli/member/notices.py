@@ -9,7 +9,7 @@ import msgspec
 from cyclopts import App
 
 from node.cli.member.actor import Account, open_actor
-from node.cli.member.member_session import is_chinese, session, tr
+from node.cli.member.member_session import session, tr
 from node.common.failure import Exit, Failure
 from node.common.i18n.catalogue import list_languages
 from node.common.i18n.message import Message, _
@@ -48,7 +48,7 @@ def turn_on(channel: Channel, address: str, /, *, detail: bool = False) -> None:
         detail: Include amounts and titles in notifications; other people may be able to read them.
     """
     actor = open_actor()
-    contact = _make_contact(channel, address, "zh" if is_chinese() else "en", has_detail=detail)
+    contact = _make_contact(channel, address, session.terminal.language, has_detail=detail)
     _show(actor, _send_request(actor, "on", {actor.account: contact}).holding)
 
 

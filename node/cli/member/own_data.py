@@ -26,24 +26,19 @@ from protocol.contracts.ledger.accounts import ACCOUNT_BYTES
 from protocol.contracts.lending import records as lending
 
 _NOTES: Final = {
-    "public": (
+    "public": _(
         "Anyone can see rules, proposals and totals that cover five or more members, but none of your "
         "records, unless the members have voted to make the books public. Node operators can see all "
-        "records, without names.",
-        "人人可见的只有 5 位以上社员的合计、规则和提案，没有您的账目，除非社员表决公开账簿。"
-        "运营方能看到全部账目，但看不到姓名。",
+        "records, without names."
     ),
-    "encrypted": (
+    "encrypted": _(
         "Your name and ID documents held by the registrar, your address held by a notifier, private memos, "
-        "and the text of findings.",
-        "登记员处的姓名和证件、通知程序里的地址、私密附言、审计问题的内容。",
+        "and the text of findings."
     ),
-    "erasable": (
+    "erasable": _(
         "Your address at a notifier can be erased at once: coop notify off. ID documents can be erased after "
         "their keepUntil date: ask the registrar. Ledger entries can never be erased, but without the ID "
-        "documents nothing in them identifies you.",
-        "通知地址随时可删：coop notify off。证件过了保存期（keepUntil）可请登记员销毁。"
-        "账目不能删除；证件销毁后，账上看不出您是谁。",
+        "documents nothing in them identifies you."
     ),
 }
 
@@ -62,7 +57,7 @@ def export_data(file: Path, /, *, registrar: Path | None = None) -> None:
     has_audit = audit.ID in dict(session.fetch_versions())
     data = {
         "account": actor.account,
-        "notes": {name: tr(*note) for name, note in _NOTES.items()},
+        "notes": {name: tr(note) for name, note in _NOTES.items()},
         **_gather_rows(actor),
         "findings": [one for one in walk_findings(actor) if one["raisedBy"] == actor.account]
         if has_audit

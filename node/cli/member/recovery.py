@@ -160,7 +160,7 @@ def _fetch_recovery(actor: Account, address: Address) -> Any:
 
 
 def _describe_who(named: Address | None, board: bool) -> str:
-    names = [tr("the guardian ") + name_of(named)] if named else []
+    names = [tr("the guardian {name}", name=name_of(named))] if named else []
     names += [tr("two board members")] if board else []
     nobody = tr("nobody: if its key is lost, everything in it is lost")
     return tr(", or by ").join(names) or nobody

@@ -10,13 +10,14 @@ from cyclopts import App
 
 from node.cli.member.actions import act, describe_receipt
 from node.cli.member.actor import Account, open_actor, open_words
-from node.cli.member.cash import CHINESE_UNITS, UNITS, make_order, parse_unit
+from node.cli.member.cash import INTERVALS, UNITS, make_order, parse_unit
 from node.cli.member.formatting import format_day, format_percent
 from node.cli.member.member_session import session, tr
 from node.cli.member.statements import show_statement
 from node.client.arguments import CallParser, find_method
 from node.client.queries import run_query
 from node.common.i18n.columns import pad
+from node.common.i18n.message import _
 from node.common.journal.memo_text import format_line
 from node.common.parsing import parse_amount
 from protocol.addresses import format_address
@@ -24,17 +25,20 @@ from protocol.contracts.savings.records import ADDRESS_OF, Basis, ProductKind
 
 savings_app = App(name="savings", help="Manage your savings accounts and see the interest that they earn.")
 KINDS = {
-    ProductKind.ON_DEMAND: ("on demand", "活期"),
-    ProductKind.WITH_NOTICE: ("{noticeDays} days' notice", "提前 {noticeDays} 天通知"),
-    ProductKind.FOR_A_TERM: ("for {termDays} days", "定期 {termDays} 天"),
-    ProductKind.REGULAR: (
-        "for months in which {monthly} is deposited, from the day that amount is reached",
-        "每月须存满 {monthly}，存满之日起当月计息",
+    ProductKind.ON_DEMAND: _("on demand", "savings product"),
+    ProductKind.WITH_NOTICE: _("{noticeDays} days' notice", "savings product"),
+    ProductKind.FOR_A_TERM: _("for {termDays} days", "savings product"),
+    ProductKind.REGULAR: _(
+        "for months in which {monthly} is deposited, from the day that amount is reached", "savings product"
     ),
-    ProductKind.OF_A_GROUP: ("on demand, for groups", "活期，限团体"),
+    ProductKind.OF_A_GROUP: _("on demand, for groups", "savings product"),
 }
-LOWEST = ("on the lowest balance of the period", "按期内最低余额")
-MARKS = {"locked": ("locked", "锁定"), "waiting": ("waits", "排队"), "notice": ("notice", "通知")}
+LOWEST = _("on the lowest balance of the period")
+MARKS = {
+    "locked": _("locked", "part of a savings balance"),
+    "waiting": _("waits", "part of a savings balance"),
+    "notice": _("notice", "part of a savings balance"),
+}
 
 
 def _run(actor: Account, name: str, texts: list[str], dry_run: bool) -> dict[str, Any]:
@@ -73,11 +77,13 @@ def _describe(row: dict[str, Any], rates: list[int], words: CallParser) -> str:
     parts = []
     for floor, rate in zip(row["floors"], rates, strict=True):
         above = tr(" above {sum}", sum=words.format_amount(int(floor), row["asset"]))
-        parts.append(tr("", "年利率 ") + format_percent(rate) + (above if int(floor) else ""))
+        parts.append(
+            tr("{rate}", "annual interest rate", rate=format_percent(rate)) + (above if int(floor) else "")
+        )
     monthly = words.format_amount(int(row["monthly"]), row["asset"])
-    parts.append(tr(*KINDS[row["kind"]], **{**row, "monthly": monthly}))
+    parts.append(tr(KINDS[row["kind"]], **{**row, "monthly": monthly}))
     if row["basis"] == Basis.MINIMUM:
-        parts.append(tr(*LOWEST))
+        parts.append(tr(LOWEST))
     return tr(", ", "between clauses").join(parts)
 
 
@@ -157,22 +163,14 @@ def order(
     words, unit = open_actor().words, parse_unit(every)
     kept = run_query(words.client, "savings_account", account=account)
     asset = words.asset(run_query(words.client, "savings_product", product=kept["product"])["asset"])
-    texts = (
-        "Save {sum} in account {account} each {en}, first on {day}",
-        "自 {day} 起，将{zh}自动向 {account} 号账户存入 {sum}。",
-    )
-    if unit == UNITS["once"]:
-        texts = (
-            "Save {sum} in account {account} once, on {day}",
-            "将于 {day} 自动向 {account} 号账户存入 {sum}。",
-        )
+    repeated = _("Save {sum} in account {account} {every}, first on {day}")
+    once = _("Save {sum} in account {account} once, on {day}")
     said = tr(
-        *texts,
+        once if unit == UNITS["once"] else repeated,
         sum=words.format_amount(parse_amount(amount, asset.decimals, asset.symbol), asset.number),
         account=account,
         day=words.format_time(words.seconds(first)),
-        en=list(UNITS)[unit],
-        zh=CHINESE_UNITS[unit],
+        every=INTERVALS.get(unit),
     )
     given = [str(account), amount]
     make_order(
@@ -246,7 +244,7 @@ def _format_account(row: dict[str, Any], product: dict[str, Any], words: CallPar
     for field, said in MARKS.items():
         if int(row[field]):
             since = tr(" from {day}", day=format_day(row["noticeDay"])) if field == "notice" else ""
-            lines.append(f"  {pad(tr(*said), 8)} {money(row[field])}{since}")
+            lines.append(f"  {pad(tr(said), 8)} {money(row[field])}{since}")
     return lines
 
 

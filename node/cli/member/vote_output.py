@@ -7,39 +7,34 @@ yes; neither is called so here.
 from collections.abc import Iterator
 from typing import Any, Final
 
+from node.cli.member.formatting import format_choice
 from node.cli.member.member_session import tr
 from node.client.arguments import CallParser
 from node.client.describe.calls import describe_code
 from node.client.json_values import from_hex
+from node.common.i18n.message import _
 from node.common.journal.memo_text import format_line
 
 STATES: Final = {
-    "draft": ("draft", "征集联名中"),
-    "open": ("open", "表决中"),
-    "counting": ("counting", "计票中"),
-    "passed": ("passed, pending", "已通过待执行"),
-    "rejected": ("rejected", "未通过"),
-    "no_quorum": ("no quorum", "投票人数不足"),
-    "vetoed": ("vetoed", "被叫停"),
-    "executed": ("executed", "已执行"),
-    "lapsed": ("lapsed", "过期未执行"),
-    "withdrawn": ("withdrawn", "已撤回"),
+    "draft": _("draft", "state of a proposal"),
+    "open": _("open", "state of a proposal"),
+    "counting": _("counting", "state of a proposal"),
+    "passed": _("passed, pending", "state of a proposal"),
+    "rejected": _("rejected", "state of a proposal"),
+    "no_quorum": _("no quorum", "state of a proposal"),
+    "vetoed": _("vetoed", "state of a proposal"),
+    "executed": _("executed", "state of a proposal"),
+    "lapsed": _("lapsed", "state of a proposal"),
+    "withdrawn": _("withdrawn", "state of a proposal"),
 }
 CHOICES: Final = {"yes": "赞成", "no": "反对", "abstain": "弃权"}
 _WHY_NOT: Final = {
-    "voting.member": ("is not a member.", "还不是社员"),
-    "voting.active_at_snapshot": (
-        "was not an active member at block {limit}, when it was put to the members.",
-        "提出这项提案时还不是正式社员",
+    "voting.member": _("is not a member."),
+    "voting.active_at_snapshot": _(
+        "was not an active member at block {limit}, when it was put to the members."
     ),
-    "voting.member_days": (
-        "needs {limit} days of membership, and had {actual}.",
-        "须入社满 {limit} 天，当时是 {actual} 天",
-    ),
-    "voting.shares_at_snapshot": (
-        "held no share of the class when it was put to the vote.",
-        "提出这项提案时没有这类股金",
-    ),
+    "voting.member_days": _("needs {limit} days of membership, and had {actual}."),
+    "voting.shares_at_snapshot": _("held no share of the class when it was put to the vote."),
 }
 
 
@@ -65,7 +60,7 @@ def describe_proposal(proposal: dict[str, Any], words: CallParser) -> list[str]:
 def describe_state(proposal: dict[str, Any], now: int) -> str:
     """Name the state of a proposal."""
     is_discussed = proposal["state"] == "open" and now < proposal["starts"]
-    return tr("open", "vote output") if is_discussed else tr(*STATES[proposal["state"]])
+    return tr("open", "vote output") if is_discussed else tr(STATES[proposal["state"]])
 
 
 def _describe_standing(proposal: dict[str, Any], words: CallParser) -> Iterator[str]:
@@ -97,23 +92,14 @@ def _describe_standing(proposal: dict[str, Any], words: CallParser) -> Iterator[
 def describe_tally(proposal: dict[str, Any], tally: dict[str, Any], now: int, of_all: str = "") -> str:
     """Say what was cast; `of_all` follows the figures."""
     if proposal["kind"] != "program":
-        texts = "ranked ballots {yes}{of_all}", "已投 {yes} 票{of_all}"
+        text = _("ranked ballots {yes}{of_all}")
     elif not proposal["policy"]["sealed"]:
-        texts = (
-            "yes {yes}, no {no}, abstain {abstain}{of_all}",
-            "赞成 {yes} 票，反对 {no} 票，弃权 {abstain} 票{of_all}",
-        )
+        text = _("yes {yes}, no {no}, abstain {abstain}{of_all}")
     elif now < proposal["ends"]:
-        texts = (
-            "sealed, {abstain} ballots{of_all}, not counted yet",
-            "已密封 {abstain} 票{of_all}，还没有计票",
-        )
+        text = _("sealed, {abstain} ballots{of_all}, not counted yet")
     else:
-        texts = (
-            "yes {yes}, no {no}, not revealed or blank {abstain}{of_all}",
-            "赞成 {yes} 票，反对 {no} 票，没拆封或弃权 {abstain} 票{of_all}",
-        )
-    return tr(*texts, of_all=of_all, **tally)
+        text = _("yes {yes}, no {no}, not revealed or blank {abstain}{of_all}")
+    return tr(text, of_all=of_all, **tally)
 
 
 def describe_times(proposal: dict[str, Any], words: CallParser) -> Iterator[str]:
@@ -151,7 +137,7 @@ def describe_right(name: str, proposal: int, right: dict[str, Any], ballot: dict
     if not right["mayVote"]:
         return tr(
             "{name} may not vote on proposal {proposal}: {why}\n  Rule {rule}",
-            why=tr(*_WHY_NOT.get(right["rule"], ("a rule forbids it.", "不符合本社规则")), **right),
+            why=tr(_WHY_NOT.get(right["rule"], _("a rule forbids it.")), **right),
             **known,
         )
     text = tr("{name} may vote on proposal {proposal}, with weight {weight}", **known)
@@ -159,5 +145,5 @@ def describe_right(name: str, proposal: int, right: dict[str, Any], ballot: dict
     if ballot["isSealed"]:
         return text + tr("; has cast a sealed ballot, with weight {n}", n=weight)
     if choice:
-        return text + tr("; has voted {en}, with weight {n}", en=choice, zh=CHOICES[choice], n=weight)
+        return text + tr("; has voted {choice}, with weight {n}", choice=format_choice("", choice), n=weight)
     return text + (tr("; has cast a ranked ballot") if ballot["hasPaper"] else "")

@@ -1,22 +1,33 @@
-"""Calls and events in words: in English by the names of their schemas, in Chinese as whole sentences.
+"""Calls and events in words: in English by the names of their schemas, in translations as whole sentences.
 
-A call shows all its arguments, since it is read before a signature. The sentences stand at the
-declarations; what has none, as the calls of a plugin, is written by its schema. What loads all contracts
-is imported where it is used.
+A call shows all its arguments, since it is read before a signature. What has no sentence in the reader's
+language, as the calls of a plugin, is written by its schema. What loads all contracts is imported where it
+is used.
 """
 
 import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
+from functools import reduce
 from typing import Any, Final
 
+from node.client.describe.contract_words import (
+    FIELD_AND_VALUE,
+    NAME_AND_TITLE,
+    NUMBERED,
+    TWO_SENTENCES,
+    find_sentence,
+    say_field,
+    say_role,
+    say_span,
+    say_text,
+)
 from node.client.describe.formatter import ValueFormatter
 from node.client.describe.values import (
     SPAN_SECONDS_MAX,
     find_word,
     format_field,
     format_value,
-    say_role,
     say_title,
 )
 from node.client.instructions import list_calls, name_call, unwrap
@@ -24,12 +35,12 @@ from node.client.json_values import camel, from_hex, kind_json, kind_value, plai
 from node.client.known_contracts import BUILTIN_NAMES
 from node.client.lookups import find_title, try_asking
 from node.common.amounts import format_amount
+from node.common.i18n.catalogue import ENGLISH
 from node.common.i18n.dates import say_day
-from node.common.i18n.message import Message, _, computed
-from node.common.i18n.message import declared as declared_pair
+from node.common.i18n.message import Message, _, computed, join_messages, verbatim
 from node.common.i18n.percent import PPM, write_percent
-from node.common.i18n.sentences import fill_gaps, join, list_gaps, load_table
-from node.common.i18n.vocabulary import reword
+from node.common.i18n.sentences import fill_gaps, list_gaps
+from node.common.i18n.shared_messages import SENTENCE
 from node.common.journal.memo_text import format_line
 from protocol.addresses import parse_address
 from protocol.codec import Value
@@ -38,8 +49,6 @@ from protocol.contracts.voting.records import ProposalState, Vote
 from protocol.errors import Rejected
 from protocol.types import Address
 from protocol.vm.contract import Contract, EventType, Method
-from protocol.vm.declare import DeclaredMethod
-from protocol.vm.events import DeclaredEvent
 from protocol.vm.kinds import Data, Field, Fields, Integer, Many, Text, bare
 from protocol.vm.program import TAG_RESULT
 
@@ -47,12 +56,13 @@ PROGRAM_DEPTH_MAX: Final = 2
 """Programs inside of programs that are put into words; a deeper one is shown as bytes."""
 
 _PPM_PER_BP: Final = 100
-_SPANS: Final = ((86_400, "天"), (3_600, "小时"), (60, "分钟"), (1, "秒"))
+_FULL_STOP: Final = _(".", "end of a sentence")
+_ON_BEHALF: Final = _("On behalf of {who}: {action}")
 _NOTHING: Final = (None, "", "0x", "0x" + "00" * 32)
 _SUMS: Final = {
-    ("members", "feePaid"): ("amount", "The entry fee is {sum}.", "入社费为 {sum}。"),
-    ("shares", "bought"): ("paid", "The shares cost {sum}.", "股金共 {sum}。"),
-    ("savings", "moved"): ("paidOut", "You receive {sum}.", "您将收到 {sum}。"),
+    ("members", "feePaid"): ("amount", _("The entry fee is {sum}.")),
+    ("shares", "bought"): ("paid", _("The shares cost {sum}.")),
+    ("savings", "moved"): ("paidOut", _("You receive {sum}.")),
 }
 _DAY_FIELDS: Final = (
     "day",
@@ -139,19 +149,22 @@ def _describe(
     if spoken := _describe_in_module(contract.name, method, values, words, signer):
         return spoken
     record = _Record(values, words, words.find_currency(method.arguments, values), depth)
-    sentence = _find_sentence(method, words.language)
+    sentence = find_sentence(contract.name, method, words.language)
     if not sentence:
         return f"{contract.name}.{method.name}: {record.list_fields(method.arguments)}"
     told, said = list_gaps(sentence), record.fill(sentence, method.arguments)
     name = method.arguments[method.owner_at].name if method.owner_at >= 0 else ""
     if name not in told and isinstance(address := values.get(camel(name)), str):
         if (owner := parse_address(address)[1]) != signer:
-            said = join("由", words.name_of(owner), said)
+            said = fill_gaps(words.tr(_ON_BEHALF), {"who": words.name_of(owner), "action": said})
         told.append(name)
     if not words.has_currencies():
         told.append("asset")
     rest = [f for f in method.arguments if f.name not in told and values[camel(f.name)] not in _NOTHING]
-    return f"{said}。{record.list_fields(rest)}。" if rest else f"{said}。"
+    first = SENTENCE(text=said)
+    return words.tr(
+        TWO_SENTENCES(first=first, second=SENTENCE(text=record.list_fields(rest))) if rest else first
+    )
 
 
 def _describe_in_module(
@@ -193,24 +206,25 @@ def describe_event(event: dict[str, Any], words: ValueFormatter, time: int | Non
     if name == "voting.cast" and (ballot := _describe_ballot(values, words, time or words.now)):
         return ballot
     asset = words.find_currency(declared.fields, values)
-    if sentence := _find_sentence(declared, words.language):
-        sentence = _find_case(name, values) or sentence
-        return _Record(values, words, asset).fill(sentence, declared.fields).removesuffix("。") + "。"
+    if sentence := find_sentence(event["contract"], declared, words.language):
+        case = _find_case(name, values)
+        said = _Record(values, words, asset).fill(words.tr(case) if case else sentence, declared.fields)
+        return words.tr(SENTENCE(text=said.removesuffix(words.tr(_FULL_STOP))))
     shown = [
         format_field(f, values, words, asset) for f in declared.fields if values[camel(f.name)] is not None
     ]
     return f"{name}: {', '.join(shown)}"
 
 
-def _find_case(event: str, values: dict[str, Any]) -> str | None:
-    """Return the Chinese for a usual case of an event, where it has a sentence of its own."""
+def _find_case(event: str, values: dict[str, Any]) -> Message | None:
+    """Return the text for a usual case of an event, where it has a sentence of its own."""
     match event, values:
         case "savings.moved", {"paidIn": "0"}:
-            return "已从{account}取出{paid_out}"
+            return _("{paid_out} was withdrawn from {account}")
         case "savings.moved", {"paidOut": "0"}:
-            return "已向{account}存入{paid_in}"
+            return _("{paid_in} was deposited in {account}")
         case "voting.changed", {"state": state} if state == ProposalState.OPEN:
-            return "{proposal}已交付讨论，{time}开始投票"
+            return _("{proposal} is open for discussion; voting begins at {time}")
     return None
 
 
@@ -237,12 +251,12 @@ def describe_sums(events: list[dict[str, Any]], words: ValueFormatter) -> Iterat
         if (declared := _find_event(event, words)) is None:
             continue
         if spoken := _describe_in_module(event["contract"], declared, event["fields"], words):
-            yield words.tr("Expected result: ") + spoken
+            yield words.tr("Expected result: {result}", result=spoken)
         elif found := _SUMS.get((event["contract"], event["event"])):
-            key, english, chinese = found
+            key, text = found
             if minor := int(event["fields"][key]):
                 asset = words.find_currency(declared.fields, event["fields"])
-                yield words.tr(english, chinese, sum=words.format_amount(minor, asset))
+                yield words.tr(text, sum=words.format_amount(minor, asset))
 
 
 def _find_event(event: dict[str, Any], words: ValueFormatter) -> EventType | None:
@@ -263,26 +277,10 @@ def describe_method(contract: Contract, method: Method, language: str) -> str:
     from node.client.describe.module_formatter import ModuleTexts
     from protocol.plugin.v2 import Module
 
-    if language != "en" and isinstance(contract, Module):
+    if language != ENGLISH and isinstance(contract, Module):
         return ModuleTexts(contract, language).purpose(method)
-    sentence = _find_sentence(method, language)
+    sentence = find_sentence(contract.name, method, language)
     return fill_gaps(sentence, {gap: gap.upper() for gap in list_gaps(sentence)}) if sentence else method.doc
-
-
-def describe_purpose(contract: Contract) -> Message:
-    """Say what a contract is for; the text of a builtin's later version says only what changes."""
-    from protocol.builtins import FIRST_VERSIONS
-
-    first = next((one for one in FIRST_VERSIONS if one.id == contract.id), contract)
-    return declared_pair(first.doc, load_table("contracts")["purposes"].get(contract.name, first.doc))
-
-
-def _find_sentence(declared: Method | EventType, language: str) -> str:
-    return (
-        declared.zh
-        if isinstance(declared, DeclaredMethod | DeclaredEvent) and language.startswith("zh")
-        else ""
-    )
 
 
 @dataclass(frozen=True, slots=True)
@@ -294,6 +292,11 @@ class _Record:
     asset: int | None
     depth: int = 0
 
+    @property
+    def is_translated(self) -> bool:
+        """Return whether values are put into words, where English shows them as their schema has them."""
+        return self.words.language != ENGLISH
+
     def fill(self, sentence: str, fields: Sequence[Field]) -> str:
         """Put the fields that a sentence names into it."""
         gaps = list_gaps(sentence)
@@ -304,33 +307,22 @@ class _Record:
 
     def list_fields(self, fields: Sequence[Field]) -> str:
         """Write fields, each after its name."""
-        if not self.words.language.startswith("zh"):
-            return ", ".join(f"{_name_field(field)} {self._show(field)}" for field in fields)
-        names = load_table("contracts")["fields"]
-        return "，".join(f"{reword(names.get(f.name, f.name))}：{self._show(f)}" for f in fields)
+        named = [FIELD_AND_VALUE(name=say_field(field.name), value=self._show(field)) for field in fields]
+        return self.words.tr(join_messages(named, _(", ", "between clauses")))
 
     def _show(self, field: Field) -> str:
-        kind, key = bare(field.kind), camel(field.name)
+        kind, key, tr = bare(field.kind), camel(field.name), self.words.tr
         match kind, value := self.values[key]:
-            case _, _Piped([tag, int(step)]) if tag == TAG_RESULT and not self.words.language.startswith(
-                "zh"
-            ):
-                return f"the result of call {step + 1}"
             case _, _Piped(reference):
-                return self.words.tr(
-                    "{at}", "这笔贷款" if kind.name == "loan" else "前一步的结果", at=reference
-                )
+                return tr(self._say_reference(kind.name, reference))
             case Many(kind=inner), list():
                 items = [replace(self, values={**self.values, key: item}) for item in value]
                 shown = [item._show(Field(field.name, inner)) for item in items]
-                return (
-                    ("、".join(shown) or "无")
-                    if self.words.language.startswith("zh")
-                    else f"[{', '.join(shown)}]"
-                )
+                listed = _("[{items}]", "list in a call", items=join_messages(shown))
+                return tr(listed if shown else _("[]", "empty list in a call"))
             case Fields(fields=fields), dict():
                 inside = replace(self, values=value, asset=value.get("asset", self.asset))
-                return self.words.tr("({fields})", fields=inside.list_fields(fields))
+                return tr("({fields})", fields=inside.list_fields(fields))
             case Integer(), str() if field.name == "cap" and {"symbol", "decimals"} <= self.values.keys():
                 return format_amount(int(value), self.values["decimals"], format_line(self.values["symbol"]))
             case Integer() as integer, int():
@@ -341,13 +333,21 @@ class _Record:
                 said = self._format_program(from_hex(value))
             case Data(name="public key"), str():
                 said = value  # Whole: another key with the same beginning is quickly made.
-            case Text(name=name), str() if self.words.language.startswith("zh"):
-                said = self.words.tr(say_role(value)) if name == "role" else self.words.tr(say_title(value))
-            case _, list() if kind.name == "policy" and self.words.language.startswith("zh"):
+            case Text(name=name), str():
+                said = tr(say_role(value) if name == "role" else say_text(value))
+            case _, list() if kind.name == "policy" and self.is_translated:
                 said = _describe_policy(value, self.words)
             case _:
                 said = None
         return said or format_value(kind, value, self.words, self.asset)
+
+    def _say_reference(self, kind: str, reference: Any) -> Message:
+        if self.is_translated:
+            return _("this loan") if kind == "loan" else _("the result of an earlier call")
+        match reference:
+            case [tag, int(step)] if tag == TAG_RESULT:
+                return verbatim(f"the result of call {step + 1}")
+        return verbatim(str(reference))
 
     def _format_number(self, name: str, kind: str, number: int) -> str | None:
         if name.endswith("_bp"):
@@ -360,21 +360,12 @@ class _Record:
             return self.words.tr("this one")
         if name in ("year", "class") and kind != "share class":
             return str(number)
-        title = find_title(self.words.client, kind, number)
-        if not self.words.language.startswith("zh"):
-            return f"{number} {self.words.tr(say_title(title))}" if title else None
-        if kind == "seconds" and number <= SPAN_SECONDS_MAX:
-            return (
-                next(f"{number // size:,} {unit}" for size, unit in _SPANS if number % size == 0)
-                if number
-                else "无"
-            )
-        called = load_table("contracts")["kinds"].get(kind)
-        return (
-            None
-            if called is None
-            else fill_gaps(called, {"": str(number)}) + (self.words.tr(say_title(title)) if title else "")
-        )
+        if kind == "seconds" and number <= SPAN_SECONDS_MAX and self.is_translated:
+            return self.words.tr(say_span(number) if number else _("none"))
+        called = self.words.tr(NUMBERED[kind], n=number) if kind in NUMBERED else str(number)
+        if title := find_title(self.words.client, kind, number):
+            return self.words.tr(NAME_AND_TITLE, name=called, title=say_title(title))
+        return None if called == str(number) else called
 
     def _format_program(self, raw: bytes) -> str | None:
         if not raw:
@@ -384,32 +375,31 @@ class _Record:
         except Rejected:
             return None
         said = [describe_call(call, self.words, depth=self.depth + 1) for call in calls]
-        return (
-            "".join(said).removesuffix("。")
-            if self.words.language.startswith("zh") or not said
-            else f"({'; '.join(said)})"
-        )
-
-
-def _name_field(field: Field) -> str:
-    return field.name.removesuffix("_bp").removesuffix("_ppm").replace("_", " ")
+        tr = self.words.tr
+        if self.is_translated and said and all(one.endswith(tr(_FULL_STOP)) for one in said):
+            joined = reduce(lambda first, second: tr(TWO_SENTENCES, first=first, second=second), said)
+            return joined.removesuffix(tr(_FULL_STOP))
+        return f"({'; '.join(said)})" if said else None
 
 
 def _describe_policy(tree: Any, words: ValueFormatter) -> str:
     """Say who signs by a policy, or by one of its leaves; see `contracts/policies.py`."""
+    tr = words.tr
     match tree:
         case [1, [[LeafTag.KEY, str(key), 1]]]:
-            return f"只认密钥 {format_line(key)}"
+            return tr("only the key {key}", key=format_line(key))
         case [int(threshold), list(leaves)]:
-            return (
-                f"签名满 {threshold} 份有效（{'、'.join(_describe_policy(leaf, words) for leaf in leaves)}）"
-            )
+            signers = join_messages(_describe_policy(leaf, words) for leaf in leaves)
+            return tr("signatures of weight {n} ({signers})", n=threshold, signers=signers)
         case [LeafTag.KEY, str(key), int(weight)]:
-            return f"密钥 {format_line(key)} 算 {weight} 份"
+            signer = tr("the key {key}", "in a policy", key=format_line(key))
         case [LeafTag.ACCOUNT, str(address), int(weight)] if re.fullmatch("0x[0-9a-f]{40}", address):
-            return join(words.name_of(Address(from_hex(address))), f"算 {weight} 份")
+            signer = words.name_of(Address(from_hex(address)))
         case [LeafTag.ROLE, str(role), int(weight)]:
-            return f"{words.tr(say_role(role))}算 {weight} 份"
+            signer = tr(say_role(role))
         case [LeafTag.TREE, threshold, leaves, int(weight)]:
-            return f"{_describe_policy([threshold, leaves], words)}算 {weight} 份"
-    return repr(tree)
+            signer = _describe_policy([threshold, leaves], words)
+        case _:
+            return repr(tree)
+    text = tr("{signer} with weight {n}", "in a policy")
+    return fill_gaps(text, {"signer": signer, "n": str(weight)})

@@ -2,10 +2,11 @@
 
 from typing import Any, Final
 
+from node.client.describe.contract_words import say_choice
 from node.client.describe.error_values import format_bounds
 from node.client.describe.formatter import ValueFormatter
 from node.client.describe.module_context import NodeBooks
-from node.client.describe.values import SPAN_SECONDS_MAX, say_bytes, say_choice
+from node.client.describe.values import SPAN_SECONDS_MAX, say_bytes
 from node.common.failure import Failure, failure_of_entry
 from node.common.i18n.message import Message, verbatim
 from node.common.rpc_errors import failure_of_receipt, format_bound, room_left

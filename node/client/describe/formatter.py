@@ -11,6 +11,7 @@ from node.client.rpc import RpcClient
 from node.client.transactions import Asset
 from node.common.amounts import format_amount
 from node.common.i18n.catalogue import ENGLISH
+from node.common.i18n.dates import say_time
 from node.common.i18n.message import Message, Translator, _, verbatim
 from protocol.codec import Value
 from protocol.types import Address
@@ -98,10 +99,10 @@ class ValueFormatter:
     def format_time(self, seconds: int) -> str:
         """Write a time as the co-op's calendar and clocks show it."""
         try:
-            at = datetime.datetime.fromtimestamp(seconds, self.zone)
+            datetime.datetime.fromtimestamp(seconds, self.zone)
         except (ValueError, OverflowError, OSError):
             return f"{seconds:,}"  # beyond the calendar
-        return self.tr("{at:%Y-%m-%d %H:%M}", at=at)
+        return self.tr(say_time(seconds, self.utc_offset_seconds))
 
     def list_assets(self) -> dict[int, Asset]:
         """Return the assets of the chain by number; the node is asked once."""

@@ -1,18 +1,27 @@
 """Values, calls and events of a module in words: money in its currency, objects by title, people by name."""
 
+import re
 from collections.abc import Iterable
 from dataclasses import dataclass
 from string import Formatter
 from typing import Final, Protocol
 
+from node.client.describe.contract_words import (
+    FIELD_AND_VALUE,
+    NAME_AND_TITLE,
+    TWO_SENTENCES,
+    label_field,
+    say_span,
+)
 from node.client.describe.schema import ASSET, Given, Scope, find_object, list_answer_fields, name_values
 from node.common.i18n.dates import say_day
-from node.common.i18n.message import Translator, declared
+from node.common.i18n.message import Translator, _, declared, join_messages
 from node.common.i18n.percent import write_percent
+from node.common.i18n.sentences import list_gaps
+from node.common.i18n.shared_messages import ABOUT, SENTENCE
 from node.common.i18n.translation import translate
 from node.common.journal.memo_text import format_line
 from protocol.codec import Value
-from protocol.money import SECONDS_PER_DAY
 from protocol.plugin.v2 import Module, Money, Number
 from protocol.types import Address
 from protocol.vm.contract import EventType, Method, Query
@@ -23,7 +32,7 @@ PERCENT_DIGITS: Final = {"basis points": 2, "ppm": 4}
 """Kinds that people read in per cent, with the digits after the point."""
 _TIMES_FROM: Final = 10**9
 """Seconds above this are a time since 1970."""
-_SPANS: Final = ((SECONDS_PER_DAY, "d", "天"), (3_600, "h", "小时"), (60, "min", "分钟"), (1, "s", "秒"))
+_UNSPACED_SCRIPT: Final = r"[\u4e00-\u9fff]"
 
 
 class Books(Protocol):
@@ -50,18 +59,18 @@ class Books(Protocol):
 
 @dataclass(frozen=True, slots=True)
 class ModuleTexts:
-    """The texts of one module, in `en` or `zh`."""
+    """The texts of one module, in one language."""
 
     module: Module
     language: str
 
     def pick(self, sentence: tuple[str, str]) -> str:
-        """Return one of (English, Chinese), its gaps still open."""
+        """Translate a pair that the module declares, its gaps still open."""
         return declared(*sentence).render(self.language)
 
     def name(self, field: str) -> str:
         """Return what a field, an argument or an object is called."""
-        plain = field.removesuffix("_bp").removesuffix("_ppm").replace("_", " ")
+        plain = label_field(field)
         return self.pick((plain, self.module.words.names.get(field, plain)))
 
     def state(self, word: str) -> str:
@@ -70,9 +79,8 @@ class ModuleTexts:
 
     def heading(self) -> str:
         """Return the title of the module and what it does."""
-        return self.pick((": ", "：")).join(
-            map(self.pick, (self.module.words.title, self.module.words.purpose))
-        )
+        words = self.module.words
+        return ABOUT(subject=declared(*words.title), text=declared(*words.purpose)).render(self.language)
 
     def sentence(self, method: Method) -> str:
         """Return what a call does, its gaps still open."""
@@ -100,10 +108,12 @@ class ModuleFormatter(ModuleTexts):
         if any(isinstance(kind, Money) and kind.of == ASSET for kind, _ in scope.values()):
             told.add(ASSET)
         rest = [name for name, (_, value) in scope.items() if name not in told and value not in (None, ())]
-        more = self.list_values(scope, rest) + self.pick((".", "。")) if rest else ""
-        return self.pick((" ", "")).join(
-            filter(None, [self.fill(sentence, scope), more[:1].upper() + more[1:]])
-        )
+        said = self.fill(sentence, scope)
+        if not rest:
+            return said
+        listed = self.list_values(scope, rest)
+        more = SENTENCE(text=listed[:1].upper() + listed[1:])
+        return TWO_SENTENCES(first=said, second=more).render(self.language)
 
     def event(self, event: EventType, values: Iterable[Value]) -> str:
         """Say what has happened."""
@@ -114,10 +124,10 @@ class ModuleFormatter(ModuleTexts):
 
     def fill(self, sentence: str, scope: Scope) -> str:
         """Put values into a sentence; no space stays between two Chinese signs."""
-        said = ""
-        for text, gap, _, _ in Formatter().parse(sentence):
+        said, is_unspaced = "", re.search(_UNSPACED_SCRIPT, sentence)
+        for text, gap, __, __ in Formatter().parse(sentence):
             value = "" if gap is None else self.show(scope[gap], scope) if gap in scope else "?"
-            if self.language.startswith("zh"):
+            if is_unspaced:
                 text = text if said[-1:].isascii() else text.lstrip(" ")
                 text = text if value[:1].isascii() else text.rstrip(" ")
             said += text + value
@@ -125,8 +135,8 @@ class ModuleFormatter(ModuleTexts):
 
     def list_values(self, scope: Scope, names: Iterable[str]) -> str:
         """Write some fields, each after its name."""
-        between, colon = self.pick((", ", "，")), self.pick((" ", "："))
-        return between.join(f"{self.name(name)}{colon}{self.show(scope[name], scope)}" for name in names)
+        named = [FIELD_AND_VALUE(name=self.name(name), value=self.show(scope[name], scope)) for name in names]
+        return join_messages(named, _(", ", "between clauses")).render(self.language)
 
     def show(self, given: Given, scope: Scope) -> str:
         """Write a value; the scope says of which currency an amount is."""
@@ -187,8 +197,7 @@ class ModuleFormatter(ModuleTexts):
             case "seconds" if number > _TIMES_FROM:
                 return self.books.format_time(number)
             case "seconds":
-                size, *unit = next(span for span in _SPANS if number % span[0] == 0)
-                return f"{number // size:,} {tr(*unit)}"
+                return tr(say_span(number))
             case "day":
                 return translate(say_day(number), self.language)
             case "fund" if title := format_line(self.books.name_fund(number)):
@@ -202,9 +211,4 @@ class ModuleFormatter(ModuleTexts):
         title = self.find(name, number).get(found[1].title) if found else None
         if title is None or not isinstance(title.value, str):
             return said
-        return said + self.pick((" ", "")) + self.show(title, {})
-
-
-def list_gaps(sentence: str) -> list[str]:
-    """Return the names that a sentence has in braces."""
-    return [gap for _, gap, _, _ in Formatter().parse(sentence) if gap]
+        return NAME_AND_TITLE(name=said, title=self.show(title, {})).render(self.language)

@@ -2,11 +2,11 @@
 
 from typing import Any, Final
 
+from node.client.describe.contract_words import say_choice
 from node.client.describe.formatter import ValueFormatter
 from node.client.json_values import AMOUNT_NAMES, camel
 from node.client.plugin_enums import words_of
-from node.common.i18n.message import Message, _, computed, declared, verbatim
-from node.common.i18n.sentences import load_table
+from node.common.i18n.message import Message, _, verbatim
 from node.common.journal.memo_text import format_line, format_memo
 from protocol.addresses import parse_address
 from protocol.codec import Value
@@ -39,11 +39,7 @@ def find_word(field: Field, values: dict[str, Any], words: ValueFormatter) -> st
     if field.name == "method" and (found := words.contracts.get_method(values.get("contract", 0), value)):
         return found[1].name
     word = words_of(kind, field.doc, words.contracts).get(value)
-    if not words.language.startswith("zh"):
-        return word
-    table = load_table("contracts")["words"]
-    keys = (f"{field.name} {value}", f"{kind.name}: {word}", word)
-    return next((words.tr(declared("", table[key])) for key in keys if key in table), word)
+    return None if word is None else words.tr(say_choice(kind.name, word))
 
 
 def format_value(kind: Kind, value: Any, words: ValueFormatter, asset_number: Value = None) -> str:
@@ -83,15 +79,3 @@ def _shorten(digits: str) -> Message:
 def say_title(text: str) -> Message:
     """Write a name or a title in quotation marks."""
     return _('"{text}"', text=format_line(text))
-
-
-def say_choice(name: str, word: str) -> Message:
-    """Write the word for a named number of a kind."""
-    table = load_table("contracts")["words"]
-    return declared(word, table.get(f"{name}: {word}") or table.get(word, word))
-
-
-def say_role(role: str) -> Message:
-    """Write an office; one that the co-op has made up keeps its name."""
-    chinese = load_table("contracts")["roles"].get(role) or say_title(role).render("zh")
-    return computed(lambda language: chinese if language.startswith("zh") else format_line(role))

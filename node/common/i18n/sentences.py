@@ -1,4 +1,4 @@
-"""Load a table of Chinese sentences, and fill one with the spaces that Chinese wants."""
+"""Fill a translated sentence, with the spaces that Chinese wants around Latin letters and digits."""
 
 import re
 from collections.abc import Mapping
@@ -7,13 +7,11 @@ from pathlib import Path
 from string import Formatter
 from typing import Any, Final
 
-from node.common.i18n.vocabulary import reword
-
 _SPACED: Final = r"[\u4e00-\u9fff][!-~]|[!-~][\u4e00-\u9fff]"
 
 
 @cache
-def load_table(name: str, folder: Path = Path(__file__).parent) -> dict[str, Any]:
+def load_table(name: str, folder: Path) -> dict[str, Any]:
     """Return a table of sentences."""
     import tomllib
 
@@ -26,9 +24,9 @@ def list_gaps(sentence: str) -> list[str]:
 
 
 def fill_gaps(sentence: str, values: Mapping[str, str]) -> str:
-    """Return a sentence in the co-op's words, with values that stay as they are."""
+    """Return a sentence with values in its gaps."""
     parts = []
-    for text, gap, _, _ in Formatter().parse(reword(sentence)):
+    for text, gap, _, _ in Formatter().parse(sentence):
         parts += [text, "" if gap is None else values[gap]]
     return join(*parts)
 

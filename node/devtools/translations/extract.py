@@ -28,7 +28,9 @@ class Text(NamedTuple):
 
 def list_texts() -> list[Text]:
     """List every text of the product."""
-    return [*list_marked_texts()]
+    from node.devtools.translations.contract_texts import list_contract_texts  # It imports this file.
+
+    return [*list_marked_texts(), *list_contract_texts()]
 
 
 def list_marked_texts() -> Iterator[Text]:

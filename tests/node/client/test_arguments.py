@@ -11,12 +11,12 @@ import pytest
 
 import protocol
 from node.client.arguments import CallParser, find_method, parse_digest, pin_program
+from node.client.describe.contract_words import say_choice
 from node.client.describe.failures import STATE_RULES, describe_bound
 from node.client.describe.values import format_field
 from node.client.json_values import AMOUNT_NAMES
 from node.client.profile import Profile
 from node.common.failure import Exit, Failure
-from node.common.i18n.sentences import load_table
 from node.common.rpc_errors import DAY_RULES, MONEY_RULES
 from node.devtools.localnet.demo_genesis import demo_address, make_genesis
 from protocol import codec
@@ -243,4 +243,4 @@ def test_every_rule_that_names_a_state_is_shown_in_words() -> None:
     rules = set(re.findall(r'fail\([\w.]+, "([\w.]+)", [^()]+, \w+\.(?:status|state)\)', source))
     assert len(rules) > 30 and rules <= STATE_RULES.keys()
     words = {word for states in STATE_RULES.values() for word in states.words().values()}
-    assert words <= load_table("contracts")["words"].keys()
+    assert [word for word in words if say_choice("", word).render("zh") == word] == []

@@ -9,9 +9,10 @@ from node.cli.member.member_session import session
 from node.cli.terminal import Terminal
 from node.client.arguments import CallParser
 from node.client.describe.calls import PROGRAM_DEPTH_MAX, describe_call, describe_code, describe_event
+from node.client.describe.contract_words import say_purpose
 from node.client.describe.values import SPAN_SECONDS_MAX
 from node.client.json_values import camel, kind_json
-from node.common.i18n.sentences import list_gaps, load_table
+from node.common.i18n.sentences import list_gaps
 from protocol import codec
 from protocol.builtins import BUILTINS, LATER_VERSIONS
 from protocol.codec import Value
@@ -52,9 +53,8 @@ def example(kind: Kind, step: int = 0) -> Value:
 
 
 def test_every_builtin_says_in_chinese_what_it_is_for() -> None:
-    assert {contract.name for contract in BUILTINS + LATER_VERSIONS} <= load_table("contracts")[
-        "purposes"
-    ].keys()
+    purposes = [say_purpose(contract) for contract in BUILTINS + LATER_VERSIONS]
+    assert [purpose for purpose in purposes if purpose.render("zh") == purpose] == []
 
 
 def test_every_method_and_event_has_a_sentence_whose_gaps_are_its_fields() -> None:

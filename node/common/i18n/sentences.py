@@ -2,20 +2,10 @@
 
 import re
 from collections.abc import Mapping
-from functools import cache
-from pathlib import Path
 from string import Formatter
-from typing import Any, Final
+from typing import Final
 
 _SPACED: Final = r"[\u4e00-\u9fff][!-~]|[!-~][\u4e00-\u9fff]"
-
-
-@cache
-def load_table(name: str, folder: Path) -> dict[str, Any]:
-    """Return a table of sentences."""
-    import tomllib
-
-    return tomllib.loads((folder / f"{name}.toml").read_text(encoding="utf-8"))
 
 
 def list_gaps(sentence: str) -> list[str]:

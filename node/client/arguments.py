@@ -157,7 +157,7 @@ class CallParser(ValueFormatter):
         try:
             value = self._read(Field(field.name, kind, field.doc), text, known)
         except (BadInput, NoMember) as bad:
-            why = Message("{name}: ", "", name=field.name) + bad.why
+            why = _("{name}: {why}", "an argument and its fault", name=field.name, why=bad.why)
             raise Failure(bad.what, why, bad.do, "cli.usage", Exit.USAGE) from None
         except (ValueError, OSError, Rejected, msgspec.MsgspecError) as bad:
             raise _misfit(field, kind, text, f" ({bad})") from None

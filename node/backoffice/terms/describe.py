@@ -17,6 +17,7 @@ from node.client.lookups import find_title
 from node.common.i18n.message import Translator, _
 from node.common.i18n.rule_changes import explain_upgrade, format_changes
 from node.common.i18n.shared_messages import ABOUT
+from node.common.i18n.translation import translate
 from node.common.journal.memo_text import format_line
 from protocol.codec import Value
 from protocol.vm.kinds import Fields
@@ -31,7 +32,8 @@ def describe_program(raw: bytes, words: CallParser) -> list[str]:
     """Write what a stored program does: of a decision with many values those that differ, else the call."""
     lines, name_type = [], partial(find_title, words.client, "proposal type")
     for call in list_calls(raw):
-        changes = format_changes(explain_upgrade(call) or explain_adoption(call, name_type), words.tr)
+        explained = explain_upgrade(call) or explain_adoption(call, name_type)
+        changes = format_changes(explained, partial(translate, language=words.language))
         lines += changes or _describe_named(call, words) or [describe_call(call, words)]
     return [f"  {format_line(line)}" for line in lines]
 

@@ -239,7 +239,7 @@ def schedule(
         product["rowsMax"] if kept["reschedules"] else 0,
     )
     made = Schedule(chain, loan, asset.symbol, asset.decimals, rows, answer["height"], former)
-    text = format_csv(made) if form == "csv" else format_icalendar(made, words.now, tr)
+    text = format_csv(made) if form == "csv" else format_icalendar(made, words.now, words.tr)
     if file is None:
         session.terminal.show({"form": form, "text": text}, text)
         return

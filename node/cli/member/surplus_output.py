@@ -27,7 +27,10 @@ def describe_part(actor: Account, part: dict[str, Any], checked: Checked) -> str
     rows = [
         replace(row, kept=0, paid=row.paid + row.kept) if part["keptAsMoney"] else row for row in checked.rows
     ]
-    cells = [format_row(lines[row.line - 1], row, sums[row.line - 1].points, days, money, tr) for row in rows]
+    cells = [
+        format_row(lines[row.line - 1], row, sums[row.line - 1].points, days, money, actor.words.tr)
+        for row in rows
+    ]
     steps = from_value(
         Steps, kind_value(shape_of(Steps).kind, part["steps"], session.home.chain().hrp, "steps")
     )

@@ -57,6 +57,7 @@ PROGRAM_DEPTH_MAX: Final = 2
 
 _PPM_PER_BP: Final = 100
 _FULL_STOP: Final = _(".", "end of a sentence")
+_WITH_WEIGHT: Final = _("{signer} with weight {n}", "in a policy")
 _ON_BEHALF: Final = _("On behalf of {who}: {action}")
 _NOTHING: Final = (None, "", "0x", "0x" + "00" * 32)
 _SUMS: Final = {
@@ -401,5 +402,4 @@ def _describe_policy(tree: Any, words: ValueFormatter) -> str:
             signer = _describe_policy([threshold, leaves], words)
         case _:
             return repr(tree)
-    text = tr("{signer} with weight {n}", "in a policy")
-    return fill_gaps(text, {"signer": signer, "n": str(weight)})
+    return fill_gaps(tr(_WITH_WEIGHT), {"signer": signer, "n": str(weight)})

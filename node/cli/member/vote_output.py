@@ -27,7 +27,6 @@ STATES: Final = {
     "lapsed": _("lapsed", "state of a proposal"),
     "withdrawn": _("withdrawn", "state of a proposal"),
 }
-CHOICES: Final = {"yes": "赞成", "no": "反对", "abstain": "弃权"}
 _WHY_NOT: Final = {
     "voting.member": _("is not a member."),
     "voting.active_at_snapshot": _(

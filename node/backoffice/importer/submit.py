@@ -16,6 +16,7 @@ import msgspec
 from node.backoffice.importer.opening_balances import OpeningBook, count_days
 from node.backoffice.importer.ports import Chain, Progress, Registrar, Step, ignore_progress
 from node.client.json_values import from_hex, kind_json, to_hex
+from node.client.transactions import sign_transaction
 from node.common.error_catalog import fill
 from node.common.errors import OperationError
 from node.common.i18n.message import Message, _, computed
@@ -24,7 +25,7 @@ from node.common.rpc_errors import failure_of_receipt
 from protocol.addresses import HRP_MAIN
 from protocol.builtins import REGISTRY
 from protocol.chain.receipt import Receipt, decode_receipt
-from protocol.chain.transaction import UNORDERED, Transaction, assemble, compute_tx_id, make_signature
+from protocol.chain.transaction import UNORDERED, Transaction
 from protocol.codec import Value
 from protocol.contracts import opening
 from protocol.contracts.open_book import OpeningError, Reserved, Span
@@ -184,14 +185,17 @@ def refuse_step(subject: Message, receipt: Receipt) -> OperationError:
 
 
 class _Sender:
-    """Keep several steps under way, and wait for the oldest."""
+    """Keep several steps under way, and wait for the oldest.
+
+    `Prepared.submit` does not fit here: a part cannot be simulated until the earlier ones are in, its
+    sequence number orders it within a block, and the state of the import takes the place of an outbox.
+    """
 
     def __init__(
         self, chain: Chain, registrar: Registrar, steps: list[tuple[Value, ...]], progress: Progress
     ) -> None:
         self.moved_at = time.monotonic()
         self._chain, self._registrar, self._steps, self._progress = chain, registrar, steps, progress
-        self._genesis_hash = chain.genesis.compute_hash()
         self._done = -1
 
     def send(self, first: int) -> bool:
@@ -223,8 +227,7 @@ class _Sender:
         tx = Transaction(
             self._chain.genesis.name, actors, 0, UNORDERED, step, until, Gas(TX_GAS_MAX), 0, program
         )
-        signature = make_signature(self._registrar.secret, compute_tx_id(tx.encode(), self._genesis_hash))
-        return to_hex(assemble(tx, self._genesis_hash, (signature,)).raw)
+        return to_hex(sign_transaction(self._chain.genesis, tx, self._registrar.secret).raw)
 
 
 def name_step(step: int, parts: int) -> Message:

@@ -11,7 +11,7 @@ from node.backoffice.importer.ports import Step
 from node.backoffice.importer.source_data import OldDeposit
 from node.backoffice.importer.submit import Stage, find_state, load_book
 from node.common.errors import OperationError
-from node.common.i18n.message import verbatim
+from node.common.i18n.message import computed, verbatim
 from protocol.contracts import opening
 from tests.node.backoffice.importer.generated_records import (
     GIVEN,
@@ -146,11 +146,13 @@ def test_a_load_gives_up_when_nothing_moves(chain, tmp_path, monkeypatch):
 
     def fail_after_the_start(calls, call):
         if calls > 1:
-            raise OperationError("node.not_ready", *[verbatim("no quorum")] * 3)
+            raise OperationError(
+                "node.not_ready", *[computed(lambda language: f"no quorum ({language})")] * 3
+            )
         return call()
 
     error = refusal("books.stalled", load_book, Disturbed(chain, fail_after_the_start), book, chain.registrar)
-    assert error.why == "no quorum"
+    assert error.why == "no quorum (en)"
 
 
 def test_a_book_that_was_stopped_is_begun_anew_or_resumed(chain, tmp_path):

@@ -19,7 +19,7 @@ from node.cli.member.actor import Account, open_actor, open_words
 from node.cli.member.formatting import format_choice, quote
 from node.cli.member.member_session import session, tr
 from node.cli.member.vote_output import compute_closing
-from node.client.describe.values import say_choice
+from node.client.describe.contract_words import say_choice
 from node.client.exports.schedule import format_appointment
 from node.client.profile import REMINDERS
 from node.common.errors import OperationError, disk_errors

@@ -14,9 +14,10 @@ from node.client.describe.module_formatter import ModuleTexts
 from node.client.describe.schema import list_newest
 from node.client.profile import Profile
 from node.common.i18n import catalogue
-from node.devtools.localnet.demo_genesis import make_genesis, make_operators
+from node.devtools.localnet.demo_genesis import make_genesis
 from node.devtools.translations.contract_texts import list_contract_texts
 from protocol.contracts.savings.errors import SavingsError
+from tests.node.operators import make_operators
 from tests.protocol.calls import make_call
 
 CAMPAIGNS = list_newest()["campaigns"]

@@ -5,19 +5,17 @@ checks what it is brought. It relays what its own co-op has sent, so no refund w
 relay, and of the other gateway it needs only what is public.
 """
 
-import time
 from collections.abc import Callable
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from functools import partial
 from typing import Any, Final, Literal, NamedTuple, TypeVar
 
 import msgspec
 
-from node.client.board import check_receipt
+from node.client.client import trust_gateway
 from node.client.json_values import from_hex, to_hex
 from node.client.rpc import ASK_ANOTHER, RpcClient
 from node.client.signers import sign_proof
-from node.client.transactions import build_transaction, read_clock, send, sign_transaction
 from node.common.amounts import format_amount
 from node.common.failure import Failure, slug_of
 from node.common.i18n.message import Message, _
@@ -25,26 +23,24 @@ from protocol import codec
 from protocol.addresses import choose_hrp, format_address
 from protocol.chain.block import Header, decode_header
 from protocol.chain.genesis import Genesis, decode_genesis
-from protocol.chain.receipt import Receipt, decode_receipt
 from protocol.chain.restart import is_restart
 from protocol.chain.validators import EPOCH_BYTES_MAX, EpochRecord, read_epoch
 from protocol.codec import Value
 from protocol.contracts.policies import address_of_key
 from protocol.crypto import SecretKey
-from protocol.errors import Code, Rejected
+from protocol.errors import Rejected
 from protocol.modules.bridge import first as bridge
 from protocol.modules.bridge.first import PACKETS, RECEIVED
 from protocol.money import SECONDS_PER_DAY
 from protocol.params import STATE_VALUE_BYTES_MAX
 from protocol.plugin.v2 import Record, SignedHeader, Table
-from protocol.types import Gas
+from protocol.vm.gas import SIGNATURE
 
 T = TypeVar("T")
 R = TypeVar("R", bound=Record)
 
 QUIET_SECONDS: Final = SECONDS_PER_DAY
 """Without payments a header is still shown so often: 30 days of silence freeze a peer."""
-SIGNED_IN_SECONDS: Final = 600
 GAS: Final = 40_000
 GAS_A_BYTE: Final = 40
 """Of a certificate, whose signatures are most of the work."""
@@ -86,14 +82,6 @@ class _Link(msgspec.Struct):
 
 class _Links(msgspec.Struct):
     value: list[_Link]
-
-
-class _Fee(msgspec.Struct):
-    price: int
-
-
-class _FeeAnswer(msgspec.Struct):
-    value: _Fee | None
 
 
 @dataclass(frozen=True, slots=True)
@@ -179,16 +167,15 @@ class Side:
             Failure: they are refused, or the gateway does not answer.
         """
         gas = GAS + GAS_A_BYTE * len(final.signed.certificate)
-        tx = build_transaction(self.genesis, self.actor, calls, gas, read_clock(self.client, self.genesis))
-        fee = _call(self.client, _FeeAnswer, "auth_fee").value  # It is charged only above what is free.
-        tx = replace(tx, gas_price=fee.price if fee else 0)
+        # A new client has an empty outbox: each round finds out from the chains what is still missing.
+        account = trust_gateway(self.client, self.genesis).account(self._key, address=self.actor)
         try:
-            trial = self.client.call(
-                "tx_simulate", tx=to_hex(sign_transaction(self.genesis, tx, self._key).raw)
-            )
-            used = self._read_receipt(trial).gas
-            tx = replace(tx, gas_limit=Gas(min(gas, used + used // 4)))  # What is bought is the limit.
-            self._read_receipt(send(self.client, sign_transaction(self.genesis, tx, self._key)))
+            used = int(account.simulate(*calls, gas_limit=gas)["gas"]) + SIGNATURE  # It is not signed yet.
+            # What is bought is the limit, so it stays close to what is used.
+            account.prepare(*calls, gas_limit=min(gas, used + used // 4)).submit()
+        except (ArithmeticError, AttributeError, LookupError, TypeError, ValueError) as error:
+            # The client takes the form of an answer for granted, and this may be a stranger's gateway.
+            raise _unusable(self.client, repr(error)[:200]) from None
         except Failure as failure:
             if slug_of(failure) == "tx.no_quota":
                 failure.do = _(
@@ -198,15 +185,9 @@ class Side:
                 )
             raise
 
-    def _read_receipt(self, answer: object) -> Receipt:
-        raw = _convert(self.client, answer, _Raw).raw
-        receipt = decode_receipt(from_hex(raw))
-        check_receipt({"ok": receipt.code == Code.OK, "raw": raw})
-        return receipt
-
     def sign_in(self, host: str) -> str:
         """Return the proof by which a gateway lets the relay try its own transactions."""
-        return sign_proof(self._key, self.chain, host, self.actor, int(time.time()) + SIGNED_IN_SECONDS)
+        return sign_proof(self._key, self.chain, host, self.actor)
 
 
 class Relay:
@@ -223,12 +204,11 @@ class Relay:
         url: str,
         key: SecretKey,
         *,
-        language: str,
         on_progress: Callable[[Progress], None],
         on_warning: Callable[[str, Failure], None],
     ) -> None:
         self._here, self._url, self._key = Side(own, genesis, key), url, key
-        self._language, self._on_progress, self._on_warning = language, on_progress, on_warning
+        self._on_progress, self._on_warning = on_progress, on_warning
         self._there: Side | None = None
         self._warned: dict[str, str] = {}
 
@@ -238,14 +218,14 @@ class Relay:
         Raises:
             Failure: a gateway does not answer, or the two are not connected.
         """
-        client = _OtherGateway(self._url, None, self._language)
+        client = _OtherGateway(self._url, None, self._here.client.language)
         try:
             if self._there is None:
                 genesis = decode_genesis(from_hex(_call(client, _Raw, "chain_getGenesis").raw))
                 self._there = Side(client, genesis, self._key)
             client.close()
             # A client signs in once, and such a proof does not last: each round has its own.
-            client = _OtherGateway(self._url, None, self._language, sign_in=self._there.sign_in)
+            client = _OtherGateway(self._url, None, self._here.client.language, sign_in=self._there.sign_in)
             self._there.client = client
             self._relay(self._here, self._there)
             self._warned.pop(self._url, None)
@@ -344,10 +324,7 @@ def _update(peer: int, final: Certified) -> Value:
 
 
 def _call(client: RpcClient, form: type[T], method: str, **params: Any) -> T:
-    return _convert(client, client.call(method, **params), form)
-
-
-def _convert(client: RpcClient, answer: object, form: type[T]) -> T:
+    answer = client.call(method, **params)
     try:
         return msgspec.convert(answer, form, strict=False)
     except msgspec.ValidationError as wrong:

@@ -17,6 +17,7 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 import pytest
 
 from node.backoffice.relay import Relay
+from node.cli.operator.relay import show_progress, show_warning
 from node.client.rpc import RpcClient
 from node.client.transactions import build_transaction, read_clock, send, sign_transaction
 from node.common.config import NODE_KEY
@@ -29,7 +30,7 @@ from node.devtools.localnet.time_travel import advance, compute_now_ms
 from node.wallet.keyring import Keyring
 from protocol import codec
 from protocol.addresses import HRP_TEST, format_address
-from protocol.chain.transaction import decode_signed
+from protocol.chain.transaction import decode_signed, decode_transaction
 from protocol.contracts import auth
 from protocol.contracts.assets.payments import transfer
 from protocol.contracts.members import methods as members
@@ -168,7 +169,7 @@ def run_round(home, url):
     net = LocalNet.open(home)
     key = Keyring(home / "n1" / "keys", demo=True).load(NODE_KEY, None)
     with closing(RpcClient(net.node("n1").url)) as own:
-        Relay(own, net.genesis, url, key, language="en", on_progress=print, on_warning=print).run_round()
+        Relay(own, net.genesis, url, key, on_progress=show_progress, on_warning=show_warning).run_round()
 
 
 def run_round_and_die(home, url, seen):
@@ -178,7 +179,9 @@ def run_round_and_die(home, url, seen):
     def ask_and_die(client, method, **params):
         answer, step = ask(client, method, **params), f"{'other' if client.url == url else 'own'} {method}"
         if "tx" in params:
-            _, calls = decode_signed(bytes.fromhex(params["tx"][2:]), bytes(32)).tx.program
+            raw = bytes.fromhex(params["tx"][2:])
+            tx = decode_transaction(raw) if method == "tx_simulate" else decode_signed(raw, bytes(32)).tx
+            _, calls = tx.program
             step += " " + next(one.name for one in bridge.MODULE.methods if one.id == calls[-1][1])
         counts[step] += 1
         if (line := f"{step} {counts[step]}\n") not in seen.read_text():

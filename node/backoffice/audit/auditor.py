@@ -5,13 +5,12 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
+from node.client import Account, Receipt
 from node.client.board import submit_call
-from node.client.client import trust_gateway
-from node.client.rpc import RpcClient
+from node.client.transactions import Asset, find_asset
 from node.common.failure import Failure
 from node.common.i18n.message import _
 from node.common.parsing import parse_date
-from protocol.addresses import choose_hrp, format_address
 from protocol.chain.genesis import Genesis
 from protocol.codec import Value
 from protocol.crypto import SecretKey
@@ -21,39 +20,56 @@ from protocol.types import Address
 
 @dataclass(frozen=True, slots=True)
 class Auditor:
-    """An auditor with a key. Their requests are logged even when they work beside the node."""
+    """An auditor's account at a gateway.
+
+    Args:
+        wallet: holds the secrets of samples, and copies of the member register.
+        secret: the key of the account, from which its view key is derived.
+        now: the time of the chain, in seconds.
+    """
 
     wallet: Path
     secret: SecretKey
-    address: Address
-    genesis: Genesis
-    client: RpcClient
+    account: Account
     now: int
 
     @property
-    def account(self) -> str:
+    def address(self) -> Address:
+        """Return the address of the account."""
+        return self.account.address
+
+    @property
+    def address_text(self) -> str:
         """Return the address as it is written."""
-        return format_address(self.address, choose_hrp(self.genesis.is_dev))
+        return self.account.context.profile.format_address(self.address)
+
+    @property
+    def genesis(self) -> Genesis:
+        """Return the genesis file of the chain."""
+        return self.account.context.genesis
+
+    def find_currency(self, symbol: str) -> Asset:
+        """Return a currency; without a symbol, the first one."""
+        return find_asset(self.account.context.rpc, symbol)
 
     def parse_day(self, text: str) -> str:
         """Read a day as it is typed; returns it as ISO."""
         zone = datetime.timezone(datetime.timedelta(seconds=self.genesis.utc_offset_seconds))
         return parse_date(text, datetime.datetime.fromtimestamp(self.now, zone).date()).isoformat()
 
-    def send(self, call: Value) -> dict[str, Any]:
-        """Sign and send a call; returns the receipt.
+    def send(self, call: Value) -> Receipt:
+        """Sign and send a call.
 
         Raises:
-            Failure: it was refused.
+            Failure: it was refused, or its outcome is unknown.
         """
-        account = trust_gateway(self.client, self.genesis).account(self.secret, address=self.address)
-        return submit_call(account, call).json
+        return submit_call(self.account, call)
 
     def list_engagements(self) -> list[dict[str, Any]]:
         """List the engagements of all auditors, oldest first."""
         rows: list[dict[str, Any]] = []
         while len(rows) % QUERY_ITEMS_MAX == 0 and (
-            page := self.client.call("audit_engagements", after=len(rows) or None)["value"]
+            page := self.account.call("audit_engagements", after=len(rows) or None)["value"]
         ):
             rows += page
         return rows
@@ -66,14 +82,14 @@ class Auditor:
         """
         for row in self.list_engagements()[::-1]:
             if (
-                row["terms"]["reader"] == self.account
+                row["terms"]["reader"] == self.address_text
                 and not row["ended"]
                 and row["terms"]["until"] >= self.now
             ):
                 return row
         raise Failure(
             _("Only an auditor with a current engagement can do this."),
-            _("{account} has no current engagement.", account=self.account),
+            _("{account} has no current engagement.", account=self.address_text),
             _("ask a supervisor: coop audit engage"),
             "audit.not_reader",
         )
@@ -83,7 +99,7 @@ class Auditor:
         rows: list[dict[str, Any]] = []
         after: int | None = 0
         while after is not None:
-            page = self.client.call(
+            page = self.account.call(
                 "audit_listHoldings", of=of, asset=asset, day=day, before=before, after=after
             )
             rows += page["items"]

@@ -12,7 +12,6 @@ from node.backoffice.audit.reply_codes import ReplyCode
 from node.backoffice.audit.samples import WRITE_FILES, Sample
 from node.backoffice.audit.sampling import Population
 from node.client.json_values import from_hex
-from node.client.transactions import find_asset
 from node.common.amounts import format_amount
 from node.common.errors import disk_errors
 from node.common.failure import Exit, Failure
@@ -74,7 +73,7 @@ def update_confirmations(
 
 def _make_list(auditor: Auditor, sample: Sample, day: str) -> ConfirmationList:
     """Look up the balances of a day, as far as the engagement opens them."""
-    engagement, asset = auditor.find_engagement(), find_asset(auditor.client, sample.currency)
+    engagement, asset = auditor.find_engagement(), auditor.find_currency(sample.currency)
     sums: dict[str, Counter[int]] = {}
     for of in get_args(Population):
         if engagement["terms"]["scope"] & (Scope.LOANS if of == "loans" else Scope.ACCOUNTS):
@@ -109,7 +108,7 @@ def _take_answers(
     for one in sent.values():
         if one.answer != "differs":
             asked = {"engagement": book.engagement, "member": one.member, "letter": one.number}
-            if reply := auditor.client.call("audit_replied", **asked)["value"]:
+            if reply := auditor.account.call("audit_replied", **asked)["value"]:
                 one.answer = "differs" if reply["finding"] else "agrees"
         if one.member in agrees and one.answer == "silent":
             one.answer = "agrees"
@@ -136,7 +135,7 @@ def _write_requests(
             _("a balance confirmation request must say where to send the reply."),
             _('add: --contact "A. Okello, P.O. Box 12"'),
         )
-    setup = auditor.client.call("page_getSetup")
+    setup = auditor.account.call("page_getSetup")
     choose_vocabulary(setup["chineseWords"])
     printed = sample.with_name(f"{sample.stem}-letters{'-2' if due[0].written else ''}.html")
     for one in due:
@@ -156,7 +155,7 @@ def _find_names(auditor: Auditor, members: list[int]) -> dict[int, str]:
             entries |= open_copy(copy.read_bytes(), derive_view_key(auditor.secret))[1]
     names = {}
     for member in members if entries else ():
-        record = auditor.client.call("members_member", member=member)["value"]
+        record = auditor.account.call("members_member", member=member)["value"]
         if entry := record and entries.get(from_hex(record["kycCommit"])):
             names[member] = entry.name
     return names

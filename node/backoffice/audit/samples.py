@@ -11,7 +11,6 @@ from node.backoffice.audit import sampling
 from node.backoffice.audit.auditor import Auditor
 from node.backoffice.audit.sampling import SECRET_BYTES, Draw, Population
 from node.client.json_values import from_hex, to_hex
-from node.client.transactions import find_asset
 from node.common.errors import disk_errors
 from node.common.failure import Failure
 from node.common.files import write_new, write_whole
@@ -89,7 +88,7 @@ def record_seed(auditor: Auditor, of: Population, size: int, *, by_amount: bool,
         engagement["engagement"], of, size, by_amount, auditor.parse_day(day) if day else format_day(last_day)
     )
     # Refused now rather than later, when the secret would stand unused in the list.
-    auditor.client.call("audit_listHoldings", of=of, day=draw.day, after=(1 << 32) - 1)
+    auditor.account.call("audit_listHoldings", of=of, day=draw.day, after=(1 << 32) - 1)
     secret = secrets.token_bytes(SECRET_BYTES)
     commitment = sampling.compute_commitment(secret)
     file = _find_secret(auditor, commitment)
@@ -97,13 +96,13 @@ def record_seed(auditor: Auditor, of: Population, size: int, *, by_amount: bool,
         file.parent.mkdir(mode=0o700, exist_ok=True)
         write_new(file, secret)
     receipt = auditor.send(documents.register.instruction(auditor.address, commitment, draw.write(), 0))
-    return RecordedSeed(commitment, receipt["height"])
+    return RecordedSeed(commitment, receipt.height)
 
 
 def draw_sample(auditor: Auditor, out: Path, disclosed: str, currency: str) -> DrawnSample:
     """Draw the sample of a disclosed secret, or else of the auditor's latest one, and write it to a file."""
     secret, found, seeds = _find_seed(auditor, disclosed)
-    draw, asset = Draw.read(found["kind"]), find_asset(auditor.client, currency)
+    draw, asset = Draw.read(found["kind"]), auditor.find_currency(currency)
     assert draw is not None, "the gateway lists only seeds"
     if found["nextBlock"] is None:
         raise _no_sample(
@@ -147,13 +146,13 @@ def _find_seed(auditor: Auditor, disclosed: str) -> tuple[bytes, dict[str, Any],
     """Return a secret that was disclosed, else the newest own one; its record; and all of its engagement."""
     digits = re.fullmatch(r"(?:0x)?([0-9a-f]{64})", normalise(disclosed).lower())
     for engagement in reversed(auditor.list_engagements()):
-        seeds = auditor.client.call("audit_listSeeds", engagement=engagement["engagement"])
+        seeds = auditor.account.call("audit_listSeeds", engagement=engagement["engagement"])
         for found in reversed(seeds):
             commitment = from_hex(found["commitment"])
             file = _find_secret(auditor, commitment)
             if digits:
                 secret = bytes.fromhex(digits[1])
-            elif not disclosed and engagement["terms"]["reader"] == auditor.account and file.exists():
+            elif not disclosed and engagement["terms"]["reader"] == auditor.address_text and file.exists():
                 secret = read_file(file)
             else:
                 continue

@@ -32,7 +32,7 @@ BULK_SECONDS: Final = 30
 class Gateway(Protocol):
     """A gateway that trusts the caller."""
 
-    def call(self, method: str, **params: Any) -> Any: ...
+    def call(self, method: str, /, **params: Any) -> Any: ...
 
 
 class Notifier:

@@ -11,14 +11,14 @@ from typing import Any
 
 from node.backoffice.surplus import measures
 from node.backoffice.surplus.balances import Year
-from node.cli.member.actor import Account
+from node.client.profile import Profile
 from node.client.rows import decode_row
-from node.client.verify.epochs import EpochChain, parse_hex
+from node.client.rpc import RpcClient
+from node.client.verify.epochs import parse_hex
 from node.client.verify.statements import check_record_proof, fetch_statement
 from node.common.failure import Failure
 from node.common.i18n.message import _
 from node.common.journal.postings import Posting, class_of, owner_of
-from protocol.addresses import choose_hrp
 from protocol.contracts.ledger.accounts import AccountName, account_key
 from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.members.records import HEIGHT_LAST
@@ -28,6 +28,7 @@ from protocol.contracts.surplus.records import MEASURES, NOTES, PLANS, Measure, 
 from protocol.contracts.surplus.rows import compute_row, encode_row
 from protocol.errors import Code, Rejected
 from protocol.merkle.proof import ListProof, verify_item
+from protocol.types import Address
 from protocol.vm.view import MemoryState
 
 
@@ -48,24 +49,27 @@ class Checked:
 class _OwnBooks:
     """A member's proven records and statements, fetched as they are needed; a `measures.Journal`."""
 
-    def __init__(self, actor: Account, part: dict[str, Any], epochs: EpochChain) -> None:
-        self._actor, self._part, self._epochs = actor, part, epochs
+    def __init__(self, client: RpcClient, profile: Profile, address: Address, part: dict[str, Any]) -> None:
+        self._client, self._address, self._part = client, address, part
+        self._account, self._hrp, self._epochs = (
+            profile.format_address(address),
+            profile.chain().hrp,
+            profile.epochs(),
+        )
         self.state = MemoryState()
         self._asset, self._members = int(part["asset"]), [int(one) for one in part["members"]]
         self.prove, self._fetch = cache(self._prove), cache(self._fetch_postings)
 
     def _prove(self, key: bytes) -> bytes | None:
-        proof = self._actor.client.call(
-            "surplus_getRecord", address=self._actor.account, key="0x" + key.hex()
-        )
+        proof = self._client.call("surplus_getRecord", address=self._account, key="0x" + key.hex())
         _, value, _ = check_record_proof(proof, key, self._epochs)
         self.state.apply({key: value} if value else {})
         return value
 
     def _fetch_postings(self, account: bytes) -> tuple[Posting, ...]:
-        client, name = self._actor.client, AccountName.from_key(account)
+        client, name = self._client, AccountName.from_key(account)
         place = {
-            "address": self._actor.account,
+            "address": self._account,
             "accountClass": name.class_,
             "asset": name.asset,
             "sub": name.sub,
@@ -75,13 +79,11 @@ class _OwnBooks:
             if name.class_ == Chart.FREE_BALANCE
             else partial(client.call, "surplus_getStatement", **place)
         )
-        return fetch_statement(
-            client, account, choose_hrp(self._actor.genesis.is_dev), self._epochs, pages
-        ).postings
+        return fetch_statement(client, account, self._hrp, self._epochs, pages).postings
 
     def list_own(self) -> tuple[Posting, ...]:
         """List the postings of the free balance."""
-        return self._fetch(account_key(self._actor.address, Chart.FREE_BALANCE, self._asset))
+        return self._fetch(account_key(self._address, Chart.FREE_BALANCE, self._asset))
 
     def walk(self, prefix: bytes) -> Iterator[tuple[bytes, Iterable[measures.Row]]]:
         """Walk the member's accounts of shares or savings; the free balance names those that are closed."""
@@ -139,20 +141,20 @@ def _make_row(one: Posting) -> measures.Row:
     )
 
 
-def check_part(actor: Account, part: dict[str, Any], epochs: EpochChain) -> Checked:
+def check_part(client: RpcClient, profile: Profile, address: Address, part: dict[str, Any]) -> Checked:
     """Check what `surplus_getPart` has answered.
 
     Raises:
         Rejected: a proof does not hold.
         Failure: the allocation does not give what the member's statements do.
     """
-    books = _OwnBooks(actor, part, epochs)
+    books = _OwnBooks(client, profile, address, part)
     raw = books.prove(PLANS.key(int(part["plan"])))
     plan = None if raw is None else decode_row(PLANS, raw)
     if plan is None or plan.summary is None or plan.terms.asset != part["asset"]:
         raise _not_proven()
     rows = tuple(_check_row(row, plan.summary, part["members"]) for row in part["rows"])
-    year = Year(plan.first_day, actor.genesis.utc_offset_seconds)
+    year = Year(plan.first_day, profile.chain().genesis.utc_offset_seconds)
     numbers = range(1, len(plan.terms.lines) + 1)
     unchecked = [n for n in numbers if not _check_line(books, plan, plan.summary, n, year, rows)]
     return Checked(plan, plan.summary, rows, tuple(unchecked))

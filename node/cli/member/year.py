@@ -56,7 +56,7 @@ def show(*, year: str = "", plan: str = "") -> None:
     if part is None:
         session.terminal.show(None, tr("No distribution plan has been confirmed."))
         return
-    checked = check_part(actor, part, session.home.epochs())
+    checked = check_part(actor.client, session.home, actor.address, part)
     session.terminal.show(
         {**part, "uncheckedLines": checked.unchecked}, lambda: describe_part(actor, part, checked)
     )

@@ -1,25 +1,21 @@
 """The key and the gateway that the commands of an auditor use: those of `coop` on the same machine."""
 
-import time
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Annotated, Any, Final
+from typing import Annotated, Any
 
 from cyclopts import Parameter
 
 from node.backoffice.audit.auditor import Auditor
 from node.cli.operator.wallet_keys import open_named_key
 from node.cli.session import session
-from node.client.rpc import RpcClient
-from node.client.signers import sign_proof
+from node.client import Client
 from node.client.transactions import read_time
 from node.common.failure import Failure
 from node.common.i18n.message import _
 from node.common.parsing import read_file, read_json_file
 from node.wallet.home import CONNECTION_FILE, find_wallet
 from protocol.chain.genesis import GENESIS_BYTES_MAX, decode_genesis
-
-_SIGNED_IN_SECONDS: Final = 3_600
 
 
 @Parameter(name="*")
@@ -53,11 +49,7 @@ def open_auditor(options: AuditorOptions) -> Auditor:
     url = str(read_json_file(wallet / CONNECTION_FILE, dict[str, Any]).get("url"))
     genesis = decode_genesis(read_file(wallet / "genesis.bin", GENESIS_BYTES_MAX))
     address, secret = open_named_key(wallet, options.key)
-    expires = int(time.time()) + _SIGNED_IN_SECONDS
-    client = RpcClient(
-        url,
-        language=session.terminal.language,
-        sign_in=lambda host: sign_proof(secret, genesis.compute_hash(), host, address, expires),
-    )
-    client.sign_in()
-    return Auditor(wallet, secret, address, genesis, client, read_time(client, genesis))
+    client = Client.connect(url, genesis=genesis, language=session.terminal.language, verify=False)
+    account = client.account(secret, address=address)
+    account.context.rpc.sign_in()  # At once, so that the auditor's requests are logged even beside the node.
+    return Auditor(wallet, secret, account, read_time(account.context.rpc, genesis))

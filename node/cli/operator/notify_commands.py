@@ -23,7 +23,9 @@ from node.backoffice.notifier.templates import Notification, write_test
 from node.cli.operator.systemd_unit import make_notifier_unit
 from node.cli.operator.target_node import client_of
 from node.cli.session import session, tr
-from node.client.rpc import ASK_ANOTHER, RpcClient
+from node.client.client import Client, trust_gateway
+from node.client.failover import fetch_genesis
+from node.client.rpc import ASK_ANOTHER
 from node.common.config import find_home, load
 from node.common.failure import Exit, Failure, slug_of
 from node.common.i18n.message import _
@@ -53,10 +55,13 @@ def run_notifier(*, once: bool = False, dry_run: bool = False) -> None:
         return
     set_up()
     with open_notice_book(settings.folder) as book:
-        notifier = Notifier(settings, book, _connect(settings), partial(deliver, settings))
+        notifier: Notifier | None = None
         is_reached = True
         while True:
             try:
+                notifier = notifier or Notifier(
+                    settings, book, _connect(settings), partial(deliver, settings)
+                )
                 while notifier.run_round():
                     pass
                 is_reached = True
@@ -142,7 +147,8 @@ def _load_settings() -> NotifySettings:
     return load_notify_settings((session.home or find_home("coopd")).expanduser().absolute() / SETTINGS_FILE)
 
 
-def _connect(settings: NotifySettings) -> RpcClient:
+def _connect(settings: NotifySettings) -> Client:
     if settings.gateway:
-        return RpcClient(settings.gateway, settings.token, session.terminal.language)
-    return client_of(load(session.home))
+        return Client.connect(settings.gateway, token=settings.token, language=session.terminal.language)
+    rpc = client_of(load(session.home))
+    return trust_gateway(rpc, fetch_genesis([rpc]))

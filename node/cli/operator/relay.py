@@ -32,9 +32,8 @@ def relay(url: str, /, *, once: bool = False) -> None:
         place.genesis,
         url,
         key,
-        language=session.terminal.language,
-        on_progress=_show_progress,
-        on_warning=_warn,
+        on_progress=show_progress,
+        on_warning=show_warning,
     )
     while True:
         try:
@@ -48,9 +47,11 @@ def relay(url: str, /, *, once: bool = False) -> None:
         time.sleep(ROUND_SECONDS)
 
 
-def _show_progress(progress: Progress) -> None:
+def show_progress(progress: Progress) -> None:
+    """Print a step that the relay has completed."""
     session.terminal.show({"packet": progress.packet, "step": progress.step}, tr(progress.text))
 
 
-def _warn(about: str, failure: Failure) -> None:
+def show_warning(about: str, failure: Failure) -> None:
+    """Print what is held up, and why."""
     session.terminal.warn(f"{about}: {render_failure(failure, session.terminal.language)}")

@@ -185,6 +185,13 @@ def test_proofs_that_were_changed_or_are_of_other_books_are_refused(write, tmp_p
         verify_report(report)
 
 
+def test_a_report_in_a_language_without_a_catalogue_is_not_judged(write):
+    report = write()
+    change_proofs(report, lambda proofs: replace(proofs, language='en"><script>'))
+    with pytest.raises(BadInput, match="no catalogue for its language"):
+        verify_report(report)
+
+
 def test_planned_income_stands_beside_what_came_and_is_proven(village, write, tmp_path):
     came, budget = read_rows(write())["Interest on loans"], tmp_path / "budget.toml"
     budget.write_bytes(BUDGET)

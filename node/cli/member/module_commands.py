@@ -10,7 +10,7 @@ from typing import Final, NamedTuple
 
 from node.cli.member.actions import act, describe_receipt
 from node.cli.member.actor import Account, open_actor
-from node.cli.member.formatting import format_role
+from node.cli.member.formatting import format_role, open_contracts
 from node.cli.member.member_session import session, tr
 from node.cli.member.module_pages import format_rows, list_required, row_json, show_object, show_objects
 from node.cli.member.module_votes import check_on, propose_call
@@ -62,7 +62,7 @@ def run_module(name: str, tokens: Sequence[str]) -> None:
     if "--help" in tokens or word == "help":
         _show_help(list_newest()[name], word.replace("-", "_"))
         return
-    module, actor = session.contracts().by_name[name], open_actor()
+    module, actor = open_contracts().load_registry().by_name[name], open_actor()
     assert isinstance(module, Module), "it has the name of one"
     methods, queries = {one.name: one for one in list_commands(module)}, _list_queries(module)
     word = word.replace("-", "_")

@@ -40,7 +40,7 @@ def test_members_read_what_changes(
     chain: SmallChain, language: str, capsys: pytest.CaptureFixture[str]
 ) -> None:
     session.terminal = Terminal(yes=True, language=language)
-    wanted = [getattr(one, language) for later in LATER_VERSIONS for one in explain_version(later)]
+    wanted = [one.render(language) for later in LATER_VERSIONS for one in explain_version(later)]
     for command in (rules.show, rules.propose, lambda: votes.show(1)):
         command()
         said = "".join(capsys.readouterr())

@@ -10,7 +10,7 @@ from node.cli.member.actions import act_and_show
 from node.cli.member.actor import open_actor, open_words
 from node.cli.member.member_session import session, tr
 from node.cli.member.rankings import read_ranking
-from node.cli.member.sealed_ballots import open_ballot, parse_choice, seal
+from node.cli.member.sealed_ballots import open_ballot, seal
 from node.cli.member.secret_voting import count_secret, serve_as_clerk, vote_secretly
 from node.cli.member.vote_output import (
     STATES,
@@ -21,6 +21,7 @@ from node.cli.member.vote_output import (
     describe_times,
 )
 from node.client.arguments import NOTHING, CallParser
+from node.client.ballots import parse_choice
 from node.client.json_values import camel
 from node.client.lookups import check_list_length
 from node.client.queries import run_query

@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from node.cli.member.actions import act_and_show
-from node.cli.member.kyc import erase, keep, list_papers, open_vault, pepper, show, tag
+from node.cli.member.kyc import erase, keep, list_papers, open_register, pepper, show, tag
 from node.cli.member.member_session import session
 from node.cli.member.membership import apply_for_membership
 from node.client import submit
@@ -59,10 +59,10 @@ def test_only_the_papers_of_the_application_are_kept(
     assert refusal(keep, "nia", tmp_path / "nia.txt", salt="@nothing", keep_until="0") == "papers.salt"
     assert refusal(keep, "nia", tmp_path / "nothing", salt=salt(), keep_until="0") == "papers.file"
     assert refusal(keep, "nobody", other, salt=salt(), keep_until="0") in ("member.no_contact", "cli.nothing")
-    assert open_vault().commitments() == () and refusal(erase, "nia") == "papers.none"
+    assert open_register().open_vault().commitments() == () and refusal(erase, "nia") == "papers.none"
     assert (session.home.path / "papers-nia.json").stat().st_mode & 0o077 == 0
     keep("nia", tmp_path / "nia.txt", salt=salt(), keep_until="0", dry_run=True)
-    assert open_vault().commitments() == ()
+    assert open_register().open_vault().commitments() == ()
 
 
 def test_kept_shown_and_erased(gateway: Caller, tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
@@ -74,9 +74,9 @@ def test_kept_shown_and_erased(gateway: Caller, tmp_path: Path, capsys: pytest.C
     assert shown.read_text() == "Nia, born 1990" and shown.stat().st_mode & 0o077 == 0
     assert refusal(show, "nia", shown) == "papers.file"
     erase("nia", dry_run=True)
-    assert len(open_vault().commitments()) == 1
+    assert len(open_register().open_vault().commitments()) == 1
     erase("nia")
-    assert open_vault().commitments() == () and "docs.erased" in capsys.readouterr().out
+    assert open_register().open_vault().commitments() == () and "docs.erased" in capsys.readouterr().out
     with pytest.raises(OperationError, match="no such ID documents"):
         show("nia", tmp_path / "again.txt")
 
@@ -84,16 +84,16 @@ def test_kept_shown_and_erased(gateway: Caller, tmp_path: Path, capsys: pytest.C
 def test_what_must_be_kept_stays(gateway: Caller, tmp_path: Path) -> None:
     keep("nia", tmp_path / "nia.txt", salt=salt(), keep_until="2990-01-01")
     assert refusal(erase, "nia").endswith("docs.retained")
-    assert len(open_vault().commitments()) == 1
+    assert len(open_register().open_vault().commitments()) == 1
 
 
 def test_a_crash_after_the_tombstone_leaves_something_to_destroy(gateway: Caller, tmp_path: Path) -> None:
     keep("nia", tmp_path / "nia.txt", salt=salt(), keep_until="0")
-    (commitment,) = open_vault().commitments()
+    (commitment,) = open_register().open_vault().commitments()
     found = gateway.call("docs_find", commitment="0x" + commitment.hex())["value"]
     act_and_show([("docs.erase", [str(found["document"])])])
     erase("nia")
-    assert open_vault().commitments() == ()
+    assert open_register().open_vault().commitments() == ()
 
 
 def test_registrars_share_a_pepper(

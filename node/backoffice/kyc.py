@@ -1,0 +1,219 @@
+"""A registrar's KYC records: storing, retention, erasure, and who may receive a copy.
+
+The chain has only commitments and retention dates. The documents stay in the registrar's vault
+(`node/wallet/kyc_vault.py`), and leave it only encrypted for a recipient or decrypted into a private file.
+"""
+
+import base64
+import os
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any, Final, NamedTuple
+
+import msgspec
+
+from node.backoffice.audit.engagements import list_current_engagements
+from node.backoffice.register import Register
+from node.client.json_values import from_hex, to_hex
+from node.client.queries import run_query
+from node.client.reader import Reader
+from node.client.sender import Sender
+from node.common.errors import disk_errors
+from node.common.failure import Failure
+from node.common.files import write_new
+from node.common.i18n.message import _
+from node.common.i18n.shared_messages import KEEP_THE_PAPERS, NAME_A_NEW_FILE, SENTENCE_ABOUT
+from node.common.i18n.translation import as_message
+from node.wallet.envelopes import seal_envelope
+from node.wallet.kyc_vault import KycRecord, shape_name
+from node.wallet.member_register import ENTRY_FILE, seal_copy
+from protocol.contracts import documents
+from protocol.contracts.audit import records as audit
+from protocol.types import Hash32, PublicKey
+
+KIND: Final = "papers"
+"""The kind of document under which the ledger records ID documents."""
+VERIFICATION_SECONDS: Final = 3 * 366 * 86_400
+"""How long the verification of an identity is valid by default."""
+
+
+class RetainedRecord(NamedTuple):
+    """A record of the vault and its retention date in Unix seconds, which is 0 if there is none."""
+
+    record: KycRecord
+    keep_until: int
+
+
+def store_documents(
+    sender: Sender, register: Register, member: int, file: Path, salt: bytes, keep_until: int
+) -> None:
+    """Check ID documents against the member's application, encrypt them, and record their retention date.
+
+    Raises:
+        Failure: papers.file, papers.other.
+    """
+    expected = _fetch_commitment(sender.account, member)
+    try:
+        record = KycRecord(member, shape_name(file.name), salt, file.read_bytes())
+    except OSError as error:
+        raise Failure(
+            _("The ID documents were not stored."),
+            SENTENCE_ABOUT(subject=file, text=as_message(error.strerror)),
+            _("check the path"),
+            "papers.file",
+        ) from None
+    commitment = record.compute_commitment()
+    if commitment != expected:
+        raise Failure(
+            _("These are not the ID documents that the member applied with."),
+            _(
+                "the salt and the file give 0x{commitment}..., but the chain has {kyc_commit}...",
+                commitment=commitment.hex()[:16],
+                kyc_commit=to_hex(expected)[:18],
+            ),
+            _("ask for the original file, and for the salt of that application"),
+            "papers.other",
+        )
+    if not sender.dry_run:
+        register.open_vault().keep(record)
+    sender.send(documents.register.instruction(sender.account.address, commitment, KIND, keep_until))
+
+
+def decrypt_documents(reader: Reader, register: Register, member: int, file: Path) -> KycRecord:
+    """Write a member's latest ID documents to a new file that only its owner can read."""
+    commitment = _fetch_commitment(reader, member)
+    record = register.open_vault().open(commitment)
+    try:
+        with open(os.open(file, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600), "wb") as target:
+            target.write(record.content)
+    except OSError as error:
+        raise Failure(
+            _("The ID documents were not written."),
+            SENTENCE_ABOUT(subject=file, text=as_message(error.strerror)),
+            NAME_A_NEW_FILE,
+            "papers.file",
+        ) from None
+    return record
+
+
+def list_records(reader: Reader, register: Register) -> Iterator[RetainedRecord]:
+    """Decrypt the records of the vault one at a time, each with the retention date that the ledger has."""
+    vault = register.open_vault()
+    for commitment in vault.commitments():
+        record, document = vault.open(commitment), _find_document(reader, commitment)
+        yield RetainedRecord(record, 0 if document is None else int(document["keepUntil"]))
+
+
+def erase_documents(sender: Sender, register: Register, member: int) -> int:
+    """Destroy all records of a member, and return how many there were.
+
+    The erasure is recorded first, because the ledger refuses it until the retention date has passed.
+
+    Raises:
+        Failure: papers.none, docs.retained.
+    """
+    account = sender.account
+    latest, vault = _fetch_commitment(account, member), register.open_vault()
+    commitments = [one for one in vault.commitments() if vault.open(one).member == member or one == latest]
+    if not commitments:
+        raise Failure(
+            _("There are no ID documents for this member here."),
+            _("the vault has none, or they have already been erased."),
+            _("see: coop kyc list"),
+            "papers.none",
+        )
+    calls = [
+        documents.erase.instruction(account.address, int(document["document"]))
+        for document in [_find_document(account, commitment) for commitment in commitments]
+        if document is not None and not document["erased"]
+    ]
+    if calls:
+        sender.send(*calls)
+    if not sender.dry_run:
+        for commitment in commitments:
+            vault.erase(commitment)
+    return len(commitments)
+
+
+def share_register(reader: Reader, register: Register, officer: str, file: Path) -> int:
+    """Encrypt the names and ID details, but no scans, for an officer; return the number of entries.
+
+    Args:
+        officer: A contact or an address.
+
+    Raises:
+        Failure: papers.no_view_key, papers.no_names.
+    """
+    key = _fetch_view_key(reader, officer)
+    _check_may_know_names(reader, officer)
+    vault = register.open_vault()
+    records = [record for record in map(vault.open, vault.commitments()) if record.name == ENTRY_FILE]
+    with disk_errors("papers.file", KEEP_THE_PAPERS):
+        write_new(file, seal_copy(register.owner, records, key))
+    return len(records)
+
+
+def export_records(reader: Reader, register: Register, member: str, file: Path) -> int:
+    """Encrypt all records of a member for that member; return their number.
+
+    Args:
+        member: A contact or an address.
+
+    Raises:
+        Failure: papers.no_view_key.
+    """
+    profile = reader.context.profile
+    address, vault = profile.find_address(member), register.open_vault()
+    key = _fetch_view_key(reader, member)
+    number = reader.call("member_getPayee", address=address)["member"]
+    registered = reader.query_all("docs_byOwner", "document", after=0, owner=register.owner)
+    retention = {row["commitment"]: row["keepUntil"] for row in registered}
+    records = [
+        {
+            "name": record.name,
+            "keepUntil": retention.get(to_hex(record.compute_commitment()), 0),
+            "base64": base64.b64encode(record.content).decode(),
+        }
+        for record in map(vault.open, vault.commitments())
+        if record.member == number
+    ]
+    export = {"registrar": profile.format_address(register.owner), "papers": records}
+    with disk_errors("papers.file", KEEP_THE_PAPERS):
+        write_new(file, seal_envelope(msgspec.json.encode(export), key))
+    return len(records)
+
+
+def _fetch_view_key(reader: Reader, who: str) -> PublicKey:
+    key = reader.query("docs_viewKey", owner=reader.context.profile.find_address(who))
+    if key is None:
+        raise Failure(
+            _("The ID documents were not written."),
+            _("{who} has not published a view key.", who=who),
+            _("ask them to run: coop memo publish"),
+            "papers.no_view_key",
+        )
+    return PublicKey(from_hex(key))
+
+
+def _check_may_know_names(reader: Reader, who: str) -> None:
+    """Refuse an auditor if none of the auditor's current engagements has the scope `names`."""
+    if all(int(row["contract"]) != audit.ID for row in reader.query("registry_versions")):
+        return
+    engagements = list_current_engagements(reader, reader.context.profile.find_address(who))
+    if engagements and not any(row["terms"]["scope"] & audit.Scope.NAMES for row in engagements):
+        raise Failure(
+            _("The ID documents were not written."),
+            _("{who} is an auditor whose engagement does not include the scope `names`.", who=who),
+            _("ask a supervisor: coop audit engage"),
+            "papers.no_names",
+        )
+
+
+def _fetch_commitment(reader: Reader, member: int) -> bytes:
+    """Return the commitment to the ID documents with which a member has applied."""
+    return from_hex(run_query(reader.context.rpc, "members_member", member=member)["kycCommit"])
+
+
+def _find_document(reader: Reader, commitment: Hash32) -> dict[str, Any] | None:
+    document: dict[str, Any] | None = reader.query("docs_find", commitment=commitment)
+    return document

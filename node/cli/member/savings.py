@@ -70,7 +70,7 @@ def products() -> None:
         lines.append(
             f"{row['product']:>3}  {pad(format_line(row['name']), 20)} {_describe(row, rates, words)}"
         )
-    session.terminal.show(rows, "\n".join(lines) or tr("there are no loan products yet", "savings"))
+    session.terminal.show(rows, "\n".join(lines) or tr("there are no savings products yet"))
 
 
 def _describe(row: dict[str, Any], rates: list[int], words: CallParser) -> str:

@@ -26,7 +26,7 @@ from node.common.i18n.vocabulary import choose_vocabulary
 from node.wallet.activation_letter import complete_page
 from node.wallet.paper_key import generate_paper_key
 
-_NO_LETTERS: Final = _("No balance confirmation requests were created.", "import letters")
+_NO_LETTERS: Final = _("No activation letters were created.")
 
 
 def letters(

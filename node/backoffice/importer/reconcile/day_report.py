@@ -116,7 +116,7 @@ def list_rows(report: Report) -> list[list[Message]]:
             [
                 verbatim(printable(one.number)),
                 verbatim(printable(one.product)) if one.product else _ITEMS[one.item],
-                *(_("retired"), verbatim(old), _("chain"), verbatim(chain)),
+                *(_("old", "the previous system"), verbatim(old), _("chain"), verbatim(chain)),
                 join_messages((_describe_difference(one, report.decimals), history), _("; ", "separator")),
             ]
         )

@@ -71,11 +71,15 @@ def fill(entry: Entry, language: str, params: dict[str, object]) -> Text:
     if why == _RULE and params.get("limit") in _NONE:
         why = _ONLY_RULE if params.get("actual") in _NONE else _ONLY_ACTUAL
     lines = (entry.what, why, entry.fix)
-    values: dict[str, object] = {name: "-" for line in lines for name in re.findall(r"\{(\w+)", line.id)}
-    values.update(params)
+    values = dict(params)
     if "detail" in params and language != ENGLISH:
         values["detail"] = _translate_detail(as_message(params["detail"]), language)
-    return Text(*(line(**values).render(language) for line in lines))
+    return Text(*(_fill_line(line, values).render(language) for line in lines))
+
+
+def _fill_line(line: Message, values: dict[str, object]) -> Message:
+    dashes: dict[str, object] = dict.fromkeys(re.findall(r"\{(\w+)", line.id), "-")
+    return line(**dashes | values | line.values)
 
 
 def _translate_detail(detail: Message, language: str) -> str:

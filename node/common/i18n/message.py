@@ -73,14 +73,7 @@ class Message(str):
         """Return the message without its full stop, as a part of another sentence."""
         return computed(lambda language: self.render(language).removesuffix(_FULL_STOP.render(language)))
 
-    @property
-    def zh(self) -> str:
-        """Return the Chinese text, for callers that still know two languages only."""
-        return self.render("zh")
-
     def _translate(self, language: str) -> str:
-        if not self.context.isascii():  # A pair that has not moved into the catalogue yet.
-            return self.context
         return look_up(language, self.id, self.context)
 
 
@@ -138,11 +131,6 @@ def computed(compute: Callable[[str], str]) -> Message:
     message = _Computed("{text}", text=compute(ENGLISH))
     message.compute = compute
     return message
-
-
-def two_texts(english: str, chinese: str) -> Message:
-    """Return a message of two finished texts, for callers that still know two languages only."""
-    return computed(lambda language: chinese if language == "zh" else english)
 
 
 def verbatim(text: str) -> Message:

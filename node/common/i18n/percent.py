@@ -2,7 +2,7 @@
 
 from typing import Final
 
-from node.common.i18n.message import Message, two_texts
+from node.common.i18n.message import Message, _
 
 BP: Final = 100
 """Basis points of one percent."""
@@ -20,4 +20,4 @@ def write_percent(value: int, unit: int = BP, *, decimals: int = 2) -> Message:
     whole, part = divmod(abs(value), unit)
     digits = str(unit + part)[1:].rstrip("0").ljust(decimals, "0")
     number = f"{'-' if value < 0 else ''}{whole:,}.{digits}".removesuffix(".")
-    return two_texts(f"{number} %", f"{number}%")
+    return _("{number} %", number=number)

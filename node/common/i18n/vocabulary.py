@@ -2,7 +2,7 @@
 
 In China only a licensed co-op takes 存款, gives 贷款 and pays 利息; a mutual fund has other words. All
 sentences are written in the first set and reworded before their gaps are filled, so that names stay. A
-process serves one co-op, and chooses once. `web/zh.js` has the same table for the page.
+process serves one co-op, and chooses once. `gateway/web/locales/zh.js` has the same table for the page.
 """
 
 import re

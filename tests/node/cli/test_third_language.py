@@ -69,7 +69,7 @@ def test_an_error_is_translated_for_the_locale(locale):
 def test_the_gateway_refuses_in_it_with_the_texts_of_contracts(installed):
     language = catalogue.choose_language("fr-CH, xx-KE;q=0.9, en;q=0.8")
     assert language == "xx"
-    for slug in ("rpc.no_method", "treasury.unknown_fund", "circles.full"):
+    for slug in ("rpc.no_method", "treasury.unknown_fund", "circles.no_circle"):
         entry = by_slug(slug)
         assert entry.slug == slug
         assert fill(entry, language, {}).what == f"«{fill(entry, 'en', {}).what}»"

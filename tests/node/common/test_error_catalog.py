@@ -148,3 +148,11 @@ def test_a_rule_without_a_limit_names_none() -> None:
     assert chinese.why == "不符合本社规则（assets.second_cashier）。"
     both = fill(entry, "en", {"rule": "r", "limit": "0", "actual": "1"})
     assert both.why == "Rule r: the limit is 0, here it is 1."
+
+
+def test_an_error_of_a_module_names_the_module() -> None:
+    entry = by_slug("circles.no_circle")
+    assert [fill(entry, language, {}).why for language in ("en", "zh")] == [
+        "It is a rule of Saving circles.",
+        "这是“互助会”的规则。",
+    ]

@@ -94,11 +94,6 @@ def read_answer(question: Question, answer: object, decimals: int = 0) -> Answer
     raise _bad_answer(question, answer, values)
 
 
-def save_answer(folder: Path, question: Question, answer: object, cut_over: date | None = None) -> None:
-    """Check one answer and put it into answers.toml, as `save_answers` does."""
-    save_answers(folder, [(question, read_answer(question, answer))], cut_over)
-
-
 def save_answers(
     folder: Path, given: Iterable[tuple[Question, Answer]], cut_over: date | None = None
 ) -> None:

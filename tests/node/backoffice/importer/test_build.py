@@ -72,7 +72,7 @@ def refusal(slug, action, *arguments, **options):
         action(*arguments, **options)
     error = raised.value
     assert error.slug == slug, error
-    assert error.why.zh != error.why and error.do.zh != error.do
+    assert error.why.render("zh") != error.why and error.do.render("zh") != error.do
     return error
 
 
@@ -199,7 +199,9 @@ def test_everything_that_books_can_hold_comes_in_and_departures_are_told(chain, 
         Note.RENUMBERED: ["none"],
         Note.GUARANTEE_SHORT: ["LN/1 (none)"],
     }
-    assert all(line.zh != line for line in describe_book(book)) and len(describe_book(book)) == 5 + 8
+    assert (
+        all(line.render("zh") != line for line in describe_book(book)) and len(describe_book(book)) == 5 + 8
+    )
     assert summarize(book)["accounts"][1] == {"code": "1590", "class": 1510, "sub": 1590, "balance": -400}
     rows = chain.call("members_members", after=0)["value"]
     active, exited, exiting = MemberStatus.ACTIVE, MemberStatus.EXITED, MemberStatus.EXITING

@@ -50,7 +50,7 @@ def test_a_refusal_names_file_and_line(home: Path, line: str, why: str) -> None:
     (home / "notify.toml").write_text(MAIL + line)
     with pytest.raises(OperationError, match=f"notify.toml, line 2 .*{why}") as refusal:
         load_notify_settings(home / "notify.toml")
-    assert "第 2 行" in refusal.value.what.zh
+    assert "第 2 行" in refusal.value.what.render("zh")
 
 
 def test_another_machine_always_gets_tls_and_quiet_hours_may_cross_midnight(home: Path) -> None:

@@ -61,7 +61,7 @@ def test_a_workbook(tmp_path: Path) -> None:
 def test_what_is_unclear_is_refused(tmp_path: Path, data: bytes, why: str) -> None:
     with pytest.raises(Failure) as raised:
         read(tmp_path, data, decimals=0)
-    assert why in raised.value.why and not raised.value.why.zh.isascii()
+    assert why in raised.value.why and not raised.value.why.render("zh").isascii()
 
 
 def test_a_recorder_notes_in_several_calls_and_again_changes_nothing(typed: Village, monkeypatch) -> None:

@@ -40,7 +40,7 @@ def read(points: str = "loan interest", more: str = 'rate = "1 %"', head: str = 
 def list_problems(**given: str) -> list[tuple[str, str]]:
     with pytest.raises(BadTerms) as raised:
         read(**given)
-    assert all(not problem.describe().zh.isascii() for problem in raised.value.problems)
+    assert all(not problem.describe().render("zh").isascii() for problem in raised.value.problems)
     return [(problem.where.removeprefix("plan.toml, "), problem.key) for problem in raised.value.problems]
 
 

@@ -10,7 +10,7 @@ from pathlib import Path
 
 import openpyxl
 
-from node.backoffice.importer.parsing.answers_file import save_answer
+from node.backoffice.importer.parsing.answers_file import read_answer, save_answers
 from node.backoffice.importer.parsing.context import load_known
 from node.backoffice.importer.parsing.reader import read_books
 from node.backoffice.importer.source_data import ImportOptions
@@ -121,3 +121,8 @@ def found(findings):
 def is_open(reading):
     """Return all that keeps a reading from being ready."""
     return found(reading.problems + reading.questions)
+
+
+def save_answer(folder, question, answer):
+    """Check one answer and put it into answers.toml."""
+    save_answers(folder, [(question, read_answer(question, answer))], None)

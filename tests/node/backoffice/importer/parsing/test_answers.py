@@ -4,10 +4,10 @@ from datetime import date
 
 import pytest
 
-from node.backoffice.importer.parsing.answers_file import load_answers, read_answer, save_answer
+from node.backoffice.importer.parsing.answers_file import load_answers, read_answer
 from node.backoffice.importer.parsing.context import find_cut_over
 from node.common.errors import OperationError
-from tests.node.backoffice.importer.parsing.folders import MEMBERS, found, is_open
+from tests.node.backoffice.importer.parsing.folders import MEMBERS, found, is_open, save_answer
 
 HEAD = "Account,Debit,Credit\n"
 ONE, OTHER = "Clearing,5,\n", "Suspense,,5\n"

@@ -59,7 +59,7 @@ def test_a_table_without_headings_asks_for_its_columns(folder):
 
 def test_the_meanings_of_a_column_are_offered_in_words(folder):
     question, *_ = folder.read("members", m="1,Ada,5.50\n2,Bo,7\n").questions
-    offered = {choice.value: (choice.text, choice.text.zh) for choice in question.choices}
+    offered = {choice.value: (choice.text, choice.text.render("zh")) for choice in question.choices}
     assert offered["member.joined"] == ("date joined", "入社日期")
 
 

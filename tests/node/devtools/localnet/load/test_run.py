@@ -43,7 +43,7 @@ def test_a_refusal_is_said_with_its_reason() -> None:
     shown = LoadReport("raft", 9, 2, 7, 0, 1.0, 2.0, 1.0, 1.0, 1, 2.0, 1.0, [], {"tx.no_quota": 7}).to_text()
     assert "refused: tx.no_quota  7  Your free quota is used up" in shown
     assert "coopd params set quota_gas_per_day 20000000" in shown
-    assert "未受理：tx.no_quota  7  " in shown.zh and "quota is" not in shown.zh
+    assert "未受理：tx.no_quota  7  " in shown.render("zh") and "quota is" not in shown.render("zh")
 
 
 def test_no_load_member_pays_himself() -> None:

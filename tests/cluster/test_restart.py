@@ -98,11 +98,8 @@ def test_the_chain_goes_on_with_who_is_left(net: LocalNet, tmp_path: Path) -> No
         refused = coop(*refused_command, home=members, check=False)
         assert refused.returncode and record_hash in refused.stderr
     proved = coop("verify", "chain", "--accept-restart", record_hash, home=members).stdout
-    assert (
-        f"above block {end:,}" in proved
-        and record_hash in proved
-        and "without trusting any node" not in proved
-    )
+    assert f"above block {end:,}" in proved and record_hash in proved
+    assert "without trusting any node" not in proved
     after = pay(net)
     assert after[1] > end >= before[1]
     for paid, rests_on in (

@@ -22,7 +22,7 @@ FINDERS = {"fine", "warn", "refuse"}
 ASKERS = {"confirm", "secret", "read_secret", "translate"}
 HAN = re.compile(r"[\u4e00-\u9fff]")
 VALUE = "7"
-COMMAND = re.compile(r"coopd? [^，；。]*")
+COMMAND = re.compile(r"(?:coopd?|systemctl) [^，；。]*")
 ENGLISH = re.compile(r"[a-z]{2,} [a-z]{2,} [a-z]{2,}")
 
 

@@ -117,7 +117,7 @@ def test_classes_and_posting_codes_are_written_by_name(trees: dict[Path, ast.Mod
         f"{path}:{node.lineno}"
         for path, tree in trees.items()
         if path.parts[0] in ("node", "protocol")
-        and path.stem not in ("chart", "errors", "catalog", "open_book")
+        and path.stem not in ("chart", "errors", "error_catalog", "open_book")
         for node in ast.walk(tree)
         if isinstance(node, ast.Constant) and node.value in numbers
     ]

@@ -52,7 +52,7 @@ def write_pack(
     def read_quarter(today: str) -> Days:
         date = parse_date(until, datetime.date.fromisoformat(today)) if until else None
         last = Days.between(None, date).last or 0
-        year, month, _ = date_from_days(last)
+        year, month, __ = date_from_days(last)
         return Days(days_from_date(year, month - (month - 1) % 3, 1), last)
 
     options = Options(config.home, currency)

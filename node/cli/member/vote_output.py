@@ -10,6 +10,7 @@ from typing import Any, Final
 from node.cli.member.formatting import format_choice
 from node.cli.member.member_session import tr
 from node.client.arguments import CallParser
+from node.client.ballots import compute_closing
 from node.client.describe.calls import describe_code
 from node.client.json_values import from_hex
 from node.common.i18n.message import _
@@ -35,11 +36,6 @@ _WHY_NOT: Final = {
     "voting.member_days": _("needs {limit} days of membership, and had {actual}."),
     "voting.shares_at_snapshot": _("held no share of the class when it was put to the vote."),
 }
-
-
-def compute_closing(proposal: dict[str, Any]) -> int:
-    """Return until when the sealed ballots of a proposal can be opened, Unix seconds."""
-    return int(proposal["ends"] + proposal["policy"]["quiet"])
 
 
 def describe_proposal(proposal: dict[str, Any], words: CallParser) -> list[str]:

@@ -26,13 +26,6 @@ class Text(NamedTuple):
     note: str = ""
 
 
-def list_texts() -> list[Text]:
-    """List every text of the product."""
-    from node.devtools.translations.contract_texts import list_contract_texts  # It imports this file.
-
-    return [*list_marked_texts(), *list_contract_texts()]
-
-
 def list_marked_texts() -> Iterator[Text]:
     """List the texts that the source passes to one of the markers."""
     for path in sorted([*NODE.rglob("*.py"), *NODE.with_name("protocol").rglob("*.py")]):

@@ -18,7 +18,8 @@ from node.devtools.translations.commands import (
     save_catalogue,
     update_catalogue,
 )
-from node.devtools.translations.extract import Text, list_texts
+from node.devtools.translations.contract_texts import list_contract_texts
+from node.devtools.translations.extract import Text, list_marked_texts
 from tests.warm_start import get_command
 
 SUMMARY = Text("Print results only.", "help", "a help page")
@@ -27,7 +28,10 @@ SUMMARY = Text("Print results only.", "help", "a help page")
 @pytest.fixture(scope="module")
 def locale(tmp_path_factory):
     """Return a directory with the language `xx`, which puts every English text into guillemets."""
-    path, texts = tmp_path_factory.mktemp("locale") / "xx.po", [*list_texts(), SUMMARY]
+    path, texts = (
+        tmp_path_factory.mktemp("locale") / "xx.po",
+        [*list_marked_texts(), *list_contract_texts(), SUMMARY],
+    )
     update_catalogue(path, texts)
     entries = load_catalogue(path)
     for entry in filter(lambda entry: entry.id, entries):

@@ -7,19 +7,19 @@ from node.client.account_keys import is_signer, not_signer, record_new_keys
 from node.client.context import Context
 from node.client.errors import Duplicate
 from node.client.gas import GasTerms
-from node.client.reader import Reader
+from node.client.reader import Reader, fetch_success
 from node.client.receipt import Receipt
 from node.client.signers import KeyringSigner, Signer
 from node.client.simulation import (
     AccountState,
     Draft,
-    check_success,
+    check_simulation,
     fetch_account,
     fetch_own_terms,
     fetch_sponsored_terms,
     simulate,
 )
-from node.client.submit import list_duplicates, send_once
+from node.client.submit import list_duplicates, resend, send_once
 from node.client.transactions import read_clock
 from node.common.failure import Failure
 from node.common.i18n.message import _
@@ -77,7 +77,7 @@ class Account(Reader):
         states = {account: account._fetch_checked_state() for account in accounts}
         terms, simulation = self._fetch_terms(states[self], sponsor), None
         if gas_limit is None:
-            simulation = check_success(self.context, simulate(self.context, draft, terms), self.address)
+            simulation = check_simulation(self.context, simulate(self.context, draft, terms), self.address)
             gas_limit = terms.choose_limit(int(simulation["gas"]))
         return Prepared(self, draft, states, terms, gas_limit, simulation)
 
@@ -90,14 +90,18 @@ class Account(Reader):
             Refused: the transaction would fail.
         """
         receipt = simulate(self.context, self._compose(calls)[0], self.fetch_gas_terms(sponsor), gas_limit)
-        return check_success(self.context, receipt, self.address)
+        return check_simulation(self.context, receipt, self.address)
 
     def fetch_gas_terms(self, sponsor: Address | None = None) -> GasTerms:
         """Return how much gas is free now, and the price of more."""
         return self._fetch_terms(fetch_account(self.context, self.address), sponsor)
 
     def authorise(self, call: Value) -> AuthorisedCall:
-        """Return a call for another account's `prepare`. This account makes it, and signs the transaction."""
+        """Return a call for another account's `prepare`. This account makes it, and signs the transaction.
+
+        A gateway that shows records only to their member does not simulate such a transaction, so give
+        `prepare` a `gas_limit`.
+        """
         return AuthorisedCall(self, call)
 
     def countersign(self, partial: SignedTransaction) -> Receipt:
@@ -175,7 +179,6 @@ class Prepared:
     It is signed at most once, so submitting it twice never executes it twice.
 
     Attributes:
-        fee: What the gas above the free quota costs, in minor units. It is usually 0.
         fee_asset: The asset in which the fee is paid.
         gas_limit: The most gas that the transaction may use.
         simulation: The receipt of the simulation as JSON-RPC writes it, or None if it was skipped.
@@ -191,18 +194,23 @@ class Prepared:
         simulation: dict[str, Any] | None,
     ) -> None:
         self.terms = terms
-        self.fee = terms.compute_fee(gas_limit)
         self.fee_asset = terms.asset
         self.gas_limit = gas_limit
         self.simulation = simulation
         self._sender, self._draft, self._states = sender, draft, states
         self._signed: SignedTransaction | None = None
+        self._is_sent = False
+
+    @property
+    def fee(self) -> int:
+        """Return what the gas above the free quota costs, in minor units. It is usually 0."""
+        return self.terms.compute_fee(self.gas_limit)
 
     def describe(self, language: str | None = None) -> str:
         """Describe each call with all its arguments, and the amounts that the simulation predicts.
 
         Args:
-            language: Such as `en`, `zh` or `zh@mutual`. Default: the client's.
+            language: Such as `en` or `zh`. Default: the client's.
         """
         from node.client.preview import describe_program
 
@@ -241,13 +249,21 @@ class Prepared:
                 transaction as committed, but the profile does not accept the proof, as after a `Fork`.
         """
         sender, draft, context = self._sender, self._draft, self._sender.context
+        if self._is_sent:
+            # A gateway refuses a copy that has expired, even if the first one was executed.
+            entry = context.outbox.find(self.sign().id)
+            return fetch_success(sender, self.sign().id) if entry is None else resend(context, entry)
         if not allow_duplicate:
             for entry, __ in list_duplicates(context, sender.address, draft.actors, draft.calls):
-                if self._signed is None or entry.signed.id != self._signed.id:
-                    raise Duplicate(entry.signed.id)
+                raise Duplicate(entry.signed.id)
         signed = self.sign()
         record_new_keys(context.rpc, context.profile, draft.calls)
-        return sender._send(signed, self._states[sender].height)
+        self._is_sent = True
+        try:
+            return sender._send(signed, self._states[sender].height)
+        except Failure as failure:
+            self._is_sent = failure.is_applied_unknown
+            raise
 
 
 def _sign_checked(signer: Signer, digest: bytes) -> Signature:

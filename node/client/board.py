@@ -20,15 +20,12 @@ from node.client.receipt import Receipt
 from node.client.rpc import RpcClient
 from node.client.signers import KeyringSigner
 from node.client.transactions import read_clock
-from node.common.failure import Exit, Failure, failure_of_entry
+from node.common.failure import Exit, Failure
 from node.common.i18n.message import _
 from node.common.parsing import read_json_file
-from node.common.rpc_errors import failure_of_receipt
 from node.wallet.keyring import Keyring
 from protocol import codec
-from protocol.builtins import REGISTRY
 from protocol.chain.genesis import Genesis
-from protocol.chain.receipt import decode_receipt
 from protocol.codec import Value
 from protocol.contracts.multisig.methods import propose, reveal
 from protocol.contracts.policies import LeafTag, address_of_key, compute_address
@@ -193,15 +190,3 @@ def _find_proposer(client: Client, board: BoardSigner) -> str:
         "E1112 tx.needs_signatures",
         Exit.MORE_SIGNATURES,
     )
-
-
-def check_receipt(receipt: dict[str, Any], language: str = "en") -> dict[str, Any]:
-    """Return the receipt of a call that succeeded.
-
-    Raises:
-        Failure: it failed, with the rule, limit and actual value.
-    """
-    if not receipt["ok"]:
-        failure = failure_of_receipt(decode_receipt(bytes.fromhex(str(receipt["raw"])[2:])), REGISTRY)
-        raise failure_of_entry(failure.entry, language, failure.params)
-    return receipt

@@ -8,21 +8,20 @@ from typing import Self
 from node.client.account import Account
 from node.client.context import Context
 from node.client.failover import Gateways, check_chain, fetch_genesis
-from node.client.json_values import from_hex, to_hex
+from node.client.json_values import to_hex
 from node.client.known_contracts import KnownContracts
 from node.client.outbox import Outbox
 from node.client.profile import Connection, Profile
-from node.client.reader import Reader
+from node.client.reader import Reader, fetch_success
 from node.client.receipt import Receipt
-from node.client.rpc import RpcClient
+from node.client.rpc import NOT_YOURS, RpcClient
 from node.client.signers import Signer, as_signer, sign_proof
-from node.client.simulation import check_success
 from node.client.submit import resend
 from node.client.transient import TransientOutbox, TransientProfile
+from node.common.failure import Failure, slug_of
 from node.common.i18n.catalogue import ENGLISH
 from node.wallet.home import find_account
 from protocol.chain.genesis import Genesis
-from protocol.chain.receipt import decode_receipt
 from protocol.codec import Value
 from protocol.contracts.policies import compute_address
 from protocol.crypto import SecretKey
@@ -130,7 +129,8 @@ class Client(Reader):
         """Send a transaction of the outbox again, byte for byte, and return its receipt.
 
         It is never executed twice. If the gateway shows records only to their member, call `account` for the
-        sender first. For a transaction that has left the outbox, this only returns the receipt.
+        sender first, or the outcome stays unknown. For a transaction that has left the outbox, this only
+        returns the receipt.
 
         Raises:
             Refused: it has failed, or has expired without being executed.
@@ -154,16 +154,15 @@ class Client(Reader):
         self.close()
 
     def _find_receipt(self, tx_id: TxId) -> Receipt:
-        if self.context.verifies:
-            receipt = self.verify_receipt(tx_id)
-            assert receipt.proof is not None, "it has been verified"
-            stored = receipt.proof.receipt
-        else:
-            answer = self.call("tx_getReceipt", id=tx_id)["receipt"]
-            stored = decode_receipt(from_hex(answer["raw"]))
-            receipt = Receipt(stored, json=answer)
-        check_success(self.context, {"ok": stored.is_ok, "raw": to_hex(stored.encode())}, Address(bytes(20)))
-        return receipt
+        """Return the receipt of a successful transaction, asking as each account that may see it."""
+        *readers, last = [self, *self._accounts.values()]
+        for reader in readers:
+            try:
+                return fetch_success(reader, tx_id)
+            except Failure as failure:
+                if slug_of(failure) != NOT_YOURS:
+                    raise
+        return fetch_success(last, tx_id)
 
 
 def trust_gateway(rpc: RpcClient, genesis: Genesis, language: str | None = None) -> Client:

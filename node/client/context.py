@@ -4,10 +4,12 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from node.client.describe.formatter import ValueFormatter
 from node.client.known_contracts import KnownContracts
+from node.client.lookups import try_asking
 from node.client.outbox import Outbox
 from node.client.profile import Profile
 from node.client.rpc import RpcClient
 from node.client.transactions import read_time
+from node.common.i18n.catalogue import ENGLISH
 from protocol.types import Address
 
 if TYPE_CHECKING:
@@ -52,6 +54,9 @@ class Context(NamedTuple):
         """Return a formatter of amounts, names and times for the holder of an account."""
         if self.formatter is not None and self.formatter.language == language:
             return self.formatter
+        if language != ENGLISH and "@" not in language:  # The co-op chooses its words for savings and loans.
+            vocabulary = try_asking(self.rpc, "page_getSetup").get("chineseWords")
+            language += f"@{vocabulary}" if vocabulary else ""
         genesis = self.genesis
         return ValueFormatter(
             self.rpc,

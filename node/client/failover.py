@@ -4,7 +4,7 @@ A transaction is signed once: whoever is asked next gets the same one, and the c
 """
 
 from collections.abc import Callable, Iterable, Sequence
-from contextlib import closing
+from contextlib import closing, suppress
 from functools import partial
 from typing import Final, NamedTuple
 
@@ -45,7 +45,7 @@ def look_at(client: RpcClient) -> Look:
 
 
 class Gateways:
-    """The gateways of one run of the program.
+    """The gateways of one client.
 
     Args:
         urls: in the order in which they are asked.
@@ -56,6 +56,7 @@ class Gateways:
     def __init__(
         self, urls: Sequence[str], open_client: Callable[[str], RpcClient], genesis_hash: str
     ) -> None:
+        self._urls = tuple(urls)
         self._left = list(urls)
         self._open_client = open_client
         self._genesis_hash = genesis_hash
@@ -76,16 +77,15 @@ class Gateways:
         return client
 
     def _find_spare(self, failed: str) -> RpcClient | None:
-        """Leave a gateway for the rest of this run; return a client of another one, if one answers."""
-        if self._left == [failed]:
-            return None
+        """Leave a gateway until the others have failed too; return another one, if one answers."""
         if failed in self._left:
             self._left.remove(failed)
             self._is_chosen = False
-        try:
-            return self.client()
-        except Failure:
-            return None
+        if self._left:
+            with suppress(Failure):
+                return self.client()
+        self._left, self._is_chosen = list(self._urls), len(self._urls) == 1
+        return None
 
     def _choose(self) -> None:
         """Bring the gateway to be asked to the front, and leave those that are of no use."""
@@ -93,7 +93,8 @@ class Gateways:
         failure: Failure | None = None
         for place, url in enumerate(self._left):
             try:
-                look = look_at(self._open_client(url))
+                with closing(self._open_client(url)) as client:
+                    look = look_at(client)
                 check_chain(url, look.genesis_hash, self._genesis_hash)
             except Failure as refusal:
                 failure = refusal

@@ -187,8 +187,10 @@ def _fetch_final_status(client: RpcClient, ref: str) -> TxStatus | None:
     try:
         status = client.call("tx_get", id=ref)["status"]
     except Failure as failure:
-        # A gateway that keeps rows private says of an unknown transaction that it is not the caller's.
-        if slug_of(failure) not in ("tx.unknown", NOT_YOURS):
+        # A gateway that keeps records private says of an unknown transaction that it is not the caller's.
+        # It says the same of a committed one to an anonymous caller, who therefore learns nothing from it.
+        slug = slug_of(failure)
+        if slug != "tx.unknown" and not (slug == NOT_YOURS and client.is_signed_in):
             raise
         return None
     return TxStatus(status) if status in (TxStatus.COMMITTED, TxStatus.FAILED) else None

@@ -31,7 +31,7 @@ def run_query(client: RpcClient, method: str, **params: Any) -> Any:
         shown = ", ".join(f"{name} {given}" for name, given in params.items())
         raise Failure(
             _("There is no item with that number or name."),
-            _("{method}: {shown}.", method=method, shown=shown, values="、".join(map(str, params.values()))),
+            _("{method}: {shown}.", method=method, shown=shown),
             _("check it"),
             "cli.nothing",
         )

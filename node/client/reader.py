@@ -4,9 +4,11 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from node.client.context import Context
-from node.client.json_values import to_hex
+from node.client.json_values import from_hex, to_hex
 from node.client.queries import query_all
 from node.client.receipt import Receipt
+from node.client.simulation import check_success
+from protocol.chain.receipt import decode_receipt
 from protocol.types import Address, TxId
 
 if TYPE_CHECKING:
@@ -91,3 +93,14 @@ class Reader:
             return self.context.profile.format_address(Address(value)) if is_address else to_hex(value)
 
         return {name: encode(value) for name, value in params.items()}
+
+
+def fetch_success(reader: Reader, tx_id: TxId) -> Receipt:
+    """Return the receipt of a transaction that has left the outbox, or raise `Refused` if it has failed."""
+    if reader.context.verifies:
+        receipt = reader.verify_receipt(tx_id)
+    else:
+        answer = reader.call("tx_getReceipt", id=tx_id)["receipt"]
+        receipt = Receipt(decode_receipt(from_hex(answer["raw"])), json=answer)
+    check_success(reader.context, receipt.stored, Address(bytes(20)))
+    return receipt

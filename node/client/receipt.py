@@ -41,6 +41,7 @@ class Receipt:
         self.results = stored.results
         self.events = stored.events
         self.signers = () if proof is None else proof.signers
+        self.stored = stored
         self.proof = proof
         self.file = file
         self.json = json or {}

@@ -99,7 +99,7 @@ class RpcClient:
             Failure: the node refused, did not answer, or answered with something else than JSON-RPC.
         """
         if self._spare is not None:
-            return self._spare.call(method, **params)
+            return self._call_spare(self._spare, method, params)
         try:
             return self._call(method, params)
         except Failure as failure:
@@ -108,12 +108,26 @@ class RpcClient:
                 raise
             is_applied_unknown = failure.is_applied_unknown
         try:
-            return self._spare.call(method, **params)
+            return self._call_spare(self._spare, method, params)
         except Failure as failure:
             if is_applied_unknown and not failure.is_applied_unknown:
                 # The first one may have taken it all the same.
                 failure.is_applied_unknown, failure.code = True, Exit.UNKNOWN
             raise
+
+    def _call_spare(self, spare: "RpcClient", method: str, params: dict[str, Any]) -> Any:
+        try:
+            return spare.call(method, **params)
+        except Failure as failure:
+            if slug_of(failure) in ASK_ANOTHER:  # All have failed, so the next call starts with this one.
+                spare.close()
+                self._spare = None
+            raise
+
+    @property
+    def is_signed_in(self) -> bool:
+        """Return whether the gateway in use is shown a member's proof."""
+        return self._is_signed_in if self._spare is None else self._spare.is_signed_in
 
     def sign_in(self) -> None:
         """Show a proof from now on, if there is one to be had, without waiting for a refusal."""

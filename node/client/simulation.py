@@ -14,6 +14,7 @@ from node.common.failure import Failure, slug_of
 from node.common.i18n.message import _
 from node.common.i18n.shared_messages import NOTHING_SIGNED
 from protocol.chain.genesis import Genesis
+from protocol.chain.receipt import Receipt, decode_receipt
 from protocol.chain.transaction import Transaction
 from protocol.codec import Value
 from protocol.types import Address
@@ -110,16 +111,21 @@ def simulate(context: Context, draft: Draft, terms: GasTerms, gas_limit: int | N
     return run(head["time"] // 1_000, at=head["height"])
 
 
-def check_success(context: Context, receipt: dict[str, Any], reader: Address) -> dict[str, Any]:
-    """Return a receipt, as JSON-RPC writes it, if its program has succeeded.
+def check_simulation(context: Context, receipt: dict[str, Any], reader: Address) -> dict[str, Any]:
+    """Return the receipt of a simulation that has succeeded, or raise as `check_success` does."""
+    if not receipt["ok"]:
+        check_success(context, decode_receipt(from_hex(receipt["raw"])), reader)
+    return receipt
+
+
+def check_success(context: Context, receipt: Receipt, reader: Address) -> None:
+    """Check that the program of a receipt has succeeded.
 
     Raises:
         Refused: with the rule, the limit and the actual value.
     """
-    if receipt["ok"]:
-        return receipt
-    from node.client.describe.failures import failure_of  # It loads all contracts, for their errors.
-    from protocol.chain.receipt import decode_receipt
+    if not receipt.is_ok:
+        from node.client.describe.failures import failure_of  # It loads all contracts, for their errors.
 
-    failure = failure_of(receipt, context.open_formatter(context.language, reader))
-    raise Refused(failure, decode_receipt(from_hex(receipt["raw"])).reason)
+        formatter = context.open_formatter(context.language, reader)
+        raise Refused(failure_of({"raw": to_hex(receipt.encode())}, formatter), receipt.reason)

@@ -116,12 +116,10 @@ def _settle(context: Context, entry: Unanswered, answer: dict[str, Any]) -> Rece
     """Verify and save the receipt that a gateway has returned, and take its transaction out of the outbox."""
     if answer["ok"] and context.verifies:
         receipt = _verify(context, entry, answer)
-        assert receipt.proof is not None, "it has been verified"
-        answer = {"ok": receipt.is_ok, "raw": to_hex(receipt.proof.receipt.encode())}
     else:
         receipt = Receipt(decode_receipt(from_hex(answer["raw"])), json=answer)
     context.outbox.remove(entry.signed.id)
-    check_success(context, answer, entry.signed.tx.nonce_holder)
+    check_success(context, receipt.stored, entry.signed.tx.nonce_holder)
     return receipt
 
 

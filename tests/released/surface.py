@@ -20,6 +20,7 @@ from typing import Any
 
 from cyclopts import App
 
+from node import client
 from node.backoffice.founding import sections
 from node.backoffice.terms.all_forms import SECTIONS
 from node.backoffice.terms.context import KINDS
@@ -174,6 +175,22 @@ def plugins() -> dict[str, Any]:
     return found
 
 
+def python_client() -> dict[str, Any]:
+    """List the classes of `node.client` with their methods, properties and documented attributes."""
+    found: dict[str, Any] = {}
+    for name in client.__all__:
+        value, path = getattr(client, name), f"python node.client.{name}"
+        found[path] = None
+        attributes = (value.__doc__ or "").partition("Attributes:")[2]
+        for key in re.findall(r"(?m)^ +(\w+): ", attributes):
+            found[f"{path}.{key}"] = None
+        for key, member in inspect.getmembers(value):
+            is_method = inspect.isfunction(member) or inspect.ismethod(member)
+            if not key.startswith("_") and (is_method or isinstance(member, property)):
+                found[f"{path}.{key}"] = list_arguments(member) if is_method else None
+    return found
+
+
 OPEN = (
     "protocol.types",
     "protocol.errors",
@@ -217,7 +234,18 @@ def open_modules() -> dict[str, Any]:
 
 def surface() -> dict[str, Any]:
     """Return what a release made today would promise."""
-    parts = (contracts, openrpc, routes, commands, errors, settings, files, monitoring, plugins)
+    parts = (
+        contracts,
+        openrpc,
+        routes,
+        commands,
+        errors,
+        settings,
+        files,
+        monitoring,
+        plugins,
+        python_client,
+    )
     return {name: form for part in parts for name, form in part().items()}
 
 

@@ -8,12 +8,14 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 from node.cli.member.language import learn_vocabulary
 from node.cli.terminal import Terminal, default_language
 from node.client.failover import Gateways
+from node.client.known_contracts import KnownContracts
 from node.client.local_token import find_own_token
 from node.client.lookups import try_asking
 from node.client.profile import Connection, Profile
 from node.client.rpc import RpcClient
 from node.client.signers import KeyringSigner, sign_proof
 from node.common.failure import Failure
+from node.common.i18n.catalogue import ENGLISH
 from node.common.i18n.message import Translator
 from protocol.crypto import SecretKey
 from protocol.types import Address, PublicKey
@@ -48,7 +50,8 @@ class Session:
         self.has_sent = False
         self.sponsor: str | None = None
         self.has_plugins = False
-        self._contracts: Registry | None = None
+        self._contracts: KnownContracts | None = None
+        self._clients: dict[tuple[object, ...], Client] = {}
         self._proofs: dict[str, str] = {}
         self._readers: list[str] = []
         self._secrets: dict[PublicKey, SecretKey] = {}
@@ -59,20 +62,24 @@ class Session:
         from node.cli.member.progress import Progress
         from node.client.client import Client
         from node.client.context import Context
-        from node.client.known_contracts import KnownContracts
         from node.client.outbox import Outbox
 
-        rpc, terminal = self.client(), self.terminal
-        context = Context(
-            rpc,
-            self.home,
-            Outbox(self.home),
-            KnownContracts(lambda: rpc, has_plugins=self.has_plugins),
-            terminal.language,
-            command=self.command,
-            observer=Progress(lambda text: terminal.note(terminal.translate(text)), self._mark_sent),
-        )
-        return Client(context)
+        options = (self.home, self.rpc, self.terminal.language, self.command)
+        if options not in self._clients:
+            progress = Progress(
+                lambda text: self.terminal.note(self.terminal.translate(text)), self._mark_sent
+            )
+            context = Context(
+                self.client(),
+                self.home,
+                Outbox(self.home),
+                self._open_contracts(),
+                self.terminal.language,
+                command=self.command,
+                observer=progress,
+            )
+            self._clients[options] = Client(context)
+        return self._clients[options]
 
     def _mark_sent(self) -> None:
         self.has_sent = True
@@ -84,7 +91,7 @@ class Session:
             genesis_hash = "0x" + self.home.chain().genesis.compute_hash().hex() if connection.others else ""
             urls = (connection.url, *connection.others)
             self._gateways[connection] = Gateways(urls, partial(self.open_client, connection), genesis_hash)
-            if self.terminal.language == "zh":
+            if self.terminal.language != ENGLISH:
                 setup = try_asking(self._gateways[connection].client(), "page_getSetup")
                 learn_vocabulary(self.home.path, setup.get("chineseWords"))
         return self._gateways[connection].client()
@@ -152,7 +159,7 @@ class Session:
         """Do what a member has ordered earlier, silently and whatever the flags of this run say."""
         before = dict(vars(self))
         self.acts_as, self.account, self.sponsor, self.command = key, account, None, ""
-        self._proofs, self._readers, self._gateways = {}, [], {}
+        self._proofs, self._readers, self._gateways, self._clients = {}, [], {}, {}
         self.terminal = Terminal(quiet=True, yes=True, language=self.terminal.language)
         try:
             yield
@@ -178,25 +185,16 @@ class Session:
         Raises:
             Failure: the node does not answer; asked only with plugins, or two versions of a module.
         """
-        from node.client.describe.schema import list_newest, list_versions
-        from protocol.builtins import NEWEST, REGISTRY
+        return self._open_contracts().load_registry()
 
+    def fetch_versions(self) -> dict[int, int]:
+        """Ask which version of each contract the chain runs, except for the first versions of builtins."""
+        return self._open_contracts().fetch_versions()
+
+    def _open_contracts(self) -> KnownContracts:
         if self._contracts is None:
-            modules = {module.id: module.version for module in list_newest().values()}
-            has_choice = self.has_plugins or len(list_versions()) > len(modules)
-            running = dict(self.fetch_versions() if has_choice else ())
-            others = running if self.has_plugins else dict(NEWEST)
-            pairs = sorted((others | {n: running.get(n) or newest for n, newest in modules.items()}).items())
-            self._contracts = REGISTRY.at(tuple([pair for pair in pairs if REGISTRY.find(*pair) is not None]))
-        assert self._contracts is not None, "every version in it was found"
+            self._contracts = KnownContracts(lambda: self.client(), has_plugins=self.has_plugins)
         return self._contracts
-
-    def fetch_versions(self) -> list[tuple[int, int]]:
-        """Ask which (contract, version) the chain runs besides the first ones of builtins."""
-        return [
-            (int(one["contract"]), int(one["version"]))
-            for one in self.client().call("registry_versions")["value"]
-        ]
 
     def load_key(self, name: str) -> SecretKey:
         """Open a key of this folder; its passphrase is asked for and stretched once a run."""
@@ -222,11 +220,6 @@ class Session:
 
 
 session = Session()
-
-
-def is_chinese() -> bool:
-    """Return whether the member reads Chinese."""
-    return session.terminal.language == "zh"
 
 
 def tr(text: str, context: str = "", /, **values: object) -> str:

@@ -28,7 +28,7 @@ from node.client.verify.statements import (
 from node.common.amounts import format_amount
 from node.common.failure import Exit, Failure
 from node.common.i18n.columns import line_up
-from node.common.i18n.message import _
+from node.common.i18n.message import Translator, _
 from node.common.i18n.shared_messages import SENTENCE
 from node.common.i18n.translation import as_message
 from node.common.journal.memo_text import SEALED_PREFIX
@@ -154,7 +154,7 @@ def _open_account(
         0,
         now,
         genesis.compute_hash(),
-        tr,
+        Translator(session.terminal.language),
         cache(name_of),
     )
     days = parse_days(from_day, to_day, place.day(now))

@@ -10,10 +10,10 @@ if TYPE_CHECKING:
 
 
 class Fork(Failure):
-    """Two final headers contradict each other.
+    """Two certified blocks contradict each other.
 
-    Args:
-        evidence: against everybody of whom the two certificates alone show that they signed both.
+    Attributes:
+        evidence: The proof against each validator whose signature is in both certificates.
     """
 
     def __init__(self, why: Message, evidence: "tuple[Evidence, ...]") -> None:

@@ -35,10 +35,15 @@ PAGE_ROWS: Final = 200
 
 @dataclass(frozen=True, slots=True)
 class ProvenStatement:
-    """The whole journal of an account, proven by the record at a height.
+    """All entries of an account, verified against its record in a certified block.
 
-    Args:
-        receipt_ids: by height and index, the receipts that say more than their rows, as the node claims.
+    Attributes:
+        account: The ledger key of the account.
+        asset: The symbol and the decimal places of its currency.
+        postings: The entries, oldest first. Each has its `time`, its `signed` amount and the `balance`.
+        header: The header of the block.
+        signers: The operators who certified the block.
+        receipt_ids: By height and index, the receipts that have a memo, as the gateway claims.
     """
 
     account: bytes

@@ -200,3 +200,15 @@ def test_connect_remembers_all_and_nodes_shows_them(
 def test_a_connection_of_the_first_release_is_read() -> None:
     old = b'{"url":"http://127.0.0.1:9500","token":null}'
     assert msgspec.json.decode(old, type=Connection) == Connection("http://127.0.0.1:9500")
+
+
+def test_a_client_returns_to_the_first_gateway_after_all_have_failed() -> None:
+    first, second = Gateway(takes=None), Gateway(takes=None)
+    with serving(first, second):
+        client = client_of(first, second)
+        with pytest.raises(Failure):
+            client.call("tx_submitAndWait", tx="0x01")
+        first.takes = RECEIPT
+        assert client.call("tx_submitAndWait", tx="0x01") == RECEIPT["result"]
+        first.takes, second.takes = None, RECEIPT
+        assert client.call("tx_submitAndWait", tx="0x01") == RECEIPT["result"]

@@ -6,10 +6,10 @@ from pathlib import Path
 
 import pytest
 
+from tests.chinese import is_chinese
 from tests.cluster.real_cluster import coop, coopd
 from tests.node.backoffice.importer.imported_coop import FOUNDER, founded_node
 from tests.node.backoffice.importer.test_activation_letters import open_file
-from tests.node.common.i18n.test_message import is_chinese
 
 pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 

@@ -15,15 +15,13 @@ from node.common.i18n import daemon_texts, shared_messages
 from node.common.i18n.catalogue import look_up
 from node.common.i18n.message import Message
 from node.devtools.translations.extract import find_marked_calls
+from tests.chinese import COMMAND, ENGLISH, HAN, is_chinese
 
 RAISERS = {"OperationError", "Failure", "Fault", "Unclear", "BadInput", "Unreadable", "Denied", "Warned"}
 FINDERS = {"fine", "warn", "refuse"}
 """What makes the findings of `coopd check`."""
 ASKERS = {"confirm", "secret", "read_secret", "translate"}
-HAN = re.compile(r"[\u4e00-\u9fff]")
 VALUE = "7"
-COMMAND = re.compile(r"(?:coopd?|systemctl) [^，；。]*")
-ENGLISH = re.compile(r"[a-z]{2,} [a-z]{2,} [a-z]{2,}")
 
 
 def text_of(value: ast.expr) -> str | None:
@@ -65,11 +63,6 @@ def gaps_of(text: str) -> set[str]:
 def is_sentence(text: str) -> bool:
     """Tell words from slugs, labels, commands alone and values alone."""
     return bool(re.search("[a-z]{2}", text)) and not re.fullmatch(r"(E7 |E\d{4} )?[a-z_]+(\.[a-z_7]+)?", text)
-
-
-def is_chinese(text: str) -> bool:
-    """Return whether a sentence was said in Chinese, and not just its joints; commands stay as they are."""
-    return HAN.search(text) is not None and ENGLISH.search(COMMAND.sub("", text)) is None
 
 
 def test_no_sentence_is_raised_or_asked_unmarked(shell: dict[Path, ast.Module]) -> None:

@@ -17,7 +17,7 @@ from node.store.backup.last_backup import LastBackup, save_last_backup
 from node.store.environment import DISK_FREE_BYTES_MIN
 from node.wallet.keyring import Keyring
 from protocol.chain.validators import EngineKind
-from tests.node.common.i18n.test_message import COMMAND, ENGLISH
+from tests.chinese import COMMAND, ENGLISH
 from tests.node.daemon.test_app import ADA, ASSET, CASHIER, Cluster, address_of, cluster
 from tests.protocol.calls import assets
 

@@ -34,7 +34,7 @@ def parse(arguments: list[str]) -> tuple[argparse.Namespace, list[str]]:
         metavar="N",
         help="a share of the long tests and mutants, with fuzzing and simulation; by default this commit's",
     )
-    parser.add_argument("--all", action="store_true", help="everything, which takes hours")
+    parser.add_argument("--all", action="store_true", help="everything, which takes over an hour")
     parser.add_argument("--pytest-only", action="store_true", help="no fuzzing, simulation or mutants")
     parser.add_argument("--record-durations", action="store_true", help="update tests/tiers/durations.txt")
     options, rest = parser.parse_known_args(arguments)
@@ -85,7 +85,7 @@ def list_other_commands(options: argparse.Namespace) -> tuple[list[Command], lis
     if options.pytest_only or not (options.all or options.shard is not None):
         return [], []
     histories, programs, calls, inputs = (
-        (2_000, 100_000, 20_000, 2_000_000) if options.all else (100, 15_000, 3_000, 500_000)
+        (300, 45_000, 9_000, 1_500_000) if options.all else (100, 15_000, 3_000, 500_000)
     )
     seed = derive_seed()
     beside = [

@@ -397,7 +397,7 @@ CONTRACT: Final = Contract(
     "opening",
     layer=4,
     version=1,
-    doc="Opening books: members, balances and running loans of an old system, brought in part by part.",
+    doc="Opening balances: members, balances and running loans of a previous system, imported in parts.",
     tables=(OPEN_BOOK, BOOKS, COUNTER),
     methods=(begin, put, finish, stop, resume),
     queries=(query_state, query_newest),

@@ -212,5 +212,5 @@ METHODS: tuple[Method[Any], ...] = (
         (*_REFUSALS, "claim.malformed", "claim.full", "claim.estate"),
         Scope.SUBMIT,
     ),
-    Method("claim_list", OfficerParams, ClaimList, "Claims that wait for an officer.", list_claims),
+    Method("claim_list", OfficerParams, ClaimList, "Activations that wait for a teller.", list_claims),
 )

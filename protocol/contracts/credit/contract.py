@@ -24,7 +24,7 @@ CONTRACT: Final = Contract(
     "credit",
     layer=3,
     version=1,
-    doc="What a member's own record says about lending to him, with its reasons.",
+    doc="Credit scores computed from a member's own record, with their reasons.",
     tables=(MARKS, LOANS, STOOD, ATTESTED, DISPUTES, DISPUTES_OPEN, RELIEF, COUNTER, TABLE),
     methods=(methods.set_table, methods.attest, methods.dispute, methods.answer),
     queries=(

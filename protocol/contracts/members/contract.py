@@ -26,7 +26,7 @@ CONTRACT: Final = Contract(
     "members",
     layer=1,
     version=1,
-    doc="Memberships, standing with its history, attestations and offices.",
+    doc="Memberships, their status and its history, attestations and roles.",
     tables=(MEMBERS, STANDINGS, ELIGIBLE, TAGS, TIES, RULES, COUNTER, HEARINGS, ROLES, OFFICES),
     methods=(
         methods.set_rules,

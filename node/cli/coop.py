@@ -122,7 +122,7 @@ def _run(tokens: tuple[str, ...]) -> Any:
 def _dispatch(tokens: tuple[str, ...]) -> Any:
     """Run a command of `coop`, or one of a module."""
     if tokens and tokens[0] not in app and not tokens[0].startswith("-"):
-        from node.client.describe.schema import list_newest
+        from node.client.module_versions import list_newest
 
         if tokens[0] in list_newest():
             from node.cli.member.module_commands import run_module

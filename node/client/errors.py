@@ -19,7 +19,7 @@ class Refused(Failure):
 
     Attributes:
         error_code: The number of the error in the error reference, or None if it has none.
-        slug: The name of the error, such as `ledger.insufficient`.
+        slug: The name of the error, such as `ledger.funds`.
         rule: The rule of a contract that was broken, or None if the transaction never reached a contract.
         limit: What the rule allows. Amounts are in minor units.
         actual: What the transaction asked for, or what the rule found.

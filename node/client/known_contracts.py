@@ -66,7 +66,7 @@ class KnownContracts:
         Raises:
             Failure: the node does not answer; it is asked only with plugins, or two versions of a module.
         """
-        from node.client.describe.schema import list_newest, list_versions
+        from node.client.module_versions import list_newest, list_versions
         from protocol.builtins import NEWEST, REGISTRY
 
         registry = self._registry

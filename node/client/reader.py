@@ -53,7 +53,7 @@ class Reader:
             Fork: the proof contradicts one that was verified before.
             Failure: the proof does not hold, or the gateway does not provide it.
         """
-        from node.client.verify.fetch import fetch_receipt, verify, verifying
+        from node.client.proofs import fetch_receipt, verify, verifying
         from node.client.verify.receipts import load_bundle
 
         profile = self.context.profile
@@ -73,7 +73,7 @@ class Reader:
             Fork: the proof contradicts one that was verified before.
             Failure: an entry is missing or altered, or the gateway does not provide the statement.
         """
-        from node.client.verify.fetch import verifying
+        from node.client.proofs import verifying
         from node.client.verify.statements import fetch_statement
         from protocol.contracts.ledger.accounts import account_key
         from protocol.contracts.ledger.chart import Chart

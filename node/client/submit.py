@@ -124,7 +124,7 @@ def _settle(context: Context, entry: Unanswered, answer: dict[str, Any]) -> Rece
 
 
 def _verify(context: Context, entry: Unanswered, answer: dict[str, Any]) -> Receipt:
-    from node.client.verify.fetch import fetch_receipt
+    from node.client.proofs import fetch_receipt
 
     try:
         receipt = fetch_receipt(context, entry.signed.id, entry.record.transaction, context.profile.epochs())

@@ -21,8 +21,8 @@ from typing import Any, Final, TypeAlias, TypeVar
 
 import msgspec
 
-from node.client.describe.schema import list_newest
 from node.client.json_values import camel, from_hex, parse_network_address
+from node.client.module_versions import list_newest
 from node.common.rpc_errors import RpcFailure
 from node.gateway.access import Trust
 from node.gateway.dispatch import Method

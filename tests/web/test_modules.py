@@ -4,7 +4,7 @@ import hashlib
 
 import pytest
 
-from node.client.describe.schema import list_newest
+from node.client.module_versions import list_newest
 from node.devtools.localnet.demo_coop import NAMES
 from node.devtools.localnet.demo_genesis import demo_address
 from protocol.plugin.v2.values import compute_seal

@@ -25,11 +25,11 @@ from node.client.describe.schema import (
     is_for_signers,
     is_optional,
     list_commands,
-    list_newest,
     name_values,
 )
 from node.client.json_values import from_hex
 from node.client.module_arguments import ArgumentReader, explain_argument, refuse
+from node.client.module_versions import list_newest
 from node.common.i18n.catalogue import ENGLISH
 from node.common.i18n.columns import line_up
 from node.common.i18n.message import _

@@ -11,7 +11,8 @@ from node.cli.member.member_session import session, tr
 from node.client.arguments import CallParser, pin_program
 from node.client.describe.module_context import open_speaker
 from node.client.describe.module_formatter import ModuleTexts
-from node.client.describe.schema import list_newest, name_values
+from node.client.describe.schema import name_values
+from node.client.module_versions import list_newest
 from node.client.rpc import RpcClient
 from node.common.failure import Failure, slug_of
 from node.common.i18n.message import Message, _, declared, join_messages

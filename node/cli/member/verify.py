@@ -12,9 +12,9 @@ from cyclopts import App
 from node.cli.member.annual_report import verify_report
 from node.cli.member.member_session import session, tr
 from node.cli.member.served_page import verify_page
+from node.client.proofs import fetch_epochs, fetch_receipt, verify
 from node.client.rpc import RpcClient
 from node.client.verify.epochs import EpochChain
-from node.client.verify.fetch import fetch_epochs, fetch_receipt, verify
 from node.client.verify.receipts import Proven, load_bundle
 from node.common.failure import Exit, Failure
 from node.common.i18n.message import _

@@ -3,7 +3,7 @@
 from string import Formatter
 
 from node.client.describe.module_formatter import Books
-from node.client.describe.schema import list_versions
+from node.client.module_versions import list_versions
 from node.common.i18n.dates import say_day
 from node.common.i18n.translation import translate
 from protocol.errors import Reason

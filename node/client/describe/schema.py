@@ -3,7 +3,7 @@
 from collections.abc import Iterable
 from typing import Any, Final, NamedTuple, TypeAlias
 
-from protocol.builtins import REGISTRY
+from node.client.module_versions import list_newest, list_versions
 from protocol.codec import Value
 from protocol.plugin.v2 import VOTE, Module, Number, Object
 from protocol.vm.contract import Method, Owner, Query, Signed, System
@@ -32,20 +32,6 @@ Scope: TypeAlias = dict[str, Given]
 def name_values(fields: Iterable[Field], values: Any) -> Scope:
     """Return values by the names of their fields."""
     return {field.name: Given(bare(field.kind), value) for field, value in zip(fields, values, strict=True)}
-
-
-def list_versions() -> list[Module]:
-    """List every version of every module here, the older one first; a plugin hides one of its number."""
-    hidden = {one.id for one in REGISTRY.newer if one.code_hash}
-    modules = [one for one in REGISTRY.newer if isinstance(one, Module)]
-    return sorted(
-        [one for one in modules if one.code_hash or one.id not in hidden], key=lambda one: one.version
-    )
-
-
-def list_newest() -> dict[str, Module]:
-    """Return the newest version of each module, by name."""
-    return {module.name: module for module in list_versions()}
 
 
 def find_module(number: object) -> Module | None:

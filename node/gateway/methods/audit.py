@@ -11,8 +11,8 @@ from typing import Any, assert_never
 from msgspec.structs import replace
 
 from node.client.describe.error_values import format_bounds
-from node.client.describe.schema import list_newest
 from node.client.json_values import camel, plain_json, to_hex
+from node.client.module_versions import list_newest
 from node.common.journal.model import ExportContext
 from node.common.rpc_errors import error_object, failure_of_receipt
 from node.gateway.dispatch import Method

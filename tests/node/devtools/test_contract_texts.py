@@ -11,7 +11,7 @@ from babel.messages.mofile import write_mo
 from node.client.describe.calls import describe_call
 from node.client.describe.formatter import ValueFormatter
 from node.client.describe.module_formatter import ModuleTexts
-from node.client.describe.schema import list_newest
+from node.client.module_versions import list_newest
 from node.client.profile import Profile
 from node.common.i18n import catalogue
 from node.devtools.localnet.demo_genesis import make_genesis

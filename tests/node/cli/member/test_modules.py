@@ -11,8 +11,9 @@ import pytest
 
 from node.cli.coop import _forward_help
 from node.cli.member.module_pages import list_required
-from node.client.describe.schema import list_commands, list_newest
+from node.client.describe.schema import list_commands
 from node.client.module_arguments import OFFERED_MAX
+from node.client.module_versions import list_newest
 from node.client.rpc import RpcClient
 from node.common.plugins.loading import load
 from node.devtools.localnet.demo_coop import NAMES

@@ -7,8 +7,10 @@ them. `simulation.py` asks for the terms.
 *Source*: docs/programs.md#fees.
 """
 
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from typing import Final
+
+import msgspec
 
 from protocol.chain.transaction import Transaction
 from protocol.money import Rounding, mul_div
@@ -23,8 +25,7 @@ GAS_SPARE_PERCENT: Final = 30
 GAS_SPARE: Final = 5_000
 
 
-@dataclass(frozen=True, slots=True)
-class GasTerms:
+class GasTerms(msgspec.Struct, frozen=True):
     """Say what gas costs whoever pays.
 
     Args:

@@ -6,7 +6,6 @@ from collections.abc import Callable
 from functools import cache
 from importlib import import_module
 from importlib.util import find_spec
-from pkgutil import iter_modules
 from typing import TYPE_CHECKING, Final
 
 from protocol.types import Address
@@ -107,6 +106,8 @@ def _load_builtin(name: str) -> "Contract":
 @cache
 def _name_addresses() -> dict[Address, str]:
     """Name the accounts of builtins and modules; a module is called as its folder."""
+    from pkgutil import iter_modules
+
     from protocol.vm.contract import compute_contract_address
 
     package = find_spec("protocol.modules")

@@ -6,7 +6,6 @@ is later than its expiry. No silence of a node ends it.
 It says nothing to people; sending is in `submit.py`.
 """
 
-from dataclasses import dataclass
 from enum import StrEnum
 from pathlib import Path
 from typing import Final
@@ -61,8 +60,7 @@ class TxStatus(StrEnum):
     EXPIRED = "expired"
 
 
-@dataclass(frozen=True, slots=True)
-class Unanswered:
+class Unanswered(msgspec.Struct, frozen=True):
     """A transaction of the outbox."""
 
     signed: SignedTransaction

@@ -7,7 +7,6 @@ never written over.
 
 from collections.abc import Sequence
 from contextlib import suppress
-from dataclasses import dataclass
 from difflib import get_close_matches
 from functools import cached_property, lru_cache
 from pathlib import Path
@@ -59,8 +58,7 @@ class Connection(msgspec.Struct, frozen=True):
     others: tuple[str, ...] = ()
 
 
-@dataclass(frozen=True, slots=True)
-class Chain:
+class Chain(msgspec.Struct, frozen=True):
     """The chain that a member is pinned to."""
 
     genesis: Genesis

@@ -7,8 +7,9 @@ expiry, so that two programs of one member never wait for each other, and sendin
 import secrets
 import time
 from collections.abc import Collection
-from dataclasses import dataclass
 from typing import Any, Final
+
+import msgspec
 
 from node.client.rpc import RpcClient
 from node.common.failure import Failure
@@ -35,8 +36,7 @@ GAS_LIMIT: Final = 20_000
 WAIT_MS: Final = 15_000
 
 
-@dataclass(frozen=True, slots=True)
-class Asset:
+class Asset(msgspec.Struct, frozen=True):
     """What is paid: number, symbol, decimals."""
 
     number: int

@@ -44,7 +44,7 @@ class Account:
     @cached_property
     def signer(self) -> "ClientAccount":
         """Return the client's account, which prepares, signs and submits."""
-        account = session.connect().account(session.open_signer(self.name), address=self.address)
+        account = session.connect(self.client).account(session.open_signer(self.name), address=self.address)
         account.context = account.context._replace(rpc=self.client, formatter=self.words)
         return account
 

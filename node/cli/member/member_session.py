@@ -57,8 +57,12 @@ class Session:
         self._secrets: dict[PublicKey, SecretKey] = {}
         self._gateways: dict[Connection, Gateways] = {}
 
-    def connect(self) -> "Client":
-        """Return the client of this run, through which every transaction is signed, sent and verified."""
+    def connect(self, rpc: RpcClient | None = None) -> "Client":
+        """Return the client of this run, through which every transaction is signed, sent and verified.
+
+        Args:
+            rpc: a connection that is open already, which saves opening another.
+        """
         from node.cli.member.progress import Progress
         from node.client.client import Client
         from node.client.context import Context
@@ -70,7 +74,7 @@ class Session:
                 lambda text: self.terminal.note(self.terminal.translate(text)), self._mark_sent
             )
             context = Context(
-                self.client(),
+                rpc or self.client(),
                 self.home,
                 Outbox(self.home),
                 self._open_contracts(),

@@ -9,7 +9,7 @@ well it is certified: Raft bears no liar. It knows neither network nor files.
 """
 
 from collections.abc import Sequence
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from typing import Final
 
 import msgspec
@@ -20,7 +20,6 @@ from node.common.i18n.message import _
 from protocol import codec
 from protocol.chain.block import HEADER_BYTES_MAX, Header, decode_header
 from protocol.chain.certificate import CERTIFICATE_BYTES_MAX, Certificate, decode_certificate
-from protocol.chain.conviction import compare_certificates
 from protocol.chain.genesis import Genesis
 from protocol.chain.restart import is_restart
 from protocol.chain.validators import EPOCH_BYTES_MAX, EngineKind, EpochRecord, read_epoch
@@ -53,8 +52,7 @@ class Seen(msgspec.Struct, frozen=True, rename="camel"):
     headers: list[tuple[str, str]] = []
 
 
-@dataclass(frozen=True, slots=True)
-class Proof:
+class Proof(msgspec.Struct, frozen=True):
     """A header and the votes that made it final."""
 
     header: Header
@@ -320,6 +318,8 @@ class EpochChain:
 
     def _fork(self, known: Proof, shown: Proof) -> Fork:
         """Name who signed both histories: the evidence that a quorum of one epoch cannot deny."""
+        from protocol.chain.conviction import compare_certificates  # Every payment loads this file.
+
         record = self._trusts[known.header.epoch].record
         first, second = (set(proof.certificate.signer_indexes()) for proof in (known, shown))
         is_one_epoch = known.header.epoch == shown.header.epoch

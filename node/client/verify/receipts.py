@@ -5,7 +5,6 @@ chain's epochs before (`epochs.py`): no node, no network. What it proves: the va
 certified a block that holds this transaction with this result.
 """
 
-from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, Final
 
@@ -53,8 +52,7 @@ class RunProof(msgspec.Struct, frozen=True):
     siblings: list[str]
 
 
-@dataclass(frozen=True, slots=True)
-class Proven:
+class Proven(msgspec.Struct, frozen=True):
     """What a bundle proves.
 
     Args:

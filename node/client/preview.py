@@ -4,7 +4,7 @@ from typing import Any
 
 from node.client.describe.calls import describe_call, describe_sums
 from node.client.describe.formatter import ValueFormatter
-from node.common.i18n.sentences import join
+from node.common.i18n.sentences import fill_gaps
 from protocol.codec import Value
 from protocol.types import Address
 
@@ -15,6 +15,6 @@ def describe_program(
     """Write one line for each call, and then the amounts that the events of a simulation predict."""
     tr = formatter.tr
     # A language may put a word in front of a call that is still to be made.
-    before, __, after = tr("{call}", "a call that is about to be signed").partition("{call}")
-    lines = [join(before, describe_call(call, formatter, signer)) + after for call in calls]
+    sentence = tr("{call}", "a call that is about to be signed", call="{call}")
+    lines = [fill_gaps(sentence, {"call": describe_call(call, formatter, signer)}) for call in calls]
     return "\n".join([*lines, *describe_sums(events, formatter)])

@@ -147,7 +147,7 @@ class Terminal:
             self.show(value, "")
         else:
             _write(sys.stderr, render_failure(failure, self.language, is_coloured=_is_coloured(sys.stderr)))
-        return int(failure.code)
+        return int(failure.exit_code)
 
 
 def _write(stream: TextIO, text: str) -> None:

@@ -18,7 +18,7 @@ class Refused(Failure):
     """The transaction was refused or has failed, and none of its calls took effect.
 
     Attributes:
-        error_code: The number of the error in the error reference, or None if it has none.
+        code: The number of the error in the error reference, or None if it has none.
         slug: The name of the error, such as `ledger.funds`.
         rule: The rule of a contract that was broken, or None if the transaction never reached a contract.
         limit: What the rule allows. Amounts are in minor units.
@@ -26,9 +26,9 @@ class Refused(Failure):
     """
 
     def __init__(self, failure: Failure, reason: "Reason | None" = None) -> None:
-        super().__init__(failure.what, failure.why, failure.do, failure.label, failure.code)
+        super().__init__(failure.what, failure.why, failure.do, failure.label, failure.exit_code)
         number = failure.label.rpartition(" ")[0].removeprefix("E")
-        self.error_code = int(number) if number.isdecimal() else None
+        self.code = int(number) if number.isdecimal() else None
         self.slug = slug_of(failure)
         self.rule = None if reason is None else reason.rule
         self.limit = None if reason is None else reason.limit
@@ -70,7 +70,7 @@ def refusals() -> Iterator[None]:
     try:
         yield
     except Failure as failure:
-        if failure.is_applied_unknown or failure.code is Exit.UNREACHABLE:
+        if failure.is_applied_unknown or failure.exit_code is Exit.UNREACHABLE:
             raise
         raise Refused(failure) from None
 

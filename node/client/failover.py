@@ -121,7 +121,7 @@ def fetch_genesis(clients: Iterable[RpcClient]) -> Genesis:
             with closing(client):
                 answer = client.call("chain_getGenesis")
         except Failure as silence:
-            if silence.code is not Exit.UNREACHABLE:
+            if silence.exit_code is not Exit.UNREACHABLE:
                 raise
             failure = failure or silence
         else:

@@ -112,7 +112,7 @@ class RpcClient:
         except Failure as failure:
             if is_applied_unknown and not failure.is_applied_unknown:
                 # The first one may have taken it all the same.
-                failure.is_applied_unknown, failure.code = True, Exit.UNKNOWN
+                failure.is_applied_unknown, failure.exit_code = True, Exit.UNKNOWN
             raise
 
     def _call_spare(self, spare: "RpcClient", method: str, params: dict[str, Any]) -> Any:

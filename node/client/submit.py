@@ -99,7 +99,7 @@ def fetch_or_send(rpc: RpcClient, signed: SignedTransaction) -> dict[str, Any]:
     try:
         return dict(rpc.call("tx_getReceipt", id=format_tx_id(signed.id))["receipt"])
     except Failure as failure:
-        if failure.code is Exit.UNREACHABLE:
+        if failure.exit_code is Exit.UNREACHABLE:
             raise
         return send(rpc, signed)  # It is another member's, or this node is behind.
 

@@ -31,11 +31,15 @@ class Exit(IntEnum):
 
 
 class Failure(Exception):
-    """End a command with three lines and an exit code.
+    """An error that a person can act on.
 
-    Args:
-        label: number and slug, as the last line shows them.
-        is_applied_unknown: whether money can have moved.
+    Attributes:
+        what: What happened.
+        why: The cause, with its values.
+        do: What to do about it.
+        label: The number and the name of the error, as in `E1210 ledger.funds`.
+        exit_code: The exit code with which a command ends after it.
+        is_applied_unknown: Whether a transaction may have taken effect all the same.
     """
 
     def __init__(
@@ -44,7 +48,7 @@ class Failure(Exception):
         why: Message,
         do: Message,
         label: str,
-        code: Exit = Exit.REFUSED,
+        exit_code: Exit = Exit.REFUSED,
         *,
         is_applied_unknown: bool = False,
     ) -> None:
@@ -53,7 +57,7 @@ class Failure(Exception):
         self.why = why
         self.do = do
         self.label = label
-        self.code = code
+        self.exit_code = exit_code
         self.is_applied_unknown = is_applied_unknown
 
 

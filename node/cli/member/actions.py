@@ -7,7 +7,7 @@ from collections.abc import Callable
 from typing import Any, Final
 
 from node.cli.member.actor import (
-    Account,
+    Actor,
     confirm_and_sign,
     open_actor,
     to_json,
@@ -25,7 +25,7 @@ BOOKS: Final = "ledger"
 
 
 def act(
-    actor: Account,
+    actor: Actor,
     calls: tuple[Value, ...],
     *,
     dry_run: bool = False,

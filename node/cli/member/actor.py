@@ -19,15 +19,14 @@ from protocol.codec import Value
 from protocol.types import Address
 
 if TYPE_CHECKING:
-    from node.client import Account as ClientAccount
-    from node.client import Prepared, Receipt
+    from node.client import Account, Prepared, Receipt
     from node.client.gas import GasTerms
     from protocol.chain.transaction import SignedTransaction
     from protocol.vm.contract import Contract, Method
 
 
 @dataclass(frozen=True)
-class Account:
+class Actor:
     """The account that acts, with the name of its key and the parser of its calls."""
 
     name: str
@@ -42,7 +41,7 @@ class Account:
         return session.home.format_address(self.address)
 
     @cached_property
-    def signer(self) -> "ClientAccount":
+    def signer(self) -> "Account":
         """Return the client's account, which prepares, signs and submits."""
         account = session.connect(self.client).account(session.open_signer(self.name), address=self.address)
         account.context = account.context._replace(rpc=self.client, formatter=self.words)
@@ -73,7 +72,7 @@ class ModuleCallParser(CallParser):
         return super().read_arguments(contract, method, given, owner)
 
 
-def open_actor() -> Account:
+def open_actor() -> Actor:
     """Return who acts in this run.
 
     Raises:
@@ -81,7 +80,7 @@ def open_actor() -> Account:
     """
     name, address = session.me()
     client, genesis = session.client(), session.home.chain().genesis
-    return Account(name, address, client, genesis, open_words(client, genesis))
+    return Actor(name, address, client, genesis, open_words(client, genesis))
 
 
 def open_words(client: RpcClient, genesis: Genesis) -> CallParser:
@@ -97,7 +96,7 @@ def open_words(client: RpcClient, genesis: Genesis) -> CallParser:
     )
 
 
-def warn_of_equal(actor: Account, actors: tuple[Address, ...], calls: tuple[Value, ...]) -> None:
+def warn_of_equal(actor: Actor, actors: tuple[Address, ...], calls: tuple[Value, ...]) -> None:
     """Warn of each identical transaction whose outcome the member has not seen."""
     from node.client.submit import list_duplicates
 
@@ -108,7 +107,7 @@ def warn_of_equal(actor: Account, actors: tuple[Address, ...], calls: tuple[Valu
         session.terminal.warn(f"{warning}coop tx resend {entry.ref}")
 
 
-def confirm_and_sign(actor: Account, prepared: "Prepared") -> None:
+def confirm_and_sign(actor: Actor, prepared: "Prepared") -> None:
     """Show the fee, ask for confirmation, and sign. The transaction's lifetime begins after the answer."""
     announce_fee(prepared.terms, prepared.gas_limit, actor.words)
     session.terminal.confirm(_("Sign and send?"))
@@ -131,7 +130,7 @@ def to_json(receipt: "Receipt") -> dict[str, Any]:
     return {**receipt.json, "proven": True, "file": str(receipt.file)}
 
 
-def countersign(actor: Account, partial: "SignedTransaction") -> dict[str, Any]:
+def countersign(actor: Actor, partial: "SignedTransaction") -> dict[str, Any]:
     """Ask for confirmation, sign a transaction that another account has signed, and submit it."""
     from node.client.instructions import list_calls
 
@@ -140,12 +139,12 @@ def countersign(actor: Account, partial: "SignedTransaction") -> dict[str, Any]:
     return to_json(actor.signer.countersign(partial))
 
 
-def find_gas_terms(actor: Account) -> "GasTerms":
+def find_gas_terms(actor: Actor) -> "GasTerms":
     """Return what gas costs now, or what the sponsor of this run pays for."""
     return actor.signer.fetch_gas_terms(session.find_sponsor())
 
 
-def simulate_calls(actor: Account, calls: tuple[Value, ...], terms: "GasTerms") -> dict[str, Any]:
+def simulate_calls(actor: Actor, calls: tuple[Value, ...], terms: "GasTerms") -> dict[str, Any]:
     """Return the receipt that a program would have, even if that receipt reports a failure."""
     from node.client.simulation import Draft, simulate
 

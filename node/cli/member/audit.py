@@ -9,7 +9,7 @@ from cyclopts import App, Parameter
 
 from node.cli.member import finding_commands
 from node.cli.member.actions import act, show_receipt
-from node.cli.member.actor import Account, open_actor, open_words
+from node.cli.member.actor import Actor, open_actor, open_words
 from node.cli.member.decrypt import open_own_envelope
 from node.cli.member.formatting import format_choice, format_day, name_of
 from node.cli.member.member_session import session, tr
@@ -103,7 +103,7 @@ def accept(finding: int, /, *, dry_run: bool = False) -> None:
     _decide(actor, call, _("Live with a finding"), True, dry_run)
 
 
-def _decide(actor: Account, call: tuple[Value, ...], title: Message, by_vote: bool, dry_run: bool) -> None:
+def _decide(actor: Actor, call: tuple[Value, ...], title: Message, by_vote: bool, dry_run: bool) -> None:
     if by_vote:
         from node.backoffice.terms.proposals import find_vote_for
         from protocol.contracts.voting.hearings import NO_DOCUMENT

@@ -5,7 +5,7 @@ from typing import Any
 from cyclopts import App
 
 from node.cli.member.actions import act, act_and_show, describe_receipt
-from node.cli.member.actor import Account, open_actor
+from node.cli.member.actor import Actor, open_actor
 from node.cli.member.formatting import name_of
 from node.cli.member.member_session import session, tr
 from node.client.arguments import NOTHING, CallParser, find_method, pin_program
@@ -199,7 +199,7 @@ def make_order(
 
 
 def place_order(
-    actor: Account,
+    actor: Actor,
     payment: tuple[int, int, list[Value]],
     caps: tuple[grants.Cap, ...],
     payees: tuple[Address, ...],
@@ -310,7 +310,7 @@ def cancel_order(order: int, /, *, dry_run: bool = False) -> None:
     act_and_show([("sched.cancel", [str(order)]), *calls], dry_run=dry_run)
 
 
-def _list_own_grants(actor: Account, order: int) -> list[int]:
+def _list_own_grants(actor: Actor, order: int) -> list[int]:
     """List the grants to oneself that an order uses, and no other order."""
     client = actor.client
     used: dict[int, set[int]] = {

@@ -6,7 +6,7 @@ from typing import Annotated, Any, Final
 from cyclopts import App, Parameter
 
 from node.cli.member.actions import act, show_receipt
-from node.cli.member.actor import Account, open_actor
+from node.cli.member.actor import Actor, open_actor
 from node.cli.member.member_session import session, tr
 from node.client.account_keys import not_opened
 from node.client.arguments import read_plain
@@ -103,7 +103,7 @@ def remove(check: Annotated[str, Parameter(name="CODE")], /, *, dry_run: bool = 
     _set_leaves(actor, kept, said, dry_run)
 
 
-def list_leaves(actor: Account) -> list[Any]:
+def list_leaves(actor: Actor) -> list[Any]:
     """List the leaves of the account's policy, of which each is enough alone."""
     account = actor.client.call("auth_account", address=actor.account)["value"]
     if account is None:
@@ -120,7 +120,7 @@ def list_leaves(actor: Account) -> list[Any]:
     return list(map(read_plain, leaves))
 
 
-def _set_leaves(actor: Account, leaves: list[Any], said: str, dry_run: bool) -> None:
+def _set_leaves(actor: Actor, leaves: list[Any], said: str, dry_run: bool) -> None:
     call = auth.set_policy.instruction(actor.address, (1, tuple(leaves)))
     show_receipt(act(actor, (call,), said=said, dry_run=dry_run), actor.words)
 

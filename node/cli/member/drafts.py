@@ -11,7 +11,7 @@ from typing import Any, Final
 from cyclopts import App
 
 from node.cli.member.actions import act, describe_receipt, show_receipt
-from node.cli.member.actor import Account, open_actor
+from node.cli.member.actor import Actor, open_actor
 from node.cli.member.member_session import session, tr
 from node.client.arguments import split_call
 from node.client.describe.calls import describe_call, describe_sums
@@ -60,7 +60,7 @@ def sign_draft(file: Path, /) -> None:
     show_receipt(_act(actor, calls, _describe(actor, calls, digest), dry_run=False), actor.words)
 
 
-def _act(actor: Account, calls: tuple[Value, ...], said: str, *, dry_run: bool) -> dict[str, Any]:
+def _act(actor: Actor, calls: tuple[Value, ...], said: str, *, dry_run: bool) -> dict[str, Any]:
     """Say the calls whatever the flags are, and also when the trial fails: the member has not typed them."""
     session.terminal.warn(said)
     events = [] if dry_run else actor.simulate(*calls)["events"]
@@ -71,7 +71,7 @@ def _act(actor: Account, calls: tuple[Value, ...], said: str, *, dry_run: bool) 
     return act(actor, calls, dry_run=dry_run, said="\n".join(lines))
 
 
-def _read_draft(actor: Account, file: Path) -> tuple[tuple[Value, ...], str]:
+def _read_draft(actor: Actor, file: Path) -> tuple[tuple[Value, ...], str]:
     """Return the calls of a draft, and the digest of its file.
 
     Raises:
@@ -93,18 +93,18 @@ def _read_draft(actor: Account, file: Path) -> tuple[tuple[Value, ...], str]:
             calls.append(_parse_call(actor, line))
         except Failure as bad:
             why = _("line {number}: ", number=number) + bad.why
-            raise Failure(bad.what, why, bad.do, bad.label, bad.code) from None
+            raise Failure(bad.what, why, bad.do, bad.label, bad.exit_code) from None
     return tuple(calls), "0x" + hashlib.sha256(raw).hexdigest()
 
 
-def _parse_call(actor: Account, line: str) -> Value:
+def _parse_call(actor: Actor, line: str) -> Value:
     if "@" in line:
         raise _refused(_("a draft cannot refer to your files, so it cannot use @"))
     name, *texts = split_call(line)
     return actor.words.parse_call(name, texts, actor.address)
 
 
-def _describe(actor: Account, calls: tuple[Value, ...], digest: str) -> str:
+def _describe(actor: Actor, calls: tuple[Value, ...], digest: str) -> str:
     found = try_asking(actor.client, "docs_find", commitment=digest).get("value")
     origin = tr("Draft {digest}", digest=digest)
     if found:

@@ -3,7 +3,7 @@
 from pathlib import Path
 from typing import Any
 
-from node.cli.member.actor import Account, open_actor
+from node.cli.member.actor import Actor, open_actor
 from node.cli.member.member_session import session, tr
 from node.common.files import write_whole
 from node.common.journal.memo_text import format_line
@@ -21,7 +21,7 @@ def show_due() -> None:
         write_whole(file, str(int(answer["keyVersion"])).encode())
 
 
-def fetch_reminders(actor: Account) -> list[dict[str, Any]]:
+def fetch_reminders(actor: Actor) -> list[dict[str, Any]]:
     """Ask what is due."""
     return list(actor.client.call("member_getDue", address=actor.account)["items"])
 

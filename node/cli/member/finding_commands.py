@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from typing import Any, Final, Literal
 
 from node.backoffice.audit import findings as audit
-from node.cli.member.actor import Account, open_actor
+from node.cli.member.actor import Actor, open_actor
 from node.cli.member.formatting import format_choice, format_role, name_of
 from node.cli.member.member_session import session, tr
 from node.cli.member.workflows import TerminalSender, open_keys
@@ -126,7 +126,7 @@ COMMANDS: Final = (
 """Each is typed by the first word of its name."""
 
 
-def walk_findings(actor: Account) -> Iterator[dict[str, Any]]:
+def walk_findings(actor: Actor) -> Iterator[dict[str, Any]]:
     """List the findings that concern the account that acts."""
     return audit.list_findings(actor.signer)
 

@@ -3,7 +3,7 @@
 from contextlib import closing
 from typing import Final
 
-from node.cli.member.actor import Account
+from node.cli.member.actor import Actor
 from node.cli.member.member_session import session, tr
 from node.cli.member.module_pages import list_lines
 from node.client.describe.module_context import list_rows, open_speaker
@@ -21,7 +21,7 @@ from protocol.plugin.v2 import Module
 _FUNDING: Final = ("invoices.buy", "invoices.buy_for_coop")
 
 
-def check_funding(actor: Account, calls: tuple[Value, ...]) -> None:
+def check_funding(actor: Actor, calls: tuple[Value, ...]) -> None:
     """Show the offer of each invoice that the calls advance money on.
 
     Raises:

@@ -9,7 +9,7 @@ from dataclasses import replace
 from typing import Final, NamedTuple
 
 from node.cli.member.actions import act, describe_receipt
-from node.cli.member.actor import Account, open_actor
+from node.cli.member.actor import Actor, open_actor
 from node.cli.member.formatting import format_role, open_contracts
 from node.cli.member.member_session import session, tr
 from node.cli.member.module_pages import format_rows, list_required, row_json, show_object, show_objects
@@ -88,7 +88,7 @@ def _list_queries(module: Module) -> dict[str, Query]:
     return {query.name: query for query in module.queries if query.name not in shown}
 
 
-def _call(actor: Account, module: Module, method: Method, tokens: list[str]) -> None:
+def _call(actor: Actor, module: Module, method: Method, tokens: list[str]) -> None:
     switches = (DRY_RUN, PROPOSE) if VOTE in method.capabilities else (DRY_RUN,)
     own = find_own_argument(module, method)
     typed = _split(
@@ -111,7 +111,7 @@ def _call(actor: Account, module: Module, method: Method, tokens: list[str]) -> 
     session.terminal.show(receipt, "\n".join(lines))
 
 
-def _run_query(actor: Account, module: Module, query: Query, tokens: list[str]) -> None:
+def _run_query(actor: Actor, module: Module, query: Query, tokens: list[str]) -> None:
     fields, own = [field for field in query.arguments if field.name != AFTER], _find_reader(query)
     typed = _split(f"{module.name} {query.name}", fields, _list_asked(query), tokens)
     reader = ArgumentReader(module, actor.words)
@@ -129,7 +129,7 @@ def _list_asked(query: Query) -> list[Field]:
     return [field for field in query.arguments if field.name not in known and not is_optional(field.kind)]
 
 
-def _show(actor: Account, module: Module, tokens: list[str]) -> None:
+def _show(actor: Actor, module: Module, tokens: list[str]) -> None:
     """Show an object; where there are several kinds, a word ahead of its title says which."""
     kinds = {kind.name: kind for kind in module.objects}
     kind = kinds[tokens.pop(0)] if len(tokens) > 1 and tokens[0] in kinds else module.objects[0]
@@ -145,7 +145,7 @@ def _show(actor: Account, module: Module, tokens: list[str]) -> None:
     show_object(actor, module, kind, rows[0])
 
 
-def _fill_in(actor: Account, fields: Sequence[Field], own: str) -> Scope:
+def _fill_in(actor: Actor, fields: Sequence[Field], own: str) -> Scope:
     """Return the arguments that need not be typed: who acts, and the co-op's first currency."""
     usual = {
         field.name: Given(field.kind, actor.words.asset().number) for field in fields if field.name == ASSET

@@ -2,7 +2,7 @@
 
 from typing import Any
 
-from node.cli.member.actor import Account, find_gas_terms, simulate_calls
+from node.cli.member.actor import Actor, find_gas_terms, simulate_calls
 from node.cli.member.member_session import session, tr
 from node.client.describe.module_context import list_objects, list_rows, open_speaker
 from node.client.describe.module_formatter import AMOUNTS, ModuleFormatter
@@ -49,7 +49,7 @@ def format_rows(speaker: ModuleFormatter, rows: list[Scope], asked: Scope) -> st
     return line_up(table if len(rows) > 1 else zip(*table, strict=True))
 
 
-def show_objects(actor: Account, module: Module) -> None:
+def show_objects(actor: Actor, module: Module) -> None:
     """List a module's objects of each kind, the newest first."""
     speaker = open_speaker(module, actor.words)
     found = {kind: list_objects(actor.words, module, kind.listed) for kind in module.objects}
@@ -68,7 +68,7 @@ def show_objects(actor: Account, module: Module) -> None:
     session.terminal.show(value, "\n".join(lines))
 
 
-def show_object(actor: Account, module: Module, kind: Object, row: Scope) -> None:
+def show_object(actor: Actor, module: Module, kind: Object, row: Scope) -> None:
     """Show the page of an object."""
     speaker = open_speaker(module, actor.words)
     (key, number), *_ = row.items()
@@ -104,14 +104,14 @@ def show_object(actor: Account, module: Module, kind: Object, row: Scope) -> Non
     session.terminal.show({**value, "actions": [one.name for one in actions]}, "\n".join(filter(None, lines)))
 
 
-def _fetch_mandates(actor: Account, rows: list[Scope]) -> list[dict[str, Any]]:
+def _fetch_mandates(actor: Actor, rows: list[Scope]) -> list[dict[str, Any]]:
     """Return the grants that these records name, which the member has given and not taken back."""
     numbers = {value for row in rows for kind, value in row.values() if kind.name == MANDATE and value}
     found = [try_asking(actor.client, "grants_grant", grant=number).get("value") for number in numbers]
     return [one for one in found if one and one["grantor"] == actor.account]
 
 
-def _describe_mandate(actor: Account, grant: dict[str, Any]) -> str:
+def _describe_mandate(actor: Actor, grant: dict[str, Any]) -> str:
     (cap,), (spent,) = grant["caps"], grant["spent"]
     each, left = int(cap["perCall"]), int(cap["perPeriod"]) - int(spent)
     return tr(
@@ -129,7 +129,7 @@ def list_lines(speaker: ModuleFormatter, scope: Scope, besides: tuple[str, ...])
 
 
 def _may_do(
-    actor: Account, terms: GasTerms, module: Module, method: Method, kind: Object, number: Value
+    actor: Actor, terms: GasTerms, module: Module, method: Method, kind: Object, number: Value
 ) -> bool:
     """Try a method. Where values are still to be typed, the least ones stand in, and only `NEVER` counts."""
     known = {find_own_argument(module, method): actor.address, find_subject(method, kind.name): number}

@@ -5,7 +5,7 @@ from typing import Any, Final, NamedTuple
 from node.backoffice.terms.describe import TITLE_BYTES, describe_program
 from node.backoffice.terms.proposals import find_type, find_vote_for
 from node.cli.member.actions import act, show_receipt
-from node.cli.member.actor import Account, open_words
+from node.cli.member.actor import Actor, open_words
 from node.cli.member.invoice_funding import check_funding
 from node.cli.member.member_session import session, tr
 from node.client.arguments import CallParser, pin_program
@@ -114,7 +114,7 @@ def check_on(module: Module, *, may_be_retired: bool) -> bool:
     return version != RETIRED
 
 
-def propose_switch(actor: Account, switch: str, name: str, called_by: str, *, dry_run: bool) -> None:
+def propose_switch(actor: Actor, switch: str, name: str, called_by: str, *, dry_run: bool) -> None:
     """Propose to switch a module on, with those that it needs; to its newest version; or off.
 
     Args:
@@ -176,7 +176,7 @@ def _check_switch(
     raise _refused(why, see)
 
 
-def _find_deciding_type(actor: Account) -> int:
+def _find_deciding_type(actor: Actor) -> int:
     if dict(session.fetch_versions()).get(adopt.contract, 1) < MODULES_VERSION:
         why = _("the contracts of this co-op do not support modules yet")
         raise _refused(why, _("adopt the contract upgrades first: coop upgrades"))
@@ -189,7 +189,7 @@ def _find_deciding_type(actor: Account) -> int:
 
 
 def propose_call(
-    actor: Account, module: Module, method: Method, values: tuple[Value, ...], *, dry_run: bool
+    actor: Actor, module: Module, method: Method, values: tuple[Value, ...], *, dry_run: bool
 ) -> None:
     """Put a call of a module to the vote, by the type that was named for it."""
     calls = ((module.id, method.id, 0, tuple(map(literal, values))),)
@@ -203,7 +203,7 @@ def propose_call(
     _propose(actor, calling, title, calls, dry_run=dry_run)
 
 
-def _propose(actor: Account, kind: int, title: str, calls: tuple[Any, ...], *, dry_run: bool) -> None:
+def _propose(actor: Actor, kind: int, title: str, calls: tuple[Any, ...], *, dry_run: bool) -> None:
     program = pin_program(tuple([acted_by(NO_ACTOR, call) for call in calls]), actor.words.contracts)
     title = title.encode()[:TITLE_BYTES].decode(errors="ignore")
     paper = "\n".join(describe_program(program, actor.words))

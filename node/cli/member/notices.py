@@ -8,7 +8,7 @@ from typing import Any, Final, Literal
 import msgspec
 from cyclopts import App
 
-from node.cli.member.actor import Account, open_actor
+from node.cli.member.actor import Actor, open_actor
 from node.cli.member.member_session import session, tr
 from node.common.failure import Exit, Failure
 from node.common.i18n.catalogue import list_languages
@@ -66,7 +66,7 @@ def show_holding() -> None:
     _show(actor, _send_request(actor, "show").holding)
 
 
-def fetch_holding(actor: Account) -> Any:
+def fetch_holding(actor: Actor) -> Any:
     """Ask the notifier, by a signed request, for all that it holds about an account; returns it as JSON.
 
     Raises:
@@ -174,7 +174,7 @@ def _bad_row(why: Message) -> Failure:
 
 
 def _send_request(
-    actor: Account, verb: Literal["on", "off", "show"], contacts: dict[str, Contact] | None = None
+    actor: Actor, verb: Literal["on", "off", "show"], contacts: dict[str, Contact] | None = None
 ) -> Reply:
     """Hand a request to the notifier, and wait for its answer."""
     notifier, given = actor.client.call("notify_getNotifier"), list((contacts or {}).values())
@@ -213,7 +213,7 @@ def _send_request(
     )
 
 
-def _show(actor: Account, holding: Holding | None) -> None:
+def _show(actor: Actor, holding: Holding | None) -> None:
     holding = holding or Holding()
     if holding.contact is None:
         lines = [tr("The notifier has no address for you.")]

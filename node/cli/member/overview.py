@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 from typing import Any, NamedTuple
 
-from node.cli.member.actor import Account, open_actor
+from node.cli.member.actor import Actor, open_actor
 from node.cli.member.due_list import fetch_reminders, format_reminder
 from node.cli.member.member_session import session, tr
 from node.client.account_keys import KEY_USE_HINT, is_signer
@@ -40,18 +40,18 @@ def me() -> None:
     session.terminal.show({**shown, "waiting": [m.fields for m in matters]}, lambda: "\n  ".join(write()))
 
 
-def _list_unanswered(actor: Account) -> Iterator[Reminder]:
+def _list_unanswered(actor: Actor) -> Iterator[Reminder]:
     for one in Outbox(session.home).load(actor.address):
         said = tr("Signed, but no receipt yet: ")
         yield Reminder({"kind": "transaction", "id": one.ref}, f"{said}coop tx resend {one.ref}")
 
 
-def _list_due(actor: Account) -> Iterator[Reminder]:
+def _list_due(actor: Actor) -> Iterator[Reminder]:
     for item in fetch_reminders(actor):
         yield Reminder({"kind": item["kind"], "time": item["time"], **item["facts"]}, format_reminder(item))
 
 
-def _describe_next(actor: Account, member: dict[str, Any] | None, *, has_money: bool) -> Iterator[str]:
+def _describe_next(actor: Actor, member: dict[str, Any] | None, *, has_money: bool) -> Iterator[str]:
     """Say what somebody does next who is no member yet, or whose key is not the account's."""
     account = actor.client.call("auth_account", address=actor.account)["value"]
     key = session.home.keyring.entry(actor.name).public_key

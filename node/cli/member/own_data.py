@@ -6,7 +6,7 @@ from typing import Any, Final
 
 import msgspec
 
-from node.cli.member.actor import Account, open_actor
+from node.cli.member.actor import Actor, open_actor
 from node.cli.member.audit import walk_readings
 from node.cli.member.decrypt import open_own_envelope
 from node.cli.member.finding_commands import walk_findings
@@ -79,7 +79,7 @@ def export_data(file: Path, /, *, registrar: Path | None = None) -> None:
     session.terminal.show({"file": str(file)}, "\n".join(lines))
 
 
-def _gather_rows(actor: Account) -> dict[str, Any]:
+def _gather_rows(actor: Actor) -> dict[str, Any]:
     client, address = actor.client, actor.account
     member, saved = actor.words.member(address), client.call("savings_get", address=address)["accounts"]
     statements = [
@@ -108,7 +108,7 @@ def _gather_rows(actor: Account) -> dict[str, Any]:
     }
 
 
-def _read_statement(actor: Account, method: str, **params: Any) -> dict[str, Any]:
+def _read_statement(actor: Actor, method: str, **params: Any) -> dict[str, Any]:
     """Read all rows of an account that the node has."""
     page = actor.client.call(method, first=(1 << 48) - 1, **params)
     rows, first = [], page["firstRow"]
@@ -124,7 +124,7 @@ def _read_statement(actor: Account, method: str, **params: Any) -> dict[str, Any
     }
 
 
-def _walk_loans(actor: Account, numbers: list[int]) -> Iterator[dict[str, Any]]:
+def _walk_loans(actor: Actor, numbers: list[int]) -> Iterator[dict[str, Any]]:
     for loan in numbers:
         try:
             found = actor.client.call("loan_get", loan=loan)["loan"]
@@ -136,7 +136,7 @@ def _walk_loans(actor: Account, numbers: list[int]) -> Iterator[dict[str, Any]]:
             yield {**found, "schedule": actor.client.call("lending_rows", loan=loan)["value"]}
 
 
-def _walk_transactions(actor: Account) -> Iterator[dict[str, Any]]:
+def _walk_transactions(actor: Actor) -> Iterator[dict[str, Any]]:
     cursor = None
     while True:
         page = actor.client.call("tx_list", address=actor.account, limit=PAGE_ROWS, cursor=cursor)
@@ -145,7 +145,7 @@ def _walk_transactions(actor: Account) -> Iterator[dict[str, Any]]:
             return
 
 
-def _query_notifier(actor: Account) -> Any:
+def _query_notifier(actor: Actor) -> Any:
     """Return what the node's notifier holds; None where there is none."""
     try:
         return fetch_holding(actor)

@@ -3,7 +3,7 @@
 import time
 from urllib.parse import quote, urlencode
 
-from node.cli.member.actor import Account, confirm_and_sign, open_actor, warn_of_equal
+from node.cli.member.actor import Actor, confirm_and_sign, open_actor, warn_of_equal
 from node.cli.member.member_session import session, tr
 from node.client import Prepared
 from node.client.arguments import parse_memo
@@ -140,7 +140,7 @@ def _parse_request(text: str) -> PaymentUri:
         ) from None
 
 
-def _check_expiry(expires: int | None, actor: Account) -> None:
+def _check_expiry(expires: int | None, actor: Actor) -> None:
     if expires is not None and expires < actor.words.now:
         raise Failure(
             _("The payment request has expired."),
@@ -150,7 +150,7 @@ def _check_expiry(expires: int | None, actor: Account) -> None:
         )
 
 
-def _describe_payment(actor: Account, payee: Address, minor: int, asset: Asset, memo: str) -> str:
+def _describe_payment(actor: Actor, payee: Address, minor: int, asset: Asset, memo: str) -> str:
     """Say what is about to be signed: who gets how much, and what for."""
     said = tr(
         "Pay {amount} to {name} ({address})",

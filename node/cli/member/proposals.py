@@ -8,7 +8,7 @@ from cyclopts import App, Parameter
 from node.backoffice.terms.describe import title_of
 from node.backoffice.terms.proposals import Asked, Values, find_type, find_vote, make_program, read_shown
 from node.cli.member.actions import act, act_and_show, show_receipt
-from node.cli.member.actor import Account, open_actor, open_words
+from node.cli.member.actor import Actor, open_actor, open_words
 from node.cli.member.member_session import session, tr
 from node.cli.member.module_votes import SWITCHES, propose_switch
 from node.cli.member.votes import fetch_proposals
@@ -149,7 +149,7 @@ def call_priorities(
 
 
 def put_forward(
-    actor: Account, how: str, kind: str, title: str, text: str, *more: Value, dry_run: bool
+    actor: Actor, how: str, kind: str, title: str, text: str, *more: Value, dry_run: bool
 ) -> None:
     """Make a proposal by a method of voting, and show what happened."""
     contract, method = find_method(f"voting.{how}")

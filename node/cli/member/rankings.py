@@ -2,14 +2,14 @@
 
 from collections.abc import Sequence
 
-from node.cli.member.actor import Account
+from node.cli.member.actor import Actor
 from node.cli.member.member_session import session
 from node.common.failure import Failure
 from node.common.i18n.message import _
 from node.common.parsing import read_number
 
 
-def read_ranking(actor: Account, election: int, candidates: Sequence[str]) -> list[int]:
+def read_ranking(actor: Actor, election: int, candidates: Sequence[str]) -> list[int]:
     """Return the numbers under which some members stand.
 
     Raises:
@@ -28,7 +28,7 @@ def read_ranking(actor: Account, election: int, candidates: Sequence[str]) -> li
     return paper
 
 
-def _number_of(actor: Account, who: str) -> int | None:
+def _number_of(actor: Actor, who: str) -> int | None:
     """Return the number of another member, whose membership a gateway keeps private."""
     if who.strip().isdecimal():
         return read_number(who)

@@ -5,7 +5,7 @@ from typing import Any
 from cyclopts import App
 
 from node.cli.member.actions import act, show_receipt
-from node.cli.member.actor import Account, open_actor
+from node.cli.member.actor import Actor, open_actor
 from node.cli.member.formatting import name_of
 from node.cli.member.keys import use_account
 from node.cli.member.member_session import session, tr
@@ -147,15 +147,15 @@ def show(account: str = "", /) -> None:
     session.terminal.show({**who, "recovery": waiting}, f"{said}\n{_describe(actor, waiting)}")
 
 
-def _act(actor: Account, call: Value, said: str, dry_run: bool) -> None:
+def _act(actor: Actor, call: Value, said: str, dry_run: bool) -> None:
     show_receipt(act(actor, (call,), said=said, dry_run=dry_run), actor.words)
 
 
-def _find_account(actor: Account, who: str) -> Address:
+def _find_account(actor: Actor, who: str) -> Address:
     return session.home.find_address(who) if who else actor.address
 
 
-def _fetch_recovery(actor: Account, address: Address) -> Any:
+def _fetch_recovery(actor: Actor, address: Address) -> Any:
     return actor.client.call("recovery_recovery", account=session.home.format_address(address))["value"]
 
 
@@ -166,7 +166,7 @@ def _describe_who(named: Address | None, board: bool) -> str:
     return tr(", or by ").join(names) or nobody
 
 
-def _describe(actor: Account, waiting: dict[str, Any] | None) -> str:
+def _describe(actor: Actor, waiting: dict[str, Any] | None) -> str:
     if waiting is None:
         return tr("No recovery is pending.")
     said = tr(

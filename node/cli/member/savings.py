@@ -9,7 +9,7 @@ from typing import Any
 from cyclopts import App
 
 from node.cli.member.actions import act, describe_receipt
-from node.cli.member.actor import Account, open_actor, open_words
+from node.cli.member.actor import Actor, open_actor, open_words
 from node.cli.member.cash import INTERVALS, UNITS, make_order, parse_unit
 from node.cli.member.formatting import format_day, format_percent
 from node.cli.member.member_session import session, tr
@@ -41,7 +41,7 @@ MARKS = {
 }
 
 
-def _run(actor: Account, name: str, texts: list[str], dry_run: bool) -> dict[str, Any]:
+def _run(actor: Actor, name: str, texts: list[str], dry_run: bool) -> dict[str, Any]:
     """Call a method whose first text is an account or a product; a refusal is in the currency of that."""
     words, field = actor.words, find_method(name).method.arguments[1]
     words.usual_asset = words.asset(words.find_currency([field], {field.name: int(texts[0])}))

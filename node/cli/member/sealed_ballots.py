@@ -75,7 +75,7 @@ def open_due_ballots() -> None:
                     why=session.terminal.translate(getattr(failure, "what", str(failure))),
                 )
             )
-            if isinstance(failure, Failure) and failure.code in (Exit.UNREACHABLE, Exit.UNKNOWN):
+            if isinstance(failure, Failure) and failure.exit_code in (Exit.UNREACHABLE, Exit.UNKNOWN):
                 return
 
 

@@ -1,6 +1,6 @@
 """`coop vote secret`, `clerk` and `recount`: the steps of a secret ballot, for voters and for clerks."""
 
-from node.cli.member.actor import Account, open_actor
+from node.cli.member.actor import Actor, open_actor
 from node.cli.member.formatting import format_choice
 from node.cli.member.member_session import session, tr
 from node.cli.member.rankings import read_ranking
@@ -95,7 +95,7 @@ def count_secret(proposal: int, /) -> None:
         raise SystemExit(Exit.REFUSED)
 
 
-def _parse_marks(actor: Account, proposal: int, choice: tuple[str, ...]) -> tuple[int, ...]:
+def _parse_marks(actor: Actor, proposal: int, choice: tuple[str, ...]) -> tuple[int, ...]:
     if actor.client.call("voting_election", proposal=proposal)["value"] is None:
         return (VOTES[parse_choice(" ".join(choice))],)
     return tuple(read_ranking(actor, proposal, choice))

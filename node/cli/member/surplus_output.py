@@ -5,7 +5,7 @@ from typing import Any
 
 from node.backoffice.surplus.describe import Money, describe_steps, format_row
 from node.backoffice.surplus.verify import Checked
-from node.cli.member.actor import Account
+from node.cli.member.actor import Actor
 from node.cli.member.member_session import session, tr
 from node.client.describe.calls import describe_code
 from node.client.json_values import kind_value
@@ -19,7 +19,7 @@ from protocol.contracts.surplus.records import Plan, PlanState, Row, Steps, Wher
 from protocol.vm.records import from_value, replace, shape_of
 
 
-def describe_part(actor: Account, part: dict[str, Any], checked: Checked) -> str:
+def describe_part(actor: Actor, part: dict[str, Any], checked: Checked) -> str:
     """Return all lines of `coop surplus`."""
     plan, sums, asset = checked.plan, checked.summary.sums, actor.words.asset(checked.plan.terms.asset)
     money, lines = partial(format_amount, decimals=asset.decimals), plan.terms.lines
@@ -49,7 +49,7 @@ def describe_part(actor: Account, part: dict[str, Any], checked: Checked) -> str
     return "\n".join(line for line in told if line)
 
 
-def _describe_state(actor: Account, part: dict[str, Any], checked: Checked) -> str:
+def _describe_state(actor: Actor, part: dict[str, Any], checked: Checked) -> str:
     plan, proposal = checked.plan, part["proposal"]
     if plan.state >= PlanState.DECLARED:
         return tr(

@@ -9,7 +9,7 @@ from node.backoffice import enrolment, teller
 from node.backoffice.enrolment import Holder, IssuedLetter
 from node.cli.member.actions import describe_calls, describe_receipt
 from node.cli.member.activate import prompt_code
-from node.cli.member.actor import Account, open_actor
+from node.cli.member.actor import Actor, open_actor
 from node.cli.member.devices import find_page
 from node.cli.member.kyc import open_register
 from node.cli.member.member_session import session, tr
@@ -288,7 +288,7 @@ def _describe_request(request: dict[str, Any]) -> str:
     return f"{waiting}\n  {_describe_entry(request['name'], request['papers'])}"
 
 
-def _parse_holder(actor: Account, text: str) -> Holder:
+def _parse_holder(actor: Actor, text: str) -> Holder:
     from node.backoffice.founding.cards import read_card
     from node.common.toml_file import read_toml_file
 
@@ -346,7 +346,7 @@ def _complete(sender: TerminalSender, letter: ActivationLetter, tx: Transaction)
     session.terminal.show(sender.receipt | {"slip": slip}, "\n".join(slip))
 
 
-def _show_unsimulated(actor: Account, tx: Transaction) -> None:
+def _show_unsimulated(actor: Actor, tx: Transaction) -> None:
     calls = describe_calls(tx, actor.words)
     end = tr("Nothing was signed. No dry run was made either: an officer cannot read the member's balances.")
     session.terminal.show({"calls": calls, "proven": False}, "\n".join([*calls, end]))

@@ -6,7 +6,7 @@ from typing import Any, Final
 from cyclopts import App
 
 from node.cli.member.actions import act, act_and_show
-from node.cli.member.actor import Account, open_actor
+from node.cli.member.actor import Actor, open_actor
 from node.cli.member.member_session import session, tr
 from node.client.queries import run_query
 from node.common.error_catalog import by_code
@@ -126,7 +126,7 @@ def _make_kept_class(classes: list[dict[str, Any]], plan: dict[str, Any], days: 
     return NewClass(name, int(plan["asset"]), par=1, membership=False, terms=terms)
 
 
-def _put_to_vote(actor: Account, title: str, calls: tuple[tuple[Value, ...], ...], *, dry_run: bool) -> None:
+def _put_to_vote(actor: Actor, title: str, calls: tuple[tuple[Value, ...], ...], *, dry_run: bool) -> None:
     from node.backoffice.terms.proposals import find_vote_for
     from node.cli.member.proposals import put_forward
     from node.client.arguments import NOTHING, pin_program

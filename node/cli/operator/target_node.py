@@ -72,7 +72,7 @@ class TargetNode:
             try:
                 client.call("node_getStatus")
             except Failure as silence:
-                if silence.code is not Exit.UNREACHABLE:
+                if silence.exit_code is not Exit.UNREACHABLE:
                     raise
                 failure = silence
             else:

@@ -71,7 +71,7 @@ def test_an_operators_message_has_a_number_and_no_word_about_money() -> None:
 )
 def test_exit_codes_tell_what_can_have_happened(slug: str, code: Exit) -> None:
     failure = failure_of_rpc(rpc_error(slug), "en")
-    assert failure.code is code and failure.is_applied_unknown == (code is Exit.UNKNOWN)
+    assert failure.exit_code is code and failure.is_applied_unknown == (code is Exit.UNKNOWN)
 
 
 def test_an_error_object_without_data_is_still_three_lines() -> None:

@@ -128,7 +128,7 @@ def test_what_does_not_fit_is_refused_before_anything_is_sent(
 ) -> None:
     with pytest.raises(Failure) as refused:
         words.read(field_of(method, name), text, {})
-    assert refused.value.code is Exit.USAGE and name in refused.value.why
+    assert refused.value.exit_code is Exit.USAGE and name in refused.value.why
 
 
 def test_the_account_that_acts_need_not_be_typed(words: CallParser) -> None:

@@ -82,7 +82,7 @@ def test_a_refusal_has_its_code_limit_and_actual_value(client: Client, typed: Vi
             available,
             available + 1,
         )
-        assert refusal.label == f"E{refusal.error_code} {refusal.slug}" and not refusal.is_applied_unknown
+        assert refusal.label == f"E{refusal.code} {refusal.slug}" and not refusal.is_applied_unknown
     assert client.list_pending() == []
 
 

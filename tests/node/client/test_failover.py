@@ -147,7 +147,7 @@ def test_a_refusal_after_a_lost_answer_does_not_say_that_nothing_was_paid() -> N
     with serving(dying, second):
         with pytest.raises(Failure) as refused:
             client_of(dying, second).call("tx_submitAndWait", tx="0x01")
-        assert refused.value.is_applied_unknown and refused.value.code is Exit.UNKNOWN
+        assert refused.value.is_applied_unknown and refused.value.exit_code is Exit.UNKNOWN
         with pytest.raises(Failure) as refused:
             client_of(second, dying).call("tx_submitAndWait", tx="0x02")
         assert not refused.value.is_applied_unknown and "0x02" not in dying.submitted
@@ -156,12 +156,12 @@ def test_a_refusal_after_a_lost_answer_does_not_say_that_nothing_was_paid() -> N
 def test_when_all_fail_the_failure_is_said() -> None:
     with pytest.raises(Failure) as refused:
         client_of(stopped(), stopped())
-    assert refused.value.code is Exit.UNREACHABLE
+    assert refused.value.exit_code is Exit.UNREACHABLE
     known = Gateways([stopped().url, stopped().url], RpcClient, CHAIN)
     for _ in range(2):
         with pytest.raises(Failure) as refused:
             known.client()
-        assert refused.value.code is Exit.UNREACHABLE, "asked again it says the same"
+        assert refused.value.exit_code is Exit.UNREACHABLE, "asked again it says the same"
     one, two = Gateway(takes=None), Gateway(takes=None)
     with serving(one, two), pytest.raises(Failure) as refused:
         client_of(one, two).call("tx_submitAndWait", tx="0x01")

@@ -43,7 +43,7 @@ def refusal(read: Callable[..., object], *arguments: object) -> str:
     with pytest.raises(BadInput) as caught:
         read(*arguments)
     failure = failure_of_error(caught.value)
-    assert failure.code == Exit.USAGE
+    assert failure.exit_code == Exit.USAGE
     for line in in_language(failure, "zh"):
         own_words = re.sub("'.*?'|（.*）", "", line)
         assert re.search("[\u4e00-\u9fff]", own_words) and not re.search("[a-z]+ [a-z]+", own_words), line

@@ -89,7 +89,7 @@ def test_which_key_acts_is_never_guessed(home: Profile) -> None:
 def test_a_node_that_is_not_there_is_exit_code_three() -> None:
     with pytest.raises(Failure) as refused:
         RpcClient("http://127.0.0.1:1").call("node_getInfo")
-    assert refused.value.code is Exit.UNREACHABLE and not refused.value.is_applied_unknown
+    assert refused.value.exit_code is Exit.UNREACHABLE and not refused.value.is_applied_unknown
     with pytest.raises(Failure):
         RpcClient("ftp://x")
 

@@ -38,7 +38,7 @@ def test_a_date_is_one_of_the_calendar_of_the_co_op() -> None:
 def test_what_is_no_time_is_refused(text: str) -> None:
     with pytest.raises(Failure) as refused:
         parse_time_ms(text, NOW_MS, EAST)
-    assert refused.value.code is Exit.USAGE
+    assert refused.value.exit_code is Exit.USAGE
 
 
 @pytest.mark.parametrize(
@@ -50,5 +50,5 @@ def test_a_cluster_is_not_founded_in_the_past(
     monkeypatch.setenv("COOPD_LOCALNET", str(tmp_path / "ln"))
     with pytest.raises(Failure) as refused:
         up(founded=text)
-    assert (refused.value.what, refused.value.code) == ("No cluster was created.", Exit.USAGE)
+    assert (refused.value.what, refused.value.exit_code) == ("No cluster was created.", Exit.USAGE)
     assert why in refused.value.why and not (tmp_path / "ln").exists()

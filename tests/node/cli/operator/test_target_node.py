@@ -30,4 +30,6 @@ def test_an_operator_whose_node_is_silent_is_told_to_start_it(
     monkeypatch.setattr(session, "home", Path(net.state.nodes[0].home))
     with pytest.raises(Failure) as refused:
         find_place().client()
-    assert refused.value.code is Exit.UNREACHABLE and refused.value.do.startswith("start the node: coopd run")
+    assert refused.value.exit_code is Exit.UNREACHABLE and refused.value.do.startswith(
+        "start the node: coopd run"
+    )

@@ -94,7 +94,9 @@ def test_the_folder_of_the_board_holds_the_keys_that_decide(tmp_path: Path) -> N
     (tmp_path / "board" / "keys" / f"{BOARD[2]}.json").unlink()
     with pytest.raises(Failure) as refused:
         load_council(tmp_path / "board")
-    assert refused.value.code is Exit.MORE_SIGNATURES and "2 of 3 keys must sign; none" in refused.value.why
+    assert (
+        refused.value.exit_code is Exit.MORE_SIGNATURES and "2 of 3 keys must sign; none" in refused.value.why
+    )
     with pytest.raises(Failure) as refused:
         load_council(tmp_path / "nothing")
     assert "--board" in refused.value.do

@@ -207,7 +207,7 @@ class ModuleFormatter(ModuleTexts):
     def _format_object(self, name: str, number: int) -> str:
         found = find_object(self.module, name)
         called = ModuleTexts(found[0], self.language).name(name) if found else self.name(name)
-        said = Translator(self.language)("{called} {n}", called=called, n=number)
+        said = _("{called} {n}", called=called, n=number).render(self.language)
         title = self.find(name, number).get(found[1].title) if found else None
         if title is None or not isinstance(title.value, str):
             return said

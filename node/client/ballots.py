@@ -13,7 +13,7 @@ import msgspec
 
 from node.client.account import Account
 from node.client.arguments import CallParser
-from node.client.describe.contract_words import say_choice
+from node.client.describe.labels import say_choice
 from node.client.describe.values import say_title
 from node.client.exports.schedule import format_appointment
 from node.client.profile import REMINDERS, Profile

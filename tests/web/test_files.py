@@ -5,7 +5,7 @@ import re
 import pytest
 
 from node.client.arguments import find_method
-from node.client.describe.contract_words import say_role
+from node.client.describe.labels import say_role
 from node.client.json_values import camel, choice_json
 from node.gateway.methods.loan import SECURED
 from node.gateway.page_files import FOLDER, load_books_page, load_page

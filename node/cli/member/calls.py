@@ -12,7 +12,7 @@ from node.cli.member.member_session import session, tr
 from node.cli.member.module_pages import format_rows
 from node.client.arguments import CallParser, explain_kind, find_contract
 from node.client.describe.calls import describe_method
-from node.client.describe.contract_words import say_purpose
+from node.client.describe.labels import say_purpose
 from node.client.describe.schema import name_rows, name_values
 from node.client.describe.values import format_field, format_value
 from node.client.json_values import camel, kind_json, kind_value

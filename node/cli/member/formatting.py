@@ -1,8 +1,8 @@
 """Names, days and rates in the language of the terminal, and the contracts that this run knows."""
 
 from node.cli.member.member_session import session, tr
-from node.client.describe.contract_words import say_choice, say_role
 from node.client.describe.formatter import name_account
+from node.client.describe.labels import say_choice, say_role
 from node.client.describe.values import say_title
 from node.client.known_contracts import KnownContracts
 from node.common.i18n.dates import say_day

@@ -11,7 +11,8 @@ from dataclasses import dataclass, replace
 from functools import reduce
 from typing import Any, Final
 
-from node.client.describe.contract_words import (
+from node.client.describe.formatter import ValueFormatter
+from node.client.describe.labels import (
     FIELD_AND_VALUE,
     NAME_AND_TITLE,
     NUMBERED,
@@ -22,7 +23,6 @@ from node.client.describe.contract_words import (
     say_span,
     say_text,
 )
-from node.client.describe.formatter import ValueFormatter
 from node.client.describe.values import (
     SPAN_SECONDS_MAX,
     find_word,

@@ -2,9 +2,9 @@
 
 from typing import Any, Final
 
-from node.client.describe.contract_words import say_choice
 from node.client.describe.error_values import format_bounds
 from node.client.describe.formatter import ValueFormatter
+from node.client.describe.labels import say_choice
 from node.client.describe.module_context import NodeBooks
 from node.client.describe.values import SPAN_SECONDS_MAX, say_bytes
 from node.common.failure import Failure, failure_of_entry

@@ -6,13 +6,7 @@ from dataclasses import dataclass
 from string import Formatter
 from typing import Final, Protocol
 
-from node.client.describe.contract_words import (
-    FIELD_AND_VALUE,
-    NAME_AND_TITLE,
-    TWO_SENTENCES,
-    label_field,
-    say_span,
-)
+from node.client.describe.labels import FIELD_AND_VALUE, NAME_AND_TITLE, TWO_SENTENCES, label_field, say_span
 from node.client.describe.schema import ASSET, Given, Scope, find_object, list_answer_fields, name_values
 from node.common.i18n.dates import say_day
 from node.common.i18n.message import Translator, _, declared, join_messages

@@ -2,8 +2,8 @@
 
 from typing import Any, Final
 
-from node.client.describe.contract_words import say_choice
 from node.client.describe.formatter import ValueFormatter
+from node.client.describe.labels import say_choice
 from node.client.json_values import AMOUNT_NAMES, camel
 from node.client.plugin_enums import words_of
 from node.common.i18n.message import Message, _, verbatim

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterable, Iterator
 
-from node.client.describe.contract_words import get_sentence, label_field, say_choice, say_field, say_purpose
+from node.client.describe.labels import get_sentence, label_field, say_choice, say_field, say_purpose
 from node.client.module_versions import list_versions
 from node.common.i18n.message import Message
 from node.common.i18n.sentences import list_gaps

@@ -11,8 +11,8 @@ import pytest
 
 import protocol
 from node.client.arguments import CallParser, find_method, parse_digest, pin_program
-from node.client.describe.contract_words import say_choice
 from node.client.describe.failures import STATE_RULES, describe_bound
+from node.client.describe.labels import say_choice
 from node.client.describe.values import format_field
 from node.client.json_values import AMOUNT_NAMES
 from node.client.profile import Profile

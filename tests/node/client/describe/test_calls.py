@@ -9,7 +9,7 @@ from node.cli.member.member_session import session
 from node.cli.terminal import Terminal
 from node.client.arguments import CallParser
 from node.client.describe.calls import PROGRAM_DEPTH_MAX, describe_call, describe_code, describe_event
-from node.client.describe.contract_words import say_purpose
+from node.client.describe.labels import say_purpose
 from node.client.describe.values import SPAN_SECONDS_MAX
 from node.client.json_values import camel, kind_json
 from node.common.i18n.sentences import list_gaps

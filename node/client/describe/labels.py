@@ -1,4 +1,4 @@
-"""The words of the builtin contracts as messages: fields, named numbers, offices and sentences.
+"""Messages for the names in builtin contracts: fields, named numbers, roles and sentences.
 
 Most ids come from the schemas, so `node/devtools/translations/contract_texts.py` lists them for the
 catalogues by calling these functions.

@@ -103,7 +103,7 @@ def test_the_end_of_an_office_and_of_a_term_are_told(post: Post) -> None:
     left = office["termEnd"] - post.call("page_getSetup")["time"]
     assert post.work(left - 30 * DAY - 1) == []
     ((to, text),) = pass_days(post, 2)
-    assert to == "dan" and "role board of member 4 ends" in text and "office treasurer of member 5" in text
+    assert to == "dan" and "role board of member 4 ends" in text and "role treasurer of member 5" in text
 
 
 def test_a_plain_letter_has_no_amount_and_a_long_stop_makes_one_letter(post: Post) -> None:

@@ -24,6 +24,7 @@ from node.cli.operator.top import (
     mark_blocks,
 )
 from node.common.config import VERSION
+from node.common.i18n.daemon_texts import NO_LEADER
 from node.common.ipc.messages import BLOCKS_LISTED_MAX, BlockState, Network, NodeState, Status
 from protocol.types import Height, TimeMs
 from tests.node.daemon.test_app import PATIENCE_SECONDS, Cluster, cluster
@@ -62,7 +63,7 @@ def lines_of(shown: NetworkStatus, width: int, language: str) -> list[str]:
 @pytest.mark.parametrize("width", [80, WIDE - 1, WIDE, 120, 200])
 def test_the_picture_fits_and_says_all_without_colour(width: int, language: str) -> None:
     names = ("北区分社联合运营中心", "riverbend-savings-and-credit", "n3", "n4")
-    lines = lines_of(picture(names, "no leader is known: the chain cannot make progress"), width, language)
+    lines = lines_of(picture(names, NO_LEADER), width, language)
     text = "\n".join(lines)
     assert max(map(cell_len, lines)) <= width and "\x1b" not in text
     rows = [line for line in lines if "12,345,678" in line and "10.11.12" in line]

@@ -95,7 +95,7 @@ def test_the_log_keeps_a_day_once_and_writes_no_formula(tmp_path):
     rows = list(csv.DictReader(log.csv_path.read_text("utf-8-sig").splitlines()))
     assert [(row["result"], row["accepted"]) for row in rows] == [
         ("clean", "1"),
-        ("not reconciled", ""),
+        ("not compared", ""),
         ("clean", "1"),
     ]
     assert (rows[0]["bank_old"], rows[0]["bank_chain"], rows[0]["accepted_by"]) == (

@@ -5,6 +5,7 @@ file: `cut` is the loss of power, by the shutdown call of ext4 without a flush o
 what was synced is there again. Needs root; `missing` says what else is not there. Knows no nodes.
 """
 
+import errno
 import fcntl
 import os
 import shutil
@@ -52,9 +53,15 @@ class SmallDisk:
     def fill(self, *, to_the_brim: bool) -> None:
         """Take so much of it that its node may not write, or all that there is."""
         with open(self._ballast, "wb") as file:
-            space = os.fstatvfs(file.fileno())
-            taken = space.f_bavail * space.f_frsize if to_the_brim else SMALL_DISK_MIB << 18
-            os.posix_fallocate(file.fileno(), 0, taken)
+            while True:
+                space = os.fstatvfs(file.fileno())
+                free = space.f_bavail * space.f_frsize
+                try:
+                    os.posix_fallocate(file.fileno(), 0, free if to_the_brim else SMALL_DISK_MIB << 18)
+                    return
+                except OSError as error:  # The node may have written since the free space was measured.
+                    if not to_the_brim or error.errno != errno.ENOSPC:
+                        raise
 
     def free(self) -> None:
         """Give it back."""

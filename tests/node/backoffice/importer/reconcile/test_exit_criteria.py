@@ -104,7 +104,7 @@ def test_the_log_keeps_a_day_once_and_writes_no_formula(tmp_path):
         "'=omari: rounding",
     )
     (tmp_path / "parallel" / f"{FIRST}.json").write_text("{")
-    with pytest.raises(OperationError, match="was modified"):
+    with pytest.raises(OperationError, match="has been modified"):
         list(log.walk_days())
 
 

@@ -18,11 +18,13 @@ from protocol.crypto import sha256
 SUFFIX: Final = ".sealed"
 HEAD: Final = b"""\
 coopd sealed books 1
-Open with: coopd import extract FILE --out FOLDER
+Open with: coopd books unseal FILE --out FOLDER
 Or by hand: after the empty line follow a nonce of 12 bytes, a ZIP file encrypted with AES-256-GCM, and
 its tag of 16 bytes. The AES key is the SHA-256 of the 24 signs of the archive key, without hyphens.
 The SHA-256 of this whole file is on record in the co-op's ledger: coop query docs find 0xDIGEST
 
+"""
+"""Part of the file format: an archive is recognised by these bytes, so they keep the command's former name.
 """
 ARCHIVE_BYTES_MAX: Final = 1_000_000_000
 """Of all files together, unpacked; they are held in memory."""

@@ -44,9 +44,10 @@ def test_a_new_table_is_offered_and_what_it_lacks_is_english(village, phone):
     mei.click("Quendi", "Home")
     mei.see("Hello, Mei", "Sina telpe 2.000,00 miri")
     assert mei.run("document.documentElement.lang") == "qya"
-    assert mei.heard("Network.requestWillBeSent")[-1]["request"]["headers"]["accept-language"] == "qya"
     mei.go("coop")
     mei.see("As of 2060/Jan/8")
+    requests = [event["request"] for event in mei.heard("Network.requestWillBeSent")]
+    assert [one["headers"]["accept-language"] for one in requests if one["method"] == "POST"][-1] == "qya"
     mei.go("module/nothing")
     mei.see("La ea.")
 

@@ -6,6 +6,7 @@ import runpy
 import shutil
 import subprocess
 import sys
+import tomllib
 from pathlib import Path
 
 import pytest
@@ -22,7 +23,8 @@ pytestmark = pytest.mark.cluster
 def fetch_build_wheels() -> Path:
     """Return a folder with the locked build backend, which pip needs to build coopd from its source."""
     package = runpy.run_path(str(ROOT / "scripts/package"))
-    lock, python = package["pick"](["hatchling"]), "{}.{}".format(*sys.version_info)
+    required = tomllib.loads((ROOT / "pyproject.toml").read_text())["build-system"]["requires"]
+    lock, python = package["pick"](required), "{}.{}".format(*sys.version_info)
     return package["fetch_wheels"](lock, python, platform.machine(), package["fetch_tools"](lock))
 
 

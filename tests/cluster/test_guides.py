@@ -54,7 +54,7 @@ def hide_output(step: Step) -> Step:
 
 def test_a_guide_shows_what_its_commands_show(guide: Path, village: LocalNet, tmp_path: Path) -> None:
     text, programs = guide.read_text(encoding="utf-8"), make_programs(tmp_path / "bin")
-    (exported,) = re.findall(r"^export (.*)", text.replace(HOME, str(village.home)), re.MULTILINE)
+    (exported,) = re.findall(r"^export (COOP_HOME=.*)", text.replace(HOME, str(village.home)), re.MULTILINE)
     settings = dict(pair.split("=") for pair in exported.split())
     shown = {
         step.line: run_step(step, village.home, tmp_path, programs, settings).replace(str(tmp_path), "~")

@@ -248,7 +248,8 @@ def test_back_to_raft_by_an_explicit_act_that_members_must_accept(spare_net: Loc
     chain = coop("verify", "chain", home=net.member_home, check=False)
     assert chain.returncode == 1 and "went back from BFT to Raft" in chain.stderr
     paid = coop("pay", "bo", "1", "--as", "ada", "--yes", home=net.member_home, check=False)
-    assert paid.returncode == 1 and "member.fell_back" in paid.stderr and "committed tx1" in paid.stderr
+    assert paid.returncode == 1 and "member.fell_back" in paid.stderr
+    assert "the node reports tx1" in paid.stderr and " as committed at height " in paid.stderr
     assert verify(net, under_bft["receipt"])["protocol"] == "bft"
     accepted = coop("verify", "chain", "--accept-raft", "--json", home=net.member_home).stdout
     assert json.loads(accepted)["protocol"] == "raft"

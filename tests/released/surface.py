@@ -15,8 +15,9 @@ import json
 import re
 import sys
 from collections.abc import Callable
+from enum import EnumType
 from pathlib import Path
-from typing import Any
+from typing import Any, NewType
 
 from cyclopts import App
 
@@ -223,9 +224,13 @@ OPEN = (
 """The modules that 798e143 offered to Python programs. Later releases add no names from them."""
 
 
+BY_PYTHON = "as Python defines it"
+"""The arguments of an enumeration or a NewType differ between versions of Python, so only its name counts."""
+
+
 def open_modules() -> dict[str, Any]:
     return {
-        f"python {name}.{key}": list_arguments(value)
+        f"python {name}.{key}": BY_PYTHON if isinstance(value, EnumType | NewType) else list_arguments(value)
         for name in OPEN
         for key, value in vars(importlib.import_module(name)).items()
         if not key.startswith("_") and getattr(value, "__module__", None) == name and callable(value)
@@ -265,6 +270,8 @@ def list_positional(kind: str, form: list[Any]) -> list[str]:
 def is_kept(name: str, old: Any, new: Any) -> bool:
     """Return whether calls of the old form still work: no argument is gone, moved or newly required."""
     kind = name.split()[0]
+    if new == BY_PYTHON:
+        return True
     if kind not in ("rpc", "command", "python") or not isinstance(old, list) or not isinstance(new, list):
         return bool(old == new)
     names_before, names_now = ({argument[0] for argument in form} for form in (old, new))

@@ -99,12 +99,7 @@ def verify_receipt(receipt: str = "", /, *, accept_raft: bool = False) -> None:
         state = client.call("tx_get", id=receipt)
         if "legs" in (state["receipt"] or ()):
             return _verify_own_legs(client, state, epochs)
-        raw = "" if state["transaction"] is None else state["transaction"]["raw"]
-        fetch_epochs(client, epochs)
-        context = session.connect().context
-        fetched = fetch_receipt(context, _parse_id(receipt), raw, epochs, accept_raft=accept_raft)
-        assert fetched.proof is not None, "it has been verified"
-        proven = fetched.proof
+        proven = _fetch_proof(_parse_id(receipt), state, epochs, accept_raft=accept_raft)
     else:
         raise Failure(
             _("There is no such receipt."),
@@ -126,6 +121,15 @@ def verify_receipt(receipt: str = "", /, *, accept_raft: bool = False) -> None:
         },
         "\n".join([*explain(proven), tr("The receipt is valid. ") + trust[0], *trust[1:]]),
     )
+
+
+def _fetch_proof(tx_id: TxId, state: dict[str, Any], epochs: EpochChain, *, accept_raft: bool) -> Proven:
+    """Fetch and verify the receipt of a transaction, given what `tx_get` returns for it."""
+    raw = "" if state["transaction"] is None else state["transaction"]["raw"]
+    fetch_epochs(session.client(), epochs)
+    fetched = fetch_receipt(session.connect().context, tx_id, raw, epochs, accept_raft=accept_raft)
+    assert fetched.proof is not None, "a fetched receipt has been verified"
+    return fetched.proof
 
 
 def explain(proven: Proven) -> Iterator[str]:

@@ -25,9 +25,10 @@ def build_environment(home: Path) -> dict[str, str]:
 
 
 @pytest.mark.smoke
-def test_the_quick_start_of_the_readme(tmp_path: Path) -> None:
+def test_the_quick_start_of_the_readme(tmp_path_factory: pytest.TempPathFactory) -> None:
     start, second_terminal = read_quick_start()
-    pay_and_verify(start, second_terminal, ROOT, build_environment(tmp_path))
+    home = tmp_path_factory.mktemp("home")  # Short, because the path of a socket has at most 107 bytes.
+    pay_and_verify(start, second_terminal, ROOT, build_environment(home))
 
 
 def test_the_demo_survives_the_loss_of_a_node_as_the_guide_says(net: LocalNet, tmp_path: Path) -> None:

@@ -40,12 +40,15 @@ def make_repository(folder: Path) -> Path:
 
 
 @pytest.mark.parametrize("source", ["wheel", "git"])
-def test_the_quick_start_runs_from_an_installation_by_pip(release: Path, tmp_path: Path, source: str) -> None:
-    wheels, home = release.with_name("wheels"), tmp_path / "home"
+def test_the_quick_start_runs_from_an_installation_by_pip(
+    release: Path, tmp_path_factory: pytest.TempPathFactory, source: str
+) -> None:
+    # The home is short, because the path of a socket has at most 107 bytes.
+    wheels, home = release.with_name("wheels"), tmp_path_factory.mktemp("home")
     if source == "wheel":
         wanted, origin = [next(wheels.glob("coopd-*.whl"))], "archive_info"
     else:
-        url = f"git+{make_repository(tmp_path / 'repository').as_uri()}"
+        url = f"git+{make_repository(tmp_path_factory.mktemp('repository')).as_uri()}"
         wanted, origin = ["--find-links", fetch_build_wheels(), url], "vcs_info"
     subprocess.run([sys.executable, "-m", "venv", "--without-pip", home / ".venv"], check=True)
     pip = [sys.executable, "-m", "pip", "--python", home / ".venv/bin/python", "install", "--no-compile"]

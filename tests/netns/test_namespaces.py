@@ -1,5 +1,6 @@
 """Namespaces joined by the switch: what passes, what a cut stops, and that nothing is left afterwards."""
 
+import os
 import subprocess
 import sys
 from collections.abc import Iterator
@@ -49,9 +50,10 @@ def ask(net: Namespaces, node: int, target: str, seconds: float) -> str:
     return subprocess.run(command, capture_output=True, text=True, check=True).stdout.strip()
 
 
-def names() -> list[str]:
+def names(pid: int) -> list[str]:
+    """List the namespaces that one process has made; other tests may be making theirs at the same time."""
     listed = subprocess.run(["ip", "netns", "list"], capture_output=True, text=True, check=True).stdout
-    return [line.split()[0] for line in listed.splitlines() if line.startswith(PREFIX)]
+    return sorted(name for name in listed.split() if name.startswith(f"{PREFIX}-{pid}-"))
 
 
 def test_nodes_reach_each_other_until_they_are_cut(net: Namespaces, server: object) -> None:
@@ -74,18 +76,18 @@ def test_nothing_leads_out(net: Namespaces) -> None:
 
 
 def test_nothing_is_left_after_a_failure() -> None:
-    before = names()
+    before = names(os.getpid())
     with pytest.raises(ZeroDivisionError), Namespaces(2):
-        assert len(names()) == len(before) + 2
+        assert len(names(os.getpid())) == len(before) + 2
         raise ZeroDivisionError
-    assert names() == before
+    assert names(os.getpid()) == before
     devices = subprocess.run(["ip", "link"], capture_output=True, text=True, check=True).stdout
     assert "coopdtap" not in devices
 
 
 def test_what_a_killed_run_left_is_swept() -> None:
-    before = names()
     code = "import os, tests.netns.namespaces as n; n.Namespaces(1).__enter__(); os.kill(os.getpid(), 9)"
-    assert subprocess.run([sys.executable, "-c", code], check=False).returncode == -9
+    killed = subprocess.Popen([sys.executable, "-c", code])
+    assert killed.wait() == -9
     sweep()
-    assert names() == before
+    assert names(killed.pid) == []

@@ -17,13 +17,13 @@ from node.backoffice.founding.fingerprint import compute_founding_number
 from node.backoffice.founding.plan import Plan, read_plan
 from node.backoffice.founding.problems import Fault, FoundingRefused
 from node.backoffice.founding.programs import People, Program, make_programs
-from node.backoffice.founding.sections import ENGINES, OFFICES, VERSIONS
+from node.backoffice.founding.sections import ENGINES, OFFICES, VERSIONS_BY_FORM
 from node.backoffice.terms.form import Terms
 from node.common.errors import OperationError, disk_errors
 from node.common.i18n.message import _
 from node.common.i18n.translation import as_message
 from node.common.toml_file import read_toml_file
-from protocol.chain.genesis import Genesis, pin_versions
+from protocol.chain.genesis import Genesis, list_pinned_versions, pin_versions
 from protocol.chain.validators import EpochRecord, Validator, order_validators
 from protocol.errors import Rejected
 from protocol.transition import apply_genesis
@@ -116,7 +116,7 @@ def _assemble(plan: Plan, people: People, programs: Sequence[Program]) -> Genesi
         choose_tree_bits(plan.members),
         plan.utc_offset_seconds,
         plan.trial,
-        pin_versions(tuple([program.value for program in programs]), VERSIONS),
+        pin_versions(tuple([program.value for program in programs]), VERSIONS_BY_FORM[plan.form]),
     )
 
 
@@ -130,7 +130,7 @@ def _find_refused(genesis: Genesis, programs: Sequence[Program]) -> list[Fault]:
     while True:
         try:
             values = tuple([program.value for program in left])
-            apply_genesis(replace(genesis, programs=pin_versions(values, VERSIONS)))
+            apply_genesis(replace(genesis, programs=pin_versions(values, list_pinned_versions(genesis))))
         except Rejected as rejected:
             found = _PROGRAM.fullmatch(rejected.detail)
             if found is None:

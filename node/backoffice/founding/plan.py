@@ -53,6 +53,7 @@ class Plan:
 
     Args:
         file: in which it stands, for the tables that are those of `node/backoffice/terms`.
+        form: the version of the file, which decides the contract versions and the templates.
         members: so many are expected.
         bylaws: name of a file beside founding.toml, or empty.
         officers: `members` or `anybody`: who can hold offices that are for members later on.
@@ -63,6 +64,7 @@ class Plan:
     """
 
     file: TomlFile
+    form: int
     kind: str
     name: str
     chain: str
@@ -95,7 +97,6 @@ def read_plan(file: TomlFile, faults: list[Fault]) -> Plan:
     others = own | {sections.OFFICES, *sections.TABLES, *sections.LISTS}
     top = {name: value for name, value in file.table.items() if name not in others}
     values = read_keys(file, faults, bare, top, sections.TOP.keys)
-    del values["form"]
 
     def read(section: Form) -> dict[str, Any]:
         table = find_table(file, faults, section.name)

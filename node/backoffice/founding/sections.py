@@ -13,44 +13,43 @@ from node.backoffice.terms.governance import ADMISSION, CASHIER, FUND, SECURITY,
 from node.backoffice.terms.notation import Notation, Words, YesNo
 from node.backoffice.terms.products import LOAN, SAVINGS, SHARES
 from node.common.i18n.message import _
-from protocol.builtins import REGISTRY
+from protocol.builtins import LATEST
 from protocol.chain.validators import EngineKind
-from protocol.contracts import opening
-from protocol.contracts.audit import records as audit
 from protocol.contracts.parameters import BY_NAME
-from protocol.contracts.surplus import records as surplus
 from protocol.params import (
     ASSET_DECIMALS_MAX,
     CHAIN_NAME_BYTES_MAX,
     POLICY_LEAVES_MAX,
     SYMBOL_CHARS_MAX,
 )
+from protocol.vm.contract import Versions
 
-FORM: Final = 1
-"""Version of the keys, and of the programs that they give."""
-_IN_VERSION_2: Final = (
-    "auth",
-    "registry",
-    "assets",
-    "members",
-    "treasury",
-    "voting",
-    "shares",
-    "savings",
-    "lending",
-    "security",
-)
-VERSIONS: Final = tuple(
-    sorted(
-        [
-            (opening.CONTRACT.id, 1),
-            (surplus.ID, 1),
-            (audit.ID, 1),
-            *[(REGISTRY.by_name[name].id, 2) for name in _IN_VERSION_2],
-        ]
-    )
-)
-"""Of contracts, with which a chain of this form begins: a later program must make the same bytes."""
+FORM: Final = 2
+"""The form that new founding files get: the version of their keys, and of the programs that they give."""
+_FORM_1: Final = {
+    "auth": 2,
+    "registry": 2,
+    "assets": 2,
+    "members": 2,
+    "treasury": 2,
+    "voting": 2,
+    "shares": 2,
+    "savings": 2,
+    "lending": 2,
+    "security": 2,
+    "opening": 1,
+    "surplus": 1,
+    "audit": 1,
+}
+_FORM_2: Final = {
+    **_FORM_1,
+}
+VERSIONS_BY_FORM: Final[dict[int, Versions]] = {
+    form: tuple(sorted([(LATEST.by_name[name].id, version) for name, version in versions.items()]))
+    for form, versions in ((1, _FORM_1), (2, _FORM_2))
+}
+"""The contract versions with which a chain of each form begins. A released form always gives the same bytes.
+"""
 MEMBERS_MAX: Final = 1_000_000
 """Members that a chain can be founded for."""
 WEEKDAYS: Final = ("monday", "tuesday", "wednesday", "thursday", "friday", "saturday", "sunday")
@@ -65,7 +64,7 @@ def _section(name: str, *keys: tuple[str, Notation, str]) -> Form:
 
 TOP: Final = _section(
     "",
-    ("form", Number(FORM, FORM), "version of this file"),
+    ("form", Number(1, FORM), "version of this file"),
     ("kind", OneOf(KINDS), ", ".join(KINDS)),
     (
         "name",

@@ -6,7 +6,7 @@ from node.backoffice.founding import sections, texts
 from node.backoffice.founding.genesis import Founding
 from node.backoffice.founding.plan import Plan
 from node.backoffice.founding.plan_writer import format_founding
-from node.backoffice.founding.sections import VERSIONS
+from node.backoffice.founding.sections import VERSIONS_BY_FORM
 from node.backoffice.terms.form import Terms, write_terms
 from node.backoffice.terms.notation import Money
 from node.backoffice.terms.products import LOAN, SAVINGS
@@ -107,7 +107,7 @@ def _describe_loan(plan: Plan, terms: Terms) -> Message:
     principal = min(max(EXAMPLE_SHARES * plan.coop.share_price, product.principal_min), product.principal_max)
     count = min(max(EXAMPLE_ROWS, product.rows_min), product.rows_max)
     day = compute_day(Seconds(int(plan.begins.timestamp())), plan.utc_offset_seconds)
-    rows = make_rows(product, principal, count, day, dict(VERSIONS)[LENDING])
+    rows = make_rows(product, principal, count, day, dict(VERSIONS_BY_FORM[plan.form])[LENDING])
     amounts = {
         "principal": principal,
         "interest": sum(row.interest for row in rows),

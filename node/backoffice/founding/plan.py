@@ -19,6 +19,8 @@ from node.common.toml_file import TomlFile
 from protocol.params import BFT_VALIDATORS_MIN, VALIDATORS_MAX
 
 CURRENCY_NUMBER: Final = 1
+NO_COOP: Final = Coop(KINDS[0], (Currency(CURRENCY_NUMBER, "", 0),), 0)
+"""Stands in for the co-op while the keys that define it are read."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -92,15 +94,14 @@ class Plan:
 
 def read_plan(file: TomlFile, faults: list[Fault]) -> Plan:
     """Read a founding file; what is wrong with it is added to the faults, and missing in the plan."""
-    bare = Coop(KINDS[0], (Currency(CURRENCY_NUMBER, "", 0),), 0)
     own = {section.name for section in sections.OWN}
     others = own | {sections.OFFICES, *sections.TABLES, *sections.LISTS}
     top = {name: value for name, value in file.table.items() if name not in others}
-    values = read_keys(file, faults, bare, top, sections.TOP.keys)
+    values = read_keys(file, faults, NO_COOP, top, sections.TOP.keys)
 
     def read(section: Form) -> dict[str, Any]:
         table = find_table(file, faults, section.name)
-        return read_keys(file, faults, bare, table, section.keys, section.name)
+        return read_keys(file, faults, NO_COOP, table, section.keys, section.name)
 
     money = read(sections.CURRENCY)
     offices = find_table(file, faults, sections.OFFICES)
@@ -113,7 +114,7 @@ def read_plan(file: TomlFile, faults: list[Fault]) -> Plan:
         calendar=Calendar(**read(sections.CALENDAR)),
         board=Board(**read(sections.BOARD)),
         operators=Operators(**read(sections.OPERATORS)),
-        offices=read_keys(file, faults, bare, offices, holders, sections.OFFICES),
+        offices=read_keys(file, faults, NO_COOP, offices, holders, sections.OFFICES),
         parameters=read(sections.PARAMETERS),
     )
     _check_people(plan, faults)

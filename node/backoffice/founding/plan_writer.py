@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any, Final
 
 from node.backoffice.founding import sections
-from node.backoffice.founding.plan import CURRENCY_NUMBER
+from node.backoffice.founding.plan import CURRENCY_NUMBER, NO_COOP
 from node.backoffice.terms.context import Coop, Currency
 from node.backoffice.terms.form import LIKE, Form, read_terms, write_terms
 from node.backoffice.terms.governance import CASHIER
@@ -49,10 +49,11 @@ def format_founding(said: dict[str, Any]) -> str:
 
     Raises:
         BadTerms: a table that other contracts know, too, cannot be read.
-        Unreadable: the price of a share cannot be read.
+        Unreadable: the kind, the decimals or the price of a share cannot be read.
     """
-    kind = said["kind"]
-    currency = Currency(CURRENCY_NUMBER, said["currency"]["symbol"], said["currency"]["decimals"])
+    kind = _read_own(sections.TOP, "kind", said)
+    decimals = _read_own(sections.CURRENCY, "decimals", said["currency"])
+    currency = Currency(CURRENCY_NUMBER, said["currency"]["symbol"], decimals)
     shares = {"price": find_usual(kind)["price"], **said.get("shares", {})}
     (price,) = Money().read(shares["price"], Coop(kind, (currency,), 0))
     assert type(price) is int
@@ -68,6 +69,12 @@ def format_founding(said: dict[str, Any]) -> str:
         tables = said.get(name) or [{LIKE: template} for template in list_usual(form.name, kind)]
         parts += [_format_terms(form, table, coop, f"[[{name}]]") for table in tables]
     return "\n".join(parts)
+
+
+def _read_own(section: Form, name: str, said: dict[str, Any]) -> Any:
+    """Read one key as `read_plan` does, which accepts capitals and numbers in quotation marks."""
+    notation = next(key.notation for key in section.keys if key.name == name)
+    return notation.read(said[name], NO_COOP)[0]
 
 
 def _format_own(section: Form, said: dict[str, Any], coop: Coop) -> str:

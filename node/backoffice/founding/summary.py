@@ -1,14 +1,16 @@
 """The summary of a founding in words that a treasurer understands, before anything is made."""
 
+from datetime import timedelta
 from typing import Any
 
 from node.backoffice.founding import sections, texts
 from node.backoffice.founding.genesis import Founding
+from node.backoffice.founding.locale_defaults import find_zone, list_offsets
 from node.backoffice.founding.plan import Plan
 from node.backoffice.founding.plan_writer import format_founding
 from node.backoffice.founding.sections import VERSIONS_BY_FORM
 from node.backoffice.terms.form import Terms, write_terms
-from node.backoffice.terms.notation import Money
+from node.backoffice.terms.notation import Count, Money
 from node.backoffice.terms.products import LOAN, SAVINGS
 from node.common.amounts import format_amount
 from node.common.i18n.dates import say_long_date
@@ -33,12 +35,11 @@ def describe_founding(founding: Founding, language: str) -> list[str]:
     plan = founding.plan
     table = plan.file.table
     shares, cash = table["shares"], table["cashiers"]
-    lines = [texts.BEGINS(name=plan.name, time=_format_time(plan), place=_format_place(plan))]
+    lines = _describe_beginning(plan)
     lines += [texts.TRIAL] if plan.trial else []
     lines += [_describe_operators(founding), _describe_board(plan)]
-    lines.append(
-        texts.SHARES(least=f"{shares['least']:,}", most=f"{shares['most']:,}", price=shares["price"])
-    )
+    least, most = (Count().read(shares[key], plan.coop)[0] for key in ("least", "most"))
+    lines.append(texts.SHARES(least=f"{least:,}", most=f"{most:,}", price=shares["price"]))
     entry_fee = table["admission"]["entry_fee"]
     if any(Money().read(entry_fee, plan.coop)):
         lines.append(texts.ENTRY_FEE(fee=entry_fee))
@@ -66,7 +67,7 @@ def list_unusual(plan: Plan) -> list[tuple[str, str, str]]:
     for section in (*[one.name for one in sections.OWN], *sections.TABLES):
         usual = usual_file.table[section]
         for key, value in plan.file.table[section].items():
-            if key in usual and usual[key] != value:
+            if key in usual and str(usual[key]) != str(value):
                 found.append((f"{section}.{key}", str(value), str(usual[key])))
     return found
 
@@ -76,6 +77,25 @@ def _select_asked(plan: Plan) -> dict[str, Any]:
     table = plan.file.table
     asked = {"kind": table["kind"], "currency": table["currency"], "board": table["board"]}
     return {**asked, "operators": table["operators"], "calendar": table["calendar"]}
+
+
+def _describe_beginning(plan: Plan) -> list[Message]:
+    """Say when the chain begins, and warn if its days would not be those of the co-op's time zone.
+
+    This is a warning and not a fault, because every founder's machine must accept the same file, whichever
+    time zone database it has.
+    """
+    zone, offset = find_zone(plan.calendar.zone), timedelta(seconds=plan.utc_offset_seconds)
+    utc = f"UTC{plan.begins:%z}"
+    utc = f"{utc[:6]}:{utc[6:8]}"
+    is_local = zone is not None and plan.begins.astimezone(zone).utcoffset() == offset
+    lines = [
+        texts.BEGINS(name=plan.name, time=_format_time(plan), place=_format_place(plan) if is_local else utc)
+    ]
+    if zone is not None and offset not in list_offsets(zone, plan.begins.year):
+        midnight = plan.begins.replace(hour=0, minute=0).astimezone(zone)
+        lines.append(texts.OTHER_OFFSET(offset=utc, place=_format_place(plan), time=f"{midnight:%H:%M}"))
+    return lines
 
 
 def _describe_operators(founding: Founding) -> Message:

@@ -29,6 +29,10 @@ NOT_THAT_WORD: Final = _("That word does not match; check what you wrote down.")
 
 # The summary
 BEGINS: Final = _("{name}, from {time}, {place} time")
+OTHER_OFFSET: Final = _(
+    "Warning: begins has the offset {offset}, which {place} does not use. Every day of the books will end at "
+    "{time} local time, and this can never be changed. If that is not intended, correct begins."
+)
 TRIAL: Final = _("This is a test chain: never use it for real money.")
 ONE_OPERATOR: Final = _(
     "One operator runs the ledger: {name}. While that machine is down, the co-op cannot do business."

@@ -22,6 +22,7 @@ from node.backoffice.founding.plan_writer import find_lost, format_founding
 from node.backoffice.founding.problems import Fault, FoundingRefused
 from node.backoffice.founding.summary import describe_founding
 from node.backoffice.terms.form import BadTerms, describe_problems
+from node.backoffice.terms.notation import Unreadable
 from node.cli.found_output import accept, check, failure_of_founding, show_founding
 from node.cli.operator.found_questions import Said, prompt_coop
 from node.cli.operator.target_node import own_secrets
@@ -32,6 +33,7 @@ from node.common.failure import Exit, Failure
 from node.common.files import write_whole
 from node.common.i18n.message import _
 from node.common.i18n.shared_messages import NOTHING_WRITTEN
+from node.common.i18n.translation import as_message
 from node.common.parsing import read_text_file
 from node.common.toml_file import read_toml_file
 from node.wallet.keyring import Keyring
@@ -88,6 +90,12 @@ def _fill_up(known: dict[str, Any]) -> str:
         text = format_founding(known)
     except BadTerms as bad:
         why = describe_problems(bad.problems)
+        raise Failure(NOTHING_WRITTEN, why, _("correct it"), "found.value") from None
+    except Unreadable as wanted:
+        why = _(
+            "the kind, the decimals or the share price cannot be read; expected {wanted}.",
+            wanted=as_message(wanted),
+        )
         raise Failure(NOTHING_WRITTEN, why, _("correct it"), "found.value") from None
     except KeyError as missing:
         raise Failure(

@@ -34,7 +34,7 @@ def read(folder: Path, /, *, only: Only | None = None, private: bool = False, gi
     The exit code is 0 if the files are ready, 1 if there are problems and 6 if there are open questions.
 
     Args:
-        folder: Directory with the files as they were saved: .xlsx, .csv, .tsv, .txt.
+        folder: Directory with the files as they were saved: .xlsx, .xls, .csv, .tsv, .txt.
         only: Read only one kind of record, without control totals.
         private: Show cell references, but no names or cell contents.
         given: What is known ahead of the files.

@@ -14,7 +14,7 @@ from node.backoffice.importer.parsing.findings import CellRef, Choice, Finding
 from node.backoffice.importer.parsing.layout import Layout
 from node.backoffice.importer.parsing.numbers import is_damaged, split_number
 from node.backoffice.importer.parsing.questions import Findings
-from node.backoffice.importer.parsing.sheets import Cell, get_cell, name_cell, show
+from node.backoffice.importer.parsing.sheets import UNCALCULATED, Cell, get_cell, name_cell, show
 from node.backoffice.importer.parsing.synonyms import Meaning, fold
 from node.common.i18n.message import _
 
@@ -45,6 +45,10 @@ MONEY: Final = frozenset((
     "account.balance", "fund.paid", "fund.balance", "line.amount", "line.spent", "total",
 ))  # fmt: skip
 AMOUNTS: Final = MONEY | {"shares.count"}
+_CREDITS: Final = (
+    "savings.", "shares.", "member.", "entry.", "fund.", "account.credit", "loan.repaid",
+    "loan.principal_paid", "row.principal_paid", "row.interest_paid",
+)  # fmt: skip
 
 _PERSON: Final = ("member.number", "member.name", "member.last", "member.first", "member.middle")
 _SECURITY: Final = ("guarantor", "collateral")
@@ -102,6 +106,12 @@ class Column:
     heading: str
     field: str
     name: str = ""
+
+    def holds_credits(self, kind: Kind) -> bool:
+        """Return whether an amount marked Cr is positive here, as what members own or have paid is."""
+        return self.field.startswith(_CREDITS) or (
+            self.field == "total" and kind in (Kind.MEMBERS, Kind.SAVINGS)
+        )
 
 
 def assign_columns(
@@ -198,6 +208,8 @@ class _Candidates:
     def holds_amounts(self, at: int) -> bool:
         """Return whether a column holds numbers that may be money: no days, telephone numbers or ids."""
         cells = [cell for cell in self._samples[at] if not is_damaged(cell)]
+        if not cells:
+            return UNCALCULATED in self._samples[at]
         numbers = [
             one for cell in cells if (one := split_number(show(cell))) and not self._is_other_number(cell)
         ]

@@ -9,6 +9,7 @@ from node.backoffice.importer.parsing.findings import CellRef, Choice, Finding, 
 from node.backoffice.importer.parsing.questions import Findings
 from node.backoffice.importer.parsing.sheets import Sheet, Unreadable
 from node.backoffice.importer.parsing.text_files import list_encodings, read_text
+from node.backoffice.importer.parsing.workbook_checks import check_formulas, drop_lookup_sheets
 from node.common.i18n.message import _
 from node.common.i18n.shared_messages import SENTENCE_ABOUT
 from node.common.i18n.translation import as_message
@@ -24,6 +25,8 @@ _NOT_INPUT: Final = re.compile(
 )
 """What we write into the folder ourselves, and what systems and office programs leave there."""
 _OLD_OFFICE: Final = b"\xd0\xcf\x11\xe0"
+_ZIP: Final = b"PK\x03\x04"
+_START_BYTES: Final = 4_096
 
 
 def is_input(name: str) -> bool:
@@ -70,24 +73,38 @@ def load_sheets(folder: Path, inquiry: Findings, head: int | None = None) -> Ite
             inquiry.has_gaps = True
 
 
+def is_workbook(data: bytes) -> bool:
+    """Return whether a file begins as an xlsx or xls workbook does."""
+    return data.startswith((_ZIP, _OLD_OFFICE))
+
+
+def open_workbook(name: str, data: bytes, head: int | None = None) -> list[Sheet]:
+    """Return the sheets of an xlsx or xls workbook; the content tells which it is, and not the name.
+
+    Raises:
+        Unreadable: it is damaged, encrypted or too large.
+    """
+    if data.startswith(_OLD_OFFICE):
+        from node.backoffice.importer.parsing.old_workbooks import read_old_workbook
+
+        return read_old_workbook(name, data, head)
+    from node.backoffice.importer.parsing.workbooks import read_workbook
+
+    return read_workbook(name, data, head)
+
+
 def _load(path: Path, name: str, inquiry: Findings, head: int | None) -> list[Sheet]:
     suffix = path.suffix.lower()
-    if suffix not in (*_TEXTS, ".xlsx") or not path.is_file():
+    if suffix not in (*_TEXTS, ".xlsx", ".xls") or not path.is_file():
         raise _other_kind()
     data = _read_bytes(path)
-    if data.startswith(_OLD_OFFICE):
-        raise Unreadable(
-            "file.kind",
-            _(
-                "it is password-protected, or is an old .xls file; open it and save it as .xlsx without a "
-                "password"
-            ),
-        )
-    if suffix == ".xlsx" or data.startswith(b"PK\x03\x04"):
-        from node.backoffice.importer.parsing.workbooks import read_workbook
-
-        return read_workbook(name, data, head)
-    if data.startswith(b"%PDF"):
+    if suffix == ".xlsx" or is_workbook(data):
+        sheets = open_workbook(name, data, head)
+        check_formulas(name, sheets, inquiry)
+        return drop_lookup_sheets(name, sheets, inquiry)
+    # Many systems export a web page, or text with tabs, under the name of a workbook.
+    is_tabbed = b"\t" in data[:_START_BYTES] and not re.match(rb"[^\w<]*<", data[:_START_BYTES])
+    if data.startswith(b"%PDF") or (suffix == ".xls" and not is_tabbed):
         raise _other_kind()
     encoding = _choose_encoding(name, data, inquiry)
     if encoding is None:
@@ -127,7 +144,8 @@ def _other_kind() -> Unreadable:
     return Unreadable(
         "file.kind",
         _(
-            "only .csv, .tsv, .txt and .xlsx files can be read; open it and save it as .xlsx or .csv, or "
-            "remove it from the folder"
+            "only Excel workbooks (.xlsx, .xls) and text (.csv, .tsv, .txt) can be read; open it and save it "
+            "as "
+            ".xlsx or .csv, or remove it from the folder"
         ),
     )

@@ -1,11 +1,12 @@
 """A sheet of cells, as a text file or a workbook gives it."""
 
+import re
 import unicodedata
 from dataclasses import dataclass, field
 from datetime import date
 from typing import Final
 
-from node.backoffice.importer.parsing.findings import CellRef
+from node.backoffice.importer.parsing.findings import CellRef, printable
 from node.common.i18n.message import Message, _
 
 Cell = str | int | float | date | None
@@ -15,6 +16,8 @@ Row = list[Cell]
 ROWS_MAX: Final = 300_000
 """Rows of a sheet that hold something."""
 COLUMNS_MAX: Final = 256
+UNCALCULATED: Final = "="
+"""Stands for a formula whose result is missing or cannot be trusted."""
 
 
 class Unreadable(Exception):
@@ -24,6 +27,20 @@ class Unreadable(Exception):
         super().__init__(text)
         self.code = code
         self.text = text
+
+
+@dataclass(slots=True)
+class Formulas:
+    """How many formulas have no usable result, the result 0 or an empty text, and any other result."""
+
+    uncalculated: int = 0
+    blank: int = 0
+    filled: int = 0
+
+    def count(self, *, is_blank: bool) -> None:
+        """Count a formula that has a result."""
+        self.blank += is_blank
+        self.filled += not is_blank
 
 
 @dataclass(slots=True)
@@ -46,6 +63,7 @@ class Sheet:
     is_1904: bool = False
     encoding: str = ""
     separator: str = ""
+    formulas: Formulas = field(default_factory=Formulas)
 
     def add(self, number: int, row: Row) -> None:
         """Add a row that holds something.
@@ -53,14 +71,34 @@ class Sheet:
         Raises:
             Unreadable: `file.size`.
         """
-        if len(self.rows) >= ROWS_MAX or len(row) > COLUMNS_MAX:
+        if len(row) > COLUMNS_MAX:
+            raise self.refuse_wide(name_cell(len(row) - 1, number))
+        if len(self.rows) >= ROWS_MAX:
             raise too_many_cells()
         self.rows.append(row)
         self.numbers.append(number)
 
+    def refuse_wide(self, cell: str) -> Unreadable:
+        """Return the refusal of a cell to the right of the last column that is read."""
+        text = _(
+            "cell {cell} is filled, but at most {columns} columns are read; clear it, or split the sheet",
+            cell=printable(f"{self.name}!{cell[:20]}" if self.name else cell),
+            columns=COLUMNS_MAX,
+        )
+        return Unreadable("file.size", text)
+
     def place(self, *, cells: tuple[str, ...] = (), rows: tuple[int, ...] = ()) -> CellRef:
         """Return a place on this sheet."""
         return CellRef(self.file, self.name if self.is_named else "", cells, rows)
+
+
+def list_filled(sheets: list[Sheet]) -> list[Sheet]:
+    """Return the sheets of a workbook that hold something, and mark those whose name helps to find them."""
+    filled = [sheet for sheet in sheets if sheet.rows]
+    for sheet in filled:
+        is_default = re.fullmatch(r"(Sheet|工作表) ?\d*", sheet.name)
+        sheet.is_named = len(filled) > 1 or not (is_default or sheet.name == sheet.file.rpartition(".")[0])
+    return filled
 
 
 def too_many_cells() -> Unreadable:

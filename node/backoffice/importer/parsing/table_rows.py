@@ -10,7 +10,7 @@ from node.backoffice.importer.parsing.account_classes import AccountClasses
 from node.backoffice.importer.parsing.column_fields import AMOUNTS, IGNORE, MONEY, OPEN, Column, Kind
 from node.backoffice.importer.parsing.findings import Choice, Finding
 from node.backoffice.importer.parsing.numbers import compute_units, is_damaged, is_number, split_number
-from node.backoffice.importer.parsing.sheets import Row, format_row, get_cell, name_cell, show
+from node.backoffice.importer.parsing.sheets import UNCALCULATED, Row, format_row, get_cell, name_cell, show
 from node.backoffice.importer.parsing.synonyms import fold
 from node.backoffice.importer.parsing.typed_table import Table
 from node.common.i18n.message import _
@@ -223,7 +223,7 @@ class _Sorter:
 
     def _may_be_sum(self, row: Row, filled: list[int], is_last: bool) -> bool:
         """Return whether amounts without any label are a total: at the end, or where they are the sums."""
-        if not all(is_number(row[at]) or row[at] == "=" for at in filled):
+        if not all(is_number(row[at]) or row[at] == UNCALCULATED for at in filled):
             return False
         rows, first = self._table.rows, self._count_above_total()
         is_near = 1 < len(rows) - first <= _SUBTOTAL_ROWS

@@ -8,6 +8,7 @@ from typing import Final
 
 from node.backoffice.importer.parsing.account_classes import AccountClasses
 from node.backoffice.importer.parsing.findings import Choice, Finding
+from node.backoffice.importer.parsing.numbers import split_number
 from node.backoffice.importer.parsing.product_names import choose_product, read_products
 from node.backoffice.importer.parsing.sheets import get_cell
 from node.backoffice.importer.parsing.table_rows import SortedRows, compare_totals
@@ -127,10 +128,10 @@ def _read_balances(table: Table) -> list[int]:
     debit, credit, balance = (table.find(f"account.{name}") for name in ("debit", "credit", "balance"))
     is_closing = debit is not None and re.match("(?i)closing|期末", debit.heading) is not None
     if balance and not is_closing and (not (debit and credit) or table.find("account.earlier")):
-        sides = table.texts(table.find("account.side"))
+        sides, written = table.texts(table.find("account.side")), map(split_number, table.texts(balance))
         return [
-            (amount or 0) * (-1 if _CREDIT.match(side) else 1)
-            for amount, side in zip(table.amounts(balance), sides, strict=True)
+            (amount or 0) * (-1 if _CREDIT.match(side) and not (number and number.has_side) else 1)
+            for amount, side, number in zip(table.amounts(balance), sides, written, strict=True)
         ]
     balances = [
         (one or 0) - (other or 0)

@@ -211,7 +211,7 @@ class Table:
         cells = [get_cell(row, index) for row in (*self.rows, *self.aside.values())]
         distinct = dict.fromkeys(cells)
         written = {cell: split_number(cell) for cell in distinct if isinstance(cell, str)}
-        if column.field.startswith(("savings.", "shares.", "member.")):  # What members own is a credit.
+        if column.holds_credits(self.kind):
             written |= {
                 cell: one._replace(is_negative=not one.is_negative)
                 for cell, one in written.items()

@@ -1,53 +1,54 @@
 """Read the values of an xlsx workbook. Formulas never run; macros, links and pictures are not opened.
 
 The cells are read with expat, since openpyxl takes over twice as long for them and gives a formula that
-was never computed as an empty cell. openpyxl says which number formats are dates.
+was never computed as an empty cell.
 """
 
 import io
 import posixpath
-import re
 import zipfile
 import zlib
 from collections.abc import Callable
 from contextlib import suppress
-from typing import Final, NamedTuple
+from typing import Final
 from xml.parsers import expat
 
-from openpyxl.styles.numbers import BUILTIN_FORMATS, is_date_format
-
-from node.backoffice.importer.parsing.dates import from_serial
+from node.backoffice.importer.parsing.cell_formats import (
+    STANDARD_FORMATS,
+    Style,
+    clean_text,
+    convert_number,
+    convert_text,
+    read_style,
+)
 from node.backoffice.importer.parsing.sheets import (
     COLUMNS_MAX,
+    UNCALCULATED,
     Cell,
     Row,
     Sheet,
     Unreadable,
+    list_filled,
     name_cell,
-    too_many_cells,
 )
 from node.common.i18n.message import _
 
 UNPACKED_BYTES_MAX: Final = 400_000_000
+INDEX_BYTES_MAX: Final = 4_000_000
+"""Of each part that holds no cells: the list of sheets, the links between parts, and the styles."""
 
 _COLUMNS: Final = {name_cell(column): column for column in range(COLUMNS_MAX)}
-_ASIAN_DATE_FORMATS: Final = (*range(27, 32), 36, *range(50, 55), 57, 58)
-_EXACT: Final = 10**15
-"""From here on a spreadsheet has lost digits."""
-_ESCAPED: Final = re.compile(r"_x(00[01][0-9A-Fa-f])_|[\ufeff\u200b\u200e\u200f\u202a\u202c\u2060]")
+_READ: Final = frozenset((
+    "Relationship", "workbookPr", "calcPr", "sheet", "numFmt", "cellXfs", "cellStyleXfs", "cellStyles",
+    "dxfs", "xf", "alignment",
+))  # fmt: skip
+"""The elements that matter in the parts that hold no cells."""
 _DAMAGE: Final = (
     zipfile.BadZipFile, zlib.error, expat.ExpatError, EOFError, LookupError, ValueError, RuntimeError,
     OSError,
 )  # fmt: skip
 
 Attributes = dict[str, str]
-
-
-class _Style(NamedTuple):
-    is_date: bool = False
-    is_percent: bool = False
-    zeros: int = 0
-    indent: int = 0
 
 
 class _Enough(Exception):
@@ -84,29 +85,32 @@ def read_workbook(file: str, data: bytes, head: int | None = None) -> list[Sheet
 def _read_sheets(file: str, archive: zipfile.ZipFile, head: int | None) -> list[Sheet]:
     book = dict(_read_links(archive, "").values())["officeDocument"]
     links = _read_links(archive, book)
-    parts, elements = dict(links.values()), _list_elements(archive, book)
+    parts = {kind: path for kind, path in links.values() if _find_part(archive, path)}
+    elements = _list_elements(archive, book)
     is_1904 = any(one.get("date1904") in ("1", "true") for _, one in elements)
+    calculation = next((one for name, one in elements if name == "calcPr"), {})
     styles = _read_styles(_list_elements(archive, parts["styles"])) if "styles" in parts else {}
-    strings = _Cells(Sheet(file), [], {}, None)
+    strings = _Cells(Sheet(file), [], {}, None, {})
     if "sharedStrings" in parts:
         strings.read(archive, parts["sharedStrings"])
     sheets, seen = [], set()
     for entry in (one for name, one in elements if name == "sheet"):
         kind, path = links[next(value for key, value in entry.items() if key.endswith(":id"))]
-        if kind == "worksheet" and path not in seen:
-            seen.add(path)
+        if kind == "worksheet" and path.lower() not in seen:
+            seen.add(path.lower())
             sheet = Sheet(
                 file, entry["name"], is_hidden=entry.get("state", "visible") != "visible", is_1904=is_1904
             )
-            _Cells(sheet, strings.strings, styles, head).read(archive, path)
+            _Cells(sheet, strings.strings, styles, head, calculation).read(archive, path)
             sheets.append(sheet)
-    sheets = [sheet for sheet in sheets if sheet.rows]
-    for sheet in sheets:
-        says_nothing = sheet.name == file.rpartition(".")[0] or re.fullmatch(
-            r"(Sheet|工作表) ?\d*", sheet.name
-        )
-        sheet.is_named = len(sheets) > 1 or not says_nothing
-    return sheets
+    return list_filled(sheets)
+
+
+def _find_part(archive: zipfile.ZipFile, path: str) -> zipfile.ZipInfo | None:
+    """Return a part by its name, in which case does not count."""
+    with suppress(KeyError):
+        return archive.getinfo(path)
+    return next((one for one in archive.infolist() if one.filename.lower() == path.lower()), None)
 
 
 def _make_parser(start: Callable[[str, Attributes], None]) -> "expat.XMLParserType":
@@ -130,10 +134,19 @@ def _list_elements(archive: zipfile.ZipFile, path: str) -> list[tuple[str, Attri
     elements: list[tuple[str, Attributes]] = []
 
     def start(name: str, attributes: Attributes) -> None:
-        if attributes or name.endswith(("xf", "Xfs")):
-            elements.append((name.rpartition(":")[2], attributes))
+        if (local := name.rpartition(":")[2]) in _READ:
+            elements.append((local, attributes))
 
-    with archive.open(path) as part:
+    entry = _find_part(archive, path)
+    if entry and entry.file_size > INDEX_BYTES_MAX:
+        raise Unreadable(
+            "file.size",
+            _(
+                "its styles or its list of sheets take more than {most:,} bytes; save its sheets as CSV",
+                most=INDEX_BYTES_MAX,
+            ),
+        )
+    with archive.open(entry or path) as part:
         _make_parser(start).ParseFile(part)
     return elements
 
@@ -151,10 +164,10 @@ def _read_links(archive: zipfile.ZipFile, path: str) -> dict[str, tuple[str, str
     }
 
 
-def _read_styles(elements: list[tuple[str, Attributes]]) -> dict[str, _Style]:
+def _read_styles(elements: list[tuple[str, Attributes]]) -> dict[str, Style]:
     """Return the styles that change what a cell says, by their number."""
-    formats = dict(BUILTIN_FORMATS) | dict.fromkeys(_ASIAN_DATE_FORMATS, "yyyy-mm-dd")
-    styles: list[_Style] = []
+    formats = dict(STANDARD_FORMATS)
+    styles: list[Style] = []
     section = ""
     for name, one in elements:
         if name in ("cellXfs", "cellStyleXfs", "cellStyles", "dxfs"):
@@ -162,21 +175,31 @@ def _read_styles(elements: list[tuple[str, Attributes]]) -> dict[str, _Style]:
         elif name == "numFmt" and not section:
             formats[int(one["numFmtId"])] = one.get("formatCode", "")
         elif name == "xf" and section == "cellXfs":
-            code = formats.get(int(one.get("numFmtId", 0)), "")
-            is_percent = "%" in re.sub(r'"[^"]*"|\\.', "", code)
-            styles.append(
-                _Style(is_date_format(code), is_percent, len(code) if re.fullmatch("0{2,20}", code) else 0)
-            )
+            styles.append(read_style(formats.get(int(one.get("numFmtId", 0)), "")))
         elif name == "alignment" and section == "cellXfs":
-            styles[-1] = styles[-1]._replace(indent=min(int(one.get("indent", 0)), 20))
+            styles[-1] = styles[-1].indented(int(one.get("indent", 0)))
     return {str(number): style for number, style in enumerate(styles) if any(style)}
 
 
 class _Cells:
-    """The parser of one sheet, or of the strings that all sheets share."""
+    """The parser of one sheet, or of the strings that all sheets share.
 
-    def __init__(self, sheet: Sheet, strings: list[str], styles: dict[str, _Style], head: int | None) -> None:
+    Args:
+        calculation: the workbook's settings. With manual calculation, any stored result may be out of date.
+            Programs that do not calculate ask for a calculation on opening, and store 0 as a placeholder.
+    """
+
+    def __init__(
+        self,
+        sheet: Sheet,
+        strings: list[str],
+        styles: dict[str, Style],
+        head: int | None,
+        calculation: Attributes,
+    ) -> None:
         self.strings = strings
+        self._is_manual = calculation.get("calcMode") == "manual"
+        self._has_placeholders = calculation.get("fullCalcOnLoad") in ("1", "true")
         self._sheet, self._styles, self._head = sheet, styles, head
         self._number, self._column = 0, -1
         self._row: Row = []
@@ -189,7 +212,7 @@ class _Cells:
         parser = _make_parser(self._start)
         parser.EndElementHandler = self._end
         parser.CharacterDataHandler = self._text.append
-        with archive.open(path) as part, suppress(_Enough):
+        with archive.open(_find_part(archive, path) or path) as part, suppress(_Enough):
             parser.ParseFile(part)
 
     def _start(self, name: str, attributes: Attributes) -> None:
@@ -213,7 +236,7 @@ class _Cells:
             if len(self._sheet.rows) == self._head:
                 raise _Enough
         elif name == "si":
-            self.strings.append(_clean("".join(self._value)))
+            self.strings.append(clean_text("".join(self._value)))
             self._value.clear()
         elif name == "f":
             self._is_formula = True
@@ -230,7 +253,7 @@ class _Cells:
         if cell is not None:
             gap = self._column - len(self._row)
             if self._column >= COLUMNS_MAX:
-                raise too_many_cells()
+                raise self._sheet.refuse_wide(place or name_cell(self._column, self._number))
             if gap < 0:
                 raise ValueError("cells out of order")
             self._row += [None] * gap
@@ -238,24 +261,15 @@ class _Cells:
 
     def _convert(self, text: str) -> Cell:
         kind, style = self._cell.get("t", "n"), self._styles.get(self._cell.get("s", "0"))
+        if self._is_formula:
+            if self._is_manual or (self._has_placeholders and text == "0") or not (text or kind == "str"):
+                self._sheet.formulas.uncalculated += 1
+                return UNCALCULATED
+            self._sheet.formulas.count(is_blank=text in ("", "0"))
         if not text:
-            return "=" if self._is_formula and kind != "str" else None
+            return None
         if kind == "b":
             return "TRUE" if text == "1" else "FALSE"
         if kind != "n":
-            text = self.strings[int(text)] if kind == "s" else _clean(text)
-            return " " * style.indent + text if style and text else text or None
-        number = float(text)
-        if not abs(number) < _EXACT:
-            return f"{number:.14E}"
-        if style and style.is_date:
-            return from_serial(number, self._sheet.is_1904) or number
-        if style and style.is_percent:
-            return f"{number * 100:.15G}%"
-        if not number.is_integer():
-            return number
-        return f"{int(number):0{style.zeros}}" if style and style.zeros else int(number)
-
-
-def _clean(text: str) -> str:
-    return _ESCAPED.sub(lambda found: " " if found[1] else "", text).rstrip()
+            return convert_text(self.strings[int(text)] if kind == "s" else clean_text(text), style)
+        return convert_number(float(text), style, self._sheet.is_1904)

@@ -4,6 +4,7 @@ import csv
 import io
 import json
 import shutil
+import zipfile
 from dataclasses import replace
 from datetime import date
 from pathlib import Path
@@ -88,6 +89,15 @@ def write_xlsx(path, tables, change=None):
     if change:
         change(book)
     book.save(path)
+
+
+def rewrite(path, change, rename=str):
+    """Change the parts of a workbook, and their names."""
+    with zipfile.ZipFile(path) as archive:
+        parts = {name: archive.read(name) for name in archive.namelist()}
+    with zipfile.ZipFile(path, "w", zipfile.ZIP_DEFLATED) as archive:
+        for name, data in parts.items():
+            archive.writestr(rename(name), change(name, data))
 
 
 class Folder:

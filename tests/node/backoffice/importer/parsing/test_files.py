@@ -10,17 +10,9 @@ from node.backoffice.importer.parsing.reader import read_books
 from node.backoffice.importer.parsing.result_summary import describe_reading
 from node.common.errors import OperationError
 from tests.bench.old_books_folder import write_workbook
-from tests.node.backoffice.importer.parsing.folders import GIVEN, MEMBERS, found, is_open, write_xlsx
+from tests.node.backoffice.importer.parsing.folders import GIVEN, MEMBERS, found, is_open, rewrite, write_xlsx
 
 ROWS = [line.split(",") for line in MEMBERS.split("\n") if line]
-
-
-def rewrite(path, change):
-    with zipfile.ZipFile(path) as archive:
-        parts = {name: archive.read(name) for name in archive.namelist()}
-    with zipfile.ZipFile(path, "w", zipfile.ZIP_DEFLATED) as archive:
-        for name, data in parts.items():
-            archive.writestr(name, change(name, data))
 
 
 @pytest.mark.parametrize(

@@ -1,0 +1,106 @@
+"""Read the values of an xls workbook, the format of Excel 97 to 2003. Formulas and macros never run."""
+
+import io
+import struct
+from collections.abc import Iterator
+from typing import Any, Final
+
+import xlrd
+from xlrd.compdoc import CompDoc
+
+from node.backoffice.importer.parsing.cell_formats import (
+    STANDARD_FORMATS,
+    Style,
+    clean_text,
+    convert_number,
+    convert_text,
+    read_style,
+)
+from node.backoffice.importer.parsing.sheets import Cell, Formulas, Sheet, Unreadable, list_filled
+from node.common.i18n.message import _
+
+# Records of the format, by their names in its specification [MS-XLS].
+_FORMULA: Final = 0x0006
+_UNCALCED: Final = 0x005E
+_RESULT: Final = slice(6, 14)
+_EMPTY_TEXT: Final = (b"\x03", b"\xff\xff")
+"""How the result of a formula begins and ends when it is an empty text."""
+
+
+def read_old_workbook(file: str, data: bytes, head: int | None = None) -> list[Sheet]:
+    """Return the sheets of a workbook.
+
+    Args:
+        head: read only so many rows of each.
+
+    Raises:
+        Unreadable: it is encrypted or damaged.
+    """
+    try:
+        with xlrd.open_workbook(
+            file_contents=data, logfile=io.StringIO(), formatting_info=True, on_demand=True, ragged_rows=True
+        ) as book:
+            styles = [_read_style(book, one) for one in book.xf_list]
+            sheets = list_filled([_read_sheet(file, book, at, styles, head) for at in range(book.nsheets)])
+        if sheets:
+            sheets[0].formulas = _count_formulas(data)
+    except Exception:  # On a damaged file xlrd fails with errors of any type, and even with assertions.
+        raise Unreadable(
+            "file.kind",
+            _("it is password-protected or damaged; open it and save it as .xlsx without a password"),
+        ) from None
+    return sheets
+
+
+def _read_style(book: Any, style: Any) -> Style:
+    code = STANDARD_FORMATS.get(style.format_key, "")
+    if own := book.format_map.get(style.format_key):
+        code = own.format_str or code
+    return read_style(code).indented(style.alignment.indent_level)
+
+
+def _read_sheet(file: str, book: Any, index: int, styles: list[Style], head: int | None) -> Sheet:
+    source = book.sheet_by_index(index)
+    sheet = Sheet(file, source.name, is_hidden=bool(source.visibility), is_1904=bool(book.datemode))
+    for at in range(source.nrows):
+        row = [_convert(cell, styles, sheet.is_1904) for cell in source.row(at)]
+        while row and row[-1] is None:
+            row.pop()
+        if row:
+            sheet.add(at + 1, row)
+        if len(sheet.rows) == head:
+            break
+    book.unload_sheet(index)
+    return sheet
+
+
+def _convert(cell: Any, styles: list[Style], is_1904: bool) -> Cell:
+    if cell.ctype == xlrd.XL_CELL_TEXT:
+        return convert_text(clean_text(cell.value), styles[cell.xf_index])
+    if cell.ctype in (xlrd.XL_CELL_NUMBER, xlrd.XL_CELL_DATE):
+        return convert_number(float(cell.value), styles[cell.xf_index], is_1904)
+    if cell.ctype == xlrd.XL_CELL_BOOLEAN:
+        return "TRUE" if cell.value else "FALSE"
+    if cell.ctype == xlrd.XL_CELL_ERROR:
+        return str(xlrd.error_text_from_code[cell.value])
+    return None
+
+
+def _count_formulas(data: bytes) -> Formulas:
+    """Count the formulas of all sheets, which xlrd does not tell from other cells."""
+    formulas, is_stale = Formulas(), False
+    for kind, record in _list_records(data):
+        is_stale |= kind == _UNCALCED
+        if kind == _FORMULA:
+            result = record[_RESULT]
+            formulas.count(is_blank=not any(result) or (result[:1], result[-2:]) == _EMPTY_TEXT)
+    return Formulas(blank=formulas.blank + formulas.filled) if is_stale else formulas
+
+
+def _list_records(data: bytes) -> Iterator[tuple[int, bytes]]:
+    document = CompDoc(data, logfile=io.StringIO())
+    stream, at = document.get_named_stream("Workbook") or document.get_named_stream("Book"), 0
+    while at + 4 <= len(stream):
+        kind, size = struct.unpack_from("<HH", stream, at)
+        yield kind, stream[at + 4 : at + 4 + size]
+        at += 4 + size

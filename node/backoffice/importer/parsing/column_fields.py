@@ -331,10 +331,8 @@ class _Candidates:
         for at, meanings in self.meanings.items():
             if any(one.field == "account.name" for one in meanings):
                 names = {show(cell) for cell in self._samples[at]}
-                found = {classes.find(name, side) for name in names for side in (1, -1)} - {None}
-                if len(found) > 2 and sum(
-                    any(classes.find(name, side) for side in (1, -1)) for name in names
-                ) * 2 > len(names):
+                found = list(filter(None, map(classes.guess, names)))
+                if len(set(found)) > 2 and len(found) * 2 > len(names):
                     return True
         return False
 

@@ -79,9 +79,8 @@ class Findings:
             value: may change from export to export; then the answer still holds, and that is told.
             key: stands in the id for cells and rows.
         """
-        topic = repr((finding.code, about))
-        self._topics[topic] += 1
-        subject = f"#{_digest((topic, self._topics[topic]))}.{_digest(value)}"
+        subject = f"{self._make_topic(finding, about)}.{_digest(value)}"
+        self._topics[repr((finding.code, about))] += 1
         question = Question(
             *(finding.code, finding.place, finding.text, finding.shown, finding.facts),
             *(self._make_id(finding, key), subject, tuple(choices), amounts or {}, others),
@@ -93,20 +92,31 @@ class Findings:
             self.answered.append(question.with_answer(answer))
         return answer
 
+    def recall(self, finding: Finding, choices: Sequence[Choice], about: object) -> Answer | None:
+        """Return the answer to a question that need not be asked now, if it has one."""
+        if self._find_key(self._make_topic(finding, about), _name_question(finding, "")) is None:
+            return None
+        return self.ask(finding, choices, about)
+
+    def _make_topic(self, finding: Finding, about: object) -> str:
+        topic = repr((finding.code, about))
+        return f"#{_digest((topic, self._topics[topic] + 1))}"
+
+    def _find_key(self, topic: str, question_id: str) -> str | None:
+        """Return the key of an answer: by its subject, or by its place if it was entered by hand."""
+        answers, key = self._answers, self._keys.get(topic)
+        if key not in answers.by_id:
+            key = None if question_id in answers.subjects else question_id
+        return key if key in answers.by_id else None
+
     def _make_id(self, finding: Finding, key: str) -> str:
-        place = finding.place
-        parts = [str(part) for part in place.cells or place.rows]
-        key = key or (",".join(parts) if len(parts) <= _IN_ID else f"{parts[0]}..{parts[-1]}")
-        short = f"{finding.code} {'!'.join(filter(None, (place.file, key)))}".strip()
+        short = _name_question(finding, key)
         self._ids[short] += 1
         return short if self._ids[short] == 1 else f"{short} ({self._ids[short]})"
 
     def _look_up(self, question: Question) -> Answer | None:
-        answers = self._answers
-        key = self._keys.get(get_topic(question.subject))
-        if key not in answers.by_id:
-            key = None if question.id in answers.subjects else question.id
-        if key is None or key not in answers.by_id:
+        answers, key = self._answers, self._find_key(get_topic(question.subject), question.id)
+        if key is None:
             return None
         try:
             answer = read_answer(question, answers.by_id[key], self.given.decimals)
@@ -127,6 +137,13 @@ class Findings:
             )
             self.note("answer.carried", question.place, text, question.shown)
         return answer
+
+
+def _name_question(finding: Finding, key: str) -> str:
+    place = finding.place
+    parts = [str(part) for part in place.cells or place.rows]
+    key = key or (",".join(parts) if len(parts) <= _IN_ID else f"{parts[0]}..{parts[-1]}")
+    return f"{finding.code} {'!'.join(filter(None, (place.file, key)))}".strip()
 
 
 def _digest(value: object) -> str:

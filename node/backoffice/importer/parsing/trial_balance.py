@@ -26,7 +26,6 @@ _NOT_OFFERED: Final = (
     Chart.ESCROW,
     Chart.DUE_TO_MEMBERS,
     Chart.UNEARNED_FEES,
-    Chart.TAX_PAYABLE,
     Chart.OPENING_BALANCE,
     Chart.PENALTY_INCOME,
     Chart.RECOVERIES,
@@ -85,9 +84,10 @@ def read_accounts(table: Table, rows: SortedRows) -> list[OldAccount]:
         table.texts(table.find("account.type")),
     )
     seen: Counter[str] = Counter()
-    accounts = []
+    accounts, suffix = [], _find_suffix([line.name for line in lines if not line.below])
     for line in lines:
-        ledger_class = classes.find(line.name, line.balance, [*filter(None, [types[line.at]]), *line.above])
+        above = [one.removesuffix(suffix) for one in (types[line.at], *line.above) if one]
+        ledger_class = classes.find(line.name.removesuffix(suffix), line.balance, above)
         if not line.is_sum and (line.balance or ledger_class):
             seen[code := line.code or line.name] += 1
             code = code if seen[code] == 1 else f"{code} ({seen[code]})"
@@ -142,6 +142,12 @@ def _read_balances(table: Table) -> list[int]:
             text = _("the adjacent debit and credit net to {sum}", sum=table.inquiry.money(balances[at]))
             table.refuse_cell("sum.differs", balance, at, text)
     return balances
+
+
+def _find_suffix(names: list[str]) -> str:
+    """Return the short name of the company, as in "Cash - LH", that some systems add to every account."""
+    ends = {"".join(name.rpartition(" - ")[1:]) for name in names}
+    return ends.pop() if len(ends) == 1 and len(names) > 2 and min(ends).startswith(" - ") else ""
 
 
 def _measure_indent(text: str) -> int:
@@ -221,16 +227,17 @@ def _sum_accounts(lines: list[_Line]) -> int:
 def _settle_class(table: Table, line: _Line, code: str, ledger_class: int | None) -> OldAccount:
     inquiry = table.inquiry
     place = table.place(table.find("account.name") or table.find("account.code"), line.at)
-    if ledger_class is None:
-        text = _(
-            "which general ledger account does this account (balance {balance}) map to?",
-            balance=inquiry.money(line.balance),
-        )
-        choices = [Choice(str(number), name) for number, name in _CLASS_NAMES.items()]
-        finding = Finding(
-            "account.class", place, text, line.name or code, {"name": line.name, "balance": line.balance}
-        )
-        ledger_class = int(str(inquiry.ask(finding, choices, (line.code, line.name)) or UNCLASSED))
+    text = _(
+        "which general ledger account does this account (balance {balance}) map to?",
+        balance=inquiry.money(line.balance),
+    )
+    choices = [Choice(str(number), name) for number, name in _CLASS_NAMES.items()]
+    finding = Finding(
+        "account.class", place, text, line.name or code, {"name": line.name, "balance": line.balance}
+    )
+    # An answer also overrules a name that is understood.
+    answer = (inquiry.recall if ledger_class else inquiry.ask)(finding, choices, (line.code, line.name))
+    ledger_class = int(str(answer or ledger_class or UNCLASSED))
     fund = ""
     if ledger_class == Chart.FUNDS and line.balance:
         reserve = Choice("reserve", name_class(Chart.RESERVES))

@@ -16,13 +16,17 @@ DEBITS = {
     1120: "Accrued interest on loans; Loan interest receivable; 应收借款利息",
     1130: "Penalties; Penalties receivable",
     1410: "Investments; Shares in the union",
-    1510: "Buildings; Office equipment; 固定资产",
-    1610: "Prepaid rent; Other receivables",
+    1510: "Buildings; Office equipment; Transport equipment; Equipment at cost; 固定资产",
+    1610: "Prepaid rent; Other receivables; Salary advances; Rent deposit; Accrued bank charges; 待摊费用",
     3050: "Retained earnings",
     5010: "Interest on deposits; Interest expense; Dividend expense",
-    5020: "Compensation; Bank charges; Audit fees; Depreciation; Depreciation expense; 管理费用",
+    5020: (
+        "Equipment repairs; Compensation; Bank charges; Audit fees; Depreciation; Depreciation expense; "
+        "管理费用"
+    ),
     5030: "Provision for loan losses; Loan loss expense",
-    None: "Suspense; Interest on loans; Members deposits; Old system clearing",
+    None: "Suspense; Interest on loans; Members deposits; Old system clearing; Cash shortage; "
+    "Income tax; Capital expenditure; Preliminary expenses; Loans to staff; Telephone equipment",
 }
 CREDITS = {
     1190: "Allowance for loan losses; Loan loss reserve; 贷款损失准备",
@@ -30,15 +34,17 @@ CREDITS = {
     2010: "Current accounts",
     2030: "Term deposits; Fixed deposits",
     2060: "Interest payable; Dividends payable; Accrued interest on deposits; 应付利息",
-    2110: "Salaries payable; Accrued expenses; Income tax payable; 应付工资",
+    2110: "Salaries payable; Accrued expenses; Provision for audit fees; Provision for dividends; 应付工资",
+    2090: "Income tax payable; Provision for income tax; Withholding tax payable; 应交税金",
     2120: "Borrowings; Bank loan; Loan from Co-op Bank; 长期借款",
     3020: "Statutory reserve fund; Regular reserves; 盈余公积",
     3030: "Education fund; 专项基金",
     3050: "Undivided earnings; Surplus; Net income; 本年盈余",
     4010: "Interest on loans; Income from interest; 利息收入",
     4020: "Entrance fees; Loan fees; Fee income",
-    4090: "Other income; Investment income; Fines; 其他收入",
-    None: "Cash at bank; Loans to members",
+    4090: "Other income; Investment income; Fines; Interest on fixed deposits; 其他收入",
+    None: "Cash at bank; Loans to members; Provisions; Provision for gratuity; Rent deposit; Pension fund; "
+    "Outstanding expenses; Share application money",
 }
 
 
@@ -174,3 +180,42 @@ def test_without_a_trial_balance_the_surplus_is_shown_and_confirmed(folder):
 def test_an_account_that_has_the_sum_of_the_next_ones_by_chance_stays(folder):
     balance = "Code,Account,Balance\n1000,Bank,20\n3000,Shares,-10\n3100,Reserve,-7\n3200,Surplus,-3\n"
     assert len(folder.read("accounts", b=balance).accounts) == 4
+
+
+@pytest.mark.parametrize(("names", "side"), [(DEBITS, 1), (CREDITS, -1)])
+def test_one_unknown_word_makes_a_question_of_any_name(names, side):
+    classes = AccountClasses(Vocabulary(Path(__file__).parent), GIVEN)
+    known = [name for listed in names.values() for name in listed.split("; ")]
+    changed = [form.format(name) for name in known for form in ("{} disputed", "Disputed {}", "{}差额")]
+    assert [name for name in changed if classes.find(name, side)] == []
+
+
+@pytest.mark.parametrize(
+    ("name", "side", "above", "expected"),
+    [
+        ("Tea", 1, "Expenses", 5020),
+        ("Interest on the Apex facility", 1, "Expenses", None),
+        ("Audit fees", -1, "Accrued expenses", 2110),
+        ("Insurance", 1, "Prepaid expenses", 1610),
+        ("Lakeside Bank", 1, "Bank accounts", 1010),
+        ("Cash shortage", 1, "Cash", None),
+        ("Cash shortage", 1, "Assets", None),
+    ],
+)
+def test_a_heading_decides_unless_the_name_contradicts_it(name, side, above, expected):
+    assert AccountClasses(Vocabulary(Path(__file__).parent), GIVEN).find(name, side, [above]) == expected
+
+
+RELEASED_ANSWERS = """
+"account.class b.csv!A3" = "2110"
+
+[subjects]
+"account.class b.csv!A3" = "#aabb8e084e1a.dc937b598926"
+"""
+
+
+def test_an_answer_of_an_earlier_release_overrules_a_name_that_is_understood_now(folder):
+    balance = "Account,Debit,Credit\nCash,5,\nVAT,,5\n"
+    assert folder.read("accounts", b=balance).accounts[1].ledger_class == 2090
+    (folder.path / "answers.toml").write_text(RELEASED_ANSWERS)
+    assert folder.read(b=balance.replace("Cash,5,", "Cash,2,\nBank,3,")).accounts[2].ledger_class == 2110

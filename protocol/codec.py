@@ -156,7 +156,7 @@ def is_text(text: str, size_bytes_max: int) -> bool:
     Normalisation follows Unicode 3.2, the only table that all supported Python versions share; later
     characters pass unchanged.
 
-    *Source*: docs/programs.md#limits.
+    *Source*: docs/developers/transactions.md#limits.
     """
     if text.isascii():
         return len(text) <= size_bytes_max and text.isprintable()

@@ -15,7 +15,7 @@ from enum import IntEnum
 
 
 class Code(IntEnum):
-    """Stable codes of the kernel (docs/programs.md#receipts)."""
+    """Stable codes of the kernel (docs/developers/transactions.md#receipts)."""
 
     OK = 0
     EXISTS = 1

@@ -3,8 +3,9 @@
 Amounts are integers of minor units, 0 .. 2^63-1; what lies between two amounts is an unbounded integer. There
 is no float and no decimal.
 
-*Source*: docs/programs.md#limits; docs/internals/ledger.md#rounding; the date algorithms are Howard Hinnant's
-`days_from_civil` and `civil_from_days` ("chrono-Compatible Low-Level Date Algorithms"), proleptic Gregorian.
+*Source*: docs/developers/transactions.md#limits; docs/internals/ledger.md#rounding; the date algorithms are
+Howard Hinnant's `days_from_civil` and `civil_from_days` ("chrono-Compatible Low-Level Date Algorithms"),
+proleptic Gregorian.
 """
 
 from enum import Enum

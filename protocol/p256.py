@@ -1,7 +1,7 @@
 """Signatures of browsers, on the curve P-256: by a device key (WebCrypto), and by a passkey (WebAuthn).
 
 The first byte of a key names its scheme, so no key is taken for one of another kind wherever keys are
-compared as bytes. The formats are in docs/programs.md#signatures.
+compared as bytes. The formats are in docs/developers/transactions.md#signatures.
 """
 
 import base64

@@ -7,7 +7,7 @@ activated at a height; *genesis* values are fixed when a chain is founded (`chai
 
 from typing import Final
 
-# --- format: canonical bytes (docs/programs.md#limits)
+# --- format: canonical bytes (docs/developers/transactions.md#limits)
 DECODE_DEPTH_MAX: Final = 16
 DECODE_LIST_ITEMS_MAX: Final = 65_536
 
@@ -16,7 +16,7 @@ UINT32_MAX: Final = (1 << 32) - 1
 AMOUNT_MAX: Final = INT64_MAX
 TEXT_BYTES_MAX: Final = 256
 
-# --- format: transactions (docs/programs.md#transactions, #instructions, #limits)
+# --- format: transactions (docs/developers/transactions.md#transactions, #instructions, #limits)
 TX_VERSION: Final = 1
 TX_BYTES_MAX: Final = 32 * 1024
 TX_SIGNED_BYTES_MAX: Final = 48 * 1024
@@ -59,7 +59,7 @@ CLOCK_AHEAD_PROPOSE_MS_MAX: Final = 5_000
 STATE_TREE_BITS_DEFAULT: Final = 12
 STATE_KEY_BYTES_MAX: Final = 64
 
-# --- vote: gas (docs/programs.md#limits, #gas, #fees)
+# --- vote: gas (docs/developers/transactions.md#limits, #gas, #fees)
 TX_GAS_MAX: Final = 2_000_000
 BLOCK_GAS_MAX: Final = 120_000_000
 """Gas of one block. The tighter bounds are the builder's time budget and `BLOCK_TXS_MAX`."""
@@ -107,7 +107,7 @@ ROLE_NAME_BYTES_MAX: Final = 32
 CASH_CONFIRM_SECONDS: Final = 24 * 3_600
 """A second cashier, or the cashier of a payout, has a day to confirm; then the hold goes back."""
 
-# --- format: grants, jobs and pending programs (docs/programs.md#authority, #jobs)
+# --- format: grants, jobs and pending programs (docs/developers/transactions.md#authority, #jobs)
 PERIOD_EVERY_MAX: Final = 366
 """Units of one period: at most 366 days, weeks or months."""
 GRANT_METHODS_MAX: Final = 16

@@ -1,6 +1,6 @@
 """Two rules of every list and total: members have other numbers each year, and few are not counted aloud.
 
-*Source*: docs/year/privacy.md.
+*Source*: docs/concepts/privacy.md.
 """
 
 import hmac

@@ -1,7 +1,8 @@
 """The Python client of a co-op: connect, query, simulate, sign, submit and verify.
 
-The names in `__all__` are the public API; the modules of this package are not. docs/python-client.md
-introduces it. Each name is imported when it is first used, so that a program loads only what it needs.
+The names in `__all__` are the public API; the modules of this package are not.
+docs/developers/python-client.md introduces it. Each name is imported when it is first used, so that a program
+loads only what it needs.
 """
 
 from importlib import import_module

@@ -4,7 +4,7 @@ Free gas is enough for hundreds of payments a day. What a program may use beyond
 force, if the co-op sells any. A sponsor lends free gas to those to whom he has granted it, and buys none for
 them. `simulation.py` asks for the terms.
 
-*Source*: docs/programs.md#fees.
+*Source*: docs/developers/transactions.md#fees.
 """
 
 from dataclasses import replace

@@ -3,7 +3,7 @@
 He sees it whole as long as it concerns nobody but him, its signers, and those whose money he gets or who get
 his: an ordinary payment keeps its receipt. Otherwise he sees id, time, code, own legs and own events.
 
-*Source*: docs/year/privacy.md.
+*Source*: docs/concepts/privacy.md.
 """
 
 from bisect import bisect_left

@@ -4,7 +4,7 @@ Callers who read everything, holders of an office and readers get them whole. Fo
 the rows, or its value is nil, and `hidden` says why. The books balance, so free balances are hidden with
 savings. The sum of all loans cannot be hidden: it is all that the co-op owns, less its cash.
 
-*Source*: docs/year/privacy.md.
+*Source*: docs/concepts/privacy.md.
 """
 
 from collections.abc import Callable, Iterable, Iterator

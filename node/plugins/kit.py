@@ -1,4 +1,4 @@
-"""The test kit under the names that the scenarios of modules import (docs/plugins.md)."""
+"""The test kit under the names that the scenarios of modules import (docs/developers/modules.md)."""
 
 from node.devtools.testkit.kit import CNY, Coop, Refused, days, expect, story
 from node.devtools.testkit.kit import Scenario as Story

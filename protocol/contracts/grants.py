@@ -11,7 +11,7 @@ grants, jobs), so what was granted cannot grow.
 A pair of accounts has one sponsoring grant, because a transaction names its sponsor and not a grant. A second
 one is refused.
 
-*Source*: docs/programs.md#authority.
+*Source*: docs/developers/transactions.md#authority.
 """
 
 from typing import Annotated, Final, TypeAlias

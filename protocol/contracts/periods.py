@@ -3,7 +3,7 @@
 A month's day is clamped to the month's end, always from the anchor: 31 Jan, 29 Feb, 31 Mar.
 A day is a number of the co-op's calendar.
 
-*Source*: docs/programs.md#limits, #authority, #jobs.
+*Source*: docs/developers/transactions.md#limits, #authority, #jobs.
 """
 
 from typing import Annotated, Final, TypeAlias

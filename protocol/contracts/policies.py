@@ -10,7 +10,7 @@ An account's address is the first 20 bytes of the digest of its first policy, an
 policy of a single key is `[1, [[0, key, 1]]]`; it is never revealed, since the signature's key gives it.
 `auth.py` stores policies.
 
-*Source*: docs/programs.md#transactions, #key-policies.
+*Source*: docs/developers/transactions.md#transactions, #key-policies.
 """
 
 from collections.abc import Callable, Set

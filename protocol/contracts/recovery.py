@@ -8,7 +8,7 @@ keys.
 
 Several guardians form one account with a k-of-n policy, so `multisig` collects their approvals.
 
-*Source*: docs/programs.md#key-policies.
+*Source*: docs/developers/transactions.md#key-policies.
 """
 
 from typing import Annotated, Final, TypeAlias

@@ -14,7 +14,7 @@ file keeps jobs; `transition.py` runs them and knows who pays.
 
 Retries wait for seconds, not blocks, so the due index alone says what runs next.
 
-*Source*: docs/programs.md#jobs.
+*Source*: docs/developers/transactions.md#jobs.
 """
 
 from collections.abc import Sequence

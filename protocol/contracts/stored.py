@@ -3,7 +3,7 @@
 A program comes as canonical bytes, is typed when it is stored and again when it runs, and lies in pieces,
 because a record is small.
 
-*Source*: docs/programs.md#instructions, #limits.
+*Source*: docs/developers/transactions.md#instructions, #limits.
 """
 
 from typing import Annotated, Final, TypeAlias

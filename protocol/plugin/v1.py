@@ -1,7 +1,7 @@
 """Version 1 of the interface for plugins: all that a co-op's own contract may import.
 
 It is frozen: tests hold its names and signatures. What must change becomes `v2.py` beside it, so that a
-plugin that was decided once runs as long as its chain. docs/plugins.md is the guide.
+plugin that was decided once runs as long as its chain. docs/developers/modules.md is the guide.
 """
 
 from functools import partial

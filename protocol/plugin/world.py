@@ -4,7 +4,7 @@ A plugin's money lies on accounts of one class, 2040, which cannot be overdrawn,
 than came in. It debits a member only by the authority that his call carries. It writes no table but its own.
 Nothing here relies on `assert`, which a process may run without: a plugin's mistake is the same everywhere.
 
-*Source*: docs/programs.md#authority; docs/internals/ledger.md#versions.
+*Source*: docs/developers/transactions.md#authority; docs/internals/ledger.md#versions.
 """
 
 from typing import NoReturn

@@ -1,6 +1,7 @@
 """The context of a call: its view of the state, its time, its authority, and calls of lower contracts.
 
-A method never sees keys or signatures, only the authority that they gave (docs/programs.md#authority).
+A method never sees keys or signatures, only the authority that they gave
+(docs/developers/transactions.md#authority).
 """
 
 from collections.abc import Callable

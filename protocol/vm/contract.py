@@ -3,7 +3,7 @@
 JSON-RPC queries, command line and reference documentation come from these objects, so a contract is one
 module and one line in `protocol/builtins.py`. Builtins make them by `declare.py`.
 
-*Source*: docs/programs.md#authority; docs/internals/ledger.md#versions.
+*Source*: docs/developers/transactions.md#authority; docs/internals/ledger.md#versions.
 """
 
 from collections.abc import Callable, Iterator

@@ -7,7 +7,7 @@ A record is priced by the largest size its table allows, not by its size today, 
 record is read and no record has to be packed twice; the start of a walk has a price, since one that finds
 nothing is work, too.
 
-*Source*: docs/programs.md#gas.
+*Source*: docs/developers/transactions.md#gas.
 """
 
 from typing import Final

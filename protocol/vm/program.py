@@ -20,7 +20,7 @@ refused: running it cannot meet a value of the wrong kind. An assertion that fai
 
 References are tagged arrays, since canonical bytes have no extension types.
 
-*Source*: docs/programs.md#instructions, #limits.
+*Source*: docs/developers/transactions.md#instructions, #limits.
 """
 
 from dataclasses import dataclass

@@ -23,7 +23,7 @@ from tests.cluster.test_found_alone import environ_of, running
 
 pytestmark = pytest.mark.cluster
 
-PAGE = Path(__file__).parents[2] / "docs" / "python-client.md"
+PAGE = Path(__file__).parents[2] / "docs" / "developers" / "python-client.md"
 PASSPHRASE = "wind over water"
 LIST_MODULES = "\nprint(*sys.modules)\n"
 

@@ -159,7 +159,7 @@ CALLED = ("Ctx", "QueryCtx", "Coop")
 
 
 def plugins() -> dict[str, Any]:
-    """List what docs/plugins.md tells authors to import: both interfaces and the test kit."""
+    """List what docs/developers/modules.md tells authors to import: both interfaces and the test kit."""
     found: dict[str, Any] = {"plugin entry point group": GROUP}
     for version, module in (("v1", v1), ("v2", v2)):
         found |= {f"plugin {version} {name}": None for name in module.__all__}

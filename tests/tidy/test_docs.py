@@ -9,6 +9,10 @@ import re
 import textwrap
 from pathlib import Path
 
+import pytest
+
+from tests.tidy.manual import DOCS, list_translated
+
 FENCE = re.compile(r"^```(\w*)\n(.*?)^```$", re.MULTILINE | re.DOTALL)
 OUTLINE = re.compile(r"^(?:```.*?^```$|(?:#+|\||-|\d+\.)(?= ))", re.MULTILINE | re.DOTALL)
 
@@ -33,12 +37,24 @@ def run_example(name: str, code: str) -> str:
     return "".join(report)
 
 
-def test_a_translation_has_the_outline_of_its_page(texts: dict[Path, str]) -> None:
-    translations = [path for path in texts if path.name.endswith(".zh.md")]
-    assert {Path("README.zh.md"), Path("docs/operators.zh.md")} <= set(translations)
+@pytest.mark.parametrize(("page", "twin"), list_translated(), ids=str)
+def test_a_translation_has_the_outline_of_its_page(page: Path, twin: Path, texts: dict[Path, str]) -> None:
+    assert twin in texts, f"translate {page} into {twin}"
+    assert outline(texts[twin]) == outline(texts[page]), f"translate what changed in {page} or {twin}"
+
+
+def test_every_chinese_page_translates_an_english_one(texts: dict[Path, str]) -> None:
+    chinese = {path for path in texts if DOCS / "zh" in path.parents and path.suffix == ".md"}
+    assert chinese <= {twin for _, twin in list_translated()}
+
+
+def test_a_module_has_the_same_outline_in_both_languages(texts: dict[Path, str]) -> None:
+    translations = [path for path in texts if DOCS in path.parents and path.name.endswith(".zh.md")]
+    assert translations
     for path in translations:
-        page = path.with_name(path.name.replace(".zh.md", ".md"))
-        assert outline(texts[path]) == outline(texts[page]), f"translate what changed in {page} or {path}"
+        assert outline(texts[path]) == outline(texts[path.with_name(path.name.replace(".zh.md", ".md"))]), (
+            path
+        )
 
 
 def test_readme_commands_exist(root: Path, texts: dict[Path, str]) -> None:

@@ -8,21 +8,22 @@ import os
 import re
 import runpy
 from inspect import Parameter
+from pathlib import Path
 
 import pytest
 
 from node.backoffice.terms.all_forms import FORMS
 from node.cli.coop import app as coop_app
 from node.cli.main import app as coopd_app
+from node.client.module_versions import list_newest
 from node.daemon.monitoring.health import KINDS
 from tests.cluster.transcript import ROOT, copy_blocks, read_blocks
+from tests.tidy.manual import CODE_BLOCK, TRANSLATED_FOLDERS, list_pages, list_translated
 
-PAGES = ("members", "operators")
 
-
-@pytest.mark.parametrize("name", PAGES)
-def test_a_translation_has_the_commands_and_outputs_of_its_page(name: str) -> None:
-    page, translation = (ROOT / "docs" / f"{name}{ending}" for ending in (".md", ".zh.md"))
+@pytest.mark.parametrize(("original", "twin"), list_translated(), ids=str)
+def test_a_translation_has_the_commands_and_outputs_of_its_page(original: Path, twin: Path) -> None:
+    page, translation = ROOT / original, ROOT / twin
     english, chinese = page.read_text(encoding="utf-8"), translation.read_text(encoding="utf-8")
     assert len(read_blocks(english)) == len(read_blocks(chinese)), "translate what was added or taken out"
     if os.environ.get("WRITE_TRANSCRIPTS"):
@@ -46,6 +47,8 @@ def find_unknown(command: str) -> list[str]:
     group = app = {"coop": coop_app, "coopd": coopd_app}[program]
     while words and words[0] in group and group[words[0]].show:
         group = group[words.pop(0)]
+    if group is app and words and words[0] in list_newest():
+        return []  # The commands of a module exist only at a co-op that has switched it on.
     if group.default_command is None:
         return [word for word in words[:1] if word != "help"]
     arguments = [*group.assemble_argument_collection(), *app.meta.assemble_argument_collection()]
@@ -55,12 +58,22 @@ def find_unknown(command: str) -> list[str]:
     return [word for word in words if word.startswith("--") and word not in known]
 
 
-@pytest.mark.parametrize("name", [f"{page}{ending}" for page in PAGES for ending in (".md", ".zh.md")])
-def test_the_commands_in_the_text_exist(name: str) -> None:
-    text = (ROOT / "docs" / name).read_text(encoding="utf-8")
-    commands = re.findall(r"(?:`|^)(coopd? [^`|\n]+)", text, re.MULTILINE)
-    assert len(commands) > 50
-    assert not {command: unknown for command in commands if (unknown := find_unknown(command))}
+def list_commands(text: str) -> list[str]:
+    """List the command lines that a page quotes in its prose or shows at the start of a line of code."""
+    prose = re.findall(r"`(coopd? [^`|\n]+)", CODE_BLOCK.sub("", text))
+    blocks = [block for block in CODE_BLOCK.findall(text) if block.lstrip().startswith("```sh")]
+    return prose + re.findall(r"^ *(coopd? [^`|#\n]+)", "\n".join(blocks), re.MULTILINE)
+
+
+@pytest.mark.parametrize("folder", [*TRANSLATED_FOLDERS, "developers"])
+def test_the_commands_in_the_text_exist(folder: str) -> None:
+    commands = [
+        (str(page), command)
+        for page in list_pages(folder, f"zh/{folder}")
+        for command in list_commands((ROOT / page).read_text(encoding="utf-8"))
+    ]
+    assert commands
+    assert not {(page, command): unknown for page, command in commands if (unknown := find_unknown(command))}
 
 
 def test_a_wrong_command_is_found() -> None:
@@ -69,7 +82,7 @@ def test_a_wrong_command_is_found() -> None:
 
 
 def test_every_warning_is_explained() -> None:
-    text = (ROOT / "docs" / "operators.md").read_text(encoding="utf-8")
+    text = "".join((ROOT / page).read_text(encoding="utf-8") for page in list_pages("operators"))
     assert not [kind for kind in KINDS if f"| `{kind}` |" not in text]
 
 

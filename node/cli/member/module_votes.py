@@ -162,7 +162,7 @@ def _check_switch(
     ]
     if module.code_hash:
         why = _("it is a plugin, which operators must install")
-        see = _("see: docs/plugins.md")
+        see = _("see: docs/developers/modules.md")
     elif own.decided is not None:
         why = _("version {n} is already approved", n=own.decided)
     elif bool(own.version) == (switch == "on"):

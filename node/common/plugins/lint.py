@@ -16,8 +16,8 @@ from node.common.plugins.scope import API, Unit, is_hidden
 
 CURES: Final = {
     "import": f"import names from {API} or v2, a few of typing and collections.abc, or the plugin itself",
-    "name": "use what docs/plugins.md lists",
-    "attribute": "use what docs/plugins.md lists; names that begin with _ belong to others",
+    "name": "use what docs/developers/modules.md lists",
+    "attribute": "use what docs/developers/modules.md lists; names that begin with _ belong to others",
     "float": "count in minor units and parts per million",
     "division": "use // on non-negative numbers, or mul_div, where the rounding has a name",
     "growth": "use a constant exponent, shift or factor of at most 64",

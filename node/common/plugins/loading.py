@@ -345,5 +345,5 @@ def _refuse(name: str, why: Message) -> NoReturn:
         "plugin.malformed",
         _("The plugin {name} cannot be used.", name=name),
         SENTENCE(text=why),
-        _("see docs/plugins.md, or remove it from the settings"),
+        _("see docs/developers/modules.md, or remove it from the settings"),
     )

@@ -18,7 +18,7 @@ Rules:
        full it is.
     6. Nothing here depends on the order of a set or on time but through `prune`.
 
-*Source*: docs/programs.md#fees.
+*Source*: docs/developers/transactions.md#fees.
 
 *Cost*: about 1.5 us to add, 1 us to take and 0.7 us to remove a transaction.
 """

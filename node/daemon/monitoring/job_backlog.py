@@ -4,7 +4,7 @@ A job never stops a block, so one that always fails, or a budget that no longer 
 Its owner finds it in the events of his account; the operators, and through them the auditors, are told here:
 by the log, `coopd status` and /metrics.
 
-*Source*: docs/programs.md#jobs.
+*Source*: docs/developers/transactions.md#jobs.
 """
 
 from typing import Final

@@ -4,7 +4,8 @@ Each version runs the same random programs in processes of their own, under two 
 `-O`, on each interpreter that is named; every block must end with the same root. Nothing but a failed program
 may come out of a method, no invariant may break, the books must balance, every method must be seen to
 succeed, and its gas must be near that of a transfer. A module of version 2 of the interface runs its stories
-and programs drawn from them instead (`run_scenarios.py`). What it cannot see is in docs/plugins.md.
+and programs drawn from them instead (`run_scenarios.py`). What it cannot see is in
+docs/developers/modules.md.
 """
 
 import json

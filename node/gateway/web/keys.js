@@ -1,4 +1,4 @@
-// Keys that the browser holds and this page never sees, both P-256 (docs/programs.md#signatures): a passkey asks for
+// Keys that the browser holds and this page never sees, both P-256 (docs/developers/transactions.md#signatures): a passkey asks for
 // finger, face or code each time; a device key cannot be taken out, and asks for nothing.
 import { parseAddress } from './address.js';
 import { base64url, bytes32, equal, hex, join, number, random, unhex, utf8 } from './codec.js';

@@ -17,7 +17,7 @@ of the role can cancel it.
 A key of the policy is met by the account that this key alone controls, an account by itself, a role by any
 approver who holds it now. Spending limits are grants.
 
-*Source*: docs/programs.md#key-policies; docs/internals/ledger.md#multisig.
+*Source*: docs/developers/transactions.md#key-policies; docs/internals/ledger.md#multisig.
 
 Read `records.py`, `signers.py`, `methods.py`, `queries.py`, `contract.py`.
 """

@@ -27,7 +27,7 @@ from tests.released.surface import OPEN, python_client
 
 URL, OTHER_URL = "http://localhost:1", "http://localhost:2"
 BO, CY = demo_address("bo"), demo_address("cy")
-PAGE = Path(__file__).parents[3] / "docs" / "python-client.md"
+PAGE = Path(__file__).parents[3] / "docs" / "developers" / "python-client.md"
 
 
 @pytest.fixture(params=["profile", "memory"])

@@ -38,8 +38,8 @@ def describe_founding(founding: Founding, language: str) -> list[str]:
     lines = _describe_beginning(plan)
     lines += [texts.TRIAL] if plan.trial else []
     lines += [_describe_operators(founding), _describe_board(plan)]
-    least, most = (Count().read(shares[key], plan.coop)[0] for key in ("least", "most"))
-    lines.append(texts.SHARES(least=f"{least:,}", most=f"{most:,}", price=shares["price"]))
+    least, most = (format(Count().read(shares[key], plan.coop)[0], ",") for key in ("least", "most"))
+    lines.append(texts.SHARES(least=least, most=most, price=shares["price"]))
     entry_fee = table["admission"]["entry_fee"]
     if any(Money().read(entry_fee, plan.coop)):
         lines.append(texts.ENTRY_FEE(fee=entry_fee))

@@ -93,6 +93,10 @@ _OF_LOANS: Final = {
 }
 _RUNNING: Final = ("loan.principal", "loan.instalment", "account.earlier")
 """In a schedule these follow from its principal and interest."""
+_FLAGS: Final = frozenset((
+    "member.closed", "member.dormant", "member.deceased", "savings.closed", "loan.charged_off", "loan.closed",
+))  # fmt: skip
+_WITH_STATUS: Final = (Kind.MEMBERS, Kind.SAVINGS, Kind.MEMBERS_AND_LOANS, Kind.LOANS)
 _SIDES: Final = ("account.debit", "account.credit")
 _ANSWER_RANK, _LAST_RANK = -10_000, 100
 _SAMPLE: Final = 200
@@ -127,7 +131,7 @@ def assign_columns(
     while True:  # Answers can make it another kind, in which other columns are left over.
         columns = table.assign(kind)
         doubtful = [one for one in columns if one.field == OPEN and one.index not in asked]
-        doubtful = [one for one in doubtful if asks_all or table.holds_amounts(one.index)]
+        doubtful = [one for one in doubtful if asks_all or table.may_matter(one.index, kind)]
         if not doubtful:
             break
         for column in doubtful:
@@ -215,6 +219,17 @@ class _Candidates:
         ]
         return len(numbers) * 2 >= len(cells) and any(one.digits.strip("0.,") for one in numbers)
 
+    def may_matter(self, at: int, kind: Kind | None) -> bool:
+        """Return whether an unknown column may hold money, or say that a row is closed or written off."""
+        if self.holds_amounts(at):
+            return True
+        vocabulary, texts = self._inquiry.vocabulary, {*map(show, self._samples[at])}
+        if kind not in _WITH_STATUS or not texts:
+            return False
+        words = {vocabulary.find_word("flag", text) for text in texts}
+        is_status = vocabulary.find_word("heading", self._headings[at], anywhere=True)
+        return words != {"no"} and bool(is_status or all(words))
+
     def ask(self, column: Column) -> None:
         """Ask what a column means, unless it is empty."""
         at = column.index
@@ -281,6 +296,10 @@ class _Candidates:
             *units
         }:
             return (Meaning("shares.value", 0),)
+        if meanings and _FLAGS.issuperset(one.field for one in meanings) and self._holds_sums(at):
+            return ()
+        if self._names_transactions(at, meanings):
+            return (Meaning("entry.kind", _LAST_RANK),)
         if other := self._distinguish_name_from_number(at, meanings):
             return other
         if heading == "#":
@@ -301,6 +320,21 @@ class _Candidates:
         ):
             return (Meaning("account.name", 0),)
         return meanings
+
+    def _holds_sums(self, at: int) -> bool:
+        """Return whether a column such as "Written off" holds amounts, and not flags or dates."""
+        return self.holds_amounts(at) and any(show(cell) != "1" for cell in self._samples[at])
+
+    def _names_transactions(self, at: int, meanings: tuple[Meaning, ...]) -> bool:
+        """Return whether a column such as "Type" says mostly deposit or withdrawal, beside an amount."""
+        if meanings and all(one.field != "savings.product" for one in meanings):
+            return False
+        vocabulary = self._inquiry.vocabulary
+        fields = {one.field for heading in self._headings for one in vocabulary.find_meanings(heading)}
+        if "entry.amount" not in fields or "entry.kind" in fields:
+            return False
+        words = [vocabulary.find_word("entry", show(cell)) for cell in self._samples[at]]
+        return words.count("") * 2 < len(words) and ("out" in words or "entry.day" in fields)
 
     def _distinguish_name_from_number(self, at: int, meanings: tuple[Meaning, ...]) -> tuple[Meaning, ...]:
         """Return the other of the two where "Applicant" holds names, or "Member" numbers."""
@@ -352,7 +386,7 @@ class _Candidates:
         ):
             return Kind.MEMBERS
         has_terms = not possible.isdisjoint(
-            {"savings.matures", "savings.rate", "savings.opened", "savings.product"}
+            {"savings.matures", "savings.rate", "savings.opened", "savings.product", "savings.closed"}
         )
         amounts = [
             one for meanings in self.meanings.values() for one in meanings if one.field == "savings.balance"
@@ -393,6 +427,9 @@ class _Candidates:
             and not fitting
             and any(one.field in _RUNNING for one in self.meanings[at])
         ):
+            return [Meaning(IGNORE, 0)]
+        is_narrative = kind is Kind.ENTRIES and fold(self._headings[at]) == "description"
+        if is_narrative and len(self._inquiry.given.savings_products) == 1:
             return [Meaning(IGNORE, 0)]
         if kind is Kind.SAVINGS and any(one.field == "entry.amount" for one in fitting):
             return [Meaning("savings.balance", _LAST_RANK)]

@@ -8,6 +8,8 @@ from node.backoffice.importer.parsing.column_fields import Column, Kind
 from node.backoffice.importer.parsing.findings import Choice, Finding
 from node.backoffice.importer.parsing.member_list import Person
 from node.backoffice.importer.parsing.product_names import choose_product, name_in_title, read_products
+from node.backoffice.importer.parsing.share_units import settle_share_unit
+from node.backoffice.importer.parsing.statuses import WRONG, check_closed_savings
 from node.backoffice.importer.parsing.typed_table import Table
 from node.backoffice.importer.source_data import OldDeposit
 from node.common.i18n.message import _
@@ -18,11 +20,11 @@ _NO_PRODUCT: Final = (
     Choice(_SHARES, _("shares, not savings")),
     Choice(_FREE, _("a current account, not savings")),
 )
-_WRONG: Final = Choice("wrong", _("a mistake; it will be corrected in the file"))
 
 
 def add_holdings(table: Table, people: Sequence[Person]) -> None:
     """Give the members of a table's rows what it says that they own."""
+    settle_share_unit(table)
     _add_shares(table, people)
     if table.kind is Kind.ENTRIES:
         _add_entries(table, people)
@@ -73,10 +75,10 @@ def _add_capital(table: Table, column: Column, at: int, person: Person, value: i
             rest=inquiry.money(rest),
         )
         shown, place = table.format_cell(column, at), table.place(column, at)
-        choices = [Choice("instalment", _("paid towards the next share")), _WRONG]
+        choices = [Choice("instalment", _("paid towards the next share")), WRONG]
         finding = Finding("shares.part", place, text, shown, {"value": shown, "rest": rest})
-        if inquiry.ask(finding, choices, person.number, value=value) == _WRONG.value:
-            inquiry.refuse("shares.part", place, _WRONG.text, shown)
+        if inquiry.ask(finding, choices, person.number, value=value) == WRONG.value:
+            inquiry.refuse("shares.part", place, WRONG.text, shown)
     whole, person.share_instalment = divmod(person.share_instalment + value, par)
     person.shares += whole
 
@@ -114,6 +116,7 @@ def _add_accounts(table: Table, people: Sequence[Person]) -> None:
     opened, matures = table.days(table.find("savings.opened")), table.days(table.find("savings.matures"))
     rates = table.rates(table.find("savings.rate"))
     wanted = [bool(one or other) for one, other in zip(amounts, interests, strict=True)]
+    check_closed_savings(table, [one or other or 0 for one, other in zip(amounts, interests, strict=True)])
     products = read_products(table, "savings.product", "savings.balance", names, wanted, _NO_PRODUCT)
     for at, person in enumerate(people):
         if wanted[at] and products[at] is None:
@@ -135,27 +138,38 @@ def _add_entries(table: Table, people: Sequence[Person]) -> None:
         table.amounts(column),
         table.days(table.find("entry.day")),
     )
-    signs = {
-        text: {"in": 1, "out": -1}.get(inquiry.vocabulary.find_word("entry", text)) for text in set(kinds)
-    }
     wanted = [day is None or day <= inquiry.given.cut_over for day in days]
+    firsts = {text: at for at, text in reversed(list(enumerate(kinds))) if wanted[at]}
+    directions = {kinds[at]: _read_direction(table, kind_column, at) for at in sorted(firsts.values())}
     products = read_products(table, "savings.product", "entry.amount", inquiry.given.savings_products, wanted)
     balances: dict[tuple[Person, str], int] = defaultdict(int)
     last = {}
     for at in filter(wanted.__getitem__, range(len(people))):
-        sign, amount, account = signs[kinds[at]], amounts[at] or 0, (people[at], products[at] or "")
-        if sign is None:
-            text = _("neither a deposit nor a withdrawal; add the word to headings.toml")
-            table.refuse_cell("cell.word", kind_column, at, text)
-            table.doubt(column)
-        balances[account] += -abs(amount) if sign == -1 else amount
+        direction, amount, account = directions[kinds[at]], amounts[at] or 0, (people[at], products[at] or "")
+        if direction in ("in", "out"):
+            balances[account] += amount if direction == "in" else -abs(amount)
         last[account] = at
-    if table.is_provisional:
+    if table.is_provisional or None in directions.values():
         table.doubt(column)
     for (person, product), balance in balances.items():
         _add_deposit(table, column, last[person, product], person, OldDeposit(product, balance))
     if later := [at for at in range(len(people)) if not wanted[at]]:
         inquiry.skip("after the cut-over", table.place(None, *later), _("after the cut-over day"))
+
+
+def _read_direction(table: Table, column: Column, at: int) -> str | None:
+    """Return whether a type of transaction adds to savings or takes from them; None while that is asked."""
+    inquiry, text = table.inquiry, table.format_cell(column, at)
+    if word := inquiry.vocabulary.find_word("entry", text):
+        return word
+    choices = [
+        Choice("in", _("it adds to the member's savings")),
+        Choice("out", _("it takes from the member's savings")),
+        Choice("skip", _("it does not concern savings; leave these rows out")),
+    ]
+    question = _("what does this type of transaction do?")
+    answer = inquiry.ask(Finding("entry.kind", table.place(column, at), question, text), choices, text)
+    return None if answer is None else str(answer)
 
 
 def _add_deposit(table: Table, column: Column, at: int, person: Person, deposit: OldDeposit) -> None:
@@ -186,7 +200,7 @@ def _ask_sign(table: Table, column: Column, at: int, person: Person, deposit: Ol
     inquiry, place = table.inquiry, table.place(column, at)
     shown = inquiry.money(deposit.balance)
     text = _("the savings balance is negative: what does it represent?")
-    choices = [Choice("owed", _("the member owes it to the co-op")), _WRONG]
+    choices = [Choice("owed", _("the member owes it to the co-op")), WRONG]
     finding = Finding("balance.sign", place, text, shown, {"value": shown})
-    if inquiry.ask(finding, choices, (person.number, deposit.product), value=deposit.balance) == _WRONG.value:
-        inquiry.refuse("balance.sign", place, _WRONG.text, shown)
+    if inquiry.ask(finding, choices, (person.number, deposit.product), value=deposit.balance) == WRONG.value:
+        inquiry.refuse("balance.sign", place, WRONG.text, shown)

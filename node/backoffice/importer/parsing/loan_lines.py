@@ -11,6 +11,7 @@ from node.backoffice.importer.parsing.column_fields import Column
 from node.backoffice.importer.parsing.findings import CellRef
 from node.backoffice.importer.parsing.instalments import Period, is_open
 from node.backoffice.importer.parsing.sheets import get_cell, show
+from node.backoffice.importer.parsing.statuses import read_loan_statuses
 from node.backoffice.importer.parsing.table_rows import list_ageing
 from node.backoffice.importer.parsing.typed_table import Table
 from node.backoffice.importer.source_data import OldRow, RepaymentMethod
@@ -93,16 +94,15 @@ def read_lines(table: Table) -> Iterator[LoanLine]:
     rate = table.find("loan.rate")
     values["rate_ppm"] = table.rates(rate, _read_units(table, rate))
     values["count"], values["period"] = _read_counts(table)
-    statuses = table.texts(table.find("loan.status"))
+    statuses = read_loan_statuses(table)
     said = map(table.texts, table.list_columns("loan.method"))
     methods = [" ".join(one) for one in zip(table.texts(None), *said, strict=True)]
-    status_of = {text: vocabulary.find_word("loan", text) for text in set(statuses)}
     method_of = {text: vocabulary.find_word("method", text, anywhere=True) for text in set(methods)}
     graces = [table.amounts(column) for column in table.list_columns("loan.grace")]
     for at, number in enumerate(table.keys(table.find("loan.number"))):
         method = method_of[methods[at]]
         yield LoanLine(
-            *(table, at, number, status_of[statuses[at]]),
+            *(table, at, number, statuses[at]),
             method=RepaymentMethod(method) if method else None,
             has_grace=any(grace[at] for grace in graces),
             **{name: column[at] for name, column in values.items()},

@@ -15,6 +15,7 @@ from node.backoffice.importer.parsing.dates import read_day
 from node.backoffice.importer.parsing.findings import CellRef, Choice, Finding, printable
 from node.backoffice.importer.parsing.numbers import is_damaged
 from node.backoffice.importer.parsing.questions import Findings
+from node.backoffice.importer.parsing.statuses import read_flags
 from node.backoffice.importer.parsing.typed_table import Table
 from node.backoffice.importer.source_data import OldDeposit, OldMember, OldStanding
 from node.common.i18n.message import _
@@ -462,7 +463,12 @@ def _read_standings(table: Table) -> list[OldStanding | None]:
                 finding = Finding("member.standing", table.place(column, at), question, text, {"value": text})
                 word = table.inquiry.ask(finding, [Choice(one.value) for one in OldStanding], text)
             known[text] = OldStanding(str(word)) if word else None
-    return [known[text] for text in texts]
+    standings = [known[text] for text in texts]
+    for standing in (OldStanding.DORMANT, OldStanding.CLOSED, OldStanding.DECEASED):
+        if table.kind is not Kind.SAVINGS or standing is not OldStanding.DORMANT:  # There it is the account.
+            flags = read_flags(table, f"member.{standing.value}")
+            standings = [standing if flag else one for flag, one in zip(flags, standings, strict=True)]
+    return standings
 
 
 def _turn_name(name: str) -> str:

@@ -29,6 +29,7 @@ from node.backoffice.importer.parsing.questions import Findings
 from node.backoffice.importer.parsing.result import ParseResult, TableRead
 from node.backoffice.importer.parsing.security import Security
 from node.backoffice.importer.parsing.selection import select_tables
+from node.backoffice.importer.parsing.share_units import ask_share_unit
 from node.backoffice.importer.parsing.synonyms import Vocabulary
 from node.backoffice.importer.parsing.table_rows import SortedRows, compare_totals
 from node.backoffice.importer.parsing.trial_balance import (
@@ -228,6 +229,8 @@ def _read_accounts(inquiry: Findings, tables: Tables, amounts: Amounts, *, may_a
     funds = sum(map(read_funds, _of_kind(tables, Kind.FUNDS)), Counter[str]())
     balances = _of_kind(tables, Kind.ACCOUNTS)
     accounts = [account for table in balances for account in read_accounts(table, tables[table])]
+    if may_ask:
+        ask_share_unit(_of_kind(tables, *_OF_MEMBERS), accounts)
     if balances:
         check_balanced(balances, accounts)
         move_owed(inquiry, amounts, accounts)

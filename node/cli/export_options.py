@@ -5,6 +5,7 @@ from collections.abc import Collection
 from pathlib import Path
 
 from node.common.errors import disk_errors
+from node.common.files import write_private
 from node.common.i18n.message import _
 from node.common.journal.model import Days
 from node.common.parsing import BadInput, fold_name, parse_date
@@ -47,10 +48,10 @@ def parse_days(from_day: str, to_day: str, today: str) -> Days:
 
 
 def save_export(path: Path, content: str | bytes) -> None:
-    """Write an export with the line ends that it has.
+    """Write an export with the line ends that it has, for its owner alone to read.
 
     Raises:
         OperationError: export.disk.
     """
     with disk_errors("export.disk", _("write the export")):
-        path.write_bytes(content.encode() if isinstance(content, str) else content)
+        write_private(path, content.encode() if isinstance(content, str) else content)

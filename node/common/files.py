@@ -4,6 +4,7 @@ All files have mode 0600. A failure raises `OSError`; the caller explains what i
 """
 
 import os
+import stat
 from contextlib import suppress
 from pathlib import Path
 from typing import Final
@@ -59,6 +60,15 @@ def write_part(path: Path, data: bytes) -> None:
 def write_unsynced(path: Path, data: bytes) -> None:
     """Write one of very many files; on disk only after `os.sync`."""
     with open(os.open(path, os.O_WRONLY | os.O_CREAT | os.O_TRUNC | os.O_CLOEXEC, 0o600), "wb") as file:
+        file.write(data)
+
+
+def write_private(path: Path, data: bytes) -> None:
+    """Write to a place that the user has named, which may also be a link, a pipe or a device."""
+    with open(os.open(path, os.O_WRONLY | os.O_CREAT | os.O_TRUNC | os.O_CLOEXEC, 0o600), "wb") as file:
+        if stat.S_ISREG(os.fstat(file.fileno()).st_mode):
+            with suppress(PermissionError):  # The file system of a USB stick may have no modes.
+                os.fchmod(file.fileno(), 0o600)
         file.write(data)
 
 

@@ -20,6 +20,7 @@ import trio
 from node.common.clock import Clock, SystemClock
 from node.common.config import NODE_KEY, Config, is_loopback, load
 from node.common.errors import OperationError, first_of
+from node.common.files import write_private
 from node.common.i18n.message import _
 from node.common.i18n.translation import as_message, detail_of
 from node.common.log import get_logger, operators
@@ -634,7 +635,7 @@ def _has_terminal() -> bool:
 def _leave_trace(path: Path, daemon: Daemon, failure: BaseException) -> None:
     inputs = "".join(f"{event!r}\n" for event in daemon.driver.trace)
     with suppress(OSError):
-        path.write_text("".join(traceback.format_exception(failure)) + inputs)
+        write_private(path, ("".join(traceback.format_exception(failure)) + inputs).encode(errors="replace"))
     daemon.log.critical("invariant.broken", trace=str(path), why=repr(failure)[:500])
 
 

@@ -83,6 +83,7 @@ def _convert(path: Path, steps: Sequence[Step]) -> None:
 def _copy(source: Path, target: Path) -> None:
     """Copy the file of a database without a writer, and tell the log how far it is."""
     size, told = source.stat().st_size, time.monotonic()
+    target.touch(mode=0o600)
     with source.open("rb") as old, target.open("wb") as new:
         while data := old.read(COPIED_BYTES):
             new.write(data)

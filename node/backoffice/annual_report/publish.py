@@ -14,6 +14,7 @@ from node.backoffice.risk.portfolio import CurrentLoans
 from node.client.json_values import to_hex
 from node.common.config import VERSION, Config
 from node.common.errors import OperationError, disk_errors
+from node.common.files import write_private
 from node.common.i18n.message import Message, _
 from node.common.parsing import BadInput, fold_name
 from node.store.store import Store
@@ -72,8 +73,9 @@ def write_annual_report(
     sheet, html = render_report(proofs, books.genesis, header)
     beside = find_proofs_file(out)
     with disk_errors("export.disk", _("write the report")):
-        beside.write_bytes(msgspec.json.encode(proofs))
-        out.write_bytes(html.encode())
+        write = write_private if is_private else Path.write_bytes
+        write(beside, msgspec.json.encode(proofs))
+        write(out, html.encode())
     return WrittenReport(sheet, beside, header.height, proofs.basis.has_few_savers)
 
 

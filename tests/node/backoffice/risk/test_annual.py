@@ -261,6 +261,7 @@ def test_a_draft_with_few_late_and_a_class_of_its_own(write, tmp_path, capsys):
     young.go_to("2026-01-02", step_days=50)
     young.config = young.copy_home(tmp_path / "node")
     report = write(year=2025, chain=young, is_private=True)
+    assert {path.stat().st_mode & 0o777 for path in report.parent.glob(f"{report.stem}.*")} == {0o600}
     verify_report(report)
     rows = read_rows(report)
     assert rows["of it over 30 days late\xa0†"] == ["fewer than 5", "—"] and rows["Other debts"][0] == "7.00"

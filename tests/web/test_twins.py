@@ -12,6 +12,7 @@ import pytest
 import segno
 
 from node.client.json_values import to_hex
+from node.common.journal.memo_text import format_line
 from node.wallet.activation import compute_check_number, derive_letter_key, format_code, generate_code
 from node.wallet.activation_letter import render_weave
 from protocol import codec, crypto
@@ -34,7 +35,7 @@ TRUST = {"genesis": to_hex(light.TRUST.genesis_hash), "record": to_hex(codec.enc
 def each(browser, tmp_path_factory):
     """Evaluate an expression for each `one` of some cases; `m` holds what the modules export."""
     village = Village(tmp_path_factory.mktemp("twins") / "ln", nodes=1)
-    modules = "address codec curve i18n keys letter me money prove qr sha256 weave"
+    modules = "address codec curve dom i18n keys letter me money prove qr sha256 weave"
     try:
         with closing(Device(browser).open(village.page)) as device:
             yield lambda script, cases: device.call(
@@ -49,6 +50,12 @@ def test_sha256(each):
     assert each("m.hex(m.sha256(m.unhex(one)))", map(to_hex, cases)) == [
         to_hex(crypto.sha256(one)) for one in cases
     ]
+
+
+def test_the_page_replaces_the_same_direction_marks_as_the_commands(each):
+    cases = [f"pay {chr(sign)}100" for sign in (*range(0x200B, 0x2028), *range(0x202A, 0x2070), 0x5D0)]
+    shown = each("((p) => [p.textContent, p.title])(m.h('p', { title: one }, one))", cases)
+    assert shown == [[format_line(one)] * 2 for one in cases]
 
 
 def test_wycheproof(each):

@@ -315,11 +315,16 @@ def pin_program(calls: tuple[Value, ...], contracts: KnownContracts) -> bytes:
 def split_call(text: str) -> list[str]:
     """Split a call into its method and its arguments, as a shell does.
 
+    Outside quotes, every kind of space separates, such as the no-break spaces of a text pasted from a mail.
+
     Raises:
         Failure: it is empty, or a quote is not closed.
     """
+    lexer = shlex.shlex(text, posix=True)
+    lexer.whitespace_split, lexer.commenters = True, ""
+    lexer.whitespace += "".join(filter(str.isspace, set(text)))
     with suppress(ValueError):
-        if words := shlex.split(text):
+        if words := list(lexer):
             return words
     raise _refused(
         _("a call is empty, or a quote in it is not closed"),

@@ -15,7 +15,7 @@ def assign_numbers(old: Sequence[str], above: int, most: int) -> list[int]:
         above: all numbers are higher.
         most: none is higher, as long as there is room for all.
     """
-    digits = [_parse_digits(text) for text in old]
+    digits = [parse_digits(text) for text in old]
     times, highest = Counter(digits), most - len(old)
     kept = [number if times[number] == 1 and above < number <= highest else 0 for number in digits]
     following = iter(range(max([above, *kept]) + 1, max(most, above + len(old)) + 1))
@@ -24,9 +24,10 @@ def assign_numbers(old: Sequence[str], above: int, most: int) -> list[int]:
 
 def is_kept(old: str, number: int) -> bool:
     """Return whether a number is the one that people know."""
-    return _parse_digits(old) == number
+    return parse_digits(old) == number
 
 
-def _parse_digits(text: str) -> int:
+def parse_digits(text: str) -> int:
+    """Return the number that the digits of a text make, as 14 of M-0014; 0 if they make none."""
     digits = re.sub("[^0-9]", "", unicodedata.normalize("NFKC", text)).lstrip("0")
     return int(digits) if 0 < len(digits) <= 10 else 0

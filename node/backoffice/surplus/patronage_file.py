@@ -8,14 +8,16 @@ import re
 from collections.abc import Iterator
 from functools import partial
 from pathlib import Path
-from typing import Final
+from typing import Final, NamedTuple
 
-from node.backoffice.importer.parsing import numbers, sheets, text_files
+from node.backoffice.importer.numbering import parse_digits
+from node.backoffice.importer.parsing import input_files, numbers, sheets, text_files
+from node.backoffice.importer.parsing.findings import list_some
 from node.backoffice.importer.parsing.sheets import Cell, Row, Sheet, get_cell, show
 from node.backoffice.terms.notation import Unreadable
 from node.backoffice.terms.surplus_files import name_measure
 from node.common.failure import Exit, Failure
-from node.common.i18n.message import _, join_messages
+from node.common.i18n.message import Message, _, join_messages
 from node.common.i18n.shared_messages import NOTHING_SIGNED, SENTENCE_ABOUT
 from node.common.i18n.translation import as_message
 from node.common.parsing import fold_name, read_file
@@ -25,6 +27,15 @@ PROBLEMS_SHOWN: Final = 20
 _MEMBER: Final = re.compile(r"member(ship)?( ?(no|nr|number|id))?|no|nr|number|(社员|成员)(号|编号)?|编号")
 _POINTS: Final = ("points", "数量", "点数")
 _TOTAL: Final = re.compile(r"(grand )?totals?|sum|合计|总计")
+_NUMBER: Final = re.compile(r"(?:[^\W\d_]+[ ./_-]*)?\d+(?:[/-]\d+)?")
+"""A member number, also as the previous system wrote it: 14, M-0014 or 2019/014."""
+
+
+class Patronage(NamedTuple):
+    """The points of each member, and what was assumed in reading them."""
+
+    points: dict[int, int]
+    notes: list[Message]
 
 
 def parse_measure(text: str) -> str:
@@ -39,7 +50,7 @@ def parse_measure(text: str) -> str:
         raise _refused([SENTENCE_ABOUT(subject=text[:40], text=as_message(bad))]) from None
 
 
-def read_points(path: Path, measure: str, decimals: int) -> dict[int, int]:
+def read_points(path: Path, measure: str, decimals: int) -> Patronage:
     """Read the points of each member, in units of so many decimals.
 
     Raises:
@@ -60,26 +71,55 @@ def read_points(path: Path, measure: str, decimals: int) -> dict[int, int]:
         try:
             if len(row) > width:
                 raise Unreadable(_("it has more cells than the table has columns"))
-            _add_row(found, row, who, _read_units(cell, mark, decimals))
+            _add_row(found, row, who, 0 if cell is None else _read_units(cell, mark, decimals))
         except Unreadable as bad:
             where = _("{file}, row {n}", file=path.name, n=number)
             problems.append(SENTENCE_ABOUT(subject=where, text=as_message(bad)))
     if problems or not found:
         raise _refused(problems or [_("{file} has no rows.", file=path.name)])
-    return found
+    members = [
+        (number, _spell_member(who), cell) for number, row, who, cell in rows if not _is_total(row, who)
+    ]
+    return Patronage(found, list(_list_notes(members)))
+
+
+def _list_notes(rows: list[tuple[int, str, Cell]]) -> Iterator[Message]:
+    if empty := [number for number, _member, cell in rows if cell is None]:
+        yield _("An empty cell counts as 0, in row {rows}.", rows=list_some(empty))
+    if old := next((member for _number, member, _cell in rows if not member.isdecimal()), None):
+        yield _(
+            "Member numbers are read by their digits, such as {old} as {new}. For a member who got another "
+            "number in the import, use the new one.",
+            old=old.upper(),
+            new=parse_digits(old),
+        )
+
+
+def _spell_member(who: Cell) -> str:
+    return numbers.unwrap(fold_name(show(who))).removesuffix(".0")
+
+
+def _parse_member(who: Cell) -> int:
+    """Return the number that the import gives a member by default; 0 if a cell is no member number."""
+    text = _spell_member(who)
+    return parse_digits(text) if _NUMBER.fullmatch(text) and not _TOTAL.match(text) else 0
+
+
+def _is_total(row: Row, who: Cell) -> bool:
+    return not _parse_member(who) and any(_TOTAL.fullmatch(_fold(cell)) for cell in row)
 
 
 def _add_row(found: dict[int, int], row: Row, who: Cell, points: int) -> None:
-    member = numbers.unwrap(fold_name(show(who))).removesuffix(".0")
-    if not member.isdecimal() and any(_TOTAL.fullmatch(_fold(cell)) for cell in row):
+    member = _parse_member(who)
+    if _is_total(row, who):
         if points != sum(found.values()):
             raise Unreadable(_("the total is not the sum of the rows above"))
-    elif not member.isdecimal() or len(member) > 20 or not 0 < int(member) <= UINT32_MAX:
-        raise Unreadable(_('"{text}" is not a member number', text=member[:40]))
-    elif int(member) in found:
-        raise Unreadable(_("member {n} also appears in an earlier row", n=int(member)))
+    elif not 0 < member <= UINT32_MAX:
+        raise Unreadable(_('"{text}" is not a member number', text=_spell_member(who)[:40]))
+    elif member in found:
+        raise Unreadable(_("member {n} also appears in an earlier row", n=member))
     else:
-        found[int(member)] = points
+        found[member] = points
 
 
 def _read_units(cell: Cell, mark: str, decimals: int) -> int:
@@ -146,10 +186,8 @@ def _is_heading(measure: str, text: str) -> bool:
 def _load(path: Path, measure: str) -> Sheet:
     data = read_file(path)
     try:
-        if data.startswith(b"PK\x03\x04"):
-            from node.backoffice.importer.parsing.workbooks import read_workbook
-
-            filled = [sheet for sheet in read_workbook(path.name, data) if sheet.rows and not sheet.is_hidden]
+        if input_files.is_workbook(data):
+            filled = [sheet for sheet in input_files.open_workbook(path.name, data) if not sheet.is_hidden]
             if len(filled) != 1:
                 raise sheets.Unreadable(
                     "file.kind",

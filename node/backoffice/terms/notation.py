@@ -7,6 +7,7 @@ import re
 import unicodedata
 from collections.abc import Mapping
 from dataclasses import dataclass
+from decimal import Decimal
 from typing import Any, Final, Protocol, TypeAlias
 
 from node.backoffice.terms.context import Coop
@@ -156,6 +157,9 @@ class Percent:
         if not found:
             plain = re.fullmatch(r"([0-9]+)(?:[.,]([0-9]+))? ?%?", text)
             right = "" if plain is None else f"{plain[1]}{'.' if plain[2] else ''}{plain[2] or ''} %"
+            if plain and not text.endswith("%") and 0 < (number := Decimal(right[:-2])) < 1:
+                percent = f"{(number * 100).normalize():f} %"
+                raise Unreadable(_('"{percent}" or "{right}"', percent=percent, right=right))
             raise Unreadable(f'"{right}"' if right else _('a rate such as "4.5 %"'))
         part = (found[2] or "").rstrip("0")
         unit = self.unit * (1 if found[3] == "%" else 100)

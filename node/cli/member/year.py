@@ -211,7 +211,9 @@ def note(measure: str, year: int, file: Path, /, *, decimals: int = 0, dry_run: 
     from node.backoffice.surplus.patronage_file import parse_measure, read_points
 
     name, year = parse_measure(measure), read_number(year, 1970, YEAR_MAX)
-    points = read_points(file, name, read_number(decimals, 0, _DECIMALS))
+    points, assumed = read_points(file, name, read_number(decimals, 0, _DECIMALS))
+    for remark in assumed:
+        session.terminal.warn(tr(remark))
     rows, actor = [notes.MemberPoints(*one) for one in sorted(points.items())], open_actor()
     changed = 0
     for first in range(0, len(rows), notes.NOTES_MAX):

@@ -73,8 +73,10 @@ def _make_cell(sheet: Any, value: Cell) -> Any:
         cell = WriteOnlyCell(sheet, Decimal(str(value)))
         cell.number_format = "#,##0" + ("." + "0" * value.decimals if value.decimals else "")
     elif isinstance(value, str):
-        cell = WriteOnlyCell(sheet, clean_text(safe_text(value), _CELL_CHARS))
-        cell.data_type = "s"  # or `#N/A` would be an error
+        cell = WriteOnlyCell(sheet, clean_text(value, _CELL_CHARS))
+        cell.data_type = "s"  # Otherwise `=1+1` would be a formula, and `#N/A` an error.
+        if safe_text(value) != value:
+            cell.quotePrefix = True  # It also stays text when somebody edits the cell.
     else:
         return value
     return cell

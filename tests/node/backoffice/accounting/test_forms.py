@@ -18,7 +18,7 @@ from node.backoffice.accounting import saft
 from node.backoffice.accounting.formats import REPORTS
 from node.backoffice.accounting.source import Options, open_source
 from node.client.exports import xlsx
-from node.client.exports.report_table import Figure, Table, make_columns
+from node.client.exports.report_table import Figure, Table, make_columns, safe_text
 from node.common.errors import OperationError
 from node.common.i18n.message import Message
 from node.common.journal.model import ALL_DAYS, IN_ENGLISH, Asset, ExportContext
@@ -56,28 +56,35 @@ def test_a_workbook_has_the_cells_of_the_csv_and_no_formula(chain, terminal, rep
     _, *expected = csv.reader(io.StringIO(chain.export("csv", report, **options)))
     sheet, _ = read_sheets(chain.export("xlsx", report, **options))
     headings, *rows = sheet.iter_rows()
-    assert expected and [[as_text(cell) for cell in row] for row in rows] == expected
+    # Only CSV needs an apostrophe before a text that looks like a formula.
+    cells = [
+        [safe_text(as_text(one)) if one.data_type == "s" else as_text(one) for one in row] for row in rows
+    ]
+    assert expected and cells == expected
     assert not any(re.search("[a-z]", cell.value) for cell in headings)
     assert not [
-        c for row in rows for c in row if c.data_type == "f" or (c.data_type == "s" and c.value[:1] in "=+-@")
+        c
+        for row in rows
+        for c in row
+        if c.data_type == "f" or (c.data_type == "s" and c.value[:1] in "=+-@" and not c.quotePrefix)
     ]
 
 
 def test_a_workbook_keeps_long_numbers_and_odd_texts_as_text_and_goes_on_in_sheets(monkeypatch):
     monkeypatch.setattr(xlsx, "SHEET_ROWS_MAX", 5)
     most = 10**xlsx.DIGITS_MAX - 1
-    cells = [Figure(most, 2), Figure(most + 1, 2), Figure(-most - 1, 0), "#N/A", "@a\x00", "sixth"]
+    cells = [Figure(most, 2), Figure(most + 1, 2), Figure(-most - 1, 0), "#N/A", "@a\x00", "=1+1"]
     first, second, _ = read_sheets(
         xlsx.write_table(Table("T", make_columns(a=Message("a")), zip(cells)), PLACE)
     )
     assert [(row[0].data_type, row[0].value) for row in first.iter_rows(2)] == [
         ("n", 9_999_999_999_999.99),
         ("s", "10000000000000.00"),
-        ("s", "'-1000000000000000"),
+        ("s", "-1000000000000000"),
         ("s", "#N/A"),
-        ("s", "'@a\N{REPLACEMENT CHARACTER}"),
+        ("s", "@a\N{REPLACEMENT CHARACTER}"),
     ]
-    assert list(second.values) == [("a",), ("sixth",)]
+    assert [(row[0].data_type, row[0].value) for row in second] == [("s", "a"), ("s", "=1+1")]
 
 
 @pytest.mark.parametrize("days", DAYS)

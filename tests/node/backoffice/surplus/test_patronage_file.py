@@ -16,7 +16,7 @@ POINTS = {1: 176_050, 14: 88_000}
 
 def read(folder: Path, data: bytes, decimals: int = 2) -> dict[int, int]:
     (folder / "hours.csv").write_bytes(data)
-    return read_points(folder / "hours.csv", "hours", decimals)
+    return read_points(folder / "hours.csv", "hours", decimals).points
 
 
 @pytest.mark.parametrize(
@@ -33,12 +33,18 @@ def test_tables_as_people_save_them(tmp_path: Path, data: bytes) -> None:
     assert read(tmp_path, data) == POINTS
 
 
+def test_old_member_numbers_and_empty_cells_are_read_with_a_note(tmp_path: Path) -> None:
+    (tmp_path / "hours.csv").write_text("member,hours\nM-0001,5\nM-0014,\nTotal,5\n")
+    points, (empty, digits) = read_points(tmp_path / "hours.csv", "hours", 0)
+    assert points == {1: 5, 14: 0} and "row 3" in empty and "M-0001 as 1" in digits
+
+
 def test_a_workbook(tmp_path: Path) -> None:
     book = openpyxl.Workbook()
     for row in (("Member", "Hours"), (1, 1760.5), (14, 880)):
         book.active.append(row)
     book.save(tmp_path / "hours.xlsx")
-    assert read_points(tmp_path / "hours.xlsx", "hours", 2) == POINTS
+    assert read_points(tmp_path / "hours.xlsx", "hours", 2) == (POINTS, [])
 
 
 @pytest.mark.parametrize(
@@ -48,7 +54,10 @@ def test_a_workbook(tmp_path: Path) -> None:
         (b"member,hours\n1,5\nTotal,6", "row 3: the total is not the sum"),
         (b"member,hours\n1,1,760", "row 2: it has more cells"),
         (b"member,hours\n1,-5", "row 2"),
-        (b"member,hours\n1,", "row 2"),
+        (b"member,hours\nM-1,5\nX-01,6", "row 3: member 1 also appears in an earlier row"),
+        (b"member,hours\n1.5,5", '"1.5" is not a member number'),
+        (b"member,hours\n-1,5", '"-1" is not a member number'),
+        (b"member,hours\n1,5\nTotal 2026,5", '"total 2026" is not a member number'),
         (b"member,hours\nAda,5", '"ada" is not a member number'),
         (b"member,hours\n1,12.5", "at most 0 decimals"),
         (b"member;hours\n1;1,760", "is ambiguous"),

@@ -119,6 +119,8 @@ def test_a_key_of_two_fields_is_read_and_written(
         (Percent(PPM), "9,5 %", '"9.5 %"'),
         (Span(DAYS), "1,5 days", "a duration in weeks or days"),
         (Count(), "1,5", "a whole number"),
+        (Percent(PPM), "0.12", '"12 %" or "0.12 %"'),
+        (Percent(BP), "0,5", '"50 %" or "0.5 %"'),
         (Percent(BP), "0.001 %", "at most 2 decimal places"),
         (Percent(BP), "many", "a rate such as"),
         (Span(DAYS), "6 months", "a duration in weeks or days"),

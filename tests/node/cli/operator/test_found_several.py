@@ -44,3 +44,14 @@ def test_a_key_that_is_not_known_is_named_and_nothing_is_written(tmp_path: Path)
     with pytest.raises(Failure) as refused:
         begin(tmp_path, NOTHING_SAID, (), 0, ())
     assert "motto" in refused.value.why and file.read_text().startswith("motto")
+
+
+def test_a_kind_in_capitals_is_filled_up_and_an_unknown_one_is_refused(tmp_path: Path) -> None:
+    file = tmp_path / "founding.toml"
+    file.write_text(SHORT.replace("sacco", "SACCO").replace("decimals = 2", 'decimals = "2"'))
+    begin(tmp_path, NOTHING_SAID, (), 0, ())
+    assert tomllib.loads(file.read_text())["shares"]["most"] == 2_000
+    file.write_text(SHORT.replace("sacco", "bank"))
+    with pytest.raises(Failure) as refused:
+        begin(tmp_path, NOTHING_SAID, (), 0, ())
+    assert "credit-union" in refused.value.why

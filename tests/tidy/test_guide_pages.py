@@ -17,7 +17,8 @@ from node.cli.coop import app as coop_app
 from node.cli.main import app as coopd_app
 from node.client.module_versions import list_newest
 from node.daemon.monitoring.health import KINDS
-from tests.cluster.transcript import ROOT, copy_blocks, read_blocks
+from tests.cluster.manual.page import copy_blocks, list_blocks
+from tests.cluster.transcript import ROOT
 from tests.tidy.manual import CODE_BLOCK, TRANSLATED_FOLDERS, list_pages, list_translated
 
 
@@ -25,17 +26,17 @@ from tests.tidy.manual import CODE_BLOCK, TRANSLATED_FOLDERS, list_pages, list_t
 def test_a_translation_has_the_commands_and_outputs_of_its_page(original: Path, twin: Path) -> None:
     page, translation = ROOT / original, ROOT / twin
     english, chinese = page.read_text(encoding="utf-8"), translation.read_text(encoding="utf-8")
-    assert len(read_blocks(english)) == len(read_blocks(chinese)), "translate what was added or taken out"
+    assert len(list_blocks(english)) == len(list_blocks(chinese)), "translate what was added or taken out"
     if os.environ.get("WRITE_TRANSCRIPTS"):
         translation.write_text(copy_blocks(english, chinese), encoding="utf-8")
         chinese = translation.read_text(encoding="utf-8")
-    assert read_blocks(english) == read_blocks(chinese), "run it with WRITE_TRANSCRIPTS=1, read what differs"
+    assert list_blocks(english) == list_blocks(chinese), "run it with WRITE_TRANSCRIPTS=1, read what differs"
 
 
 def test_a_block_is_copied_to_its_own_place() -> None:
     english = "A\n```console\n$ one\n1\n```\nB\n```console\n$ two\n```\n"
     chinese = "甲\n```console\n$ old\n```\n乙\n```console\n$ two\n```\n丙\n"
-    assert read_blocks(chinese) != read_blocks(english)
+    assert list_blocks(chinese) != list_blocks(english)
     assert copy_blocks(english, chinese) == (
         "甲\n```console\n$ one\n1\n```\n乙\n```console\n$ two\n```\n丙\n"
     )

@@ -1,0 +1,116 @@
+"""Lakeside, the co-op of the manual: founded with key cards, then changed only by its people's commands.
+
+It is not a trial co-op, because the gateway of one trusts every local caller. Time passes on a shifted clock.
+People's keys follow from their names, so their addresses are the same in every run.
+"""
+
+import json
+import shlex
+from datetime import datetime
+
+from node.backoffice.founding.plan_writer import format_founding
+from node.client.profile import Profile
+from protocol.addresses import HRP_MAIN, format_address
+from protocol.contracts.policies import address_of_key
+from protocol.crypto import SecretKey, sha256
+from tests.cluster.manual.stage import DOMAIN, OPERATORS, Stage
+from tests.node.backoffice.importer.imported_coop import MORNING_AFTER, shifted_clock
+from tests.node.cli.member.member_shell import type_command
+
+FOUNDED = MORNING_AFTER
+PAGES_BEGIN = datetime.fromisoformat("2026-12-01T10:00+03:00")
+WALLET = ".local/share/coop"
+
+DIRECTORS = ("wema", "omari", "zawadi")
+OFFICES = {
+    "registrar": ["salma"],
+    "cashier": ["baraka", "neema"],
+    "desk": ["baraka", "neema"],
+    "custodian": ["juma"],
+    "treasurer": ["kamau", "achieng"],
+    "credit": ["halima", "otieno"],
+    "loan_officer": ["halima", "otieno"],
+    "auditor": ["imani"],
+}
+STAFF = tuple(dict.fromkeys(name for holders in OFFICES.values() for name in holders))
+MEMBERS = ("ada", "bo", "cy", *DIRECTORS)
+"""In the order of their member numbers."""
+EVERYBODY = tuple(dict.fromkeys((*MEMBERS, *STAFF)))
+
+
+def derive_key(who: str) -> SecretKey:
+    return SecretKey(sha256(f"the manual's {who}".encode()))
+
+
+def get_address(who: str) -> str:
+    return format_address(address_of_key(derive_key(who).public_key), HRP_MAIN)
+
+
+def set_up(stage: Stage, nodes: int, *, has_members: bool) -> None:
+    """Found the co-op on a stage, and leave its nodes stopped."""
+    operators = list(OPERATORS[:nodes])
+    stage.set_clock(FOUNDED.timestamp())
+    with shifted_clock(FOUNDED):
+        _found(stage, operators)
+        stage.start_all(operators)
+        for who in EVERYBODY:
+            _coop(stage, who, f"connect https://north.{DOMAIN}")
+        for number, who in enumerate(MEMBERS if has_members else (), 1):
+            _admit(stage, who, number)
+    stage.settle()
+    stage.stop(*operators)
+
+
+def _found(stage: Stage, operators: list[str]) -> None:
+    folder = stage.get_home("wema") / "founding"
+    (folder / "cards").mkdir(parents=True)
+    said = {
+        "kind": "sacco",
+        "name": "Lakeside",
+        "chain": "lakeside-1",
+        "begins": FOUNDED,
+        "officers": "anybody",
+        "currency": {"symbol": "KES", "decimals": 2},
+        "calendar": {"zone": "Africa/Nairobi"},
+        "board": {"threshold": 2, "members": list(DIRECTORS)},
+        "operators": {"validators": operators},
+        "offices": OFFICES,
+    }
+    (folder / "founding.toml").write_text(format_founding(said))
+    for who in operators:
+        _coopd(stage, who, f"init --name {who}")
+        _coopd(stage, who, f"found card --host {who}.{DOMAIN} --port 9400 --out {folder}/cards")
+    for who in EVERYBODY:
+        Profile(stage.get_home(who) / WALLET).keyring.save(who, derive_key(who), None)
+    for who in (*DIRECTORS, *STAFF):
+        _coop(
+            stage, who, f"found card --for {'board' if who in DIRECTORS else 'officer'} --out {folder}/cards"
+        )
+    number = json.loads(_coopd(stage, "wema", "found make founding --json"))["number"]
+    for who in operators:
+        _coopd(stage, who, f"found accept {folder} --number '{number}'")
+    for who in (*DIRECTORS, *STAFF):
+        _coop(stage, who, f"found accept {folder} --number '{number}'")
+
+
+def _admit(stage: Stage, who: str, number: int) -> None:
+    teller = OFFICES["cashier"][number % 2]
+    if who not in DIRECTORS:
+        _coop(stage, "salma", f"call auth open {get_address(who)}")
+    _coop(stage, who, "apply")
+    _coop(stage, "salma", f"attest {number}", f"ID {number}\n")
+    _coop(stage, teller, f"cash in {get_address(who)} 20000 opening-{number}")
+    _coop(stage, who, "join")
+
+
+def _coopd(stage: Stage, who: str, line: str) -> str:
+    code, output = stage.type(who, f"coopd {line}")
+    assert code == 0, f"{who}$ coopd {line}\n{output}"
+    return output
+
+
+def _coop(stage: Stage, who: str, line: str, typed: str = "") -> None:
+    """Type a command in this process, which saves a start of Python."""
+    words = ["--home", str(stage.get_home(who) / WALLET), "--yes", *shlex.split(stage.to_run(who, line))]
+    code, output = type_command(words, typed.encode())
+    assert code == 0, f"{who}$ coop {line}\n{output}"

@@ -8,6 +8,7 @@ from typing import Final
 from protocol.contracts import auth, documents, grants, opening, recovery, sched
 from protocol.contracts.assets import contract as assets
 from protocol.contracts.audit import contract as audit
+from protocol.contracts.controls import contract as controls
 from protocol.contracts.credit import contract as credit
 from protocol.contracts.ledger import contract as ledger
 from protocol.contracts.lending import contract as lending
@@ -59,6 +60,7 @@ LATER_VERSIONS: Final[tuple[Contract, ...]] = (
     opening.CONTRACT,
     audit.CONTRACT,
     surplus.CONTRACT,
+    controls.CONTRACT,
 )
 """Oldest first; also the first version of a contract that the first release lacked. A chain runs one when its
 founding document pins it, or once it has decided it."""
@@ -66,6 +68,8 @@ founding document pins it, or once it has decided it."""
 FIRST_VERSIONS: Final = (*BUILTINS, *[later for later in LATER_VERSIONS if later.version == 1])
 """Of every builtin."""
 NEWEST: Final[Versions] = tuple(sorted({later.id: later.version for later in LATER_VERSIONS}.items()))
+WITHOUT_CONTROLS: Final[Versions] = tuple([pin for pin in NEWEST if pin[0] != controls.CONTRACT.id])
+"""For chains in memory that test a contract's own rules, where one officer acts alone."""
 
 REGISTRY: Final = Registry(
     BUILTINS, auth.has_role, grants, paused_until, (*LATER_VERSIONS, *MODULES), find_holding

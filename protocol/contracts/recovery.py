@@ -16,6 +16,7 @@ from typing import Annotated, Final, TypeAlias
 from protocol.codec import Value
 from protocol.contracts import auth, policies, sched
 from protocol.contracts.members.records import BOARD
+from protocol.contracts.restrictions import find_account_of_key
 from protocol.errors import Code, Rejected
 from protocol.types import Address, ContractId
 from protocol.vm.context import Context, QueryContext, fail
@@ -248,7 +249,7 @@ def _list_old_keys(view: View, account: Address) -> tuple[Address, ...]:
     """List the accounts of the single keys of a policy, each enough to stop a recovery; and itself."""
     kept = auth.POLICIES.get(view, auth.POLICIES.key(account))
     keys = () if kept is None else policies.list_keys(policies.read_policy(kept.policy))
-    return (account, *[policies.address_of_key(key) for key in keys])
+    return (account, *filter(None, [find_account_of_key(view, key) for key in keys]))
 
 
 # --- queries

@@ -41,6 +41,7 @@ class Environment:
 
     __slots__ = (
         "actors",
+        "attempt",
         "day",
         "epoch",
         "genesis_hash",
@@ -79,6 +80,7 @@ class Environment:
         self.index = index
         self.program_id = program_id
         self.actors = actors
+        self.attempt: object = None  # set by `controls` while its queue runs this program
         self.system = system
         self.parameters = parameters
         self.utc_offset_seconds = utc_offset_seconds

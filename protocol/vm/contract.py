@@ -64,6 +64,9 @@ class Method:
         capabilities: any one of them suffices.
         base_gas: work beside tables and events, which count by themselves.
         pause_seconds_max: longest time for which it can be paused; 0: never.
+        control: its row of the control table (`contracts/controls/table.py`); None: the default.
+        voted_like: a proposal type that may call that method may call this one too, so that a running chain
+            needs no new entry in its proposal types.
     """
 
     id: int
@@ -75,6 +78,8 @@ class Method:
     run: Callable[..., Value]
     doc: str
     pause_seconds_max: int = PAUSE_SECONDS_MAX
+    control: object = None
+    voted_like: tuple[int, int] | None = None
     owner_at: int = field(init=False)
     call_gas: int = field(init=False)
     holds: tuple[Callable[[Value], bool], ...] = field(init=False)
@@ -174,6 +179,7 @@ class Contract:
         code_hash: of the source of a plugin; empty for what belongs to this program.
         oldest_pin: programs pinned from this version on still run, as it corrects rules and keeps every
             method; 0: only those pinned to this one.
+        guard: while this contract runs, every method of the chain is replaced by what this returns for it.
     """
 
     id: ContractId
@@ -190,6 +196,7 @@ class Contract:
     parameters: tuple[Parameter, ...] = ()
     code_hash: bytes = b""
     oldest_pin: int = 0
+    guard: "Callable[[Contract, Method], Method] | None" = None
     address: Address = field(init=False)
 
     def __post_init__(self) -> None:
@@ -320,6 +327,8 @@ class Registry:
         self.methods: dict[tuple[int, int], tuple[Contract, Method]] = {
             (c.id, m.id): (c, m) for c in contracts for m in c.methods
         }
+        for guard in [c.guard for c in contracts if c.guard is not None]:
+            self.methods = {key: (c, guard(c, m)) for key, (c, m) in self.methods.items()}
         if len(self.by_id) != len(contracts) or len(self.by_name) != len(contracts):
             raise ValueError("two contracts with one number or name")
         if len(self.methods) != sum([len(c.methods) for c in contracts]):

@@ -106,6 +106,8 @@ def method(
     *capabilities: Capability,
     gas: int,
     pause_seconds_max: int = PAUSE_SECONDS_MAX,
+    control: object = None,
+    voted_like: "DeclaredMethod[Any, Any] | None" = None,
     zh: str = "",
 ) -> Callable[[Callable[Concatenate[Context, P], R]], DeclaredMethod[P, R]]:
     """Declare a method; the arguments are those of `Method`. `open_` is `open`."""
@@ -122,6 +124,8 @@ def method(
             run=signature.run,
             doc=summary_of(function),
             pause_seconds_max=pause_seconds_max,
+            control=control,
+            voted_like=None if voted_like is None else (voted_like.contract, voted_like.id),
             contract=contract,
             signature=signature,
             zh=zh,

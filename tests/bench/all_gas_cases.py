@@ -33,7 +33,7 @@ def prepare_written_cases() -> dict[tuple[int, int], Prepared]:
 def find_keeping_tests() -> dict[tuple[int, int], str]:
     """Return the tests that call `keep_gas_case`, as pytest names them, by (contract, method)."""
     found = {}
-    for path in sorted(TESTS.glob("test_*.py")):
+    for path in sorted(TESTS.rglob("test_*.py")):
         source = path.read_text(encoding="utf-8")
         for test in ast.parse(source).body if "keep_gas_case(" in source else ():
             for node in ast.walk(test) if getattr(test, "name", "").startswith("test_") else ():

@@ -2,7 +2,7 @@
 
 from dataclasses import replace
 
-from protocol.builtins import LATEST
+from protocol.builtins import REGISTRY, WITHOUT_CONTROLS
 from protocol.contracts.auth import has_role
 from protocol.contracts.ledger.accounts import FROZEN_IN
 from protocol.contracts.surplus import paying, plans
@@ -76,12 +76,14 @@ def make_surplus_cases(world: Sharing) -> dict[tuple[int, int], Case]:
         by(EAST, surplus.lapse(len(WORKED), COOP)),
         Case(as_vote(surplus.end_free_gas(1)), (), "sched:surplus"),
     )
-    return index_by_method(*[replace(case, contracts=LATEST) for case in cases])
+    return index_by_method(*[replace(case, contracts=REGISTRY.at(WITHOUT_CONTROLS)) for case in cases])
 
 
 def make_calendar_case() -> dict[tuple[int, int], Case]:
     """Return the case of a world in which no year is closed."""
-    return index_by_method(replace(gov(closing.set_year_month.instruction(7)), contracts=LATEST))
+    return index_by_method(
+        replace(gov(closing.set_year_month.instruction(7)), contracts=REGISTRY.at(WITHOUT_CONTROLS))
+    )
 
 
 def list_next_steps(town: Coop) -> list[Case]:

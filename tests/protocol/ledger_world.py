@@ -4,7 +4,7 @@ from dataclasses import dataclass, replace
 from typing import Any, TypeVar
 
 from protocol import crypto, transition
-from protocol.builtins import REGISTRY
+from protocol.builtins import LATER_VERSIONS, REGISTRY
 from protocol.chain.genesis import Genesis
 from protocol.chain.receipt import Receipt, decode_receipt
 from protocol.chain.transaction import UNORDERED, SignedTransaction, Transaction, TxSignature, assemble
@@ -45,6 +45,8 @@ START_MS = 1_767_225_600_000  # 2026-01-01T00:00:00Z
 NONE = 255
 COOP = 1
 """Number of the asset that the world founds."""
+LATER_RULES = tuple(later for later in LATER_VERSIONS if later.name != "controls")
+"""The later versions for a world that tests a contract's own rules, where one officer acts alone."""
 
 
 @dataclass(frozen=True, slots=True)

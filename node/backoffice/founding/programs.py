@@ -186,6 +186,8 @@ def _make_board(plan: Plan, people: People, bylaws: Hash32 | None) -> Program:
     calls += [call("auth.grant_role", board, role) for role in (BOARD_OFFICE, COUNCIL)]
     if len(plan.board.members) > 1:
         calls.append(call("multisig.reveal", board, policy, actor=0))
+    elif plan.form > 1:
+        calls.append(call("controls.set_sole", people.address_of(plan.board.members[0])))
     if bylaws is not None:
         calls.append(call("docs.register", board, bylaws, "bylaws", keep_until=0, actor=0))
     return Program("board", plan.file.locate("board"), ((), tuple(calls), (board,)))

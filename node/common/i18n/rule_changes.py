@@ -27,8 +27,15 @@ SUBJECTS: Final = {
     "surplus": _("Surplus"),
     "opening": _("Data migration"),
     "audit": _("Audit"),
+    "controls": _("Internal control"),
 }
 CHANGES: Final[dict[tuple[str, int], tuple[Message, ...]]] = {
+    ("controls", 1): (
+        _("The board decides by a majority of its sitting directors. One director can no longer act for it."),
+        _("Officers' limits apply to the sum over a period, and nobody approves what benefits them."),
+        _("Appointments and large payments wait in an approvals queue, where a supervisor can veto them."),
+        _("A report of a member's death has no effect until a second officer confirms it."),
+    ),
     ("auth", 2): (
         _("Members can sign on the members' page, using a phone or a browser."),
         _("An account can declare that it acts only as an adviser."),

@@ -11,7 +11,8 @@ from typing import Final
 
 from node.wallet.derivation import compute_member_key
 from node.wallet.phrase import Phrase, phrase_of
-from protocol.builtins import NEWEST, REGISTRY
+from protocol.builtins import REGISTRY
+from protocol.builtins import WITHOUT_CONTROLS as NEWEST
 from protocol.chain.genesis import Genesis, pin_versions
 from protocol.chain.validators import EngineKind, EpochRecord, Validator, order_validators
 from protocol.codec import Value

@@ -22,7 +22,7 @@ from types import FrameType
 from typing import Any, Final, ParamSpec, TypeAlias, TypeVar
 
 from protocol import codec, crypto
-from protocol.builtins import NEWEST, REGISTRY
+from protocol.builtins import REGISTRY, WITHOUT_CONTROLS
 from protocol.chain.genesis import Genesis, pin_versions
 from protocol.chain.receipt import Receipt
 from protocol.chain.transaction import (
@@ -412,7 +412,9 @@ class Coop:
             set_parameter.instruction(QUOTA.name, QUOTA.high, 0),
         )
         programs: tuple[Value, ...] = (((), tuple([acted_by(NO_ACTOR, call) for call in calls])),)
-        return Genesis(name, TimeMs(START * 1_000), record, 8, 0, True, pin_versions(programs, NEWEST))
+        return Genesis(
+            name, TimeMs(START * 1_000), record, 8, 0, True, pin_versions(programs, WITHOUT_CONTROLS)
+        )
 
     def _bring(self, who: Address, amount: int, asset: int) -> Value:
         self._brought[who, asset] += amount

@@ -8,6 +8,7 @@ Authority follows from `auth.ROLES` alone; this file puts a role there when its 
 away when its term is. Some offices are lost with the active standing (`status.py`).
 """
 
+from collections.abc import Callable
 from typing import Annotated
 
 from protocol.contracts import auth
@@ -94,7 +95,7 @@ def guards_delayed(view: View, guardian: Address, holder: Address) -> bool:
     """Return whether an account is the guardian of an office that its holder uses with a delay."""
     for name in auth.list_roles(view, holder):
         row = ROLES.get(view, ROLES.key(name)) if auth.get_role_delay(view, name) else None
-        if row is not None and row.terms.guardian and auth.has_role(view, guardian, row.terms.guardian):
+        if row is not None and row.terms.guardian and auth.may_veto(view, guardian, row.terms.guardian):
             return True
     return False
 
@@ -141,7 +142,7 @@ def give_office(ctx: Context, holder: Address, role: str, term_seconds: int, *, 
 def cancel_role(ctx: Context, holder: Address, role: RoleName) -> bool:
     """Cancel a role grant that has not yet taken effect, as the role's guardian."""
     row = _get_role(ctx.view, role)
-    _check_authority(ctx, row.terms.guardian, "members.role_guardian")
+    _check_authority(ctx, row.terms.guardian, "members.role_guardian", auth.may_veto)
     office = _get_office(ctx.view, holder, role)
     if office.in_effect or office.effective_at <= ctx.environment.time:
         fail(MembersError.ROLE_HELD, "members.role_in_effect", office.effective_at, int(ctx.environment.time))
@@ -217,15 +218,12 @@ def _get_office(view: View, holder: Address, role: str) -> Office:
     return row
 
 
-def _check_authority(ctx: Context, role: str, rule: str) -> None:
+def _check_authority(
+    ctx: Context, role: str, rule: str, may_act: Callable[[View, Address, str, int], bool] = auth.has_role
+) -> None:
     """Check that the call is gov's, or made by a holder of a role. An empty role has no holders."""
     if ctx.environment.system == GOV.name:
         return
     actor = ctx.actor
-    if (
-        not role
-        or actor is None
-        or ctx.grant
-        or not auth.has_role(ctx.view, actor, role, ctx.environment.waited)
-    ):
+    if not role or actor is None or ctx.grant or not may_act(ctx.view, actor, role, ctx.environment.waited):
         fail(Code.ROLE, rule, role, actor)

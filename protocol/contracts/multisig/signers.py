@@ -5,6 +5,7 @@ from protocol.contracts.advisers import check_may_act
 from protocol.contracts.multisig.errors import MultisigError
 from protocol.contracts.multisig.records import RULES, UNDER_RULE, Rule, UnderRule
 from protocol.contracts.policies import AccountLeaf, KeyLeaf, Policy, RoleLeaf
+from protocol.contracts.restrictions import find_account_of_key
 from protocol.errors import Code
 from protocol.types import Address
 from protocol.vm.context import Context, fail
@@ -67,7 +68,7 @@ def _is_signer(registry: Registry, view: View, policy: Policy, address: Address)
     for leaf in policy.leaves:
         match leaf:
             case KeyLeaf():
-                found = policies.address_of_key(leaf.key) == address
+                found = find_account_of_key(view, leaf.key) == address
             case AccountLeaf():
                 found = leaf.address == address
             case RoleLeaf():
@@ -82,7 +83,7 @@ def _is_signer(registry: Registry, view: View, policy: Policy, address: Address)
 def is_met(registry: Registry, view: View, policy: Policy, approvals: tuple[Address, ...]) -> bool:
     """Return whether the approvals meet a policy."""
     approved = dict.fromkeys(approvals)
-    keys = dict.fromkeys([k for k in policies.list_keys(policy) if policies.address_of_key(k) in approved])
+    keys = dict.fromkeys([k for k in policies.list_keys(policy) if find_account_of_key(view, k) in approved])
 
     def any_has_role(name: str) -> bool:
         return any(registry.has_role(view, address, name, 0) for address in approvals)

@@ -15,7 +15,6 @@ from typing import Annotated, TypeAlias
 
 from protocol import codec, crypto
 from protocol.chain.validators import EngineKind, EpochRecord, Validator, order_validators
-from protocol.contracts import policies
 from protocol.contracts.parameters import EPOCH_DELAY, RAFT_RETURN, READY_BLOCKS, get_value
 from protocol.contracts.registry import conduct
 from protocol.contracts.registry.authority import check_may_cancel, council_method, is_by_members
@@ -38,6 +37,7 @@ from protocol.contracts.registry.records import (
     ReadyEvent,
     Software,
 )
+from protocol.contracts.restrictions import find_account_of_key
 from protocol.crypto import Domain
 from protocol.params import (
     BFT_VALIDATORS_MIN,
@@ -77,7 +77,7 @@ def ready(
     synced_height: Annotated[BlockHeight, "to which it has the chain"],
 ) -> bool:
     """Declare a node ready to join a future epoch, with a consensus key that it holds."""
-    check_own_key(node, node_key)
+    check_own_key(ctx.view, node, node_key)
     if not crypto.verify(consensus_key, compute_ready_digest(node_key, consensus_key), proof):
         fail(RegistryError.OTHER_KEY, "registry.proof", None, consensus_key)
     if synced_height >= ctx.environment.height:
@@ -93,13 +93,13 @@ def compute_ready_digest(node_key: PublicKey, consensus_key: PublicKey) -> Hash3
     return crypto.digest(Domain.READY, codec.encode((node_key, consensus_key)))
 
 
-def check_own_key(node: Address, node_key: PublicKey) -> None:
-    """Check that an address is the one derived from a node key.
+def check_own_key(view: View, node: Address, node_key: PublicKey) -> None:
+    """Check that an address is the one derived from a node key, and still speaks for it.
 
     Raises:
         CallFailed: OTHER_KEY.
     """
-    if policies.address_of_key(node_key) != node:
+    if find_account_of_key(view, node_key) != node:
         fail(RegistryError.OTHER_KEY, "registry.node_key", None, node_key)
 
 

@@ -160,7 +160,7 @@ def installed(
     fingerprint: Annotated[Hash32, "of the schema that the node has"],
 ) -> bool:
     """Declare, as a validator, that the scheduled version of a contract is installed."""
-    check_own_key(node, node_key)
+    check_own_key(ctx.view, node, node_key)
     record = ctx.environment.epoch
     validators = () if record is None else record.validators
     consensus_key = next((one.consensus_key for one in validators if one.node_key == node_key), None)

@@ -213,7 +213,7 @@ def confirm(
         validator may correct itself, and is heard afterwards too, so that one who differs is known.
     """
     view, epoch = ctx.view, ctx.environment.epoch
-    check_own_key(node, node_key)
+    check_own_key(ctx.view, node, node_key)
     node_keys = [] if epoch is None else [validator.node_key for validator in epoch.validators]
     if node_key not in node_keys:
         fail(RegistryError.NO_VALIDATOR, "registry.validator", None, node_key)

@@ -125,10 +125,13 @@ def may_call(view: View, proposal_type: int, policy: PolicyTerms, contract: int,
     """Return whether a type of proposals may call a method; it counts no gas.
 
     Rules: 1. what its policy lists. 2. who may upgrade any contract may decide a module. 3. what a module has
-        for votes, when its adoption names the type and each member has one vote.
+        for votes, when its adoption names the type and each member has one vote. 4. a method that is voted
+        like one which the policy lists.
     """
     if AllowedMethod(contract, called.id) in policy.methods:
         return True
+    if called.voted_like is not None:
+        return AllowedMethod(*called.voted_like) in policy.methods
     if called is adopt:
         return AllowedMethod(REGISTRY_ID, upgrade.id) in policy.methods
     adoption = ADOPTIONS.peek(view, ADOPTIONS.key(contract))

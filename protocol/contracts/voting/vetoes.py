@@ -10,6 +10,7 @@ themselves, and not against the co-op.
 
 from typing import Annotated, Final
 
+from protocol.contracts.auth import may_veto
 from protocol.contracts.members.records import MemberId, get_by_account
 from protocol.contracts.members.status import count_eligible
 from protocol.contracts.voting.errors import VotingError
@@ -57,7 +58,7 @@ def object_to(ctx: Context, account: Address, number: int, proposal: Proposal, p
         CallFailed: ROLE (the type has no veto, or that of an office only), STATE, NOT_ELIGIBLE, VOTED.
     """
     view, waited = ctx.view, ctx.environment.waited
-    is_in_office = policy.veto_role and ctx.registry.has_role(view, account, policy.veto_role, waited)
+    is_in_office = policy.veto_role and may_veto(view, account, policy.veto_role, waited)
     if not is_in_office and not policy.veto_bp:
         fail(Code.ROLE, "voting.veto_role", policy.veto_role, account)
     if proposal.state != ProposalState.PASSED:

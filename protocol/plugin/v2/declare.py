@@ -13,6 +13,7 @@ from functools import partial
 from typing import Annotated, Any, Concatenate, Final, ParamSpec, TypeAlias, TypeVar, cast
 
 from protocol.codec import Value
+from protocol.contracts.acts import Control, DutyKind
 from protocol.contracts.ledger.accounts import ACCOUNT, account_key
 from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.registry.errors import RegistryError
@@ -38,6 +39,11 @@ from protocol.vm.view import View
 
 P = ParamSpec("P")
 R = TypeVar("R")
+
+ONE_OFFICER: Final = Control(DutyKind.ROUTINE)
+TWO_OFFICERS: Final = Control(DutyKind.REVIEW)
+RESOLUTION: Final = Control(DutyKind.RESOLUTION)
+"""Who must sign a call under internal control; see `method`."""
 
 VOTE: Final = GOV
 """Who may call: a proposal that has passed, of the type that was named when the module was decided."""
@@ -100,7 +106,12 @@ _Queries: TypeAlias = tuple[ModuleQuery[..., Any], ...]
 
 
 def method(
-    contract: ContractId, number: int, *capabilities: Capability, gas: int, pause: int = PAUSE_SECONDS_MAX
+    contract: ContractId,
+    number: int,
+    *capabilities: Capability,
+    gas: int,
+    pause: int = PAUSE_SECONDS_MAX,
+    control: Control | None = None,
 ) -> Callable[[Callable[Concatenate[Ctx, P], R]], ModuleMethod[P, R]]:
     """Declare a method; `open_` is `open`.
 
@@ -109,10 +120,15 @@ def method(
         capabilities: who may call it: `Owner("argument")`, `Role(BOARD)`, `Signed()`, `VOTE`, `CHAIN`.
         gas: work of its own code; tables, money and events count by themselves. 1 gas is 50 ns.
         pause: seconds for which it can be paused; 0 for every way by which money gets out.
+        control: who must sign while the co-op runs internal control: `ONE_OFFICER`, `TWO_OFFICERS` or
+            `RESOLUTION`. The accounts and members that the arguments name are parties, whose signatures do
+            not count. By default, `Role(BOARD)` needs a resolution and any other role acts alone.
     """
 
     def declare(function: Callable[Concatenate[Ctx, P], R]) -> ModuleMethod[P, R]:
-        plain = core.method(contract, number, *capabilities, gas=gas, pause_seconds_max=pause)
+        plain = core.method(
+            contract, number, *capabilities, gas=gas, pause_seconds_max=pause, control=control
+        )
         return ModuleMethod(**_given(plain(cast(Any, function))))
 
     return declare

@@ -5,7 +5,6 @@ from collections.abc import Sequence
 from typing import Any
 
 from protocol import codec
-from protocol.builtins import LATER_VERSIONS
 from protocol.codec import Value
 from protocol.contracts import opening
 from protocol.contracts.assets.take_over import take_over_cash
@@ -26,7 +25,7 @@ from tests.protocol.calls import auth, shares
 from tests.protocol.contracts import lending_world, savings_world
 from tests.protocol.contracts.coop_world import BOARD1, BOARD2, DAY, HASH, Coop
 from tests.protocol.contracts.lending_world import COMMITTEE1, OFFICER, Lender
-from tests.protocol.ledger_world import COOP, TILL, Person
+from tests.protocol.ledger_world import COOP, LATER_RULES, TILL, Person
 
 COUNCIL, SENDER = BOARD1, BOARD2
 PAR = 500
@@ -95,7 +94,7 @@ class Newcomer(Lender):
 
     def __init__(self, saving: dict[str, Any] | None = None, day: int = 0, **changes: Any) -> None:
         Coop.__init__(self)
-        self.take(*LATER_VERSIONS)
+        self.take(*LATER_RULES)
         if day:
             self.go_to(day)
         self.gov(

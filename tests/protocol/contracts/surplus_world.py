@@ -5,7 +5,6 @@ from dataclasses import replace
 from typing import Any
 
 from protocol import codec
-from protocol.builtins import LATER_VERSIONS
 from protocol.chain.receipt import Receipt
 from protocol.chain.validators import Validator
 from protocol.codec import Value
@@ -33,7 +32,7 @@ from protocol.vm.view import View
 from tests.protocol.calls import auth, ledger, registry, shares, treasury
 from tests.protocol.contracts.coop_world import BOARD1, BOARD2, DAY, HASH, Coop, check_books
 from tests.protocol.contracts.opening_world import Newcomer, go_to
-from tests.protocol.ledger_world import COOP, Person, person
+from tests.protocol.ledger_world import COOP, LATER_RULES, Person, person
 
 NODES = NORTH, SOUTH, EAST = tuple(person(name) for name in ("node", "south node", "east node"))
 CLERK = person("recorder")
@@ -45,7 +44,7 @@ class Sharing(Coop):
 
     trial_balance = Newcomer.trial_balance
 
-    def __init__(self, members: int = 3, versions: tuple[Any, ...] = LATER_VERSIONS) -> None:
+    def __init__(self, members: int = 3, versions: tuple[Any, ...] = LATER_RULES) -> None:
         super().__init__()
         self.take(*versions)
         self.gov(registry.set_parameter("quota_gas_per_day", 20_000_000, from_height=0))

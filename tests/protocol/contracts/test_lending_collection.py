@@ -4,7 +4,6 @@ from typing import Any
 
 import pytest
 
-from protocol.builtins import LATER_VERSIONS
 from protocol.contracts.credit.records import STOOD
 from protocol.contracts.lending.book import NOTICE_DAYS
 from protocol.contracts.lending.errors import LendingError
@@ -24,7 +23,7 @@ from tests.protocol.contracts.lending_world import COMMITTEE1, OFFICER, check_le
 from tests.protocol.contracts.test_lending_2 import by_version
 from tests.protocol.contracts.test_lending_enforcement import Strict
 from tests.protocol.contracts.test_security import GOLD, LOAN, VALUER1, Vault, offer, worth
-from tests.protocol.ledger_world import ALICE, BOB, CAROL, COOP
+from tests.protocol.ledger_world import ALICE, BOB, CAROL, COOP, LATER_RULES
 
 PENALTIES_LAST = (3, 2, 1, 0, 7, 6, 5, 4, 8, 9, 10, 11)
 
@@ -32,7 +31,7 @@ PENALTIES_LAST = (3, 2, 1, 0, 7, 6, 5, 4, 8, 9, 10, 11)
 def open_bank(version: int, **changes: Any) -> Strict:
     bank = Strict(**changes)
     if version == 2:
-        bank.take(*LATER_VERSIONS)
+        bank.take(*LATER_RULES)
     return bank
 
 
@@ -150,7 +149,7 @@ def pledge_gold(version: int, *values: int) -> Vault:
     """Return a vault with a piece of 100 units of gold for each value; 80 % of it count."""
     vault = Vault()
     if version == 2:
-        vault.take(*LATER_VERSIONS)
+        vault.take(*LATER_RULES)
     for piece, value in enumerate(values, 1):
         vault.do(ALICE, security.pledge(ALICE, LOAN, GOLD, 100))
         vault.do(VALUER1, worth(LOAN, piece, value))

@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from protocol.builtins import LATER_VERSIONS, LATEST
+from protocol.builtins import LATEST
 from protocol.codec import Value
 from protocol.contracts import auth as auth_contract
 from protocol.contracts import opening
@@ -44,7 +44,18 @@ from tests.protocol.contracts.opening_world import (
     member,
 )
 from tests.protocol.contracts.voting_world import YES, make_auditor, propose, set_policy, vote
-from tests.protocol.ledger_world import ALICE, BOB, CAROL, COOP, STRANGER, TILL, TILL2, Person, person
+from tests.protocol.ledger_world import (
+    ALICE,
+    BOB,
+    CAROL,
+    COOP,
+    LATER_RULES,
+    STRANGER,
+    TILL,
+    TILL2,
+    Person,
+    person,
+)
 
 CUT_OVER = days_from_date(2026, 6, 15)
 BANK = person("bank")
@@ -301,7 +312,7 @@ def test_a_book_has_one_currency(world: Newcomer) -> None:
 def test_a_chain_needs_all_second_versions_first() -> None:
     for left_out in ("members", "assets", "treasury", "shares", "savings", "lending", "security"):
         world = Coop()
-        world.take(*[later for later in LATER_VERSIONS if later.name != left_out])
+        world.take(*[later for later in LATER_RULES if later.name != left_out])
         assert world.gov_outcome(BOOK.begin(world.time // DAY, world.time + DAY)).code == Code.NOT_YET
 
 

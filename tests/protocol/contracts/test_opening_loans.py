@@ -5,7 +5,6 @@ from typing import Any
 
 import pytest
 
-from protocol.builtins import LATER_VERSIONS
 from protocol.contracts.lending.errors import LendingError
 from protocol.contracts.lending.posting import load_book
 from protocol.contracts.lending.records import LoanStatus
@@ -30,7 +29,7 @@ from tests.protocol.contracts.opening_world import (
     member,
 )
 from tests.protocol.drawn_products import draw_product
-from tests.protocol.ledger_world import ALICE, BOB, CAROL
+from tests.protocol.ledger_world import ALICE, BOB, CAROL, LATER_RULES
 
 CUT_OVER = days_from_date(2026, 11, 30)
 PEOPLE = (member(1, ALICE), member(2, BOB), member(3, CAROL))
@@ -212,7 +211,7 @@ def live_twice(random: Random) -> bool:
     terms = draw_product(random, rows_max=12, by_score=False, instalment_unit=1, spreads_fee=False)
     terms["early_rule"] = terms["early_rule"] if terms["method"] == Method.FLAT else int(rule)
     born = Lender(**terms)
-    born.take(*LATER_VERSIONS)
+    born.take(*LATER_RULES)
     go_to(born, born.day + random.randrange(60))
     due_days = [row.due_day for row in born.rows_of(born.borrow(ALICE))]
     paid = random.randrange(10)

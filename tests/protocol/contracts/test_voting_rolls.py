@@ -2,7 +2,6 @@
 
 import pytest
 
-from protocol.builtins import LATER_VERSIONS
 from protocol.codec import encode
 from protocol.contracts.members import records as m
 from protocol.contracts.members.records import MemberStatus
@@ -19,7 +18,7 @@ from tests.protocol.contracts.coop_world import DAY
 from tests.protocol.contracts.test_voting_reach import BACK_TERMS
 from tests.protocol.contracts.test_voting_shares import HOLDINGS, MATTER, Holders, new_terms, veto
 from tests.protocol.contracts.voting_world import ABSTAIN, NO, PEOPLE, YES, Hall, propose, set_policy
-from tests.protocol.ledger_world import ALICE, BOB, CAROL, Person, person
+from tests.protocol.ledger_world import ALICE, BOB, CAROL, LATER_RULES, Person, person
 
 
 def open_matter(hall: Holders) -> int:
@@ -159,7 +158,7 @@ def test_a_bylaw_may_ask_for_two_thirds_and_no_less() -> None:
 def test_what_was_decided_before_an_upgrade_runs_after_it() -> None:
     hall = Holders()
     number = hall.pass_matter()
-    hall.take(*LATER_VERSIONS)
+    hall.take(*LATER_RULES)
     hall.run(seconds=100)
     assert hall.state_of(number) == ProposalState.EXECUTED
     for version, code in ((0, Code.VERSION_PIN), (1, Code.OK), (2, Code.OK), (3, Code.VERSION_PIN)):

@@ -13,13 +13,10 @@ from node.backoffice.founding.programs import call
 from node.backoffice.terms.context import KINDS
 from node.backoffice.terms.products import LOAN, SAVINGS
 from protocol import codec, crypto
-from protocol.builtins import REGISTRY
 from protocol.codec import Value
 from protocol.contracts.lending.product_records import Product
 from protocol.contracts.lending.records import LoanStatus
 from protocol.contracts.members.records import MemberStatus
-from protocol.contracts.multisig.methods import approve, propose
-from protocol.contracts.multisig.records import PendingState
 from protocol.contracts.policies import compute_address
 from protocol.contracts.voting.records import ProposalState
 from protocol.money import compute_day
@@ -64,6 +61,12 @@ class Founded(World):
         keys = [people.cards[BOARD, who].key for who in ("lulu", "omari")]
         body = self.tx(call(name, *arguments, actor=0), actors=(Person(keys[0], board),)).tx
         self.ok(self.sign(body, *[(0, key) for key in keys]))
+
+    def make_appointments(self, role: str, *holders: Person) -> bytes:
+        """Return the program of a request that gives a role to some people."""
+        members = self.running.by_name["members"]
+        grants = tuple(call("members.grant_role", who.address, role, 0, actor=0) for who in holders)
+        return codec.encode((((members.id, members.version),), grants))
 
     def join(self, who: Person) -> int:
         """Take somebody in, as the rules of this kind ask for."""
@@ -111,8 +114,8 @@ def test_members_join_save_borrow_and_vote(kind: str, tmp_path: Path) -> None:
     price = world.founding.plan.coop.share_price
     for who in MEMBERS:
         world.join(who)
-    for officer in COMMITTEE:
-        world.decide("members.grant_role", officer.address, "credit", 0)
+    world.decide("controls.request", world.make_appointments("credit", *COMMITTEE), False)
+    world.run(seconds=2 * DAY)
     names = [terms.arguments for terms in world.founding.products if terms.form is SAVINGS]
     book = next(n for n, arguments in enumerate(names, 1) if "Savings Book" in arguments)
     saved = {who: world.do(who, "savings.open", who.address, book, 10 * price) for who in MEMBERS}
@@ -132,17 +135,12 @@ def test_a_board_whose_keys_are_apart_names_the_first_officers(tmp_path: Path) -
     world = Founded(
         make_founding(make_folder(tmp_path / "f", "mutual", chain="test-1", offices={}), LATER_MS)
     )
-    board = compute_address(world.founding.people.board_policy(world.founding.plan))
     wema, omari = person("wema"), person("omari")
-    grant = call("members.grant_role", wema.address, "registrar", 0, actor=0)
-    members = REGISTRY.by_name["members"]
-    program = codec.encode((((members.id, members.version),), (grant,)))
-    proposed = world.do(wema, "multisig.propose", wema.address, board, program, int(world.time) + DAY)
-    approved = world.do(
-        omari, "multisig.approve", omari.address, propose.read(proposed).pending, crypto.sha256(program)
-    )
-    assert approve.read(approved).state == PendingState.EXECUTED
-    assert world.do(wema, "auth.open", person("ada").address) is True
+    program = world.make_appointments("registrar", person("lulu"))
+    request = world.do(wema, "controls.request", program, True)
+    world.do(omari, "controls.approve", request, crypto.sha256(program))
+    world.run(seconds=2 * DAY)
+    assert world.do(person("lulu"), "auth.open", person("ada").address) is True
 
 
 def test_a_chain_begins_with_the_most_operators(tmp_path: Path) -> None:

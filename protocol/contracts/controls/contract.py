@@ -1,0 +1,82 @@
+"""The contract controls: its tables, methods, queries, events and errors."""
+
+from typing import Final
+
+from protocol.contracts.controls import bylaws, events, queries, records, requests, stops
+from protocol.contracts.controls.errors import ControlsError
+from protocol.contracts.controls.guard import guard
+from protocol.contracts.restrictions import MARKS, STOPS
+from protocol.vm.contract import Contract
+from protocol.vm.events import event_types
+
+CONTRACT: Final = Contract(
+    records.ID,
+    "controls",
+    layer=4,
+    version=1,
+    doc=(
+        "Internal control: the board acts by resolution, officers' limits apply to sums over a period, "
+        "nobody "
+        "approves a call in which they have an interest, and one queue collects the approvals."
+    ),
+    tables=(
+        STOPS,
+        MARKS,
+        records.METERS,
+        records.LIMITS,
+        records.BOARD_STATE,
+        records.REQUESTS,
+        records.NEEDS,
+        records.PROGRAMS,
+        records.COUNTER,
+        records.VOUCHERS,
+        records.CASH_CEILINGS,
+        records.ACCEPTED_PAIRS,
+    ),
+    methods=(
+        requests.request,
+        requests.approve,
+        requests.withdraw,
+        requests.reject,
+        requests.execute,
+        stops.stop,
+        stops.lift,
+        stops.mark,
+        bylaws.set_limits,
+        bylaws.reset_limits,
+        bylaws.set_cash_ceiling,
+        bylaws.accept_pair,
+        bylaws.set_sole,
+    ),
+    queries=(
+        queries.query_request,
+        queries.query_requests,
+        queries.query_requests_about,
+        queries.query_program,
+        queries.query_needs,
+        queries.query_board,
+        queries.query_officers,
+        queries.query_stop,
+        queries.query_stops,
+        queries.query_mark,
+        queries.query_duties,
+        queries.query_cash_ceiling,
+        queries.query_accepted_pairs,
+        queries.query_voucher,
+    ),
+    events=event_types(
+        events.Waived,
+        events.Countersigned,
+        events.Requested,
+        events.Approved,
+        events.Pending,
+        events.Executed,
+        events.Rejected,
+        events.Expired,
+        events.Stopped,
+        events.StopEnded,
+        events.Marked,
+    ),
+    errors=ControlsError.types(),
+    guard=guard,
+)

@@ -1,0 +1,101 @@
+"""The guard, which wraps every officer's method while controls runs. All other methods stay as they are."""
+
+from collections.abc import Callable
+from dataclasses import replace
+from typing import Final
+
+from protocol.codec import Value
+from protocol.contracts.acts import Act, Control, DutyKind
+from protocol.contracts.controls.errors import ControlsError
+from protocol.contracts.controls.gate import judge
+from protocol.contracts.controls.safeguards import AFTER, BEFORE
+from protocol.contracts.controls.table import TABLE
+from protocol.contracts.members.records import BOARD, MEMBER, find_member
+from protocol.contracts.registry.records import COUNCIL
+from protocol.contracts.restrictions import is_stopped
+from protocol.types import Address
+from protocol.vm.context import Context, fail
+from protocol.vm.contract import Contract, Method, Role
+from protocol.vm.kinds import ADDRESS
+
+_ALSO_FOR_THE_BOARD: Final = ("assets.set_cashier",)
+"""Methods that took a vote before there was a cash ceiling."""
+
+
+def find_control(contract: Contract, method: Method) -> Control | None:
+    """Return the row of a method, declared or by default, or None if it is no officer's method."""
+    if isinstance(method.control, Control):
+        return method.control
+    row = TABLE.get(_name(contract, method))
+    roles = list_roles(method)
+    if row is not None or not roles:
+        return row
+    if BOARD in roles or COUNCIL in roles:
+        return Control(DutyKind.RESOLUTION)
+
+    def describe(ctx: Context, *arguments: Value) -> Act | None:
+        is_own_business = method.owner_at >= 0 and arguments[method.owner_at] == ctx.actor
+        return None if is_own_business else Act(DutyKind.ROUTINE)
+
+    return Control(DutyKind.ROUTINE, describe)
+
+
+def list_roles(method: Method) -> tuple[str, ...]:
+    """List the roles among the capabilities of a method."""
+    return tuple([capability.name for capability in method.capabilities if isinstance(capability, Role)])
+
+
+def guard(contract: Contract, method: Method) -> Method:
+    """Return a method as it runs under internal control."""
+    name, control = _name(contract, method), find_control(contract, method)
+    run, before, after = method.run, BEFORE.get(name), AFTER.get(name)
+    if control is None and after is None:
+        return method
+    describe = None if control is None else control.describe or _describe_by_arguments(method, control)
+
+    def run_guarded(ctx: Context, *arguments: Value) -> Value:
+        maker, refusal = ctx.actor, None
+        if before is not None:
+            before(ctx, *arguments)
+        # Votes, opening balances and the chain's own jobs have a system authority, and pass the gate.
+        if describe is not None and maker is not None and ctx.environment.system is None:
+            act = describe(ctx, *arguments)
+            if act is not None:
+                if is_stopped(ctx.view, maker):
+                    fail(ControlsError.STOPPED, "controls.stopped", None, maker)
+                refusal = judge(ctx, maker, act)
+        result = run(ctx, *arguments)  # first, so that only a call that could succeed asks for approvals
+        if refusal is not None:
+            raise refusal
+        if after is not None:
+            after(ctx, result, *arguments)
+        return result
+
+    capabilities = method.capabilities
+    if COUNCIL in list_roles(method) or name in _ALSO_FOR_THE_BOARD:
+        capabilities = (*capabilities, Role(BOARD))  # the council is whoever sits on the board
+    return replace(method, run=run_guarded, capabilities=capabilities)
+
+
+def _name(contract: Contract, method: Method) -> str:
+    """Return the name under which the tables know a method. A plugin is in none, whatever it is called."""
+    return "" if contract.code_hash else f"{contract.name}.{method.name}"
+
+
+def _describe_by_arguments(method: Method, control: Control) -> Callable[..., Act]:
+    """Return a function that takes the accounts and members among a call's arguments for its parties.
+
+    Those in lists are left out, or a director could name all colleagues and be the majority of the rest.
+    """
+    checkers = (*list_roles(method), *control.roles)
+
+    def describe(ctx: Context, *arguments: Value) -> Act:
+        parties: list[Address] = []
+        for declared, value in zip(method.arguments, arguments, strict=True):
+            if declared.kind.name == ADDRESS.name and type(value) is bytes:
+                parties.append(Address(value))
+            elif declared.kind.name == MEMBER.name and type(value) is int:
+                parties += [member.account for member in (find_member(ctx.view, value),) if member]
+        return Act(control.duty, tuple(dict.fromkeys(parties)), checkers=checkers)
+
+    return describe

@@ -1,0 +1,198 @@
+"""Who counts as a person: the holders of roles, the sitting board, and the founders until they hand over.
+
+The founding account is the one that holds the role of the council. It passes any resolution until it hands
+over to the directors. Afterwards it counts only while it is the same body as the board: each of its keys
+belongs to a sitting director, and it takes a majority of the board to sign for it. Otherwise it loses its
+roles, permanently.
+"""
+
+from collections.abc import Sequence
+from typing import Final
+
+from protocol.contracts import auth
+from protocol.contracts.assets.records import CASHIERS, CUSTODIANS
+from protocol.contracts.controls.records import BOARD_STATE, Board
+from protocol.contracts.controls.roles import CASHIER, CUSTODIAN, ELECTED, NOT_PERSONS, SUPERVISORS
+from protocol.contracts.members.records import BOARD, OFFICES
+from protocol.contracts.multisig.records import RULES
+from protocol.contracts.policies import AccountLeaf, KeyLeaf, Policy, RoleLeaf
+from protocol.contracts.registry.records import COUNCIL
+from protocol.contracts.restrictions import STOPS, find_account_of_key, is_stopped
+from protocol.types import Address
+from protocol.vm.records import replace
+from protocol.vm.view import View
+
+UNREACHABLE: Final = 255
+"""As a count of missing approvals: no number of them would do."""
+
+
+class FoundingAccount:
+    """An account with the role of the council, and the people who sign for it."""
+
+    def __init__(self, view: View, address: Address) -> None:
+        self.address = address
+        policy = auth.find_policy(view, address)
+        self.threshold = 1 if policy is None else policy.threshold
+        self.weights: dict[Address, int] = {}
+        self.is_plain = policy is not None
+        """Every signer is one key of weight 1, whose own account is known."""
+        for leaf in () if policy is None else policy.leaves:
+            match leaf:
+                case KeyLeaf() if account := find_account_of_key(view, leaf.key):
+                    self.weights[account] = leaf.weight
+                    self.is_plain &= leaf.weight == 1
+                case KeyLeaf() | AccountLeaf() | RoleLeaf() | Policy():
+                    self.is_plain = False
+
+    def count_missing(self, signers: Sequence[Address]) -> int:
+        """Count the weight that the approvals of single founders lack to speak for the account."""
+        return max(0, self.threshold - sum([self.weights.get(signer, 0) for signer in signers]))
+
+
+class Officers:
+    """The holders of all roles at one moment. An officer who is stopped permanently holds none.
+
+    Cost: one walk over all roles, tellers and custodians.
+    """
+
+    def __init__(self, view: View) -> None:
+        self._view = view
+        self.state = BOARD_STATE.get(view, BOARD_STATE.prefix) or Board()
+        held: list[tuple[Address, str]] = [auth.ROLES.parts(key) for key, _ in auth.ROLES.scan(view)]
+        self.founding = [FoundingAccount(view, account) for account, role in held if role == COUNCIL]
+        held += [(CASHIERS.parts(key)[0], CASHIER) for key, row in CASHIERS.scan(view) if row.float_limit]
+        held += [(CUSTODIANS.parts(key)[1], CUSTODIAN) for key, _ in CUSTODIANS.scan(view)]
+        dismissed = [STOPS.parts(key)[0] for key, stop in STOPS.scan(view) if not stop.until]
+        self.roles: dict[Address, list[str]] = {}
+        for account, role in held:
+            if account not in dismissed and not self._is_founding_role(account, role):
+                self.roles.setdefault(account, []).append(role)
+        self.directors = self.list_holders(BOARD)
+        self.founders = [
+            founder
+            for account in (() if self.state.is_handed_over else self.founding)
+            for founder in account.weights
+        ]
+
+    def _is_founding_role(self, account: Address, role: str) -> bool:
+        if role != BOARD or not self.is_founding(account):
+            return role == COUNCIL
+        return OFFICES.get(self._view, OFFICES.key(account, BOARD)) is None
+
+    def is_founding(self, account: Address | None) -> bool:
+        """Return whether an account is a founding account."""
+        return any(founding.address == account for founding in self.founding)
+
+    def list_holders(self, *roles: str) -> list[Address]:
+        """List who holds at least one of some roles."""
+        return [account for account, held in self.roles.items() if any(role in roles for role in held)]
+
+    def list_persons(self) -> list[Address]:
+        """List everybody who can count as a second person."""
+        holders = [account for account, held in self.roles.items() if any(r not in NOT_PERSONS for r in held)]
+        return list(dict.fromkeys([*holders, *self.founders]))
+
+    def list_checkers(self, roles: Sequence[str]) -> list[Address]:
+        """List who may countersign for a duty: the holders of its roles, the directors and the founders."""
+        holders = self.list_holders(BOARD, *[role for role in roles if role not in NOT_PERSONS])
+        return list(dict.fromkeys([*holders, *self.founders]))
+
+    def is_officer(self, account: Address) -> bool:
+        """Return whether an account holds any role, or is a founder or a founding account."""
+        return account in self.roles or account in self.founders or self.is_founding(account)
+
+    def is_elected(self, account: Address) -> bool:
+        """Return whether an account is that of a director, a supervisor or a founder."""
+        return account in self.founders or any(role in ELECTED for role in self.roles.get(account, ()))
+
+    def is_waived(self, maker: Address, checkers: Sequence[str]) -> bool:
+        """Return whether the maker is the single founder, and nobody else could check the call."""
+        sole = self.state.sole
+        if sole is None or self.state.is_handed_over or (maker != sole and not self.is_founding(maker)):
+            return False
+        return all(account == sole for account in self.list_checkers((SUPERVISORS, *checkers)))
+
+    # --- resolutions
+
+    def count_missing_votes(self, signers: Sequence[Address], parties: Sequence[Address]) -> int:
+        """Count the approvals that a resolution lacks, by whichever body is nearest to one.
+
+        Args:
+            signers: none of them is a party or is stopped.
+        """
+        return min(
+            self._count_missing_directors(signers, parties), self._count_missing_founders(signers, parties)
+        )
+
+    def list_voters(self, parties: Sequence[Address]) -> list[Address]:
+        """List whose approval can help to make a resolution."""
+        free = [director for director in self.directors if director not in parties]
+        # A board with one free director has its majority in that director, and needs any second officer.
+        voters = self.list_persons() if len(free) == 1 else [*free, *self.founders]
+        return [voter for voter in dict.fromkeys(voters) if voter not in parties]
+
+    def _count_missing_directors(self, signers: Sequence[Address], parties: Sequence[Address]) -> int:
+        free = [director for director in self.directors if director not in parties]
+        if not free or not self._can_take_over():
+            return UNREACHABLE
+        majority = len(free) // 2 + 1 - len([director for director in free if director in signers])
+        second = 2 - len([person for person in self.list_persons() if person in signers])
+        return max(0, majority, second)
+
+    def _count_missing_founders(self, signers: Sequence[Address], parties: Sequence[Address]) -> int:
+        missing = UNREACHABLE
+        for account in self.founding:
+            if not self.state.is_handed_over:
+                missing = min(missing, 0 if account.address in signers else account.count_missing(signers))
+            elif account.address in signers and not any(party in self.directors for party in parties):
+                # The chain cannot see which keys signed for it, so none may be that of a stopped director.
+                has_stopped = any(is_stopped(self._view, director) for director in account.weights)
+                missing = 0 if self._is_the_board(account) and not has_stopped else missing
+        return missing
+
+    # --- the hand-over
+
+    def _can_take_over(self) -> bool:
+        least = 3 if any(account.threshold > 2 for account in self.founding) else 2
+        return self.state.is_handed_over or len(self.directors) >= least
+
+    def note_resolution(self, signers: Sequence[Address], parties: Sequence[Address]) -> None:
+        """Hand over if the directors have passed a resolution by their own signatures."""
+        if not self._count_missing_directors(signers, parties):
+            self.hand_over()
+
+    def hand_over(self) -> None:
+        """Let the directors take over from the founders, permanently, if enough of them sit.
+
+        The founding account is reviewed in the next block, when an election has seated all its winners.
+        """
+        if not self.state.is_handed_over and self._can_take_over():
+            founding = self.founding[0].address if self.founding else None
+            self.state = Board(is_handed_over=True, founding=founding)
+            BOARD_STATE.put(self._view, BOARD_STATE.prefix, self.state)
+
+    def review_founding(self) -> None:
+        """Take the roles from each founding account that is not the same body as the board."""
+        kept = next((account.address for account in self.founding if self._is_the_board(account)), None)
+        for account in [account.address for account in self.founding if account.address != kept]:
+            for role in (COUNCIL,) if account in self.directors else (COUNCIL, BOARD):
+                auth.ROLES.delete(self._view, auth.ROLES.key(account, role))
+        BOARD_STATE.put(self._view, BOARD_STATE.prefix, replace(self.state, founding=kept))
+
+    def _is_the_board(self, account: FoundingAccount) -> bool:
+        return (
+            account.is_plain
+            and all(signer in self.directors for signer in account.weights)
+            and account.threshold > max(1, len(self.directors) // 2)
+            and not any(RULES.scan(self._view, account.address))  # a rule could let fewer keys sign
+        )
+
+
+def settle_board(view: View) -> None:
+    """Review a founding account that has outlived the hand-over, as each block begins.
+
+    Terms end and directors leave without a call that `controls` sees, so no call can do this.
+    """
+    state = BOARD_STATE.peek(view, BOARD_STATE.prefix)
+    if state is not None and state.founding is not None:
+        Officers(view).review_founding()

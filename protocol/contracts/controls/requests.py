@@ -1,0 +1,279 @@
+"""The approvals queue. It judges nothing itself: it attempts to run a request, and the gate decides."""
+
+from typing import Annotated, Final
+
+from protocol import codec, crypto
+from protocol.contracts import sched
+from protocol.contracts.controls.errors import ControlsError
+from protocol.contracts.controls.events import Approved, Executed, Expired, Pending, Rejected, Requested
+from protocol.contracts.controls.gate import Attempt
+from protocol.contracts.controls.officers import Officers
+from protocol.contracts.controls.records import (
+    APPROVALS_MAX,
+    BY_MAKER,
+    COUNTER,
+    ID,
+    NEEDS,
+    PROGRAMS,
+    REQUESTS,
+    Need,
+    Request,
+    RequestId,
+)
+from protocol.contracts.controls.roles import SUPERVISORS
+from protocol.contracts.restrictions import is_stopped
+from protocol.contracts.stored import ProgramBytes, delete_program, load_program, read_template, save_program
+from protocol.errors import CallFailed, Code
+from protocol.money import SECONDS_PER_DAY
+from protocol.params import (
+    JOB_GAS_MAX,
+    PENDING_DELAY_SECONDS_MAX,
+    PROGRAM_INSTRUCTIONS_MAX,
+    PROGRAM_NESTING_MAX,
+)
+from protocol.types import Address, Hash32
+from protocol.vm.context import Context, fail
+from protocol.vm.contract import Signed, System
+from protocol.vm.declare import method
+from protocol.vm.execute import Outcome, run_stored
+from protocol.vm.kinds import SECONDS
+from protocol.vm.program import Call, FromEnvironment, ListOf, ResultOf, Template
+from protocol.vm.records import replace
+from protocol.vm.values import Hash, Uint32
+from protocol.vm.view import View
+
+OPEN_SECONDS: Final = 14 * SECONDS_PER_DAY
+"""A request expires so long after it was filed, or after its waiting period has ended."""
+OPEN_REQUESTS_MAX: Final = 32
+"""Of one maker."""
+REQUEST_GAS_MAX: Final = JOB_GAS_MAX // 2
+"""Of the calls of one request, so that the job that runs it has gas to spare."""
+
+_HELD_BACK: Final = (ControlsError.SIGNATURES, ControlsError.WAIT)
+
+
+@method(ID, 1, Signed(), gas=800, pause_seconds_max=0, zh="提交审批：{program}")
+def request(
+    ctx: Context,
+    program: Annotated[ProgramBytes, "canonical bytes; actor 0 is the maker"],
+    as_founding_board: Annotated[bool, "for a founder before the hand-over: run it as the founding account"],
+) -> RequestId:
+    """File calls for approval, as an officer; they run as soon as they have what they need.
+
+    Rules: 1. a request that could not succeed with any approvals is refused. 2. filing is the first approval.
+    """
+    view, now, officers = ctx.view, int(ctx.environment.time), Officers(ctx.view)
+    maker = account = _get_signer(ctx, officers)
+    if as_founding_board:
+        accounts = [
+            one.address for one in officers.founding if maker in one.weights and maker in officers.founders
+        ]
+        if not accounts:
+            fail(Code.ROLE, "controls.founder", None, maker)
+        account = accounts[0]
+    calls = _count_plain_calls(read_template(ctx, program, 1))
+    open_requests = len(list(REQUESTS.scan_index(view, BY_MAKER, maker)))
+    if open_requests >= OPEN_REQUESTS_MAX:
+        fail(ControlsError.TOO_MANY, "controls.open_requests", OPEN_REQUESTS_MAX, open_requests + 1)
+    number = COUNTER.count_up(view, "requests")
+    save_program(view, PROGRAMS, number, program)
+    ctx.emit(Requested(number, maker))
+    waited = min(ctx.environment.waited, PENDING_DELAY_SECONDS_MAX)
+    row = Request(maker, account, Hash32(crypto.sha256(program)), now, now + OPEN_SECONDS, waited)
+    gas_before = view.gas_used
+    outcome, attempt = _attempt(ctx, number, row)
+    if outcome.code not in (Code.OK, *_HELD_BACK):
+        assert outcome.reason is not None, "a failure has its reason"
+        raise CallFailed(outcome.code, outcome.reason)
+    if as_founding_board and len(attempt.needs) != calls:
+        # The founders lend the board's roles, but not the account's own money or keys.
+        fail(ControlsError.NOT_REQUESTABLE, "controls.board_calls", calls, len(attempt.needs))
+    if view.gas_used - gas_before > REQUEST_GAS_MAX:
+        fail(Code.LIMIT, "controls.request_gas", REQUEST_GAS_MAX, view.gas_used - gas_before)
+    _settle(ctx, number, row, outcome, attempt)
+    return number
+
+
+@method(ID, 2, Signed(), gas=800, pause_seconds_max=0, zh="批准{request}号审批事项")
+def approve(
+    ctx: Context, request: RequestId, hash_: Annotated[Hash, "of the program that was read"]
+) -> Uint32:
+    """Approve a request; returns 0 if it has run, or else the code of what it still waits for."""
+    officers, row = Officers(ctx.view), _get_open(ctx, request)
+    signer = _get_signer(ctx, officers)
+    if hash_ != row.hash:
+        fail(ControlsError.OTHER_PROGRAM, "controls.hash", row.hash, hash_)
+    if signer in (row.maker, *row.approvals):
+        fail(ControlsError.NOT_APPROVER, "controls.approved_already", None, signer)
+    if not any(_could_count(officers, need, signer) for need in list_needs(ctx.view, request)):
+        fail(ControlsError.NOT_APPROVER, "controls.approver", None, signer)
+    if len(row.approvals) == APPROVALS_MAX:
+        fail(Code.LIMIT, "controls.approvals", APPROVALS_MAX, APPROVALS_MAX + 1)
+    ctx.emit(Approved(request, signer, approves=True))
+    return _proceed(ctx, request, replace(row, approvals=(*row.approvals, signer)))
+
+
+@method(ID, 3, Signed(), gas=800, pause_seconds_max=0, zh="撤回对{request}号审批事项的批准")
+def withdraw(ctx: Context, request: RequestId) -> Uint32:
+    """Withdraw one's approval of a request; if too few are left, its waiting period begins again later."""
+    row, signer = _get_open(ctx, request), ctx.actor
+    if signer is None or signer not in row.approvals:
+        fail(ControlsError.NOT_APPROVER, "controls.not_approved", None, signer)
+    ctx.emit(Approved(request, signer, approves=False))
+    return _proceed(
+        ctx, request, replace(row, approvals=tuple([one for one in row.approvals if one != signer]))
+    )
+
+
+@method(ID, 4, Signed(), gas=200, pause_seconds_max=0, zh="否决{request}号审批事项")
+def reject(ctx: Context, request: RequestId) -> bool:
+    """Reject a request: as its maker, as a supervisor who is no party, or as the member it reports dead."""
+    row, signer = _get_open(ctx, request), ctx.actor
+    assert signer is not None, "the capability asks for an actor"
+    needs = list_needs(ctx.view, request)
+    may_object = any(need.may_object and need.parties[0] == signer for need in needs)
+    is_party = any(signer in need.parties for need in needs)
+    may_veto = not is_party and signer in Officers(ctx.view).list_holders(SUPERVISORS)
+    if signer not in (row.maker, row.account) and not may_object and not may_veto:
+        fail(Code.ROLE, "controls.veto", SUPERVISORS, signer)
+    _delete(ctx, request, row)
+    ctx.emit(Rejected(request, signer))
+    return True
+
+
+@method(ID, 5, Signed(), System("sched:controls"), gas=800, pause_seconds_max=0, zh="办理{request}号审批事项")
+def execute(ctx: Context, request: RequestId) -> Uint32:
+    """Attempt a request again, as the chain does when its waiting period ends, or delete an expired one.
+
+    Returns 0 if it has run, or else the code of what it still waits for. Open to all.
+    """
+    row = REQUESTS.need(
+        ctx.view, REQUESTS.key(request), ControlsError.NO_REQUEST, "controls.request", request
+    )
+    if ctx.environment.time < row.expires:
+        return _proceed(ctx, request, row)
+    _delete(ctx, request, row)
+    ctx.emit(Expired(request))
+    return int(ControlsError.NO_REQUEST)
+
+
+def list_needs(view: View, number: int) -> list[Need]:
+    """List what the calls of a request needed at its last attempt."""
+    return [need for _, need in NEEDS.scan(view, number)]
+
+
+def _get_signer(ctx: Context, officers: Officers) -> Address:
+    signer = ctx.actor
+    if signer is None or not (signer in officers.list_persons() or officers.is_founding(signer)):
+        fail(Code.ROLE, "controls.officer", None, signer)
+    if is_stopped(ctx.view, signer):
+        fail(ControlsError.STOPPED, "controls.stopped", None, signer)
+    return signer
+
+
+def _get_open(ctx: Context, number: int) -> Request:
+    row = REQUESTS.get(ctx.view, REQUESTS.key(number))
+    if row is None or row.expires <= ctx.environment.time:
+        fail(ControlsError.NO_REQUEST, "controls.request", None, number)
+    return row
+
+
+def _could_count(officers: Officers, need: Need, signer: Address) -> bool:
+    if signer in need.parties:
+        return False
+    helpers = (*officers.list_checkers(need.checkers), *officers.list_voters(need.parties))
+    return signer in helpers or officers.is_founding(signer)
+
+
+def _count_plain_calls(template: Template) -> int:
+    """Count the calls of a program that approvers can read in full.
+
+    An argument may be the number of something that an earlier call creates, such as a new member. No amount
+    and no time may be left open.
+    """
+    steps = template.program
+    if len(steps) > PROGRAM_INSTRUCTIONS_MAX:
+        fail(Code.LIMIT, "controls.calls", PROGRAM_INSTRUCTIONS_MAX, len(steps))
+    for step in steps:
+        if template.parameters or not isinstance(step, Call) or step.grant:
+            fail(ControlsError.NOT_REQUESTABLE, "controls.plain_calls")
+        for declared, argument in zip(step.method.arguments, step.arguments, strict=True):
+            is_figure = "amount" in declared.kind.name or declared.kind.name == SECONDS.name
+            if isinstance(argument, FromEnvironment | ListOf) or (
+                is_figure and isinstance(argument, ResultOf)
+            ):
+                fail(ControlsError.NOT_REQUESTABLE, "controls.fixed_argument", None, declared.name)
+    return len(steps)
+
+
+def _proceed(ctx: Context, number: int, row: Request) -> int:
+    outcome, attempt = _attempt(ctx, number, row)
+    _settle(ctx, number, row, outcome, attempt)
+    return outcome.code
+
+
+def _attempt(ctx: Context, number: int, row: Request) -> tuple[Outcome, Attempt]:
+    """Run a request with the approvals that it has, and take the run back unless they suffice."""
+    view, outer = ctx.view, ctx.environment
+    if outer.nesting >= PROGRAM_NESTING_MAX:
+        fail(Code.LIMIT, "vm.nesting", PROGRAM_NESTING_MAX, outer.nesting + 1)
+    REQUESTS.delete(view, REQUESTS.key(number))  # so that its own calls cannot run it a second time
+    waited = outer.time - row.signed_at if row.signed_at else 0
+    attempt = Attempt((row.maker, *row.approvals), waited, is_for_board=row.account != row.maker)
+    inner = outer.enter(crypto.sha256(codec.encode(("request", number))), (row.account,), waited=row.waited)
+    inner.attempt, inner.job = attempt, None  # its calls may schedule jobs, as they could in a transaction
+    mark, touched = view.mark(), dict(view.touched)
+    outcome = run_stored(view, ctx.registry, inner, load_program(view, PROGRAMS, number))
+    if outcome.code == Code.OK and not all(need.is_signed for need in attempt.needs):
+        outcome = Outcome(int(ControlsError.SIGNATURES), ())
+    elif outcome.code == Code.OK and attempt.wait:
+        outcome = Outcome(int(ControlsError.WAIT), ())
+    if outcome.code != Code.OK:
+        view.rewind(mark)
+        view.touched = touched
+    return outcome, attempt
+
+
+def _settle(ctx: Context, number: int, row: Request, outcome: Outcome, attempt: Attempt) -> None:
+    """Delete a request that has run, or put it back into the queue with what it now needs."""
+    view, now = ctx.view, int(ctx.environment.time)
+    if outcome.code == Code.OK:
+        _delete(ctx, number, row)
+        ctx.emit(Executed(number))
+        return
+    if outcome.code in _HELD_BACK:
+        _replace_needs(view, number, attempt.needs)
+    was_due = _find_due(row)
+    if outcome.code == ControlsError.WAIT:
+        signed_at = row.signed_at or now
+        ready_at = signed_at + attempt.wait
+        row = replace(row, signed_at=signed_at, ready_at=ready_at, expires=ready_at + OPEN_SECONDS)
+    elif outcome.code == ControlsError.SIGNATURES:
+        row = replace(row, signed_at=0, ready_at=0)
+    elif row.ready_at <= now:
+        row = replace(row, ready_at=0)
+    if not row.job or _find_due(row) != was_due:
+        if row.job:
+            sched.unschedule(ctx, row.job)
+        row = replace(row, job=sched.schedule(ctx, ((), (execute.instruction(number),)), (), _find_due(row)))
+    REQUESTS.put(view, REQUESTS.key(number), replace(row, code=outcome.code))
+    ctx.emit(Pending(number, outcome.code, row.ready_at))
+
+
+def _find_due(row: Request) -> int:
+    return row.ready_at or row.expires
+
+
+def _replace_needs(view: View, number: int, needs: list[Need]) -> None:
+    for key, _ in list(NEEDS.scan(view, number))[len(needs) :]:
+        NEEDS.delete(view, key)
+    for position, need in enumerate(needs):
+        NEEDS.put(view, NEEDS.key(number, position), need)
+
+
+def _delete(ctx: Context, number: int, row: Request) -> None:
+    REQUESTS.delete(ctx.view, REQUESTS.key(number))
+    _replace_needs(ctx.view, number, [])
+    delete_program(ctx.view, PROGRAMS, number)
+    if row.job:
+        sched.unschedule(ctx, row.job)

@@ -1,0 +1,91 @@
+"""Rules that hold whoever makes a call, a vote included: the cash ceiling, marks and the hand-over."""
+
+from collections.abc import Callable
+from typing import Final
+
+from protocol.codec import Value
+from protocol.contracts.controls.bylaws import get_cash_ceiling, is_pair_accepted
+from protocol.contracts.controls.errors import ControlsError
+from protocol.contracts.controls.events import StopEnded
+from protocol.contracts.controls.officers import Officers
+from protocol.contracts.controls.records import CASH_CEILINGS, CashCeiling
+from protocol.contracts.controls.roles import CASHIER, ELECTED, list_incompatible
+from protocol.contracts.controls.stops import put_mark, put_stop
+from protocol.contracts.members.records import BOARD, OFFICES, get_member
+from protocol.contracts.restrictions import STOPS
+from protocol.types import Address
+from protocol.vm.context import Context, fail
+from protocol.vm.contract import GOV
+
+
+def _is_vote(ctx: Context) -> bool:
+    """Return whether the members decide; at the founding, the founders do in their place."""
+    return ctx.environment.system == GOV.name
+
+
+def _check_compatible(ctx: Context, holder: Address, role: str, *_: Value) -> None:
+    """Refuse an appointment to a role that conflicts with another. A vote accepts the pair by deciding it."""
+    if ctx.environment.system is not None:
+        return
+    officers = Officers(ctx.view)
+    if holder == officers.state.sole:
+        return
+    appointed = [OFFICES.parts(key)[1] for key, _ in OFFICES.scan(ctx.view, holder)]
+    founder = [BOARD] if holder in officers.founders else []
+    for pair in list_incompatible([role, *appointed, *founder, *officers.roles.get(holder, ())]):
+        if role in pair and not is_pair_accepted(ctx.view, pair):
+            fail(ControlsError.INCOMPATIBLE, "controls.incompatible", *pair)
+
+
+def _check_teller(ctx: Context, cashier: Address, asset: int, held: int, daily: int, _four_eyes: int) -> None:
+    """Keep a teller's limits within the cash ceiling, which is stored before any of them changes."""
+    if ctx.environment.height == 0:
+        return
+    ceiling = get_cash_ceiling(ctx.view, asset)
+    if not ceiling.held and _is_vote(ctx) and CASH_CEILINGS.get(ctx.view, CASH_CEILINGS.key(asset)) is None:
+        ceiling = CashCeiling(held, daily)  # a new asset has no tiers, so its first teller sets the ceiling
+    CASH_CEILINGS.put(ctx.view, CASH_CEILINGS.key(asset), ceiling)
+    if not held:
+        return
+    if held > ceiling.held:
+        fail(ControlsError.CASH_CEILING, "controls.cash_held", ceiling.held, held)
+    if daily > ceiling.daily:
+        fail(ControlsError.CASH_CEILING, "controls.cash_daily", ceiling.daily, daily)
+    _check_compatible(ctx, cashier, CASHIER)
+
+
+def _note_election(ctx: Context, _result: Value, holder: Address, role: str, _term: int) -> None:
+    if role not in ELECTED or not _is_vote(ctx) or ctx.environment.height == 0:
+        return
+    stop = STOPS.get(ctx.view, STOPS.key(holder))
+    if stop is not None and not stop.until:  # the board cannot keep out whom the members elect
+        STOPS.delete(ctx.view, STOPS.key(holder))
+        ctx.emit(StopEnded(holder))
+    if role == BOARD:
+        Officers(ctx.view).hand_over()
+
+
+def _note_estate(ctx: Context, _result: Value, member: int, *_: Value) -> None:
+    account = get_member(ctx.view, member).account
+    put_mark(ctx, account)
+    if account in Officers(ctx.view).roles:
+        put_stop(ctx.enter(STOPS.contract), account, 0)  # an executor inherits money, not a till or a role
+
+
+def _note_recovery(ctx: Context, is_recovered: Value, account: Address) -> None:
+    if is_recovered:
+        put_mark(ctx, account)
+
+
+BEFORE: Final[dict[str, Callable[..., None]]] = {
+    "assets.set_cashier": _check_teller,
+    "members.grant_role": _check_compatible,
+}
+"""Checks that are given the context and the arguments."""
+
+AFTER: Final[dict[str, Callable[..., None]]] = {
+    "members.grant_role": _note_election,
+    "members.open_estate": _note_estate,
+    "recovery.finish": _note_recovery,
+}
+"""Consequences that are given the context, the result and the arguments."""

@@ -95,6 +95,7 @@ def _found(root: Path, nodes: list[FoundedNode], members: int) -> None:
             "registrar": [REGISTRAR],
             **{office: [CASHIER] for office in ("cashier", "desk", "custodian")},
         },
+        "controls": {"accepted_pairs": [["cashier", "custodian"]]},
         "savings": [{"like": "book", "name": name, "rate": SAVINGS_RATE} for name in given.savings_products],
     }
     (folder / "founding.toml").write_text(format_founding(said))

@@ -18,6 +18,7 @@ from node.backoffice.founding.plan import Plan, read_plan
 from node.backoffice.founding.problems import Fault, FoundingRefused
 from node.backoffice.founding.programs import People, Program, make_programs
 from node.backoffice.founding.sections import ENGINES, OFFICES, VERSIONS_BY_FORM
+from node.backoffice.founding.separation import list_control_faults
 from node.backoffice.terms.form import Terms
 from node.common.errors import OperationError, disk_errors
 from node.common.i18n.message import _
@@ -91,6 +92,7 @@ def make_document(
         faults.append(Fault("found.begins", plan.file.locate("begins"), why))
     if faults:
         raise FoundingRefused(faults)
+    faults += list_control_faults(plan, people)
     programs = make_programs(plan, people, bylaws, faults)
     genesis = _assemble(plan, people, programs)
     faults += _find_refused(genesis, programs)

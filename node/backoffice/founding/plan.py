@@ -4,7 +4,7 @@ There are no defaults here: a later program reads the same file the same way. Ca
 (`cards.py`).
 """
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import datetime
 from typing import Any, Final
 
@@ -50,6 +50,16 @@ class Operators:
 
 
 @dataclass(frozen=True, slots=True)
+class Controls:
+    """The bylaws of internal control; `sections.CONTROLS` explains each. Amounts are minor units."""
+
+    cash_ceiling: int
+    daily_cash_ceiling: int
+    admits_alone: int
+    accepted_pairs: tuple[tuple[str, str], ...]
+
+
+@dataclass(frozen=True, slots=True)
 class Plan:
     """A co-op that shall be founded; complete when no fault was found.
 
@@ -63,6 +73,7 @@ class Plan:
         bank: what the bank account is called.
         offices: who holds each office from the beginning.
         parameters: values of the chain's parameters by name.
+        controls: None in a form without internal control.
     """
 
     file: TomlFile
@@ -83,6 +94,12 @@ class Plan:
     operators: Operators
     offices: dict[str, tuple[str, ...]]
     parameters: dict[str, int]
+    controls: Controls | None
+
+    @property
+    def single_founder(self) -> str | None:
+        """Return the name of the only member of the board, or None if it has several."""
+        return self.board.members[0] if len(self.board.members) == 1 else None
 
     @property
     def utc_offset_seconds(self) -> int:
@@ -94,31 +111,41 @@ class Plan:
 
 def read_plan(file: TomlFile, faults: list[Fault]) -> Plan:
     """Read a founding file; what is wrong with it is added to the faults, and missing in the plan."""
-    own = {section.name for section in sections.OWN}
+    form = _find_form(file)
+    own = {section.name for section in sections.list_own(form)}
     others = own | {sections.OFFICES, *sections.TABLES, *sections.LISTS}
     top = {name: value for name, value in file.table.items() if name not in others}
     values = read_keys(file, faults, NO_COOP, top, sections.TOP.keys)
 
-    def read(section: Form) -> dict[str, Any]:
+    def read(section: Form, coop: Coop = NO_COOP) -> dict[str, Any]:
         table = find_table(file, faults, section.name)
-        return read_keys(file, faults, NO_COOP, table, section.keys, section.name)
+        return read_keys(file, faults, coop, table, section.keys, section.name)
 
     money = read(sections.CURRENCY)
+    coop = replace(_make_coop(file, faults, values["kind"], money), has_controls=sections.has_controls(form))
     offices = find_table(file, faults, sections.OFFICES)
     holders = [Key(name, (), Names(), "") for name in offices]
     plan = Plan(
         file=file,
         **values,
-        coop=_make_coop(file, faults, values["kind"], money),
+        coop=coop,
         bank=money["bank"],
         calendar=Calendar(**read(sections.CALENDAR)),
         board=Board(**read(sections.BOARD)),
         operators=Operators(**read(sections.OPERATORS)),
         offices=read_keys(file, faults, NO_COOP, offices, holders, sections.OFFICES),
         parameters=read(sections.PARAMETERS),
+        controls=Controls(**read(sections.CONTROLS, coop)) if coop.has_controls else None,
     )
     _check_people(plan, faults)
     return plan
+
+
+def _find_form(file: TomlFile) -> int:
+    """Return the form, which decides what else a file holds; the newest one if it cannot be read."""
+    key = sections.TOP.find_key("form")
+    assert key is not None, "every form says which it is"
+    return read_keys(file, [], NO_COOP, file.table, [key])["form"] or sections.FORM
 
 
 def find_table(file: TomlFile, faults: list[Fault], name: str) -> dict[str, Any]:

@@ -37,8 +37,9 @@ def find_usual(kind: str, section: str = "") -> dict[str, Any]:
     if section == sections.PARAMETERS.name:
         return {parameter.name: parameter.default for parameter in BY_NAME.values()}
     usual = _load_usual()
-    found = {**usual["all"], **usual[kind]}
-    return found.get(section, {}) if section else found
+    if section:
+        return {**usual["all"].get(section, {}), **usual[kind].get(section, {})}
+    return {**usual["all"], **usual[kind]}
 
 
 def format_founding(said: dict[str, Any]) -> str:
@@ -49,17 +50,26 @@ def format_founding(said: dict[str, Any]) -> str:
 
     Raises:
         BadTerms: a table that other contracts know, too, cannot be read.
-        Unreadable: the kind, the decimals or the price of a share cannot be read.
+        Unreadable: the form, the kind, the decimals or the price of a share cannot be read.
     """
-    kind = _read_own(sections.TOP, "kind", said)
+    said = {"form": sections.FORM, **said}
+    kind, version = _read_own(sections.TOP, "kind", said), _read_own(sections.TOP, "form", said)
     decimals = _read_own(sections.CURRENCY, "decimals", said["currency"])
     currency = Currency(CURRENCY_NUMBER, said["currency"]["symbol"], decimals)
     shares = {"price": find_usual(kind)["price"], **said.get("shares", {})}
     (price,) = Money().read(shares["price"], Coop(kind, (currency,), 0))
     assert type(price) is int
-    coop = Coop(kind, (currency,), price, find_address=lambda name: Address(bytes(20)))
-    parts = [HEADER, _format_own(sections.TOP, {"form": sections.FORM, **said}, coop)]
-    parts += [_format_own(section, said.get(section.name, {}), coop) for section in sections.OWN]
+    coop = Coop(
+        kind,
+        (currency,),
+        price,
+        find_address=lambda name: Address(bytes(20)),
+        has_controls=sections.has_controls(version),
+    )
+    parts = [HEADER, _format_own(sections.TOP, said, coop)]
+    parts += [
+        _format_own(section, said.get(section.name, {}), coop) for section in sections.list_own(version)
+    ]
     offices = said.get(sections.OFFICES, {})
     parts.append("\n".join([f"[{sections.OFFICES}]", *[f"{n} = {_format(offices[n])}" for n in offices], ""]))
     for name, form in sections.TABLES.items():

@@ -13,11 +13,12 @@ from node.backoffice.founding import sections
 from node.backoffice.founding.cards import BOARD, OFFICER, OPERATOR, Card
 from node.backoffice.founding.plan import CURRENCY_NUMBER, Plan, find_table
 from node.backoffice.founding.problems import Fault
-from node.backoffice.terms.form import BadTerms, Form, Terms, read_terms
+from node.backoffice.terms.form import LIKE, BadTerms, Form, Terms, read_terms
 from node.backoffice.terms.governance import CASHIER, LEAVING, OFFICE, VOTE
 from node.backoffice.terms.templates import find_template, list_usual
 from protocol.builtins import LATEST
 from protocol.codec import Value
+from protocol.contracts.acts import ANY, DutyKind
 from protocol.contracts.assets.records import AssetKind
 from protocol.contracts.members.records import BOARD as BOARD_OFFICE
 from protocol.contracts.policies import address_of_key, compute_address
@@ -100,6 +101,7 @@ def make_programs(plan: Plan, people: People, bylaws: Hash32 | None, faults: lis
         _make_board(plan, people, bylaws),
         *_make_votes(plan),
         *_split("parameters", plan.file.locate("parameters"), _make_settings(plan)),
+        *_split("controls", plan.file.locate(sections.CONTROLS.name), _make_controls(plan, people)),
     ]
 
 
@@ -159,13 +161,20 @@ def _open_accounts(plan: Plan, people: People) -> list[Value]:
     return [call("auth.open", address) for address in sorted(set(map(address_of_key, keys)))]
 
 
+def list_offices(plan: Plan) -> dict[str, dict[str, Any]]:
+    """Return the table of each office that a founding defines, by its name."""
+    tables = {}
+    for name in list_usual(OFFICE.name, plan.kind):
+        tables[name] = find_template(OFFICE.name, name, plan.coop.has_controls)
+        if plan.officers == sections.ANYBODY and name != BOARD_OFFICE:
+            tables[name]["members_only"] = False
+    return tables
+
+
 def _make_offices(plan: Plan, people: People) -> list[Value]:
     """Define the offices, give those that need no member, and say who keeps the bank account."""
     calls = []
-    for name in list_usual(OFFICE.name, plan.kind):
-        table = find_template(OFFICE.name, name)
-        if plan.officers == sections.ANYBODY and name != BOARD_OFFICE:
-            table["members_only"] = False
+    for name, table in list_offices(plan).items():
         terms = read_terms(OFFICE, table, plan.coop, is_whole=True)
         longest = terms.values["term_seconds_max"]
         calls.append(terms.make_call())
@@ -186,8 +195,6 @@ def _make_board(plan: Plan, people: People, bylaws: Hash32 | None) -> Program:
     calls += [call("auth.grant_role", board, role) for role in (BOARD_OFFICE, COUNCIL)]
     if len(plan.board.members) > 1:
         calls.append(call("multisig.reveal", board, policy, actor=0))
-    elif plan.form > 1:
-        calls.append(call("controls.set_sole", people.address_of(plan.board.members[0])))
     if bylaws is not None:
         calls.append(call("docs.register", board, bylaws, "bylaws", keep_until=0, actor=0))
     return Program("board", plan.file.locate("board"), ((), tuple(calls), (board,)))
@@ -197,11 +204,11 @@ def _make_votes(plan: Plan) -> list[Program]:
     """Say what it takes to decide each type of votes, and over which of them members may leave."""
     place, programs = plan.file.locate("voting"), []
     for number, name in enumerate(list_usual(VOTE.name, plan.kind), 1):
-        table = {**find_template(VOTE.name, name), "number": number}
+        table = {**find_template(VOTE.name, name, plan.coop.has_controls), "number": number}
         terms = read_terms(VOTE, table, plan.coop, is_whole=True)
         programs.append(Program(f"vote {name}", place, _program(terms.make_call())))
-    leaving = [find_template(LEAVING.name, name) for name in list_usual(LEAVING.name, plan.kind)]
-    calls = [read_terms(LEAVING, table, plan.coop, is_whole=True).make_call() for table in leaving]
+    leaving = [{LIKE: name} for name in list_usual(LEAVING.name, plan.kind)]
+    calls = [read_terms(LEAVING, table, plan.coop).make_call() for table in leaving]
     return [*programs, Program("leaving", place, _program(*calls))]
 
 
@@ -216,6 +223,22 @@ def _make_settings(plan: Plan) -> list[Value]:
             for name, value in plan.parameters.items()
         ],
     ]
+
+
+def _make_controls(plan: Plan, people: People) -> list[Value]:
+    """Set the bylaws of internal control, and name a single founder."""
+    controls = plan.controls
+    if controls is None:
+        return []
+    ceiling = (controls.cash_ceiling, controls.daily_cash_ceiling)
+    calls = [call("controls.set_cash_ceiling", CURRENCY_NUMBER, *ceiling)]
+    calls += [call("controls.accept_pair", *pair, is_accepted=True) for pair in controls.accepted_pairs]
+    if controls.admits_alone:
+        limits = {"one": controls.admits_alone, "two": ANY, "three": 0, "board": 0, "wait_days": 0}
+        calls.append(call("controls.set_limits", DutyKind.ADMISSION, 0, **limits))
+    if plan.single_founder is not None:
+        calls.append(call("controls.set_sole", people.address_of(plan.single_founder)))
+    return calls
 
 
 def call(name: str, /, *arguments: Value, actor: int = NO_ACTOR, **named: Value) -> Value:

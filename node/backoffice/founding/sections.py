@@ -6,16 +6,25 @@ those that only a founding has are declared here.
 
 from typing import Final
 
-from node.backoffice.founding.value_formats import Days, Moment, Names, Number, OneOf, Shaped
+from node.backoffice.founding.value_formats import (
+    Days,
+    IncompatiblePairs,
+    Moment,
+    Names,
+    Number,
+    OneOf,
+    Shaped,
+)
 from node.backoffice.terms.context import KINDS
 from node.backoffice.terms.form import Form, Key
 from node.backoffice.terms.governance import ADMISSION, CASHIER, FUND, SECURITY, TIERS
-from node.backoffice.terms.notation import Notation, Words, YesNo
+from node.backoffice.terms.notation import Money, Notation, Words, YesNo
 from node.backoffice.terms.products import LOAN, SAVINGS, SHARES
 from node.common.i18n.message import _
 from protocol.builtins import LATEST
 from protocol.chain.validators import EngineKind
 from protocol.contracts.parameters import BY_NAME
+from protocol.contracts.restrictions import CONTROLS_ID
 from protocol.params import (
     ASSET_DECIMALS_MAX,
     CHAIN_NAME_BYTES_MAX,
@@ -117,8 +126,30 @@ OPERATORS: Final = _section(
 PARAMETERS: Final = _section(
     "parameters", *[(p.name, Number(p.low, p.high), p.doc[0].lower() + p.doc[1:-1]) for p in BY_NAME.values()]
 )
-OWN: Final = (CURRENCY, CALENDAR, BOARD, OPERATORS, PARAMETERS)
+CONTROLS: Final = _section(
+    "controls",
+    ("cash_ceiling", Money(), "neither the board nor an ordinary vote lets a cashier hold more"),
+    ("daily_cash_ceiling", Money(), "or take in more in a day"),
+    (
+        "admits_alone",
+        Number(0, MEMBERS_MAX),
+        "members that a registrar admits before somebody countersigns; 0: 10, or 5 % if that is more",
+    ),
+    ("accepted_pairs", IncompatiblePairs(), "incompatible roles that one person may hold nevertheless"),
+)
+OWN: Final = (CURRENCY, CALENDAR, BOARD, OPERATORS, PARAMETERS, CONTROLS)
 """Sections that only a founding has."""
+
+
+def has_controls(form: int) -> bool:
+    """Return whether a chain of a form begins with internal control."""
+    return CONTROLS_ID in dict(VERSIONS_BY_FORM[form])
+
+
+def list_own(form: int) -> tuple[Form, ...]:
+    """List those of `OWN` that a file of a form has."""
+    return tuple([section for section in OWN if section is not CONTROLS or has_controls(form)])
+
 
 OFFICES: Final = "offices"
 TABLES: Final = {

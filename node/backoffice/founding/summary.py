@@ -6,12 +6,15 @@ from typing import Any
 from node.backoffice.founding import sections, texts
 from node.backoffice.founding.genesis import Founding
 from node.backoffice.founding.locale_defaults import find_zone, list_offsets
-from node.backoffice.founding.plan import Plan
+from node.backoffice.founding.plan import Controls, Plan
 from node.backoffice.founding.plan_writer import format_founding
+from node.backoffice.founding.programs import list_offices
 from node.backoffice.founding.sections import VERSIONS_BY_FORM
+from node.backoffice.founding.separation import list_roles_by_person
 from node.backoffice.terms.form import Terms, write_terms
 from node.backoffice.terms.notation import Count, Money
 from node.backoffice.terms.products import LOAN, SAVINGS
+from node.client.describe.labels import say_role
 from node.common.amounts import format_amount
 from node.common.i18n.dates import say_long_date
 from node.common.i18n.message import Message, _, join_messages
@@ -50,6 +53,8 @@ def describe_founding(founding: Founding, language: str) -> list[str]:
         elif terms.form is LOAN:
             lines.append(_describe_loan(plan, terms))
     lines.append(texts.CASHIERS(**cash))
+    if plan.controls is not None:
+        lines += [*_describe_officers(plan), *_describe_controls(plan, plan.controls)]
     for key, value, usual in list_unusual(plan):
         lines.append(texts.UNUSUAL(kind=texts.KINDS[plan.kind], key=key, value=value, usual=usual))
     return [line.render(language) for line in lines]
@@ -64,7 +69,7 @@ def list_unusual(plan: Plan) -> list[tuple[str, str, str]]:
     usual_file = TomlFile(
         "", format_founding({**_select_asked(plan), "shares": {"price": plan.file.table["shares"]["price"]}})
     )
-    for section in (*[one.name for one in sections.OWN], *sections.TABLES):
+    for section in (*[one.name for one in sections.list_own(plan.form)], *sections.TABLES):
         usual = usual_file.table[section]
         for key, value in plan.file.table[section].items():
             if key in usual and str(usual[key]) != str(value):
@@ -75,7 +80,7 @@ def list_unusual(plan: Plan) -> list[tuple[str, str, str]]:
 def _select_asked(plan: Plan) -> dict[str, Any]:
     """Return what has no usual value."""
     table = plan.file.table
-    asked = {"kind": table["kind"], "currency": table["currency"], "board": table["board"]}
+    asked = {"form": plan.form, "kind": table["kind"], "currency": table["currency"], "board": table["board"]}
     return {**asked, "operators": table["operators"], "calendar": table["calendar"]}
 
 
@@ -119,6 +124,30 @@ def _describe_board(plan: Plan) -> Message:
     if len(names) == 1:
         return texts.ONE_ON_BOARD(name=names[0])
     return texts.BOARD(count=len(names), threshold=plan.board.threshold, names=", ".join(names))
+
+
+def _describe_officers(plan: Plan) -> list[Message]:
+    """Name every officer. A role for members only is not given, because a founding has no members yet."""
+    for_members = [name for name, table in list_offices(plan).items() if table["members_only"]]
+    lines = []
+    for name, roles in list_roles_by_person(plan).items():
+        for text, is_later in ((texts.OFFICER, False), (texts.OFFICER_LATER, True)):
+            if named := [say_role(role) for role in roles if (role in for_members) == is_later]:
+                lines.append(text(name=name, roles=join_messages(named)))
+    return lines or [texts.NO_OFFICERS]
+
+
+def _describe_controls(plan: Plan, controls: Controls) -> list[Message]:
+    decimals = plan.coop.currency.decimals
+    held, daily = (
+        format_amount(one, decimals) for one in (controls.cash_ceiling, controls.daily_cash_ceiling)
+    )
+    lines = [texts.CASH_CEILING(held=held, daily=daily)]
+    for first, second in controls.accepted_pairs:
+        lines.append(texts.ACCEPTED_PAIR(first=say_role(first), second=say_role(second)))
+    if plan.single_founder is not None:
+        lines.append(texts.SINGLE_FOUNDER(name=plan.single_founder))
+    return lines
 
 
 def _describe_loan(plan: Plan, terms: Terms) -> Message:

@@ -55,6 +55,18 @@ CASHIERS: Final = _(
     "A cashier may hold up to {most_cash} and take in up to {most_in_a_day} a day; amounts above "
     "{second_person_above} need a second cashier's confirmation."
 )
+OFFICER: Final = _("{name} is appointed as: {roles}.")
+OFFICER_LATER: Final = _(
+    "{name} is not yet appointed as: {roles}. That needs a member, so it must be decided after the founding."
+)
+NO_OFFICERS: Final = _("No officer is named; the board appoints them after the founding.")
+ACCEPTED_PAIR: Final = _("Waived control: one person may be both {first} and {second}.")
+SINGLE_FOUNDER: Final = _(
+    "Waived control: {name} acts alone in each duty until somebody else holds a role that could check it."
+)
+CASH_CEILING: Final = _(
+    "Only a bylaw can let a cashier hold more than {held} or take in more than {daily} a day."
+)
 UNUSUAL: Final = _("Unusual for a {kind}: {key} is {value} (usually {usual}).")
 
 # Results and next steps

@@ -15,6 +15,7 @@ from node.common.i18n.message import _
 from node.common.i18n.shared_messages import ONE_OF
 from node.common.i18n.translation import as_message
 from node.common.toml_file import TomlFile
+from protocol.contracts.controls.roles import list_incompatible
 
 EPOCH_DAY: Final = date(1970, 1, 1)
 
@@ -95,6 +96,31 @@ class Names:
 
     def write(self, values: Values, coop: Coop) -> Any:
         return list(values[0])  # type: ignore[arg-type]
+
+
+class IncompatiblePairs:
+    """A list of pairs of roles that two people should hold; no order counts."""
+
+    def read(self, written: Any, coop: Coop) -> Values:
+        if not isinstance(written, list) or not all(_is_pair(pair) for pair in written):
+            raise Unreadable(_('a list of pairs of roles, such as [["cashier", "custodian"]]'))
+        for first, second in written:
+            if not list_incompatible((first, second)):
+                raise Unreadable(
+                    _(
+                        "pairs of incompatible roles only: one person may hold {first} and {second} anyway",
+                        first=first[:40],
+                        second=second[:40],
+                    )
+                )
+        return (tuple(sorted({tuple(sorted(pair)) for pair in written})),)
+
+    def write(self, values: Values, coop: Coop) -> Any:
+        return [list(pair) for pair in values[0]]  # type: ignore[arg-type, union-attr]
+
+
+def _is_pair(written: Any) -> bool:
+    return isinstance(written, list) and [type(role) for role in written] == [str, str]
 
 
 @dataclass(frozen=True, slots=True)

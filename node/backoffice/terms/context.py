@@ -64,6 +64,7 @@ class Coop:
         find_existing: returns what there is of a form by name or number, such as ("loan", "Normal Loan").
         list_existing: returns the names of what there is of a form.
         registry: the contracts of the chain.
+        has_controls: the chain runs internal control, for which some templates differ.
     """
 
     kind: str
@@ -77,6 +78,7 @@ class Coop:
     find_existing: Callable[[str, str], Existing | None] = _find_nothing
     list_existing: Callable[[str], tuple[str, ...]] = _list_nothing
     registry: Registry = LATEST
+    has_controls: bool = False
 
     @property
     def currency(self) -> Currency:

@@ -13,6 +13,7 @@ from node.client.queries import query_all, run_query
 from node.common.failure import Failure
 from node.common.i18n.message import _
 from protocol.addresses import format_address
+from protocol.contracts.restrictions import CONTROLS_ID
 from protocol.contracts.voting.secret_records import BallotKind
 from protocol.types import Address
 
@@ -68,6 +69,7 @@ def open_coop(words: CallParser) -> Coop:
         find_existing=lambda form, name: _find_existing(form, name, list_rows(form), words),
         list_existing=lambda form: tuple(number(form)),
         registry=words.contracts.load_registry(),
+        has_controls=CONTROLS_ID in words.contracts.fetch_versions(),
     )
 
 

@@ -238,7 +238,7 @@ def choose_like(form: Form, table: Mapping[str, Any], coop: Coop) -> str:
 def find_like(form: Form, name: str, coop: Coop) -> dict[str, Any] | None:
     """Return the values of a template, or of what the co-op has under that name."""
     if name in list_templates(form.name):
-        return find_template(form.name, name)
+        return find_template(form.name, name, coop.has_controls)
     existing = coop.find_existing(form.name, name)
     return None if existing is None else write_terms(form, existing.arguments, coop)
 

@@ -29,12 +29,16 @@ def number_votes() -> dict[str, int]:
     return {name: number for number, name in enumerate(_load()["usual"]["vote"], 1)}
 
 
-def find_template(form: str, name: str) -> dict[str, Any]:
+def find_template(form: str, name: str, has_controls: bool = False) -> dict[str, Any]:
     """Return a template with all its values.
+
+    Args:
+        has_controls: the chain runs internal control, so the values under `with_controls` apply too.
 
     Raises:
         KeyError: there is none of that name.
     """
-    found = dict(_load()[form][name])
+    changed = _load()["with_controls"].get(form, {}).get(name, {}) if has_controls else {}
+    found = {**_load()[form][name], **changed}
     parent = found.pop("like", None)
-    return found if parent is None else {**find_template(form, parent), **found}
+    return found if parent is None else {**find_template(form, parent, has_controls), **found}

@@ -93,7 +93,7 @@ def _fill_up(known: dict[str, Any]) -> str:
         raise Failure(NOTHING_WRITTEN, why, _("correct it"), "found.value") from None
     except Unreadable as wanted:
         why = _(
-            "the kind, the decimals or the share price cannot be read; expected {wanted}.",
+            "the form, the kind, the decimals or the share price cannot be read; expected {wanted}.",
             wanted=as_message(wanted),
         )
         raise Failure(NOTHING_WRITTEN, why, _("correct it"), "found.value") from None

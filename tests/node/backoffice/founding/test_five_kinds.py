@@ -13,10 +13,14 @@ from node.backoffice.founding.programs import call
 from node.backoffice.terms.context import KINDS
 from node.backoffice.terms.products import LOAN, SAVINGS
 from protocol import codec, crypto
+from protocol.builtins import REGISTRY
 from protocol.codec import Value
+from protocol.contracts.controls.errors import ControlsError
 from protocol.contracts.lending.product_records import Product
 from protocol.contracts.lending.records import LoanStatus
 from protocol.contracts.members.records import MemberStatus
+from protocol.contracts.multisig.methods import approve, propose
+from protocol.contracts.multisig.records import PendingState
 from protocol.contracts.policies import compute_address
 from protocol.contracts.voting.records import ProposalState
 from protocol.money import compute_day
@@ -27,7 +31,7 @@ from tests.node.backoffice.founding.folders import LATER_MS, make_folder, said, 
 from tests.protocol.ledger_world import Person, World, person
 
 HASH = bytes(range(32))
-MEMBERS = tuple(person(name) for name in ("ada", "omari", "lulu", "wema", "kai"))
+MEMBERS = tuple(person(name) for name in ("ada", "omari", "lulu", "jun", "kai"))
 ADA, OMARI, *COMMITTEE = MEMBERS
 DAY = 86_400
 
@@ -62,11 +66,15 @@ class Founded(World):
         body = self.tx(call(name, *arguments, actor=0), actors=(Person(keys[0], board),)).tx
         self.ok(self.sign(body, *[(0, key) for key in keys]))
 
-    def make_appointments(self, role: str, *holders: Person) -> bytes:
-        """Return the program of a request that gives a role to some people."""
+    def appoint(self, *calls: Value) -> None:
+        """Have two founders file and approve appointments, which take effect after two days."""
         members = self.running.by_name["members"]
-        grants = tuple(call("members.grant_role", who.address, role, 0, actor=0) for who in holders)
-        return codec.encode((((members.id, members.version),), grants))
+        program = codec.encode((((members.id, members.version),), calls))
+        number = self.do(person("wema"), "controls.request", program, True)
+        assert (
+            self.do(person("omari"), "controls.approve", number, crypto.sha256(program)) == ControlsError.WAIT
+        )
+        self.run(seconds=2 * DAY + 1)
 
     def join(self, who: Person) -> int:
         """Take somebody in, as the rules of this kind ask for."""
@@ -109,13 +117,16 @@ class Founded(World):
 
 @pytest.mark.parametrize("kind", KINDS)
 def test_members_join_save_borrow_and_vote(kind: str, tmp_path: Path) -> None:
-    world = Founded(make_founding(make_folder(tmp_path / "f", kind, chain="test-1"), LATER_MS))
+    world = Founded(
+        make_founding(
+            make_folder(tmp_path / "f", kind, chain="test-1", controls={"admits_alone": 5}), LATER_MS
+        )
+    )
     assert world.founding.people.cards[OFFICER, "till"].key == person("till").key
     price = world.founding.plan.coop.share_price
     for who in MEMBERS:
         world.join(who)
-    world.decide("controls.request", world.make_appointments("credit", *COMMITTEE), False)
-    world.run(seconds=2 * DAY)
+    world.appoint(*[call("members.grant_role", one.address, "credit", 0, actor=0) for one in COMMITTEE])
     names = [terms.arguments for terms in world.founding.products if terms.form is SAVINGS]
     book = next(n for n, arguments in enumerate(names, 1) if "Savings Book" in arguments)
     saved = {who: world.do(who, "savings.open", who.address, book, 10 * price) for who in MEMBERS}
@@ -130,17 +141,30 @@ def test_members_join_save_borrow_and_vote(kind: str, tmp_path: Path) -> None:
     assert [one.proposal for one in executed] == [proposal]
 
 
-def test_a_board_whose_keys_are_apart_names_the_first_officers(tmp_path: Path) -> None:
-    """No office is held at the beginning: each of the board has an account, and they decide from there."""
+def test_founders_whose_keys_are_apart_name_the_first_officers_in_the_queue(tmp_path: Path) -> None:
     world = Founded(
         make_founding(make_folder(tmp_path / "f", "mutual", chain="test-1", offices={}), LATER_MS)
     )
-    wema, omari = person("wema"), person("omari")
-    program = world.make_appointments("registrar", person("lulu"))
-    request = world.do(wema, "controls.request", program, True)
-    world.do(omari, "controls.approve", request, crypto.sha256(program))
-    world.run(seconds=2 * DAY)
+    world.appoint(call("members.grant_role", person("lulu").address, "registrar", 0, actor=0))
     assert world.do(person("lulu"), "auth.open", person("ada").address) is True
+
+
+def test_a_board_of_form_1_whose_keys_are_apart_names_the_first_officers(tmp_path: Path) -> None:
+    """No office is held at the beginning: each of the board has an account, and they decide from there."""
+    world = Founded(
+        make_founding(make_folder(tmp_path / "f", "mutual", chain="test-1", offices={}, form=1), LATER_MS)
+    )
+    board = compute_address(world.founding.people.board_policy(world.founding.plan))
+    wema, omari = person("wema"), person("omari")
+    grant = call("members.grant_role", wema.address, "registrar", 0, actor=0)
+    members = REGISTRY.by_name["members"]
+    program = codec.encode((((members.id, members.version),), (grant,)))
+    proposed = world.do(wema, "multisig.propose", wema.address, board, program, int(world.time) + DAY)
+    approved = world.do(
+        omari, "multisig.approve", omari.address, propose.read(proposed).pending, crypto.sha256(program)
+    )
+    assert approve.read(approved).state == PendingState.EXECUTED
+    assert world.do(wema, "auth.open", person("ada").address) is True
 
 
 def test_a_chain_begins_with_the_most_operators(tmp_path: Path) -> None:

@@ -19,6 +19,7 @@ from node.common.ipc.request import send_request
 from node.wallet.keyring import Keyring
 from tests.cluster.real_cluster import coop, coopd, own_port, run
 from tests.cluster.typist import Typist
+from tests.node.cli.member.member_shell import type_command
 
 pytestmark = pytest.mark.cluster
 
@@ -129,15 +130,20 @@ def test_a_founder_takes_members_in_and_they_pay_save_and_borrow(
 
     with running(home):
         coop("key", "new", "omari", "--plain", home=wallet)
-        for who in ("omari", "wema"):
+        for number, (who, registrar) in enumerate((("omari", "wema"), ("wema", "omari")), 1):
             assert "No money yet" in member(who, "me")
             member("wema", "cash", "in", who, "50000", f"receipt {who}"[:16])
             assert "To join: coop apply" in member(who, "me")
             member(who, "apply")
+            if registrar == "omari":  # Nobody verifies their own identity, so the founder needs a registrar.
+                member("board", "call", "members", "grant_role", "omari", "registrar", "0")
+            typed = ["--home", str(wallet), "--as", registrar, "--yes", "attest", str(number)]
+            assert type_command(typed, b"ID %d\n" % number)[0] == 0
             assert "Next: coop join" in member(who, "me")
             assert "to active" in member(who, "join")
             assert "coop " not in member(who, "me")
             assert "savings.opened" in member(who, "savings", "open", "3", "10000")
+        member("omari", "call", "members", "revoke_role", "omari", "registrar")  # for an automatic loan
         member("wema", "pay", "omari", "25.50")
         assert "lending.decided" in member("omari", "loan", "apply", "1", "1000", "6", "100000", "seeds")
         member("omari", "loan", "accept", "1")

@@ -97,6 +97,7 @@ _FLAGS: Final = frozenset((
     "member.closed", "member.dormant", "member.deceased", "savings.closed", "loan.charged_off", "loan.closed",
 ))  # fmt: skip
 _WITH_STATUS: Final = (Kind.MEMBERS, Kind.SAVINGS, Kind.MEMBERS_AND_LOANS, Kind.LOANS)
+_MONTH: Final = re.compile(r"(?:19|20)\d\d[-/]?(?:0[1-9]|1[0-2])")
 _SIDES: Final = ("account.debit", "account.credit")
 _ANSWER_RANK, _LAST_RANK = -10_000, 100
 _SAMPLE: Final = 200
@@ -323,16 +324,27 @@ class _Candidates:
 
     def _holds_sums(self, at: int) -> bool:
         """Return whether a column such as "Written off" holds amounts, and not flags or dates."""
+        if re.search(r"(?i)\b(?:date|dt|on)\b|日期", self._headings[at].replace("_", " ")):
+            return False
         return self.holds_amounts(at) and any(show(cell) != "1" for cell in self._samples[at])
 
+    def _has_months(self) -> bool:
+        """Return whether a column "Period" names months, such as 202609, and not the term of a loan."""
+        return any(
+            fold(heading) == "period" and cells and all(_MONTH.fullmatch(show(cell)) for cell in cells)
+            for heading, cells in zip(self._headings, self._samples, strict=True)
+        )
+
     def _names_transactions(self, at: int, meanings: tuple[Meaning, ...]) -> bool:
-        """Return whether a column such as "Type" says mostly deposit or withdrawal, beside an amount."""
+        """Return whether a column such as "Type" tells deposits from withdrawals, beside an amount."""
         if meanings and all(one.field != "savings.product" for one in meanings):
             return False
         vocabulary = self._inquiry.vocabulary
         fields = {one.field for heading in self._headings for one in vocabulary.find_meanings(heading)}
         if "entry.amount" not in fields or "entry.kind" in fields:
             return False
+        if fold(self._headings[at]) == "type" and self._has_months():
+            return True
         words = [vocabulary.find_word("entry", show(cell)) for cell in self._samples[at]]
         return words.count("") * 2 < len(words) and ("out" in words or "entry.day" in fields)
 

@@ -152,6 +152,8 @@ def _add_entries(table: Table, people: Sequence[Person]) -> None:
     if table.is_provisional or None in directions.values():
         table.doubt(column)
     for (person, product), balance in balances.items():
+        if balance < 0 and not table.is_read(column):
+            continue  # A deposit may be missing that has its own finding.
         _add_deposit(table, column, last[person, product], person, OldDeposit(product, balance))
     if later := [at for at in range(len(people)) if not wanted[at]]:
         inquiry.skip("after the cut-over", table.place(None, *later), _("after the cut-over day"))

@@ -86,6 +86,21 @@ def test_flags_of_the_register(folder, heading, cell, standing):
     assert [one.standing for one in folder.read("members", m=members).members] == ["active", standing]
 
 
+def test_a_closing_date_can_be_a_spreadsheets_serial_number(folder):
+    reading = folder.read("members", s=SAVINGS.replace("2025-01-31", "45688"))
+    assert (is_open(reading), found(reading.skipped)[0]) == ([], "closed 3")
+
+
+def test_transactions_in_unknown_words_are_no_loan_book(folder):
+    entries = ENTRIES.replace("deposit", "weka").replace("withdrawal", "toa")
+    assert is_open(folder.read("members", m=PEOPLE, t=entries)) == ["entry.kind C2", "entry.kind C4"]
+    assert folder.answer("in", "out").totals["savings"] == 300_000
+
+
+def test_a_deposit_that_cannot_be_read_gives_no_further_question(folder):
+    assert is_open(folder.read("members", m=PEOPLE, t=ENTRIES.replace("1500", "15OO"))) == ["cell.number B2"]
+
+
 def test_a_list_of_transactions_is_known_by_its_cells(folder):
     reading = folder.read(m=PEOPLE, t=ENTRIES, b="Account,Debit,Credit\nCash,3000,\nSavings,,3000\n")
     assert (is_open(reading), [one.deposits[0].balance for one in reading.members]) == (

@@ -8,8 +8,14 @@ import pytest
 import xlwt
 
 from node.backoffice.importer.parsing import workbooks
-from node.backoffice.importer.parsing.cell_formats import convert_number, read_style
+from node.backoffice.importer.parsing.cell_formats import (
+    _INDENT_MAX,
+    convert_number,
+    convert_text,
+    read_style,
+)
 from node.backoffice.importer.parsing.input_files import open_workbook
+from node.backoffice.importer.parsing.workbook_checks import BLANK_FORMULAS_MIN
 from tests.bench.old_books_folder import write_workbook
 from tests.node.backoffice.importer.parsing.folders import (
     MEMBERS,
@@ -76,7 +82,9 @@ def test_formulas_that_are_all_zero_are_asked_about(folder, answer, left):
     assert is_open(folder.answer(answer)) == left
 
 
-@pytest.mark.parametrize(("count", "left"), [(1, []), (2, ["formula.results"])])
+@pytest.mark.parametrize(
+    ("count", "left"), [(BLANK_FORMULAS_MIN - 1, []), (BLANK_FORMULAS_MIN, ["formula.results"])]
+)
 def test_uncalculated_formulas_of_an_xls_workbook_are_asked_about(folder, count, left):
     rows = [[f"M{at}", "Ada", xlwt.Formula("5*1")] for at in range(count)]
     write_xls(folder.path / "m.xls", {"M": [["No", "Name", "Savings"], *rows]})
@@ -125,6 +133,12 @@ def test_a_trial_balance_whose_sides_are_number_formats(folder, rows):
     write_xlsx(folder.path / "t.xlsx", {"T": rows}, mark)
     reading = folder.read(members=MEMBERS)
     assert (is_open(reading), [one.balance for one in reading.accounts]) == ([], [890050, -160000, -730050])
+
+
+@pytest.mark.parametrize("more", [0, 1])
+def test_an_indent_at_its_limit_and_one_above(more):
+    style = read_style("General").indented(_INDENT_MAX + more)
+    assert convert_text("Cash", style) == " " * _INDENT_MAX + "Cash"
 
 
 def test_the_case_of_a_parts_name_does_not_count(folder):

@@ -116,6 +116,8 @@ class Stage:
             return 0, ""
         if command.startswith("coopd localnet up"):
             command += f" --detach --port {own_port()}"
+        if "localnet" in command:
+            command = f"unset COOPD_LISTEN_PORT COOPD_GATEWAY_PORT; {command}"
         done = self._run(who, command, typed)
         self.settle()
         return done.returncode, self.to_page(who, done.stdout)

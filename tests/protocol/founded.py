@@ -167,12 +167,15 @@ class Founded(World):
         return [self.do(one, c("multisig.approve", one, number, crypto.sha256(raw))) for one in others][-1][1]
 
     def checked(self, maker, *calls):
-        """Make calls. If they need more people, as many as needed approve, and the waiting period passes."""
+        """Make calls. If they need more people, as many as needed approve, and the waiting period passes.
+
+        Returns how many approved, and how many days the calls waited.
+        """
         receipt = self.send(maker, *calls)
         if receipt.code not in HELD_BACK:
             assert receipt.code == 0, receipt.reason
-            return
-        number, _ = self.file(maker, (), *calls)
+            return 0, 0
+        (number, _), approvals, filed = self.file(maker, (), *calls), 0, self.time
         while row := self.ask("controls", "request", number):
             assert row.code in HELD_BACK, row.code
             if row.ready_at:
@@ -180,6 +183,8 @@ class Founded(World):
             else:
                 need = next(need for need in self.ask("controls", "needs", number) if not need.is_signed)
                 assert self.approve(self._find(need.eligible[0]), number).code == 0
+                approvals += 1
+        return approvals, (self.time - filed) // DAY
 
     def _find(self, address):
         staff = [person(name) for name in ("till", "till2", "bank", "reg")]
@@ -249,8 +254,8 @@ class Founded(World):
 
 
 @cache
-def _staff(kind, form):
-    coop = Founded(kind, form=form)
+def _staff(kind, form, size):
+    coop = Founded(kind, size, form=form)
     members = coop.members
     coop.supervisor, coop.treasurers, coop.committee = members[5], members[6:9], members[9:12]
     coop.loan_officers, coop.valuer = members[12:14], members[14]
@@ -270,10 +275,10 @@ def _staff(kind, form):
     return coop
 
 
-def staffed(kind="sacco", form=2):
-    """Return a co-op of 30 members that has elected its founders and appointed its officers.
+def staffed(kind="sacco", form=2, size=30):
+    """Return a co-op that has elected its founders and appointed its officers.
 
     It has `directors` (5), a `supervisor`, `treasurers` (3), a loan `committee` (3), `loan_officers` (2), a
     `valuer` and a budget line of 250 shares. The members from the 15th on hold no role.
     """
-    return _staff(kind, form).fork()
+    return _staff(kind, form, size).fork()

@@ -16,12 +16,14 @@ from queue import SimpleQueue
 from tests.simulation.planted import MUTANTS, Mutant
 from tests.simulation.planted_ahead import AHEAD
 from tests.simulation.planted_around import AROUND
+from tests.simulation.planted_controls import CONTROLS
 from tests.tiers.commit import list_changed
 
 ROOT = Path(__file__).parents[2]
 COPIED = (
     "node",
     "protocol",
+    "tests/bench",
     "tests/node",
     "tests/protocol",
     "tests/simulation",
@@ -29,7 +31,7 @@ COPIED = (
 )
 SINGLE_FILES = ("tests/conftest.py", "pyproject.toml")
 CHECK_SECONDS_MAX = 120
-PLANTED = (*MUTANTS, *AHEAD, *AROUND)
+PLANTED = (*MUTANTS, *AHEAD, *AROUND, *CONTROLS)
 SHARDS = 10
 
 

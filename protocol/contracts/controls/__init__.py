@@ -4,5 +4,5 @@ While this contract runs, the registry passes every officer's method through `gu
 a call as an `Act` of one of the duties in `duties.py`, and `gate.py` decides whether its signatures suffice.
 `officers.py` knows who counts as a person, and `requests.py` collects signatures over time.
 
-*Source*: docs/concepts/internal-control.md; docs/internals/ledger.md#controls.
+*Source*: docs/concepts/internal-control.md; docs/internals/controls.md.
 """

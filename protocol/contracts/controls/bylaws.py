@@ -66,7 +66,7 @@ def _check_duty(number: int, asset: int) -> None:
     gas=40,
     pause_seconds_max=0,
     voted_like=set_policy,
-    zh="规定柜员的限额不得超过：保管现金{held}，每天收现{daily}",
+    zh="规定出纳的限额不得超过：保管现金{held}，每天收现{daily}",
 )
 def set_cash_ceiling(ctx: Context, asset: AssetId, ceiling: Inline[CashCeiling]) -> bool:
     """Set the highest limits that the board or a vote can give a teller."""

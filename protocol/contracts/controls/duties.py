@@ -8,7 +8,7 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Final
 
-from protocol.contracts.acts import ANY, DutyKind, Limits
+from protocol.contracts.acts import ANY, DutyKind, Limits, Step
 from protocol.contracts.assets.records import CASHIERS
 from protocol.contracts.auth import REGISTRAR
 from protocol.contracts.controls.records import LIMITS
@@ -21,6 +21,9 @@ from protocol.vm.view import View
 
 SIGNER_MULTIPLE: Final = 5
 """An officer may sign so many times the limit of one beneficiary, so inventing payees does not help."""
+JOINT_MULTIPLE: Final = 25
+"""The same for payments that two officers sign. A month's ordinary bills need it, and the budget bounds them.
+"""
 
 
 @dataclass(frozen=True, slots=True)
@@ -32,6 +35,7 @@ class Duty:
         checkers: the roles whose holders may countersign; directors always may.
         period_days: the length of a period, from its first use; 0: it lasts until somebody countersigns.
         signer_multiple: each signer's own sum is limited to so many times the limits; 0: it is not counted.
+        joint_multiple: replaces that multiple at the steps of two and three officers, if it is not 0.
         is_money: amounts are minor units of an asset; otherwise each call counts as 1.
         is_adjustable: a bylaw may set other limits.
     """
@@ -41,8 +45,13 @@ class Duty:
     checkers: tuple[str, ...] = ()
     period_days: int = 30
     signer_multiple: int = 0
+    joint_multiple: int = 0
     is_money: bool = False
     is_adjustable: bool = True
+
+    def get_multiple(self, step: int) -> int:
+        """Return how many times the limit of a step each signer may pass."""
+        return self.joint_multiple if self.joint_multiple and step > Step.ONE else self.signer_multiple
 
     @property
     def name(self) -> str:
@@ -116,7 +125,14 @@ _DUTIES: Final = (
     Duty(DutyKind.REVIEW, _fixed(0, ANY, 0, 0), is_adjustable=False),
     Duty(DutyKind.RESOLUTION, _fixed(0, 0, 0, ANY), is_adjustable=False),
     Duty(DutyKind.CASH_IN, _cash_in_limits, (CASHIER, TREASURER), period_days=1, is_money=True),
-    Duty(DutyKind.PAYMENT, _payment_limits, (TREASURER,), signer_multiple=SIGNER_MULTIPLE, is_money=True),
+    Duty(
+        DutyKind.PAYMENT,
+        _payment_limits,
+        (TREASURER,),
+        signer_multiple=SIGNER_MULTIPLE,
+        joint_multiple=JOINT_MULTIPLE,
+        is_money=True,
+    ),
     Duty(
         DutyKind.JOURNAL_ENTRY, _journal_limits, (TREASURER,), signer_multiple=SIGNER_MULTIPLE, is_money=True
     ),

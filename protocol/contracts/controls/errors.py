@@ -47,7 +47,7 @@ class ControlsError(ContractError):
     CASH_CEILING = (5211, Retry.CHANGE,
         ("A teller's limits may not exceed the cash ceiling of the bylaws.",
          "Choose lower limits, or ask the members to raise the ceiling with a bylaw."),
-        ("柜员的限额不得超过章程规定的现金上限。", "请降低限额，或提请社员修改章程以提高上限。"))
+        ("出纳的限额不得超过章程规定的现金上限。", "请降低限额，或提请社员修改章程以提高上限。"))
     NO_STOP = (5212, Retry.NEVER,
         ("This account is not suspended from duty.", "No action is needed."),
         ("这个账户没有被暂停职务。", "无需操作。"))

@@ -225,7 +225,7 @@ def _has_room(act: Act, limits: Limits, step: int, counted: _Sum | None, *, of_s
     """Return whether a step can still pass a call, given the sum of its beneficiary or of a signer."""
     limit = limits.at(step)
     used = 0 if counted is None else counted[1].used[step - 1]
-    multiple = DUTIES[act.duty].signer_multiple if of_signer and counted is not None else 1
+    multiple = DUTIES[act.duty].get_multiple(step) if of_signer and counted is not None else 1
     return limit == ANY or used + act.amount <= limit * multiple
 
 

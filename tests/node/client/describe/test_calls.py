@@ -15,11 +15,10 @@ from node.client.json_values import camel, kind_json
 from node.common.i18n.sentences import list_gaps
 from protocol import codec
 from protocol.builtins import BUILTINS, LATER_VERSIONS
-from protocol.codec import Value
-from protocol.vm.kinds import Data, Fields, Flag, Integer, Kind, Many, Maybe, Text
 from protocol.vm.program import literal
 from tests.node.cli.member.member_shell import Village
 from tests.protocol.calls import make_call
+from tests.protocol.sample_values import example
 
 NAMES = r"“[^”]*”|0x\w+|tcoop1[\w.]+|Raft|\b(?:ledger|auth|open|leg|set_policy)\b"
 
@@ -30,26 +29,6 @@ def words(typed_at_node: Village, monkeypatch: pytest.MonkeyPatch) -> CallParser
         monkeypatch.setattr(session, name, value)
     session.terminal, session.acts_as = Terminal(language="zh"), "ada"
     return open_actor().words
-
-
-def example(kind: Kind, step: int = 0) -> Value:
-    """Return a value of a kind; another one for step 1."""
-    match kind:
-        case Maybe():
-            return example(kind.kind, step)
-        case Many():
-            return (example(kind.kind, step),) * max(1, kind.low)
-        case Fields():
-            return tuple(example(field.kind, step) for field in kind.fields)
-        case Integer():
-            return max(kind.low, min(1, kind.high - 1)) + step
-        case Data():
-            return bytes([0xF1 + step]) * max(4, kind.low)
-        case Text():
-            return "甲乙"[step]
-        case Flag():
-            return bool(step)
-    return (1, ((0, bytes([2 + step]) * 33, 1),))
 
 
 def test_every_builtin_says_in_chinese_what_it_is_for() -> None:

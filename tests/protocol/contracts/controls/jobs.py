@@ -1,0 +1,47 @@
+"""Everyday jobs in a staffed co-op, as its members and officers do them."""
+
+from tests.protocol.founded import DAY, DOC, c
+
+
+def book(coop, requester, payee, shares):
+    entry = (1, (5020, 0, None), (2010, 0, payee.address), shares * coop.share, DOC, 0)
+    return coop.do(requester, c("treasury.book", *entry))
+
+
+def deposit(coop, member, shares, teller=None):
+    return c("assets.cash_in", teller or coop.till, member, 1, shares * coop.share, coop.ref())
+
+
+def apply_for_loan(coop, borrower, shares=5):
+    """Apply for the first loan product that the kind offers, with the equity that the product asks for."""
+    terms = coop.ask("lending", "product", 1)
+    return coop.do(
+        borrower,
+        c("lending.apply", borrower, 1, shares * coop.share, terms.rows_max, 10_000 * coop.share, ""),
+    )
+
+
+def accept(coop, borrower, loan):
+    offer = coop.ask("lending", "offer", loan, coop.today)
+    return coop.send(borrower, c("lending.accept", borrower, loan, offer.terms_hash, offer.annual_ppm))
+
+
+def lend(coop, borrower, shares=5):
+    loan = apply_for_loan(coop, borrower, shares)
+    for approver in coop.committee[: coop.ask("lending", "product", 1).approvals]:
+        coop.do(approver, c("lending.approve", loan))
+    assert accept(coop, borrower, loan).code == 0
+    return loan
+
+
+def repay(coop, borrower, loan):
+    coop.do(borrower, c("lending.repay", borrower, loan, coop.share))
+    return coop.ask("lending", "state", loan).events
+
+
+def make_overdue(coop, borrower):
+    """Return a loan that has run up penalties of at least three minor units."""
+    loan = lend(coop, borrower)
+    while coop.ask("lending", "state", loan).penalty_charged < 3:
+        coop.wait(10 * DAY)
+    return loan

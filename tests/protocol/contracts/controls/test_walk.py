@@ -1,0 +1,317 @@
+"""A walk over the registry, modules included: what one holder of each role achieves alone, with new keys.
+
+A method that asks for a role fails these tests until it has a row or a default, and a method that one officer
+can call alone fails them until `ALONE` lists it.
+"""
+
+from dataclasses import replace
+from functools import cache
+from inspect import isfunction, ismodule, unwrap
+from types import CodeType
+
+import pytest
+
+from protocol.builtins import NEWEST, REGISTRY
+from protocol.contracts import auth
+from protocol.contracts.acts import DutyKind
+from protocol.contracts.assets.custody import _get_custodian
+from protocol.contracts.assets.records import get_cashier
+from protocol.contracts.controls.errors import ControlsError
+from protocol.contracts.controls.guard import find_control, guard
+from protocol.contracts.controls.table import TABLE, UNGATED
+from protocol.contracts.lending.queries import query_product
+from protocol.contracts.policies import single_key_policy
+from protocol.contracts.security.records import PAPER
+from protocol.contracts.voting.counting import make_successor
+from protocol.errors import CallFailed
+from protocol.modules import MODULES
+from protocol.plugin import v2
+from protocol.vm.context import Context, Environment
+from protocol.vm.execute import run_stored
+from protocol.vm.records import replace as replace_record
+from protocol.vm.records import to_value
+from protocol.vm.view import View
+from tests.protocol.contracts.controls.jobs import apply_for_loan, book, deposit, make_overdue, repay
+from tests.protocol.founded import DAY, DOC, HELD_BACK, c, staffed
+from tests.protocol.ledger_world import person
+from tests.protocol.sample_values import example
+
+EVERYTHING = REGISTRY.at(tuple(sorted({**dict(NEWEST), **{one.id: one.version for one in MODULES}}.items())))
+METHODS = {
+    f"{one.name}.{method.name}": (one, method) for one in EVERYTHING.contracts for method in one.methods
+}
+PUPPETS = [person(f"puppet {n}") for n in range(3)]
+BY_THE_BOARD = (DutyKind.RESOLUTION, DutyKind.STREAM)
+
+ALONE = {
+    "member": set(),
+    "cashier": {"assets.cash_in", "assets.confirm_cash", "assets.draw"},
+    "custodian": {"assets.attest", "assets.settle"},
+    "registrar": {"auth.open", "members.apply", "members.attest_kyc", "members.certify"},
+    "treasurer": {
+        "treasury.approve",
+        "treasury.approve_booking",
+        "treasury.book",
+        "treasury.reject",
+        "treasury.reject_booking",
+    },
+    "board": {
+        "controls.stop",
+        "recovery.attest",
+        "recovery.confirm",
+        "treasury.book",
+        "treasury.reject",
+        "treasury.reject_booking",
+        "treasury.stop_stream",
+    },
+    "supervisors": {"audit.engage", "audit.end", "controls.reject", "controls.stop"},
+    "credit": {"lending.approve", "lending.reject"},
+    "loan_officer": {"lending.waive"},
+    "valuer": set(),
+    "recorder": set(),
+}
+"""What each role adds to the powers of a member. The limits on these calls are tested beside this file."""
+
+WITHOUT_EXAMPLE = {
+    "assets.confirm_attestation": "the auditor only lets cash-in resume",
+    "assets.freeze": "the compliance officer moves no money",
+    "credit.answer": "the assessor changes a score, within the product's limit of automatic loans",
+    "credit.attest": "as credit.answer",
+    "lending.call_in": "the loan officer acts on a margin call that the contract has found",
+    "members.admit": "a director confirms an applicant who meets the rules, which only producers ask for",
+    "sched.retry": "the scheduler runs a job as its owner wrote it",
+    "bridge.settle": "the module asks for two treasurers",
+    "lending.accept": "it is the borrower's; the row only refuses",
+    "lending.decide": "it is open to all; the row only refuses",
+}
+"""Gated methods that one holder may call alone, and that the walk does not try, with the reason."""
+
+READ_ROLES_OF_OTHERS = {
+    "assets.cash_out": "the member names a teller",
+    "auth.become_adviser": "an adviser holds no role",
+    "lending.apply": "an insider's loan is not automatic",
+}
+"""Methods that look at a role without giving its holder any power."""
+
+
+def reaches_a_role_check(method):
+    """Return whether a method's function, or one that it calls by name, asks who holds a role."""
+    checks = {auth.holds_role, auth.list_roles, get_cashier, _get_custodian}
+    # The first only asks whether a seat is vacant, and the calls of a stored program meet the gate
+    # themselves.
+    seen, waiting = {make_successor, run_stored}, [unwrap(method.signature.function)]
+    while waiting:
+        function = waiting.pop()
+        if function in checks:
+            return True
+        if function in seen:
+            continue
+        seen.add(function)
+        names = list_names(function.__code__)
+        if "has_role" in names or "Officers" in names:
+            return True
+        found = [function.__globals__.get(name) for name in names]
+        found += [getattr(module, name, None) for module in found if ismodule(module) for name in names]
+        found = [getattr(getattr(one, "signature", None), "function", one) for one in found]
+        waiting += [unwrap(one) for one in found if isfunction(one) and one.__module__.startswith("protocol")]
+    return False
+
+
+def list_names(code):
+    return [
+        *code.co_names,
+        *[name for inner in code.co_consts if isinstance(inner, CodeType) for name in list_names(inner)],
+    ]
+
+
+def test_every_method_that_checks_a_role_has_a_row_or_a_default():
+    unlisted = [
+        name
+        for name, (contract, method) in METHODS.items()
+        if find_control(contract, method) is None
+        and name not in (*UNGATED, *READ_ROLES_OF_OTHERS)
+        and method.capabilities != (v2.VOTE,)
+        and contract.name
+        not in ("controls", "multisig")  # they collect signatures, and grant nothing themselves
+        and any(isinstance(one, v2.Signed | v2.Owner) for one in method.capabilities)
+        and reaches_a_role_check(method)
+    ]
+    assert unlisted == [], unlisted
+    assert [name for name in (*TABLE, *UNGATED) if name not in METHODS] == []
+    assert reaches_a_role_check(METHODS["treasury.approve"][1])
+    assert not reaches_a_role_check(METHODS["assets.transfer"][1])
+
+
+def run_without_its_body(coop, contract, method, maker, *beside):
+    """Return the code of the gate for a call that the method itself would accept; 0: it passes."""
+    guarded = guard(contract, replace(method, run=lambda *_: None))
+    actors = tuple(one.address for one in (maker, *beside))
+    environment = Environment(coop.time, coop.today, coop.height + 1, 0, DOC, actors)
+    context = Context(View(coop.state), coop.running, environment, contract, maker.address)
+    try:
+        guarded.run(context, *[example(field.kind) for field in method.arguments])
+    except CallFailed as failure:
+        return failure.code
+    return 0
+
+
+@pytest.mark.parametrize(
+    "name",
+    [name for name, pair in METHODS.items() if (row := find_control(*pair)) and row.duty in BY_THE_BOARD],
+)
+def test_a_method_of_the_board_takes_a_majority_of_the_directors(name):
+    coop, (contract, method) = staffed(), METHODS[name]
+    first, *others = reversed(coop.directors)  # the examples name member 1, who is then a party
+    staff = (coop.supervisor, coop.treasurers[0], others[0], *PUPPETS)
+    if name == "opening.begin":
+        assert run_without_its_body(coop, contract, method, first, *others) == ControlsError.FOR_MEMBERS
+        return
+    assert run_without_its_body(coop, contract, method, first, *staff) == ControlsError.SIGNATURES
+    assert run_without_its_body(coop, contract, method, first, *others[:2]) in (0, ControlsError.WAIT)
+
+
+@cache
+def prepare_examples():
+    """Return a co-op with one of everything that an officer can act on, and for each method a call by
+    anybody.
+    """
+    coop = staffed()
+    member, borrower, applicant, lost, reader = (
+        *coop.members[20:22],
+        person("applicant"),
+        *coop.members[22:24],
+    )
+    teller, share, number = person("till2"), coop.share, coop.number
+    loan = make_overdue(coop, borrower)
+    event = repay(coop, borrower, loan)
+    coop.do(borrower, c("lending.ask_plan", borrower, loan, 1))
+    coop.wait(40 * DAY)
+    recent = coop.do(borrower, c("lending.repay", borrower, loan, 1)) and event + 1
+    application = apply_for_loan(coop, member)
+    product = coop.read(query_product.question(1)).terms
+    secured = to_value(replace_record(product, name="Secured", collateral=(PAPER,)))
+    coop.checked(
+        coop.directors[-1], c("security.set_kind", PAPER, 0, 10_000), c("lending.create_product", *secured)
+    )
+    pledged = coop.do(member, c("lending.apply", member, 3, share, 1, 10_000 * share, ""))
+    piece = coop.do(member, c("security.pledge_document", member, pledged, DOC))
+    coop.checked(coop.directors[-1], c("members.grant_role", coop.members[26], "recorder", 0))
+    start = coop.time + 9 * DAY
+    coop.checked(coop.directors[-1], c("treasury.open_stream", 1, member, 1, 1, start, start + 1))
+    payment = coop.do(member, c("treasury.request", 1, member, share, DOC))
+    booking = book(coop, coop.directors[-1], member, 1)
+    hold = coop.do(teller, deposit(coop, member, 60, teller))
+    coop.do(teller, deposit(coop, lost, 1, teller))
+    applied = coop.do(coop.registrar, c("members.apply", 1, applicant, DOC, None))
+    coop.do(coop.directors[-1], c("recovery.attest", lost, single_key_policy(PUPPETS[0].key), DOC))
+    engagement = coop.do(coop.supervisor, c("audit.engage", reader, 1, 1, 1, 2, coop.time + DAY))
+    request, _ = coop.file(coop.directors[-1], [], c("treasury.create_fund", "roof", "a roof", 1, False))
+    for puppet in PUPPETS:
+        coop.do(coop.registrar, c("auth.open", puppet))
+    puppet, expense = PUPPETS[0], (5020, 0, None)
+
+    def list_calls(who):
+        return {
+            "assets.attest": (who, 1, 0, DOC, coop.time - 1),
+            "assets.cash_in": (who, puppet, 1, share, b"in"),
+            "assets.confirm_cash": (hold,),
+            "assets.draw": (who, coop.bank, 1, share, b"draw"),
+            "assets.set_cashier": (puppet, 1, share, share, share),
+            "assets.settle": (who, teller, 1, share, b"settle"),
+            "audit.end": (engagement,),
+            "audit.engage": (puppet, 1, 1, 1, 2, coop.time + DAY),
+            "auth.open": (person("new"),),
+            "controls.reject": (request,),
+            "controls.stop": (teller, False),
+            "lending.approve": (application,),
+            "lending.backdate": (loan, recent, coop.today - 5),
+            "lending.reject": (application,),
+            "lending.reschedule": (loan,),
+            "lending.reverse": (loan, recent),
+            "lending.waive": (loan, False, 1),
+            "members.apply": (1, puppet, DOC, None),
+            "members.attest_kyc": (number[member], 1, 1 << 30, DOC, DOC),
+            "members.certify": (number[member], DOC, coop.time + DAY),
+            "members.decline": (applied,),
+            "members.grant_role": (puppet, "registrar", 0),
+            "members.report_death": (number[member], DOC),
+            "members.suspend": (number[member], DOC),
+            "recovery.attest": (member, single_key_policy(puppet.key), DOC),
+            "recovery.confirm": (lost,),
+            "security.value": (pledged, piece, 1, DOC),
+            "surplus.note": ("hours", 2026, ((number[member], 1),)),
+            "treasury.approve": (payment,),
+            "treasury.approve_booking": (booking,),
+            "treasury.book": (1, expense, (2010, 0, puppet.address), share, DOC, 0),
+            "treasury.reject": (payment,),
+            "treasury.reject_booking": (booking,),
+            "treasury.stop_stream": (1,),
+        }
+
+    return coop, list_calls
+
+
+def find_holder(coop, role):
+    return {
+        "member": coop.members[25],
+        "cashier": coop.till,
+        "custodian": coop.bank,
+        "registrar": coop.registrar,
+        "treasurer": coop.treasurers[0],
+        "board": coop.directors[0],
+        "supervisors": coop.supervisor,
+        "credit": coop.committee[0],
+        "loan_officer": coop.loan_officers[0],
+        "valuer": coop.valuer,
+        "recorder": coop.members[26],
+    }[role]
+
+
+@pytest.mark.parametrize("role", ALONE)
+def test_one_holder_with_any_number_of_new_keys_achieves_only_what_is_listed(role):
+    coop, list_calls = prepare_examples()
+    who = find_holder(coop, role)
+    codes = {
+        name: coop.fork().send(who, c(name, *arguments), beside=PUPPETS).code
+        for name, arguments in list_calls(who).items()
+    }
+    assert {name for name, code in codes.items() if code == 0} == ALONE[role]
+
+
+def test_the_walk_tries_every_gated_method_with_a_call_that_could_succeed():
+    coop, list_calls = prepare_examples()
+    gated = {
+        name
+        for name, pair in METHODS.items()
+        if (row := find_control(*pair)) and row.duty not in BY_THE_BOARD
+    }
+    reached = {
+        name
+        for who in [find_holder(coop, role) for role in ALONE]
+        for name, arguments in list_calls(who).items()
+        if coop.fork().send(who, c(name, *arguments)).code in (0, *HELD_BACK)
+    }
+    assert gated - reached == set(WITHOUT_EXAMPLE)
+
+
+def test_a_plugin_declares_its_row_beside_its_authority():
+    coop, (contract, _) = staffed(), METHODS["feeds.open"]
+    first, second, _ = coop.treasurers
+
+    def declare(control):
+        @v2.method(contract.id, 1, v2.Role("treasurer"), gas=1, control=control)
+        def pay(ctx: v2.Ctx, payee: v2.Address) -> bool:
+            """Pay somebody."""
+
+        return pay
+
+    assert run_without_its_body(coop, contract, declare(None), first) == 0
+    assert (
+        run_without_its_body(coop, contract, declare(v2.TWO_OFFICERS), first, *PUPPETS)
+        == ControlsError.SIGNATURES
+    )
+    assert run_without_its_body(coop, contract, declare(v2.TWO_OFFICERS), first, second) == 0
+    assert (
+        run_without_its_body(coop, contract, declare(v2.RESOLUTION), first, second)
+        == ControlsError.SIGNATURES
+    )

@@ -5,7 +5,7 @@ A contract calls lower layers only (docs/internals/ledger.md#d17).
 
 from typing import Final
 
-from protocol.contracts import auth, documents, grants, opening, recovery, sched
+from protocol.contracts import auth, documents, grants, opening, privacy, recovery, sched
 from protocol.contracts.assets import contract as assets
 from protocol.contracts.audit import contract as audit
 from protocol.contracts.controls import contract as controls
@@ -61,6 +61,7 @@ LATER_VERSIONS: Final[tuple[Contract, ...]] = (
     audit.CONTRACT,
     surplus.CONTRACT,
     controls.CONTRACT,
+    privacy.CONTRACT,
 )
 """Oldest first; also the first version of a contract that the first release lacked. A chain runs one when its
 founding document pins it, or once it has decided it."""

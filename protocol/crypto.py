@@ -70,6 +70,8 @@ class Domain(Enum):
     STATE_VALUE = "coopd/state_value/1"
     STATE_PAGE = "coopd/state_page/1"
     STATE_NODE = "coopd/state_node/1"
+    STATE_SALT = "coopd/state_salt/1"
+    STATE_SECRET = "coopd/state_secret/1"
     JOURNAL = "coopd/journal/1"
 
     VIEW_KEY = "coopd/view_key/1"

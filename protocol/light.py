@@ -19,6 +19,7 @@ from protocol.chain.restart import check_restart, is_restart
 from protocol.chain.validators import EpochRecord, VerifySignature
 from protocol.errors import Code, Rejected
 from protocol.merkle import proof as merkle
+from protocol.merkle.salts import verify_row
 from protocol.types import Hash32
 
 
@@ -136,11 +137,14 @@ def verify_state(
 ) -> None:
     """Check that the state after a final block holds exactly this value at a key; None: nothing.
 
+    The proof may be of a salted row or of a plain one. On a chain with salts, a proof that a key holds
+    nothing is conclusive only if `protocol.merkle.salts.is_private` is false for the key.
+
     Raises:
         Rejected: `BAD_PROOF`.
     """
     verify_header(trust, header, certificate)
-    if not merkle.verify_state(header.state_root, key, value, proof):
+    if not verify_row(header.state_root, key, value, proof):
         raise _refusal("state", "the entry does not stand under the state root")
 
 

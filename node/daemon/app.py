@@ -48,6 +48,7 @@ from node.daemon.monitoring.after_block import look_after_blocks
 from node.daemon.monitoring.job_backlog import Backlog
 from node.daemon.monitoring.key_expiry import KeyExpiry
 from node.daemon.monitoring.scrubber import Scrubber
+from node.daemon.monitoring.secret_contributor import contribute_to_secret
 from node.daemon.monitoring.signatures import Signatures
 from node.daemon.monitoring.upcoming_changes import UpcomingChanges
 from node.daemon.monitoring.version_announcer import announce_versions
@@ -217,6 +218,7 @@ class Daemon:
             nursery.start_soon(self._watch)
             sender = (self.executor, self.intake, self.clock, self._node_key)
             nursery.start_soon(announce_versions, *sender)
+            nursery.start_soon(contribute_to_secret, *sender)
             nursery.start_soon(record_days, self.config.home, *sender, self.new_block)
             nursery.start_soon(self.evidence.run)
             nursery.start_soon(self.peer_journal.serve)

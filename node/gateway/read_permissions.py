@@ -67,6 +67,7 @@ chain_getMigration chain_getValidators chain_submitEvidence coop_signIn coop_uns
 docs_viewKey gov_get gov_getTally gov_list ledger_period ledger_totals lending_product lending_products
 lending_quote lending_total loan_getRisk members_eligibleAt members_role members_roleDelay members_rules
 mempool_getStatus module_describe node_getInfo node_getLimits node_getStatus opening_state
+privacy_status
 registry_convictions registry_modules registry_parameters registry_paused registry_pending registry_ready
 registry_takenOver registry_upgrades registry_versions rpc.discover
 savings_liquidity savings_product savings_products savings_rates savings_total security_limits
@@ -262,7 +263,7 @@ def _sees_small_groups(call: Call) -> bool:
     if reads_everything(call):
         return True
     with suppress(RpcFailure):  # a public method answers whose sign-in is over, too
-        if own := _own_address(call):
+        if own := find_signed_in(call):
             with call.view() as view:
                 office = find_other_office(call.facts.registry, view, own)
                 return bool(office or list_engagements(call, view, own))
@@ -292,7 +293,7 @@ def check_reader(call: Call, name: str, params: Any) -> Address | None:
         if not may_read_module(call, query, msgspec.structs.asdict(params)):
             raise RpcFailure("rpc.not_yours", method=name)
         return None
-    own = _own_address(call)
+    own = find_signed_in(call)
     if own is not None and name in OWN:
         param, owns = OWN[name]
         if owns(call, own, getattr(params, param)):
@@ -313,7 +314,7 @@ def may_read_module(call: Call, query: Query, params: Mapping[str, Any]) -> bool
     reads = query.reads if isinstance(query, ModuleQuery) else v2.TRUSTED
     if reads == v2.PUBLIC or reads_everything(call):
         return True
-    if (own := _own_address(call)) is None:
+    if (own := find_signed_in(call)) is None:
         return False
     if reads == v2.MEMBERS:
         with call.view() as view:
@@ -344,7 +345,7 @@ def check_topic(call: Call, topic: Topic) -> Address | None:
     """
     if topic.name in PUBLIC_TOPICS or reads_everything(call):
         return None
-    own = _own_address(call)
+    own = find_signed_in(call)
     if own is None or topic.address != own:
         raise RpcFailure("rpc.not_yours", method=f"the topic {topic.name}")
     return own
@@ -366,7 +367,7 @@ def _are_books_public(call: Call) -> bool:
         return get_value(View(state), BOOKS_PUBLIC) == 1
 
 
-def _own_address(call: Call) -> Address | None:
+def find_signed_in(call: Call) -> Address | None:
     """Return the address that the caller proved, as long as the proof holds."""
     proof = call.caller.proof
     if proof is None:

@@ -18,6 +18,7 @@ from protocol.chain.receipt import Event, Receipt
 from protocol.chain.transaction import SignedTransaction
 from protocol.chain.validators import EpochRecord
 from protocol.codec import Value
+from protocol.contracts import privacy
 from protocol.contracts.sched import Failed, Quarantined, Ran
 from protocol.plugin.v2 import Module
 from protocol.types import Address
@@ -91,7 +92,7 @@ class CallForm(Form):
 
 
 class TxForm(Form):
-    """What somebody signed."""
+    """What somebody signed. `raw` is empty for a contribution to the secret that salts the proofs."""
 
     id: str
     ref: str
@@ -244,7 +245,7 @@ def transaction_form(signed: SignedTransaction, facts: ChainFacts) -> TxForm:
         tx.gas_price,
         program_form(tx.program, actors, facts),
         memo_text(tx.memo),
-        to_hex(signed.raw),
+        "0x" if any(map(_holds_secret, _list_instructions(tx.program))) else to_hex(signed.raw),
     )
 
 
@@ -265,11 +266,21 @@ def memo_text(memo: bytes) -> str:
 
 def program_form(program: Value, actors: list[str], facts: ChainFacts) -> list[CallForm]:
     """Write a program, instruction by instruction; whatever is in it."""
+    forms = []
+    for instruction in _list_instructions(program):
+        form = _instruction_form(instruction, actors, facts)
+        forms.append(msgspec.structs.replace(form, arguments={}) if _holds_secret(instruction) else form)
+    return forms
+
+
+def _list_instructions(program: Value) -> tuple[Value, ...]:
     instructions = program[1] if isinstance(program, tuple) and len(program) == 2 else ()
-    return [
-        _instruction_form(instruction, actors, facts)
-        for instruction in (instructions if isinstance(instructions, tuple) else ())
-    ]
+    return instructions if isinstance(instructions, tuple) else ()
+
+
+def _holds_secret(instruction: Value) -> bool:
+    """Return whether it contributes to the secret of the salts; nobody is shown its arguments or bytes."""
+    return isinstance(instruction, tuple) and instruction[:1] == (privacy.ID,)
 
 
 def _instruction_form(instruction: Value, actors: list[str], facts: ChainFacts) -> CallForm:

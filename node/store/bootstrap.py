@@ -14,7 +14,7 @@ from node.store.migrations import convert_store
 from node.store.store import Store
 from protocol.chain.genesis import Genesis, decode_genesis
 from protocol.errors import Rejected
-from protocol.merkle.tree import StateTree
+from protocol.merkle.salted_tree import SaltedTree
 from protocol.transition import apply_genesis
 
 
@@ -63,8 +63,7 @@ def found_store(path: Path, genesis: Genesis) -> None:
         OperationError: as `Store.create`.
     """
     execution = apply_genesis(genesis)
-    items = ((key, value) for key, value in execution.writes.items() if value is not None)
-    root = StateTree.build(genesis.tree_bits, items).root
+    root = SaltedTree(genesis.tree_bits).preview(execution.writes).root
     Store.create(path, genesis, execution.writes, root, list_journal_rows(execution))
 
 

@@ -19,7 +19,8 @@ from node.store.packing import pack_changes
 from node.store.runs import is_run_sound
 from node.store.state import StateView
 from node.store.tables import ACCOUNT_RUNS, JOURNAL, JOURNAL_RUNS, SCHEMA, TX_RUNS, UNDO
-from protocol.merkle.tree import StateTree
+from protocol.errors import Rejected
+from protocol.merkle.salted_tree import SaltedTree
 
 CHECKED: Final = (TX_RUNS, ACCOUNT_RUNS, JOURNAL_RUNS, JOURNAL)
 """Tables whose rows carry a digest."""
@@ -56,7 +57,7 @@ def _tell(table: str, key: bytes) -> str:
     return f"{table}: what was written at height {int.from_bytes(key[:8], 'big'):,} is damaged"
 
 
-def find_undo_fault(txn: Txn, view: StateView, tree: StateTree) -> str | None:
+def find_undo_fault(txn: Txn, view: StateView, tree: SaltedTree) -> str | None:
     """Undo all blocks that can be undone, in a tree of the state of the head, and compare the roots."""
     heights = [int.from_bytes(key, "big") for key in txn.descend_keys(UNDO)]
     if heights != list(range(view.height, view.height - len(heights), -1)):
@@ -70,7 +71,10 @@ def find_undo_fault(txn: Txn, view: StateView, tree: StateTree) -> str | None:
         packed = txn.get(UNDO, blocks.height_key(height))
         if undo is None or below is None or pack_changes(list(undo.items())) != packed:
             return f"undo of height {height:,}: cannot be read"
-        tree.commit(tree.preview(undo))
+        try:
+            tree.commit(tree.preview(undo))
+        except Rejected:
+            return f"undo of height {height:,}: cannot be read"
         if tree.root != below:
             return f"undo of height {height:,}: leads to another state than the block below"
     return None

@@ -18,7 +18,7 @@ from node.common.i18n.message import _
 from node.common.journal.job_proof import HISTORY_KEY, JobProof
 from node.store.history import list_journal_rows
 from node.store.records import BlockCommit, Head
-from node.store.state import StateAhead, state_damaged
+from node.store.state import StateAhead, build_tree, state_damaged
 from node.store.store import Store
 from protocol.builtins import LATEST
 from protocol.chain.block import (
@@ -35,7 +35,7 @@ from protocol.chain.evidence import Evidence
 from protocol.chain.transaction import SignedTransaction
 from protocol.chain.validators import EngineKind, EpochRecord
 from protocol.errors import Code, Rejected
-from protocol.merkle.tree import StateTree, TreeDelta
+from protocol.merkle.salted_tree import SaltedDelta
 from protocol.params import BLOCK_BYTES_MAX, BLOCK_GAS_MAX
 from protocol.transition import (
     BlockContext,
@@ -71,7 +71,7 @@ class Prepared:
 
     block: Block
     execution: Execution
-    delta: TreeDelta
+    delta: SaltedDelta
 
 
 class Ahead:
@@ -97,7 +97,7 @@ class _Tip:
     record: EpochRecord
     certificate: Certificate | None
     parent_id: BlockId
-    delta: TreeDelta | None = None
+    delta: SaltedDelta | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -129,7 +129,7 @@ class Executor:
         self._store = store
         self._prepared: dict[BlockId, Prepared] = {}
         with store.view() as view:
-            self.tree = StateTree.build(genesis.tree_bits, view.items())
+            self.tree = build_tree(view, genesis.tree_bits)
         if self.tree.root != self.head.state_root:
             raise state_damaged(
                 self.head.height,
@@ -322,7 +322,7 @@ class Executor:
         if execution.job_receipts:
             value = execution.writes[HISTORY_KEY]
             assert value is not None, "runs of jobs are named by the state"
-            proof = JobProof(value, self.tree.prove(HISTORY_KEY, prepared.delta)).encode()
+            proof = JobProof(value, self.tree.prove(HISTORY_KEY, value, prepared.delta)).encode()
         return BlockCommit(
             prepared.block,
             certificate,
@@ -346,7 +346,7 @@ class Executor:
         self.forget_proposals()
         for child in early:
             # What it changes was computed above this block, so it holds these changes too.
-            self._keep(replace(child, delta=replace(child.delta, base=self.tree.root)))
+            self._keep(replace(child, delta=child.delta.rebase(self.tree.root)))
         self._require_versions()
 
     def _require_versions(self) -> None:

@@ -15,7 +15,7 @@ from node.store import blocks, derived_data, history, jobs
 from node.store.environment import Txn
 from node.store.journal import find_journal_faults
 from node.store.snapshot_anchor import load_anchor
-from node.store.state import StateView
+from node.store.state import StateView, build_tree
 from node.store.store import Store
 from node.store.tables import BLOCKS, HEADERS
 from node.store.verified_reads import find_history_faults
@@ -27,7 +27,6 @@ from protocol.chain.restart import check_restart
 from protocol.chain.validators import EpochRecord
 from protocol.contracts.sched import History
 from protocol.errors import Rejected
-from protocol.merkle.tree import StateTree
 from protocol.sync.snapshot import check_anchor
 from protocol.types import Height
 
@@ -188,7 +187,7 @@ class _Walk:
         named, found = self._view.get(HISTORY_KEY), self._runs
         if found is not None and found != read_stored_history(named):
             self._find(self._view.height, "jobs: runs are missing that the state names")
-        tree = StateTree.build(self._genesis.tree_bits, self._view.items())
+        tree = build_tree(self._view, self._genesis.tree_bits)
         if tree.root != self._view.head.state_root:
             self._find(self._view.height, "state: another root than the head's")
             fault = None

@@ -21,6 +21,7 @@ from node.common.i18n.message import Message, _
 from node.common.i18n.shared_messages import ABOUT, NONE, SENTENCE
 from node.common.i18n.translation import as_message
 from protocol.errors import Rejected
+from protocol.merkle.salts import Salting
 from protocol.sync.snapshot import (
     Anchor,
     ChunkEntry,
@@ -94,7 +95,9 @@ class SnapshotFolder:
         """
         return self._read(height, chunk_name(digest))
 
-    def save(self, anchor: Anchor, rows: int, chunks: Iterable[tuple[ChunkEntry, bytes]]) -> Manifest:
+    def save(
+        self, anchor: Anchor, rows: int, chunks: Iterable[tuple[ChunkEntry, bytes]], salting: Salting
+    ) -> Manifest:
         """Write a snapshot, whole or not at all, over an older one of its height; forget the oldest ones.
 
         Args:
@@ -116,6 +119,7 @@ class SnapshotFolder:
             header.epoch,
             rows,
             tuple(entries),
+            salting,
         )
         write_part(draft / _ANCHOR, anchor.encode())
         write_part(draft / _MANIFEST, manifest.encode())

@@ -20,6 +20,7 @@ from node.store.snapshot_files import SnapshotFolder, damaged
 from node.store.store import Store
 from protocol.chain.genesis import Genesis
 from protocol.errors import Rejected
+from protocol.merkle.salts import SALTING_KEY, decode_salting
 from protocol.sync.snapshot import (
     Anchor,
     Manifest,
@@ -57,9 +58,10 @@ def create_snapshot(store: Store, folder: SnapshotFolder, height: int | None = N
                 ),
                 _("choose a height in that range, or omit it to use the latest"),
             )
-        rows = [make_row(key, value) for key, value in state.scan(b"")]
+        salting = decode_salting(state.get(SALTING_KEY))
+        rows = [make_row(key, value, salting) for key, value in state.scan(b"")]
     rows.sort()
-    manifest = folder.save(anchor, len(rows), cut_rows(rows, genesis.tree_bits))
+    manifest = folder.save(anchor, len(rows), cut_rows(rows, genesis.tree_bits), salting)
     try:
         check_manifest(manifest, anchor.header)
     except Rejected as refusal:
@@ -92,7 +94,7 @@ class Verified:
         for at, (entry, path) in enumerate(zip(chunks, self.paths, strict=True), 1):
             data = folder.load_chunk(height, entry.digest)
             try:
-                pairs = check_chunk(data, path, entry.digest, self.genesis.tree_bits)
+                pairs = check_chunk(data, path, entry.digest, self.genesis.tree_bits, self.manifest.salting)
             except Rejected as refusal:
                 raise damaged(
                     height,
@@ -167,7 +169,8 @@ def adopt_snapshot(store: Store, folder: SnapshotFolder, manifest: Manifest, anc
     def read() -> Iterator[tuple[tuple[bytes, bytes], ...]]:
         for entry, path in chunks:
             try:
-                yield check_chunk(folder.load_incoming(entry.digest) or b"", path, entry.digest, bits)
+                data = folder.load_incoming(entry.digest) or b""
+                yield check_chunk(data, path, entry.digest, bits, manifest.salting)
             except Rejected as refusal:
                 folder.drop_incoming(entry.digest)
                 raise damaged(

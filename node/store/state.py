@@ -16,6 +16,9 @@ from node.store.environment import Txn
 from node.store.packing import Changes, pack_changes
 from node.store.records import Head
 from node.store.tables import STATE, UNDO
+from protocol.errors import Rejected
+from protocol.merkle.salted_tree import SaltedTree
+from protocol.merkle.salts import SALTING_KEY, UNSALTED, decode_salting
 from protocol.params import STATE_KEY_BYTES_MAX
 from protocol.types import Height
 
@@ -71,6 +74,15 @@ class StateView:
         """Return the lowest height whose state can be put together."""
         first = next(self._txn.ascend_keys(UNDO), None)
         return self.head.height if first is None else Height(int.from_bytes(first, "big") - 1)
+
+
+def build_tree(view: StateView, bits: int) -> SaltedTree:
+    """Build the tree of a state. The caller compares its root with the header's, which finds any damage."""
+    try:
+        salting = decode_salting(view.get(SALTING_KEY))
+    except Rejected:
+        salting = UNSALTED
+    return SaltedTree(bits, view.items(), salting)
 
 
 def state_damaged(height: int, why: Message) -> OperationError:

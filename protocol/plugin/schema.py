@@ -285,6 +285,6 @@ def _guard_invariant(invariant: Invariant) -> vm.Invariant:
     return vm.Invariant(invariant.name, cast(Table[Any], records.table), guarded, invariant.doc)
 
 
-def with_code(contract: Contract, code_hash: bytes) -> Contract:
+def with_code(contract: Contract, code_hash: bytes, *, proves_records: bool = False) -> Contract:
     """Return a plugin's contract that is bound to its source."""
-    return replace(contract, code_hash=code_hash)
+    return replace(contract, code_hash=code_hash, proves_records=proves_records)

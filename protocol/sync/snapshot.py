@@ -13,6 +13,9 @@ depths determine the paths.
 What a snapshot stands on is its *anchor*: the seals of all epochs before, and the certified header. It holds
 no block, no history, no key and no promise of a validator.
 
+On a chain with salts, the hashes are those of the salted rows, and the manifest brings the secret before any
+chunk. It needs no proof: with a false secret no salted row passes, and whatever passes is a row of the state.
+
 See `snapshot_planner.py` for how chunks are fetched.
 
 A chunk holds one or many buckets, so a small state takes one request and a large one comes in even pieces.
@@ -44,10 +47,13 @@ from protocol.merkle.proof import (
     hash_subtree,
     nibble_of,
 )
+from protocol.merkle.salts import PLAIN_PLUGINS_MAX, UNSALTED, VALUE_MARK, Salting, read_salting
 from protocol.params import DECODE_LIST_ITEMS_MAX, INT64_MAX, STATE_KEY_BYTES_MAX, STATE_VALUE_BYTES_MAX
 from protocol.types import BlockId, EpochNumber, Hash32, Height
 
 SNAPSHOT_VERSION: Final = 1
+SALTED_MANIFEST_VERSION: Final = 2
+"""The manifest of a state with salts, which has the salting as its last field."""
 
 CHUNK_WEIGHT_MAX: Final = 1024 * 1024
 """Weight of a chunk that need not be cut: its bytes, and `ROW_WEIGHT` a row."""
@@ -63,13 +69,13 @@ CHUNK_VALUES_MAX: Final = 1 + 3 * (CHUNK_WEIGHT_MAX // ROW_WEIGHT)
 CHUNKS_MAX: Final = DECODE_LIST_ITEMS_MAX
 """Chunks of one snapshot: 4 GiB of state at the least."""
 
-MANIFEST_BYTES_MAX: Final = 512 + 48 * CHUNKS_MAX
-MANIFEST_VALUES_MAX: Final = 9 + 4 * CHUNKS_MAX
+MANIFEST_BYTES_MAX: Final = 640 + 3 * PLAIN_PLUGINS_MAX + 48 * CHUNKS_MAX
+MANIFEST_VALUES_MAX: Final = 14 + PLAIN_PLUGINS_MAX + 4 * CHUNKS_MAX
 ANCHOR_EPOCHS_MAX: Final = 10_000
 ANCHOR_BYTES_MAX: Final = 64 * 1024 * 1024
 
-Row = tuple[bytes, bytes, bytes]
-"""Key hash, key, value."""
+Row = tuple[bytes, bytes, bytes, bytes]
+"""Hash of the key in the tree, key, value, hash of the value in the tree."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -103,6 +109,7 @@ class Manifest:
     epoch: EpochNumber
     rows: int
     chunks: tuple[ChunkEntry, ...]
+    salting: Salting = UNSALTED
 
     @property
     def size_bytes(self) -> int:
@@ -121,7 +128,9 @@ class Manifest:
             self.rows,
             chunks,
         )
-        return codec.encode((SNAPSHOT_VERSION, *fields))
+        if self.salting == UNSALTED:
+            return codec.encode((SNAPSHOT_VERSION, *fields))
+        return codec.encode((SALTED_MANIFEST_VERSION, *fields, self.salting.to_value()))
 
 
 @dataclass(frozen=True, slots=True)
@@ -159,9 +168,10 @@ class Anchor:
 # --- making
 
 
-def make_row(key: bytes, value: bytes) -> Row:
+def make_row(key: bytes, value: bytes, salting: Salting = UNSALTED) -> Row:
     """Put the hash by which rows are ordered before a key and its value."""
-    return sha256(KEY_PREFIX + key).digest(), key, value
+    tree_key, tree_value = salting.to_entry(key, value)
+    return sha256(KEY_PREFIX + tree_key).digest(), key, value, sha256(VALUE_PREFIX + tree_value).digest()
 
 
 def cut_rows(
@@ -174,14 +184,14 @@ def cut_rows(
 
     Cost: about 4 us a row.
     """
-    weights = [0, *accumulate(ROW_WEIGHT + len(key) + len(value) for _, key, value in rows)]
+    weights = [0, *accumulate(ROW_WEIGHT + len(key) + len(value) for _, key, value, _ in rows)]
     levels = tree_bits // 4
 
     def walk(first: int, end: int, depth: int) -> Iterator[tuple[ChunkEntry, bytes]]:
         is_page = depth >= levels and end - first <= PAGE_ENTRIES_MAX
         if is_page or weights[end] - weights[first] <= weight_max:
             part = rows[first:end]
-            data = codec.encode(tuple([(key, value) for _, key, value in part]))
+            data = codec.encode(tuple([(key, value) for _, key, value, _ in part]))
             yield ChunkEntry(depth, _digest_of(part, depth, levels), len(data)), data
             return
         for nibble in range(16):
@@ -195,7 +205,7 @@ def cut_rows(
 
 
 def _digest_of(rows: Iterable[Row], depth: int, levels: int) -> Hash32:
-    entries = b"".join([row[0] + sha256(VALUE_PREFIX + row[2]).digest() for row in rows])
+    entries = b"".join([row[0] + row[3] for row in rows])
     return hash_subtree(entries, depth, levels)
 
 
@@ -208,8 +218,10 @@ def decode_manifest(data: bytes) -> Manifest:
     Raises:
         Rejected: `TOO_LARGE`, `MALFORMED`, `NOT_CANONICAL`.
     """
-    fields = Reader(codec.decode(data, MANIFEST_BYTES_MAX, MANIFEST_VALUES_MAX), "manifest", 8)
-    fields.integer(SNAPSHOT_VERSION, SNAPSHOT_VERSION)
+    value = codec.decode(data, MANIFEST_BYTES_MAX, MANIFEST_VALUES_MAX)
+    is_salted = type(value) is tuple and value[:1] == (SALTED_MANIFEST_VERSION,)
+    fields = Reader(value, "manifest", 9 if is_salted else 8)
+    fields.integer(SNAPSHOT_VERSION, SALTED_MANIFEST_VERSION)
     return Manifest(
         Hash32(fields.data(32)),
         Height(fields.integer(1, INT64_MAX)),
@@ -218,6 +230,7 @@ def decode_manifest(data: bytes) -> Manifest:
         EpochNumber(fields.uint(32)),
         fields.integer(0, INT64_MAX),
         fields.records(CHUNKS_MAX, _read_entry),
+        read_salting(fields.any()) if is_salted else UNSALTED,
     )
 
 
@@ -341,7 +354,9 @@ def check_manifest(manifest: Manifest, header: Header) -> tuple[bytes, ...]:
     return tuple(paths)
 
 
-def check_chunk(data: bytes, path: bytes, digest: Hash32, tree_bits: int) -> tuple[tuple[bytes, bytes], ...]:
+def check_chunk(
+    data: bytes, path: bytes, digest: Hash32, tree_bits: int, salting: Salting = UNSALTED
+) -> tuple[tuple[bytes, bytes], ...]:
     """Check that bytes are the chunk of this path and digest; return its keys and values.
 
     Raises:
@@ -351,7 +366,9 @@ def check_chunk(data: bytes, path: bytes, digest: Hash32, tree_bits: int) -> tup
     """
     decoded = codec.decode(data, CHUNK_BYTES_MAX, CHUNK_VALUES_MAX)
     pairs = Reader((decoded,), "chunk", 1).records(DECODE_LIST_ITEMS_MAX, _read_row)
-    rows = [make_row(key, value) for key, value in pairs]
+    if any(value.startswith(VALUE_MARK) for _, value in pairs):
+        raise _refusal("chunk", "it holds entries of the tree in place of rows")
+    rows = [make_row(key, value, salting) for key, value in pairs]
     last = b""
     for row in rows:
         if row[0] <= last or any(nibble_of(row[0], depth) != n for depth, n in enumerate(path)):

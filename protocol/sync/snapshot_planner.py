@@ -273,7 +273,8 @@ class SnapshotPlanner:
             peer.offer, peer.has, peer.is_asked = None, None, False
             peer.failures += 1
         elif path is not None:
-            check_chunk(data, path, digest, self._genesis.tree_bits)
+            assert self._chosen is not None, "only a chosen snapshot has missing chunks"
+            check_chunk(data, path, digest, self._genesis.tree_bits, self._chosen.salting)
             self._kept.add(digest)
             del self._missing[digest]
             self._out.append(KeepChunk(digest, data))

@@ -180,6 +180,7 @@ class Contract:
         oldest_pin: programs pinned from this version on still run, as it corrects rules and keeps every
             method; 0: only those pinned to this one.
         guard: while this contract runs, every method of the chain is replaced by what this returns for it.
+        proves_records: it is a plugin whose source uses `ctx.proves`, so its rows are never salted.
     """
 
     id: ContractId
@@ -197,6 +198,7 @@ class Contract:
     code_hash: bytes = b""
     oldest_pin: int = 0
     guard: "Callable[[Contract, Method], Method] | None" = None
+    proves_records: bool = False
     address: Address = field(init=False)
 
     def __post_init__(self) -> None:

@@ -29,6 +29,7 @@ from protocol.consensus.messages import (
 )
 from protocol.consensus.polka import Polka
 from protocol.errors import Code, Rejected
+from protocol.merkle.salts import AFTER_ALL_KEYS, PLAIN_PLUGINS_MAX, Salting
 from protocol.params import BLOCK_EVIDENCE_MAX, BLOCK_TXS_MAX, DECODE_LIST_ITEMS_MAX, VALIDATORS_MAX
 from protocol.sync import snapshot
 from protocol.sync.messages import RANGE_BLOCKS_MAX, SYNC_VALUES_MAX, Blocks, decode_sync, encode_sync
@@ -115,13 +116,17 @@ def test_the_fullest_record_of_each_kind_has_as_many_values_as_it_may():
     )
     chunks = (snapshot.ChunkEntry(4, HASH, 1),) * snapshot.CHUNKS_MAX
     lightest = ((b"", b""),) * (snapshot.CHUNK_WEIGHT_MAX // snapshot.ROW_WEIGHT)
+    salting = Salting(HASH, AFTER_ALL_KEYS, (0xFFFF,) * PLAIN_PLUGINS_MAX)
     for data, values_max in (
         (proof.encode(), CERTIFICATE_VALUES_MAX),
         (codec.encode((header, (b"tx",) * BLOCK_TXS_MAX, *rest)), BLOCK_VALUES_MAX),
         (encode_message(VoteBundle(0, 1, (vote,) * BUNDLE_VOTES_MAX, proposal)), MESSAGE_VALUES_MAX),
         (encode_sync(Blocks(((b"", b""),) * RANGE_BLOCKS_MAX)), SYNC_VALUES_MAX),
         (encode_snapshot_message(Epochs(1, (seal,) * EPOCHS_A_PAGE_MAX)), SNAPSHOT_VALUES_MAX),
-        (snapshot.Manifest(HASH, 1, HASH, HASH, 0, 0, chunks).encode(), snapshot.MANIFEST_VALUES_MAX),
+        (
+            snapshot.Manifest(HASH, 1, HASH, HASH, 0, 0, chunks, salting).encode(),
+            snapshot.MANIFEST_VALUES_MAX,
+        ),
         (codec.encode(lightest), snapshot.CHUNK_VALUES_MAX),
     ):
         assert codec.decode(data, len(data), values_max) == codec.decode_own(data)

@@ -21,6 +21,7 @@ from protocol import codec
 from protocol.addresses import HRP_TEST, format_address
 from protocol.builtins import NEWEST
 from protocol.codec import Value
+from protocol.contracts import privacy
 from protocol.contracts.savings.records import ID as SAVINGS
 from protocol.contracts.voting.records import Vote
 from protocol.money import SECONDS_PER_DAY
@@ -49,6 +50,7 @@ def test_members_take_the_new_rules(archive: Path, tmp_path: Path) -> None:
         with closing(RpcClient(net.node("n1").url)) as client:
             village = Village(net, client)
             village.decide()
+            village.switch_to_private_proofs()
             village.go_on()
             village.take_a_module()
         net = LocalNet.open(net.home)
@@ -112,8 +114,22 @@ class Village:
         )
         self.wait_for(self.now() + SECONDS_PER_DAY)
         self.do("ada", "assets.transfer", demo_address("bo"), 1, 1, None)
-        assert tuple((one["contract"], one["version"]) for one in self.ask("registry_versions")) == NEWEST
+        running = tuple((one["contract"], one["version"]) for one in self.ask("registry_versions"))
+        assert running == tuple(pin for pin in NEWEST if pin[0] != privacy.ID)
         assert self.ask("opening_state") is None, "a contract that the chain was not founded with answers"
+
+    def switch_to_private_proofs(self) -> None:
+        """One more vote, and the nodes make the secret and salt the rows by themselves."""
+        self.carry(self.type("upgrades", "propose", "--private-proofs")["results"][0])
+        wait_until(
+            lambda: all(
+                len(one["installed"]) == len(self.net.state.nodes) for one in self.ask("registry_upgrades")
+            ),
+            "every node has said by itself that it has the contract",
+        )
+        self.wait_for(self.now() + SECONDS_PER_DAY)
+        self.do("ada", "assets.transfer", demo_address("bo"), 1, 1, None)
+        wait_until(lambda: self.ask("privacy_status")["isSalted"], "all rows are salted")
 
     def go_on(self) -> None:
         """A rate is cut by a program that pins version 1; the deposit from before keeps its own."""

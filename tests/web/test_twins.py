@@ -22,6 +22,7 @@ from protocol.chain.validators import EngineKind
 from protocol.merkle.proof import prove_item
 from protocol.merkle.tree import StateTree
 from tests.protocol import test_light as light
+from tests.protocol.merkle import test_salts as salted
 from tests.web.browser import Device
 from tests.web.village import Village
 
@@ -249,6 +250,26 @@ def test_an_entry_of_the_state(each):
     ]
     script = f"m.checkState({{ stateRoot: m.unhex('{tree.root.hex()}') }}, ...one)"
     assert judge(each, script, [[key, good], case(b"\xff", None), *lies]) == ["holds"] * 2 + ["entry"] * 4
+
+
+def test_a_salted_entry_of_the_state(each):
+    def case(key, value, proof):
+        siblings = list(map(to_hex, proof.siblings))
+        return [
+            to_hex(key),
+            {"value": value and to_hex(value), "page": to_hex(proof.page), "siblings": siblings},
+        ]
+
+    true, lies = [], []
+    for key in (salted.PRIVATE, salted.LISTED, salted.PLAIN):
+        value = salted.ROWS[key]
+        proof = salted.TREE.prove(key, value)
+        true.append(case(key, value, proof))
+        lies += [case(key, b"no", proof), case(key, None, proof), case(key + b"!", value, proof)]
+    _, entry = salted.SALTING.to_entry(salted.LISTED, salted.ROWS[salted.LISTED])
+    lies.append(case(salted.LISTED, entry, salted.TREE.prove(salted.LISTED, None)))
+    script = f"m.checkState({{ stateRoot: m.unhex('{salted.TREE.root.hex()}') }}, ...one)"
+    assert judge(each, script, true + lies) == ["holds"] * len(true) + ["entry"] * len(lies)
 
 
 def test_a_seal_crosses_by_itself_and_a_restart_by_consent(each):

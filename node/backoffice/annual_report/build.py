@@ -9,13 +9,13 @@ from node.backoffice.risk.budget import BudgetFile
 from node.backoffice.risk.day_balances import Books, NoJournal
 from node.backoffice.risk.history import count_members
 from node.backoffice.risk.portfolio import PastLoans, Portfolio
+from node.store.state import build_tree
 from protocol.contracts.ledger.accounts import ACCOUNT
 from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.members.records import ELIGIBLE, HEIGHT_LAST
 from protocol.contracts.savings import records as savings
 from protocol.contracts.treasury.years import get_calendar, list_classes
 from protocol.finance.provisioning import FLOOR_FROM_DAYS
-from protocol.merkle.tree import StateTree
 
 
 def list_ended_years(books: Books) -> range:
@@ -94,5 +94,7 @@ def prove_records(books: Books, basis: Basis) -> list[ProvenRecord]:
     """
     read: dict[bytes, bytes | None] = {}
     read_figures(lambda key: read.setdefault(key, books.state.get(key)), basis, books.genesis, books.time)
-    tree = StateTree.build(books.genesis.tree_bits, books.state.items())
-    return [ProvenRecord(key, value, *tree.prove(key).to_value()) for key, value in sorted(read.items())]
+    tree = build_tree(books.state, books.genesis.tree_bits)
+    return [
+        ProvenRecord(key, value, *tree.prove(key, value).to_value()) for key, value in sorted(read.items())
+    ]

@@ -21,7 +21,8 @@ from node.common.parsing import BadInput
 from protocol.chain.block import Header
 from protocol.chain.genesis import Genesis
 from protocol.errors import Code, Rejected
-from protocol.merkle.proof import StateProof, verify_state
+from protocol.merkle.proof import StateProof
+from protocol.merkle.salts import is_private, verify_row
 
 FILE_BYTES_MAX: Final = 64 * 1024 * 1024
 """Of a report, and of its proofs: some 10,000 records."""
@@ -98,12 +99,13 @@ def render_report(proofs: Proofs, genesis: Genesis, header: Header) -> tuple[She
             _("ask the co-op for its catalogue, and set COOPD_LOCALE to the directory that holds it"),
         )
     for one in proofs.records:
-        if not verify_state(header.state_root, one.key, one.value, StateProof(one.page, one.siblings)):
+        if not verify_row(header.state_root, one.key, one.value, StateProof(one.page, one.siblings)):
             raise _unproven(_("a record does not match the ledger"))
     values = {one.key: one.value for one in proofs.records}
 
     def get(key: bytes) -> bytes | None:
-        if key not in values:
+        # No proof can show that a private row is absent, so the figures never rely on that.
+        if key not in values or (values[key] is None and is_private(key)):
             raise _unproven(_("a record that the figures need is missing"))
         return values[key]
 

@@ -53,6 +53,7 @@ _FORM_1: Final = {
 _FORM_2: Final = {
     **_FORM_1,
     "controls": 1,
+    "privacy": 1,
 }
 VERSIONS_BY_FORM: Final[dict[int, Versions]] = {
     form: tuple(sorted([(LATEST.by_name[name].id, version) for name, version in versions.items()]))

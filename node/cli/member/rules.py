@@ -30,18 +30,22 @@ def show() -> None:
 
 
 @rules_app.command
-def propose(*, dry_run: bool = False) -> None:
+def propose(*, private_proofs: bool = False, dry_run: bool = False) -> None:
     """Put all available contract upgrades to a members' vote.
 
     Args:
+        private_proofs: Propose only the switch to private proofs, which needs a vote of its own.
         dry_run: Show what would happen, without signing or sending anything.
     """
     actor = open_actor()
-    wanted = [one.contract for one in list_newer(actor.client.call) if not one.is_decided]
+    undecided = [one for one in list_newer(actor.client.call) if not one.is_decided]
+    wanted = [one.contract for one in undecided if one.needs_own_vote == private_proofs]
     if not wanted:
         raise Failure(
             NOTHING_PROPOSED,
-            _("all contract upgrades in this software are already in effect or approved."),
+            _("the remaining upgrades are not part of this vote.")
+            if undecided
+            else _("all contract upgrades in this software are already in effect or approved."),
             _("see: coop upgrades"),
             "cli.nothing",
         )

@@ -28,6 +28,7 @@ from protocol.contracts.ledger.accounts import ACCOUNT, AccountName
 from protocol.errors import Code, Rejected
 from protocol.light import verify_receipt, verify_state
 from protocol.merkle.proof import PAGE_BYTES_MAX, SIBLINGS_BYTES, ListProof, StateProof
+from protocol.merkle.salts import is_private
 from protocol.params import JOURNAL_ROW_BYTES_MAX, STATE_VALUE_BYTES_MAX
 
 PAGE_ROWS: Final = 200
@@ -164,6 +165,8 @@ def check_record_proof(
     value = None if proof["value"] is None else parse_hex(str(proof["value"]), STATE_VALUE_BYTES_MAX)
     siblings = tuple(parse_hex(str(level), SIBLINGS_BYTES) for level in proof["siblings"])
     path = StateProof.from_value((parse_hex(str(proof["page"]), PAGE_BYTES_MAX), siblings))
-    verify_state(trust, final.header, final.certificate, key, value, path)
+    # No proof can show that a private record is absent, and a chain without salts sends none.
+    if value is not None or siblings or not is_private(key):
+        verify_state(trust, final.header, final.certificate, key, value, path)
     signers = tuple(trust.record.validators[i].operator for i in final.certificate.signer_indexes())
     return final.header, value, signers

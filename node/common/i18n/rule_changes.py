@@ -6,6 +6,7 @@ from typing import Any, Final, NamedTuple
 from node.common.i18n.message import Message, _
 from protocol.builtins import BUILTINS, NEWEST, REGISTRY
 from protocol.codec import Value
+from protocol.contracts import privacy
 from protocol.contracts.registry import contract as registry
 from protocol.vm.contract import Contract
 from protocol.vm.program import NO_ACTOR
@@ -28,6 +29,7 @@ SUBJECTS: Final = {
     "opening": _("Data migration"),
     "audit": _("Audit"),
     "controls": _("Internal control"),
+    "privacy": _("Private proofs"),
 }
 CHANGES: Final[dict[tuple[str, int], tuple[Message, ...]]] = {
     ("controls", 1): (
@@ -120,6 +122,11 @@ CHANGES: Final[dict[tuple[str, int], tuple[Message, ...]]] = {
         _("Findings by auditors and members remain on the ledger until they are answered and closed."),
         _("Members set the limits at which the board is warned."),
     ),
+    ("privacy", 1): (
+        _("The proof of one record no longer reveals other members' ballots, loans or balances."),
+        _("Programs that check proofs themselves must be updated first. Saved proofs remain valid."),
+        _("This change cannot be undone."),
+    ),
 }
 
 
@@ -152,6 +159,11 @@ class Newer(NamedTuple):
     contract: Contract
     is_decided: bool
 
+    @property
+    def needs_own_vote(self) -> bool:
+        """Return whether it is never proposed with the others, because outside programs must follow it."""
+        return self.contract.id == privacy.ID
+
 
 def list_newer(ask: Callable[[str], Any]) -> list[Newer]:
     """List the newest versions that a chain does not run yet.
@@ -175,10 +187,18 @@ def format_changes(changes: tuple[Message, ...], tr: Callable[[str], str]) -> li
 def report_newer(found: list[Newer], tr: Callable[[str], str]) -> tuple[list[dict[str, Any]], str]:
     """Return newer versions for programs, and for people with what to do next."""
     rows, lines = [], []
-    for later, is_decided in found:
+    for newer in found:
+        later, is_decided = newer
         changes = explain_version(later)
         named = {"contract": later.id, "name": later.name, "version": later.version}
-        rows.append({**named, "isDecided": is_decided, "changes": [tr(one) for one in changes[1:]]})
+        rows.append(
+            {
+                **named,
+                "isDecided": is_decided,
+                "needsOwnVote": newer.needs_own_vote,
+                "changes": [tr(one) for one in changes[1:]],
+            }
+        )
         lines += format_changes(changes, tr)
         if is_decided:
             lines.append(
@@ -187,8 +207,10 @@ def report_newer(found: list[Newer], tr: Callable[[str], str]) -> tuple[list[dic
                     "installed this software."
                 )
             )
+        elif newer.needs_own_vote:
+            lines.append(tr("  This needs a vote of its own: coop upgrades propose --private-proofs"))
     if not found:
         lines.append(tr("The co-op is running the latest contract versions that this software provides."))
-    elif not all(one.is_decided for one in found):
+    elif not all(one.is_decided or one.needs_own_vote for one in found):
         lines.append(tr("Any member can put them to a vote: coop upgrades propose"))
     return rows, "\n".join(lines)

@@ -16,7 +16,8 @@ from protocol.codec import Reader
 from protocol.contracts.sched import HISTORY, History
 from protocol.crypto import Domain
 from protocol.errors import Code, Rejected
-from protocol.merkle.proof import ListProof, StateProof, list_root, verify_item, verify_state
+from protocol.merkle.proof import ListProof, StateProof, list_root, verify_item
+from protocol.merkle.salts import verify_row
 from protocol.params import INT64_MAX, JOB_INDEX_FIRST, JOBS_PER_BLOCK_MAX, STATE_VALUE_BYTES_MAX
 from protocol.types import Height
 
@@ -70,7 +71,7 @@ def check_job_proof(header: Header, proof: JobProof) -> History:
     Raises:
         Rejected: BAD_PROOF, or what decoding raises.
     """
-    if not verify_state(header.state_root, HISTORY_KEY, proof.value, proof.proof):
+    if not verify_row(header.state_root, HISTORY_KEY, proof.value, proof.proof):
         raise Rejected(Code.BAD_PROOF, "state: the record of jobs does not stand under the state root")
     found = read_history(proof.value)
     if found.height != header.height:

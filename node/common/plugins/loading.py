@@ -216,7 +216,16 @@ def _load(source: Source, modules: dict[str, str], module: str, attribute: str) 
             source.name,
             _("{module}:{attribute} is not a contract", module=module, attribute=attribute),
         )
-    return with_code(contract, compute_code_hash(modules))
+    return with_code(contract, compute_code_hash(modules), proves_records=uses_proofs(modules))
+
+
+def uses_proofs(modules: dict[str, str]) -> bool:
+    """Return whether a plugin checks its records on other chains, which need them unsalted.
+
+    State roots depend on the answer. All nodes agree on it, because the fingerprint covers the source.
+    """
+    nodes = (node for text in modules.values() for node in ast.walk(ast.parse(text)))
+    return any(isinstance(node, ast.Attribute) and node.attr == "proves" for node in nodes)
 
 
 def read_modules(source: Source, module: str) -> dict[str, str]:

@@ -58,7 +58,7 @@ class NodeHandlers:
             with store.view() as state:
                 value = state.get(key)
             if store.head() == executor.head:
-                return Proved(executor.head.height, value, executor.tree.prove(key))
+                return Proved(executor.head.height, value, executor.tree.prove(key, value))
             await trio.sleep(SETTLE_SECONDS)
 
     async def accuse(self, evidence: bytes) -> None:

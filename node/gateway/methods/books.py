@@ -19,7 +19,6 @@ from node.client.exports.formats import FORMS
 from node.client.exports.remarks import add_remarks
 from node.client.json_values import parse_network_address, to_hex
 from node.common.i18n.message import Translator, _
-from node.common.ipc.messages import Prove, Proved
 from node.common.journal.model import AccountExport, Asset, Days, ExportContext, format_ref
 from node.common.journal.postings import AccountRecord, Posting, decode_posting, format_day, read_record
 from node.common.rpc_errors import RpcFailure
@@ -31,11 +30,13 @@ from node.gateway.read_permissions import find_viewer
 from node.gateway.redaction import find_own_part
 from node.gateway.schemas import Form, SealForm
 from node.gateway.service import Call
+from node.gateway.state_proofs import fetch_proof, would_expose_others
 from node.store.journal import find_first_whole_day, read_receipt
 from protocol.chain.receipt import decode_receipt
 from protocol.contracts.assets.records import ASSETS
 from protocol.contracts.ledger.accounts import ACCOUNT, account_key
 from protocol.contracts.ledger.chart import Chart
+from protocol.merkle.proof import StateProof
 from protocol.vm.view import View
 
 EXPORT_ROWS_MAX: Final = 2_000
@@ -352,10 +353,16 @@ def _row_form(posting: Posting, raw: bytes, place: ExportContext) -> RowForm:
     )
 
 
-async def prove_record(call: Call, key: bytes) -> RecordProof:
-    """Prove a record of the state at the newest height, or that there is none."""
-    proved = await call.service.query(Prove(key))
-    assert isinstance(proved, Proved)
+async def prove_record(call: Call, key: bytes, *, is_key_fixed: bool = False) -> RecordProof:
+    """Prove a record of the state at the newest height, or that there is none.
+
+    Args:
+        is_key_fixed: the caller cannot vary the key. Otherwise, a record that does not exist comes without
+            page and siblings where those would expose other records.
+    """
+    proved = await fetch_proof(call, key)
+    is_withheld = proved.value is None and not is_key_fixed and would_expose_others(call)
+    proof = StateProof(b"", ()) if is_withheld else proved.proof
     if not proved.height:
         raise RpcFailure("chain.height_unavailable", asked=1, height=0)
     header = find_header(call, proved.height)
@@ -366,8 +373,8 @@ async def prove_record(call: Call, key: bytes) -> RecordProof:
         proved.height,
         to_hex(key),
         None if proved.value is None else to_hex(proved.value),
-        to_hex(proved.proof.page),
-        [to_hex(level) for level in proved.proof.siblings],
+        to_hex(proof.page),
+        [to_hex(level) for level in proof.siblings],
         to_hex(header.encode()),
         to_hex(certificate.encode()),
         seals,

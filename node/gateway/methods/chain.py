@@ -4,7 +4,6 @@ from typing import Any
 
 from node.client.json_values import from_hex, to_hex
 from node.common.i18n.message import _
-from node.common.ipc.messages import Prove, Proved
 from node.common.rpc_errors import RpcFailure
 from node.gateway.dispatch import Method, NoParams
 from node.gateway.methods.param_types import At, BlockRef, HeightParam, Hex, Params
@@ -23,6 +22,7 @@ from node.gateway.schemas import (
     transaction_form,
 )
 from node.gateway.service import Call
+from node.gateway.state_proofs import check_absence_provable, fetch_proof
 from node.store.verified_reads import VerifiedReader
 from protocol.chain.block import Header
 from protocol.chain.receipt import decode_receipt
@@ -152,8 +152,9 @@ async def get_proof(call: Call, params: ProofParams) -> ProofForm:
             "rpc.bad_params",
             detail=_("at most {most} bytes - at `$.key`", most=STATE_KEY_BYTES_MAX),
         )
-    proved = await call.service.query(Prove(key))
-    assert isinstance(proved, Proved)
+    proved = await fetch_proof(call, key)
+    if proved.value is None:
+        check_absence_provable(call, key)
     with call.sound() as chain:
         header = chain.header(proved.height)
         certificate = None if header is None else certificate_form(*chain.certificate(header))
@@ -226,6 +227,11 @@ METHODS: tuple[Method[Any], ...] = (
     ),
     Method("chain_getGenesis", NoParams, GenesisForm, "The founding document.", get_genesis),
     Method(
-        "proof_get", ProofParams, ProofForm, "What a state key holds, with its proof.", get_proof, _NO_HEIGHT
+        "proof_get",
+        ProofParams,
+        ProofForm,
+        "What a state key holds, with its proof.",
+        get_proof,
+        (*_NO_HEIGHT, "rpc.not_allowed"),
     ),
 )

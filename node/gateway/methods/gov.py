@@ -19,8 +19,10 @@ from node.gateway.dispatch import Method, Scope
 from node.gateway.methods.books import RecordProof, prove_record
 from node.gateway.methods.modules import explain_module_call
 from node.gateway.methods.param_types import AddressParam, At, Hex, Params
+from node.gateway.read_permissions import find_signed_in
 from node.gateway.schemas import CallForm, Form, program_form, read_words
 from node.gateway.service import Call
+from node.gateway.state_proofs import would_expose_others
 from protocol import codec
 from protocol.chain.receipt import decode_receipt
 from protocol.chain.transaction import decode_signed
@@ -289,7 +291,9 @@ def _find_words(call: Call, number: int, proposal: v.Proposal) -> str | None:
 
 async def get_tally(call: Call, params: TallyParams) -> TallyForm:
     """Show what was cast; with a proof, as of the height that the proof is of."""
-    proof = await prove_record(call, v.TALLIES.key(params.proposal)) if params.prove else None
+    proof = (
+        await prove_record(call, v.TALLIES.key(params.proposal), is_key_fixed=True) if params.prove else None
+    )
     height = call.state_height_of(params.at if proof is None else proof.height)
     with call.state(height) as state:
         view = View(state)
@@ -362,7 +366,19 @@ async def cast_secret(call: Call, params: SecretParams) -> bool:
 
 async def prove_token(call: Call, params: TokenParams) -> RecordProof:
     """Prove the blinded token that waits for a clerk, or that none does."""
+    if would_expose_others(call) and not _is_party_to_token(call, params):
+        raise RpcFailure("rpc.not_yours", method="gov_proveToken")
     return await prove_record(call, UNSIGNED.key(params.proposal, params.clerk, params.member))
+
+
+def _is_party_to_token(call: Call, params: TokenParams) -> bool:
+    own = find_signed_in(call)
+    with call.view() as view:
+        poll = find_poll(view, params.proposal)
+        if own is None or poll is None:
+            return False
+        is_clerk = [clerk.account for clerk in poll.clerks[params.clerk : params.clerk + 1]] == [own]
+        return is_clerk or find_by_account(view, own) == params.member
 
 
 def _find(view: View, number: int) -> v.Proposal:

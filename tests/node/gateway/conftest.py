@@ -105,7 +105,7 @@ class FakeDaemon:
             case Prove(key):
                 with self.chain.store.view() as state:
                     value = state.get(key)
-                return Proved(head.height, value, self.chain.executor.tree.prove(key))
+                return Proved(head.height, value, self.chain.executor.tree.prove(key, value))
             case KeepBallot(ballot):
                 self.ballots.add(ballot, head.time_ms // 1_000)
                 return Done()

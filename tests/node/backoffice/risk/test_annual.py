@@ -35,6 +35,7 @@ from protocol.vm.contract import compute_contract_address
 from tests.node.backoffice.risk.village_report import BUDGET, TITLE, make_reported_village
 from tests.node.backoffice.risk.village_years import PAPER, Village
 from tests.node.gateway.conftest import open_gateway
+from tests.node.salted_chain import switch_to_salts
 from tests.node.small_chain import SmallChain
 from tests.protocol.calls import audit, members, savings, treasury
 
@@ -160,6 +161,25 @@ def test_what_would_show_another_number_is_refused(write, old, new):
     with pytest.raises(Failure, match="not match the one generated from the books") as refused:
         verify_report(report)
     assert refused.value.why.isprintable()
+
+
+def test_a_report_of_salted_books_verifies_and_can_deny_no_record(write, tmp_path):
+    chain = make_reported_village(tmp_path / "salted")
+    switch_to_salts(chain)
+    chain.config = chain.copy_home(tmp_path / "node")
+    report = write(chain=chain)
+    verify_report(report)
+
+    def deny_first(proofs):
+        at, one = next((at, one) for at, one in enumerate(proofs.records) if one.value)
+        assert len(one.siblings) == chain.genesis.tree_bits // 4 + 1, "the last level is the salt"
+        denial = files.ProvenRecord(one.key, None, *chain.executor.tree.prove(one.key, None).to_value())
+        return replace(proofs, records=[*proofs.records[:at], denial, *proofs.records[at + 1 :]])
+
+    change_proofs(report, deny_first)
+    with pytest.raises(Rejected, match="not match the ledger"):
+        verify_report(report)
+    chain.store.close()
 
 
 def test_proofs_that_were_changed_or_are_of_other_books_are_refused(write, tmp_path):

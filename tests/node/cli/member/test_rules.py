@@ -14,6 +14,7 @@ from node.common.i18n.rule_changes import explain_upgrade, explain_version, list
 from node.daemon.monitoring.version_announcer import make_announcement
 from node.devtools.localnet import demo_genesis
 from protocol.builtins import LATER_VERSIONS
+from protocol.contracts import privacy
 from protocol.contracts.registry.upgrades import upgrade
 from protocol.contracts.savings.contract import VERSION_2
 from protocol.params import UPGRADE_RETRY_SECONDS
@@ -40,7 +41,8 @@ def test_members_read_what_changes(
     chain: SmallChain, language: str, capsys: pytest.CaptureFixture[str]
 ) -> None:
     session.terminal = Terminal(yes=True, language=language)
-    wanted = [one.render(language) for later in LATER_VERSIONS for one in explain_version(later)]
+    together = [later for later in LATER_VERSIONS if later is not privacy.CONTRACT]
+    wanted = [one.render(language) for later in together for one in explain_version(later)]
     for command in (rules.show, rules.propose, lambda: votes.show(1)):
         command()
         said = "".join(capsys.readouterr())
@@ -50,6 +52,17 @@ def test_members_read_what_changes(
     with pytest.raises(Failure) as refused:
         rules.propose()
     assert refused.value.why == "proposal 1 already proposes the same."
+
+
+@pytest.mark.parametrize("chain", [((), True)], indirect=True)
+def test_private_proofs_take_a_vote_of_their_own(
+    chain: SmallChain, capsys: pytest.CaptureFixture[str]
+) -> None:
+    rules.show()
+    assert "This needs a vote of its own: coop upgrades propose --private-proofs" in capsys.readouterr().out
+    rules.propose(private_proofs=True)
+    (changes,) = session.client().call("gov_get", proposal=1)["changes"]
+    assert [one["en"] for one in changes] == [one.render("en") for one in explain_version(privacy.CONTRACT)]
 
 
 @pytest.mark.parametrize("chain", [(demo_genesis.NEWEST, True)], indirect=True)

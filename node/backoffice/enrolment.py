@@ -4,13 +4,15 @@ Whatever cannot be recreated, the activation letter and the entry of the registe
 sent.
 """
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import contextmanager
 from dataclasses import replace
 from pathlib import Path
 from typing import NamedTuple
 
 from node.backoffice.register import Register
 from node.client.account import Account
+from node.client.errors import RequestFiled
 from node.client.sender import Sender
 from node.common.failure import Exit, Failure
 from node.common.files import write_whole
@@ -64,9 +66,10 @@ def enrol_person(
     """
     letter, key = _generate_letter(sender.account, entry.name, file, page)
     account, language = compute_address(letter_policy(key)), sender.account.context.language
-    member = submit_application(
-        sender, register, MemberKind.PERSON, account, entry, save=lambda: _write(file, letter, language)
-    )
+    with _noting_letter(file):
+        member = submit_application(
+            sender, register, MemberKind.PERSON, account, entry, save=lambda: _write(file, letter, language)
+        )
     if member is None:
         return None
     numbered = letter._replace(member=member)
@@ -100,7 +103,8 @@ def reissue_letter(sender: Sender, member: int, name: str, file: Path, page: str
     unnumbered, key = _generate_letter(sender.account, name, file, page)
     letter, language = unnumbered._replace(member=member), sender.account.context.language
     call = recovery.attest.instruction(account, letter_policy(key), bytes(32))
-    receipt = sender.send(call, save=lambda: _write(file, letter, language))
+    with _noting_letter(file):
+        receipt = sender.send(call, save=lambda: _write(file, letter, language))
     return None if receipt is None else IssuedLetter(letter, account)
 
 
@@ -191,6 +195,18 @@ def _generate_letter(officer: Account, name: str, file: Path, page: str) -> tupl
         )
     coop = officer.call("page_getSetup")["name"]
     return PrintedLetter(coop, genesis.compute_hash(), page, name, format_code(genesis.name, code)), key
+
+
+@contextmanager
+def _noting_letter(file: Path) -> Iterator[None]:
+    """Say where the letter is if its call is only filed: its code exists nowhere else."""
+    try:
+        yield
+    except RequestFiled as filed:
+        text = _("Keep the activation letter in {file}: its code is valid only once the request has run.")
+        filed.notes.append(text(file=file))
+        filed.facts["letter"] = str(file)
+        raise
 
 
 def _write(file: Path, letter: PrintedLetter, language: str) -> None:

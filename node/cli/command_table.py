@@ -17,7 +17,7 @@ from typing import Any
 
 from cyclopts import App, Group
 
-_OPTIONS_WITH_VALUE = ("--home", "--rpc", "--lang", "--as", "--account", "--sponsor")
+_OPTIONS_WITH_VALUE = ("--home", "--rpc", "--lang", "--as", "--account", "--sponsor", "--cosigner")
 """The global options of either program that take the next word as their value."""
 
 _COMPLETION = "--install-completion"

@@ -50,6 +50,7 @@ def launch(
     acts_as: Annotated[str | None, Parameter(name="--as")] = None,
     account: str | None = None,
     sponsor: str | None = None,
+    cosigner: str | None = None,
 ) -> Any:
     """Manage your account in a financial co-operative.
 
@@ -63,8 +64,11 @@ def launch(
         acts_as: Name of the key to sign with.
         account: Account to act for in this command only: contact or address. See also coop key use.
         sponsor: Sponsor who pays for the gas: contact or address of an account that has granted you gas.
+        cosigner: Second officer who approves at the counter, in the same transaction: the name of a key on
+            this machine, or that officer's home directory.
     """
     from node.cli.member.member_session import session
+    from node.client.errors import RequestFiled
     from node.client.profile import Profile
     from node.client.verify.fork import Fork
 
@@ -73,13 +77,17 @@ def launch(
         json=json, quiet=quiet, yes=yes, language=lang or default_language()
     )
     session.home = Profile(home)
-    session.rpc, session.acts_as, session.sponsor = rpc, acts_as, sponsor
+    session.rpc, session.acts_as, session.sponsor, session.cosigner = rpc, acts_as, sponsor, cosigner
     tokens = _respell(tokens)
     session.account, session.command = account, _compute_digest(tokens)
     if plugins := os.environ.get(PLUGINS):
         session.load_plugins(tuple(plugins.split(",")))
     try:
         return _run(tokens)
+    except RequestFiled as filed:
+        from node.cli.member.filing import show_filed
+
+        return show_filed(filed)
     except Fork as fork:
         session.home.save_evidence(fork.evidence)
         raise

@@ -61,7 +61,11 @@ class Account(Reader):
         self._policy = policy
 
     def prepare(
-        self, *calls: "Value | AuthorisedCall", sponsor: Address | None = None, gas_limit: int | None = None
+        self,
+        *calls: "Value | AuthorisedCall",
+        sponsor: Address | None = None,
+        gas_limit: int | None = None,
+        cosigners: Sequence["Account"] = (),
     ) -> "Prepared":
         """Simulate calls as one atomic transaction, and work out its gas and its fee. Nothing is signed.
 
@@ -69,11 +73,13 @@ class Account(Reader):
             calls: Each is made by the `instruction` method of a contract's method, or by `authorise`.
             sponsor: An account that has granted gas to this one, and pays for it.
             gas_limit: Use this limit and skip the simulation. A failure then shows in `Prepared.submit`.
+            cosigners: Officers who approve the calls by signing the same transaction. A gateway that shows
+                records only to their member does not simulate that, so give a `gas_limit`.
 
         Raises:
             Refused: the transaction would fail, or a key does not sign for its account.
         """
-        draft, accounts = self._compose(calls)
+        draft, accounts = self._compose(calls, cosigners)
         states = {account: account._fetch_checked_state() for account in accounts}
         terms, simulation = self._fetch_terms(states[self], sponsor), None
         if gas_limit is None:
@@ -116,10 +122,12 @@ class Account(Reader):
         signed = assemble(partial.tx, self.context.genesis.compute_hash(), signatures, reveals)
         return self._send(signed, state.height)
 
-    def _compose(self, calls: Sequence["Value | AuthorisedCall"]) -> tuple[Draft, list["Account"]]:
+    def _compose(
+        self, calls: Sequence["Value | AuthorisedCall"], cosigners: Sequence["Account"] = ()
+    ) -> tuple[Draft, list["Account"]]:
         """Return the transaction of some calls, and the accounts that must sign it."""
         others = {call.account.address: call.account for call in calls if isinstance(call, AuthorisedCall)}
-        accounts = others | {self.address: self}
+        accounts = {one.address: one for one in cosigners} | others | {self.address: self}
         actors = tuple(sorted(accounts))
 
         def assign(given: "Value | AuthorisedCall") -> Value:

@@ -1,16 +1,17 @@
 """The errors of a transaction that a program handles differently: refused, outcome unknown, duplicate."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from typing import TYPE_CHECKING
 
 from node.common.failure import Exit, Failure, slug_of
-from node.common.i18n.message import Message, _
+from node.common.i18n.message import Message, _, join_messages
 from node.common.i18n.shared_messages import NOTHING_SIGNED
 from protocol.addresses import format_tx_id
 from protocol.types import TxId
 
 if TYPE_CHECKING:
+    from node.client.receipt import Receipt
     from protocol.errors import Reason
 
 
@@ -62,6 +63,39 @@ class Duplicate(Failure):
             "member.duplicate",
         )
         self.tx_id = tx_id
+
+
+class RequestFiled(Failure):
+    """The calls were filed in the approvals queue, so the workflow that made them ends without their results.
+
+    Attributes:
+        request: The number of the request.
+        receipt: That of the filing.
+        has_run: The request needed nobody else, and its calls have taken effect.
+        notes: What a workflow adds for people, such as where it has saved a letter.
+        facts: What a workflow adds for programs.
+    """
+
+    def __init__(
+        self, what: Message, why: Message, request: int, receipt: "Receipt", *, has_run: bool
+    ) -> None:
+        do = _("list the items with: coop approvals")
+        super().__init__(what, why, do, "approvals.filed", Exit.OK if has_run else Exit.MORE_SIGNATURES)
+        self.request = request
+        self.receipt = receipt
+        self.has_run = has_run
+        self.notes: list[Message] = []
+        self.facts: dict[str, object] = {}
+
+
+def join_filings(filings: Sequence[RequestFiled]) -> RequestFiled:
+    """Return the last filing of a job that took several, with a note that names all."""
+    last, numbers = filings[-1], [one.request for one in filings]
+    last.facts["requests"] = numbers
+    if len(numbers) > 1:
+        text = _("This took several requests, and each needs approval: {all}.")
+        last.notes.append(text(all=join_messages(map(str, numbers))))
+    return last
 
 
 @contextmanager

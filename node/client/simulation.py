@@ -128,4 +128,4 @@ def check_success(context: Context, receipt: Receipt, reader: Address) -> None:
         from node.client.describe.failures import failure_of  # It loads all contracts, for their errors.
 
         formatter = context.open_formatter(context.language, reader)
-        raise Refused(failure_of({"raw": to_hex(receipt.encode())}, formatter), receipt.reason)
+        raise Refused(failure_of({"raw": to_hex(receipt.encode())}, formatter, reader), receipt.reason)

@@ -21,6 +21,7 @@ from typing import Any, Final, TypeAlias, TypeVar
 
 import msgspec
 
+from node.backoffice.controls.queue import is_involved, is_overseer, read_request
 from node.client.json_values import camel, from_hex, parse_network_address
 from node.client.module_versions import list_newest
 from node.common.rpc_errors import RpcFailure
@@ -36,6 +37,8 @@ from protocol.builtins import REGISTRY
 from protocol.chain.transaction import decode_signed, decode_transaction
 from protocol.contracts.audit.readers import find_other_office
 from protocol.contracts.auth import is_open
+from protocol.contracts.controls.officers import Officers
+from protocol.contracts.controls.records import REQUESTS
 from protocol.contracts.grants import GRANTS
 from protocol.contracts.ledger.accounts import ACCOUNT
 from protocol.contracts.lending.records import LOANS, Loan
@@ -97,6 +100,16 @@ FOR_ACCOUNTS: Final = frozenset(
 WRITING: Final = frozenset({"audit_putEnvelope", "notify_exchange"})
 """They change what the gateway holds, so public books open neither."""
 FOR_ACTIVE_MEMBERS: Final = frozenset({"treasury_bookings", "treasury_waiting"})
+_GOVERNANCE_NAMES: Final = """
+approvals_listOfficers controls_acceptedPairs controls_board controls_cashCeiling controls_duties
+controls_officers controls_stop controls_stops
+"""
+FOR_MEMBERS_AND_OFFICERS: Final = frozenset(_GOVERNANCE_NAMES.split())
+"""Who runs the co-op, and within which limits."""
+FOR_OVERSEERS: Final = frozenset(
+    {"controls_mark", "controls_requests", "controls_requestsAbout", "controls_voucher"}
+)
+"""For directors, supervisors and auditors, and for the founders until they hand over."""
 
 _Owns: TypeAlias = Callable[[Call, Address, Any], bool]
 
@@ -160,6 +173,15 @@ def _waits_for(call: Call, own: Address, value: Any) -> bool:
         return account == own or is_signer_of(REGISTRY, view, account, own, value)
 
 
+def _handles_request(call: Call, own: Address, value: Any) -> bool:
+    """Return whether an account may read a request in full. Its subject reads it by `approvals_list`."""
+    with call.view() as view:
+        row = REQUESTS.get(view, REQUESTS.key(value)) if U48.holds(value) else None
+        if row is None:
+            return Officers(view).is_officer(own)  # An officer may learn that it has left the queue.
+        return is_overseer(Officers(view), own) or is_involved(read_request(view, value, row), own)
+
+
 def _is_transaction(call: Call, own: Address, value: str) -> bool:
     tx_id = parse_tx_id(value) if value.startswith("tx1") else from_hex(value, "id")
     found = call.store.receipt(tx_id)
@@ -198,7 +220,10 @@ OWN: Final[dict[str, tuple[str, _Owns]]] = {
         assets_waiting member_getActivity member_getCredit member_getStatement savings_get tx_list
         surplus_claims""",
     ),
-    **_all_of("address", _is_address, "member_getDue"),
+    **_all_of("address", _is_address, "approvals_list member_getDue"),
+    **_all_of("account", _is_address, "controls_mark controls_requestsAbout"),
+    **_all_of("officer", _is_address, "controls_stop"),
+    **_all_of("request", _handles_request, "controls_needs controls_program controls_request"),
     **_all_of("address", _is_address, "surplus_getPart surplus_getRecord surplus_getStatement"),
     **_all_of(
         "address", _is_address, "audit_getFinding audit_listFindings audit_listReadings audit_putEnvelope"
@@ -325,7 +350,8 @@ def may_read_module(call: Call, query: Query, params: Mapping[str, Any]) -> bool
 def _is_admitted(view: View, account: Address) -> bool:
     """Anybody can apply. A member who is suspended or leaving must still see where his money is."""
     number = find_by_account(view, account)
-    return number is not None and get_member(view, number).status != MemberStatus.APPLICANT
+    never_admitted = (MemberStatus.APPLICANT, MemberStatus.DECLINED)
+    return number is not None and get_member(view, number).status not in never_admitted
 
 
 def _is_shared_with(call: Call, own: Address, name: str) -> bool:
@@ -333,6 +359,10 @@ def _is_shared_with(call: Call, own: Address, name: str) -> bool:
     with call.view() as view:
         if name in FOR_ACCOUNTS:
             return is_open(view, own)
+        if name in FOR_MEMBERS_AND_OFFICERS:
+            return _is_admitted(view, own) or Officers(view).is_officer(own)
+        if name in FOR_OVERSEERS:
+            return is_overseer(Officers(view), own)
         member = find_by_account(view, own) if name in FOR_ACTIVE_MEMBERS else None
         return member is not None and get_member(view, member).status == MemberStatus.ACTIVE
 

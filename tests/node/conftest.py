@@ -9,6 +9,7 @@ import pytest
 import structlog
 from structlog.testing import capture_logs
 
+from tests.node.cli.member.founded_shell import StoredCoop, Town, found, open_town
 from tests.node.cli.member.member_shell import Village, open_village
 
 NOON_NS: Final = 1_768_449_600 * 10**9
@@ -46,3 +47,25 @@ def typed(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Village]:
 def typed_at_node(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Village]:
     """At a gateway that shows everything."""
     yield from open_village(tmp_path, monkeypatch, is_private=False)
+
+
+@pytest.fixture(scope="session")
+def staffed_coop(tmp_path_factory: pytest.TempPathFactory) -> StoredCoop:
+    return found(tmp_path_factory.mktemp("staffed") / "store", is_staffed=True)
+
+
+@pytest.fixture(scope="session")
+def new_coop(tmp_path_factory: pytest.TempPathFactory) -> StoredCoop:
+    return found(tmp_path_factory.mktemp("new") / "store", is_staffed=False)
+
+
+@pytest.fixture
+def town(staffed_coop: StoredCoop, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Town]:
+    """A founded co-op with an elected board, at a gateway for which nobody has the token."""
+    yield from open_town(staffed_coop, tmp_path, monkeypatch)
+
+
+@pytest.fixture
+def new_town(new_coop: StoredCoop, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Town]:
+    """The same before its first election."""
+    yield from open_town(new_coop, tmp_path, monkeypatch)

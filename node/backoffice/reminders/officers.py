@@ -143,23 +143,10 @@ def _list_pending(at: StateAtTime) -> Iterator[SharedReminder]:
         policy, version = get_policy(view, pending.account)
         if version == pending.policy_version:
             rule = find_rule(view, number, pending.account)
-            signers = set(_list_signers(at, policies.read_policy(rule.policy) if rule else policy))
+            signers = at.list_signers(policies.read_policy(rule.policy) if rule else policy)
             text = _("Program {n} is awaiting your signature", n=number)
             command = f"coop multisig show {number}"
             yield _make_work(at, "pending", number, text, command, signers - set(pending.approvals))
-
-
-def _list_signers(at: StateAtTime, policy: policies.Policy) -> Iterator[Address]:
-    for leaf in policy.leaves:
-        match leaf:
-            case policies.KeyLeaf():
-                yield policies.address_of_key(leaf.key)
-            case policies.AccountLeaf():
-                yield leaf.address
-            case policies.RoleLeaf():
-                yield from at.list_holders(leaf.name)
-            case policies.Policy():
-                yield from _list_signers(at, leaf)
 
 
 def _list_findings(at: StateAtTime) -> Iterator[SharedReminder]:

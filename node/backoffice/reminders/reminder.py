@@ -7,7 +7,8 @@ from typing import Final, NamedTuple
 
 from node.common.i18n.dates import say_day, say_time
 from node.common.i18n.message import Message
-from protocol.contracts import auth
+from protocol.contracts import auth, policies
+from protocol.contracts.restrictions import find_account_of_key
 from protocol.money import compute_day, compute_midnight
 from protocol.types import Address
 from protocol.vm.contract import Registry, compute_contract_address
@@ -87,6 +88,21 @@ class StateAtTime:
     def list_holders(self, *roles: str) -> frozenset[Address]:
         """List who holds one of some roles."""
         return frozenset(holder for holder, held in self.officers.items() if set(roles) & set(held))
+
+    def list_signers(self, policy: policies.Policy) -> frozenset[Address]:
+        """List the accounts that sign under a key policy. A marked account does not stand for its key."""
+        signers: set[Address] = set()
+        for leaf in policy.leaves:
+            match leaf:
+                case policies.KeyLeaf():
+                    signers.update(filter(None, [find_account_of_key(self.view, leaf.key)]))
+                case policies.AccountLeaf():
+                    signers.add(leaf.address)
+                case policies.RoleLeaf():
+                    signers |= self.list_holders(leaf.name)
+                case policies.Policy():
+                    signers |= self.list_signers(leaf)
+        return frozenset(signers)
 
     def begin_of(self, day: int) -> int:
         """Return when a day begins."""

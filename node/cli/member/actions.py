@@ -15,6 +15,7 @@ from node.cli.member.actor import (
 )
 from node.cli.member.member_session import session, tr
 from node.client.arguments import CallParser
+from node.client.errors import Refused
 from node.client.instructions import list_calls
 from node.common.i18n.message import _
 from protocol.chain.transaction import Transaction
@@ -39,12 +40,18 @@ def act(
         said: what will happen, in a sentence; without it the calls are described.
 
     Raises:
+        RequestFiled: the calls need other officers, and were filed for their approval.
         Failure: refused with rule, limit and actual value; or the outcome is unknown.
     """
     if not dry_run:
         warn_of_equal(actor, (actor.address,), calls)
-    prepared = None if dry_run else actor.prepare(*calls)
-    simulation = actor.simulate(*calls) if prepared is None else prepared.simulation
+    try:
+        prepared = None if dry_run else actor.prepare(*calls)
+        simulation = actor.simulate(*calls) if prepared is None else prepared.simulation
+    except Refused as refusal:
+        from node.cli.member.filing import escalate
+
+        return escalate(actor, calls, refusal, dry_run=dry_run, keep=keep, said=said)
     assert simulation is not None, "no gas limit was given"
     if any(event["contract"] == "invoices" for event in simulation["events"]):
         from node.cli.member.invoice_funding import check_funding
@@ -97,9 +104,11 @@ def show_receipt(receipt: dict[str, Any], words: CallParser) -> None:
 
 def describe_receipt(receipt: dict[str, Any], words: CallParser) -> list[str]:
     """Say in words what a program has done, or would do: its events, then where it stands."""
+    from node.client.describe.approvals import describe_progress
     from node.client.describe.calls import describe_event
 
-    lines = [describe_event(event, words) for event in receipt["events"] if event["contract"] != BOOKS]
+    events = [event for event in receipt["events"] if event["contract"] != BOOKS]
+    lines = [describe_progress(event, words) or describe_event(event, words) for event in events]
     if not receipt["proven"]:
         would = tr("It would succeed, using {gas:,} gas. Nothing was signed or sent.", gas=receipt["gas"])
         return [*[tr("{event}", "of a dry run", event=line) for line in lines], would]

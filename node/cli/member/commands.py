@@ -43,9 +43,12 @@ SECTIONS = {
         "teller": "teller:desk_app",
         "kyc": "kyc:papers_app",
         "member": "membership:show_member",
+        "report-death": "officers:report_death",
         "docs": "documents:docs_app",
     },
     "Board and audit": {
+        "approvals": "approvals:approvals_app",
+        "officers": "officers:officers_app",
         "treasury": "board:treasury_app",
         "product": "product:product_app",
         "multisig": "board:multisig_app",

@@ -1,6 +1,6 @@
 """The state of one run of `coop`: global options, gateways, opened keys."""
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from functools import partial
 from typing import TYPE_CHECKING, Any, NamedTuple
@@ -49,6 +49,7 @@ class Session:
         self.command = ""
         self.has_sent = False
         self.sponsor: str | None = None
+        self.cosigner: str | None = None
         self.has_plugins = False
         self._contracts: KnownContracts | None = None
         self._clients: dict[tuple[object, ...], Client] = {}
@@ -127,6 +128,10 @@ class Session:
         client = RpcClient(url, token, self.terminal.language, sign_in=None if token else self._sign_in)
         client.sign_in_again = self._sign_in_again
         return client
+
+    def open_client_as(self, sign_in: Callable[[str], str]) -> RpcClient:
+        """Return a client of the gateway in use, for another account than the one that acts."""
+        return RpcClient(self.client().url, None, self.terminal.language, sign_in=sign_in)
 
     def _sign_in(self, host: str) -> str:
         """Return a proof for a gateway that the key which acts is here now; one for all of this run."""

@@ -8,6 +8,7 @@ from cyclopts import App
 from node.cli.member.actions import act, act_and_show
 from node.cli.member.actor import Actor, open_actor
 from node.cli.member.member_session import session, tr
+from node.client.errors import RequestFiled, join_filings
 from node.client.queries import run_query
 from node.common.error_catalog import by_code
 from node.common.failure import Exit, Failure, failure_of_entry
@@ -215,7 +216,7 @@ def note(measure: str, year: int, file: Path, /, *, decimals: int = 0, dry_run: 
     for remark in assumed:
         session.terminal.warn(tr(remark))
     rows, actor = [notes.MemberPoints(*one) for one in sorted(points.items())], open_actor()
-    changed = 0
+    changed, filings = 0, list[RequestFiled]()
     for first in range(0, len(rows), notes.NOTES_MAX):
         some = tuple(rows[first : first + notes.NOTES_MAX])
         said = tr(
@@ -226,9 +227,13 @@ def note(measure: str, year: int, file: Path, /, *, decimals: int = 0, dry_run: 
             last=some[-1].member,
             total=sum(one.points or 0 for one in some),
         )
-        changed += int(
-            act(actor, (notes.note.instruction(name, year, some),), dry_run=dry_run, said=said)["results"][0]
-        )
+        try:
+            receipt = act(actor, (notes.note.instruction(name, year, some),), dry_run=dry_run, said=said)
+            changed += int(receipt["results"][0])
+        except RequestFiled as filed:
+            filings.append(filed)  # The remaining parts must be filed too.
+    if filings:
+        raise join_filings(filings)
     said = tr(
         "Patronage of {total:,} for {count:,} members; {changed:,} of them are new or changed.",
         total=sum(points.values()),

@@ -1,14 +1,17 @@
 """The error message for a failed receipt: rule, limit and actual value as people read them."""
 
+from functools import partial
 from typing import Any, Final
 
 from node.client.describe.error_values import format_bounds
 from node.client.describe.formatter import ValueFormatter
-from node.client.describe.labels import say_choice
+from node.client.describe.labels import say_choice, say_role
 from node.client.describe.module_context import NodeBooks
 from node.client.describe.values import SPAN_SECONDS_MAX, say_bytes
+from node.client.lookups import try_asking
+from node.common.control_refusals import explain_refusal
 from node.common.failure import Failure, failure_of_entry
-from node.common.i18n.message import Message, verbatim
+from node.common.i18n.message import Message, _, verbatim
 from node.common.rpc_errors import failure_of_receipt, format_bound, room_left
 from protocol.chain.receipt import Receipt, decode_receipt
 from protocol.contracts.audit.records import FindingState
@@ -49,6 +52,8 @@ _RULES_OF_STATES: Final = {
 }
 STATE_RULES: Final = {rule: states for states, rules in _RULES_OF_STATES.items() for rule in rules.split()}
 """Rules whose limit and actual value are named numbers."""
+_LACKS_ROLE: Final = ("auth.role", "controls.stopped", "lending.committee")
+"""The errors with which a contract refuses an officer who is stopped."""
 _OF_PRODUCT: Final = ("savings.notice", "savings.term")
 _KIND_NAMES: Final[dict[type[Choice], str]] = {
     FindingState: "finding state",
@@ -57,8 +62,12 @@ _KIND_NAMES: Final[dict[type[Choice], str]] = {
 }
 
 
-def failure_of(receipt: dict[str, Any], words: ValueFormatter) -> Failure:
-    """Return the three lines for a receipt of a program that failed: rule, limit, actual value."""
+def failure_of(receipt: dict[str, Any], words: ValueFormatter, sender: Address | None = None) -> Failure:
+    """Return the three lines for a receipt of a program that failed: rule, limit, actual value.
+
+    Args:
+        sender: who has just been refused. If a stop has taken their role, the failure says so.
+    """
     decoded: Receipt = decode_receipt(bytes.fromhex(str(receipt["raw"])[2:]))
     failure = failure_of_receipt(decoded, words.contracts.load_registry())
     params, reason = dict(failure.params), decoded.reason
@@ -69,7 +78,29 @@ def failure_of(receipt: dict[str, Any], words: ValueFormatter) -> Failure:
             limit, actual = (words.tr(_say_kind_or_day(value)) for value in (reason.limit, reason.actual))
             shown = {"limit": limit, "actual": actual}
         params.update(shown | format_bounds(decoded.code, reason, NodeBooks(words), words.language))
-    return failure_of_entry(failure.entry, words.language, params)
+    said = failure_of_entry(failure.entry, words.language, params)
+    if reason is not None:
+        write = partial(_describe_control_value, reason.rule, words)
+        said.why = explain_refusal(failure.entry.slug, reason, words.format_amount, write) or said.why
+    if sender is not None and failure.entry.slug in _LACKS_ROLE:
+        _explain_stop(said, sender, words)
+    return said
+
+
+def _describe_control_value(rule: str, words: ValueFormatter, value: int | str | bytes | None) -> str:
+    return say_role(value) if isinstance(value, str) else describe_bound(rule, value, words)
+
+
+def _explain_stop(failure: Failure, officer: Address, words: ValueFormatter) -> None:
+    stop = try_asking(words.client, "controls_stop", officer=words.home.format_address(officer)).get("value")
+    if stop is None:
+        return
+    if stop["until"]:
+        why = _("you are suspended from duty until {time}.")
+    else:
+        why = _("you have been permanently suspended from duty since {time}.")
+    failure.why = why(time=words.format_time(stop["until"] or stop["since"]))
+    failure.do = _("ask another officer to do it, or ask the board to lift the stop: coop officers lift")
 
 
 def _say_kind_or_day(value: Any) -> Message:

@@ -118,7 +118,7 @@ async def get_changes(call: Call, params: ChangesParams) -> DueChanges:
     accounts, missing = await _list_changed(call, params.after), await _find_missing(call)
     watches = await _find_watches(call)
     few: dict[Address, list[Reminder]] = {}
-    with _open_moment(call) as at:
+    with open_moment(call) as at:
         shared = [*_get_shared(call, at, missing), *list_limits(at, watches)]
     for one in shared:
         for account in one.accounts:
@@ -166,7 +166,7 @@ async def _find_watches(call: Call) -> dict[int, Watch]:
 
 
 @contextmanager
-def _open_moment(call: Call) -> Iterator[StateAtTime]:
+def open_moment(call: Call) -> Iterator[StateAtTime]:
     """Open the newest state, whatever the height of the body: the waiting room only goes forward."""
     with call.store.view() as state:
         view = View(state)
@@ -193,7 +193,7 @@ def _make_list(
     call: Call, missing: tuple[str, ...], watches: dict[int, Watch], params: DueParams, language: str
 ) -> DueList:
     account = parse_network_address(params.address, call.facts.hrp)
-    with _open_moment(call) as at:
+    with open_moment(call) as at:
         owner = Owner(account, find_by_account(at.view, account), params.key_version)
         matters = [*list_own(at, owner), *select_shared(at.view, _get_shared(call, at, missing), owner)]
         if holds_role(at.view, account, BOARD):

@@ -23,6 +23,7 @@ from protocol.contracts import auth, recovery
 from protocol.contracts.assets.queries import query_cashier
 from protocol.contracts.assets.records import AUDITOR, CASHIERS
 from protocol.contracts.assets.records import ID as ASSETS_ID
+from protocol.contracts.controls.officers import Officers
 from protocol.contracts.ledger.accounts import HOLD_DUE, HOLDS, AccountName
 from protocol.contracts.ledger.chart import PostingCode
 from protocol.contracts.ledger.holds import get_hold
@@ -223,7 +224,7 @@ async def get_person(call: Call, params: MemberNumberParams) -> Registered:
     officer = parse_network_address(params.officer, call.facts.hrp)
     with call.view() as view:
         serves = any(auth.holds_role(view, officer, role) for role in (DESK, auth.REGISTRAR, BOARD))
-        if not serves and officer not in dict(_list_cashiers(view)):
+        if not serves and officer not in (*dict(_list_cashiers(view)), *Officers(view).founders):
             raise RpcFailure("rpc.not_yours", method="desk_findMember")
         found = find_member(view, params.member)
     if found is None:

@@ -7,6 +7,7 @@ import msgspec
 from node.gateway.dispatch import Method, NoParams
 from node.gateway.events import EventFilter, Reading, parse_cursor, parse_topic
 from node.gateway.methods import (
+    approvals,
     audit,
     audit_findings,
     books,
@@ -98,6 +99,7 @@ def build_methods(registry: Registry) -> tuple[Method[Any], ...]:
         *claims.METHODS,
         *modules.METHODS,
         *officers.METHODS,
+        *approvals.METHODS,
         *oversight.METHODS,
         Method(
             "coop_getEvents",

@@ -2,10 +2,19 @@
 
 from typing import Annotated
 
-from protocol.contracts.controls.records import ID, DutyAsset, DutyNumber, RequestId, StepNumber
+from protocol.contracts.acts import WaitDays
+from protocol.contracts.controls.records import (
+    APPROVALS_MAX,
+    ID,
+    DutyAsset,
+    DutyNumber,
+    RequestId,
+    StepNumber,
+)
 from protocol.types import Address
 from protocol.vm.events import EventRecord, event
-from protocol.vm.values import Time, Uint32, Uint63
+from protocol.vm.records import AtMost
+from protocol.vm.values import Time, Uint8, Uint32, Uint63
 
 
 @event(ID, 1, zh="{officer}在无人复核的情况下办理了{duty}")
@@ -52,6 +61,9 @@ class Pending(EventRecord):
     request: RequestId
     code: Annotated[Uint32, "why it has not run"]
     ready_at: Annotated[Time, "when its waiting period ends; 0: none has begun"]
+    missing: Annotated[Uint8, "approvals, of the call that lacks the most"]
+    wait_days: Annotated[WaitDays, "in the queue, once it has them"]
+    eligible: Annotated[tuple[Address, ...], AtMost(APPROVALS_MAX), "who could supply them"]
 
 
 @event(ID, 6, zh="{request}号审批事项已办理")

@@ -162,6 +162,14 @@ def list_needs(view: View, number: int) -> list[Need]:
     return [need for _, need in NEEDS.scan(view, number)]
 
 
+def summarise_needs(needs: list[Need]) -> tuple[int, int, tuple[Address, ...]]:
+    """Return the most approvals that a call lacks, the longest wait in days, and who can supply them."""
+    most = max(needs, key=lambda need: need.missing, default=None)
+    if most is None:
+        return 0, 0, ()
+    return most.missing, max([need.wait_days for need in needs]), most.eligible
+
+
 def _get_signer(ctx: Context, officers: Officers) -> Address:
     signer = ctx.actor
     if signer is None or not (signer in officers.list_persons() or officers.is_founding(signer)):
@@ -257,7 +265,7 @@ def _settle(ctx: Context, number: int, row: Request, outcome: Outcome, attempt: 
             sched.unschedule(ctx, row.job)
         row = replace(row, job=sched.schedule(ctx, ((), (execute.instruction(number),)), (), _find_due(row)))
     REQUESTS.put(view, REQUESTS.key(number), replace(row, code=outcome.code))
-    ctx.emit(Pending(number, outcome.code, row.ready_at))
+    ctx.emit(Pending(number, outcome.code, row.ready_at, *summarise_needs(attempt.needs)))
 
 
 def _find_due(row: Request) -> int:

@@ -134,7 +134,7 @@ def _complete(ctx: Context, act: Act, approvals: tuple[Address, ...], document: 
     if len(approvals) + 1 < count_approvals_needed(act.amount, tiers.first, tiers.second):
         return Act(DutyKind.ROUTINE)
     has_waited = act.amount > tiers.second and tiers.delay_seconds > 0
-    return replace(act, signed=approvals, has_waited=has_waited, voucher=document)
+    return replace(act, signed=approvals, has_waited=has_waited, voucher=document if any(document) else None)
 
 
 # --- loans

@@ -16,7 +16,15 @@ from node.gateway import read_permissions, server, sign_in
 from node.gateway.access import Caller, Trust
 from node.gateway.events import Cursor, EventFilter, parse_topic
 from node.gateway.methods.table import build_methods
-from node.gateway.read_permissions import BY_TOPIC, FOR_ACCOUNTS, FOR_ACTIVE_MEMBERS, OWN, PUBLIC
+from node.gateway.read_permissions import (
+    BY_TOPIC,
+    FOR_ACCOUNTS,
+    FOR_ACTIVE_MEMBERS,
+    FOR_MEMBERS_AND_OFFICERS,
+    FOR_OVERSEERS,
+    OWN,
+    PUBLIC,
+)
 from node.gateway.sign_in import HOST_BYTES_MAX, PROOF_BYTES_MAX, SIGN_IN_SECONDS_MAX
 from node.gateway.subscriptions import follow
 from protocol import codec, crypto
@@ -65,6 +73,8 @@ def ask(gateway: Any, method: str, proof: str | None = None, **params: Any) -> A
 def test_every_method_is_decided() -> None:
     names = {method.name for method in build_methods(REGISTRY)}
     sets = [
+        FOR_MEMBERS_AND_OFFICERS - OWN.keys(),
+        FOR_OVERSEERS - OWN.keys(),
         PUBLIC,
         set(OWN),
         FOR_ACCOUNTS | FOR_ACTIVE_MEMBERS,

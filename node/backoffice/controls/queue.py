@@ -1,0 +1,272 @@
+"""Everything that waits for officers' approval, in one list, and who may see each item.
+
+The list joins the requests of `controls` with the items for which `treasury`, `lending` and `multisig`
+collect approvals themselves. Each item carries its calls as a program, so that a client describes all in one
+way.
+"""
+
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass, replace
+from typing import Final
+
+from node.backoffice.reminders.officers import count_needed, may_approve, may_decide
+from node.backoffice.reminders.reminder import StateAtTime
+from node.client.instructions import list_calls
+from protocol import codec
+from protocol.codec import Value
+from protocol.contracts import policies
+from protocol.contracts.acts import DutyKind
+from protocol.contracts.assets.records import AUDITOR
+from protocol.contracts.controls import records as controls
+from protocol.contracts.controls.duties import DUTIES, get_tiers
+from protocol.contracts.controls.officers import Officers
+from protocol.contracts.controls.requests import list_needs
+from protocol.contracts.controls.roles import ELECTED
+from protocol.contracts.lending import applications
+from protocol.contracts.lending.product_records import get_product
+from protocol.contracts.lending.records import APPROVALS, get_loan
+from protocol.contracts.members.records import get_member
+from protocol.contracts.multisig import records as multisig
+from protocol.contracts.multisig.signers import find_rule, get_policy
+from protocol.contracts.restrictions import is_stopped
+from protocol.contracts.stored import load_program
+from protocol.contracts.treasury import bookings, spending
+from protocol.contracts.treasury import records as treasury
+from protocol.money import SECONDS_PER_DAY
+from protocol.types import Address
+from protocol.vm.view import View
+
+REQUEST: Final = "request"
+PAYMENT: Final = "payment"
+JOURNAL: Final = "journal"
+LOAN: Final = "loan"
+PROGRAM: Final = "program"
+
+
+@dataclass(frozen=True, slots=True)
+class Stake:
+    """What one call puts at risk.
+
+    Args:
+        parties: who has an interest in it; the first is the one whom it concerns.
+        asset: 0 if the duty counts calls.
+        used: the sum of the period before this call.
+        since: when that period began; 0: it begins with this call.
+        voucher_paid: when the same voucher was last paid; 0: never.
+    """
+
+    duty: int
+    parties: tuple[Address, ...]
+    asset: int
+    amount: int
+    used: int = 0
+    since: int = 0
+    voucher_paid: int = 0
+
+
+@dataclass(frozen=True, slots=True)
+class Item:
+    """Something that waits for approvals, or for the end of its waiting period.
+
+    Args:
+        program: its calls; empty where the reader may not see them.
+        eligible: who has not approved it and still can.
+        missing: how many of them must; None if a key policy decides that.
+        ready_at: when its waiting period ends; 0: none has begun.
+        expires: 0: never.
+        code: the error with which the last attempt to run it ended; 0: none was made.
+        objectors: the members who may reject it because it reports their death.
+    """
+
+    source: str
+    number: int
+    maker: Address
+    program: bytes
+    approvals: tuple[Address, ...]
+    eligible: tuple[Address, ...]
+    missing: int | None
+    stakes: tuple[Stake, ...] = ()
+    wait_days: int = 0
+    ready_at: int = 0
+    expires: int = 0
+    code: int = 0
+    objectors: tuple[Address, ...] = ()
+
+
+def list_items(at: StateAtTime, applications_: Iterable[int]) -> list[Item]:
+    """List everything that waits, by source and then oldest first. Cost: what is open.
+
+    Args:
+        applications_: the numbers of the loans that are applied for.
+    """
+    return [
+        *list_requests(at),
+        *_list_payments(at),
+        *_list_journal_entries(at),
+        *[_read_application(at, number) for number in applications_],
+        *_list_programs(at),
+    ]
+
+
+def is_overseer(officers: Officers, account: Address) -> bool:
+    """Return whether an account sees the whole queue: a director, supervisor, auditor or founder."""
+    is_founder = account in officers.founders or officers.is_founding(account)
+    return is_founder or account in officers.list_holders(*ELECTED, AUDITOR)
+
+
+def is_involved(item: Item, account: Address) -> bool:
+    """Return whether an account has filed an item, has approved it or is asked to."""
+    return account in (item.maker, *item.approvals, *item.eligible)
+
+
+def select_items(view: View, items: Iterable[Item], reader: Address) -> list[Item]:
+    """Return the items that an account may see, without other members' figures where it is only a subject.
+
+    The programs of `multisig` may be those of a private group, so only their signers see them.
+    """
+    sees_all, selected = is_overseer(Officers(view), reader), []
+    for item in items:
+        own = [stake for stake in item.stakes if stake.parties[:1] == (reader,)]
+        if is_involved(item, reader) or (sees_all and item.source != PROGRAM):
+            selected.append(item)
+        elif own and item.source == REQUEST:
+            is_all_own = len(own) == len(list_calls(item.program))
+            stakes = tuple([replace(stake, parties=(reader,)) for stake in own])
+            objectors = (reader,) if reader in item.objectors else ()
+            program = item.program if is_all_own else b""
+            selected.append(replace(item, program=program, stakes=stakes, objectors=objectors))
+    return selected
+
+
+def list_requests(at: StateAtTime) -> Iterator[Item]:
+    """List the open requests of `controls`."""
+    for key, row in controls.REQUESTS.scan(at.view):
+        if at.now < row.expires:
+            yield read_request(at.view, controls.REQUESTS.parts(key)[0], row)
+
+
+def read_request(view: View, number: int, row: controls.Request) -> Item:
+    """Return a request with what it needed at its last attempt."""
+    needs = list_needs(view, number)
+    return Item(
+        REQUEST,
+        number,
+        row.maker,
+        load_program(view, controls.PROGRAMS, number),
+        row.approvals,
+        tuple(dict.fromkeys([one for need in needs for one in need.eligible])),
+        max([need.missing for need in needs], default=0),
+        tuple([Stake(n.duty, n.parties, n.asset, n.amount, n.used, n.since, n.voucher_paid) for n in needs]),
+        max([need.wait_days for need in needs], default=0),
+        row.ready_at,
+        row.expires,
+        row.code,
+        tuple([need.parties[0] for need in needs if need.may_object]),
+    )
+
+
+def _encode(call: Value) -> bytes:
+    return codec.encode(((), (call,)))
+
+
+def _list_free(
+    view: View, officers: Iterable[Address], approvals: tuple[Address, ...]
+) -> tuple[Address, ...]:
+    return tuple(sorted(one for one in officers if one not in approvals and not is_stopped(view, one)))
+
+
+def _add_history(at: StateAtTime, stake: Stake, voucher: bytes) -> Stake:
+    """Add what the payee has received in the running period, and when the voucher was last paid."""
+    meter = controls.METERS.get(at.view, controls.METERS.key(stake.duty, stake.asset, 0, stake.parties[0]))
+    if meter is not None and at.now < meter.since + DUTIES[stake.duty].period_days * SECONDS_PER_DAY:
+        stake = replace(stake, used=meter.used[-1], since=meter.since)
+    paid = controls.VOUCHERS.get(at.view, controls.VOUCHERS.key(voucher))
+    return stake if paid is None else replace(stake, voucher_paid=paid.paid)
+
+
+def _make_spending(
+    at: StateAtTime, item: Item, row: treasury.Payment | bookings.Booking, stake: Stake | None, voucher: bytes
+) -> Item:
+    """Complete a payment or a journal entry. One that is approved has been added to its sums already."""
+    if row.state == treasury.PaymentState.APPROVED:
+        return replace(item, eligible=(), missing=0, ready_at=row.due, stakes=(stake,) if stake else ())
+    return replace(item, stakes=(_add_history(at, stake, voucher),) if stake else ())
+
+
+def _list_payments(at: StateAtTime) -> Iterator[Item]:
+    view, table = at.view, treasury.PAYMENTS
+    for number in sorted(number for __, number in table.scan_index(view, treasury.OPEN_PAYMENTS)):
+        row = table.get(view, table.key(number))
+        assert row is not None, "the index names it"
+        asset = treasury.get_fund(view, treasury.get_line(view, row.line).fund).asset
+        call = spending.request.instruction(row.line, row.payee, row.amount, row.document)
+        eligible = _list_free(
+            view, [one for one in at.officers if may_approve(view, one, row)], row.approvals
+        )
+        missing = count_needed(view, row) - len(row.approvals)
+        item = Item(PAYMENT, number, row.requester, _encode(call), row.approvals, eligible, max(1, missing))
+        stake = Stake(DutyKind.PAYMENT, (row.payee, row.requester), asset, row.amount)
+        yield _make_spending(at, item, row, stake, row.document)
+
+
+def _list_journal_entries(at: StateAtTime) -> Iterator[Item]:
+    view, table = at.view, bookings.BOOKINGS
+    for (number,) in table.scan_index(view, bookings.OPEN_BOOKINGS):
+        row = table.get(view, table.key(number))
+        assert row is not None, "the index names it"
+        entry, payee, tiers = row.entry, row.entry.credit.holder, get_tiers(view, row.entry.asset)
+        treasurers = at.list_holders(treasury.TREASURER) - {row.requester, payee}
+        missing = spending.count_approvals_needed(entry.amount, tiers.first, tiers.second) - len(
+            row.approvals
+        )
+        program, eligible = (
+            _encode(bookings.book.instruction(entry)),
+            _list_free(view, treasurers, row.approvals),
+        )
+        item = Item(JOURNAL, number, row.requester, program, row.approvals, eligible, max(1, missing))
+        stake = None
+        if payee is not None:
+            stake = Stake(DutyKind.JOURNAL_ENTRY, (payee, row.requester), entry.asset, entry.amount)
+        yield _make_spending(at, item, row, stake, entry.document)
+
+
+def _read_application(at: StateAtTime, number: int) -> Item:
+    view = at.view
+    loan = get_loan(view, number)
+    product, borrower = get_product(view, loan.product), get_member(view, loan.member).account
+    approvals = tuple([APPROVALS.parts(key)[1] for key, _ in APPROVALS.scan(view, number)])
+    committee = [one for one in at.list_holders(product.committee) if may_decide(view, one, loan)]
+    terms = (loan.product, loan.principal, loan.rows, loan.income, loan.purpose)
+    return Item(
+        LOAN,
+        number,
+        borrower,
+        _encode(applications.apply.instruction(borrower, *terms)),
+        approvals,
+        _list_free(view, committee, approvals),
+        max(1, product.approvals - len(approvals)),
+        (Stake(DutyKind.LOAN_APPROVAL, (borrower,), product.asset, loan.principal),),
+    )
+
+
+def _list_programs(at: StateAtTime) -> Iterator[Item]:
+    view, table = at.view, multisig.PENDINGS
+    for number in sorted(number for __, number in table.scan_index(view, multisig.BY_ACCOUNT)):
+        row = table.get(view, table.key(number))
+        assert row is not None, "the index names it"
+        policy, version = get_policy(view, row.account)
+        if row.expires < at.now or version != row.policy_version:
+            continue
+        rule = find_rule(view, number, row.account)
+        signers = at.list_signers(policies.read_policy(rule.policy) if rule else policy)
+        yield Item(
+            PROGRAM,
+            number,
+            row.proposer,
+            load_program(view, multisig.PROGRAMS, number),
+            row.approvals,
+            tuple(sorted(signers - set(row.approvals))),
+            0 if row.ready_at else None,
+            ready_at=row.ready_at,
+            expires=row.expires,
+        )

@@ -1,0 +1,28 @@
+"""What the duties of internal control are called, by the names that refusals and the queue give them."""
+
+from typing import Final
+
+from node.common.i18n.message import Message, _, verbatim
+
+DUTY_NAMES: Final = {
+    "routine": _("routine work", "duty"),
+    "review": _("work that needs a review", "duty"),
+    "resolution": _("board business", "duty"),
+    "cash_in": _("cash deposit", "duty"),
+    "payment": _("payment", "duty"),
+    "journal_entry": _("journal entry", "duty"),
+    "stream": _("recurring payment", "duty"),
+    "waiver": _("waiver of loan charges", "duty"),
+    "loan_correction": _("correction of a loan", "duty"),
+    "loan_approval": _("loan approval", "duty"),
+    "admission": _("admission", "duty"),
+    "member_status": _("report of death or suspension", "duty"),
+    "appointment": _("appointment", "duty"),
+    "staff_stop": _("stop of an employee", "duty"),
+    "elected_stop": _("stop of an elected officer", "duty"),
+}
+
+
+def say_duty(name: str) -> Message:
+    """Return what a duty is called; its name may be written with spaces or with underscores."""
+    return DUTY_NAMES.get(name.replace(" ", "_")) or verbatim(name)

@@ -79,25 +79,44 @@ def request(line: int, payee: str, amount: str, /, *, invoice: str = NOTHING, dr
 
 @treasury_app.command
 def approve(payment: int, /, *, dry_run: bool = False) -> None:
-    """Approve a payment; the last approval pays it, unless the amount requires a delay."""
+    """Approve a payment; the last approval pays it, unless the amount requires a delay.
+
+    Args:
+        payment: Number of the payment.
+        dry_run: Show what would happen, without signing or sending anything.
+    """
     act_and_show([("treasury.approve", [str(payment)])], dry_run=dry_run)
 
 
 @treasury_app.command
 def reject(payment: int, /, *, dry_run: bool = False) -> None:
-    """Reject a payment, or withdraw your own request."""
+    """Reject a payment, or withdraw your own request.
+
+    Args:
+        payment: Number of the payment.
+        dry_run: Show what would happen, without signing or sending anything.
+    """
     act_and_show([("treasury.reject", [str(payment)])], dry_run=dry_run)
 
 
 @treasury_app.command
 def pay(payment: int, /, *, dry_run: bool = False) -> None:
-    """Execute an approved payment whose delay has ended; anyone may do this."""
+    """Execute an approved payment whose delay has ended; anyone may do this.
+
+    Args:
+        payment: Number of the payment.
+        dry_run: Show what would happen, without signing or sending anything.
+    """
     act_and_show([("treasury.pay", [str(payment)])], dry_run=dry_run)
 
 
 @treasury_app.command
 def show(payment: int, /) -> None:
-    """Show the status of a payment."""
+    """Show the status of a payment.
+
+    Args:
+        payment: Number of the payment.
+    """
     client, words = _open()
     row = run_query(client, "treasury_payment", payment=payment)
     line = run_query(client, "treasury_line", line=row["line"])
@@ -119,7 +138,11 @@ def show(payment: int, /) -> None:
 
 @treasury_app.command
 def budget(fund: int = 1, /) -> None:
-    """Show a fund's budget lines, with the amounts budgeted, spent and committed."""
+    """Show a fund's budget lines, with the amounts budgeted, spent and committed.
+
+    Args:
+        fund: Number of the fund.
+    """
     client, words = _open()
     found = run_query(client, "treasury_fund", fund=fund)
     asset = words.asset(found["asset"])
@@ -140,7 +163,11 @@ def budget(fund: int = 1, /) -> None:
 
 @treasury_app.command
 def report(*, currency: str = "") -> None:
-    """Show the balance sheet and the income statement."""
+    """Show the balance sheet and the income statement.
+
+    Args:
+        currency: Currency, if there are several.
+    """
     client, words = _open()
     asset = words.find_asset(currency)
     found = run_query(client, "treasury_report", asset=asset.number)
@@ -258,7 +285,12 @@ def propose(
 
 @multisig_app.command(name="approve")
 def approve_pending(number: int, /, *, dry_run: bool = False) -> None:
-    """Review and approve a pending program; the last required approval runs it."""
+    """Review and approve a pending program; the last required approval runs it.
+
+    Args:
+        number: Its number.
+        dry_run: Show what would happen, without signing or sending anything.
+    """
     lines, digest = _read_pending(number)
     session.terminal.note("\n".join(lines))
     act_and_show([("multisig.approve", [str(number), "0x" + digest.hex()])], dry_run=dry_run)
@@ -266,7 +298,11 @@ def approve_pending(number: int, /, *, dry_run: bool = False) -> None:
 
 @multisig_app.command(name="show")
 def show_pending(number: int, /) -> None:
-    """Show a program that is awaiting approval."""
+    """Show a program that is awaiting approval.
+
+    Args:
+        number: Its number.
+    """
     client, words = _open()
     row = run_query(client, "multisig_pending", pending=number)
     kind = next(q for q in REGISTRY.by_name["multisig"].queries if q.name == "pending").result
@@ -278,13 +314,22 @@ def show_pending(number: int, /) -> None:
 
 @multisig_app.command
 def cancel(number: int, /, *, dry_run: bool = False) -> None:
-    """Cancel a program that you proposed, or veto one if the account allows vetoes."""
+    """Cancel a program that you proposed, or veto one if the account allows vetoes.
+
+    Args:
+        number: Its number.
+        dry_run: Show what would happen, without signing or sending anything.
+    """
     act_and_show([("multisig.cancel", [str(number)])], dry_run=dry_run)
 
 
 @multisig_app.command(name="list")
 def list_pending(account: str, /) -> None:
-    """List the programs awaiting approval by an account's signers."""
+    """List the programs awaiting approval by an account's signers.
+
+    Args:
+        account: Contact or address of the shared account.
+    """
     client, _ = _open()
     address = session.home.format_address(session.home.find_address(account))
     found = query_all(client, "multisig_open", account=address)

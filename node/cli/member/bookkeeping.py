@@ -79,13 +79,23 @@ def list_waiting() -> None:
 
 @book_app.command
 def approve(booking: Annotated[int, Parameter(name="ENTRY")], /, *, dry_run: bool = False) -> None:
-    """Approve a journal entry; the last approval posts it, unless the amount requires a delay."""
+    """Approve a journal entry; the last approval posts it, unless the amount requires a delay.
+
+    Args:
+        booking: Number of the journal entry.
+        dry_run: Show what would happen, without signing or sending anything.
+    """
     _decide("treasury.approve_booking", booking, dry_run=dry_run)
 
 
 @book_app.command
 def reject(booking: Annotated[int, Parameter(name="ENTRY")], /, *, dry_run: bool = False) -> None:
-    """Reject a journal entry, or withdraw your own request."""
+    """Reject a journal entry, or withdraw your own request.
+
+    Args:
+        booking: Number of the journal entry.
+        dry_run: Show what would happen, without signing or sending anything.
+    """
     _decide("treasury.reject_booking", booking, dry_run=dry_run)
 
 

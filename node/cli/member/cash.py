@@ -79,7 +79,12 @@ def cash_out(cashier: str, amount: str, ref: str, /, *, currency: str = "", dry_
 
 @cash_app.command
 def confirm(hold: int, /, *, dry_run: bool = False) -> None:
-    """Confirm a pending cash transaction, as a second cashier or as the cashier who pays the cash."""
+    """Confirm a pending cash transaction, as a second cashier or as the cashier who pays the cash.
+
+    Args:
+        hold: Number of the hold.
+        dry_run: Show what would happen, without signing or sending anything.
+    """
     act_and_show([("assets.confirm_cash", [str(hold)])], dry_run=dry_run)
 
 
@@ -111,13 +116,23 @@ def open_escrow(
 
 @escrow_app.command
 def release(hold: int, /, *, dry_run: bool = False) -> None:
-    """Release the money in escrow to the payee, as the payer or the arbiter."""
+    """Release the money in escrow to the payee, as the payer or the arbiter.
+
+    Args:
+        hold: Number of the hold.
+        dry_run: Show what would happen, without signing or sending anything.
+    """
     act_and_show([("assets.release_escrow", [str(hold)])], dry_run=dry_run)
 
 
 @escrow_app.command
 def refund(hold: int, /, *, dry_run: bool = False) -> None:
-    """Refund the money in escrow to the payer, as the payee or the arbiter."""
+    """Refund the money in escrow to the payer, as the payee or the arbiter.
+
+    Args:
+        hold: Number of the hold.
+        dry_run: Show what would happen, without signing or sending anything.
+    """
     act_and_show([("assets.refund_escrow", [str(hold)])], dry_run=dry_run)
 
 
@@ -305,7 +320,12 @@ def list_orders() -> None:
 
 @order_app.command(name="cancel")
 def cancel_order(order: int, /, *, dry_run: bool = False) -> None:
-    """Cancel a standing order."""
+    """Cancel a standing order.
+
+    Args:
+        order: Number of the standing order.
+        dry_run: Show what would happen, without signing or sending anything.
+    """
     calls = [("grants.revoke", [str(grant)]) for grant in _list_own_grants(open_actor(), order)]
     act_and_show([("sched.cancel", [str(order)]), *calls], dry_run=dry_run)
 
@@ -330,5 +350,10 @@ def _list_own_grants(actor: Actor, order: int) -> list[int]:
 
 @order_app.command(name="retry")
 def retry_order(order: int, /, *, dry_run: bool = False) -> None:
-    """Resume a standing order that was quarantined after too many failures."""
+    """Resume a standing order that was quarantined after too many failures.
+
+    Args:
+        order: Number of the standing order.
+        dry_run: Show what would happen, without signing or sending anything.
+    """
     act_and_show([("sched.retry", [str(order)])], dry_run=dry_run)

@@ -261,7 +261,11 @@ def contacts_ls() -> None:
 
 @contacts_app.command(name="rm")
 def contacts_rm(name: str, /) -> None:
-    """Remove a contact."""
+    """Remove a contact.
+
+    Args:
+        name: Its name.
+    """
     home = session.home
     is_coop = find_name(name, home.other_coops()) is not None
     contacts = home.other_coops() if is_coop else home.contacts()

@@ -169,7 +169,11 @@ def tell(member: str, file: Path, /) -> None:
 
 @papers_app.command(name="import")
 def take(file: Path, /) -> None:
-    """Import a registrar's copy of the register, replacing the previous copy."""
+    """Import a registrar's copy of the register, replacing the previous copy.
+
+    Args:
+        file: File to read.
+    """
     with disk_errors("papers.file", _("read the ID documents")):
         copy = file.read_bytes()
     count = open_register().import_copy(copy)

@@ -140,31 +140,56 @@ def apply_for(
 
 @loan_app.command
 def approve(loan: int, /, *, dry_run: bool = False) -> None:
-    """Approve a loan application, as a committee member."""
+    """Approve a loan application, as a committee member.
+
+    Args:
+        loan: Number of the loan.
+        dry_run: Show what would happen, without signing or sending anything.
+    """
     act_and_show([("lending.approve", [str(loan)])], dry_run=dry_run)
 
 
 @loan_app.command
 def reject(loan: int, /, *, dry_run: bool = False) -> None:
-    """Reject a loan application, as a committee member."""
+    """Reject a loan application, as a committee member.
+
+    Args:
+        loan: Number of the loan.
+        dry_run: Show what would happen, without signing or sending anything.
+    """
     act_and_show([("lending.reject", [str(loan)])], dry_run=dry_run)
 
 
 @loan_app.command
 def withdraw(loan: int, /, *, dry_run: bool = False) -> None:
-    """Withdraw your loan application."""
+    """Withdraw your loan application.
+
+    Args:
+        loan: Number of the loan.
+        dry_run: Show what would happen, without signing or sending anything.
+    """
     act_and_show([("lending.withdraw", [str(loan)])], dry_run=dry_run)
 
 
 @loan_app.command(name="reassess")
 def decide(loan: int, /, *, dry_run: bool = False) -> None:
-    """Reassess a loan application under the product's policy."""
+    """Reassess a loan application under the product's policy.
+
+    Args:
+        loan: Number of the loan.
+        dry_run: Show what would happen, without signing or sending anything.
+    """
     act_and_show([("lending.decide", [str(loan)])], dry_run=dry_run)
 
 
 @loan_app.command
 def accept(loan: int, /, *, dry_run: bool = False) -> None:
-    """Accept today's exact terms, which are shown before you sign, and receive the loan."""
+    """Accept today's exact terms, which are shown before you sign, and receive the loan.
+
+    Args:
+        loan: Number of the loan.
+        dry_run: Show what would happen, without signing or sending anything.
+    """
     client, words = _open()
     kept, _ = _fetch_loan(words, loan)
     offer, money = client.call("lending_offer", loan=loan, day=_today(words))["value"], _money(words)
@@ -308,7 +333,12 @@ def order(
 
 @loan_app.command(name="payoff")
 def prepay(loan: int, /, *, dry_run: bool = False) -> None:
-    """Pay off a loan in full today."""
+    """Pay off a loan in full today.
+
+    Args:
+        loan: Number of the loan.
+        dry_run: Show what would happen, without signing or sending anything.
+    """
     actor = open_actor()
     kept, _ = _fetch_loan(actor.words, loan)
     if kept["status"] != LoanStatus.ACTIVE:
@@ -330,7 +360,12 @@ def prepay(loan: int, /, *, dry_run: bool = False) -> None:
 
 @loan_app.command
 def refund(loan: int, /, *, dry_run: bool = False) -> None:
-    """Get a refund of money paid on a loan in advance or in excess."""
+    """Get a refund of money paid on a loan in advance or in excess.
+
+    Args:
+        loan: Number of the loan.
+        dry_run: Show what would happen, without signing or sending anything.
+    """
     act_and_show([("lending.refund", [str(loan)])], dry_run=dry_run)
 
 
@@ -407,7 +442,11 @@ def recover(loan: int, amount: str, /, *, dry_run: bool = False) -> None:
 
 @loan_app.command
 def payments(loan: int, /) -> None:
-    """List a loan's repayments, waivers, refunds and recoveries from guarantees and collateral."""
+    """List a loan's repayments, waivers, refunds and recoveries from guarantees and collateral.
+
+    Args:
+        loan: Number of the loan.
+    """
     client, words = _open()
     _fetch_loan(words, loan)
     rows = query_all(client, "lending_events", "event", 0, loan=loan)

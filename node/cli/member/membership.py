@@ -108,25 +108,49 @@ def show_member(who: str = "", /) -> None:
 
 @shares_app.command
 def buy(shares: int, /, *, share_class: int = 1, dry_run: bool = False) -> None:
-    """Buy shares from your current account."""
+    """Buy shares from your current account.
+
+    Args:
+        shares: Number of shares.
+        share_class: Number of the share class.
+        dry_run: Show what would happen, without signing or sending anything.
+    """
     act_and_show([("shares.buy", [str(share_class), str(shares)])], dry_run=dry_run)
 
 
 @shares_app.command
 def instalment(amount: str, /, *, share_class: int = 1, dry_run: bool = False) -> None:
-    """Pay towards your next share."""
+    """Pay towards your next share.
+
+    Args:
+        amount: Amount, such as 25 or 25.50.
+        share_class: Number of the share class.
+        dry_run: Show what would happen, without signing or sending anything.
+    """
     act_and_show([("shares.pay_instalment", [str(share_class), amount])], dry_run=dry_run)
 
 
 @shares_app.command
 def redeem(shares: int, /, *, share_class: int = 1, dry_run: bool = False) -> None:
-    """Request the redemption of shares; requests are paid in the order received."""
+    """Request the redemption of shares; requests are paid in the order received.
+
+    Args:
+        shares: Number of shares.
+        share_class: Number of the share class.
+        dry_run: Show what would happen, without signing or sending anything.
+    """
     act_and_show([("shares.request", [str(share_class), str(shares)])], dry_run=dry_run)
 
 
 @shares_app.command
 def cancel(request: int, /, *, share_class: int = 1, dry_run: bool = False) -> None:
-    """Cancel your share redemption request."""
+    """Cancel your share redemption request.
+
+    Args:
+        request: Number of the redemption request.
+        share_class: Number of the share class.
+        dry_run: Show what would happen, without signing or sending anything.
+    """
     act_and_show([("shares.cancel_request", [str(share_class), str(request)])], dry_run=dry_run)
 
 

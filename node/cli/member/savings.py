@@ -101,19 +101,37 @@ def open_account(product: int, amount: str, /, *, dry_run: bool = False) -> None
 
 @savings_app.command
 def deposit(account: int, amount: str, /, *, dry_run: bool = False) -> None:
-    """Deposit money into a savings account."""
+    """Deposit money into a savings account.
+
+    Args:
+        account: Number of the savings account.
+        amount: Amount, such as 25 or 25.50.
+        dry_run: Show what would happen, without signing or sending anything.
+    """
     _act("savings.deposit", [str(account), amount], dry_run)
 
 
 @savings_app.command
 def withdraw(account: int, amount: str, /, *, dry_run: bool = False) -> None:
-    """Withdraw money from a savings account."""
+    """Withdraw money from a savings account.
+
+    Args:
+        account: Number of the savings account.
+        amount: Amount, such as 25 or 25.50.
+        dry_run: Show what would happen, without signing or sending anything.
+    """
     _act("savings.withdraw", [str(account), amount], dry_run)
 
 
 @savings_app.command
 def notice(account: int, amount: str, /, *, dry_run: bool = False) -> None:
-    """Give notice of a withdrawal, if the product requires it; this replaces any earlier notice."""
+    """Give notice of a withdrawal, if the product requires it; this replaces any earlier notice.
+
+    Args:
+        account: Number of the savings account.
+        amount: Amount, such as 25 or 25.50.
+        dry_run: Show what would happen, without signing or sending anything.
+    """
     actor = open_actor()
     receipt = _run(actor, "savings.give_notice", [str(account), amount], dry_run)
     done = describe_receipt(receipt, actor.words)[-1]
@@ -135,13 +153,23 @@ def wait(account: int, amount: str, /, *, dry_run: bool = False) -> None:
 
 @savings_app.command(name="break")
 def break_term(account: int, /, *, dry_run: bool = False) -> None:
-    """Withdraw a term deposit with its interest; part of the interest is forfeited before maturity."""
+    """Withdraw a term deposit with its interest; part of the interest is forfeited before maturity.
+
+    Args:
+        account: Number of the savings account.
+        dry_run: Show what would happen, without signing or sending anything.
+    """
     _act("savings.end_term", [str(account)], dry_run)
 
 
 @savings_app.command
 def close(account: int, /, *, dry_run: bool = False) -> None:
-    """Close a savings account, and receive its balance and all interest earned."""
+    """Close a savings account, and receive its balance and all interest earned.
+
+    Args:
+        account: Number of the savings account.
+        dry_run: Show what would happen, without signing or sending anything.
+    """
     _act("savings.close", [str(account)], dry_run)
 
 

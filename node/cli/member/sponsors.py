@@ -88,7 +88,12 @@ def list_sponsored() -> None:
 
 @sponsor_app.command
 def end(grant: int, /, *, dry_run: bool = False) -> None:
-    """End a gas grant, as its grantor or its grantee."""
+    """End a gas grant, as its grantor or its grantee.
+
+    Args:
+        grant: Number of the grant.
+        dry_run: Show what would happen, without signing or sending anything.
+    """
     actor = open_actor()
     call = actor.words.parse_call("grants.revoke", [str(grant)], actor.address)
     show_receipt(act(actor, (call,), dry_run=dry_run), actor.words)

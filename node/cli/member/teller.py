@@ -120,7 +120,12 @@ def reissue(member: int, name: str, file: Path, /, *, page: str = "", dry_run: b
 
 @desk_app.command
 def confirm(member: int, /, *, dry_run: bool = False) -> None:
-    """Confirm a member's replacement activation letter, as the second board member."""
+    """Confirm a member's replacement activation letter, as the second board member.
+
+    Args:
+        member: Number of the member.
+        dry_run: Show what would happen, without signing or sending anything.
+    """
     enrolment.confirm_reissue(TerminalSender(dry_run=dry_run, shows_receipts=True), member)
 
 

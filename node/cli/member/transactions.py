@@ -37,7 +37,11 @@ _STATUS: Final = {
 
 @tx_app.command(name="show")
 def tx_show(tx_id: str, /) -> None:
-    """Show the status of a transaction."""
+    """Show the status of a transaction.
+
+    Args:
+        tx_id: ID of the transaction.
+    """
     _show_state(session.client().call("tx_get", id=normalise(tx_id).lower()))
 
 

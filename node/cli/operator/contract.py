@@ -155,7 +155,12 @@ def contract_cancel(number: int, /, *, board: Path | None = None) -> None:
 
 @contract_app.command(name="installed")
 def contract_installed(number: int, version: int, /) -> None:
-    """Declare that a contract version is installed, signing with the key of each node on this machine."""
+    """Declare that a contract version is installed, signing with the key of each node on this machine.
+
+    Args:
+        number: Number of the contract.
+        version: Version of the contract.
+    """
     place, said = find_place(), list[dict[str, Any]]()
     genesis = place.genesis
     for config in place.configs:

@@ -119,21 +119,33 @@ def status() -> None:
 
 @localnet_app.command
 def kill(node: str, /) -> None:
-    """Kill a node immediately, as a power cut would."""
+    """Kill a node immediately, as a power cut would.
+
+    Args:
+        node: Name of the node, such as n2.
+    """
     faults.kill(_open().node(node))
     session.terminal.show({"node": node, "killed": True}, tr("{node} has been killed", node=node))
 
 
 @localnet_app.command
 def pause(node: str, /) -> None:
-    """Pause a node; `resume` lets it continue."""
+    """Pause a node; `resume` lets it continue.
+
+    Args:
+        node: Name of the node, such as n2.
+    """
     faults.pause(_open().node(node))
     session.terminal.show({"node": node, "paused": True}, tr("{node} is paused", node=node))
 
 
 @localnet_app.command
 def resume(node: str, /) -> None:
-    """Resume a paused node."""
+    """Resume a paused node.
+
+    Args:
+        node: Name of the node, such as n2.
+    """
     faults.resume(_open().node(node))
     session.terminal.show({"node": node, "paused": False}, tr("{node} has resumed", node=node))
 
@@ -143,6 +155,7 @@ def restart(node: str, /, *, gateway: bool = True) -> None:
     """Restart a node, first shutting it down cleanly if it is still running.
 
     Args:
+        node: Name of the node, such as n2.
         gateway: Also restart the node's gateway, which reads the same settings.
     """
     net = _open()
@@ -257,7 +270,11 @@ def format_time(seconds: int, utc_offset_seconds: int) -> str:
 
 @localnet_app.command(name="partition")
 def cut(*nodes: str) -> None:
-    """Partition some nodes from all the others; `heal` reconnects them."""
+    """Partition some nodes from all the others; `heal` reconnects them.
+
+    Args:
+        nodes: Names of the nodes to cut off.
+    """
     net = _open()
     faults.cut(net, [net.node(name) for name in nodes])
     session.terminal.show(

@@ -99,7 +99,11 @@ def sign(file: Path, /, *, board: Path) -> None:
 
 @restart_app.command
 def show(file: Path, /) -> None:
-    """Show the contents of a restart record, who has signed it and whether it has enough signatures."""
+    """Show the contents of a restart record, who has signed it and whether it has enough signatures.
+
+    Args:
+        file: File to read.
+    """
     _show(read_restart(file), "")
 
 

@@ -62,6 +62,11 @@ LATER_VERSIONS: Final[tuple[Contract, ...]] = (
     surplus.CONTRACT,
     controls.CONTRACT,
     privacy.CONTRACT,
+    auth.VERSION_3,
+    multisig.VERSION_2,
+    opening.VERSION_2,
+    voting.VERSION_3,
+    lending.VERSION_3,
 )
 """Oldest first; also the first version of a contract that the first release lacked. A chain runs one when its
 founding document pins it, or once it has decided it."""

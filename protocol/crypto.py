@@ -184,6 +184,11 @@ def verify_any(public_key: bytes, digest: bytes, signature: bytes) -> bool:
     return verify(public_key, digest, signature)
 
 
+def verify_request(public_key: bytes, digest: bytes, signature: bytes) -> bool:
+    """Return whether a signature outside any block is valid, and was not made in another site's frame."""
+    return verify_any(public_key, digest, signature) and p256.has_sound_context(public_key, signature)
+
+
 def has_scheme(public_key: bytes) -> bool:
     """Return whether bytes have the form of a key that can sign a transaction."""
     return len(public_key) == PUBLIC_KEY_BYTES and public_key[0] in (2, 3, *p256.SCHEMES)

@@ -24,6 +24,8 @@ PASSKEY_BYTES_MAX: Final = _AUTHENTICATOR_END + 300
 
 _PRESENT_AND_VERIFIED: Final = 0x05
 _FURTHER_DATA: Final = 0xC0
+_BACKUP_ELIGIBLE: Final = 0x08
+_BACKED_UP: Final = 0x10
 _KEYS_KEPT: Final = 4_096
 
 
@@ -42,6 +44,24 @@ def verify(public_key: bytes, digest: bytes, signature: bytes) -> bool:
     challenge = base64.urlsafe_b64encode(digest).rstrip(b"=")
     client = b'{"type":"webauthn.get","challenge":"' + challenge + b'","origin":"' + rest
     return _verify_pair(public_key, sha256(authenticator + sha256(client).digest()).digest(), signature)
+
+
+def has_sound_context(public_key: bytes, signature: bytes) -> bool:
+    """Return False for a passkey assertion made in a cross-origin frame, or whose flags are impossible.
+
+    It is separate from `verify`, because blocks from before version 3 of auth may hold such assertions.
+    Signatures of other schemes have no context, and pass.
+    """
+    if not public_key or SCHEMES.get(public_key[0]) != SCHEME_PASSKEY:
+        return True
+    if len(signature) < PASSKEY_BYTES_MIN:
+        return False
+    flags, rest = signature[_PAIR_END + 32], signature[_AUTHENTICATOR_END:]
+    if flags & _BACKED_UP and not flags & _BACKUP_ELIGIBLE:
+        return False
+    # Some browsers omit the member for a top-level page; a quote inside a JSON string is always escaped.
+    is_framed = rest.count(b'"crossOrigin"') != rest.count(b'"crossOrigin":false')
+    return not is_framed and b'"topOrigin"' not in rest
 
 
 def _verify_pair(public_key: bytes, digest: bytes, signature: bytes) -> bool:

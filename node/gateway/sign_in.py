@@ -73,7 +73,7 @@ def parse_proof(text: str) -> Proof:
         )
     except (binascii.Error, ValueError, Rejected):
         raise RpcFailure("signin.malformed") from None
-    if not crypto.verify_any(
+    if not crypto.verify_request(
         proof.public_key, crypto.digest(Domain.SIGN_IN, codec.encode(content)), signature
     ):
         raise RpcFailure("signin.signature")

@@ -123,7 +123,7 @@ def decode_request(raw: bytes) -> Request:
     names = Reader(listed, "accounts", len(listed))
     accounts = tuple([Address(names.data(20)) for _ in listed])
     request = Request(*head, public_key, time_ms, accounts, fields.data_up_to(_REQUEST_BYTES))
-    if not crypto.verify_any(public_key, request.compute_digest(), signature):
+    if not crypto.verify_request(public_key, request.compute_digest(), signature):
         raise Rejected(Code.BAD_SIG, "notice request")
     return request
 

@@ -6,6 +6,7 @@ them. Only `begin` needs a decision. Anybody may send the parts, since each is p
 *Source*: docs/internals/ledger.md#opening-balances.
 """
 
+import dataclasses
 from collections.abc import Iterator
 from contextlib import contextmanager
 from typing import Annotated, Final, TypeAlias
@@ -33,6 +34,8 @@ from protocol.contracts.open_book import (
     check_no_open_book,
     opening_key,
 )
+from protocol.contracts.opening_limits import LIMITS, LIMITS_VERSION, LimitError, Limits, Offices, check_part
+from protocol.contracts.opening_limits import ClassTotal as ClassTotal
 from protocol.contracts.registry.authority import is_by_members
 from protocol.contracts.registry.records import DECIDERS
 from protocol.contracts.savings import records as savings
@@ -51,7 +54,7 @@ from protocol.vm.keys import uint_key
 from protocol.vm.kinds import Choice, Integer
 from protocol.vm.records import AtMost, Record, replace
 from protocol.vm.tables import Table
-from protocol.vm.values import AssetId, Balance, Hash, Time, Uint8, Uint16, Uint32, Uint48
+from protocol.vm.values import AssetId, Hash, Time, Uint8, Uint16, Uint32, Uint48
 from protocol.vm.view import View
 
 CUT_OVER_DAYS_MAX: Final = 31
@@ -80,13 +83,6 @@ class BookState(Choice):
     OPEN: Final = 1
     FINISHED: Final = 2
     STOPPED: Final = 3
-
-
-class ClassTotal(Record):
-    """A line of the old trial balance."""
-
-    class_: Uint16
-    balance: Annotated[Balance, "debits less credits"]
 
 
 Totals: TypeAlias = Annotated[tuple[ClassTotal, ...], AtMost(TOTALS_MAX), "ascending by class"]
@@ -141,7 +137,8 @@ def begin(
     """Start an import and reserve its numbers; gas is free while it is open. Returns its number.
 
     Rules: 1. one book at a time. 2. the council only before there is a member. 3. its totals take class 3990
-        to zero: they balance, or complete a book that stopped halfway.
+        to zero: they balance, or complete a book that stopped halfway. 4. from version 2 on, no part may
+        exceed a total or give an office, and a class has two lines if it has both debits and credits.
     """
     view, today = ctx.view, ctx.environment.day
     is_first = not any(members.ELIGIBLE.scan(view))
@@ -152,10 +149,38 @@ def begin(
             fail(Code.NOT_YET, "opening.version", 2, name)
     if not 0 <= today - day <= CUT_OVER_DAYS_MAX:
         fail(OpeningError.DAY, "opening.days_back", CUT_OVER_DAYS_MAX, today - day)
-    _check_totals(view, asset, totals)
+    has_limits = ctx.contract.version >= LIMITS_VERSION
+    _check_totals(view, asset, totals, has_sides=has_limits)
     _reserve(view, reserved)
     number = COUNTER.count_up(view, "books")
     _open(ctx, number, Book(root, parts, asset, day, totals, reserved, is_first), until)
+    if has_limits:
+        LIMITS.put(view, LIMITS.key(number), Limits(offices=()))
+    return number
+
+
+@method(
+    ID,
+    6,
+    *DECIDERS,
+    gas=200,
+    voted_like=begin,
+    zh="开始导入旧账，切换日为{day}，共{parts}部分，须在{until}前完成，并任命：{offices}",
+)
+def begin_with_offices(
+    ctx: Context,
+    root: Annotated[Hash, "of the list of its parts"],
+    parts: Parts,
+    asset: AssetId,
+    day: Annotated[Day, "of the cut-over"],
+    totals: Totals,
+    reserved: Annotated[Reserved, "each above all numbers that were given"],
+    until: Until,
+    offices: Annotated[Offices, "the only ones that its parts may give"],
+) -> BookId:
+    """Start an import as `begin` does, and name the offices that it may give. Returns its number."""
+    number = begin(ctx, root, parts, asset, day, totals, reserved, until)
+    LIMITS.put(ctx.view, LIMITS.key(number), Limits(offices))
     return number
 
 
@@ -181,6 +206,8 @@ def put(
     view.touched = touched
     if outcome.code != Code.OK:
         raise CallFailed(outcome.code, outcome.reason or Reason("opening.program"))
+    if ctx.contract.version >= LIMITS_VERSION:
+        check_part(view, program, row.totals)
     BOOKS.put(view, BOOKS.key(book), replace(row, done=part + 1))
     return part + 1
 
@@ -195,7 +222,9 @@ def finish(ctx: Context, book: BookId) -> bool:
     view, row = ctx.view, _get_book(ctx.view, book, BookState.OPEN)
     if row.done < row.parts:
         fail(OpeningError.STATE, "opening.parts", row.parts, row.done)
-    expected = {total.class_: total.balance for total in row.totals}
+    expected: dict[int, int] = {}
+    for total in row.totals:
+        expected[total.class_] = expected.get(total.class_, 0) + total.balance
     with _noting_late(ctx, book, row):
         lending.take_over_provisions(ctx.enter(loans.ID), expected.get(Chart.LOSS_ALLOWANCE, 0))
     brought = _list_brought(view, book, row.asset)
@@ -246,9 +275,10 @@ def _check_decider(ctx: Context, is_first: bool) -> None:
         fail(Code.ROLE, "opening.members_decide", GOV.name, ctx.actor)
 
 
-def _check_totals(view: View, asset: int, totals: tuple[ClassTotal, ...]) -> None:
-    classes = [total.class_ for total in totals]
-    if classes != sorted(dict.fromkeys(classes)):
+def _check_totals(view: View, asset: int, totals: tuple[ClassTotal, ...], *, has_sides: bool) -> None:
+    """Check a trial balance. With `has_sides`, a class may have a line of credits and then one of debits."""
+    lines = [(total.class_, has_sides and total.balance > 0) for total in totals]
+    if lines != sorted(dict.fromkeys(lines)):
         fail(OpeningError.TOTALS, "opening.classes_ascend")
     rest = find_balance(list_balances(view, asset), Chart.OPENING_BALANCE) + sum(
         [one.balance for one in totals]
@@ -256,7 +286,8 @@ def _check_totals(view: View, asset: int, totals: tuple[ClassTotal, ...]) -> Non
     if rest:
         fail(OpeningError.TOTALS, "opening.balanced", 0, rest)
     row = get_asset(view, asset)
-    cash = sum([total.balance for total in totals if total.class_ in (Chart.BANK, Chart.CASH)])
+    held = [total.balance for total in totals if total.class_ in (Chart.BANK, Chart.CASH)]
+    cash = sum([balance for balance in held if balance > 0 or not has_sides])
     if cash > row.cap - row.issued:
         fail(OpeningError.TOTALS, "opening.cash", row.cap - row.issued, cash)
 
@@ -403,4 +434,15 @@ CONTRACT: Final = Contract(
     queries=(query_state, query_newest),
     events=event_types(Turned),
     errors=OpeningError.types(),
+)
+
+VERSION_2: Final = dataclasses.replace(
+    CONTRACT,
+    version=LIMITS_VERSION,
+    oldest_pin=1,
+    doc="The totals of a book limit the debits and the credits of each class after every part. A part "
+    "credits only the book's own members, and gives only the offices that were named at the beginning.",
+    tables=(*CONTRACT.tables, LIMITS),
+    methods=(*CONTRACT.methods, begin_with_offices),
+    errors=(*CONTRACT.errors, *LimitError.types()),
 )

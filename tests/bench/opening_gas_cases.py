@@ -7,6 +7,7 @@ from protocol.contracts import opening
 from protocol.contracts.assets.take_over import take_over_balance, take_over_cash
 from protocol.contracts.members.take_over import take_office
 from protocol.contracts.open_book import OPENING, Reserved, Span
+from protocol.contracts.opening_limits import NamedOffice
 from protocol.contracts.shares.take_over import take_over as take_over_shares
 from protocol.contracts.treasury.bookings import Entry, Side, book
 from protocol.contracts.treasury.take_over import take_over_account, take_over_fund, take_over_line
@@ -66,6 +67,7 @@ def make_opening_cases(world: Newcomer) -> dict[tuple[int, int], Case]:
     )
     cases = (
         gov(stop, rest.begin(day, until)),
+        gov(stop, rest.begin(day, until, NamedOffice(ALICE.address, "auditor", 0))),
         by(SENDER, BOOK.put(1)),
         by(SENDER, BOOK.put(1), opening.finish.instruction(1)),
         gov(stop),

@@ -130,11 +130,13 @@ def test_chain_and_logs_of_a_node_join_none_of_200_ballots_to_its_asker(village,
 def test_a_node_keeps_a_ballot_over_a_kill_and_casts_it(village):
     village.coop("ada", "call-election", "Auditor", "auditor")
     village.coop("bo", "vote", "stand", 1)
-    village.coop("eve", "vote", "clerk", 1)
+    for clerk in ("eve", "fay"):
+        village.coop(clerk, "vote", "clerk", 1)
     village.advance("7d")
     settle(village)
     village.coop("ada", "vote", "secret", 1, "bo")
-    village.coop("eve", "vote", "clerk", 1)
+    for clerk in ("eve", "fay"):
+        village.coop(clerk, "vote", "clerk", 1)
     village.coop("ada", "--rpc", village.net.node("n1").url, "vote", "secret", 1)
     (file,) = Path(village.net.node("n1").home, "ballots").iterdir()
     village.coopd("localnet", "kill", "n1")

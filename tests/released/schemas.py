@@ -55,7 +55,7 @@ def _describe_table(table: Table[Any]) -> Iterator[str]:
     for index in table.indexes:
         yield f"    index {index.number} {index.name} ({_show_key(index.fields)})"
     key = table.key(*[_make_key_part(field, n) for n, field in enumerate(table.key_fields, 101)])
-    stored = codec.encode((SCHEMA, *[_make_value(f.kind, n) for n, f in enumerate(table.fields, 2)]))
+    stored = codec.encode((SCHEMA, *[make_value(f.kind, n) for n, f in enumerate(table.fields, 2)]))
     view = View(MemoryState())
     table.put(view, key, table.get(View(MemoryState({key: stored})), key))
     for written, raw in view.collect_writes().items():
@@ -110,7 +110,7 @@ def _make_key_part(field: KeyField, n: int) -> KeyPart:
     return n if field.kind == "uint" else chr(n) if field.kind == "text" else bytes([n]) * field.width
 
 
-def _make_value(kind: Kind, n: int) -> Value:
+def make_value(kind: Kind, n: int) -> Value:
     """Make a value that depends on its place, so that an index of the wrong field shows."""
     match kind:
         case Integer():
@@ -122,11 +122,11 @@ def _make_value(kind: Kind, n: int) -> Value:
         case Flag():
             return True
         case Maybe():
-            return _make_value(kind.kind, n)
+            return make_value(kind.kind, n)
         case Many():
-            return (_make_value(kind.kind, n),) * max(kind.low, 1)
+            return (make_value(kind.kind, n),) * max(kind.low, 1)
         case Fields():
-            return tuple(_make_value(field.kind, at) for at, field in enumerate(kind.fields, n))
+            return tuple(make_value(field.kind, at) for at, field in enumerate(kind.fields, n))
     return n
 
 

@@ -35,7 +35,7 @@ def test_a_recall_and_an_election(village, phone, laptop, tmp_path):
         village.coop(who, "vote", "stand", 1)
     village.advance("4d")
     village.coop("bo", "propose", "Recall", "Dan", "members.revoke_role dan board", *hearing)
-    for clerk, proposal in (("eve", 1), ("eve", 2), ("fay", 2)):
+    for clerk, proposal in (("eve", 1), ("fay", 1), ("eve", 2), ("fay", 2)):
         village.coop(clerk, "vote", "clerk", proposal)
     village.advance("73h")
 
@@ -66,7 +66,8 @@ def test_a_recall_and_an_election(village, phone, laptop, tmp_path):
     bo.go("decide/1")
     bo.click("Member 3", "Member 2", "Continue")
     bo.sign("Member 3 › Member 2")
-    village.coop("eve", "vote", "clerk", 1)
+    for clerk in ("eve", "fay"):
+        village.coop(clerk, "vote", "clerk", 1)
     prefer(bo, lang="zh")
     bo.click("投出我的票")
     bo.see("您的票已经投出。", "票数可能暂时不变")

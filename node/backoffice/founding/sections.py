@@ -54,6 +54,11 @@ _FORM_2: Final = {
     **_FORM_1,
     "controls": 1,
     "privacy": 1,
+    "auth": 3,
+    "multisig": 2,
+    "opening": 2,
+    "voting": 3,
+    "lending": 3,
 }
 VERSIONS_BY_FORM: Final[dict[int, Versions]] = {
     form: tuple(sorted([(LATEST.by_name[name].id, version) for name, version in versions.items()]))

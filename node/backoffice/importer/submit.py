@@ -14,6 +14,7 @@ from typing import Final, NamedTuple
 import msgspec
 
 from node.backoffice.importer.opening_balances import OpeningBook, count_days
+from node.backoffice.importer.opening_limits import enforces_limits, list_both_sides, list_offices
 from node.backoffice.importer.ports import Chain, Progress, Registrar, Step, ignore_progress
 from node.client.json_values import from_hex, kind_json, to_hex
 from node.client.transactions import sign_transaction
@@ -29,6 +30,7 @@ from protocol.chain.transaction import UNORDERED, Transaction
 from protocol.codec import Value
 from protocol.contracts import opening
 from protocol.contracts.open_book import OpeningError, Reserved, Span
+from protocol.contracts.opening_limits import NamedOffice
 from protocol.merkle.proof import prove_items
 from protocol.money import compute_day, compute_midnight
 from protocol.params import TX_GAS_MAX
@@ -112,15 +114,19 @@ def make_begin(chain: Chain, book: OpeningBook) -> tuple[Value, ...]:
         _span([loan.number for loan in book.loans]),
     )
     totals = tuple([opening.ClassTotal(*total) for total in book.totals])
-    return opening.begin.instruction(
-        book.compute_root(), len(book.parts), book.asset, day, totals, reserved, until
-    )
+    offices: tuple[NamedOffice, ...] = ()
+    if enforces_limits(chain):
+        totals, offices = list_both_sides(book), list_offices(book)
+    terms = (book.compute_root(), len(book.parts), book.asset, day, totals, reserved, until)
+    if offices:
+        return opening.begin_with_offices.instruction(*terms, offices)
+    return opening.begin.instruction(*terms)
 
 
 def format_call(call: tuple[Value, ...]) -> str:
     """Write what `make_begin` returns as `coop` reads a program."""
     _, number, _, arguments = call
-    method = opening.begin if number == opening.begin.id else opening.resume
+    method = next(one for one in opening.VERSION_2.methods if one.id == number)
     assert type(arguments) is tuple
     values = [
         kind_json(f.kind, _plain(value), HRP_MAIN)

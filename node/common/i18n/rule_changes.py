@@ -30,6 +30,7 @@ SUBJECTS: Final = {
     "audit": _("Audit"),
     "controls": _("Internal control"),
     "privacy": _("Private proofs"),
+    "multisig": _("Joint signatures"),
 }
 CHANGES: Final[dict[tuple[str, int], tuple[Message, ...]]] = {
     ("controls", 1): (
@@ -127,15 +128,52 @@ CHANGES: Final[dict[tuple[str, int], tuple[Message, ...]]] = {
         _("Programs that check proofs themselves must be updated first. Saved proofs remain valid."),
         _("This change cannot be undone."),
     ),
+    ("auth", 3): (
+        _("Each signer counts once, even one whom a key policy names both personally and by role."),
+        _("A passkey signature is refused if another website requested it from inside a frame."),
+    ),
+    ("multisig", 2): (
+        _("Each approver counts once, even one whom a key policy names both personally and by role."),
+        _("The amount of an approval rule limits the total of 30 days, not each payment."),
+    ),
+    ("opening", 2): (
+        _(
+            "An import can never bring in more than the totals that were approved, and credits only the "
+            "members that it imports."
+        ),
+        _("An import gives only the offices that its decision names."),
+    ),
+    ("voting", 3): (
+        _("A secret vote needs at least two clerks."),
+        _("A secret vote fails unless the clerks have signed every requested token 6 hours before it ends."),
+    ),
+    ("lending", 3): (
+        _(
+            "Somebody who pays on another member's loan no longer learns who the borrower is or how much is "
+            "owed."
+        ),
+        _(
+            "A standing order that pays what is due on another member's loan stops working; replace it with "
+            "one for a fixed amount."
+        ),
+    ),
 }
 
 
 def explain_version(later: Contract) -> tuple[Message, ...]:
-    """Return a heading, then what a later version of a builtin changes."""
+    """Return a heading, then what a later version of a builtin changes.
+
+    A chain may skip versions, so the changes of the earlier ones follow.
+    """
     heading = _(
         "{subject}: version {version} of the rules", subject=SUBJECTS[later.name], version=later.version
     )
-    return heading, *CHANGES[later.name, later.version]
+    lines = [heading, *CHANGES[later.name, later.version]]
+    for version in range(later.version - 1, 0, -1):
+        if earlier := CHANGES.get((later.name, version)):
+            included = _("It includes version {version}, which the co-op may already run:", version=version)
+            lines += [included, *earlier]
+    return tuple(lines)
 
 
 def make_upgrade(later: Contract) -> Value:

@@ -240,7 +240,7 @@ async def find_key(call: Call, params: SignerParams) -> Signer:
     with call.view() as view:
         policy = auth.find_policy(view, parse_network_address(params.address, call.facts.hrp))
     for key in list_keys(policy) if policy else ():
-        if crypto.verify_any(key, digest, signature):
+        if crypto.verify_request(key, digest, signature):
             return Signer(to_hex(key))
     raise RpcFailure("signin.wrong_key")
 

@@ -25,6 +25,7 @@ from protocol.contracts.ledger.chart import PostingCode
 from protocol.contracts.ledger.holds import get_hold
 from protocol.contracts.lending import records as loans
 from protocol.contracts.lending.errors import LendingError
+from protocol.contracts.lending.privacy import check_concerned
 from protocol.contracts.lending.product_records import get_product
 from protocol.contracts.members import records as members
 from protocol.contracts.members.records import BOARD, MemberStatus, get_member
@@ -164,12 +165,14 @@ def _approve_loan(ctx: Context, number: int) -> Act:
 
 def _decide_loan(ctx: Context, loan: int) -> None:
     """Refuse an automatic decision on the loan of any officer, as `lending` does for directors."""
+    check_concerned(ctx, loan)
     if Officers(ctx.view).is_officer(_get_borrower(ctx, loan)):
         fail(LendingError.COMMITTEE, "lending.insider")
 
 
 def _accept_loan(ctx: Context, borrower: Address, loan: int, *_: Value) -> None:
     """Refuse to disburse an automatic loan to somebody who has become an officer since it was decided."""
+    check_concerned(ctx, loan)
     decision = loans.DECISIONS.get(ctx.view, loans.DECISIONS.key(loan))
     if decision is not None and decision.is_automatic and Officers(ctx.view).is_officer(borrower):
         fail(LendingError.COMMITTEE, "lending.insider")
@@ -329,6 +332,7 @@ TABLE: Final[dict[str, Control]] = {
     "recovery.confirm": _alone(),
     "controls.stop": Control(DutyKind.STAFF_STOP, _stop),
     "opening.begin": Control(DutyKind.RESOLUTION, _until_hand_over),
+    "opening.begin_with_offices": Control(DutyKind.RESOLUTION, _until_hand_over),
     "registry.set_parameter": Control(DutyKind.RESOLUTION, _set_parameter),
     "registry.upgrade": Control(DutyKind.RESOLUTION, _upgrade),
     "registry.pause": Control(DutyKind.RESOLUTION, _pause),

@@ -15,6 +15,7 @@ from protocol.contracts.lending.events import Asked, Disbursed
 from protocol.contracts.lending.expired_offers import end_application, is_lapsed
 from protocol.contracts.lending.notify import report_change
 from protocol.contracts.lending.posting import begin_book, count_loan, post_change
+from protocol.contracts.lending.privacy import check_concerned
 from protocol.contracts.lending.product_records import PRODUCTS, Product, get_terms, ledger_key
 from protocol.contracts.lending.records import (
     BY_MEMBER,
@@ -122,6 +123,7 @@ def get_own(ctx: Context, owner: Address, number: int, *status: int) -> Loan:
     Raises:
         CallFailed: NO_LOAN, STATUS.
     """
+    check_concerned(ctx, number)
     loan = get_loan(ctx.view, number, *status)
     if get_member(ctx.view, loan.member).account != owner:
         fail(LendingError.NO_LOAN, "lending.loan_of_member", None, number)

@@ -25,6 +25,7 @@ from protocol.contracts.lending.events import (
 )
 from protocol.contracts.lending.notify import count_term
 from protocol.contracts.lending.posting import add_event, count_loan, load_book, post_change, save_book
+from protocol.contracts.lending.privacy import check_concerned
 from protocol.contracts.lending.product_records import Product, clearing_key, get_product, ledger_key
 from protocol.contracts.lending.records import (
     ADDRESS_OF,
@@ -224,6 +225,7 @@ def _find_oldest(loan: Loan, state: State) -> int:
 @method(ID, 15, Owner("from"), gas=200, pause_seconds_max=0, zh="归还已核销的{loan} {amount}")
 def recover(ctx: Context, from_: Address, loan: LoanId, amount: Positive) -> Amount:
     """Repay a charged-off loan, to the co-op first and then guarantors; returns the amount taken."""
+    check_concerned(ctx, loan)
     record = get_loan(ctx.view, loan, LoanStatus.CHARGED_OFF)
     product = get_product(ctx.view, record.product)
     return _recover(ctx, loan, record, product, account_key(from_, Chart.FREE_BALANCE, product.asset), amount)
@@ -237,6 +239,7 @@ def collect(ctx: Context, loan: LoanId) -> Amount:
 
     *Rule*: what a sale brings beyond all that is owed is the borrower's.
     """
+    check_concerned(ctx, loan)
     record = get_loan(ctx.view, loan, LoanStatus.ACTIVE, LoanStatus.CHARGED_OFF)
     product = get_product(ctx.view, record.product)
     target = clearing_key(product)

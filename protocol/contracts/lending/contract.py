@@ -16,7 +16,8 @@ from protocol.contracts.lending import (
     rescheduling,
     take_over,
 )
-from protocol.contracts.lending.errors import LendingError
+from protocol.contracts.lending.errors import LendingError, PrivacyError
+from protocol.contracts.lending.privacy import PRIVATE_VERSION
 from protocol.contracts.lending.product_records import PRODUCTS
 from protocol.contracts.lending.records import (
     APPROVALS,
@@ -162,4 +163,13 @@ VERSION_2: Final = dataclasses.replace(
     queries=(*CONTRACT.queries, courses.query_course),
     events=(*CONTRACT.events, events.Backdated.TYPE),
     errors=LendingError.types(),
+)
+
+VERSION_3: Final = dataclasses.replace(
+    VERSION_2,
+    version=PRIVATE_VERSION,
+    doc="Only the borrower, loan officers and the committee call the methods of a loan. Anybody can still "
+    "repay a fixed amount, and learns neither the borrower nor the balance.",
+    events=(*VERSION_2.events, events.PaidByOutsider.TYPE),
+    errors=(*VERSION_2.errors, *PrivacyError.types()),
 )

@@ -16,6 +16,7 @@ from protocol.contracts.lending.daily_job import start_daily_job
 from protocol.contracts.lending.errors import LendingError
 from protocol.contracts.lending.events import Decided
 from protocol.contracts.lending.expired_offers import end_application
+from protocol.contracts.lending.privacy import check_concerned
 from protocol.contracts.lending.product_records import DecidedBy, Product, get_product
 from protocol.contracts.lending.records import (
     APPROVALS,
@@ -207,6 +208,7 @@ def decide(ctx: Context, loan: LoanId) -> Status:
     Raises:
         CallFailed: NOT_ELIGIBLE, or COMMITTEE with the reason why the policy does not decide.
     """
+    check_concerned(ctx, loan)
     record = get_loan(ctx.view, loan, LoanStatus.APPLIED)
     product = get_product(ctx.view, record.product)
     record = price(ctx, product, record)
@@ -229,6 +231,7 @@ def approve(ctx: Context, loan: LoanId) -> Status:
     Raises:
         CallFailed: COMMITTEE when the actor does not belong to it, it is his own loan, or members vote on it.
     """
+    check_concerned(ctx, loan)
     record = get_loan(ctx.view, loan, LoanStatus.APPLIED, LoanStatus.APPROVED)
     product, borrower = get_product(ctx.view, record.product), get_member(ctx.view, record.member)
     actor = _get_decider(ctx, product, borrower)
@@ -250,6 +253,7 @@ def approve(ctx: Context, loan: LoanId) -> Status:
 @method(ID, 6, Signed(), GOV, gas=60, zh="对{loan}表示不同意")
 def reject(ctx: Context, loan: LoanId) -> Status:
     """Reject an application, as a committee member or by a vote; returns its status."""
+    check_concerned(ctx, loan)
     record = get_loan(ctx.view, loan, LoanStatus.APPLIED)
     _get_decider(ctx, get_product(ctx.view, record.product), get_member(ctx.view, record.member))
     return end_application(ctx, loan, record, LoanStatus.REJECTED)

@@ -63,3 +63,14 @@ class LendingError(ContractError):
         ("这种贷款只借给学完课程的社员。", "这位社员没有课程 {limit} 的有效结业记录。",
          "请先学完课程，再请登记员登记。"))
     # fmt: on
+
+
+class PrivacyError(ContractError):
+    """Why a call on somebody else's loan fails (version 3)."""
+
+    # fmt: off
+    NOT_CONCERNED = (3131, Retry.CHANGE,
+        ("Only the borrower, a loan officer or the loan's committee can do this.",
+         "Check the loan's number. To pay on another member's loan, repay a fixed amount."),
+        ("只有借款人、信贷员或贷款审批小组才能办理。", "请检查贷款编号。替别的社员还款，请按固定金额归还。"))
+    # fmt: on

@@ -173,3 +173,11 @@ class Backdated(LoanEvent):
 
     event: Uint32
     days: Annotated[Uint32, "by which it counts earlier than it did"]
+
+
+@event(ID, 20, zh="已替他人的{loan}归还{amount}")
+class PaidByOutsider(EventRecord):
+    """Somebody paid on another member's loan; the borrower and the balance are not shown."""
+
+    loan: LoanId
+    amount: Amount

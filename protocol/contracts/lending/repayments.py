@@ -13,7 +13,7 @@ from protocol.contracts.lending.book import Book
 from protocol.contracts.lending.book_2 import Book2
 from protocol.contracts.lending.daily_job import start_daily_job
 from protocol.contracts.lending.errors import LendingError
-from protocol.contracts.lending.events import Backdated, Forgave, GaveBack, Repaid, Reversed
+from protocol.contracts.lending.events import Backdated, Forgave, GaveBack, PaidByOutsider, Repaid, Reversed
 from protocol.contracts.lending.notify import report_change
 from protocol.contracts.lending.posting import (
     add_event,
@@ -24,6 +24,7 @@ from protocol.contracts.lending.posting import (
     save_state,
     write_rows,
 )
+from protocol.contracts.lending.privacy import check_concerned, hiding_effects, is_outsider
 from protocol.contracts.lending.product_records import Product, get_terms, ledger_key
 from protocol.contracts.lending.records import (
     BACKDATE_DAYS_MAX,
@@ -64,9 +65,24 @@ from protocol.vm.view import View
 
 @method(ID, 10, Owner("from"), gas=300, pause_seconds_max=0, zh="从可用余额归还{loan} {amount}")
 def repay(ctx: Context, from_: Address, loan: LoanId, amount: Positive) -> Amount:
-    """Make a repayment on any member's loan; returns the remaining payoff amount."""
+    """Make a repayment on any member's loan; returns the remaining payoff amount.
+
+    *Rule*: from version 3 on, it returns 0 to a payer whom the loan does not concern.
+    """
+    if is_outsider(ctx, loan):
+        _pay_as_outsider(ctx, from_, loan, amount)
+        return 0
     record = get_loan(ctx.view, loan, LoanStatus.ACTIVE)
     return check_amount(_pay(ctx, from_, loan, record, amount))
+
+
+def _pay_as_outsider(ctx: Context, payer: Address, number: int, amount: int) -> None:
+    with hiding_effects(ctx):
+        record = get_loan(ctx.view, number)
+        if record.status != LoanStatus.ACTIVE:
+            fail(LendingError.STATUS, "lending.status")
+        _pay(ctx, payer, number, record, amount)
+    ctx.emit(PaidByOutsider(number, amount))
 
 
 @method(ID, 11, Owner("from"), gas=300, pause_seconds_max=0, zh="从可用余额归还{loan}的到期款，最多{at_most}")
@@ -75,6 +91,7 @@ def pay_due(ctx: Context, from_: Address, loan: LoanId, at_most: Positive) -> Am
 
     *Rule*: made for standing orders, so that nothing due, or a loan that is paid off, is no failure.
     """
+    check_concerned(ctx, loan)
     record = get_loan(ctx.view, loan)
     if record.status != LoanStatus.ACTIVE:
         return 0

@@ -14,6 +14,7 @@ from protocol.contracts.lending.errors import LendingError
 from protocol.contracts.lending.events import Rescheduled
 from protocol.contracts.lending.notify import report_change
 from protocol.contracts.lending.posting import begin_book, load_book, post_change, write_rows
+from protocol.contracts.lending.privacy import check_concerned
 from protocol.contracts.lending.product_records import Product, get_product, get_terms
 from protocol.contracts.lending.records import (
     ARCHIVE,
@@ -68,6 +69,7 @@ def reschedule(ctx: Context, loan: LoanId) -> RowCount:
 
     Rules: 1. the class cannot improve for `HELD_DAYS`. 2. what was paid before can no longer be reversed.
     """
+    check_concerned(ctx, loan)
     view, today = ctx.view, ctx.environment.day
     record = get_loan(view, loan, LoanStatus.ACTIVE)
     product = get_terms(view, record)

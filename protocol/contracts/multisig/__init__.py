@@ -10,6 +10,8 @@ that is large enough counts. So "2 of 5 up to 10,000, above 3 of 5 and a day" is
 asks for all five, and two tiers; its own policy changes them, and is what one envelope needs
 (docs/internals/decisions.md#role-delays).
 
+From version 2 on, a tier's amount limits the sum of 30 days, and each approver meets at most one leaf.
+
 A role that acts with a delay is used by a program that waits here: proposed by its holder, seen by everybody,
 and run when it has waited as long as the role asks for. Until then it fails and stays open, and the guardian
 of the role can cancel it.
@@ -19,5 +21,5 @@ approver who holds it now. Spending limits are grants.
 
 *Source*: docs/developers/transactions.md#key-policies; docs/internals/ledger.md#multisig.
 
-Read `records.py`, `signers.py`, `methods.py`, `queries.py`, `contract.py`.
+Read `records.py`, `rule_limits.py`, `signers.py`, `methods.py`, `queries.py`, `contract.py`.
 """

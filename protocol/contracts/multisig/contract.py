@@ -1,10 +1,21 @@
 """The contract multisig: its tables, methods, queries, events and errors."""
 
+from dataclasses import replace
 from typing import Final
 
 from protocol.contracts.multisig import methods, queries
-from protocol.contracts.multisig.errors import MultisigError
-from protocol.contracts.multisig.records import COUNTER, ID, PENDINGS, PROGRAMS, RULES, SETTINGS, UNDER_RULE
+from protocol.contracts.multisig.errors import LimitError, MultisigError
+from protocol.contracts.multisig.records import (
+    COUNTER,
+    CUMULATIVE_VERSION,
+    ID,
+    PENDINGS,
+    PROGRAMS,
+    RULES,
+    SETTINGS,
+    UNDER_RULE,
+    USED,
+)
 from protocol.vm.contract import Contract
 from protocol.vm.events import event_types
 
@@ -36,4 +47,13 @@ CONTRACT: Final = Contract(
         methods.Proposed, methods.Approved, methods.Revoked, methods.Closed, methods.RunFailed, methods.Met
     ),
     errors=MultisigError.types(),
+)
+
+VERSION_2: Final = replace(
+    CONTRACT,
+    version=CUMULATIVE_VERSION,
+    oldest_pin=1,
+    doc="An approver meets at most one leaf of a policy. The amount of a rule limits the sum of 30 days.",
+    tables=(*CONTRACT.tables, USED),
+    errors=(*CONTRACT.errors, *LimitError.types()),
 )

@@ -38,3 +38,16 @@ class MultisigError(ContractError):
         ("The policy is not met, or the delay is not over.",
          "Wait for more approvals, or for the end of the delay."),
         ("尚未满足签名规则，或延迟未过。", "请等待更多批准或延迟结束。"))
+    # fmt: on
+
+
+class LimitError(ContractError):
+    """Why a program cannot run under its rule (version 2)."""
+
+    # fmt: off
+    RULE_LIMIT = (2110, Retry.CHANGE,
+        ("The rule under which this was approved has reached its limit for the period of 30 days.",
+         "Propose it again, so that a higher tier or the account's own policy approves it."),
+        ("批准这件事所依据的签名规则，已用完 30 天内的额度。",
+         "请重新提出，由更高一档或账户本身的签名规则批准。"))
+    # fmt: on

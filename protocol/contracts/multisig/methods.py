@@ -8,6 +8,7 @@ from protocol.contracts.members.roles import guards_delayed
 from protocol.contracts.multisig.errors import MultisigError
 from protocol.contracts.multisig.records import (
     COUNTER,
+    CUMULATIVE_VERSION,
     ID,
     PENDINGS,
     PROGRAMS,
@@ -25,16 +26,18 @@ from protocol.contracts.multisig.records import (
     Tier,
     get_settings,
 )
+from protocol.contracts.multisig.rule_limits import add_use, check_room, sum_amounts
 from protocol.contracts.multisig.signers import check_signer, find_rule, get_policy, is_met, match_rule
 from protocol.contracts.policies import Policy
 from protocol.contracts.stored import ProgramBytes, delete_program, load_program, read_template, save_program
-from protocol.errors import Code, Rejected
+from protocol.errors import CallFailed, Code, Rejected
 from protocol.params import PENDING_APPROVALS_MAX, PENDING_SECONDS_MAX, PROGRAM_NESTING_MAX
 from protocol.types import Address, Hash32
-from protocol.vm.context import Context, fail
+from protocol.vm.context import Context, Environment, fail
 from protocol.vm.contract import Owner, Signed
 from protocol.vm.declare import method
 from protocol.vm.events import EventRecord, event
+from protocol.vm.execute import Outcome as RunOutcome
 from protocol.vm.execute import run_stored
 from protocol.vm.records import Inline, Record, replace
 from protocol.vm.values import Hash, Time, Uint16, Uint32
@@ -125,7 +128,7 @@ def propose(
     view, time = ctx.view, int(ctx.environment.time)
     policy, version = get_policy(view, account)
     template = read_template(ctx, program, 1)
-    matched = match_rule(view, account, template)
+    matched = match_rule(ctx, account, template)
     if matched is not None:
         under, rule = matched
         policy = policies.read_policy(rule.policy)
@@ -333,9 +336,30 @@ def _run(ctx: Context, number: int, row: Pending) -> Outcome:
     PENDINGS.put(view, PENDINGS.key(number), replace(row, state=PendingState.EXECUTED))
     run_id = crypto.sha256(codec.encode(("pending", number)))
     inner = outer.enter(run_id, (account,), waited=int(outer.time) - row.created)
-    outcome = run_stored(view, ctx.registry, inner, raw)
+    outcome = _run_within_limit(ctx, number, account, inner, raw)
     if outcome.code == Code.OK:
         return _close(ctx, number, replace(row, state=PendingState.EXECUTED))
     PENDINGS.put(view, PENDINGS.key(number), row)
     ctx.emit(RunFailed(number, account, outcome.code, outcome.failed_instruction))
     return Outcome(PendingState.OPEN, outcome.code)
+
+
+def _run_within_limit(
+    ctx: Context, number: int, account: Address, inner: Environment, raw: bytes
+) -> RunOutcome:
+    """Run a program unless others have used up the limit of its rule since it was proposed."""
+    view = ctx.view
+    is_cumulative = ctx.contract.version >= CUMULATIVE_VERSION
+    under = UNDER_RULE.get(view, UNDER_RULE.key(number)) if is_cumulative else None
+    if under is None:
+        return run_stored(view, ctx.registry, inner, raw)
+    try:
+        amount = sum_amounts(read_template(ctx, raw, 1))
+        assert amount is not None, "a program under a rule states every amount"
+        check_room(ctx, account, under, amount)
+    except CallFailed as failure:
+        return RunOutcome(int(failure.code), (), None, failure.reason)
+    outcome = run_stored(view, ctx.registry, inner, raw)
+    if outcome.code == Code.OK:
+        add_use(ctx, account, under, amount)
+    return outcome

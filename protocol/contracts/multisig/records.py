@@ -4,6 +4,7 @@ from typing import Annotated, Final, TypeAlias
 
 from protocol.contracts import auth
 from protocol.contracts.stored import program_table
+from protocol.money import SECONDS_PER_DAY
 from protocol.params import PENDING_APPROVALS_MAX, PENDING_DELAY_SECONDS_MAX
 from protocol.types import Address, ContractId
 from protocol.vm.keys import data_key, uint_key
@@ -16,6 +17,9 @@ from protocol.vm.view import View
 ID: Final = ContractId(21)
 TIERS_MAX: Final = 4
 """Rules of one account for one method."""
+CUMULATIVE_VERSION: Final = 2
+"""From this version on, a rule limits the sum of a period, and an approver meets at most one leaf."""
+RULE_PERIOD_SECONDS: Final = 30 * SECONDS_PER_DAY
 
 
 class PendingState(Choice):
@@ -79,6 +83,13 @@ class UnderRule(Record):
     tier: Tier
 
 
+class Used(Record):
+    """What a tier has approved in its current period."""
+
+    since: Annotated[Time, "start of the period"]
+    amount: Amount
+
+
 class Counter(Record):
     """Number of the newest pending program."""
 
@@ -102,6 +113,7 @@ RULES: Final = Table(
     Rule,
 )
 UNDER_RULE: Final = Table(ID, 7, "under_rule", (uint_key("pending", 48),), UnderRule)
+USED: Final = Table(ID, 8, "used", RULES.key_fields, Used)
 COUNTER: Final = Table(ID, 5, "counter", (), Counter)
 
 

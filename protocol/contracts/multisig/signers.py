@@ -3,9 +3,11 @@
 from protocol.contracts import auth, policies
 from protocol.contracts.advisers import check_may_act
 from protocol.contracts.multisig.errors import MultisigError
-from protocol.contracts.multisig.records import RULES, UNDER_RULE, Rule, UnderRule
+from protocol.contracts.multisig.records import CUMULATIVE_VERSION, ID, RULES, UNDER_RULE, Rule, UnderRule
+from protocol.contracts.multisig.rule_limits import compute_room, sum_amounts
 from protocol.contracts.policies import AccountLeaf, KeyLeaf, Policy, RoleLeaf
 from protocol.contracts.restrictions import find_account_of_key
+from protocol.contracts.separate_signers import SignerLeaf, is_met_separately
 from protocol.errors import Code
 from protocol.types import Address
 from protocol.vm.context import Context, fail
@@ -33,25 +35,21 @@ def find_rule(view: View, number: int, account: Address) -> Rule | None:
     return RULES.get(view, RULES.key(account, under.contract, under.method, under.tier))
 
 
-def match_rule(view: View, account: Address, template: Template) -> tuple[UnderRule, Rule] | None:
+def match_rule(ctx: Context, account: Address, template: Template) -> tuple[UnderRule, Rule] | None:
     """Find the rule for a program that calls one method only, and says every amount."""
     calls = [step for step in template.program if isinstance(step, Call)]
     methods = dict.fromkeys([(step.contract.id, step.method.id) for step in calls])
     if len(methods) != 1:
         return None
-    amounts = [
-        value
-        for step in calls
-        for field, value in zip(step.method.arguments, step.arguments, strict=True)
-        if "amount" in field.kind.name
-    ]
-    whole = [value for value in amounts if type(value) is int]
-    if len(whole) != len(amounts):
+    amount = sum_amounts(template)
+    if amount is None:
         return None
     ((contract, method),) = methods
-    for (*_, tier), rule in RULES.page_rows(view, account, contract, method):
-        if sum(whole) <= rule.most:
-            return UnderRule(contract, method, tier), rule
+    is_cumulative = ctx.contract.version >= CUMULATIVE_VERSION
+    for (*_, tier), rule in RULES.page_rows(ctx.view, account, contract, method):
+        under = UnderRule(contract, method, tier)
+        if amount <= (compute_room(ctx, account, under, rule.most) if is_cumulative else rule.most):
+            return under, rule
     return None
 
 
@@ -82,6 +80,12 @@ def _is_signer(registry: Registry, view: View, policy: Policy, address: Address)
 
 def is_met(registry: Registry, view: View, policy: Policy, approvals: tuple[Address, ...]) -> bool:
     """Return whether the approvals meet a policy."""
+
+    def list_signers(leaf: SignerLeaf) -> tuple[Address, ...]:
+        return tuple([one for one in approvals if _is_signer(registry, view, Policy(1, (leaf,)), one)])
+
+    if registry.by_id[ID].version >= CUMULATIVE_VERSION:
+        return is_met_separately(policy, list_signers)
     approved = dict.fromkeys(approvals)
     keys = dict.fromkeys([k for k in policies.list_keys(policy) if find_account_of_key(view, k) in approved])
 

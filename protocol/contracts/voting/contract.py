@@ -10,6 +10,7 @@ from protocol.contracts.voting import (
     dissent,
     elections,
     hearings,
+    issued_tokens,
     policies,
     priorities,
     proposals,
@@ -196,4 +197,13 @@ VERSION_2: Final = replace(
     ),
     events=(*CONTRACT.events, *event_types(secret_ballots.TokenAsked)),
     errors=(*CONTRACT.errors, *secret_records.SecretError.types()),
+)
+
+VERSION_3: Final = replace(
+    VERSION_2,
+    version=issued_tokens.ISSUED_VERSION,
+    doc="A secret vote needs at least two clerks, and fails unless every requested token was signed by all "
+    "of them at least 6 hours before its end.",
+    tables=(*VERSION_2.tables, issued_tokens.ISSUED),
+    errors=(*VERSION_2.errors, *issued_tokens.IssueError.types()),
 )

@@ -22,6 +22,7 @@ from protocol.contracts.voting.dissent import begin_leaving, carry_terms, freeze
 from protocol.contracts.voting.elections import CandidateId, ElectionTerms, open_election
 from protocol.contracts.voting.errors import VotingError
 from protocol.contracts.voting.hearings import check_hearing, keep_hearing
+from protocol.contracts.voting.issued_tokens import ISSUED, ISSUED_VERSION, Issued, have_clerks_failed
 from protocol.contracts.voting.policies import may_call
 from protocol.contracts.voting.priorities import OPTIONS_MAX, Credits, OptionName, open_priorities
 from protocol.contracts.voting.records import (
@@ -307,6 +308,8 @@ def _propose(
     number = _add(ctx, proposal, policy, program)
     if secrecy is not None:
         POLLS.put(view, POLLS.key(number), Poll(secrecy.clerks))
+        if ctx.contract.version >= ISSUED_VERSION:
+            ISSUED.put(view, ISSUED.key(number), Issued())
     freeze_terms(view, number, proposal_type)
     keep_calls(view, number, calls)
     if policy.deposit:
@@ -444,8 +447,8 @@ def close(ctx: Context, proposal: ProposalId) -> State:
         return _end(ctx, proposal, row, ProposalState.LAPSED)
     tally = get_tally(view, proposal).total
     state = _DECISIONS[decide(tally, row.electorate, get_threshold(view, policy, row))]
-    if (poll := find_poll(view, proposal)) and poll.ballots > poll.askers:
-        state = ProposalState.REJECTED  # Its clerks have added ballots.
+    if (poll := find_poll(view, proposal)) and have_clerks_failed(view, proposal, poll):
+        state = ProposalState.REJECTED
     if state != ProposalState.PASSED:
         return _end(ctx, proposal, row, state)
     ready = now + policy.timelock

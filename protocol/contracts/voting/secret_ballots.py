@@ -18,6 +18,7 @@ from protocol.contracts.members.records import MemberId, get_by_account
 from protocol.contracts.voting import secret_records as s
 from protocol.contracts.voting.elections import add_papers, find_election, read_paper
 from protocol.contracts.voting.errors import VotingError
+from protocol.contracts.voting.issued_tokens import add_issued, check_enough_clerks
 from protocol.contracts.voting.records import (
     ID,
     ProposalId,
@@ -106,6 +107,7 @@ def ask_token(
     check_open(row, now)
     if now >= row.ends - s.TOKENS_END_SECONDS:
         fail(SecretError.TOKENS_ENDED, "voting.ends", row.ends - s.TOKENS_END_SECONDS, now)
+    check_enough_clerks(view, proposal, poll)
     member, _ = get_by_account(view, account)
     find_weight(view, get_frozen(view, proposal), row, member)
     if s.ASKERS.get(view, s.ASKERS.key(proposal, member)) is not None:
@@ -132,7 +134,8 @@ def sign_tokens(
     """Sign pending tokens, as a clerk; returns how many were signed."""
     view = ctx.view
     clerks = s.get_poll(view, proposal).clerks
-    check_open(get_proposal(view, proposal), ctx.environment.time)
+    row, completed = get_proposal(view, proposal), 0
+    check_open(row, ctx.environment.time)
     place = next((place for place, one in enumerate(clerks) if one.account == account), None)
     if place is None:
         fail(SecretError.CLERK, "voting.clerk", None, account)
@@ -146,6 +149,8 @@ def sign_tokens(
         s.UNSIGNED.delete(view, key)
         s.SIGNATURES.put(view, s.SIGNATURES.key(proposal, one.member, place), s.BlindSignature(one.number))
         s.ASKERS.put(view, asker_key, s.Asker(asker.signed + 1))
+        completed += asker.signed + 1 == len(clerks)
+    add_issued(view, proposal, row, ctx.environment.time, completed)
     auth.refill_gas(view, account)
     return len(signatures)
 
@@ -162,6 +167,7 @@ def cast_secret(
     check_open(row, ctx.environment.time)
     if genesis_hash is None or ctx.actor is None:
         fail(VotingError.TOO_EARLY, "voting.founding")
+    check_enough_clerks(view, proposal, poll)
     if any(first.token >= second.token for first, second in pairwise(ballots)):
         fail(SecretError.TOKEN, "voting.tokens_ascend")
     new = [one for one in ballots if s.COUNTED.get(view, s.COUNTED.key(proposal, one.token)) is None]

@@ -15,6 +15,7 @@ from protocol.contracts.lending.records import LOAN_OFFICER
 from protocol.contracts.members import take_over as old_members
 from protocol.contracts.members.records import MemberKind, MemberStatus
 from protocol.contracts.open_book import Reserved, Span
+from protocol.contracts.opening_limits import NamedOffice
 from protocol.contracts.savings import take_over as old_savings
 from protocol.contracts.treasury.take_over import take_over_account
 from protocol.merkle.proof import list_root, prove_item
@@ -34,19 +35,33 @@ RESERVED = Reserved(members=Span(1, 100), accounts=Span(1, 100), loans=Span(1, 1
 
 
 class OldBook:
-    """Parts, and the trial balance that they make, debits above 0."""
+    """Parts, and the trial balance that they make, debits above 0.
+
+    Args:
+        contra: the part of a class's total that stands on its other side.
+    """
 
     def __init__(
-        self, *parts: Sequence[Value], totals: dict[int, int], reserved: Reserved = RESERVED
+        self,
+        *parts: Sequence[Value],
+        totals: dict[int, int],
+        reserved: Reserved = RESERVED,
+        contra: dict[int, int] | None = None,
     ) -> None:
         self.parts = [codec.encode(((), tuple(acted_by(NO_ACTOR, call) for call in part))) for part in parts]
         self.totals, self.reserved = totals, reserved
+        self.contra = contra or {}
+        given = (old_members.take_office.contract, old_members.take_office.id)
+        self.offices = tuple(NamedOffice(*call[3]) for part in parts for call in part if call[:2] == given)
 
-    def begin(self, day: int, until: int) -> Value:
-        totals = tuple(opening.ClassTotal(*pair) for pair in sorted(self.totals.items()))
-        return opening.begin.instruction(
-            list_root(self.parts), len(self.parts), COOP, day, totals, self.reserved, until
-        )
+    def begin(self, day: int, until: int, *offices: NamedOffice) -> Value:
+        lines = [(class_, net - self.contra.get(class_, 0)) for class_, net in self.totals.items()]
+        totals = tuple(opening.ClassTotal(*pair) for pair in sorted([*lines, *self.contra.items()]))
+        terms = (list_root(self.parts), len(self.parts), COOP, day, totals, self.reserved, until)
+        offices = offices or self.offices
+        if offices:
+            return opening.begin_with_offices.instruction(*terms, offices)
+        return opening.begin.instruction(*terms)
 
     def put(self, part: int, book: int = 1) -> Value:
         return opening.put.instruction(book, part, self.parts[part], prove_item(self.parts, part).path)

@@ -106,7 +106,7 @@ def test_a_sale_keeps_only_what_is_still_due(version: int, expected: int) -> Non
     go_late(bank, 35)
     bank.pay(ALICE, 1, 16_000)
     bank.do(BOB, security.bid(BOB, loan=1, piece=1, price_most=200_000))
-    assert bank.do(BOB, lending.collect(loan=1)) == (expected,)
+    assert bank.do(ALICE, lending.collect(loan=1)) == (expected,)
 
 
 @by_version(0, 16_324)

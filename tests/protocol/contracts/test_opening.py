@@ -92,7 +92,8 @@ PARTS = (
         take_office.instruction(BOB.address, "auditor", 0),
     ),
 )
-BOOK = OldBook(*PARTS, totals=TOTALS)
+DEPRECIATION = {1510: -12_000}
+BOOK = OldBook(*PARTS, totals=TOTALS, contra=DEPRECIATION)
 """Shares outside the limits of their class, a deposit below the minimum, and two who stand for each other."""
 
 
@@ -322,10 +323,21 @@ def test_a_chain_needs_all_second_versions_first() -> None:
 def test_one_unit_in_another_class_is_found(world: Newcomer, wrong: dict[int, int]) -> None:
     unbalanced = OldBook(*PARTS, totals=TOTALS | {2020: -299_999})
     assert world.code(COUNCIL, unbalanced.begin(CUT_OVER, world.time + DAY)) == OpeningError.TOTALS
-    world.begin(OldBook(*PARTS, totals=TOTALS | wrong))
+    world.take(opening.CONTRACT)  # Version 1 compares the totals only at the end.
+    book = OldBook(*PARTS, totals=TOTALS | wrong)
+    book.offices = ()
+    world.begin(book)
+    world.take(opening.VERSION_2)  # A book keeps the rules under which it was begun.
     world.put(BOOK, 0, 1, 2, 3)
     receipt = world.failed(world.tx(opening.finish.instruction(1), actors=(SENDER,)))
     assert (receipt.code, receipt.reason.actual) == (OpeningError.TOTALS, min(wrong))
+
+
+def test_a_book_that_brings_less_than_its_totals_is_not_finished(world: Newcomer) -> None:
+    world.begin(OldBook(*PARTS, totals=TOTALS | {1410: 1, 3050: -26_416}, contra=DEPRECIATION))
+    world.put(BOOK, 0, 1, 2, 3)
+    receipt = world.failed(world.tx(opening.finish.instruction(1), actors=(SENDER,)))
+    assert (receipt.code, receipt.reason.actual) == (OpeningError.TOTALS, 1410)
 
 
 ONE = member(1, ALICE)
@@ -447,7 +459,7 @@ def test_a_book_stops_when_its_time_is_over_and_can_be_resumed(world: Newcomer) 
 
 
 def test_another_book_brings_the_rest_of_one_that_stopped(world: Newcomer) -> None:
-    half = OldBook((ONE, deposit(1, 1, 5)), (member(1, BOB),), totals={})
+    half = OldBook((ONE, deposit(1, 1, 5)), (member(1, BOB),), totals={1020: 5, 2020: -5})
     world.begin(half)
     world.put(half, 0)
     world.do(COUNCIL, opening.stop.instruction(1))

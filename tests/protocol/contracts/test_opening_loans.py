@@ -133,7 +133,9 @@ def test_a_member_stands_for_a_limited_number_of_loans(count: int, code: int) ->
     world = Newcomer(None, CUT_OVER)
     stands = (OldGuarantee(4, None, 0),)
     loans = [loan(n + 1, n % 3 + 1, ROWS[:1], guarantees=stands) for n in range(count)]
-    book = OldBook((*PEOPLE, member(4, OFFICER), *loans), totals={})
+    book = OldBook(
+        (*PEOPLE, member(4, OFFICER), *loans), totals={1110: count * ROWS[0][1], 3050: -count * ROWS[0][1]}
+    )
     world.begin(book)
     assert world.run(world.tx(book.put(0), actors=(SENDER,), gas=2_000_000)).receipts[0].code == code
 

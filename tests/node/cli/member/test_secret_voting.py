@@ -73,6 +73,11 @@ def cast_what_goes(village: Village, seconds: int) -> list[SignedTransaction]:
     return sent
 
 
+def serve_as_clerks(village: Village) -> None:
+    for clerk in ("eve", "fay"):
+        village.ok(f"--as {clerk} -y vote clerk 1")
+
+
 def seconds_left(village: Village) -> int:
     return village.gateway.call("gov_get", proposal=1)["ends"] - village.chain.executor.head.time_ms // 1_000
 
@@ -125,7 +130,7 @@ def test_nothing_on_a_node_joins_a_ballot_to_its_asker(
     village: Village, voters: int, capfd: pytest.CaptureFixture[str]
 ) -> None:
     chain, call = village.chain, village.gateway.call
-    village.ok(RECALL), village.ok("--as eve -y vote clerk 1")
+    village.ok(RECALL), serve_as_clerks(village)
     village.advance(3 * DAY)
     moduli = [int(one["modulus"], 16) for one in call("voting_poll", proposal=1)["value"]["clerks"]]
     names = list(enumerate(demo_coop.NAMES[:voters], 1))
@@ -137,7 +142,7 @@ def test_nothing_on_a_node_joins_a_ballot_to_its_asker(
         for (_, name), one in zip(names, kept, strict=True)
     ]
     village.daemon.commit(*asks)
-    village.ok("--as eve -y vote clerk 1")
+    serve_as_clerks(village)
     cast_what_goes(village, 1)
     secrets = []
     for one in kept:  # In the order of asking: the worst case.
@@ -151,7 +156,7 @@ def test_nothing_on_a_node_joins_a_ballot_to_its_asker(
     assert asks[0].raw in before and not any(one in before for one in secrets)
     sent = cast_what_goes(village, HOUR_SECONDS)
     raw, node = b"".join(one.raw for one in sent), address_of_key(chain.operators[0].node_key.public_key)
-    assert {one.tx.actors for one in sent} == {(node,)} and len(sent) == -(-voters // 60)
+    assert {one.tx.actors for one in sent} == {(node,)} and len(sent) == -(-voters // 30)
     assert sorted(kept, key=lambda one: raw.index(one.token)) == sorted(kept, key=lambda one: one.token)
     logged = "".join(capfd.readouterr())
     assert not any(one.hex()[:16] in logged for one in secrets) and not list(Path("ballots").iterdir())
@@ -160,9 +165,14 @@ def test_nothing_on_a_node_joins_a_ballot_to_its_asker(
 
 
 def test_an_empty_box_sleeps_and_its_first_ballot_waits_for_the_full_hour(village: Village) -> None:
-    village.ok(RECALL), village.ok("--as eve -y vote clerk 1")
+    village.ok(RECALL), serve_as_clerks(village)
     village.advance(3 * DAY)
-    for line in ("ada -y vote secret 1 yes", "eve -y vote clerk 1", "ada vote secret 1"):
+    for line in (
+        "ada -y vote secret 1 yes",
+        "eve -y vote clerk 1",
+        "fay -y vote clerk 1",
+        "ada vote secret 1",
+    ):
         village.ok(f"--as {line}")
     village.advance(seconds_left(village) - DAY // 2)
     chain, (file,) = village.chain, Path("ballots").iterdir()
@@ -193,10 +203,18 @@ def test_an_empty_box_sleeps_and_its_first_ballot_waits_for_the_full_hour(villag
     assert sent == [2 * HOUR_SECONDS, 2 * HOUR_SECONDS + RETRY_SECONDS]
 
 
-def test_bytes_that_are_no_ballot_are_refused(village: Village) -> None:
+def test_a_voter_is_told_that_a_second_clerk_is_missing(village: Village) -> None:
     village.ok(RECALL), village.ok("--as eve -y vote clerk 1")
     village.advance(3 * DAY)
-    forged = (1, (bytes(32), (1,), (random.Random(1).randbytes(256),)))
+    assert "needs at least two clerks" in village("--as ada -y vote secret 1 yes").text
+    village.ok("--as fay -y vote clerk 1")
+    village.ok("--as ada -y vote secret 1 yes")
+
+
+def test_bytes_that_are_no_ballot_are_refused(village: Village) -> None:
+    village.ok(RECALL), serve_as_clerks(village)
+    village.advance(3 * DAY)
+    forged = (1, (bytes(32), (1,), (random.Random(1).randbytes(256),) * 2))
     for value, slug in (
         (forged, "voting.token"),
         ((2, forged[1]), "voting.no_proposal"),

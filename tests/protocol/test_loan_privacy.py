@@ -1,0 +1,64 @@
+"""A call on another member's loan tells the caller neither the borrower nor any figure of the loan."""
+
+import pytest
+
+from protocol.contracts.lending.errors import PrivacyError
+from protocol.contracts.lending.events import PaidByOutsider, Repaid
+from protocol.contracts.lending.privacy import OUTSIDER_PAYMENT_GAS
+from tests.protocol.founded import DAY, c, staffed
+
+LOAN, ROWS = 1, 6
+
+
+def lend(form, shares=5):
+    """Return a co-op, a member who has borrowed so many share prices, and another member."""
+    coop = staffed(form=form)
+    borrower, other = coop.members[20:22]
+    coop.do(borrower, c("savings.open", borrower, 1, 5 * coop.share))
+    coop.wait(190 * DAY)
+    coop.do(borrower, c("lending.apply", borrower, 1, shares * coop.share, ROWS, 100 * coop.share, "seeds"))
+    for one in coop.committee:
+        if coop.ask("lending", "decision", LOAN) is None:
+            coop.do(one, c("lending.approve", LOAN))
+    offer = coop.ask("lending", "offer", LOAN, coop.today)
+    coop.do(borrower, c("lending.accept", borrower, LOAN, offer.terms_hash, offer.annual_ppm))
+    return coop, borrower, other
+
+
+def owed(coop):
+    return coop.ask("lending", "state", LOAN).payoff
+
+
+@pytest.mark.parametrize("form", [1, 2])
+def test_a_payer_learns_neither_borrower_nor_balance(form):
+    coop, borrower, payer = lend(form)
+    before = owed(coop)
+    receipt = coop.send(payer, c("lending.repay", payer, LOAN, 1))
+    assert owed(coop) == before - 1
+    if form == 1:
+        (repaid,) = Repaid.find_all(receipt.events)
+        assert (repaid.member, repaid.left, receipt.results) == (
+            coop.number[borrower],
+            before - 1,
+            (before - 1,),
+        )
+    else:
+        assert receipt.results == (0,) and len(receipt.events) == 1
+        assert list(PaidByOutsider.find_all(receipt.events)) == [PaidByOutsider(LOAN, 1)]
+    assert coop.do(borrower, c("lending.repay", borrower, LOAN, 1)) == before - 2
+
+
+def test_gas_does_not_show_whether_a_payment_has_closed_the_loan():
+    receipts = []
+    for shares in (5, 7):
+        coop, _, payer = lend(2, shares)
+        receipts.append(coop.send(payer, c("lending.repay", payer, LOAN, 6 * coop.share)))
+    assert all(one.is_ok for one in receipts) and receipts[0].gas == receipts[1].gas > OUTSIDER_PAYMENT_GAS
+
+
+def test_every_other_method_of_a_loan_refuses_an_outsider_first():
+    coop, _, other = lend(2)
+    calls = [c(f"lending.{name}", LOAN) for name in ("decide", "approve", "reject", "reschedule", "collect")]
+    calls += [c(f"lending.{name}", other, LOAN) for name in ("withdraw", "refund")]
+    calls += [c(f"lending.{name}", other, LOAN, 6) for name in ("pay_due", "recover", "ask_plan")]
+    assert {coop.send(other, call).code for call in calls} == {PrivacyError.NOT_CONCERNED}

@@ -5,7 +5,7 @@ its owner has. When they are as many as decide, they sign one transaction. When 
 proposes the call on the chain, and the others approve it there: no key ever travels.
 """
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
@@ -151,13 +151,13 @@ def send_call(
     return submit_call(account, call).json
 
 
-def submit_call(account: Account, *calls: Value) -> Receipt:
+def submit_call(account: Account, *calls: Value, cosigners: Sequence[Account] = ()) -> Receipt:
     """Submit an operator's calls without a simulation. They use free gas only, since nobody is shown a fee.
 
     Raises:
         Refused, OutcomeUnknown: as `Prepared.submit`.
     """
-    prepared = account.prepare(*calls, gas_limit=GAS_LIMIT)
+    prepared = account.prepare(*calls, gas_limit=GAS_LIMIT, cosigners=cosigners)
     prepared.terms = GasTerms(0, GAS_LIMIT)
     return prepared.submit()
 

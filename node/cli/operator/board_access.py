@@ -1,13 +1,15 @@
-"""Sign and send a call for the board: as the board's account, or as one who holds the office."""
+"""Sign and send a call for the board: by a resolution, or without internal control as any director."""
 
 from contextlib import closing
 from pathlib import Path
 from typing import Any
 
-from node.cli.operator.board_signing import load_council, send_as_council
+from node.cli.operator.board_signing import load_board, load_council, send_as_council
 from node.cli.operator.target_node import BOARD_FILE, TargetNode
 from node.cli.operator.wallet_keys import open_wallet_key
 from node.client.board import BoardSigner, read_council, send_call
+from node.client.client import trust_gateway
+from node.client.resolutions import fetch_sitting_board
 from node.common.parsing import find_name
 from node.store.store import Store
 from node.wallet.keyring import Keyring
@@ -26,6 +28,9 @@ def send_as_board(place: TargetNode, wallet: Path | None, key: str | None, call:
         Failure: there is no key, or the chain refuses.
     """
     client, genesis = place.client(), place.genesis
+    if fetch_sitting_board(trust_gateway(client, genesis)) is not None:
+        folder = wallet or (place.wallet if key else None)
+        return send_as_council(client, genesis, load_board(place, folder, key, role=BOARD), call)
     if wallet is None and key is None and (place.board / BOARD_FILE).exists():
         address = format_address(read_council(place.board).address, choose_hrp(genesis.is_dev))
         if BOARD in client.call("auth_roles", address=address)["value"]:

@@ -1,9 +1,11 @@
 """Sign a call at the operator's terminal: with the board's keys, a node key or a wallet's key."""
 
+from collections.abc import Iterable
 from dataclasses import replace
 from pathlib import Path
-from typing import Any
+from typing import Any, TypeAlias
 
+from node.cli.operator.target_node import BOARD_FILE, TargetNode
 from node.cli.session import session, tr
 from node.client.board import (
     APPROVAL_SECONDS,
@@ -12,14 +14,68 @@ from node.client.board import (
     read_council,
     submit_as_board,
 )
-from node.client.client import trust_gateway
+from node.client.client import Client, trust_gateway
+from node.client.profile import Profile
+from node.client.resolutions import (
+    Filed,
+    Voters,
+    fetch_sitting_board,
+    file_resolution,
+    find_voters,
+    submit_resolution,
+)
 from node.client.rpc import RpcClient
 from node.common.failure import Exit, Failure
 from node.common.i18n.message import _
 from node.wallet.keyring import Keyring
+from protocol.addresses import choose_hrp, format_address
 from protocol.chain.genesis import Genesis
 from protocol.codec import Value
+from protocol.contracts.controls.requests import OPEN_SECONDS
+from protocol.contracts.registry.records import COUNCIL
 from protocol.crypto import SecretKey
+from protocol.money import SECONDS_PER_DAY
+
+BoardKeys: TypeAlias = BoardSigner | Voters
+"""The keys on this machine that sign for the board: those of its account, or those of its members."""
+
+
+def load_board(
+    place: TargetNode, folder: Path | None, key: str | None = None, role: str = COUNCIL
+) -> BoardKeys:
+    """Find the keys that count for the board today, in a folder with the board's account or in a wallet.
+
+    Args:
+        key: under internal control, only the key of this name signs.
+        role: which the call asks for. Directors have both, but a founding account may be only the council.
+
+    Raises:
+        Failure: there is none.
+    """
+    client = trust_gateway(place.client(), place.genesis)
+    board = fetch_sitting_board(client, role)
+    if board is None:
+        return load_council(folder or place.board)
+    folder = folder or (place.board if place.board.exists() else place.wallet)
+    has_account = board.do_founders_count and key is None and (folder / BOARD_FILE).exists()
+    if has_account and read_council(folder).is_complete:
+        return load_council(folder)
+    voters = find_voters(client, board, folder, key, open_key)
+    if voters is not None:
+        _note_keys(voters.names.values(), folder)
+        return voters
+    if board.do_founders_count:
+        return load_council(folder)
+    raise Failure(
+        _("Nothing was signed: none of the board's keys is here."),
+        _(
+            "only the sitting directors decide this, and {path} has no key of a director who is on duty.",
+            path=folder / "keys",
+        ),
+        _("specify a director's wallet: --board DIR"),
+        "E1112 tx.needs_signatures",
+        Exit.MORE_SIGNATURES,
+    )
 
 
 def load_council(home: Path) -> BoardSigner:
@@ -43,27 +99,64 @@ def load_council(home: Path) -> BoardSigner:
             Exit.MORE_SIGNATURES,
         )
     council = replace(council, names=council.names[: council.threshold])
-    session.terminal.note(
-        tr(
-            "Using the board's keys {names}, in {folder}:",
-            names=", ".join(council.names),
-            folder=home / "keys",
-        )
-    )
+    _note_keys(council.names, home)
     return council
 
 
-def send_as_council(rpc: RpcClient, genesis: Genesis, board: BoardSigner, call: Value) -> dict[str, Any]:
+def _note_keys(names: Iterable[str], folder: Path) -> None:
+    session.terminal.note(
+        tr("Using the board's keys {names}, in {folder}:", names=", ".join(names), folder=folder / "keys")
+    )
+
+
+def send_as_council(rpc: RpcClient, genesis: Genesis, board: BoardKeys, call: Value) -> dict[str, Any]:
     """Sign a call with enough of the board's keys, send it, and return the receipt.
 
-    With too few keys the call is proposed to the others, and the command ends with `Exit.MORE_SIGNATURES`.
+    With too few keys the call is filed or proposed for the others, and the command ends with
+    `Exit.MORE_SIGNATURES`.
 
     Raises:
         Failure: refused, or the outcome is unknown.
     """
-    client, board = trust_gateway(rpc, genesis), replace(board, open_key=open_key)
-    if board.is_complete:
-        return submit_as_board(client, board, call).json
+    client = trust_gateway(rpc, genesis)
+    if isinstance(board, Voters):
+        if board.is_complete:
+            return submit_resolution(client, board, call).json
+        filed = file_resolution(client, board, call)
+        _show_filed(filed, board.folder, choose_hrp(genesis.is_dev))
+    else:
+        board = replace(board, open_key=open_key)
+        if board.is_complete:
+            return submit_as_board(client, board, call).json
+        _propose(client, board, call)
+    raise SystemExit(Exit.MORE_SIGNATURES)
+
+
+def _show_filed(filed: Filed, folder: Path, hrp: str) -> None:
+    receipt, request, missing, eligible = filed
+    addresses = [format_address(one, hrp) for one in eligible]
+    names = {address: name for name, address in Profile(folder).contacts().items()}
+    session.terminal.show(
+        {
+            "id": receipt.json["id"],
+            "height": receipt.height,
+            "request": request,
+            "approvalsMissing": missing,
+            "eligible": addresses,
+        },
+        tr(
+            "Filed as request {request}; nothing has changed yet. It needs {missing} more of these to "
+            "approve "
+            "within {days} days:\n{people}\nEach of them runs: coop approvals approve {request}",
+            request=request,
+            missing=missing,
+            days=OPEN_SECONDS // SECONDS_PER_DAY,
+            people="\n".join(f"  {address}  {names.get(address, '')}".rstrip() for address in addresses),
+        ),
+    )
+
+
+def _propose(client: Client, board: BoardSigner, call: Value) -> None:
     receipt, pending, name = propose_as_board(client, board, call)
     others = board.threshold - 1
     session.terminal.show(
@@ -78,7 +171,6 @@ def send_as_council(rpc: RpcClient, genesis: Genesis, board: BoardSigner, call: 
             days=APPROVAL_SECONDS // 86400,
         ),
     )
-    raise SystemExit(Exit.MORE_SIGNATURES)
 
 
 def open_key(ring: Keyring, name: str) -> SecretKey:

@@ -11,7 +11,7 @@ from typing import Annotated, Any, Final, Literal
 
 from cyclopts import App, Parameter
 
-from node.cli.operator.board_signing import load_council, send_as_council
+from node.cli.operator.board_signing import load_board, send_as_council
 from node.cli.operator.target_node import TargetNode, find_place
 from node.cli.session import session, tr
 from node.client.next_epoch import (
@@ -115,7 +115,7 @@ def decide(
     Raises:
         Failure: refused, the keys are not here, or the outcome is unknown.
     """
-    council = load_council(board or place.board)
+    council = load_board(place, board)
     was, names = answer["epoch"]["protocol"].upper(), ", ".join(one["operator"] for one in chosen)
     session.terminal.note(
         tr(
@@ -202,7 +202,7 @@ def migrate_cancel(*, board: Path | None = None) -> None:
             _("see: coopd consensus status"),
             "registry.no_change",
         )
-    council = load_council(board or place.board)
+    council = load_board(place, board)
     session.terminal.note(
         tr(
             "Cancel the change to {engine} that is scheduled for the seal at block {seal:,}, {left}",

@@ -8,7 +8,7 @@ from typing import Annotated, Any
 
 from cyclopts import App, Parameter
 
-from node.cli.operator.board_signing import load_council, send_as_council
+from node.cli.operator.board_signing import load_board, send_as_council
 from node.cli.operator.target_node import client_of, find_place, read_passphrase
 from node.cli.session import session, tr
 from node.client.board import send_call
@@ -100,7 +100,7 @@ def contract_decide(number: int, version: int, /, *, from_height: int = 0, board
     fingerprint, package = bytes(32), ""
     if version:
         fingerprint, package = _find(place.configs[0].plugins, number, version)
-    council = load_council(board or place.board)
+    council = load_board(place, board)
     session.terminal.confirm(
         _(
             "Approve version {version} of contract {number}: sign on behalf of the board and send?",
@@ -133,7 +133,7 @@ def contract_cancel(number: int, /, *, board: Path | None = None) -> None:
         board: Directory of the board's keys.
     """
     place = find_place()
-    council = load_council(board or place.board)
+    council = load_board(place, board)
     session.terminal.confirm(
         _(
             "Cancel the approved version of contract {number}: sign on behalf of the board and send?",

@@ -9,10 +9,11 @@ from node.backoffice.importer.chain_facts import fetch_facts
 from node.backoffice.terms.form import LIKE, BadTerms, describe_problems, read_terms, write_terms
 from node.backoffice.terms.products import LOAN, SAVINGS
 from node.backoffice.terms.toml_writer import format_table
-from node.cli.operator.board_signing import load_council, send_as_council
+from node.cli.operator.board_signing import load_board, send_as_council
 from node.cli.operator.import_options import open_chain
 from node.cli.operator.target_node import find_place
 from node.cli.session import session
+from node.client.board import BoardSigner
 from node.common.failure import Exit, Failure
 from node.common.i18n.message import Message, _
 from node.common.i18n.shared_messages import SIGN_AS_COUNCIL
@@ -38,12 +39,11 @@ def product(
     coop = facts.make_coop()
     if fold_name(name) in map(fold_name, facts.loans if kind is LOAN else facts.savings):
         raise _refused(_("the co-op already has a product named {name}.", name=name))
-    council = load_council(board or place.board)
+    council = load_board(place, board)
+    is_alone = isinstance(council, BoardSigner) and council.size == 1
     table = {"name": name, "rate": rate} | ({LIKE: like} if like else {})
     try:
-        terms = read_terms(
-            kind, table | ({"approvals": 1} if kind is LOAN and council.size == 1 else {}), coop
-        )
+        terms = read_terms(kind, table | ({"approvals": 1} if kind is LOAN and is_alone else {}), coop)
     except BadTerms as bad:
         raise _refused(describe_problems(bad.problems)) from None
     text = format_table(kind, write_terms(kind, terms.arguments, coop), f"[[{section}]]", terminal.translate)

@@ -8,7 +8,7 @@ from typing import Any
 
 from cyclopts import App
 
-from node.cli.operator.board_signing import load_council, send_as_council
+from node.cli.operator.board_signing import load_board, send_as_council
 from node.cli.operator.target_node import find_place
 from node.cli.session import session, tr
 from node.common.failure import Exit, Failure
@@ -50,7 +50,7 @@ def params_set(name: str, value: int, /, *, from_height: int = 0, board: Path | 
     place = find_place()
     client = place.client()
     row = find_row(_fetch_parameters(), name)
-    council = load_council(board or place.board)
+    council = load_board(place, board)
     session.terminal.note(
         tr(
             "Change {name} from {old} to {value} {unit}",

@@ -6,20 +6,21 @@ from typing import Annotated, Any, Final, Literal
 from cyclopts import App, Parameter
 
 from node.cli.operator.board_signing import open_key
+from node.cli.operator.target_node import find_place
 from node.cli.session import session, tr
-from node.client.board import read_council
 from node.common.config import Config, load
 from node.common.files import write_whole
 from node.common.i18n.columns import pad
 from node.common.i18n.message import _
 from node.daemon.admin.restart import (
     apply_restart,
-    check_can_sign,
     describe_restart,
+    list_signing_keys,
     propose_restart,
     read_restart,
     sign_restart,
 )
+from node.wallet.keyring import Keyring
 from protocol.chain.restart import (
     Restart,
 )
@@ -53,7 +54,7 @@ def propose(
     *,
     engine: Literal["raft", "bft"],
     keep: Annotated[tuple[str, ...], Parameter(negative=())],
-    board: Path,
+    board: Path | None = None,
 ) -> None:
     """Write an unsigned restart record that follows this stopped node's latest block.
 
@@ -61,9 +62,11 @@ def propose(
         file: File to write the restart record to.
         engine: raft or bft.
         keep: Operator from the current epoch that continues as a validator; may be repeated.
-        board: Directory of the board's account.
+        board: Directory of the board's account; not needed once the founders have handed over to directors.
     """
-    restart, promises = propose_restart(read_council(board), _config(), EngineKind[engine.upper()], keep)
+    restart, promises = propose_restart(
+        board or find_place().board, _config(), EngineKind[engine.upper()], keep
+    )
     for promise in promises:
         session.terminal.note(tr("Warning: {promise}", promise=promise))
     file.write_bytes(restart.encode())
@@ -85,11 +88,11 @@ def sign(file: Path, /, *, board: Path) -> None:
         file: Restart record file; the signatures are added to it.
         board: Directory of the board's keys.
     """
-    council, restart = read_council(board), read_restart(file)
-    check_can_sign(restart, council, board)
+    restart = read_restart(file)
+    names = list_signing_keys(restart, board)
     session.terminal.note("\n".join(_lines(describe_restart(restart))))
     session.terminal.confirm(_("Sign only if the co-operative has decided on this restart. Sign it?"))
-    restart = sign_restart(restart, [open_key(council.ring, name) for name in council.names])
+    restart = sign_restart(restart, [open_key(Keyring(board / "keys"), name) for name in names])
     write_whole(file, restart.encode())
     _show(
         restart,

@@ -8,7 +8,7 @@ from typing import Annotated, Any
 
 from cyclopts import Parameter
 
-from node.cli.operator.board_signing import load_council, send_as_council
+from node.cli.operator.board_signing import load_board, send_as_council
 from node.cli.operator.target_node import find_place, open_node
 from node.cli.session import session, tr
 from node.common.errors import OperationError
@@ -86,7 +86,7 @@ def validator_lift(operator: str, /, *, board: Path | None = None) -> None:
             _("see: coopd validator evidence"),
             "registry.not_suspended",
         )
-    council = load_council(board or place.board)
+    council = load_board(place, board)
     session.terminal.note("\n".join(evidence_lines(answer)))
     session.terminal.confirm(
         _("Reinstate {operator} for future epochs: sign on behalf of the board and send?", operator=operator)

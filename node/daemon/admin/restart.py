@@ -11,17 +11,20 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
-from node.client.board import BoardSigner
+from node.client.board import read_council
 from node.common.config import Config
 from node.common.errors import OperationError
 from node.common.i18n.message import Message, _
 from node.common.i18n.shared_messages import SENTENCE
 from node.common.i18n.translation import as_message
 from node.common.log import get_logger
+from node.daemon.admin.ratification import find_officers, is_ratified, make_directors_policy
 from node.daemon.consensus.consensus_keys import OwnKeys
 from node.daemon.consensus.signer import SignKind, load_newest_height
 from node.store.bootstrap import open_store
 from node.store.store import Store
+from node.wallet.home import find_account
+from node.wallet.keyring import Keyring
 from protocol import crypto
 from protocol.chain.block import decode_block
 from protocol.chain.restart import (
@@ -34,18 +37,21 @@ from protocol.chain.restart import (
 )
 from protocol.chain.transaction import decode_signed
 from protocol.chain.validators import EngineKind, read_epoch
+from protocol.codec import Value
 from protocol.consensus.safety import RaftSafety, decode_safety
-from protocol.contracts import auth, policies
-from protocol.contracts.policies import read_policy
-from protocol.contracts.registry.records import COUNCIL
+from protocol.contracts import policies
+from protocol.contracts.policies import AccountLeaf, Policy, address_of_key, compute_address, read_policy
 from protocol.errors import Rejected
 from protocol.vm.view import View
 
 
 def propose_restart(
-    council: BoardSigner, config: Config, engine: EngineKind, keep: tuple[str, ...]
+    board: Path, config: Config, engine: EngineKind, keep: tuple[str, ...]
 ) -> tuple[Restart, list[Message]]:
     """Return an unsigned restart after this node's latest block, and the warnings of `find_promises`.
+
+    Args:
+        board: the directory of the board's account, which is not needed once directors decide.
 
     Raises:
         OperationError: `restart.refused`, or the node is running.
@@ -62,29 +68,58 @@ def propose_restart(
             raise _refused(_("an operator that is to remain is not a current validator."))
         check_restart(header, previous, record)
         promises = find_promises(config, store)
+        with store.view() as rows:
+            policy = _choose_policy(View(rows), board)
     finally:
         store.close()
-    return Restart(header, certificate, record, council.address, council.policy), promises
+    return Restart(header, certificate, record, compute_address(policy), policy), promises
 
 
-def check_can_sign(restart: Restart, council: BoardSigner, board: Path) -> None:
-    """Check that the directory `board` has a key of the board that a restart names.
+def _choose_policy(state: View, board: Path) -> Value:
+    """Return who is asked to sign: the directors, or the founding account while it counts."""
+    officers = find_officers(state)
+    if officers is None:
+        return read_council(board).policy
+    if not officers.state.is_handed_over:
+        has_directors = bool(officers.directors) and not officers.count_missing_votes(officers.directors, ())
+        if (board / "account.json").exists() or not has_directors:
+            return read_council(board).policy
+    if officers.count_missing_votes(officers.list_voters(()), ()):
+        raise _refused(_("too few directors are in office to ratify it."))
+    return make_directors_policy(state, officers)
+
+
+def list_signing_keys(restart: Restart, board: Path) -> list[str]:
+    """List the names of the keys in the directory `board` that a restart asks to sign.
 
     Raises:
         OperationError: `restart.no_key`.
     """
-    if council.address != restart.council or not council.names:
+    policy, ring = read_policy(restart.policy), Keyring(board / "keys")
+    asked = _list_asked(policy) if compute_address(restart.policy) == restart.council else []
+    keys = {name: ring.entry(name).public_key for name in ring.names()}
+    names = [name for name, key in keys.items() if key in asked or find_account(board, key) in asked]
+    if not names:
         raise OperationError(
             "restart.no_key",
             _("Nothing was signed: none of the keys here belongs to the board named in the restart."),
             _(
                 "{count} of the {size} keys are in {path}.",
-                count=len(council.names),
-                size=council.size,
+                count=0,
+                size=len(policy.leaves),
                 path=board / "keys",
             ),
             _("specify the directory with the board's keys: --board DIR"),
         )
+    return names
+
+
+def _list_asked(policy: Policy) -> list[bytes]:
+    """List the keys and the accounts that the policy of a restart names."""
+    return [
+        *policies.list_keys(policy),
+        *[one.address for one in policy.leaves if isinstance(one, AccountLeaf)],
+    ]
 
 
 def sign_restart(restart: Restart, secrets: Iterable[crypto.SecretKey]) -> Restart:
@@ -136,12 +171,8 @@ def check_fits(restart: Restart, store: Store) -> None:
     try:
         check_restart(header, store.epoch_at(head.height + 1), restart.record)
         check_signatures(restart)
-        keys = tuple((0, key) for key, _ in restart.signatures)
         with store.view() as rows:
-            state = View(rows)
-            # What the state holds goes before: it counts as of the last block, changed keys included.
-            auth.check_actors(state, (restart.council,), keys, ((0, restart.policy),))
-            if not auth.holds_role(state, restart.council, COUNCIL):
+            if not is_ratified(View(rows), restart):
                 raise _refused(_("it was not signed by the board."))
     except Rejected as refusal:
         raise _refused(SENTENCE(text=as_message(refusal.detail))) from refusal
@@ -203,12 +234,14 @@ def read_restart(file: Path) -> Restart:
 
 
 def describe_restart(restart: Restart) -> dict[str, Any]:
-    """Say what a restart says and who signed it, by the first policy of the council; the state's counts."""
+    """Say what a restart says and who signed it, by the policy in the file; the state has the last word."""
     header, record, digest = restart.header, restart.record, restart.compute_digest()
     policy = policies.read_policy(restart.policy)
-    keys = policies.list_keys(policy)
+    asked = _list_asked(policy)
     sound = {key for key, signature in restart.signatures if crypto.verify(key, digest, signature)}
-    is_met = policies.is_met(policy, sound, frozenset(), lambda role: False)
+    accounts = {address_of_key(key) for key in sound}
+    is_met = policies.is_met(policy, sound, accounts, lambda role: False)
+    signed = {*sound, *accounts}.intersection(asked)
     return {
         "hash": "0x" + record.compute_hash().hex(),
         "height": header.height,
@@ -218,9 +251,9 @@ def describe_restart(restart: Restart) -> dict[str, Any]:
         "protocol": record.engine.name.lower(),
         "validators": [validator.operator for validator in record.validators],
         "threshold": policy.threshold,
-        "signed": [key.hex() for key in keys if key in sound],
-        "missing": [key.hex() for key in keys if key not in sound],
-        "unsound": [key.hex() for key, _ in restart.signatures if key not in sound or key not in keys],
+        "signed": [one.hex() for one in asked if one in signed],
+        "missing": [one.hex() for one in asked if one not in signed],
+        "unsound": [key.hex() for key, _ in restart.signatures if not signed & {key, address_of_key(key)}],
         "ratified": is_met,
     }
 

@@ -26,6 +26,11 @@ UNREACHABLE: Final = 255
 """As a count of missing approvals: no number of them would do."""
 
 
+def count_least_directors(threshold: int) -> int:
+    """Count the directors who must sit to take over from a founding account with this threshold."""
+    return 3 if threshold > 2 else 2
+
+
 class FoundingAccount:
     """An account with the role of the council, and the people who sign for it."""
 
@@ -153,7 +158,7 @@ class Officers:
     # --- the hand-over
 
     def _can_take_over(self) -> bool:
-        least = 3 if any(account.threshold > 2 for account in self.founding) else 2
+        least = count_least_directors(max([account.threshold for account in self.founding], default=0))
         return self.state.is_handed_over or len(self.directors) >= least
 
     def note_resolution(self, signers: Sequence[Address], parties: Sequence[Address]) -> None:

@@ -92,6 +92,7 @@ def test_from_a_dropped_folder_to_loaded_books(laptop, tmp_path):
             answer_for_the_founder(wema)
             wema.click("Accounts and their general ledger accounts", "Skipped (8)")
             wema.see("1001 Cash at bank", "Members, row 43 A total")
+            wema.see("What members will pay", "LN2026/001 5,700.00 2026-12-13 2028-01-13 0 5,250.00 12 %")
             look(wema, "ready")
 
             wema.click("Build opening balances", "Start dry run")

@@ -20,6 +20,7 @@ from node.backoffice.importer.opening_balances import OpeningBook, has_book, is_
 from node.backoffice.importer.opening_summary import Holding, count_holdings
 from node.backoffice.importer.options import GivenOptions, resolve_options
 from node.backoffice.importer.parsing.answers_file import load_answers, read_answer, save_answers
+from node.backoffice.importer.parsing.loan_preview import LoanPreview, preview_loans
 from node.backoffice.importer.parsing.reader import read_books
 from node.backoffice.importer.parsing.result import ParseResult
 from node.backoffice.importer.parsing.result_summary import TotalLine, list_totals
@@ -65,6 +66,7 @@ class Read(NamedTuple):
     files: tuple[Upload, ...]
     reading: ParseResult
     totals: list[TotalLine]
+    previews: list[LoanPreview]
 
 
 class Made(NamedTuple):
@@ -208,7 +210,9 @@ class Workbench:
         self._last_read, files = None, list_uploads(self.folder)
         chain = self.destination.chain if isinstance(self.destination, Destination) else None
         reading = read_books(self.folder, resolve_options(self.folder, self._options, chain))
-        self._last_read = Read(files, reading, list_totals(reading))
+        self._last_read = Read(
+            files, reading, list_totals(reading), preview_loans(reading.loans, reading.given)
+        )
 
     def _keep(self, book: OpeningBook, files: tuple[Upload, ...] | None) -> None:
         self._made, self.decision = Made(files, book, to_hex(book.compute_root()), count_holdings(book)), None

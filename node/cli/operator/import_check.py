@@ -28,20 +28,31 @@ Settings = Annotated[tuple[str, ...], Parameter(negative=())]
 _EXITS: Final = {"ready": Exit.OK, "refused": Exit.REFUSED, "questions": Exit.QUESTIONS}
 
 
-def read(folder: Path, /, *, only: Only | None = None, private: bool = False, given: Given = None) -> int:
+def read(
+    folder: Path,
+    /,
+    *,
+    loan: Settings = (),
+    only: Only | None = None,
+    private: bool = False,
+    given: Given = None,
+) -> int:
     """Check the files from the previous system, and show totals, problems and questions. Nothing is written.
 
     The exit code is 0 if the files are ready, 1 if there are problems and 6 if there are open questions.
 
     Args:
         folder: Directory with the files as they were saved: .xlsx, .xls, .csv, .tsv, .txt.
+        loan: Show what this loan will ask for, instead of the most unusual loans. May be repeated.
         only: Read only one kind of record, without control totals.
         private: Show cell references, but no names or cell contents.
         given: What is known ahead of the files.
     """
     options = given or GivenOptions()
     return _show(
-        read_books(folder, find_given(folder, options), only=only or find_only(options)), private=private
+        read_books(folder, find_given(folder, options), only=only or find_only(options)),
+        private=private,
+        loans=loan,
     )
 
 
@@ -85,10 +96,10 @@ def answer(
     return _show(reading, private=private)
 
 
-def _show(reading: ParseResult, *, private: bool) -> int:
+def _show(reading: ParseResult, *, private: bool, loans: Sequence[str] = ()) -> int:
     terminal = session.terminal
     value = to_json(reading, terminal.language, private=private) if terminal.json else None
-    terminal.show(value, lambda: describe_reading(reading, terminal.language, private=private))
+    terminal.show(value, lambda: describe_reading(reading, terminal.language, private=private, loans=loans))
     return _EXITS[reading.outcome]
 
 

@@ -16,6 +16,7 @@ from node.backoffice.importer.parsing.numbers import is_damaged, split_number
 from node.backoffice.importer.parsing.questions import Findings
 from node.backoffice.importer.parsing.sheets import UNCALCULATED, Cell, get_cell, name_cell, show
 from node.backoffice.importer.parsing.synonyms import Meaning, fold
+from node.backoffice.importer.parsing.time_units import parse_unit
 from node.common.i18n.message import _
 
 
@@ -39,10 +40,10 @@ OPEN: Final = "?"
 """The field of a column whose meaning is asked for."""
 MONEY: Final = frozenset((
     "member.balance", "shares.value", "savings.balance", "savings.interest", "entry.amount", "loan.granted",
-    "loan.instalment", "loan.repaid", "loan.principal_paid", "loan.repayable", "loan.principal",
-    "loan.interest", "loan.penalty", "loan.ageing", "row.principal", "row.interest", "row.principal_paid",
-    "row.interest_paid", "guarantor.amount", "collateral.value", "account.debit", "account.credit",
-    "account.balance", "fund.paid", "fund.balance", "line.amount", "line.spent", "total",
+    "loan.instalment", "loan.payment", "loan.repaid", "loan.principal_paid", "loan.repayable",
+    "loan.principal", "loan.interest", "loan.penalty", "loan.ageing", "row.principal", "row.interest",
+    "row.principal_paid", "row.interest_paid", "guarantor.amount", "collateral.value", "account.debit",
+    "account.credit", "account.balance", "fund.paid", "fund.balance", "line.amount", "line.spent", "total",
 ))  # fmt: skip
 AMOUNTS: Final = MONEY | {"shares.count"}
 _CREDITS: Final = (
@@ -91,7 +92,7 @@ _OF_LOANS: Final = {
     "loan.late",
     "loan.rows",
 }
-_RUNNING: Final = ("loan.principal", "loan.instalment", "account.earlier")
+_RUNNING: Final = ("loan.principal", "loan.instalment", "loan.payment", "account.earlier")
 """In a schedule these follow from its principal and interest."""
 _FLAGS: Final = frozenset((
     "member.closed", "member.dormant", "member.deceased", "savings.closed", "loan.charged_off", "loan.closed",
@@ -221,10 +222,12 @@ class _Candidates:
         return len(numbers) * 2 >= len(cells) and any(one.digits.strip("0.,") for one in numbers)
 
     def may_matter(self, at: int, kind: Kind | None) -> bool:
-        """Return whether an unknown column may hold money, or say that a row is closed or written off."""
+        """Return whether an unknown column may hold money or loan terms, or say that a row is closed."""
         if self.holds_amounts(at):
             return True
         vocabulary, texts = self._inquiry.vocabulary, {*map(show, self._samples[at])}
+        if kind in (Kind.LOANS, Kind.MEMBERS_AND_LOANS) and any(map(self._is_loan_term, texts)):
+            return True
         if kind not in _WITH_STATUS or not texts:
             return False
         words = {vocabulary.find_word("flag", text) for text in texts}
@@ -478,6 +481,12 @@ class _Candidates:
             ):
                 return any(get_cell(row, other) for row in self._rows) and one.field == "loan.granted"
         return False
+
+    def _is_loan_term(self, text: str) -> bool:
+        """Return whether a cell names a frequency or a repayment method; single letters are not enough."""
+        return len(text) > 1 and bool(
+            parse_unit(text).period or self._inquiry.vocabulary.find_word("method", text)
+        )
 
     def _is_other_number(self, cell: Cell) -> bool:
         text = show(cell)

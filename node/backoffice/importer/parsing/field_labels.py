@@ -43,6 +43,7 @@ FIELD_LABELS: Final = {
     "loan.rows": _("# of repayments", "column heading"),
     "loan.every": _("repaid every", "column heading"),
     "loan.instalment": _("pmt prin", "column heading"),
+    "loan.payment": _("instalment", "column heading"),
     "loan.repaid": _("amount repaid", "column heading"),
     "loan.principal_paid": _("principal paid", "column heading"),
     "loan.repayable": _("total repayable", "column heading"),

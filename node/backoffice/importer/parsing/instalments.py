@@ -12,6 +12,11 @@ from node.backoffice.importer.source_data import OldRow, RepaymentMethod
 _MILLION: Final = 1_000_000
 _YEAR_DAYS: Final = 365
 _YEAR_WEEKS: Final = 52
+_MONTH_DAYS: Final = 30
+_SHIFT_DAYS: Final = 3
+"""A due day may be moved so far, for a weekend or the end of a month."""
+_CRUMB: Final = 100
+"""Less than one part in so many of an instalment is what rounding left."""
 
 
 class Period(NamedTuple):
@@ -23,6 +28,31 @@ class Period(NamedTuple):
     def add(self, day: date, count: int) -> date:
         """Return the day so many periods later."""
         return day + timedelta(self.days * count) if self.days else add_months(day, self.months * count)
+
+    def times(self, count: int) -> "Period":
+        """Return a period that is so many times as long."""
+        return Period(self.months * count, self.days * count)
+
+    def measure(self, first: date, last: date) -> float:
+        """Return about how many periods lie between two days."""
+        return (last - first).days / (self.days or self.months * 365.25 / 12)
+
+    def is_near(self, one: date, other: date) -> bool:
+        """Return whether two days can be those of the same instalment."""
+        return abs((one - other).days) <= (min(_SHIFT_DAYS, self.days // 2) if self.days else _SHIFT_DAYS)
+
+    def count_in(self, length: "Period") -> int | None:
+        """Return how many periods make a length, if a whole number does; a month may have 30 days."""
+        (parts, whole), (all_parts, all_whole) = self.share_of_year, length.share_of_year
+        ratios = [(all_parts * whole, all_whole * parts)]
+        if length.days:
+            ratios.insert(0, (length.days, self.days or self.months * _MONTH_DAYS))
+        return next((above // below for above, below in ratios if not above % below), None)
+
+    def annualise(self, rate_ppm: int) -> int:
+        """Return the yearly rate of a rate for this period."""
+        parts, whole = self.share_of_year
+        return _divide(rate_ppm * whole, parts)
 
     @property
     def share_of_year(self) -> tuple[int, int]:
@@ -54,10 +84,15 @@ def list_due_days(anchor: date, period: Period, first: int, count: int) -> tuple
     return tuple(period.add(anchor, n) for n in range(first, first + count))
 
 
-def build_rows(terms: Terms, balance: int, days: Sequence[date]) -> list[OldRow]:
-    """Return rows that repay a balance on some days; the last takes what rounding leaves."""
+def build_rows(terms: Terms, balance: int, days: Sequence[date], payment: int | None = None) -> list[OldRow]:
+    """Return rows that repay a balance on some days; the last takes what rounding leaves.
+
+    Args:
+        payment: the amount of each instalment with its interest, if it is not to be calculated.
+    """
     count, method = len(days), terms.method
-    level = _compute_level(terms, balance, count) if method is RepaymentMethod.EQUAL_INSTALMENT else 0
+    is_level = method is RepaymentMethod.EQUAL_INSTALMENT
+    level = payment or (_compute_level(terms, balance, count) if is_level else 0)
     part = 0 if method in (RepaymentMethod.INTEREST_ONLY, RepaymentMethod.BULLET) else _divide(balance, count)
     rows = []
     for n, day in enumerate(days, 1):
@@ -77,6 +112,32 @@ def count_down(terms: Terms, balance: int, instalment: int, first: date) -> list
         rows.append(OldRow(day, min(instalment, balance), terms.compute_interest(balance)))
         balance -= instalment
     return rows
+
+
+def count_payments(terms: Terms, balance: int, payment: int, most: int) -> int:
+    """Return how many instalments with interest repay a balance; more than `most` if so many do not."""
+    for count in range(1, most + 1):
+        balance -= payment - terms.compute_interest(balance)
+        if balance * _CRUMB < payment:
+            return count
+    return most + 1
+
+
+def is_crumb(row: OldRow) -> bool:
+    """Return whether only a rounding difference is left of a row's principal."""
+    return (row.principal - row.principal_paid) * _CRUMB < row.principal
+
+
+def is_barely_paid(row: OldRow) -> bool:
+    """Return whether only a rounding difference was paid of a row's principal."""
+    return 0 < row.principal_paid * _CRUMB < row.principal
+
+
+def defer_interest(rows: Sequence[OldRow], amount: int, day: date) -> list[OldRow]:
+    """Return rows whose first one after a day asks for more interest; without one, the next day does."""
+    due, coming = [row for row in rows if row.due <= day], [row for row in rows if row.due > day]
+    first = coming[0] if coming else OldRow(day + timedelta(1), 0, 0)
+    return [*due, first._replace(interest=first.interest + amount), *coming[1:]]
 
 
 def compute_simple_interest(balance: int, rate_ppm: int, days: int) -> int:

@@ -5,6 +5,7 @@ from datetime import date
 from typing import Any, Final
 
 from node.backoffice.importer.parsing.findings import Finding, Question
+from node.backoffice.importer.parsing.loan_preview import LoanPreview, preview_loans, sum_future_interest
 from node.backoffice.importer.parsing.result import ParseResult, TableRead
 from node.backoffice.importer.source_data import ImportOptions, OldLoan, OldMember, OldStanding
 from node.common.i18n.translation import translate
@@ -46,6 +47,8 @@ def to_json(
     if texts := [table for table in reading.tables if table.encoding]:
         telling = next((table for table in texts if table.encoding != "utf-8"), texts[0])
         form |= {"encoding": telling.encoding, "separator": telling.separator}
+    if previews := preview_loans(reading.loans, reading.given):
+        form["future_interest"] = sum_future_interest(previews)
     if reading.accounts:
         form["trial_balance"] = _write_accounts(reading, private)
     if reading.budget_lines:
@@ -57,7 +60,13 @@ def to_json(
         form["loans"] = {
             loan.number: _write_loan(loan, reading.given.cut_over, private) for loan in reading.loans
         }
+        form["preview"] = list(map(_write_preview, previews))
     return form
+
+
+def _write_preview(preview: LoanPreview) -> dict[str, Any]:
+    days = {"next_due": preview.next_due.isoformat(), "last_due": preview.last_due.isoformat()}
+    return preview._asdict() | days | {"flags": list(preview.flags)}
 
 
 def _write_given(given: ImportOptions, only: str | None) -> dict[str, Any]:

@@ -1,16 +1,20 @@
 """The rows of a loan book and of a schedule, with their cells read."""
 
-import re
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
-from datetime import date
+from datetime import date, timedelta
 from typing import Any, Final
 
 from node.backoffice.importer.parsing.column_fields import Column
 from node.backoffice.importer.parsing.findings import CellRef
 from node.backoffice.importer.parsing.instalments import Period, is_open
-from node.backoffice.importer.parsing.sheets import get_cell, show
+from node.backoffice.importer.parsing.loan_columns import (
+    check_brackets,
+    read_beside,
+    read_methods,
+    read_terms,
+)
 from node.backoffice.importer.parsing.statuses import read_loan_statuses
 from node.backoffice.importer.parsing.table_rows import list_ageing
 from node.backoffice.importer.parsing.typed_table import Table
@@ -23,19 +27,14 @@ _AMOUNTS: Final = (
     "interest",
     "penalty",
     "instalment",
+    "payment",
     "repaid",
     "principal_paid",
     "repayable",
 )
 _DAYS: Final = ("start", "first", "due", "end")
-_UNITS: Final = (
-    (r"fortnight|bi-?weekly", Period(0, 14)),
-    (r"week|周", Period(0, 7)),
-    (r"quarter|季", Period(3)),
-    (r"month|月", Period(1)),
-    (r"year|annual|年", Period(12)),
-    (r"day|daily|天|日", Period(0, 1)),
-)
+YEARS_MAX: Final = 100
+"""The longest term, and the longest time overdue."""
 
 
 @dataclass(slots=True)
@@ -44,7 +43,9 @@ class LoanLine:
 
     Args:
         first, due, end: the days of the first, the next unpaid and the last instalment.
+        instalment: the principal of one; `payment` is its amount where that may include interest.
         count: of all instalments.
+        has_own_due: `due` is that of the file, and was not derived.
         status: a key of the words `loan.*` in headings.toml.
     """
 
@@ -57,6 +58,7 @@ class LoanLine:
     interest: int | None
     penalty: int | None
     instalment: int | None
+    payment: int | None
     repaid: int | None
     principal_paid: int | None
     repayable: int | None
@@ -70,6 +72,18 @@ class LoanLine:
     count: int | None
     period: Period
     has_grace: bool
+    has_own_due: bool = True
+
+    def find_first_unpaid(self) -> date | None:
+        """Return the day of the oldest unpaid instalment, if the days overdue or the next due day tell it."""
+        if self.late and self.late > 0:
+            return self.table.inquiry.given.cut_over - timedelta(min(self.late, YEARS_MAX * 365))
+        return self.due
+
+    def find_last_day(self) -> date | None:
+        """Return the day on which the term ends, if it has a known beginning."""
+        anchor = self.first or self.start
+        return self.period.add(anchor, self.count - bool(self.first)) if anchor and self.count else None
 
     def place(self, *fields: str) -> CellRef:
         """Return the cell of the first of some fields that the table has; else the row."""
@@ -78,7 +92,6 @@ class LoanLine:
 
 def read_lines(table: Table) -> Iterator[LoanLine]:
     """Yield a line for each row of a loan book."""
-    vocabulary = table.inquiry.vocabulary
     values: dict[str, Sequence[Any]] = {
         name: _read_positive(table, table.find(f"loan.{name}")) for name in _AMOUNTS
     }
@@ -92,18 +105,15 @@ def read_lines(table: Table) -> Iterator[LoanLine]:
             values[name] = [one or 0 for one in values.get(name) or table.amounts(column)]
     values.setdefault("late", table.amounts(None))
     rate = table.find("loan.rate")
-    values["rate_ppm"] = table.rates(rate, _read_units(table, rate))
-    values["count"], values["period"] = _read_counts(table)
+    values["rate_ppm"] = table.rates(rate, read_beside(table, rate))
+    values |= _read_terms(table, values["start"], values["end"])
+    values["method"] = read_methods(table)
+    check_brackets(table)
     statuses = read_loan_statuses(table)
-    said = map(table.texts, table.list_columns("loan.method"))
-    methods = [" ".join(one) for one in zip(table.texts(None), *said, strict=True)]
-    method_of = {text: vocabulary.find_word("method", text, anywhere=True) for text in set(methods)}
     graces = [table.amounts(column) for column in table.list_columns("loan.grace")]
     for at, number in enumerate(table.keys(table.find("loan.number"))):
-        method = method_of[methods[at]]
         yield LoanLine(
             *(table, at, number, statuses[at]),
-            method=RepaymentMethod(method) if method else None,
             has_grace=any(grace[at] for grace in graces),
             **{name: column[at] for name, column in values.items()},
         )
@@ -121,6 +131,7 @@ class Schedules:
         self._rows: dict[str, list[OldRow]] = defaultdict(list)
         self._firsts: dict[str, tuple[Table, int]] = {}
         for table in tables:
+            check_brackets(table)
             self._add(table)
 
     def take(self, number: str) -> list[OldRow] | None:
@@ -181,44 +192,20 @@ def _read_positive(table: Table, column: Column | None) -> list[int | None]:
     return amounts
 
 
-def _read_units(table: Table, column: Column | None) -> list[str]:
-    """Return the cells of a column without a heading to the right of one; Fineract has its unit there."""
-    headings = table.layout.headings
-    if column is None or get_cell(list(headings), column.index + 1):
-        return [""] * len(table.rows)
-    return [show(get_cell(row, column.index + 1)) for row in table.rows]
-
-
-def _read_counts(table: Table) -> tuple[list[int | None], list[Period]]:
-    """Return the number of instalments of each row, and the time between two."""
-    column, every_column = table.find("loan.rows"), table.find("loan.every")
-    every = [
-        " ".join(one) for one in zip(table.texts(every_column), _read_units(table, every_column), strict=True)
-    ]
-    texts = list(zip(table.texts(column), every, strict=True))
-    known = {pair: _parse_count(*pair, column.heading if column else "") for pair in set(texts)}
-    for at, pair in enumerate(texts):
-        if column and pair[0].strip("-0") and not known[pair][0]:
-            table.refuse_cell("cell.number", column, at, _("this is not a number of instalments"))
-    return [known[pair][0] for pair in texts], [known[pair][1] for pair in texts]
-
-
-def _parse_count(text: str, every: str, heading: str) -> tuple[int | None, Period]:
-    """Read a number of instalments, or a term such as "2 years"."""
-    step, times = _find_unit(every), int(found[0]) if (found := re.match(r"[1-9]\d{0,2}", every)) else 1
-    unit = _find_unit(text) or _find_unit(heading)
-    period = step or (unit if unit and unit.days > 1 else Period())
-    period = Period(period.months * times, period.days * times)
-    found = re.fullmatch(r"(\d{1,5})(?:[.,]0+)? ?[^\W\d]*", text)
-    count = int(found[1]) if found else 0
-    if unit and unit != period and count:
-        count = max(round(count * _count_days(unit) / _count_days(period)), 1)
-    return count or None, period
-
-
-def _find_unit(text: str) -> Period | None:
-    return next((period for words, period in _UNITS if re.search(words, text.casefold())), None)
-
-
-def _count_days(period: Period) -> float:
-    return period.days or period.months * 365 / 12
+def _read_terms(
+    table: Table, starts: Sequence[date | None], ends: Sequence[date | None]
+) -> dict[str, Sequence[Any]]:
+    """Return counts, periods and last days. A term that is no whole number of periods gives a last day."""
+    terms, column, ends = read_terms(table), table.find("loan.rows"), list(ends)
+    for at, (term, start) in enumerate(zip(terms, starts, strict=True)):
+        if column and term.length and not ends[at]:
+            parts, whole = term.length.share_of_year
+            if start and parts <= YEARS_MAX * whole:
+                ends[at] = term.length.add(start, 1)
+            else:
+                table.refuse_cell("cell.number", column, at, _("this is not a number of instalments"))
+    return {
+        "count": [one.count_of_rows for one in terms],
+        "period": [one.period for one in terms],
+        "end": ends,
+    }

@@ -5,7 +5,7 @@ They always give the balance of the file to the unit.
 
 from collections.abc import Callable
 from dataclasses import replace
-from datetime import date, timedelta
+from datetime import date
 from typing import Final, NamedTuple
 
 from node.backoffice.importer.parsing.findings import Choice, Finding
@@ -14,12 +14,15 @@ from node.backoffice.importer.parsing.instalments import (
     build_rows,
     compute_simple_interest,
     count_down,
+    count_payments,
+    is_barely_paid,
+    is_crumb,
     list_due_days,
     pay_amount,
     pay_principal,
     sum_principal,
 )
-from node.backoffice.importer.parsing.loan_lines import LoanLine
+from node.backoffice.importer.parsing.loan_lines import YEARS_MAX, LoanLine
 from node.backoffice.importer.source_data import OldRow, ProductTerms
 from node.backoffice.importer.source_data import RepaymentMethod as Method
 from node.common.i18n.message import Message, _
@@ -29,7 +32,6 @@ NO_TERMS: Final = "loan.no_terms"
 SPREAD: Final = "loan.spread"
 METHOD_TAKEN: Final = "loan.method"
 
-_YEARS: Final = 100
 _WITH_INTEREST: Final = "with interest"
 _USUAL_METHODS: Final = (Method.EQUAL_PRINCIPAL, Method.FLAT, Method.EQUAL_INSTALMENT)
 
@@ -51,6 +53,18 @@ def plan_rows(line: LoanLine, product: ProductTerms, tell: Callable[[str], None]
     return _Planner(line, product, tell).plan()
 
 
+def try_rows(line: LoanLine, product: ProductTerms) -> list[OldRow]:
+    """Return the open rows that a line would give with its balance, if any; record nothing."""
+    planned = _Planner(line, product, lambda _code: None, is_trial=True).plan()
+    return planned.rows if planned else []
+
+
+def is_too_long(line: LoanLine, count: int) -> bool:
+    """Return whether so many instalments of a loan last longer than a loan can."""
+    parts, whole_year = line.period.share_of_year
+    return count * parts > YEARS_MAX * whole_year
+
+
 def refuse_loan(line: LoanLine, code: str, fields: tuple[str, ...], text: Message, **facts: object) -> None:
     """Record a problem of a loan at the cell of the first of some fields."""
     text = _("loan {loan}: {text}", loan=line.number, text=text)
@@ -69,7 +83,10 @@ def refuse_over(line: LoanLine, balance: int) -> None:
 
 
 class _Planner:
-    def __init__(self, line: LoanLine, product: ProductTerms, tell: Callable[[str], None]) -> None:
+    def __init__(
+        self, line: LoanLine, product: ProductTerms, tell: Callable[[str], None], *, is_trial: bool = False
+    ) -> None:
+        self._is_trial = is_trial
         self._line, self._tell, self._inquiry = line, tell, line.table.inquiry
         self._today = self._inquiry.given.cut_over
         self._balance = line.principal
@@ -85,17 +102,23 @@ class _Planner:
     def plan(self) -> Planned | None:
         line, balance = self._line, self._balance
         count = self._count_rows()
-        by_instalment = line.instalment and line.due and balance is not None and 0 < balance <= self._granted
-        if by_instalment and balance and line.instalment:
-            count = -(-balance // line.instalment)
-        parts, whole_year = line.period.share_of_year
-        if count > ROWS_MAX or max(count, line.count or 0) * parts > _YEARS * whole_year:
-            text = _("more than {most} instalments, or {years} years", most=ROWS_MAX, years=_YEARS)
-            refuse_loan(line, "loan.terms", ("loan.rows", "loan.instalment"), text)
+        left = balance if balance and line.due and balance <= self._granted else 0
+        by_payment = line.payment if not (line.count and line.granted) else None
+        if left and line.instalment:
+            count = -(-left // line.instalment)
+        elif left and by_payment:
+            count = count_payments(self._terms, left, by_payment, ROWS_MAX)
+        if count > ROWS_MAX or is_too_long(line, max(count, line.count or 0)):
+            text = _("more than {most} instalments, or {years} years", most=ROWS_MAX, years=YEARS_MAX)
+            if not self._is_trial:
+                refuse_loan(line, "loan.terms", ("loan.rows", "loan.instalment", "loan.payment"), text)
             return None
-        if by_instalment and balance and line.instalment and line.due:
-            first = min(line.due, self._find_first_unpaid() or line.due)
-            return Planned(count_down(self._terms, balance, line.instalment, first), line.method)
+        if left and line.due and (line.instalment or by_payment):
+            first = min(line.due, line.find_first_unpaid() or line.due)
+            if line.instalment:
+                return Planned(count_down(self._terms, left, line.instalment, first), line.method)
+            days = list_due_days(first, line.period, 0, count)
+            return Planned(build_rows(self._terms, left, days, by_payment), line.method)
         whole = self._build_whole(count)
         if balance is None:
             return Planned(pay_amount(whole, line.repaid or 0), self._get_method(), line.repaid is not None)
@@ -113,9 +136,8 @@ class _Planner:
             return line.count
         if line.instalment:
             return -(-self._granted // line.instalment)
-        if line.start and line.end and line.method:
-            parts, whole = line.period.share_of_year
-            return max(round((line.end - line.start).days * whole / (365.25 * parts)), 1)
+        if line.payment:
+            return count_payments(self._terms, self._granted, line.payment, ROWS_MAX)
         return 0
 
     def _list_days(self, count: int) -> tuple[date, ...]:
@@ -129,7 +151,7 @@ class _Planner:
         share = self._granted // count or 1
         paid = (self._granted - (self._balance or self._granted)) // share
         return list_due_days(
-            self._find_first_unpaid() or self._take_a_day(), line.period, -max(paid, 0), count
+            line.find_first_unpaid() or self._take_a_day(), line.period, -max(paid, 0), count
         )
 
     def _take_a_day(self) -> date:
@@ -141,7 +163,7 @@ class _Planner:
         line, terms = self._line, self._terms
         if not count:
             ends = line.start and line.count and line.period.add(line.start, line.count)
-            due = line.end or line.due or ends or self._find_first_unpaid() or self._take_a_day()
+            due = line.end or line.due or ends or line.find_first_unpaid() or self._take_a_day()
             lent = (
                 self._granted
                 if terms.method is Method.FLAT
@@ -157,7 +179,7 @@ class _Planner:
         if not self._is_method_said:
             self._tell(METHOD_TAKEN)
         for method in (terms.method,) if self._is_method_said else _USUAL_METHODS:
-            rows = build_rows(replace(terms, method=method), self._granted, days)
+            rows = build_rows(replace(terms, method=method), self._granted, days, line.payment)
             if (self._is_method_said and not line.repayable) or self._is_explained(rows):
                 self._terms = replace(terms, method=method)
                 return rows
@@ -201,14 +223,14 @@ class _Planner:
         line, total = self._line, _sum_open(whole)
         by_terms = pay_amount(whole, line.repaid) if line.repaid is not None else None
         if by_terms is not None and sum_principal(by_terms) == balance:
-            return Planned(self._begin_as_said(by_terms), self._get_method(), True)
+            return Planned(self._begin_as_said(by_terms, whole), self._get_method(), True)
         if by_terms is None:
             may_hold = self._holds_interest(whole, balance) and not self._is_whole_rows(whole, balance)
             is_doubtful = may_hold or (line.repayable is not None and self._granted < balance <= total)
         else:
             may_hold = _sum_open(by_terms) == balance
             is_doubtful = line.repaid != self._granted - balance and (may_hold or balance <= self._granted)
-        answer = self._ask(balance, total, by_terms) if is_doubtful else "balance"
+        answer = self._ask(balance, total, by_terms) if is_doubtful and not self._is_trial else "balance"
         if answer == "terms":
             return Planned(
                 by_terms or [row for row in whole if row.due > self._today], self._get_method(), True
@@ -218,14 +240,19 @@ class _Planner:
         if answer is None:
             return None
         if balance > self._granted:
-            refuse_over(line, balance)
+            if not self._is_trial:
+                refuse_over(line, balance)
             return None
         if by_terms and is_doubtful:
             return Planned(self._spread(by_terms, balance), self._get_method(), True)
         left = pay_principal(whole, self._granted - balance, self._today)
         if len(whole) == 1 and left:
             left = [left[0]._replace(interest_paid=0)]
-        return Planned(self._begin_as_said(left), self._get_method())
+        elif left and is_barely_paid(left[0]):
+            left = build_rows(self._terms, balance, [row.due for row in left], line.payment)
+        elif len(left) > 1 and is_crumb(left[0]) and left[0].due != line.find_first_unpaid():
+            left = build_rows(self._terms, balance, [row.due for row in left[1:]], line.payment)
+        return Planned(self._begin_as_said(left, whole), self._get_method())
 
     def _ask(self, balance: int, total: int, by_terms: list[OldRow] | None) -> object:
         line, money = self._line, self._inquiry.money
@@ -274,28 +301,17 @@ class _Planner:
             return build_rows(self._terms, balance, [row.due for row in rows])
         return [*due, *build_rows(self._terms, rest, days)]
 
-    def _find_first_unpaid(self) -> date | None:
-        late = self._line.late
-        return self._today - timedelta(min(late, _YEARS * 365)) if late and late > 0 else self._line.due
-
-    def _begin_as_said(self, rows: list[OldRow]) -> list[OldRow]:
+    def _begin_as_said(self, rows: list[OldRow], whole: list[OldRow]) -> list[OldRow]:
         """Return rows that are as late as the file says, where it says so."""
-        first, balance = self._find_first_unpaid(), sum_principal(rows)
+        first, balance = self._line.find_first_unpaid(), sum_principal(rows)
         if not rows or rows[0].due == first:
             return rows
         if first is None:
-            is_crumb = (
-                len(rows) > 1 and (rows[0].principal - rows[0].principal_paid) * 100 < rows[0].principal
-            )
-            if rows[0].due >= self._today or not (self._line.late == 0 or is_crumb):
+            if rows[0].due >= self._today or self._line.late != 0:
                 return rows
-            days = (
-                [row.due for row in rows if row.due >= self._today]
-                if self._line.late == 0
-                else [row.due for row in rows[1:]]
-            )
+            days = [row.due for row in rows if row.due >= self._today]
         else:
-            days = [first, *(row.due for row in rows if row.due > first + timedelta(3))]
+            days = [first, *(row.due for row in whole if self._line.period.measure(first, row.due) > 0.5)]
             if len(rows) == 1 and self._line.late:
                 return [rows[0]._replace(due=first)] if rows[0].due <= self._today else rows
         self._tell(SPREAD)

@@ -9,12 +9,14 @@ from typing import Final
 from node.backoffice.importer.parsing.column_fields import Kind
 from node.backoffice.importer.parsing.findings import Choice, Finding
 from node.backoffice.importer.parsing.instalments import (
+    defer_interest,
     fit_interest,
     pay_principal,
     sum_interest_due,
     sum_principal,
 )
 from node.backoffice.importer.parsing.loan_lines import LoanLine, Schedules, read_lines, spell_loan
+from node.backoffice.importer.parsing.loan_readings import settle_terms
 from node.backoffice.importer.parsing.loan_rows import (
     METHOD_TAKEN,
     NO_TERMS,
@@ -27,16 +29,16 @@ from node.backoffice.importer.parsing.loan_rows import (
 from node.backoffice.importer.parsing.member_list import Person, Register
 from node.backoffice.importer.parsing.product_names import read_products
 from node.backoffice.importer.parsing.questions import Findings
+from node.backoffice.importer.parsing.schedule_checks import settle_schedule
 from node.backoffice.importer.parsing.typed_table import Table
 from node.backoffice.importer.source_data import OldCollateral, OldGuarantee, OldLoan, OldRow, ProductTerms
 from node.common.i18n.message import Message, _
 from protocol.finance.schedule import ROWS_MAX
 
 _NO_START: Final = "loan.no_start"
-_NO_INTEREST: Final = "loan.no_interest"
 _NO_RATE: Final = "loan.no_rate"
 _NOT_DUE: Final = "loan.not_due"
-_GRACE: Final = "loan.grace"
+_NO_PRODUCT: Final = ProductTerms("", 0)
 _NOTES: Final = {
     NO_TERMS: _("no due date is given: the next one is assumed to be one period after the cut-over day"),
     SPREAD: _("the balance is spread over the remaining instalments, with the arrears shown in the file"),
@@ -46,10 +48,8 @@ _NOTES: Final = {
     _NO_START: _(
         "no disbursement date is given: it is assumed to be one period before the first unpaid instalment"
     ),
-    _NO_INTEREST: _("overdue, but the file shows no interest due: none is charged"),
     _NO_RATE: _("no interest rate is known: future instalments carry no interest"),
     _NOT_DUE: _("interest is owed although no instalment is due: it falls due with the next instalment"),
-    _GRACE: _("grace periods are not imported: add a repayment schedule for these loans"),
 }
 
 
@@ -87,6 +87,7 @@ class LoanBook:
         self._inquiry, self._register, self._schedules = inquiry, register, Schedules(schedules)
         self._today = inquiry.given.cut_over
         self._told: dict[str, list[int]] = defaultdict(list)
+        self._unclaimed: list[tuple[Loan, int]] = []
 
     def add(self, table: Table, people: Sequence[Person | None] | None, *, may_add: bool) -> None:
         """Read a loan book.
@@ -112,6 +113,7 @@ class LoanBook:
             else:
                 loans.append(loans[-1] if loans and table.kind is Kind.LOANS and not line.granted else None)
         self.of_row[table] = loans
+        self._ask_unclaimed(table)
         for code, positions in self._told.items():
             self._inquiry.note(code, table.place(None, *positions), _NOTES[code])
         self._told.clear()
@@ -176,7 +178,13 @@ class LoanBook:
         schedule = self._schedules.take(line.number)
         planned = None
         if line.at not in line.table.faulty and key not in self._schedules.faulty and self._check_terms(line):
-            planned = self._plan(line, product) if schedule is None else self._check_schedule(line, schedule)
+            terms = next((one for one in self._inquiry.given.loan_terms if one.product == product), None)
+            if schedule is None:
+                line, planned = self._plan(line, terms)
+                loan.line = line
+            elif planned := self._check_schedule(line, schedule):
+                rows = settle_schedule(line, terms or _NO_PRODUCT, planned.rows)
+                planned = None if rows is None else planned._replace(rows=rows)
         if planned is None:
             if line.principal is None or (line.interest is None and (schedule or line.repaid is not None)):
                 self._inquiry.unsure.add("loans")
@@ -188,20 +196,43 @@ class LoanBook:
             return None
         return loan
 
-    def _plan(self, line: LoanLine, product: str) -> Planned | None:
-        """Return the rows of a loan that has no schedule."""
-        if line.table.is_provisional:
-            return None
-        inquiry, asked = self._inquiry, len(self._inquiry.questions)
-        terms = next((one for one in inquiry.given.loan_terms if one.product == product), None)
-        planned = plan_rows(line, terms or ProductTerms(product, 0), partial(self._tell, line))
-        if line.rate_ppm is None and not terms and not line.repayable:
+    def _plan(self, line: LoanLine, terms: ProductTerms | None) -> tuple[LoanLine, Planned | None]:
+        """Return the line as it was understood, and the rows of a loan that has no schedule."""
+        inquiry, product = self._inquiry, terms or _NO_PRODUCT
+        if line.table.is_provisional or not (settled := settle_terms(line, product)):
+            return line, None
+        asked = len(inquiry.questions)
+        planned = plan_rows(settled, product, partial(self._tell, line))
+        if line.rate_ppm is None and not terms and not settled.repayable:
             self._tell(line, _NO_RATE)
-        if line.has_grace:
-            self._tell(line, _GRACE)
         if len(inquiry.questions) > asked:  # Its balance may turn out another one.
             inquiry.unsure.add("loans")
-        return planned
+        return settled, planned
+
+    def _ask_unclaimed(self, table: Table) -> None:
+        """Ask whether members owe the interest of overdue instalments, which cash-basis books do not show."""
+        unclaimed, self._unclaimed = self._unclaimed, []
+        if not unclaimed:
+            return
+        total = sum(interest for _loan, interest in unclaimed)
+        text = _(
+            "overdue instalments carry {total} of interest, but the file shows no interest due; is it still "
+            "owed?",
+            total=self._inquiry.money(total),
+        )
+        choices = [
+            Choice("claim", _("yes: add it to each loan's next instalment")),
+            Choice("forgive", _("no: it is forgiven")),
+        ]
+        place = table.place(None, *(loan.line.at for loan, _interest in unclaimed))
+        finding = Finding("loan.overdue_interest", place, text, facts={"interest": total})
+        about = table.describe_column(table.columns[0])
+        if self._inquiry.ask(finding, choices, about, value=total) == "claim":
+            for loan, interest in unclaimed:
+                assert loan.read, "it was completed"
+                loan.read = replace(
+                    loan.read, rows=tuple(defer_interest(loan.read.rows, interest, self._today))
+                )
 
     def _tell(self, line: LoanLine, code: str) -> None:
         self._told[code].append(line.at)
@@ -275,7 +306,8 @@ class LoanBook:
             owed = line.interest
         elif due and not planned.claims_interest:
             owed = 0
-            self._tell(line, _NO_INTEREST)
+            if line.status != "charged_off":
+                self._unclaimed.append((loan, due))
         rows, not_due = fit_interest(rows, owed, self._today)
         if not_due:
             self._tell(line, _NOT_DUE)

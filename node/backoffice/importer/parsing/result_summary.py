@@ -7,6 +7,14 @@ from typing import Final, NamedTuple
 
 from node.backoffice.importer.parsing.controls import TOTALS
 from node.backoffice.importer.parsing.findings import Choice, Finding, Question, printable
+from node.backoffice.importer.parsing.loan_lines import spell_loan
+from node.backoffice.importer.parsing.loan_preview import (
+    FUTURE_INTEREST,
+    HEADS,
+    TITLE,
+    preview_loans,
+    sum_future_interest,
+)
 from node.backoffice.importer.parsing.result import Outcome, ParseResult
 from node.backoffice.importer.parsing.trial_balance import name_class
 from node.common.amounts import format_amount
@@ -16,7 +24,9 @@ from node.common.i18n.translation import translate
 
 _SHOWN: Final = 20
 """Findings of one code that are listed; `--json` has all."""
-_CHOICES_SHOWN: Final = 8
+_CHOICES_SHOWN: Final = 12
+LOANS_SHOWN: Final = 10
+"""Loans that the preview lists unless some are named."""
 _BANDS: Final = (0, 30, 60, 90)
 """Last days of the bands in which late loans are summed."""
 TITLES: Final = {
@@ -43,13 +53,20 @@ class TotalLine(NamedTuple):
     parts: Counter[str]
 
 
-def describe_reading(reading: ParseResult, language: str = "en", *, private: bool = False) -> str:
-    """Return totals against the trial balance, then problems, questions and notes."""
+def describe_reading(
+    reading: ParseResult, language: str = "en", *, private: bool = False, loans: Sequence[str] = ()
+) -> str:
+    """Return totals against the trial balance, what members will pay, then problems, questions and notes.
+
+    Args:
+        loans: numbers of the loans to show, instead of the most unusual ones.
+    """
     lines = [translate(name_reading(reading), language)]
     lines += _line_up([*_format_totals(reading)], language, right=(1, 2, 3))
     if reading.accounts:
         lines += ["", translate(TITLES["accounts"], language)]
         lines += _line_up([*list_accounts(reading, private=private)], language, right=(1,))
+    lines += _format_preview(reading, language, loans)
     for kind, findings in group_findings(reading).items():
         if findings:
             lines += ["", translate(TITLES[kind], language)]
@@ -131,6 +148,29 @@ def _format_totals(reading: ParseResult) -> Iterator[Sequence[str]]:
             yield verbatim("  ") + name, money(amount)
 
 
+def _format_preview(reading: ParseResult, language: str, numbers: Sequence[str]) -> list[str]:
+    previews, decimals = preview_loans(reading.loans, reading.given), reading.given.decimals
+    if not previews and not numbers:
+        return []
+    wanted = {spell_loan(number): number for number in numbers}
+    shown = (
+        [one for one in previews if spell_loan(one.number) in wanted] if wanted else previews[:LOANS_SHOWN]
+    )
+    total = FUTURE_INTEREST, format_amount(sum_future_interest(previews), decimals)
+    lines = ["", translate(TITLE, language), *_line_up([total], language, right=(1,))]
+    lines += _line_up([HEADS, *(one.list_cells(decimals) for one in shown)], language, right=(1, 4, 5, 6))
+    found = {spell_loan(one.number) for one in shown}
+    remarks = [
+        _("{loan}: no such running loan was read", loan=printable(number))
+        for key, number in wanted.items()
+        if key not in found
+    ]
+    if not wanted and len(previews) > len(shown):
+        more = len(previews) - len(shown)
+        remarks.append(_("and {more:,} more; --loan NUMBER shows one, --json lists all", more=more))
+    return lines + [f"  {translate(remark, language)}" for remark in remarks]
+
+
 def _split_total(reading: ParseResult, of: str) -> Counter[str]:
     """Return savings by product, and loans by the days that they are late."""
     parts: Counter[str] = Counter()
@@ -181,7 +221,8 @@ def _list_findings(findings: Sequence[Finding], private: bool) -> Iterator[Messa
             ]
             more = ["..."] if len(finding.choices) > _CHOICES_SHOWN or finding.others else []
             yield line
-            yield verbatim(f'    "{printable(finding.id)}" = ') + join_messages([*choices, *more], " | ")
+            between = "\n      | " if "loan" in finding.facts else " | "  # Readings of a loan are long.
+            yield verbatim(f'    "{printable(finding.id)}" = ') + join_messages([*choices, *more], between)
     for code, count in counts.items():
         if count > _SHOWN:
             yield _("and {more:,} more of {code}; --json lists all", more=count - _SHOWN, code=code)

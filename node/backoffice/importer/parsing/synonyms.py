@@ -44,6 +44,11 @@ def fold(text: str) -> str:
     return re.sub(r"[^\w%]|_", "", unicodedata.normalize("NFKD", text).casefold().replace("#", "no"))
 
 
+def list_brackets(heading: str) -> list[str]:
+    """Return what stands in each pair of brackets."""
+    return [found[1:-1] for found in _BRACKETS.findall(heading)]
+
+
 @cache
 def load_packaged(name: str) -> dict[str, Any]:
     """Return one of the two files that come with the program."""
@@ -88,6 +93,10 @@ class Vocabulary:
             if known:
                 return tuple(named if named and named.field == one.field else one for one in known)
         return ()
+
+    def is_known_in_full(self, heading: str, field: str) -> bool:
+        """Return whether a heading is listed for a field with all its words, those in brackets too."""
+        return any(one.field == field for one in self._headings.get(fold(heading), ()))
 
     def is_fineract(self, headings: Collection[str]) -> bool:
         """Return whether headings are those of a template of Fineract."""

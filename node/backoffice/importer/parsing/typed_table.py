@@ -11,6 +11,7 @@ from typing import Final
 from node.backoffice.importer.parsing.column_fields import Column, Kind
 from node.backoffice.importer.parsing.dates import CERTAIN, DAY_FIRST, MONTH_FIRST, read_day
 from node.backoffice.importer.parsing.findings import CellRef, Choice, Finding
+from node.backoffice.importer.parsing.instalments import Period
 from node.backoffice.importer.parsing.layout import Layout, find_scale
 from node.backoffice.importer.parsing.numbers import (
     Written,
@@ -24,6 +25,15 @@ from node.backoffice.importer.parsing.numbers import (
 from node.backoffice.importer.parsing.questions import Findings
 from node.backoffice.importer.parsing.sheets import Cell, Row, get_cell, name_cell, show
 from node.backoffice.importer.parsing.synonyms import fold
+from node.backoffice.importer.parsing.time_units import (
+    MONTH,
+    PERIODS,
+    YEAR,
+    ask_unit,
+    combine_units,
+    parse_heading,
+    parse_unit,
+)
 from node.common.i18n.dates import say_long_date
 from node.common.i18n.message import Message, _
 from node.common.parsing import normalise
@@ -38,7 +48,9 @@ _MIXED_ORDERS: Final = _(
 )
 _RATE_DECIMALS: Final = 4
 """Of a percentage, as parts per million have them."""
-_MONTHLY: Final = re.compile(r"(?i)month|\bp\.? ?m\b|月")
+LOW_RATE_MAX_PPM: Final = 50_000
+"""If no loan rate without a unit is higher, the rates may be those of a month or a week."""
+_RATE: Final = re.compile(r"(\d{1,3}(?:[.,]\d*)?|[.,]\d+) ?[%‰％]? ?([^\d.,]\D{0,30})?|-")
 _SWAP_SIGNS: Final = 3
 """Days up to the 12th, beside texts with later ones, that make it likely that a spreadsheet changed them."""
 _DAMAGED: Final = _(
@@ -148,20 +160,27 @@ class Table:
         """Return a column of percentages as parts per million a year.
 
         Args:
-            units: for each row, what says whether its rate is of a month.
+            units: for each row, what may name the period of its rate.
         """
         if column is None:
             return [None] * len(self.rows)
         texts = self.texts(column)
         known = {text: _parse_rate(normalise(text), column.heading) for text in set(texts) if text}
         fraction = self._ask_fraction(column, texts, known)
+        words = {text: found[2] or "" for text in known if (found := _RATE.fullmatch(normalise(text)))}
+        bare = {rate * (fraction or 1) for text, rate in known.items() if rate and not words[text]}
+        periods: dict[str, Period] = {}
         rates: list[int | None] = []
         for at, text in enumerate(texts):
             rate = known.get(text)
             if text and rate is None:
                 self._refuse_number(column, at)
-            is_monthly = _MONTHLY.search(f"{column.heading} {text} {units[at] if units else ''}")
-            rates.append(None if rate is None else rate * fraction * (12 if is_monthly else 1))
+            if rate and fraction:
+                word = f"{words[text]} {units[at] if units else ''}".strip()
+                if word not in periods:
+                    periods[word] = self._decide_rate_period(column, at, word, bare)
+                rate = periods[word].annualise(rate * fraction)
+            rates.append(rate)
         return rates
 
     def days(self, column: Column | None) -> list[date | None]:
@@ -318,8 +337,26 @@ class Table:
             cells=(name_cell(column.index, [*self.numbers, *self.aside][cells.index(cell)]),)
         )
 
-    def _ask_fraction(self, column: Column, texts: list[str], known: dict[str, int | None]) -> int:
-        """Return 100 if rates such as 0.12 are fractions, else 1."""
+    def _decide_rate_period(self, column: Column, at: int, word: str, bare: set[int]) -> Period:
+        """Return the period of the rates that have some word after their number.
+
+        Args:
+            bare: the rates that have none. They are yearly, unless they are low or fit a product as monthly.
+        """
+        unit = combine_units(parse_heading(column.heading), parse_unit(word))
+        usual = {terms.rate_ppm for terms in self.inquiry.given.loan_terms}
+        is_low = max(bare, default=0) <= LOW_RATE_MAX_PPM or not usual.isdisjoint(map(MONTH.annualise, bare))
+        if unit.is_clear and (unit.period or column.field != "loan.rate" or not is_low or bare <= usual):
+            return unit.period or YEAR
+        text = _("for how long is this rate charged?")
+        shown = f"{column.heading}: {self.format_cell(column, at)}"
+        finding = Finding("rate.period", self.place(column, at), text, shown)
+        answer = ask_unit(self.inquiry, finding, (self.describe_column(column), fold(word)))
+        self.is_provisional |= answer is None
+        return PERIODS[answer][0] if answer else YEAR
+
+    def _ask_fraction(self, column: Column, texts: list[str], known: dict[str, int | None]) -> int | None:
+        """Return 100 if rates such as 0.12 are fractions, else 1; None while that is open."""
         rates = [rate for rate in known.values() if rate]
         if (
             column.field != "loan.rate"
@@ -340,7 +377,7 @@ class Table:
             self.describe_column(column),
         )
         self.is_provisional |= answer is None
-        return 100 if answer == "fraction" else 1
+        return None if answer is None else 100 if answer == "fraction" else 1
 
     # --- days
 
@@ -400,10 +437,8 @@ def _is_no_day(cell: Cell) -> bool:
 
 def _parse_rate(text: str, heading: str) -> int | None:
     """Return a percentage in parts per million; its one mark always stands for the decimals."""
-    found = re.fullmatch(
-        r"(?i)(\d{0,3})(?:[.,](\d*))? ?[%‰％]? ?(?:p\.? ?[am]\.?|(?:per|a|/) ?(?:month|year|annum))?|-", text
-    )
-    if found is None:
+    if (found := _RATE.fullmatch(text)) is None:
         return None
+    whole, _mark, part = (found[1] or "").replace(",", ".").partition(".")
     decimals = _RATE_DECIMALS - ("‰" in text + heading)
-    return compute_units(Written(f"{found[1] or 0}.{found[2] or ''}"), ".", decimals)
+    return compute_units(Written(f"{whole or 0}.{part}"), ".", decimals)

@@ -7,6 +7,7 @@ from typing import Annotated, Any, Final, TypeAlias
 import msgspec
 
 from node.backoffice.importer.opening_summary import describe_notes, name_book
+from node.backoffice.importer.parsing import loan_preview
 from node.backoffice.importer.parsing.answers_file import ANSWERS_FILE
 from node.backoffice.importer.parsing.counted_cash import name_amount
 from node.backoffice.importer.parsing.findings import Finding, Question, printable
@@ -102,10 +103,25 @@ def _describe_reading(read: Read, starts: Starts) -> dict[str, Any]:
         "heads": TOTAL_HEADS,
         "totals": totals,
         "accounts": {"title": TITLES["accounts"], "items": list(list_accounts(reading))},
+        "preview": _describe_preview(read, starts.get("preview", 0)),
         **{
             kind: {"title": TITLES[kind], **_describe_list(findings, starts.get(kind, 0))}
             for kind, findings in group_findings(reading).items()
         },
+    }
+
+
+def _describe_preview(read: Read, start: int) -> dict[str, Any]:
+    previews, decimals = read.previews, read.reading.given.decimals
+    start = start if start < len(previews) else 0
+    return {
+        "title": loan_preview.TITLE,
+        "interest": (loan_preview.FUTURE_INTEREST, str(loan_preview.sum_future_interest(previews))),
+        "heads": loan_preview.HEADS,
+        "total": len(previews),
+        "start": start,
+        "step": FINDINGS_SHOWN_MAX,
+        "items": [one.list_cells(decimals) for one in previews[start : start + FINDINGS_SHOWN_MAX]],
     }
 
 

@@ -38,6 +38,17 @@ function accounts({ title, items }) {
   return lines.length > 0 && folded(title, table(title, [t('accountAndClass'), t('debitsAbove')], lines));
 }
 
+function preview(reading) {
+  const { title, interest, heads, items } = reading.preview;
+  const [label, amount] = interest;
+  return card(
+    title,
+    facts([sentence(label), sum(amount)]),
+    table(title, heads.map(sentence), items),
+    pager(reading, 'preview'),
+  );
+}
+
 const listed = (reading, kind) => [h('ul.findings', reading[kind].items.map(finding)), pager(reading, kind)];
 
 export function readingView({ reading, book }) {
@@ -63,6 +74,7 @@ export function readingView({ reading, book }) {
       has('answered') && folded(title('answered'), questionsView(reading, 'answered')),
       has('skipped') && folded(title('skipped'), listed(reading, 'skipped')),
     ),
+    has('preview') && preview(reading),
     has('notes') && card(title('notes'), listed(reading, 'notes')),
   );
 }

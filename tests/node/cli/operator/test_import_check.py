@@ -42,6 +42,14 @@ def test_questions_are_answered_by_options_and_never_asked_again(coopd, tmp_path
     assert len(sample.read().members) == 11
 
 
+def test_the_preview_shows_a_loan_that_is_named(coopd, tmp_path):
+    sample = Sample("02", tmp_path)
+    done = coopd("import", "check", sample.folder, "--given", sample.file, "--loan", "LN2026/001")
+    text = " ".join(done.stdout.split())
+    assert "LN2026/001 5,700.00 2026-12-13 2028-01-13 0 5,250.00 12 %" in text
+    assert done.returncode == 0 and "LN2026/002" not in text
+
+
 def test_questions_are_asked_at_a_terminal(coopd, tmp_path):
     sample = Sample("01", tmp_path)
     given = ("--currency", "KES", "--share-price", "500", "--funds", "Social fund")

@@ -24,7 +24,9 @@ def describe(reading, *keys, loan="L1"):
 
 def test_rows_from_the_next_due_day_and_the_instalment(folder):
     headings = "Loan No,M/No,Loan amount,Date issued,Rate,Balance,Instalment,Next due,Interest due"
-    (loan,) = read_loan(folder, headings, "L1,M1,1200,2026-01-31,12,250,100,2026-10-31,2.00").loans
+    reading = read_loan(folder, headings, "L1,M1,1200,2026-01-31,12,250,100,2026-10-31,2.00")
+    assert is_open(reading) == ["loan.instalment G2"]
+    (loan,) = folder.answer("principal").loans
     assert loan.rows == (
         OldRow(date(2026, 10, 31), 10000, 250, 0, 200),
         OldRow(date(2026, 11, 30), 10000, 150),
@@ -54,9 +56,15 @@ def test_what_was_repaid_goes_to_the_oldest_rows_and_there_to_interest_first(fol
 
 
 def test_a_loan_is_as_late_as_the_file_says(folder):
-    headings = f"{TERMS},Balance,Days late"
-    assert describe(read_loan(folder, headings, f"{LOAN},Flat,700,15"), "days_late", "overdue") == [15, 10000]
-    assert describe(read_loan(folder, headings, f"{LOAN},Flat,700,0"), "days_late", "principal") == [0, 70000]
+    headings = f"{TERMS},Balance,Days late,Interest due"
+    assert describe(read_loan(folder, headings, f"{LOAN},Flat,700,15,0"), "days_late", "overdue") == [
+        15,
+        10000,
+    ]
+    assert describe(read_loan(folder, headings, f"{LOAN},Flat,700,0,0"), "days_late", "principal") == [
+        0,
+        70000,
+    ]
     assert "loan.spread 2" in found(folder.read().notes)
 
 
@@ -127,10 +135,10 @@ def test_weekly_instalments_and_a_term_in_years(folder):
 
 
 def test_instalments_at_their_limit_and_one_above(folder):
-    assert describe(read_loan(folder, TERMS, f"L1,M1,9600,2026-11-15,{ROWS_MAX},5,Annuity"), "open_rows") == [
+    assert describe(read_loan(folder, TERMS, f"L1,M1,9600,2026-11-15,{ROWS_MAX},6,Annuity"), "open_rows") == [
         ROWS_MAX
     ]
-    assert is_open(read_loan(folder, TERMS, f"L1,M1,9600,2026-11-15,{ROWS_MAX + 1},5,Annuity")) == [
+    assert is_open(read_loan(folder, TERMS, f"L1,M1,9600,2026-11-15,{ROWS_MAX + 1},6,Annuity")) == [
         "loan.terms E2"
     ]
 
@@ -145,6 +153,7 @@ L5,M1,900,500,2026-01-13,2027-01-13,M3,200
 L6,M2,900,500,2026-01-13,2027-01-13,M3,200
 L6,M1,100,50,2026-01-13,2027-01-13,,
 L7,M1,100,50,2026-01-13,2027-01-13,M8,5"""
+    folder.give(loan_terms=(ProductTerms("Normal Loan", 0, RepaymentMethod.BULLET),))
     headings = "Loan No,M/No,Loan amount,Balance,Date issued,Last instalment,Guarantor,Guaranteed"
     assert sorted(is_open(read_loan(folder, headings + loans, ""))) == [
         "guarantee.over H7", "guarantee.self G5", "loan.over D3", "loan.terms F4", "loan.twice A8",

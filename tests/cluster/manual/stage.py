@@ -118,7 +118,7 @@ class Stage:
             command += f" --detach --port {own_port()}"
         if "localnet" in command:
             command = f"unset COOPD_LISTEN_PORT COOPD_GATEWAY_PORT; {command}"
-        done = self._run(who, command, typed)
+        done = self._run(who, command, self.to_run(who, typed))
         self.settle()
         return done.returncode, self.to_page(who, done.stdout)
 

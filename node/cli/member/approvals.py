@@ -103,7 +103,12 @@ def reject(item: str, /, *, dry_run: bool = False) -> None:
 
 @approvals_app.command
 def retry(request: int, /, *, dry_run: bool = False) -> None:
-    """Attempt an approved request again, after the cause of its failure has been removed."""
+    """Attempt an approved request again, after the cause of its failure has been removed.
+
+    Args:
+        request: Its number.
+        dry_run: Show what would happen, without signing or sending anything.
+    """
     actor = open_actor()
     number = _fetch(actor, str(request))["number"]
     show_receipt(act(actor, (requests.execute.instruction(number),), dry_run=dry_run), actor.words)

@@ -67,6 +67,7 @@ LATER_VERSIONS: Final[tuple[Contract, ...]] = (
     opening.VERSION_2,
     voting.VERSION_3,
     lending.VERSION_3,
+    security.VERSION_3,
 )
 """Oldest first; also the first version of a contract that the first release lacked. A chain runs one when its
 founding document pins it, or once it has decided it."""

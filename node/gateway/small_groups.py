@@ -156,4 +156,5 @@ TOTALS: Final[dict[str, _Rule]] = {
     "ledger_totals": _of_classes,
     "ledger_period": _of_period,
     "treasury_report": _of_report,
+    "treasury_year": _of_report,
 }

@@ -5,7 +5,7 @@ import pytest
 from protocol.contracts.lending.errors import PrivacyError
 from protocol.contracts.lending.events import PaidByOutsider, Repaid
 from protocol.contracts.lending.privacy import OUTSIDER_PAYMENT_GAS
-from tests.protocol.founded import DAY, c, staffed
+from tests.protocol.founded import DAY, DOC, c, staffed
 
 LOAN, ROWS = 1, 6
 
@@ -62,3 +62,17 @@ def test_every_other_method_of_a_loan_refuses_an_outsider_first():
     calls += [c(f"lending.{name}", other, LOAN) for name in ("withdraw", "refund")]
     calls += [c(f"lending.{name}", other, LOAN, 6) for name in ("pay_due", "recover", "ask_plan")]
     assert {coop.send(other, call).code for call in calls} == {PrivacyError.NOT_CONCERNED}
+
+
+@pytest.mark.parametrize("form", [1, 2])
+def test_a_refusal_about_security_does_not_name_the_borrower(form):
+    coop, borrower, other = lend(form)
+    for call in (
+        c("security.pledge_document", other, LOAN, DOC),
+        c("security.decline_guarantee", other, LOAN, 1),
+    ):
+        reason = coop.send(other, call).reason
+        assert (reason.rule, reason.limit) == (
+            "security.borrower",
+            coop.number[borrower] if form == 1 else None,
+        )

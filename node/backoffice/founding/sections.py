@@ -59,6 +59,7 @@ _FORM_2: Final = {
     "opening": 2,
     "voting": 3,
     "lending": 3,
+    "security": 3,
 }
 VERSIONS_BY_FORM: Final[dict[int, Versions]] = {
     form: tuple(sorted([(LATEST.by_name[name].id, version) for name, version in versions.items()]))

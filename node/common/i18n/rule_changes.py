@@ -157,6 +157,7 @@ CHANGES: Final[dict[tuple[str, int], tuple[Message, ...]]] = {
             "one for a fixed amount."
         ),
     ),
+    ("security", 3): (_("A refused call on another member's loan no longer shows who the borrower is."),),
 }
 
 

@@ -10,7 +10,6 @@ from protocol.contracts.assets.records import get_moving
 from protocol.contracts.ledger.accounts import account_key, open_account
 from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.ledger.legs import leg
-from protocol.contracts.members.records import find_by_account
 from protocol.contracts.registry.records import DECIDERS
 from protocol.contracts.security.errors import SecurityError
 from protocol.contracts.security.events import Margin, Pledged, Valued
@@ -34,6 +33,7 @@ from protocol.contracts.security.records import (
     LoanId,
     PieceId,
     Valuation,
+    check_borrower,
     delete_bases,
     delete_collateral,
     escrow_key,
@@ -226,8 +226,7 @@ def _settle_margin(ctx: Context, loan: int) -> None:
 def _add(ctx: Context, owner: Address, loan: int, asset: int, amount: int, document: bytes) -> int:
     view = ctx.view
     case = get_case(view, loan)
-    if find_by_account(view, owner) != case.borrower:
-        fail(SecurityError.STANDING, "security.borrower", case.borrower, owner)
+    check_borrower(ctx, case, owner)
     kind = KINDS.get(view, KINDS.key(asset))
     if kind is None or (case.kinds and asset not in case.kinds):
         fail(SecurityError.TERMS, "security.kind", None, asset)

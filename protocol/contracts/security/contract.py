@@ -13,6 +13,7 @@ from protocol.contracts.security.records import (
     ID,
     KINDS,
     LIMITS,
+    PRIVATE_VERSION,
     Case,
     Guarantee,
 )
@@ -96,4 +97,8 @@ VERSION_2: Final = replace(
     oldest_pin=1,
     doc="A replaced guarantor keeps his claim to what he has paid. Values of collateral are rounded once.",
     tables=(*CONTRACT.tables, BASES),
+)
+
+VERSION_3: Final = replace(
+    VERSION_2, version=PRIVATE_VERSION, doc="A refusal does not name the borrower of a loan."
 )

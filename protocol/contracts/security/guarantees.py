@@ -12,7 +12,6 @@ from protocol.contracts.ledger.legs import leg
 from protocol.contracts.members.records import (
     MemberId,
     MemberStatus,
-    find_by_account,
     get_by_account,
     get_member,
 )
@@ -32,6 +31,7 @@ from protocol.contracts.security.records import (
     Guarantee,
     GuaranteeState,
     LoanId,
+    check_borrower,
     get_case,
     get_guarantee,
     get_limits,
@@ -103,8 +103,7 @@ def withdraw_guarantee(ctx: Context, owner: Address, loan: LoanId) -> Amount:
 def decline_guarantee(ctx: Context, owner: Address, loan: LoanId, guarantor: MemberId) -> Amount:
     """Decline a guarantee offer, as the borrower; returns the amount released."""
     case = get_case(ctx.view, loan)
-    if find_by_account(ctx.view, owner) != case.borrower:
-        fail(SecurityError.STANDING, "security.borrower", case.borrower, owner)
+    check_borrower(ctx, case, owner)
     return _end_offer(ctx, loan, guarantor)
 
 

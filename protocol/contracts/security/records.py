@@ -4,13 +4,13 @@ from typing import Annotated, Final, TypeAlias
 
 from protocol.contracts.ledger.accounts import account_key
 from protocol.contracts.ledger.chart import Chart
-from protocol.contracts.members.records import MemberId
+from protocol.contracts.members.records import MemberId, find_by_account
 from protocol.contracts.registry.upgrades import get_versions
 from protocol.contracts.savings.records import AccountId
 from protocol.contracts.security.errors import SecurityError
 from protocol.elections.decision import WHOLE_BP
 from protocol.types import Address, ContractId
-from protocol.vm.context import Context
+from protocol.vm.context import Context, fail
 from protocol.vm.contract import compute_contract_address
 from protocol.vm.keys import data_key, uint_key
 from protocol.vm.kinds import Choice, Data, Integer
@@ -20,6 +20,8 @@ from protocol.vm.values import Amount, AssetId, Hash, Time, Uint8, Uint16, Uint3
 from protocol.vm.view import View
 
 ID: Final = ContractId(33)
+PRIVATE_VERSION: Final = 3
+"""From this version on, a refusal does not name the borrower of a loan."""
 ADDRESS_OF: Final[Address] = compute_contract_address("security")
 VALUER: Final = "valuer"
 
@@ -192,6 +194,13 @@ BASES: Final = Table(
 def get_version(ctx: Context) -> int:
     """Return the version of security that this block runs."""
     return ctx.registry.by_id[ID].version
+
+
+def check_borrower(ctx: Context, case: Case, account: Address) -> None:
+    """Check that an account is the borrower's: STANDING. From version 3 on, it does not say who that is."""
+    if find_by_account(ctx.view, account) != case.borrower:
+        borrower = None if get_version(ctx) >= PRIVATE_VERSION else case.borrower
+        fail(SecurityError.STANDING, "security.borrower", borrower, account)
 
 
 def get_next_version(view: View) -> int:

@@ -1,14 +1,17 @@
 """An opening book on its way into a chain: tried first, stopped anywhere, and never twice."""
 
+import json
+import shlex
 from contextlib import closing
 from datetime import date
 
 import pytest
 
+from node.backoffice.founding.single_founder import OFFICES
 from node.backoffice.importer import submit
 from node.backoffice.importer.dry_run import try_book
 from node.backoffice.importer.ports import Step
-from node.backoffice.importer.source_data import OldDeposit
+from node.backoffice.importer.source_data import OldAccount, OldDeposit
 from node.backoffice.importer.submit import Stage, find_state, load_book
 from node.common.errors import OperationError
 from node.common.i18n.message import computed, verbatim
@@ -20,7 +23,7 @@ from tests.node.backoffice.importer.generated_records import (
     invent_loan,
     invent_member,
 )
-from tests.node.backoffice.importer.imported_coop import local_chain
+from tests.node.backoffice.importer.imported_coop import FOUNDER, local_chain
 from tests.node.backoffice.importer.test_build import refusal
 
 THREE_PARTS = invent_books(90)
@@ -174,3 +177,21 @@ def test_a_book_that_was_stopped_is_begun_anew_or_resumed(chain, tmp_path):
     chain.begin(book)
     load_book(chain, book, chain.registrar)
     assert report(chain) == foretold
+
+
+@pytest.mark.parametrize("form", [1, 2])
+def test_offices_and_both_sides_of_a_class_are_loaded_under_either_version(tmp_path, form):
+    offices = {office: [FOUNDER] for office in (*OFFICES, "board")}
+    equipment = (OldAccount("151", "Safe", 1510, 900), OldAccount("152", "Depreciation", 1510, -300))
+    with local_chain(tmp_path, GIVEN, offices=offices, form=form) as chain:
+        books = balance_books([invent_member(1, card=FOUNDER)], accounts=equipment)
+        book = chain.make(tmp_path / "books", books)
+        method, *arguments = shlex.split(submit.format_call(submit.make_begin(chain, book)))
+        lines = [int(line["balance"]) for line in json.loads(arguments[4]) if line["class"] == 1510]
+        assert (method, lines) == (
+            ("opening.begin", [600]) if form == 1 else ("opening.begin_with_offices", [-300, 900])
+        )
+        trial = try_book(chain, book, chain.registrar.address)
+        chain.begin(book)
+        load_book(chain, book, chain.registrar)
+        assert report(chain) == trial.balances and trial.balances[1510] == 600

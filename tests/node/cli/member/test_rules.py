@@ -41,7 +41,8 @@ def test_members_read_what_changes(
     chain: SmallChain, language: str, capsys: pytest.CaptureFixture[str]
 ) -> None:
     session.terminal = Terminal(yes=True, language=language)
-    together = [later for later in LATER_VERSIONS if later is not privacy.CONTRACT]
+    newest = {later.id: later for later in LATER_VERSIONS}
+    together = [later for later in newest.values() if later is not privacy.CONTRACT]
     wanted = [one.render(language) for later in together for one in explain_version(later)]
     for command in (rules.show, rules.propose, lambda: votes.show(1)):
         command()

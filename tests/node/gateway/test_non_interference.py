@@ -1,0 +1,241 @@
+"""Two co-ops that differ only in Bo's private data give everybody else the same answers and simulations."""
+
+import itertools
+import re
+import time
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any, NamedTuple
+
+import msgspec
+import pytest
+
+from node.client.json_values import camel, kind_json, to_hex
+from node.client.signers import sign_proof
+from node.client.transactions import build_transaction
+from node.devtools.localnet.demo_coop import CREDIT, YUAN
+from node.devtools.localnet.demo_genesis import demo_address, demo_key
+from node.gateway.methods.table import build_methods
+from node.gateway.read_permissions import OWN
+from protocol.addresses import HRP_TEST
+from protocol.builtins import REGISTRY
+from protocol.chain.receipt import decode_receipt
+from protocol.codec import Value
+from protocol.contracts.ledger.chart import Chart
+from protocol.contracts.registry.upgrades import get_versions
+from protocol.vm.contract import Method, Owner
+from protocol.vm.kinds import Field, Integer
+from protocol.vm.program import literal
+from protocol.vm.view import View
+from tests.node.cli.member.member_shell import Village, open_village
+from tests.node.operators import make_operators
+from tests.protocol.calls import assets, lending, savings, shares
+from tests.released.schemas import make_value
+
+DAY = 86_400
+BO, BO_MEMBER = demo_address("bo"), 2
+RUNNING_LOAN, APPLICATION = 1, 2
+BO_SAVINGS, ADA_SAVINGS = 1, 2
+OF_BO = (
+    ("address", BO),
+    ("member", BO_MEMBER),
+    ("loan", RUNNING_LOAN),
+    ("loan", APPLICATION),
+    ("savings account", BO_SAVINGS),
+)
+PUBLISHED_TOTALS = {
+    "ledger_totals",
+    "loan_getRisk",
+    "shares_class",
+    "shares_classes",
+    "treasury_report",
+    "treasury_year",
+}
+OPERATORS = make_operators(3)
+
+
+class Secrets(NamedTuple):
+    saved: int
+    shares: int
+    borrowed: int
+    asked: int
+    income: int
+    repaid: int
+    paid: int
+    purpose: str
+
+
+ONE = Secrets(9_000 * YUAN, 2, 800 * YUAN, 600 * YUAN, 8_000 * YUAN, 10 * YUAN, 5 * YUAN, "seeds")
+OTHER = Secrets(7_000 * YUAN, 5, 1_200 * YUAN, 500 * YUAN, 20_000 * YUAN, 150 * YUAN, 70 * YUAN, "debts")
+
+
+def act(village: Village, who: str, call: Value) -> None:
+    signed = village.chain.act(who, call)
+    village.daemon.commit(signed)
+    receipt = decode_receipt(village.chain.store.receipt(signed.id)[2])
+    assert receipt.is_ok, receipt.reason
+
+
+def live(village: Village, secrets: Secrets) -> None:
+    """Give Bo savings, shares, a loan in arrears and an application; Ada saves the same in both co-ops."""
+    act(village, "bo", savings.open(BO, 1, secrets.saved))
+    act(village, "ada", savings.open(demo_address("ada"), 1, 5_000 * YUAN))
+    act(village, "bo", shares.buy(BO, 1, secrets.shares))
+    act(village, "bo", assets.transfer(BO, demo_address("cy"), 1, secrets.paid, secrets.purpose.encode()))
+    village.advance(200 * DAY)
+    act(village, "bo", lending.apply(BO, 1, secrets.borrowed, 12, secrets.income, secrets.purpose))
+    for name in CREDIT[:2]:
+        act(village, name, lending.approve(RUNNING_LOAN))
+    village.ok(f"--as bo -y loan accept {RUNNING_LOAN}")
+    act(village, "bo", lending.repay(BO, RUNNING_LOAN, secrets.repaid))
+    village.advance(40 * DAY)
+    act(village, "bo", lending.apply(BO, 1, secrets.asked, 12, secrets.income, secrets.purpose))
+
+
+def ask(village: Village, caller: str | None, method: str, params: dict[str, Any]) -> str:
+    """Return an answer as text, without the hashes and signatures, which differ between any two chains."""
+    headers = {}
+    if caller:
+        terms = {
+            "genesis_hash": village.chain.genesis_hash,
+            "host": "localhost",
+            "expires": int(time.time()) + 600,
+        }
+        headers["authorization"] = (
+            f"Member {sign_proof(demo_key(caller), address=demo_address(caller), **terms)}"
+        )
+    answer = village.gateway.post(
+        {"jsonrpc": "2.0", "method": method, "params": params, "id": 1}, headers=headers
+    )
+    text = msgspec.json.encode(answer.get("result", answer.get("error"))).decode()
+    assert "rpc.rate" not in text
+    return re.sub(r"0x[0-9a-f]{64,}|tx1[0-9a-z]{20,}", "hash", text)
+
+
+def list_questions(village: Village) -> Iterator[tuple[str, dict[str, Any]]]:
+    """List a call of every gateway method, about Bo wherever a parameter can name him or his objects."""
+    contracts = (*REGISTRY.contracts, *REGISTRY.newer)
+    queries = {f"{one.name}_{camel(query.name)}": query for one in contracts for query in one.queries}
+    for method in build_methods(REGISTRY):
+        if query := queries.get(method.name):
+            yield method.name, {camel(one.name): choose_argument(one) for one in query.arguments}
+            continue
+        fields = msgspec.inspect.type_info(method.params).fields
+        given = [one for one in fields if one.required or one.name in ("address", "member", "loan")]
+        yield method.name, {one.encode_name: choose_param(village, one) for one in given}
+
+
+def choose_argument(field: Field) -> Any:
+    kind = getattr(field.kind, "kind", field.kind)
+    value = next((value for name, value in OF_BO if name == kind.name), make_value(field.kind, 1))
+    if field.name == "after":  # the first page
+        value = None if field.kind.holds(None) else make_value(field.kind, 0)
+    return kind_json(field.kind, value, HRP_TEST)
+
+
+def choose_param(village: Village, field: msgspec.inspect.Field) -> Any:
+    types = {type(getattr(one, "type", one)) for one in getattr(field.type, "types", [field.type])}
+    if field.name == "after":
+        return None
+    if msgspec.inspect.IntType in types:
+        return BO_MEMBER if field.name == "member" else 1
+    return village.address("bo") if msgspec.inspect.StrType in types else None
+
+
+def list_values(method: Method, field: Field) -> list[Value]:
+    """List what Ada tries as an argument: Bo's objects, and a small and a large amount."""
+    if Owner(field.name) in method.capabilities:
+        return [demo_address("ada")]
+    kind = getattr(field.kind, "kind", field.kind)
+    named = {
+        "address": [BO],
+        "member": [BO_MEMBER],
+        "loan": [RUNNING_LOAN, APPLICATION],
+        "savings account": [BO_SAVINGS, ADA_SAVINGS],
+    }
+    if kind.name in named:
+        return named[kind.name]
+    if "amount" in kind.name and isinstance(kind, Integer):
+        return [1, 1_000 * YUAN]
+    return [make_value(field.kind, 1)]
+
+
+def list_calls(village: Village) -> Iterator[tuple[str, Value, bool]]:
+    """List calls of every contract method, and whether each names Bo or one of his objects."""
+    with village.chain.store.view() as state:
+        registry = REGISTRY.at(get_versions(View(state)))
+    for contract, method in registry.methods.values():
+        tried = itertools.product(*[list_values(method, field) for field in method.arguments])
+        for at, arguments in enumerate(itertools.islice(tried, 8)):
+            call = (contract.id, method.id, 0, tuple(map(literal, arguments)))
+            named = zip(
+                [getattr(f.kind, "kind", f.kind).name for f in method.arguments], arguments, strict=True
+            )
+            yield f"{contract.name}.{method.name} {at}", call, any(one in OF_BO for one in named)
+
+
+class Seen(NamedTuple):
+    by_others: dict[tuple[str | None, str], str]
+    by_bo: dict[str, str]
+    simulated: dict[str, str]
+
+
+def observe(folder: Path, secrets: Secrets) -> Seen:
+    seen = Seen({}, {}, {})
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr("tests.node.small_chain.make_operators", lambda _: OPERATORS)
+        for village in open_village(folder, patch, is_private=True):
+            live(village, secrets)
+            for name, params in list_questions(village):
+                for caller in (None, "ada"):
+                    seen.by_others[caller, name] = ask(village, caller, name, params)
+                if name in OWN:
+                    seen.by_bo[name] = ask(village, "bo", name, params)
+            for name, call, is_about_bo in list_calls(village):
+                tx = build_transaction(village.chain.genesis, demo_address("ada"), (call,), 200_000)
+                answer = ask(village, "ada", "tx_simulate", {"tx": to_hex(tx.encode())})
+                # The gas of Ada's own business depends on how much of a product's totals is left to settle.
+                seen.simulated[name] = answer if is_about_bo else re.sub(r'"gas":\d+', "", answer)
+    return seen
+
+
+@pytest.fixture(scope="module")
+def worlds(tmp_path_factory: pytest.TempPathFactory) -> tuple[Seen, Seen]:
+    return observe(tmp_path_factory.mktemp("one"), ONE), observe(tmp_path_factory.mktemp("other"), OTHER)
+
+
+def list_differences(one: dict[Any, str], other: dict[Any, str]) -> dict[Any, tuple[str, str]]:
+    assert one.keys() == other.keys()
+    return {key: (one[key], other[key]) for key in one if one[key] != other[key]}
+
+
+def test_bo_sees_the_difference(worlds: tuple[Seen, Seen]) -> None:
+    different = list_differences(worlds[0].by_bo, worlds[1].by_bo)
+    assert {"assets_balances", "loan_get", "savings_account", "shares_holdings"} <= different.keys()
+
+
+def test_others_get_the_same_answers_apart_from_published_totals(worlds: tuple[Seen, Seen]) -> None:
+    different = list_differences(worlds[0].by_others, worlds[1].by_others)
+    assert {name for _, name in different} == PUBLISHED_TOTALS
+    assert [key for key, answer in worlds[0].by_others.items() if "program.type" in answer] == []
+
+
+def test_no_published_total_shows_the_savings_of_two_savers(worlds: tuple[Seen, Seen]) -> None:
+    shown = [
+        name for name in PUBLISHED_TOTALS if f'"class":{Chart.SAVINGS},' in worlds[0].by_others["ada", name]
+    ]
+    assert shown == []
+    assert f'"class":{Chart.LOANS},' in worlds[0].by_others["ada", "treasury_year"]
+
+
+def test_simulations_on_his_objects_are_the_same(worlds: tuple[Seen, Seen]) -> None:
+    assert list_differences(worlds[0].simulated, worlds[1].simulated) == {}
+    assert '"ok":true' in worlds[0].simulated["lending.repay 0"]
+
+
+def test_no_simulation_on_a_loan_names_its_borrower(worlds: tuple[Seen, Seen]) -> None:
+    on_loans = {
+        name: text for name, text in worlds[0].simulated.items() if name.startswith(("lending.", "security."))
+    }
+    naming = rf'"(member|borrower|limit)":{BO_MEMBER}\b'
+    assert {name: text for name, text in on_loans.items() if re.search(naming, text)} == {}

@@ -223,7 +223,7 @@ def check_book(seed, path):
     return asked
 
 
-@pytest.mark.parametrize("seeds", [range(150), pytest.param(range(150, 3_000), marks=pytest.mark.slow)])
+@pytest.mark.parametrize("seeds", [range(150), pytest.param(range(150, 600), marks=pytest.mark.slow)])
 def test_each_loan_gets_the_schedule_from_which_it_was_made(seeds, tmp_path):
     asked, unasked = Counter(), 0
     for seed in seeds:

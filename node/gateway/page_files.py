@@ -25,7 +25,7 @@ MEDIA_TYPES: Final = {
     ".webmanifest": "application/manifest+json",
 }
 _IMPORTER: Final = "importer/"
-_FETCHED_LATER: Final = ("modules/", "secret/", "screens/report.js")
+_FETCHED_LATER: Final = ("modules/", "oversight/", "secret/", "screens/report.js", "screens/teller.js")
 _NOSCRIPT: Final = re.compile(r"'language\.noscript':\s+'(.*)'")
 
 

@@ -39,6 +39,7 @@ from protocol.contracts.audit.readers import find_other_office
 from protocol.contracts.auth import is_open
 from protocol.contracts.controls.officers import Officers
 from protocol.contracts.controls.records import REQUESTS
+from protocol.contracts.controls.roles import SUPERVISORS
 from protocol.contracts.grants import GRANTS
 from protocol.contracts.ledger.accounts import ACCOUNT
 from protocol.contracts.lending.records import LOANS, Loan
@@ -102,7 +103,7 @@ WRITING: Final = frozenset({"audit_putEnvelope", "notify_exchange"})
 FOR_ACTIVE_MEMBERS: Final = frozenset({"treasury_bookings", "treasury_waiting"})
 _GOVERNANCE_NAMES: Final = """
 approvals_listOfficers controls_acceptedPairs controls_board controls_cashCeiling controls_duties
-controls_officers controls_stop controls_stops
+controls_getPowers controls_officers controls_stop controls_stops
 """
 FOR_MEMBERS_AND_OFFICERS: Final = frozenset(_GOVERNANCE_NAMES.split())
 """Who runs the co-op, and within which limits."""
@@ -110,6 +111,8 @@ FOR_OVERSEERS: Final = frozenset(
     {"controls_mark", "controls_requests", "controls_requestsAbout", "controls_voucher"}
 )
 """For directors, supervisors and auditors, and for the founders until they hand over."""
+FOR_SUPERVISORS: Final = frozenset({"controls_listExceptions"})
+"""It shows the accounts of the officers whom they supervise."""
 
 _Owns: TypeAlias = Callable[[Call, Address, Any], bool]
 
@@ -354,13 +357,30 @@ def _is_admitted(view: View, account: Address) -> bool:
     return number is not None and get_member(view, number).status not in never_admitted
 
 
+def _belongs(view: View, account: Address) -> bool:
+    return _is_admitted(view, account) or Officers(view).is_officer(account)
+
+
+def sees_governance(call: Call) -> bool:
+    """Return whether the caller of a public method may also be shown who runs the co-op, and its waivers."""
+    if reads_everything(call):
+        return True
+    with suppress(RpcFailure):
+        if own := find_signed_in(call):
+            with call.view() as view:
+                return _belongs(view, own)
+    return False
+
+
 def _is_shared_with(call: Call, own: Address, name: str) -> bool:
     """Anybody can make a key and sign in with it: what the co-op shares needs an account, or a membership."""
     with call.view() as view:
         if name in FOR_ACCOUNTS:
             return is_open(view, own)
         if name in FOR_MEMBERS_AND_OFFICERS:
-            return _is_admitted(view, own) or Officers(view).is_officer(own)
+            return _belongs(view, own)
+        if name in FOR_SUPERVISORS:
+            return own in Officers(view).list_holders(SUPERVISORS)
         if name in FOR_OVERSEERS:
             return is_overseer(Officers(view), own)
         member = find_by_account(view, own) if name in FOR_ACTIVE_MEMBERS else None

@@ -4,6 +4,7 @@ import re
 
 import pytest
 
+from node.client.approvals import HELD_BACK
 from node.client.arguments import find_method
 from node.client.describe.labels import say_role
 from node.client.json_values import camel, choice_json
@@ -28,7 +29,7 @@ def read_table(part, language):
     return dict(re.findall(r"^  '?([\w.]+)'?:\s+'(.*)',$", text, re.M | re.A))
 
 
-PARTS = (".", "importer", "modules", "secret")
+PARTS = (".", "importer", "modules", "oversight", "secret")
 SCRIPTS = read_scripts("*.js", "screens/*.js")
 EN, ZH = read_table(".", "en"), read_table(".", "zh")
 CODE = "".join(SCRIPTS.values())
@@ -96,6 +97,17 @@ def test_every_word_that_is_used_exists_and_none_is_left_over():
     used.add(f"loan.{SECURED}")
     assert used - EN.keys() == set()
     assert [key for key in EN if "." not in key and not re.search(rf"'{key}'|\b{key}:", CODE)] == []
+
+
+def test_internal_control_signs_what_the_contracts_declare():
+    code = "".join(read_scripts("oversight/*.js").values())
+    methods = re.findall(r"METHODS\['([\w.]+)'\] = \[(\d+), (\d+), '(.*)'\]", code)
+    assert len(methods) == 3
+    for name, *declared in methods:
+        contract, method = find_method(name)
+        arguments = " ".join(camel(one.name) for one in method.arguments)
+        assert declared == [str(contract.id), str(method.id), arguments]
+    assert f"HELD_BACK = {[int(code) for code in HELD_BACK]};" in SCRIPTS["act.js"]
 
 
 def test_what_is_signed_is_what_the_contracts_declare_and_has_its_sentence():

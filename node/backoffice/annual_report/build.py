@@ -2,8 +2,11 @@
 
 from itertools import takewhile
 
+from msgspec import UNSET
+
 from node.backoffice.annual_report.figures import CHART, Basis, Stated, check_year, read_figures
 from node.backoffice.annual_report.proofs import ProvenRecord
+from node.backoffice.controls.powers import read_powers
 from node.backoffice.disclosure import GROUP_MEMBERS_MIN, is_few
 from node.backoffice.risk.budget import BudgetFile
 from node.backoffice.risk.day_balances import Books, NoJournal
@@ -66,7 +69,7 @@ def make_basis(
         for one in (Chart.SAVINGS, Chart.TERM_DEPOSITS)
         for day in days
     )
-    return Basis(asset, year, classes, stated, has_few, budget)
+    return Basis(asset, year, classes, stated, has_few, budget, read_powers(view, asset) or UNSET)
 
 
 def _are_savers_few(books: Books, asset: int, account_class: int, day: int) -> bool:

@@ -8,8 +8,9 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from typing import Annotated, Final, TypeAlias
 
-from msgspec import Meta, Struct
+from msgspec import UNSET, Meta, Struct, UnsetType
 
+from node.backoffice.controls.powers import Powers
 from node.backoffice.risk.budget import BudgetFile, PlannedIncome, read_planned_income
 from node.common.errors import OperationError
 from node.common.i18n.message import _
@@ -59,6 +60,8 @@ class Basis(Struct, frozen=True, forbid_unknown_fields=True):
         has_few_savers: in savings or in term deposits, at one of the two year's ends or today. Then their
             interest has no row of its own, and the proofs tell their total.
         budget: the file with the planned income.
+        controls: what each office can do alone. It is stated, since no proof shows that a list is complete.
+            The proofs of a chain that does not run `controls` lack the field, as in earlier releases.
     """
 
     asset: _Number
@@ -67,6 +70,7 @@ class Basis(Struct, frozen=True, forbid_unknown_fields=True):
     stated: tuple[Stated, Stated]
     has_few_savers: bool
     budget: BudgetFile | None = None
+    controls: Powers | UnsetType = UNSET
 
 
 @dataclass(frozen=True, slots=True)

@@ -4,6 +4,7 @@ A sheet is checked by writing it again, so the same report must always give the 
 """
 
 from html import escape
+from string import ascii_uppercase
 from typing import Final
 
 from msgspec import Struct
@@ -122,7 +123,7 @@ def make_sheet(figures: Figures, height: int, language: str) -> Sheet:
             ],
             words(section.text),
         )
-        for letter, section in zip("ABCDEFGHI", list_sections(figures), strict=True)
+        for letter, section in zip(ascii_uppercase, list_sections(figures), strict=False)
     ]
     period = tr(
         "From {first} to {last}. What we own and owe is as of the last day. Amounts are in {currency}.",

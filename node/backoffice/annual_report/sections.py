@@ -5,6 +5,8 @@ from functools import reduce
 from typing import Final, NamedTuple, TypeAlias
 
 from node.backoffice.annual_report.figures import Figures, Sharing, Year
+from node.backoffice.controls import power_texts
+from node.backoffice.controls.powers import Powers
 from node.backoffice.disclosure import FEWER
 from node.backoffice.risk.indicators import Ratio
 from node.common.i18n.message import Message, _, computed, verbatim
@@ -140,6 +142,7 @@ def list_sections(figures: Figures) -> list[Section]:
         report.describe_arrears(),
         report.describe_decisions(),
         report.describe_findings(),
+        *report.describe_controls(),
     ]
 
 
@@ -470,6 +473,20 @@ class _Report:
         title = _("What did auditors find, and what was done?")
         where = _("The supervisors can tell you what a finding says.")
         return Section(title, ("",), rows, where if self._figures.findings else none)
+
+    def describe_controls(self) -> list[Section]:
+        """What each office can do alone on the day of the report; no section without `controls`."""
+        powers = self._figures.basis.controls
+        if not isinstance(powers, Powers):
+            return []
+        rows = []
+        for office in powers.offices:
+            name, alone, loss = power_texts.describe_office(office, self._write)
+            note = _("Alone: {alone}. Largest loss: {loss}.", alone=alone, loss=loss)
+            rows.append(Row(name + _STATED, (), note))
+        for control, remedy in map(power_texts.describe_waiver, powers.waivers):
+            rows.append(Row(control + _STATED, (), remedy, "warning"))
+        return [Section(power_texts.TITLE, (), rows, power_texts.UNSEEN)]
 
     def _describe_finding(self, number: int, finding: Finding) -> Row:
         is_overdue = finding.is_overdue(self._figures.time)

@@ -3,6 +3,8 @@
 from datetime import timedelta
 from typing import Any
 
+from node.backoffice.controls import power_texts
+from node.backoffice.controls.powers import read_powers
 from node.backoffice.founding import sections, texts
 from node.backoffice.founding.genesis import Founding
 from node.backoffice.founding.locale_defaults import find_zone, list_offsets
@@ -25,9 +27,12 @@ from protocol.contracts.lending.product_records import Product
 from protocol.contracts.lending.records import ID as LENDING
 from protocol.contracts.lending.terms import compute_fee, make_rows
 from protocol.money import compute_day
+from protocol.transition import apply_genesis
 from protocol.types import Seconds
 from protocol.vm.records import from_value
+from protocol.vm.view import MemoryState, View
 
+FIRST_ASSET = 1
 EXAMPLE_SHARES = 20
 """The example of a loan is so many shares, in so many instalments, as far as the product allows it."""
 EXAMPLE_ROWS = 12
@@ -54,7 +59,11 @@ def describe_founding(founding: Founding, language: str) -> list[str]:
             lines.append(_describe_loan(plan, terms))
     lines.append(texts.CASHIERS(**cash))
     if plan.controls is not None:
-        lines += [*_describe_officers(plan), *_describe_controls(plan, plan.controls)]
+        lines += [
+            *_describe_officers(plan),
+            *_describe_controls(plan, plan.controls),
+            *_describe_powers(founding),
+        ]
     for key, value, usual in list_unusual(plan):
         lines.append(texts.UNUSUAL(kind=texts.KINDS[plan.kind], key=key, value=value, usual=usual))
     return [line.render(language) for line in lines]
@@ -148,6 +157,24 @@ def _describe_controls(plan: Plan, controls: Controls) -> list[Message]:
     if plan.single_founder is not None:
         lines.append(texts.SINGLE_FOUNDER(name=plan.single_founder))
     return lines
+
+
+def _describe_powers(founding: Founding) -> list[Message]:
+    """Say what each office can do alone in the first block, and which other controls are waived."""
+    state, decimals = MemoryState(), founding.plan.coop.currency.decimals
+    state.apply(apply_genesis(founding.genesis).writes)
+    powers = read_powers(View(state), FIRST_ASSET)
+    assert powers is not None, "a plan with controls pins that contract"
+    lines = []
+    for office in powers.offices:
+        row = power_texts.describe_office(office, lambda minor: format_amount(minor, decimals))
+        text = _("{office} can do alone: {alone}. Largest loss: {loss}.")
+        lines += [text(**row._asdict())] if office.powers else []
+    for waiver in powers.waivers:
+        if waiver.kind not in ("sole", "pair"):  # `_describe_controls` names these with their people
+            control, remedy = power_texts.describe_waiver(waiver)
+            lines.append(TWO_SENTENCES(first=control, second=remedy))
+    return [*lines, power_texts.UNSEEN]
 
 
 def _describe_loan(plan: Plan, terms: Terms) -> Message:

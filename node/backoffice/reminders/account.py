@@ -10,7 +10,8 @@ from protocol.contracts import auth, recovery, sched
 from protocol.contracts.lending import records as lending
 from protocol.contracts.lending.posting import open_book
 from protocol.contracts.lending.product_records import get_product
-from protocol.contracts.members.records import get_member
+from protocol.contracts.members.records import MEMBERS, MemberStatus, get_member
+from protocol.contracts.restrictions import STOPS
 from protocol.contracts.savings import records as savings
 from protocol.contracts.security.records import list_given, list_guarantees
 from protocol.contracts.surplus import records as surplus
@@ -47,12 +48,16 @@ def list_own(at: StateAtTime, owner: Owner) -> list[Reminder]:
 def list_owners(view: View, changed: Iterable[bytes]) -> Iterator[Address]:
     """List the accounts for which a change of these state keys can be a matter to tell at once."""
     for key in changed:
-        for table in (auth.POLICIES, recovery.RECOVERIES):
+        for table in (auth.POLICIES, recovery.RECOVERIES, STOPS):
             if key.startswith(table.prefix):
                 yield Address(key.removeprefix(table.prefix))
         if key.startswith(sched.JOBS.prefix):
             if (job := sched.JOBS.get(view, key)) and not job.is_waiting:
                 yield job.owner
+        elif key.startswith(MEMBERS.prefix):
+            row = MEMBERS.get(view, key)
+            if row is not None and row.status in (MemberStatus.DECEASED, MemberStatus.SUSPENDED):
+                yield row.account
         elif key.startswith(ASKERS.prefix):
             yield get_member(view, ASKERS.parts(key)[1]).account
         elif key.startswith(surplus.CLAIMS.prefix):
@@ -82,6 +87,26 @@ def _list_key_changes(at: StateAtTime, owner: Owner) -> Iterator[Reminder]:
     if owner.key_version is not None and version > owner.key_version:
         text = _("The keys of this account were changed. If that was not you, tell a teller at once")
         yield Reminder("key", str(version), "changed", text, is_urgent=True)
+
+
+def _list_restrictions(at: StateAtTime, owner: Owner) -> Iterator[Reminder]:
+    """Warn of a recorded death until the estate is opened, of a suspension, and of a stop while it runs."""
+    row = None if owner.member is None else get_member(at.view, owner.member)
+    if row is not None and row.status == MemberStatus.DECEASED and row.until:
+        text = _(
+            "You are recorded as deceased, and your account is frozen. An executor can be given it from "
+            "{time}. "
+            "Refute the report",
+            time=at.format_time(row.estate_from),
+        )
+        command = "coop call members refute_death"
+        yield Reminder("death", str(row.until), f"day {at.today}", text, command, row.estate_from, True)
+    elif row is not None and row.status == MemberStatus.SUSPENDED:
+        text = _("Your membership is suspended. Ask the board or a supervisor why")
+        yield Reminder("suspension", str(row.until), "begun", text, is_urgent=True)
+    if (stop := STOPS.get(at.view, STOPS.key(owner.account))) and stop.until:
+        text = _("You are suspended from duty until {time}", time=at.format_time(stop.until))
+        yield Reminder("stop", str(stop.since), "begun", text, time=stop.until, is_urgent=True)
 
 
 def _list_instalments(at: StateAtTime, owner: Owner) -> Iterator[Reminder]:
@@ -191,6 +216,7 @@ def _list_claims(at: StateAtTime, owner: Owner) -> Iterator[Reminder]:
 
 _SOURCES: Final = (
     _list_key_changes,
+    _list_restrictions,
     _list_instalments,
     _list_guarantees,
     _list_savings,

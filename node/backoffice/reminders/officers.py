@@ -5,6 +5,7 @@ from typing import Final
 
 from node.backoffice.reminders.account import Owner, list_quarantined
 from node.backoffice.reminders.reminder import OPERATORS, Reminder, SharedReminder, StateAtTime
+from node.backoffice.reminders.requests import list_recoveries, list_requests
 from node.backoffice.reminders.votes import list_votes
 from node.backoffice.risk.descriptions import describe_alarm
 from node.backoffice.risk.limits import Watch
@@ -216,6 +217,8 @@ def _list_missing(at: StateAtTime, operators: Iterable[str]) -> Iterator[SharedR
 
 _SOURCES: Final = (
     list_votes,
+    list_requests,
+    list_recoveries,
     _list_payments,
     _list_pending,
     _list_findings,

@@ -69,6 +69,7 @@ class StateAtTime:
     now: int
     utc_offset_seconds: int
     format_amount: Callable[[int, int], str]
+    format_address: Callable[[Address], str]
 
     @property
     def today(self) -> int:

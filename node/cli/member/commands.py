@@ -48,6 +48,7 @@ SECTIONS = {
     },
     "Board and audit": {
         "approvals": "approvals:approvals_app",
+        "controls": "controls:controls_app",
         "officers": "officers:officers_app",
         "treasury": "board:treasury_app",
         "product": "product:product_app",

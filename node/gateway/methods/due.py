@@ -177,7 +177,9 @@ def open_moment(call: Call) -> Iterator[StateAtTime]:
             return _("{amount} CNY", amount=amount) if asset.symbol == "CNY" else f"{amount} {asset.symbol}"
 
         registry = call.facts.registry.at(get_versions(view)) or call.facts.registry
-        yield StateAtTime(view, registry, call.now(), call.facts.genesis.utc_offset_seconds, format_money)
+        yield StateAtTime(
+            view, registry, call.now(), call.facts.genesis.utc_offset_seconds, format_money, call.name
+        )
 
 
 def _get_shared(call: Call, at: StateAtTime, missing: tuple[str, ...]) -> list[SharedReminder]:

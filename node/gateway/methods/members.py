@@ -2,15 +2,18 @@
 
 import time
 from contextlib import suppress
+from functools import partial
 from typing import Any, Final
 
 import msgspec
 
 from node.client.describe.error_values import format_bounds
+from node.client.describe.labels import say_role
 from node.client.describe.module_formatter import ModuleTexts
 from node.client.exports.descriptions import find_movement
 from node.client.json_values import from_hex, parse_network_address, to_hex
 from node.common.amounts import format_amount
+from node.common.control_refusals import explain_refusal
 from node.common.i18n.message import Translator
 from node.common.ipc.messages import AskStatus, Status
 from node.common.rpc_errors import (
@@ -40,6 +43,8 @@ from protocol.contracts.members.records import find_by_account
 from protocol.contracts.policies import list_keys
 from protocol.contracts.registry.upgrades import get_versions
 from protocol.params import JOB_INDEX_FIRST
+from protocol.types import Address
+from protocol.vm.kinds import ADDRESS
 from protocol.vm.view import View
 
 _KIND_BY_CLASS: Final = {
@@ -253,6 +258,10 @@ async def explain_failure(call: Call, params: FailureParams) -> dict[str, Any] |
     with call.state(call.height) as state:
         asset = read_query(call, state, query_asset.question(params.asset))
     decimals, symbol = (0, "") if asset is None else (asset.record.decimals, asset.record.symbol)
+
+    def format_money(minor: int) -> str:
+        return format_amount(minor, decimals, symbol)
+
     failure, reason = failure_of_receipt(receipt, call.facts.registry), receipt.reason
     told = encode_params(failure.params)
     if reason is not None:
@@ -261,10 +270,21 @@ async def explain_failure(call: Call, params: FailureParams) -> dict[str, Any] |
             ("actual", reason.actual),
             ("asked", reason.actual),
         ):
-            said = format_bound(reason.rule, value, lambda minor: format_amount(minor, decimals, symbol))
+            said = format_bound(reason.rule, value, format_money)
             told[name] = said or told[name]
         told |= format_bounds(receipt.code, reason, GatewayBooks(call), call.language)
-    return error_object(failure.entry, told, call.language)
+    error = error_object(failure.entry, told, call.language)
+    if reason and (
+        why := explain_refusal(failure.entry.slug, reason, format_money, partial(_format_value, call))
+    ):
+        error["data"]["why"] = why.render(call.language)
+    return error
+
+
+def _format_value(call: Call, value: int | str | bytes | None) -> str:
+    if isinstance(value, bytes):
+        return call.name(Address(value)) if ADDRESS.holds(value) else to_hex(value)
+    return say_role(value) if isinstance(value, str) else str(value)
 
 
 METHODS: tuple[Method[Any], ...] = (

@@ -1,5 +1,6 @@
 """`watch_get`: the indicators with their limits, and since when one is crossed. `report_get`: a year."""
 
+from dataclasses import replace
 from typing import Annotated, Any
 
 import msgspec
@@ -13,6 +14,7 @@ from node.common.rpc_errors import RpcFailure
 from node.gateway.dispatch import Method
 from node.gateway.methods.books import Day, parse_day
 from node.gateway.methods.param_types import Number, Params
+from node.gateway.read_permissions import sees_governance
 from node.gateway.schemas import Form
 from node.gateway.service import Call
 from protocol.contracts.assets.records import ASSETS
@@ -74,6 +76,8 @@ async def get_report(call: Call, params: ReportParams) -> ReportForm:
         if year not in years or ASSETS.get(books.view, ASSETS.key(params.asset)) is None:
             return ReportForm(state.height, list(years), None)
     figures, height = await call.service.report_worker.read_year(params.asset, year)
+    if not sees_governance(call):
+        figures = replace(figures, basis=msgspec.structs.replace(figures.basis, controls=msgspec.UNSET))
     return ReportForm(height, list(years), make_sheet(figures, height, call.language))
 
 

@@ -13,6 +13,7 @@ from node.gateway.methods import (
     books,
     chain,
     claims,
+    control_reports,
     credit_score,
     due,
     epochs,
@@ -100,6 +101,7 @@ def build_methods(registry: Registry) -> tuple[Method[Any], ...]:
         *modules.METHODS,
         *officers.METHODS,
         *approvals.METHODS,
+        *control_reports.METHODS,
         *oversight.METHODS,
         Method(
             "coop_getEvents",

@@ -18,6 +18,8 @@ import { weave } from './weave.js';
 const LIFE_SECONDS = 480;
 const GAS_SPARE = 10_000;
 const TRIAL_GAS_BOUGHT = 200_000;
+/** The codes of calls that need more officers, or a waiting period. */
+const HELD_BACK = [5201, 5202];
 
 /** Run calls without a signature; returns the receipt that they would get, and the terms of their gas. */
 export async function trial(calls) {
@@ -50,6 +52,10 @@ export async function act(calls, slip = {}) {
   await meet();
   if (me.unsettled) return askAgain();
   const { receipt, fee, ...gas } = await trial(calls);
+  if (HELD_BACK.includes(receipt.code)) {
+    const part = await import('./oversight/filing.js');
+    if (part) return part.offerFiling(calls, slip);
+  }
   await mustSucceed(receipt);
   offer(encodeBody({ calls, until: me.coop.time + LIFE_SECONDS, ...gas }), { ...slip, fee });
 }

@@ -22,6 +22,7 @@ from node.gateway.read_permissions import (
     FOR_ACTIVE_MEMBERS,
     FOR_MEMBERS_AND_OFFICERS,
     FOR_OVERSEERS,
+    FOR_SUPERVISORS,
     OWN,
     PUBLIC,
 )
@@ -78,6 +79,7 @@ def test_every_method_is_decided() -> None:
         PUBLIC,
         set(OWN),
         FOR_ACCOUNTS | FOR_ACTIVE_MEMBERS,
+        FOR_SUPERVISORS,
         BY_TOPIC,
         {f"{module.name}_{camel(query.name)}" for module in MODULES for query in module.queries},
         set(TRUSTED_ALONE.split()),

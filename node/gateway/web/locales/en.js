@@ -330,6 +330,7 @@ export const TEXTS = {
   flows: 'Monthly cash flow',
   paymentsWait: 'Payments awaiting approval',
   approvalsSoFar: '{n} approval so far|{n} approvals so far',
+  oversight: 'Internal control',
   report: 'Annual report',
   'report.what': 'Item',
   'report.none': 'The first report will be available after the year ends.',

@@ -324,6 +324,7 @@ export const TEXTS = {
   flows: '每月收付',
   paymentsWait: '待批准的付款',
   approvalsSoFar: '已有 {n} 人同意',
+  oversight: '内部控制',
   report: '年度报告',
   'report.what': '项目',
   'report.none': '年度结束后才有报告。',

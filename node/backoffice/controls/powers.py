@@ -1,0 +1,146 @@
+"""What one holder of each office can do alone, and which controls are waived, read from a state.
+
+The powers follow from the control table and the limits in force, so they cover modules and plugins too. They
+name no person. `power_texts.py` puts them into words.
+"""
+
+from collections import Counter
+from collections.abc import Iterator
+from typing import Annotated, Final, Literal, TypeAlias
+
+from msgspec import Meta, Struct
+
+from node.wallet.activation import DESK, list_letter_keys
+from protocol.builtins import REGISTRY
+from protocol.contracts import auth
+from protocol.contracts.acts import ANY, DutyKind, Step
+from protocol.contracts.assets.records import CASHIERS
+from protocol.contracts.controls.duties import DUTIES, get_limits, multiply
+from protocol.contracts.controls.guard import find_control, list_roles
+from protocol.contracts.controls.officers import Officers
+from protocol.contracts.controls.records import ACCEPTED_PAIRS, ID
+from protocol.contracts.controls.roles import CASHIER, CUSTODIAN, SUPERVISORS, list_incompatible
+from protocol.contracts.controls.table import UNGATED
+from protocol.contracts.lending.product_records import PRODUCTS, get_product
+from protocol.contracts.members import records as members
+from protocol.contracts.registry.upgrades import get_versions
+from protocol.contracts.treasury.records import LINES
+from protocol.vm.contract import Registry
+from protocol.vm.view import View
+
+ACT_BY_LETTER: Final = "activation letter"
+"""The power of the role `desk`, which comes from members' key policies and not from a method."""
+
+_Count: TypeAlias = Annotated[int, Meta(ge=0, le=ANY)]
+
+
+class Power(Struct, frozen=True, forbid_unknown_fields=True):
+    """A method that one officer can call alone.
+
+    Args:
+        limit: what one officer can pass with it, as an amount or a count; `ANY` if there is no limit.
+        period_days: of that limit; 0 if it has no fixed period.
+    """
+
+    method: str
+    limit: _Count = ANY
+    period_days: _Count = 0
+
+
+class Office(Struct, frozen=True, forbid_unknown_fields=True):
+    """A role, how many hold it, and what each of them can do alone."""
+
+    role: str
+    holders: _Count
+    powers: tuple[Power, ...]
+
+
+class Waiver(Struct, frozen=True, forbid_unknown_fields=True):
+    """A control that is not in force, with the roles or the number of officers that it concerns."""
+
+    kind: Literal["sole", "founders", "no_supervisors", "pair", "no_identity_check", "letters"]
+    roles: tuple[str, str] = ("", "")
+    count: _Count = 0
+
+
+class Powers(Struct, frozen=True, forbid_unknown_fields=True):
+    """All offices and waivers, with amounts in one asset."""
+
+    offices: tuple[Office, ...]
+    waivers: tuple[Waiver, ...]
+
+
+def read_powers(view: View, asset: int) -> Powers | None:
+    """Read the powers and the waivers; None if the chain does not run `controls`.
+
+    Cost: all roles, tellers, budget lines and loan products.
+    """
+    registry = REGISTRY.at(get_versions(view))
+    if registry is None or ID not in registry.by_id:
+        return None
+    officers = Officers(view)
+    holders = Counter(role for held in officers.roles.values() for role in set(held))
+    holders[members.BOARD] = len({*officers.directors, *officers.founders})
+    defined = [members.ROLES.parts(key)[0] for key, _ in members.ROLES.scan(view)]
+    powers: dict[str, list[Power]] = {role: [] for role in sorted({*holders, *defined, CASHIER, CUSTODIAN})}
+    for role, power in _list_powers(view, registry, asset):
+        if role in powers and power.limit and power not in powers[role]:
+            powers[role].append(power)
+    offices = [Office(role, holders[role], tuple(found)) for role, found in powers.items()]
+    return Powers(tuple(offices), tuple(_list_waivers(view, officers)))
+
+
+def list_officers_methods(registry: Registry) -> Iterator[tuple[str, int, tuple[str, ...]]]:
+    """List the methods that officers call, each with its duty and its usual roles."""
+    for contract in registry.contracts:
+        for method in contract.methods:
+            name, control = f"{contract.name}.{method.name}", find_control(contract, method)
+            if control is not None and (roles := (*list_roles(method), *control.roles)):
+                yield name, control.duty, roles
+            elif name in UNGATED:
+                yield name, DutyKind.ROUTINE, UNGATED[name]
+
+
+def _list_powers(view: View, registry: Registry, asset: int) -> Iterator[tuple[str, Power]]:
+    yield DESK, Power(ACT_BY_LETTER)
+    for name, number, roles in list_officers_methods(registry):
+        duty = DUTIES[number]
+        limit = get_limits(view, duty, asset if duty.is_money else 0).one
+        power = Power(name, multiply(limit, duty.get_multiple(Step.ONE) or 1), duty.period_days)
+        if number == DutyKind.CASH_IN:
+            tills = [row for key, row in CASHIERS.scan(view) if CASHIERS.parts(key)[1] == asset]
+            power = Power(name, max([row.float_limit for row in tills], default=0) if limit else 0)
+        elif number == DutyKind.PAYMENT:
+            roles = (*roles, *[line.owner for _, line in LINES.scan(view)])
+        elif number == DutyKind.LOAN_APPROVAL:
+            yield from _list_loan_powers(view, name, asset)
+            continue
+        yield from ((role, power) for role in roles)
+
+
+def _list_loan_powers(view: View, method: str, asset: int) -> Iterator[tuple[str, Power]]:
+    """List the committees of which one member approves a loan alone, each with its largest loan."""
+    largest: dict[str, int] = {}
+    for key, row in PRODUCTS.scan(view):
+        product = get_product(view, PRODUCTS.parts(key)[0])
+        if row.is_open and product.asset == asset and product.approvals <= 1:
+            largest[product.committee] = max(largest.get(product.committee, 0), product.principal_max)
+    return ((committee, Power(method, principal)) for committee, principal in largest.items())
+
+
+def _list_waivers(view: View, officers: Officers) -> Iterator[Waiver]:
+    if not officers.state.is_handed_over:
+        yield Waiver("sole" if officers.state.sole else "founders")
+    if not officers.list_holders(SUPERVISORS):
+        yield Waiver("no_supervisors")
+    pairs = {(pair.first, pair.second) for _, pair in ACCEPTED_PAIRS.scan(view)}
+    for account, roles in officers.roles.items():
+        if account != officers.state.sole:
+            pairs.update(list_incompatible(roles))
+    yield from (Waiver("pair", pair) for pair in sorted(pairs))
+    rules = members.RULES.get(view, members.RULES.key())
+    if rules is not None and not rules.kyc_level:
+        yield Waiver("no_identity_check")
+    policies = [auth.find_policy(view, account) for account in officers.list_persons()]
+    if count := sum(1 for policy in policies if policy is not None and list_letter_keys(policy)):
+        yield Waiver("letters", count=count)

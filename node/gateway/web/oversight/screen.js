@@ -1,0 +1,55 @@
+// Internal control for members: urgent notices that they can answer, and what each office can do alone.
+import { act } from '../act.js';
+import { parseAddress } from '../address.js';
+import { METHODS } from '../calls.js';
+import { signButton } from '../controls.js';
+import { h } from '../dom.js';
+import { addTexts, t } from '../i18n.js';
+import { me } from '../me.js';
+import { card, facts, hint } from '../parts.js';
+import { ask } from '../rpc.js';
+import * as TABLES from './locales/*.js';
+
+addTexts(TABLES);
+
+METHODS['controls.reject'] = [52, 4, 'request'];
+METHODS['members.refute_death'] = [17, 16, 'account'];
+
+export const load = () =>
+  ask({
+    due: ['member_getDue', { address: me.address }],
+    'powers?': ['controls_getPowers', { asset: me.asset }],
+  });
+
+/** The label and the call with which a member answers a notice, by its kind. */
+const ANSWERS = {
+  death_report: ({ request }) => [t('oversight.alive'), ['controls.reject', { request }]],
+  death: () => [t('oversight.alive'), ['members.refute_death']],
+  shared_recovery: ({ address }) => [t('notMe'), ['recovery.cancel', { account: parseAddress(address) }]],
+};
+
+function notice({ kind, text, facts: about }) {
+  const [label, call] = ANSWERS[kind]?.(about) ?? [];
+  return h('div.notice', h('p', text), call && signButton(label, () => act([call])));
+}
+
+function table({ title, heads, offices, waived, note }) {
+  const office = (one) => [h('h3', one.office), facts([heads[1], one.alone], [heads[2], one.loss])];
+  return [
+    waived.length > 0 &&
+      card(
+        t('oversight.waived'),
+        waived.map((one) => [h('p', one.control), hint(t('oversight.remedy', one))]),
+      ),
+    card(title, hint(t('oversight.holders')), offices.map(office), hint(note)),
+  ];
+}
+
+export function view({ due, powers }) {
+  const urgent = due.items.filter((one) => one.isUrgent && one.kind !== 'recovery');
+  return [
+    h('h1', t('oversight')),
+    urgent.length > 0 && card(t('oversight.notices'), urgent.map(notice)),
+    powers ? table(powers) : hint(t('oversight.forMembers')),
+  ];
+}

@@ -232,6 +232,11 @@ def _show_proven(statement: ProvenStatement, export: AccountExport, place: Expor
             height=place.height,
             day=place.day(place.time),
             signers=tr(", ").join(statement.signers),
+        )
+        if statement.postings
+        else tr(
+            "The node reports no entries for this account. That cannot be proven; if in doubt, ask another "
+            "operator's node."
         ),
         *map(session.terminal.translate, session.home.epochs().explain_trust(statement.header.epoch)),
     ]

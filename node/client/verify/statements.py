@@ -38,6 +38,8 @@ PAGE_ROWS: Final = 200
 class ProvenStatement:
     """All entries of an account, verified against its record in a certified block.
 
+    A statement without any entries is the node's word: no proof shows that an account does not exist.
+
     Attributes:
         account: The ledger key of the account.
         asset: The symbol and the decimal places of its currency.

@@ -52,6 +52,13 @@ def lose_answer(typed: Village, payer: Account) -> OutcomeUnknown:
     return pending.value
 
 
+def test_an_account_that_does_not_exist_has_an_empty_statement_before_the_switch_to_salts(
+    client: Client,
+) -> None:
+    newcomer = client.account(demo_key("a newcomer"))
+    assert newcomer.verify_statement(newcomer.address, 1).postings == ()
+
+
 def test_a_payment_is_described_submitted_and_verified_in_silence(
     client: Client, typed: Village, capsys: pytest.CaptureFixture[str]
 ) -> None:

@@ -25,6 +25,7 @@ from protocol.contracts.ledger.chart import Chart
 from protocol.errors import Code, Rejected
 from tests.node.gateway.conftest import Caller, open_gateway
 from tests.node.job_chain import make_job_chain
+from tests.node.salted_chain import switch_to_salts
 
 ADA = format_address(demo_address("ada"), HRP_TEST)
 ACCOUNT = account_key(demo_address("ada"), Chart.FREE_BALANCE, CURRENCY_NUMBER)
@@ -80,6 +81,12 @@ def test_a_statement_is_proven_by_one_record(gateway: Caller, monkeypatch: pytes
     assert proven.header.height == 6 and len(proven.signers) == 2 and len(proven.postings) > 4
 
 
+def test_a_statement_of_salted_books_is_proven_too(gateway: Caller) -> None:
+    before = fetch(gateway).postings
+    switch_to_salts(gateway.chain)
+    assert fetch(gateway).postings[: len(before)] == before
+
+
 class Liar:
     """A node that changes one thing of what it says."""
 
@@ -107,7 +114,12 @@ class Liar:
 
 
 @pytest.mark.parametrize("change", ["amount", "left out", "order", "end", "record", "header"])
-def test_whoever_hands_over_a_statement_cannot_change_it(gateway: Caller, change: str) -> None:
+@pytest.mark.parametrize("is_salted", [False, True])
+def test_whoever_hands_over_a_statement_cannot_change_it(
+    gateway: Caller, change: str, is_salted: bool
+) -> None:
+    if is_salted:
+        switch_to_salts(gateway.chain)
     with pytest.raises(Rejected) as caught:
         fetch(Liar(gateway, change))
     assert caught.value.code == Code.BAD_PROOF

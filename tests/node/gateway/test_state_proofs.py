@@ -10,6 +10,7 @@ from itertools import count
 import pytest
 
 from node.client.json_values import from_hex, to_hex
+from node.common.journal.job_proof import JobProof, check_job_proof
 from node.devtools.localnet.demo_genesis import demo_address
 from node.gateway import read_permissions, state_proofs
 from node.gateway.state_proofs import PACKETS_AHEAD_MAX
@@ -113,6 +114,17 @@ def test_a_member_proves_his_own_account_in_both_forms_and_the_old_proof_stays_v
     after = ask(gateway, "proof_get", proof_of(gateway), key=key)
     assert after["value"] == before["value"] is not None
     assert len(check(gateway, after)[1].siblings) == len(check(gateway, before)[1].siblings) + 1
+
+
+def test_the_run_of_a_job_is_proven_in_salted_books(voted):
+    chain = voted.chain
+    switch_to_salts(chain)
+    header = chain.commit_later(60 * 86_400).header
+    run_id, *_ = voted.call("chain_getBlock", block=header.height)["jobs"]
+    job = voted.call("tx_getReceipt", id=run_id, prove=True)["job"]
+    proof = StateProof(from_hex(job["page"]), tuple(map(from_hex, job["siblings"])))
+    assert check_job_proof(header, JobProof(from_hex(job["value"]), proof)).height == header.height
+    assert len(proof.siblings) == chain.genesis.tree_bits // 4 + 1, "the last level is the salt"
 
 
 def test_before_the_switch_a_member_cannot_choose_a_page_by_a_row_that_he_does_not_have(gateway):

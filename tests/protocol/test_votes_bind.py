@@ -14,7 +14,7 @@ from protocol.contracts.open_book import OpeningError, Reserved, Span
 from protocol.contracts.opening_limits import ClassTotal, LimitError, NamedOffice
 from protocol.contracts.treasury.take_over import take_over_account, take_over_line
 from protocol.contracts.voting import secret_ballots
-from protocol.contracts.voting.issued_tokens import SIGNING_END_SECONDS, IssueError
+from protocol.contracts.voting.issued_tokens import CLERKS_MIN, SIGNING_END_SECONDS, IssueError
 from protocol.contracts.voting.records import ProposalState, Vote
 from protocol.contracts.voting.secret_records import BallotKind
 from protocol.merkle.proof import list_root
@@ -160,7 +160,7 @@ def test_clerks_who_sign_no_token_do_not_decide(kind, form):
 
 @pytest.mark.parametrize(("form", "code"), [(1, 0), (2, IssueError.TOO_FEW_CLERKS)])
 def test_one_clerk_is_not_enough(form, code):
-    vote = SecretVote(1, form=form)
+    vote = SecretVote(CLERKS_MIN - 1, form=form)
     blinded, _, ballot = vote.draw(Vote.YES)
     assert vote.ask(vote.voters[0], blinded).code == code
     assert vote.coop.send(vote.clerks[0], cast(vote.number, ballot)).code == code

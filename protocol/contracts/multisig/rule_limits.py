@@ -33,8 +33,7 @@ def compute_room(ctx: Context, account: Address, under: UnderRule, most: int) ->
 def check_room(ctx: Context, account: Address, under: UnderRule, amount: int) -> None:
     """Check that a tier may still approve an amount: RULE_LIMIT."""
     rule = RULES.get(ctx.view, RULES.key(account, under.contract, under.method, under.tier))
-    assert rule is not None, "removing a rule voids what is pending"
-    room = compute_room(ctx, account, under, rule.most)
+    room = 0 if rule is None else compute_room(ctx, account, under, rule.most)
     if amount > room:
         fail(LimitError.RULE_LIMIT, "multisig.rule_limit", room, amount)
 

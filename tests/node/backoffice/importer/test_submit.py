@@ -10,12 +10,17 @@ import pytest
 from node.backoffice.founding.single_founder import OFFICES
 from node.backoffice.importer import submit
 from node.backoffice.importer.dry_run import try_book
+from node.backoffice.importer.opening_balances import OpeningBook
+from node.backoffice.importer.opening_limits import list_offices
+from node.backoffice.importer.opening_parts import TakeOver, cut_parts
 from node.backoffice.importer.ports import Step
 from node.backoffice.importer.source_data import OldAccount, OldDeposit
 from node.backoffice.importer.submit import Stage, find_state, load_book
 from node.common.errors import OperationError
 from node.common.i18n.message import computed, verbatim
 from protocol.contracts import opening
+from protocol.contracts.members.take_over import take_office
+from protocol.contracts.opening_limits import OFFICES_MAX
 from tests.node.backoffice.importer.generated_records import (
     GIVEN,
     balance_books,
@@ -195,3 +200,12 @@ def test_offices_and_both_sides_of_a_class_are_loaded_under_either_version(tmp_p
         chain.begin(book)
         load_book(chain, book, chain.registrar)
         assert report(chain) == trial.balances and trial.balances[1510] == 600
+
+
+def test_a_decision_names_a_limited_number_of_offices():
+    def make_book(count):
+        calls = [TakeOver(take_office.instruction(bytes([n]) * 20, "board", 0), 1) for n in range(count)]
+        return OpeningBook(GIVEN.cut_over, 1, "KES", 2, 100, (), (), (), cut_parts(calls))
+
+    assert len(list_offices(make_book(OFFICES_MAX))) == OFFICES_MAX
+    refusal("books.chain", list_offices, make_book(OFFICES_MAX + 1))

@@ -5,7 +5,10 @@ from datetime import date
 import pytest
 
 from node.backoffice.importer.parsing.json_form import to_json
+from node.backoffice.importer.parsing.loan_columns import SHORT_TERM_MAX
+from node.backoffice.importer.parsing.loan_lines import YEARS_MAX
 from node.backoffice.importer.parsing.result_summary import LOANS_SHOWN, describe_reading
+from node.backoffice.importer.parsing.typed_table import LOW_RATE_MAX_PPM
 from node.backoffice.importer.source_data import ProductTerms
 from tests.node.backoffice.importer.parsing.folders import is_open
 
@@ -71,8 +74,28 @@ def test_a_term_whose_unit_is_not_understood(folder, heading, cell):
     assert summarise(folder.answer("quarter"))[:2] == (int(cell.split()[0]), "2027-02-15")
 
 
-def test_a_term_above_the_limit_of_short_ones_is_in_months(folder):
-    assert summarise(read(folder, TERMS, "1200,2026-11-15,6,12,Flat,1200"))[0] == 6
+def test_a_bare_term_at_the_limit_of_short_ones_and_one_above(folder):
+    assert is_open(read(folder, TERMS, f"1200,2026-11-15,{SHORT_TERM_MAX},12,Flat,1200")) == [
+        "loan.term_unit E2"
+    ]
+    reading = read(folder, TERMS, f"1200,2026-11-15,{SHORT_TERM_MAX + 1},12,Flat,1200")
+    assert summarise(reading)[:2] == (SHORT_TERM_MAX + 1, "2026-12-15")
+
+
+def test_a_bare_rate_at_the_limit_of_low_ones_and_one_above(folder):
+    low, above = (
+        f"1200,2026-11-15,12,{ppm / 10_000:.4f}" for ppm in (LOW_RATE_MAX_PPM, LOW_RATE_MAX_PPM + 1)
+    )
+    assert is_open(read(folder, "Term,Rate", low)) == ["rate.period F2"]
+    assert read(folder, "Term,Rate", above).loans[0].rate_ppm == LOW_RATE_MAX_PPM + 1
+
+
+def test_the_longest_term_and_one_year_more(folder):
+    headings = "Instalments,Frequency,Rate,Method"
+    assert summarise(read(folder, headings, f"1200,2026-11-15,{YEARS_MAX},Yearly,12,Flat"))[0] == YEARS_MAX
+    assert is_open(read(folder, headings, f"1200,2026-11-15,{YEARS_MAX + 1},Yearly,12,Flat")) == [
+        "loan.terms E2"
+    ]
 
 
 def test_frequencies(folder):
@@ -121,7 +144,6 @@ def test_a_rate_whose_period_is_not_understood(folder, heading, cell):
 
 
 def test_the_product_tells_whether_a_bare_rate_needs_a_question(folder):
-    assert read(folder, "Term,Rate", "1200,2026-11-15,12,5.01").loans[0].rate_ppm == 50_100
     folder.give(loan_terms=(ProductTerms("Normal Loan", 40_000), ProductTerms("Other", 1_200_000)))
     assert is_open(read(folder, "Term,Rate", "1200,2026-11-15,12,4")) == []
     assert is_open(read(folder, "Term,Rate", "1200,2026-11-15,12,10")) == ["rate.period F2"]

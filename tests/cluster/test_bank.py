@@ -17,7 +17,7 @@ PAGES = (TRANSCRIPTS / "savings.txt", TRANSCRIPTS / "loans.txt")
 
 @pytest.fixture
 def village(tmp_path: Path) -> Iterator[LocalNet]:
-    yield from run_village(tmp_path / "ln", *FOUNDED)
+    yield from run_village(tmp_path / "ln", *FOUNDED, "--form", "1")
 
 
 def test_the_bank_does_what_its_transcripts_show(village: LocalNet, tmp_path: Path) -> None:

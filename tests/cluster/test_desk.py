@@ -15,7 +15,7 @@ pytestmark = pytest.mark.cluster
 
 @pytest.fixture(scope="module")
 def village(tmp_path_factory):
-    running = Village(tmp_path_factory.mktemp("desk") / "ln", nodes=1)
+    running = Village(tmp_path_factory.mktemp("desk") / "ln", nodes=1, has_controls=True)
     yield running
     running.net.stop()
 

@@ -23,6 +23,7 @@ from node.devtools.localnet.demo_genesis import demo_address
 from protocol.contracts.ledger.accounts import FROZEN_IN
 from protocol.contracts.ledger.chart import Chart
 from tests.cluster.real_cluster import coopd, own_port, run, wait_equal, wait_served, wait_until
+from tests.demo_versions import list_demo_versions
 from tests.node.backoffice.notifier.receivers import Mailbox, serve_mail
 from tests.patience import PATIENCE_SECONDS
 from tests.web.village import FOUNDED_MS
@@ -35,7 +36,10 @@ def net(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[LocalNet]:
     frozen = call("ledger.freeze", (demo_address("tao"), Chart.FREE_BALANCE, 1, 0), FROZEN_IN)
     programs = [*demo_coop._voting(), demo_coop._program((), frozen)]
     monkeypatch.setattr(demo_coop, "_voting", lambda: programs)
-    made = LocalNet.create(tmp_path / "ln", base_port=own_port(), scenario="village", founded_ms=FOUNDED_MS)
+    versions = list_demo_versions(has_controls=False)
+    made = LocalNet.create(
+        tmp_path / "ln", base_port=own_port(), scenario="village", founded_ms=FOUNDED_MS, versions=versions
+    )
     try:
         coopd("localnet", "up", "--detach", home=made.home)
         made = LocalNet.open(made.home)

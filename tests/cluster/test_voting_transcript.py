@@ -32,7 +32,7 @@ LOAD_FROM = "for node in n1 n2 n3 n4; do coopd validator ready --node $node; don
 
 @pytest.fixture
 def village(tmp_path: Path) -> Iterator[LocalNet]:
-    yield from run_village(tmp_path / "ln", *FOUNDED, "--spare", "1", "--load-members", "50")
+    yield from run_village(tmp_path / "ln", *FOUNDED, "--form", "1", "--spare", "1", "--load-members", "50")
 
 
 def bare(text: str) -> str:

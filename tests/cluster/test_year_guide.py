@@ -30,7 +30,7 @@ GUIDE = ROOT / "docs" / "year" / "surplus.md"
 @pytest.fixture
 def village(tmp_path: Path) -> Iterator[LocalNet]:
     (options,) = re.findall(r"`coopd localnet up ([^`]*)`", GUIDE.read_text(encoding="utf-8"))
-    yield from run_village(tmp_path / "ln", *options.split())
+    yield from run_village(tmp_path / "ln", *options.split(), "--form", "1")
 
 
 def read_plan(text: str) -> str:

@@ -13,6 +13,7 @@ from protocol.addresses import HRP_TEST, format_address
 from protocol.contracts.voting import ballots
 from protocol.contracts.voting.records import Vote
 from tests.cluster.real_cluster import coopd, own_port, wait_equal, wait_served, wait_until
+from tests.demo_versions import list_demo_versions
 from tests.node.cli.member.member_shell import type_command
 
 UNREADABLE = re.compile(r"[{}]| \?|\d minor units|个最小单位|\b104\d\.\d|None")
@@ -100,7 +101,16 @@ class People:
 @contextmanager
 def run_people(home, nodes=3):
     settings = {"gateway_open": True}
-    LocalNet.create(home, nodes, own_port(), settings=settings, scenario="village", founded_ms=FOUNDED_MS)
+    versions = list_demo_versions(has_controls=False)
+    LocalNet.create(
+        home,
+        nodes,
+        own_port(),
+        settings=settings,
+        scenario="village",
+        founded_ms=FOUNDED_MS,
+        versions=versions,
+    )
     try:
         coopd("localnet", "up", "--detach", home=home)
         yield People(LocalNet.open(home))

@@ -39,6 +39,7 @@ from protocol.contracts.registry.records import UPGRADES
 from protocol.crypto import SecretKey, public_key_of
 from protocol.types import BlockId, Hash32, Height, Seconds, TimeMs, View
 from protocol.vm.view import View as StateView
+from tests.demo_versions import list_demo_versions
 from tests.node.operators import make_operators
 from tests.node.transfers import build_transfer
 from tests.protocol.accuse import double_vote_by
@@ -46,7 +47,10 @@ from tests.protocol.calls import registry
 
 
 class SmallChain:
-    """Three operators, of whom two sign each block; or as many as a test needs, and spare ones."""
+    """Three operators, of whom two sign each block; or as many as a test needs, and spare ones.
+
+    One officer acts alone here, unless `has_controls` gives the chain internal control as the demo has it.
+    """
 
     lists: Path | None = None
     """Folder of the lists of surplus plans, for its gateway."""
@@ -61,11 +65,17 @@ class SmallChain:
         *,
         is_village: bool = False,
         more_programs: tuple[Value, ...] = (),
+        has_controls: bool = False,
     ) -> None:
         self.home = path.parent
+        versions = list_demo_versions(has_controls=has_controls)
         self.operators = make_operators(operators + spare)
         self.genesis = (make_village if is_village else make_genesis)(
-            self.operators[:operators], time_ms, load_members=load_members, spare=self.operators[operators:]
+            self.operators[:operators],
+            time_ms,
+            load_members=load_members,
+            spare=self.operators[operators:],
+            versions=versions,
         )
         self.genesis = replace(self.genesis, programs=(*self.genesis.programs, *more_programs))
         self.genesis_hash = self.genesis.compute_hash()

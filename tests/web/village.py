@@ -14,6 +14,7 @@ from node.devtools.localnet.demo_genesis import demo_address, demo_key
 from protocol import codec
 from protocol.addresses import HRP_TEST, format_address
 from tests.cluster.real_cluster import coop, coopd, own_port
+from tests.demo_versions import list_demo_versions
 from tests.protocol.calls import make_call
 from tests.web.browser import INSECURE_HOST
 
@@ -26,9 +27,12 @@ def at(who):
 
 
 class Village:
-    def __init__(self, home: Path, nodes=3):
+    def __init__(self, home: Path, nodes=3, *, has_controls=False):
         settings = {"gateway_open": True, "gateway_names": (INSECURE_HOST,)}
-        LocalNet.create(home, nodes, own_port(), 0, settings, scenario="village", founded_ms=FOUNDED_MS)
+        versions = list_demo_versions(has_controls=has_controls)
+        LocalNet.create(
+            home, nodes, own_port(), 0, settings, scenario="village", founded_ms=FOUNDED_MS, versions=versions
+        )
         self.home = home
         self.coopd("localnet", "up", "--detach")
         self.page = self.net.node("n1").page

@@ -13,6 +13,7 @@ from typing import Annotated, Any, Literal
 
 from cyclopts import App, Parameter
 
+from node.backoffice.founding.sections import VERSIONS_BY_FORM
 from node.cli.operator.node_roles import name_role
 from node.cli.operator.target_node import default_localnet_home, localnet_home
 from node.cli.session import session, tr
@@ -59,6 +60,7 @@ def up(
     bft: Annotated[bool, Parameter(negative=())] = False,
     scenario: Literal["village", "plain"] = "village",
     founded: str = "",
+    form: Literal[1, 2] = 2,
 ) -> None:
     """Start the cluster, creating it on first use. Ctrl-C stops it.
 
@@ -72,6 +74,7 @@ def up(
         bft: Create the cluster with BFT consensus.
         scenario: Scenario to start with: village (fifty members) or plain (three members and a cashier).
         founded: Found the co-op at a future date, such as 2046-01-31T09:00, and run its clocks from there.
+        form: Founding form whose rules the co-op begins with. Form 1 has no internal control.
     """
     if raft and bft:
         raise Failure(
@@ -89,7 +92,15 @@ def up(
         count = nodes or (BFT_VALIDATORS_MIN if bft else RAFT_NODES)
         begin = _parse_founding_ms(founded)
         net = LocalNet.create(
-            home, count, port, load_members, spare=spare, engine=engine, scenario=scenario, founded_ms=begin
+            home,
+            count,
+            port,
+            load_members,
+            spare=spare,
+            engine=engine,
+            scenario=scenario,
+            founded_ms=begin,
+            versions=VERSIONS_BY_FORM[form],
         )
     else:
         net = LocalNet.open(home)

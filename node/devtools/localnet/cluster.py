@@ -36,6 +36,7 @@ from protocol.chain.validators import EngineKind
 from protocol.crypto import public_key_of
 from protocol.params import BFT_VALIDATORS_MIN
 from protocol.types import PublicKey
+from protocol.vm.contract import Versions
 
 STATE_FILE: Final = "localnet.json"
 BASE_PORT: Final = 9_400
@@ -109,6 +110,7 @@ class LocalNet:
         engine: EngineKind = EngineKind.RAFT,
         scenario: str = PLAIN,
         founded_ms: int = 0,
+        versions: Versions | None = None,
     ) -> "LocalNet":
         """Make folders, keys, contacts and genesis; the ports may move by blocks of 100.
 
@@ -118,6 +120,7 @@ class LocalNet:
             scenario: a key of `scenarios.SCENARIOS`.
             founded_ms: when it is founded, Unix milliseconds, not before now; 0 is now. The clocks go on from
                 there.
+            versions: of the contracts with which it begins. Default: the newest.
 
         Raises:
             OperationError: localnet.exists, localnet.ports, localnet.nodes, localnet.load_members, key.*.
@@ -150,7 +153,12 @@ class LocalNet:
         founded_ms = founded_ms or now_ms
         founded = SCENARIOS[scenario]
         genesis = founded.make_genesis(
-            operators[:nodes], founded_ms, load_members, spare=operators[nodes:], engine=engine
+            operators[:nodes],
+            founded_ms,
+            load_members,
+            spare=operators[nodes:],
+            engine=engine,
+            versions=versions,
         )
         locals_ = [_local_node(home, operator, base, at) for at, operator in enumerate(operators, 1)]
         for node in locals_:

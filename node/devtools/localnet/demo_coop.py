@@ -6,6 +6,7 @@ see there. Amounts are minor units; money that was brought in lies with the bank
 
 import hashlib
 from collections.abc import Mapping
+from dataclasses import replace
 from typing import Any, Final
 
 from node.backoffice.founding.programs import call
@@ -38,6 +39,7 @@ from protocol.contracts.surplus.records import RECORDER
 from protocol.money import compute_day, date_from_days
 from protocol.params import PROGRAM_INSTRUCTIONS_MAX
 from protocol.types import Address, Seconds
+from protocol.vm.contract import Registry, Versions
 
 NAMES: Final = (
     *("ada", "bo", "cy", "dan", "eve", "fay", "gus", "hana", "ivo", "jun"),
@@ -55,6 +57,8 @@ TREASURERS: Final = ("eve", "fay", "gus")
 CREDIT: Final = ("ivo", "jun", "kai")
 """The committee that decides on loans beyond what the policy decides."""
 SUPERVISOR: Final = "sol"
+SECOND_SUPERVISOR: Final = "tao"
+"""Only under internal control; the demo of form 1 has one supervisor."""
 STAFF: Final = ("till", "desk", "ren", "bank", "audit", "lex", "lou")
 """Two cashiers, the registrar, the custodian, the auditor, the officers of compliance and of loans."""
 NEWCOMERS: Final = ("nia", "otto", "pim", "liv")
@@ -63,6 +67,7 @@ NEWCOMERS: Final = ("nia", "otto", "pim", "liv")
 CHAIN_NAME: Final = "riverbend-village"
 YUAN: Final = 100
 DAY: Final = 86_400
+TERM: Final = 2 * 365 * DAY
 CURRENCY: Final = 1
 VAULT: Final = "vault"
 """The cashier who took what founders brought, and handed it on to the bank."""
@@ -76,6 +81,8 @@ GIFT_RUNNING: Final = 120 * YUAN
 GIFT_EDUCATION: Final = 40 * YUAN
 CASHIER_FLOAT: Final = 50_000 * YUAN
 CASHIER_DAILY: Final = 20_000 * YUAN
+CASH_CEILING: Final = 2_500 * PAR
+DAILY_CASH_CEILING: Final = 1_000 * PAR
 FOUR_EYES: Final = 5_000 * YUAN
 CASHIER_START: Final = 10_000 * YUAN
 CAP: Final = 1 << 62
@@ -162,13 +169,17 @@ def make_village(
     *,
     spare: tuple[Operator, ...] = (),
     engine: EngineKind = EngineKind.RAFT,
+    versions: Versions | None = None,
 ) -> Genesis:
     """Found the village; the arguments are those of `demo_genesis.make_genesis`."""
-    programs = (*_village_programs(time_ms, load_members), *operator_programs((*operators, *spare)))
-    return assemble_genesis(operators, time_ms, CHAIN_NAME, engine, programs)
+    programs = (
+        *_village_programs(time_ms, load_members, find_contracts(versions)),
+        *operator_programs((*operators, *spare)),
+    )
+    return assemble_genesis(operators, time_ms, CHAIN_NAME, engine, programs, versions)
 
 
-def _village_programs(time_ms: int, load_members: int) -> list[Value]:
+def _village_programs(time_ms: int, load_members: int, contracts: Registry) -> list[Value]:
     day = compute_day(Seconds(time_ms // 1_000), UTC_OFFSET_SECONDS)
     brought = [(name, OPENING.get(name, OPENING_OTHERS) * YUAN) for name in NAMES]
     more = load_openings(load_members)
@@ -182,8 +193,8 @@ def _village_programs(time_ms: int, load_members: int) -> list[Value]:
         for at in range(0, len(cash), PROGRAM_INSTRUCTIONS_MAX)
     ]
     total = sum(amount + extra for _, amount in brought) + sum(amount for _, amount in more)
-    programs += [_budget(day), _money(total), _offices(), *_voting(), _savings(), _loans()]
-    return programs
+    programs += [_budget(day), _money(total), _offices(), *_voting(contracts), _savings(), _loans()]
+    return [*programs, _controls()] if "controls" in contracts.by_name else programs
 
 
 def _rules() -> Value:
@@ -298,13 +309,12 @@ def _money(total: int) -> Value:
 def _offices() -> Value:
     board = compute_address(board_policy())
     dan = demo_address(BOARD[0])
-    term = 2 * 365 * DAY
     founders = tuple(sorted((board, dan)))
     return _program(
         founders,
         *(decide(OFFICE, {"name": office}) for office in OFFICES),
-        *(call("members.grant_role", demo_address(name), "board", term) for name in BOARD),
-        *(call("members.grant_role", demo_address(name), "treasurer", term) for name in TREASURERS),
+        *(call("members.grant_role", demo_address(name), "board", TERM) for name in BOARD),
+        *(call("members.grant_role", demo_address(name), "treasurer", TERM) for name in TREASURERS),
         *(call("members.grant_role", demo_address(name), "credit", term_seconds=0) for name in CREDIT),
         call("members.grant_role", demo_address("lou"), LOAN_OFFICER, term_seconds=0),
         call("members.grant_role", demo_address("ren"), "registrar", term_seconds=0),
@@ -313,7 +323,7 @@ def _offices() -> Value:
             for name in ("till", "desk")
         ),
         call("members.grant_role", demo_address("audit"), "auditor", term_seconds=0),
-        call("members.grant_role", demo_address(SUPERVISOR), SUPERVISORS, term),
+        call("members.grant_role", demo_address(SUPERVISOR), SUPERVISORS, TERM),
         call("members.grant_role", demo_address("ren"), RECORDER, term_seconds=0),
         call("members.grant_role", demo_address("lex"), "compliance", term_seconds=0),
         call("auth.open", board),
@@ -323,19 +333,29 @@ def _offices() -> Value:
     )
 
 
-def _voting() -> list[Value]:
+def _controls() -> Value:
+    """The cash ceiling, and a second supervisor, since two must agree to stop a director."""
+    return _program(
+        (),
+        call("controls.set_cash_ceiling", CURRENCY, held=CASH_CEILING, daily=DAILY_CASH_CEILING),
+        call("members.grant_role", demo_address(SECOND_SUPERVISOR), SUPERVISORS, TERM),
+    )
+
+
+def _voting(contracts: Registry) -> list[Value]:
     """The types of votes, each in a program of its own, and over which of them members may leave."""
+    coop = replace(COOP, has_controls="controls" in contracts.by_name)
     types = [
-        decide(VOTE, {"name": name, "number": number, "decides": _list_running(name)})
+        decide(VOTE, {"name": name, "number": number, "decides": _list_running(name, contracts)}, coop)
         for name, number in COOP.votes.items()
     ]
     terms = [decide(LEAVING, {"like": like}) for like in list_usual(LEAVING.name, COOP.kind)]
     return [*(_program((), one) for one in types), _program((), *terms)]
 
 
-def _list_running(vote: str) -> list[str]:
+def _list_running(vote: str, contracts: Registry) -> list[str]:
     """List those methods of a type of votes that the village begins with."""
-    running = {f"{one.name}.{method.name}" for one in find_contracts().contracts for method in one.methods}
+    running = {f"{one.name}.{method.name}" for one in contracts.contracts for method in one.methods}
     return [name for name in find_template(VOTE.name, vote)["decides"] if name in running]
 
 
@@ -353,9 +373,9 @@ def _cash_in(member: Address, amount: int, ref: bytes) -> Value:
     return call("assets.cash_in", demo_address(VAULT), member, CURRENCY, amount, ref)
 
 
-def decide(form: Form, table: Mapping[str, Any]) -> Value:
+def decide(form: Form, table: Mapping[str, Any], coop: Coop = COOP) -> Value:
     """Return the instruction that a table of named values makes; what it leaves out is usual."""
-    return read_terms(form, table, COOP).make_call()
+    return read_terms(form, table, coop).make_call()
 
 
 def _program(founders: tuple[Address, ...], *calls: Value) -> Value:

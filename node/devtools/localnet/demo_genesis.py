@@ -11,8 +11,7 @@ from typing import Final
 
 from node.wallet.derivation import compute_member_key
 from node.wallet.phrase import Phrase, phrase_of
-from protocol.builtins import REGISTRY
-from protocol.builtins import WITHOUT_CONTROLS as NEWEST
+from protocol.builtins import NEWEST, REGISTRY
 from protocol.chain.genesis import Genesis, pin_versions
 from protocol.chain.validators import EngineKind, EpochRecord, Validator, order_validators
 from protocol.codec import Value
@@ -26,7 +25,7 @@ from protocol.contracts.registry.values import set_parameter
 from protocol.crypto import SecretKey, public_key_of
 from protocol.params import PROGRAM_INSTRUCTIONS_MAX, STATE_TREE_BITS_DEFAULT
 from protocol.types import Address, EpochNumber, Height, TimeMs
-from protocol.vm.contract import Registry
+from protocol.vm.contract import Registry, Versions
 from protocol.vm.program import NO_ACTOR, acted_by
 
 MEMBERS: Final = ("ada", "bo", "cy")
@@ -93,6 +92,7 @@ def make_genesis(
     *,
     spare: tuple[Operator, ...] = (),
     engine: EngineKind = EngineKind.RAFT,
+    versions: Versions | None = None,
 ) -> Genesis:
     """Found the demo co-operative: one currency, one cashier, a board, members with opening balances.
 
@@ -100,9 +100,10 @@ def make_genesis(
         operators: whose nodes validate the first epoch.
         load_members: how many members more, for load tests.
         spare: whose nodes only follow at first. Every operator has an account, to say `ready` from.
+        versions: of the contracts with which it begins. Default: the newest.
     """
     programs = (*_programs(load_members), *_board(), *operator_programs((*operators, *spare)))
-    return assemble_genesis(operators, time_ms, name, engine, programs)
+    return assemble_genesis(operators, time_ms, name, engine, programs, versions)
 
 
 def assemble_genesis(
@@ -111,19 +112,20 @@ def assemble_genesis(
     name: str,
     engine: EngineKind,
     programs: tuple[Value, ...],
+    versions: Versions | None = None,
 ) -> Genesis:
     """Put a founding document together; these operators validate the first epoch."""
     validators = tuple(
         Validator(o.name, public_key_of(o.consensus_key), public_key_of(o.node_key)) for o in operators
     )
     record = EpochRecord(EpochNumber(0), engine, Height(1), order_validators(validators))
-    programs = pin_versions(programs, NEWEST)
+    programs = pin_versions(programs, NEWEST if versions is None else versions)
     return Genesis(name, TimeMs(time_ms), record, STATE_TREE_BITS_DEFAULT, UTC_OFFSET_SECONDS, True, programs)
 
 
-def find_contracts() -> Registry:
+def find_contracts(versions: Versions | None = None) -> Registry:
     """Return the contracts with which a demo begins."""
-    return REGISTRY.at(NEWEST) or REGISTRY
+    return REGISTRY.at(NEWEST if versions is None else versions) or REGISTRY
 
 
 def operator_programs(operators: tuple[Operator, ...]) -> tuple[Value, ...]:

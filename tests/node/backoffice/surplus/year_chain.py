@@ -22,7 +22,7 @@ from node.store.packing import pack_list
 from node.store.store import Store
 from node.store.tables import JOURNAL
 from protocol import codec, crypto
-from protocol.builtins import LATEST
+from protocol.builtins import LATEST, WITHOUT_CONTROLS
 from protocol.chain.receipt import decode_receipt
 from protocol.chain.validators import EngineKind
 from protocol.contracts.ledger.accounts import ACCOUNT, TOTAL
@@ -127,7 +127,9 @@ class YearChain(SmallChain):
         self.operators = make_operators(3)
         programs = (*_found(members, cap_ppm, more), *operator_programs(self.operators))
         time_ms = compute_midnight(day_of(founded), UTC_OFFSET_SECONDS) * 1_000
-        self.genesis = assemble_genesis(self.operators, time_ms, "year-1", EngineKind.RAFT, programs)
+        self.genesis = assemble_genesis(
+            self.operators, time_ms, "year-1", EngineKind.RAFT, programs, WITHOUT_CONTROLS
+        )
         self.genesis_hash = self.genesis.compute_hash()
         self.found(path)
         self.path, self.home, self.store = path, path.parent, Store.open(path)

@@ -97,8 +97,10 @@ class Village:
         self.daemon.commit(decode_signed(self.daemon.submitted[-1], self.chain.genesis_hash))
 
 
-def open_village(folder: Path, monkeypatch: pytest.MonkeyPatch, *, is_private: bool) -> Iterator[Village]:
-    chain = SmallChain(folder / "store", FOUNDED_MS, is_village=True)
+def open_village(
+    folder: Path, monkeypatch: pytest.MonkeyPatch, *, is_private: bool, has_controls: bool = False
+) -> Iterator[Village]:
+    chain = SmallChain(folder / "store", FOUNDED_MS, is_village=True, has_controls=has_controls)
     chain.commit()
     monkeypatch.chdir(folder)
     for gateway in open_gateway(chain, trusts_machine=not is_private):

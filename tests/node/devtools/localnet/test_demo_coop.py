@@ -5,6 +5,7 @@ from typing import Any
 import pytest
 
 from node.backoffice.accounting.invariants import find_money_faults
+from node.backoffice.founding.sections import FORM, VERSIONS_BY_FORM
 from node.devtools.localnet.demo_coop import (
     BOARD,
     CAP,
@@ -21,15 +22,22 @@ from node.devtools.localnet.demo_coop import (
     board_policy,
     make_village,
 )
-from node.devtools.localnet.demo_genesis import LOAD_OPENING_MINOR, demo_address, load_openings
+from node.devtools.localnet.demo_genesis import (
+    LOAD_OPENING_MINOR,
+    Operator,
+    demo_address,
+    load_openings,
+    make_genesis,
+)
 from node.devtools.localnet.scenarios import SCENARIOS
 from protocol.builtins import LATEST, REGISTRY
-from protocol.chain.genesis import decode_genesis
+from protocol.chain.genesis import decode_genesis, list_pinned_versions
 from protocol.chain.validators import EngineKind
 from protocol.codec import Value
 from protocol.contracts.members.records import MemberStatus
 from protocol.contracts.policies import compute_address
 from protocol.contracts.registry.records import COUNCIL
+from protocol.crypto import SecretKey
 from protocol.transition import answer_query, apply_genesis
 from protocol.types import Seconds
 from protocol.vm.view import MemoryState
@@ -127,19 +135,19 @@ DECIDED: dict[str, tuple[int, ...]] = {
     # weight, most of one (bp), quorum, yes of yes and no, yes of all (bp), discussion, voting, time lock,
     # window (days), notice of a hearing (days), two readings, sealed, signatures
     "advisory": (1, 10_000, 0, 5_000, 0, 0, 3, 0, 1, 0, False, False, 0),
-    "ordinary": (1, 10_000, 1_000, 5_000, 0, 1, 5, 2, 14, 0, False, False, 0),
-    "budget": (1, 10_000, 1_500, 5_000, 0, 1, 7, 7, 30, 0, False, False, 0),
+    "ordinary": (1, 10_000, 1_000, 5_000, 1_000, 1, 5, 2, 14, 0, False, False, 0),
+    "budget": (1, 10_000, 1_500, 5_000, 1_000, 1, 7, 7, 30, 0, False, False, 0),
     "bylaw": (1, 10_000, 3_000, 6_670, 2_500, 7, 14, 30, 30, 0, True, False, 0),
-    "parameter": (1, 10_000, 1_000, 5_000, 0, 1, 5, 2, 14, 0, False, False, 0),
-    "upgrade": (1, 10_000, 2_000, 6_000, 0, 7, 14, 14, 60, 0, False, False, 0),
+    "parameter": (1, 10_000, 1_000, 5_000, 1_000, 1, 5, 2, 14, 0, False, False, 0),
+    "upgrade": (1, 10_000, 2_000, 6_000, 1_000, 7, 14, 14, 60, 0, False, False, 0),
     "election": (1, 10_000, 1_000, 5_000, 0, 7, 7, 0, 30, 0, False, False, 0),
     "recall": (1, 10_000, 2_500, 6_670, 0, 3, 7, 1, 30, 2, False, True, 0),
-    "shareholders": (2, 1_000, 2_000, 5_000, 0, 3, 7, 14, 30, 0, False, False, 0),
-    "petition": (1, 10_000, 1_000, 5_000, 0, 7, 7, 2, 30, 0, False, False, 3),
-    "products": (1, 10_000, 1_000, 5_000, 0, 1, 5, 2, 14, 0, False, False, 0),
-    "audit": (1, 10_000, 1_000, 5_000, 0, 1, 5, 2, 14, 0, False, False, 0),
-    "surplus": (1, 10_000, 1_000, 5_000, 0, 1, 5, 2, 14, 0, False, False, 0),
-    "module": (1, 10_000, 1_000, 5_000, 0, 1, 5, 2, 14, 0, False, False, 0),
+    "shareholders": (2, 1_000, 2_000, 5_000, 1_000, 3, 7, 14, 30, 0, False, False, 0),
+    "petition": (1, 10_000, 1_000, 5_000, 1_000, 7, 7, 2, 30, 0, False, False, 3),
+    "products": (1, 10_000, 1_000, 5_000, 1_000, 1, 5, 2, 14, 0, False, False, 0),
+    "audit": (1, 10_000, 1_000, 5_000, 1_000, 1, 5, 2, 14, 0, False, False, 0),
+    "surplus": (1, 10_000, 1_000, 5_000, 1_000, 1, 5, 2, 14, 0, False, False, 0),
+    "module": (1, 10_000, 1_000, 5_000, 1_000, 1, 5, 2, 14, 0, False, False, 0),
     "priorities": (1, 10_000, 1_000, 5_000, 0, 3, 7, 0, 1, 0, False, False, 0),
 }
 
@@ -179,3 +187,16 @@ def test_consensus_is_for_the_types_that_are_made_for_it(state: MemoryState) -> 
 def test_the_village_can_be_founded_on_bft() -> None:
     genesis = SCENARIOS["village"].make_genesis(make_operators(4), TIME_MS, engine=EngineKind.BFT)
     assert genesis.epoch.engine is EngineKind.BFT and genesis.epoch.quorum == 3
+
+
+def test_form_1_gives_the_released_demos_and_only_the_newest_form_has_internal_control() -> None:
+    operators = (Operator("n1", SecretKey(b"\1" * 32), SecretKey(b"\2" * 32)),)
+    released = [
+        make(operators, 1_800_000_000_000, versions=VERSIONS_BY_FORM[1])
+        for make in (make_village, make_genesis)
+    ]
+    assert [genesis.compute_hash().hex()[:16] for genesis in released] == [
+        "8a37e7fcb665cf25",
+        "8ce424583ae18dab",
+    ]
+    assert list_pinned_versions(make_village(operators, TIME_MS)) == VERSIONS_BY_FORM[FORM]

@@ -5,7 +5,7 @@ import json
 import os
 import shlex
 import subprocess
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import ExitStack, closing, contextmanager, suppress
 from pathlib import Path
 from typing import Any
@@ -164,3 +164,29 @@ def assert_sound(coop: StoredCoop) -> None:
     for node in coop.nodes:
         report = coop.read(f"coopd --home {node.name} --json db check --books")
         assert report["sound"] and not report["base"] and report["height"] > coop.height, report
+
+
+def adopt_controls(coop: StoredCoop, home: str, make_block: Callable[[], object]) -> None:
+    """Adopt internal control by the board's decision, as the operator of the folder `home` is told to."""
+
+    def is_warned() -> bool:
+        status = coop.read(f"coopd --home {coop.nodes[0].name} --json status")
+        return any("internal control is not running" in warning for warning in status["warnings"])
+
+    def is_installed() -> bool:
+        upgrades = coop.client.call("registry_upgrades")["value"]
+        return all(len(one["installed"]) >= validators for one in upgrades)
+
+    validators = len(coop.client.call("chain_getMigration")["epoch"]["validators"])
+    wait_until(is_warned, "the node warns", 0.25)
+    assert "coopd contract decide 52 1" in coop.run(f"coopd --home {home} contract upgrades")
+    coop.run(f"coopd --home {home} --yes contract decide 52 1")
+    wait_until(is_installed, "every node has said by itself that it has the contract", 0.25)
+
+    def is_adopted() -> bool:
+        make_block()
+        return not is_warned()
+
+    wait_until(is_adopted, "internal control runs", 0.25)
+    assert "coopd contract decide 52" not in coop.run(f"coopd --home {home} contract upgrades")
+    assert coop.read(f"coopd --home {home} --yes --json params set ready_blocks 999")["value"] == 999

@@ -12,7 +12,13 @@ from tests.cluster.real_cluster import wait_equal, wait_until
 from tests.node.transfers import build_transfer
 from tests.protocol.browser_keys import PASSKEY
 from tests.released.stored_books import CURRENCY, DEMOS, FIRST_RELEASE, name_of
-from tests.released.stored_coop import StoredCoop, assert_pays, assert_reports_kept, assert_sound
+from tests.released.stored_coop import (
+    StoredCoop,
+    adopt_controls,
+    assert_pays,
+    assert_reports_kept,
+    assert_sound,
+)
 
 ADA = "--home coop --as ada"
 RECORDED_COMMANDS = {"bft-votes": 0, "raft-books": 0, "year-modules": 14}
@@ -37,6 +43,15 @@ def test_the_chain_goes_on(demo: StoredCoop) -> None:
     if demo.archive in FIRST_RELEASE:
         let_passkeys_sign(demo)
     assert pay_by_passkey(demo)
+    wait_equal(LocalNet.open(demo.home))
+    assert_sound(demo)
+
+
+def test_the_chain_adopts_internal_control_and_goes_on(demo: StoredCoop) -> None:
+    adopt_controls(demo, ".", lambda: demo.run("coopd --home . localnet advance 9h --steps 1"))
+    assert_pays(demo, ADA, "bo")
+    alone = demo.attempt("coop --home coop --as dan --yes --json call members grant_role ada registrar 0")
+    assert alone.returncode, "one director no longer appoints anybody"
     wait_equal(LocalNet.open(demo.home))
     assert_sound(demo)
 

@@ -7,7 +7,13 @@ import pytest
 
 from tests.node.backoffice.importer.test_activation_letters import open_file
 from tests.released.stored_books import MOVED_IN
-from tests.released.stored_coop import StoredCoop, assert_pays, assert_reports_kept, assert_sound
+from tests.released.stored_coop import (
+    StoredCoop,
+    adopt_controls,
+    assert_pays,
+    assert_reports_kept,
+    assert_sound,
+)
 
 PASSPHRASE = "sample passphrase\n"
 PRINT_KEY = "E7BH-3TGD-LG7F-DC6K-SUSR-ZAQ6"
@@ -90,3 +96,9 @@ def test_the_backup_restores_the_chain_and_the_node_keys(sacco: StoredCoop) -> N
     assert sacco.read("coopd --home restored --json keys show") == sacco.read(
         "coopd --home node --json keys show"
     )
+
+
+def test_the_founder_adopts_internal_control_and_the_chain_goes_on(sacco: StoredCoop) -> None:
+    adopt_controls(sacco, "node", lambda: assert_pays(sacco, MEMBER, "wema", PASSPHRASE))
+    assert_pays(sacco, MEMBER, "wema", PASSPHRASE)
+    assert_sound(sacco)

@@ -8,6 +8,7 @@ from typing import Annotated, Any
 
 from cyclopts import App, Parameter
 
+from node.cli.operator.adoption_review import describe_review
 from node.cli.operator.board_signing import load_board, send_as_council
 from node.cli.operator.target_node import client_of, find_place, read_passphrase
 from node.cli.session import session, tr
@@ -21,6 +22,7 @@ from node.wallet.keyring import Keyring
 from protocol.builtins import LATER_VERSIONS
 from protocol.contracts.policies import address_of_key
 from protocol.contracts.registry import upgrades
+from protocol.contracts.restrictions import CONTROLS_ID
 from protocol.modules import MODULES
 from protocol.types import Hash32
 from protocol.vm.contract import Contract
@@ -82,8 +84,21 @@ def contract_ls(*, builtin: bool = False) -> None:
 @contract_app.command(name="upgrades")
 def contract_newer() -> None:
     """Show the contract upgrades included in this software, and what they change."""
-    found, terminal = list_newer(find_place().client().call), session.terminal
-    terminal.show(*report_newer(found, terminal.translate))
+    place, terminal = find_place(), session.terminal
+    rows, text = report_newer(list_newer(place.client().call), terminal.translate)
+    of_controls = [row for row in rows if row["contract"] == CONTROLS_ID]
+    review, lines = describe_review(place, is_adopted=not of_controls)
+    for row in of_controls:
+        row["review"] = review
+        if not row["isDecided"]:
+            lines.append(
+                tr(
+                    "The board can adopt internal control today: coopd contract decide {number} {version}",
+                    number=CONTROLS_ID,
+                    version=row["version"],
+                )
+            )
+    terminal.show(rows, "\n".join([*lines, "", text] if lines else [text]))
 
 
 @contract_app.command(name="decide")
@@ -100,6 +115,8 @@ def contract_decide(number: int, version: int, /, *, from_height: int = 0, board
     fingerprint, package = bytes(32), ""
     if version:
         fingerprint, package = _find(place.configs[0].plugins, number, version)
+    if number == CONTROLS_ID and (review := describe_review(place, is_adopted=False)[1]):
+        session.terminal.note("\n".join(review))
     council = load_board(place, board)
     session.terminal.confirm(
         _(

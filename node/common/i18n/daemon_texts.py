@@ -44,6 +44,9 @@ NEXT_KEY_ABSENT: Final = _(
 )
 NOT_SIGNING: Final = _("this validator is not signing: {why}")
 NO_BACKUP: Final = _("this node has never backed up the books: coopd backup run FOLDER")
+NO_CONTROLS: Final = _(
+    "internal control is not running, so one director can act for the whole board: coopd contract upgrades"
+)
 NO_LEADER: Final = _("no leader is known: the chain cannot make progress")
 NO_LINK: Final = _("no connection to {names}: {why}")
 NO_PEER: Final = _(

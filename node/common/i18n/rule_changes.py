@@ -38,6 +38,10 @@ CHANGES: Final[dict[tuple[str, int], tuple[Message, ...]]] = {
         _("Officers' limits apply to the sum over a period, and nobody approves what benefits them."),
         _("Appointments and large payments wait in an approvals queue, where a supervisor can veto them."),
         _("A report of a member's death has no effect until a second officer confirms it."),
+        _(
+            "Earlier appointments remain valid. Any operator can list those that one director made alone, "
+            "and the accounts that were recovered: coopd contract upgrades"
+        ),
     ),
     ("auth", 2): (
         _("Members can sign on the members' page, using a phone or a browser."),

@@ -156,6 +156,14 @@ groups:
           summary: "The last backup of {{ $labels.instance }} is {{ $value | humanizeDuration }} old"
           do: "coopd backup run FOLDER; look why the timer did not"
 
+      - alert: CoopdNoInternalControl
+        expr: coopd_warnings{kind="no_controls"} > 0
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "The chain does not run internal control: one director can act for the whole board"
+          do: "coopd contract upgrades says what to review and how to adopt it"
+
       - alert: CoopdLimitCrossed
         expr: coopd_limit_crossed_since_seconds
         labels: {severity: warning}

@@ -18,6 +18,7 @@ from node.common.i18n.daemon_texts import (
     HISTORY_DAMAGED,
     KEY_ABSENT,
     NO_BACKUP,
+    NO_CONTROLS,
     NO_LEADER,
     NO_LINK,
     NO_PEER,
@@ -49,6 +50,7 @@ KINDS: Final = {
     "surplus_list": True,
     "data_damaged": True,
     "backup_old": True,
+    "no_controls": True,
     "clock_moved": True,
 }
 """Every kind of warning, and whether a node that has it is ready all the same."""
@@ -75,6 +77,7 @@ def find_warnings(parts: Parts) -> list[Warned]:
         text = HISTORY_DAMAGED(faults=faults)
         found.append(Warned("data_damaged", text))
     found += [Warned("backup_old", text) for text in _find_backup(parts)]
+    found += [] if parts.upcoming.has_controls else [Warned("no_controls", NO_CONTROLS())]
     if isinstance(parts.clock, SystemClock) and parts.clock.offset_ms:
         text = CLOCK_MOVED(offset_ms=parts.clock.offset_ms // 1000)
         found.append(Warned("clock_moved", text))

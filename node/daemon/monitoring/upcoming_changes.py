@@ -18,6 +18,7 @@ from protocol.builtins import REGISTRY
 from protocol.contracts.registry.epochs import query_pending
 from protocol.contracts.registry.records import ContractVersion, ContractVersions, Upgrade
 from protocol.contracts.registry.upgrades import query_upgrades, query_versions
+from protocol.contracts.restrictions import CONTROLS_ID
 from protocol.params import UPGRADE_RETRIES_MAX
 from protocol.types import PublicKey
 from protocol.vm.contract import RETIRED
@@ -30,7 +31,7 @@ class UpcomingChanges:
         node_key: who we are among validators.
     """
 
-    __slots__ = ("_executor", "_keys", "_log", "_node_key", "_pending", "warnings")
+    __slots__ = ("_executor", "_keys", "_log", "_node_key", "_pending", "has_controls", "warnings")
 
     def __init__(self, executor: Executor, keys: OwnKeys, node_key: Callable[[], PublicKey]) -> None:
         self._executor = executor
@@ -39,6 +40,7 @@ class UpcomingChanges:
         self._pending: dict[int, Upgrade] = {}
         self._log = get_logger("foresight")
         self.warnings: tuple[str, ...] = ()
+        self.has_controls = True  # until the first look
 
     def look(self) -> None:
         """See what is decided now; log what is new."""
@@ -49,6 +51,7 @@ class UpcomingChanges:
             next_epoch = head.query(query_pending.question())
         self._log_ended(pending, versions)
         self._pending = pending
+        self.has_controls = any(one.contract == CONTROLS_ID for one in versions)
         found = [_missing(contract, one) for contract, one in pending.items() if not _is_here(contract, one)]
         places: list[tuple[int, bytes, bytes]] = [
             (record.number, one.node_key, one.consensus_key) for one in record.validators

@@ -23,7 +23,7 @@ from tests.protocol.calls import assets
 
 
 class Seen:
-    """What a node says of itself."""
+    """What a node says of itself. `kinds` leaves out that these chains have no internal control."""
 
     def __init__(self, net: Cluster, index: int) -> None:
         status = net.nodes[index].ipc._handlers.status()
@@ -32,7 +32,7 @@ class Seen:
         for warning in status.warnings:
             assert not ENGLISH.search(COMMAND.sub("", translate(warning, "zh"))), f"no Chinese for: {warning}"
         self.samples = {(s.name, *[value for _, value in s.labels]): s.micro / 1e6 for s in status.samples}
-        self.kinds = {kind for kind in KINDS if self.samples["warnings", kind]}
+        self.kinds = {kind for kind in KINDS if self.samples["warnings", kind]} - {"no_controls"}
         self.names = {(s.name, *[name for name, _ in s.labels]) for s in status.samples}
 
 
@@ -46,6 +46,15 @@ async def make_blocks(net: Cluster, count: int) -> None:
         cash = net.sign(CASHIER, program, sequence=number)
         await net.nodes[0].intake.submit([cash.raw])
         await net.committed(cash.id)
+
+
+async def test_a_node_warns_of_a_chain_without_internal_control_and_is_ready(tmp_path: Path) -> None:
+    async with cluster(tmp_path) as net:
+        leader = await net.has_leader()
+        await net.until(
+            lambda: Seen(net, leader).is_ready and bool(Seen(net, leader).samples["warnings", "no_controls"])
+        )
+        assert "internal control is not running" in Seen(net, leader).text
 
 
 async def test_a_validator_that_signs_is_ready_and_every_number_is_described(tmp_path: Path) -> None:

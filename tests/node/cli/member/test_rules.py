@@ -29,7 +29,9 @@ def chain(
     """A chain that began with some versions: a village, or one with a plain board."""
     versions, is_village = request.param
     monkeypatch.setattr(demo_genesis, "NEWEST", versions)
-    founded = SmallChain(tmp_path / "store", (int(time.time()) - 60) * 1_000, spare=1, is_village=is_village)
+    founded = SmallChain(
+        tmp_path / "store", (int(time.time()) - 60) * 1_000, spare=1, is_village=is_village, has_controls=True
+    )
     founded.commit_later(1)
     for _ in open_session(founded, tmp_path / "home", monkeypatch):
         yield founded

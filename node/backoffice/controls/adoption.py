@@ -127,7 +127,7 @@ def _is_by_a_body(view: View, receipt: Receipt, tx: Transaction | None) -> bool:
     return (
         any(changed.state == ProposalState.EXECUTED for changed in Changed.find_all(events))
         or any(auth.holds_role(view, closed.account, COUNCIL) for closed in Closed.find_all(events))
-        or any(isinstance(call, tuple) and call[0] == opening.ID for call in calls)
+        or any(isinstance(call, tuple) and call[0] == opening.CONTRACT.id for call in calls)
     )
 
 

@@ -86,14 +86,19 @@ def test_a_newcomer_founds_a_co_op_with_the_guide_alone(tmp_path: Path) -> None:
             assert time.monotonic() < deadline and first.process.poll() is None, "the node does not start"
             time.sleep(0.2)
         second = Typist("\n".join(lines[2:]), environ=environ, program=("sh", "-ec"))
-        for _ in ("cash in", "apply", "join"):
-            _sign(second, "wema")
+        _sign(second, "wema")
         for question in ("new passphrase: ", "again: "):
             second.answer(question, PASSPHRASE)
-        for who in ("wema", "omari", "omari", "wema"):
+        for who in ("wema", "omari"):
+            _sign(second, who)
+        second.answer("passphrase of wema: ", PASSPHRASE)
+        for question in ("national ID number: ", "again: "):
+            second.answer(question, "12345678")
+        second.answer("Sign and send? [y/N] ", "y")
+        for who in ("omari", "wema"):
             _sign(second, who)
         assert second.wait() == 0, second.seen
-        assert second.seen.count("to active") == 2 and "Pay 250.00 KES to omari" in second.seen
+        assert second.seen.count("to active") == 1 and "Pay 250.00 KES to omari" in second.seen
         assert "committed tx1" in second.seen
     finally:
         os.killpg(first.process.pid, signal.SIGINT)

@@ -1,3 +1,5 @@
+"""Co-ops for the tests of internal control, from `tests/protocol/founded.py`."""
+
 import pytest
 
 from node.backoffice.terms.context import KINDS

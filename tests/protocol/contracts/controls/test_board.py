@@ -5,6 +5,7 @@ from protocol.contracts.controls.errors import ControlsError
 from protocol.contracts.policies import single_key_policy
 from protocol.errors import Code
 from protocol.modules import MODULES
+from tests.protocol.calls import make_call
 from tests.protocol.founded import DAY, DOC, TERM, Founded, c, staffed
 from tests.protocol.ledger_world import Person, person
 
@@ -21,8 +22,8 @@ def open_stream(coop, payee):
 def open_feed(coop):
     feeds = next(module for module in MODULES if module.name == "feeds")
     coop.take(feeds)
-    reporters = (0, *[one.address for one in coop.members[20:23]])
-    return (feeds.id, 1, 0, ("Rain", "mm", 3, DAY, DAY, 1_000, reporters))
+    reporters = tuple(one.address for one in coop.members[20:23])
+    return make_call("feeds.open", "Rain", "mm", 3, DAY, DAY, 1_000, reporters)
 
 
 def test_without_controls_one_director_pays_himself_appoints_and_runs_a_module():

@@ -5,9 +5,9 @@ can call alone fails them until `ALONE` lists it.
 """
 
 from dataclasses import replace
-from functools import cache
+from functools import cache, partial
 from inspect import isfunction, ismodule, unwrap
-from types import CodeType
+from types import CodeType, SimpleNamespace
 
 import pytest
 
@@ -19,6 +19,7 @@ from protocol.contracts.assets.records import get_cashier
 from protocol.contracts.controls.errors import ControlsError
 from protocol.contracts.controls.guard import find_control, guard
 from protocol.contracts.controls.table import TABLE, UNGATED
+from protocol.contracts.lending.privacy import is_outsider
 from protocol.contracts.lending.queries import query_product
 from protocol.contracts.policies import single_key_policy
 from protocol.contracts.security.records import PAPER
@@ -93,13 +94,18 @@ READ_ROLES_OF_OTHERS = {
 }
 """Methods that look at a role without giving its holder any power."""
 
+NOT_AUTHORITY = {
+    make_successor: "it asks whether a seat is vacant",
+    is_outsider: "it decides who may see a loan's figures",
+    run_stored: "the calls of a stored program meet the gate themselves",
+}
+"""Functions that look at roles for another purpose, which the search does not enter."""
+
 
 def reaches_a_role_check(method):
     """Return whether a method's function, or one that it calls by name, asks who holds a role."""
     checks = {auth.holds_role, auth.list_roles, get_cashier, _get_custodian}
-    # The first only asks whether a seat is vacant, and the calls of a stored program meet the gate
-    # themselves.
-    seen, waiting = {make_successor, run_stored}, [unwrap(method.signature.function)]
+    seen, waiting = set(NOT_AUTHORITY), [unwrap(method.signature.function)]
     while waiting:
         function = waiting.pop()
         if function in checks:
@@ -163,7 +169,7 @@ def test_a_method_of_the_board_takes_a_majority_of_the_directors(name):
     coop, (contract, method) = staffed(), METHODS[name]
     first, *others = reversed(coop.directors)  # the examples name member 1, who is then a party
     staff = (coop.supervisor, coop.treasurers[0], others[0], *PUPPETS)
-    if name == "opening.begin":
+    if name.startswith("opening.begin"):
         assert run_without_its_body(coop, contract, method, first, *others) == ControlsError.FOR_MEMBERS
         return
     assert run_without_its_body(coop, contract, method, first, *staff) == ControlsError.SIGNATURES
@@ -181,7 +187,7 @@ def prepare_examples():
         person("applicant"),
         *coop.members[22:24],
     )
-    teller, share, number = person("till2"), coop.share, coop.number
+    teller, share = person("till2"), coop.share
     loan = make_overdue(coop, borrower)
     event = repay(coop, borrower, loan)
     coop.do(borrower, c("lending.ask_plan", borrower, loan, 1))
@@ -208,47 +214,63 @@ def prepare_examples():
     request, _ = coop.file(coop.directors[-1], [], c("treasury.create_fund", "roof", "a roof", 1, False))
     for puppet in PUPPETS:
         coop.do(coop.registrar, c("auth.open", puppet))
-    puppet, expense = PUPPETS[0], (5020, 0, None)
+    made = SimpleNamespace(
+        loan=loan,
+        recent=recent,
+        application=application,
+        pledged=pledged,
+        piece=piece,
+        payment=payment,
+        booking=booking,
+        hold=hold,
+        applied=applied,
+        engagement=engagement,
+        request=request,
+        lost=lost,
+    )
+    return coop, partial(list_examples, coop, made)
 
-    def list_calls(who):
-        return {
-            "assets.attest": (who, 1, 0, DOC, coop.time - 1),
-            "assets.cash_in": (who, puppet, 1, share, b"in"),
-            "assets.confirm_cash": (hold,),
-            "assets.draw": (who, coop.bank, 1, share, b"draw"),
-            "assets.set_cashier": (puppet, 1, share, share, share),
-            "assets.settle": (who, teller, 1, share, b"settle"),
-            "audit.end": (engagement,),
-            "audit.engage": (puppet, 1, 1, 1, 2, coop.time + DAY),
-            "auth.open": (person("new"),),
-            "controls.reject": (request,),
-            "controls.stop": (teller, False),
-            "lending.approve": (application,),
-            "lending.backdate": (loan, recent, coop.today - 5),
-            "lending.reject": (application,),
-            "lending.reschedule": (loan,),
-            "lending.reverse": (loan, recent),
-            "lending.waive": (loan, False, 1),
-            "members.apply": (1, puppet, DOC, None),
-            "members.attest_kyc": (number[member], 1, 1 << 30, DOC, DOC),
-            "members.certify": (number[member], DOC, coop.time + DAY),
-            "members.decline": (applied,),
-            "members.grant_role": (puppet, "registrar", 0),
-            "members.report_death": (number[member], DOC),
-            "members.suspend": (number[member], DOC),
-            "recovery.attest": (member, single_key_policy(puppet.key), DOC),
-            "recovery.confirm": (lost,),
-            "security.value": (pledged, piece, 1, DOC),
-            "surplus.note": ("hours", 2026, ((number[member], 1),)),
-            "treasury.approve": (payment,),
-            "treasury.approve_booking": (booking,),
-            "treasury.book": (1, expense, (2010, 0, puppet.address), share, DOC, 0),
-            "treasury.reject": (payment,),
-            "treasury.reject_booking": (booking,),
-            "treasury.stop_stream": (1,),
-        }
 
-    return coop, list_calls
+def list_examples(coop, made, who):
+    """Return the arguments with which somebody would call each method."""
+    member, puppet, teller = coop.members[20], PUPPETS[0], person("till2")
+    share, number, expense = coop.share, coop.number, (5020, 0, None)
+    return {
+        "assets.attest": (who, 1, 0, DOC, coop.time - 1),
+        "assets.cash_in": (who, puppet, 1, share, b"in"),
+        "assets.confirm_cash": (made.hold,),
+        "assets.draw": (who, coop.bank, 1, share, b"draw"),
+        "assets.set_cashier": (puppet, 1, share, share, share),
+        "assets.settle": (who, teller, 1, share, b"settle"),
+        "audit.end": (made.engagement,),
+        "audit.engage": (puppet, 1, 1, 1, 2, coop.time + DAY),
+        "auth.open": (person("new"),),
+        "controls.reject": (made.request,),
+        "controls.stop": (teller, False),
+        "lending.approve": (made.application,),
+        "lending.backdate": (made.loan, made.recent, coop.today - 5),
+        "lending.reject": (made.application,),
+        "lending.reschedule": (made.loan,),
+        "lending.reverse": (made.loan, made.recent),
+        "lending.waive": (made.loan, False, 1),
+        "members.apply": (1, puppet, DOC, None),
+        "members.attest_kyc": (number[member], 1, 1 << 30, DOC, DOC),
+        "members.certify": (number[member], DOC, coop.time + DAY),
+        "members.decline": (made.applied,),
+        "members.grant_role": (puppet, "registrar", 0),
+        "members.report_death": (number[member], DOC),
+        "members.suspend": (number[member], DOC),
+        "recovery.attest": (member, single_key_policy(puppet.key), DOC),
+        "recovery.confirm": (made.lost,),
+        "security.value": (made.pledged, made.piece, 1, DOC),
+        "surplus.note": ("hours", 2026, ((number[member], 1),)),
+        "treasury.approve": (made.payment,),
+        "treasury.approve_booking": (made.booking,),
+        "treasury.book": (1, expense, (2010, 0, puppet.address), share, DOC, 0),
+        "treasury.reject": (made.payment,),
+        "treasury.reject_booking": (made.booking,),
+        "treasury.stop_stream": (1,),
+    }
 
 
 def find_holder(coop, role):

@@ -18,13 +18,13 @@ from tests.node.backoffice.importer.parsing.folders import GIVEN, Folder, is_ope
 TODAY = GIVEN.cut_over
 # By the answer that names it: months, days, periods in a year, and spellings as a frequency.
 PERIODS = {
-    "week": (0, 7, 52, ("Weekly", "W", "every week", "7 days", "1 wk", "每周", "kila wiki")),
-    "fortnight": (0, 14, 26, ("Fortnightly", "Bi-weekly", "Every 2 weeks", "14 days", "every other week")),
-    "month": (1, 0, 12, ("Monthly", "M", "per month", "1 Month", "MTHLY", "按月", "payday", "12")),
-    "two months": (2, 0, 6, ("Bi-monthly", "every 2 months", "2 mths", "every second month")),
-    "quarter": (3, 0, 4, ("Quarterly", "Q", "Every 3 months", "3-monthly", "每季度", "4 times a year")),
-    "half year": (6, 0, 2, ("Semi-annual", "Half-yearly", "Biannual", "6 months", "twice a year", "每半年")),
-    "year": (12, 0, 1, ("Annually", "Yearly", "12 months", "once a year", "每年", "at harvest")),
+    "week": (0, 7, 52, ["Weekly", "W", "every week", "7 days", "1 wk", "每周", "kila wiki"]),
+    "fortnight": (0, 14, 26, ["Fortnightly", "Bi-weekly", "Every 2 weeks", "14 days", "every other week"]),
+    "month": (1, 0, 12, ["Monthly", "M", "per month", "1 Month", "MTHLY", "按月", "payday", "12"]),
+    "two months": (2, 0, 6, ["Bi-monthly", "every 2 months", "2 mths", "every second month"]),
+    "quarter": (3, 0, 4, ["Quarterly", "Q", "Every 3 months", "3-monthly", "每季度", "4 times a year"]),
+    "half year": (6, 0, 2, ["Semi-annual", "Half-yearly", "Biannual", "6 months", "twice a year", "每半年"]),
+    "year": (12, 0, 1, ["Annually", "Yearly", "12 months", "once a year", "每年", "at harvest"]),
 }
 METHODS = {
     "flat": ("Flat", "FLAT RATE", "等本等息", "Straight line", "Add-on"),

@@ -1,6 +1,6 @@
 """The code of a letter, its key, and the claim: the transaction by which letter and desk let a new key sign.
 
-The key of a letter counts only together with a teller (the role `desk`) (docs/operators.md).
+The key of a letter counts only together with a teller (the role `desk`) (docs/staff/enrol.md).
 `node/gateway/web/letter.js` is the twin of the codes.
 """
 

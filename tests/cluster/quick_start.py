@@ -1,4 +1,4 @@
-"""Reads the commands that the README and the operators' guide give a new user, and runs them in a shell."""
+"""Reads the commands that the README and the manual give a new user, and runs them in a shell."""
 
 import os
 import re
@@ -24,8 +24,8 @@ def read_quick_start() -> tuple[str, str]:
 
 
 def find_block(start: str) -> str:
-    """Return the one block of the operators' guide that starts with this text."""
-    (block,) = (block for block in read_blocks("docs/operators.md") if block.startswith(start))
+    """Return the one block of the page on founding that starts with this text."""
+    (block,) = (block for block in read_blocks("docs/operators/found.md") if block.startswith(start))
     return block
 
 

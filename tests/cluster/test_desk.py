@@ -1,4 +1,4 @@
-"""Letters, claims, devices and members without a phone, by the commands of docs/operators.md."""
+"""Letters, claims, devices and members without a phone, by the commands of docs/staff/enrol.md."""
 
 import json
 import stat

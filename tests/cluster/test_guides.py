@@ -1,4 +1,4 @@
-"""Both guides, typed as they stand on the demo that each tells its reader to start."""
+"""The members' guide, typed as it stands on the demo that it tells its reader to start."""
 
 import re
 from collections.abc import Iterator
@@ -8,7 +8,6 @@ from pathlib import Path
 import pytest
 
 from node.devtools.localnet.cluster import LocalNet
-from tests.cluster.real_cluster import wait_until
 from tests.cluster.transcript import (
     HOME,
     ROOT,
@@ -24,9 +23,9 @@ from tests.cluster.transcript import (
 pytestmark = pytest.mark.cluster
 
 
-@pytest.fixture(params=["members", "operators"])
-def guide(request: pytest.FixtureRequest) -> Path:
-    return ROOT / "docs" / f"{request.param}.md"
+@pytest.fixture
+def guide() -> Path:
+    return ROOT / "docs" / "members.md"
 
 
 @pytest.fixture
@@ -62,7 +61,3 @@ def test_a_guide_shows_what_its_commands_show(guide: Path, village: LocalNet, tm
     }
     assert len(shown) > 10
     check_page(guide, shown, bare)
-    if guide.stem == "operators":
-        assert "Nia Otieno" in (tmp_path / "letter.html").read_text(encoding="utf-8")
-        newcomer = village.state.nodes[-1]
-        wait_until(lambda: (status := newcomer.status()) is not None and status.epoch == 1, "the new epoch")

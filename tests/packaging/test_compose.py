@@ -8,7 +8,7 @@ from tests.packaging.conftest import ROOT
 
 
 def test_the_compose_file_fits_the_image_and_the_settings() -> None:
-    compose = (ROOT / "docs/compose.yaml").read_text()
+    compose = (ROOT / "docs/operators/compose.yaml").read_text()
     image = dict(re.findall(r"^(EXPOSE|VOLUME) (.*)$", (ROOT / "Dockerfile").read_text(), re.MULTILINE))
     published = re.findall(r'- "(?:[\d.]+:)?\d+:(\d+)"', compose)
     assert published == image["EXPOSE"].split()

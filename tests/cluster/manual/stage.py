@@ -52,6 +52,7 @@ class Stage:
         for name, words in {**programs, "python": [sys.executable]}.items():
             (self.root / "bin" / name).write_text(f'#!/bin/sh\nexec {shlex.join(words)} "$@"\n')
             (self.root / "bin" / name).chmod(0o755)
+        self.values['listen_host = "0.0.0.0"'] = 'listen_host = "127.0.0.1"'
         for name in OPERATORS:
             port, gateway = get_ports(name)
             self.values[f"https://{name}.{DOMAIN}"] = f"http://127.0.0.1:{gateway}"

@@ -1,9 +1,9 @@
-# One operator's node with Docker or Podman. From a checkout: docker compose -f docs/compose.yaml up --detach
-# What has to be done before the first start is described in docs/operators.md.
+# One operator's node with Docker or Podman. From a checkout: docker compose -f docs/operators/compose.yaml up --detach
+# What has to be done before the first start is described in docs/operators/install.md.
 services:
   coopd:
     image: coopd
-    build: ..
+    build: ../..
     restart: unless-stopped
     stop_grace_period: 1m
     ports:

@@ -19,6 +19,7 @@ from node.common.i18n.message import Message, _
 from node.common.i18n.shared_messages import SENTENCE_ABOUT
 
 ANSWER_BYTES_MAX: Final = 64 * 1024 * 1024
+INTERNAL: Final = "rpc.internal"
 NOT_YOURS: Final = "rpc.not_yours"
 WRONG_KEY: Final = "signin.wrong_key"
 EXPIRED: Final = "signin.expired"
@@ -151,7 +152,11 @@ class RpcClient:
             self._headers["Authorization"] = f"Member {proof}"
             answer = self._post(body, sends=sends)
         if isinstance(answer, dict) and isinstance(answer.get("error"), dict):
-            raise failure_of_rpc(answer["error"], self.language)
+            failure = failure_of_rpc(answer["error"], self.language)
+            if sends and slug_of(failure) == INTERNAL:
+                # The gateway may have failed after it had passed the transaction on.
+                failure.is_applied_unknown, failure.exit_code = True, Exit.UNKNOWN
+            raise failure
         if not isinstance(answer, dict) or "result" not in answer:
             raise self._unusable(_("its answer is not JSON-RPC"), sends)
         return answer["result"]

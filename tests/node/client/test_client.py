@@ -103,6 +103,26 @@ def test_after_a_lost_answer_only_the_same_transaction_is_sent(client: Client, t
     assert balance(ada) == before - 400 and len(typed.daemon.submitted) == 1 and client.list_pending() == []
 
 
+def test_an_internal_error_after_a_submission_leaves_the_outcome_unknown(
+    client: Client, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    ada, post = client.account(demo_key("ada")), RpcClient._post
+    before = balance(ada)
+
+    def fail_after_sending(rpc: RpcClient, body: bytes, *, sends: bool) -> object:
+        answer = post(rpc, body, sends=sends)
+        return (
+            {"error": {"code": -32603, "message": "", "data": {"slug": "rpc.internal"}}} if sends else answer
+        )
+
+    with monkeypatch.context() as patch, pytest.raises(OutcomeUnknown):
+        patch.setattr(RpcClient, "_post", fail_after_sending)
+        ada.prepare(pay(ada, CY, 400)).submit()
+    with pytest.raises(Duplicate):
+        ada.prepare(pay(ada, CY, 400)).submit()
+    assert balance(ada) == before - 400
+
+
 def test_an_anonymous_client_does_not_mistake_a_committed_transaction_for_an_expired_one(
     typed: Village, tmp_path: Path
 ) -> None:

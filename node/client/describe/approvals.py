@@ -5,9 +5,9 @@ from functools import cached_property
 from typing import TYPE_CHECKING, Any
 
 from node.client.describe.formatter import ValueFormatter
-from node.client.describe.labels import TWO_SENTENCES
 from node.client.lookups import try_asking
 from node.common.i18n.message import Message, _, join_messages, verbatim
+from node.common.i18n.shared_messages import TWO_SENTENCES
 from protocol.types import Address
 
 if TYPE_CHECKING:

@@ -16,7 +16,6 @@ from node.client.describe.labels import (
     FIELD_AND_VALUE,
     NAME_AND_TITLE,
     NUMBERED,
-    TWO_SENTENCES,
     find_sentence,
     say_field,
     say_role,
@@ -40,7 +39,7 @@ from node.common.i18n.dates import say_day
 from node.common.i18n.message import Message, _, computed, join_messages, verbatim
 from node.common.i18n.percent import PPM, write_percent
 from node.common.i18n.sentences import fill_gaps, list_gaps
-from node.common.i18n.shared_messages import SENTENCE
+from node.common.i18n.shared_messages import SENTENCE, TWO_SENTENCES
 from node.common.journal.memo_text import format_line
 from protocol.addresses import parse_address
 from protocol.codec import Value

@@ -72,7 +72,6 @@ _SPANS: Final = (
 
 FIELD_AND_VALUE: Final = _("{name} {value}", "a field and its value")
 NAME_AND_TITLE: Final = _("{name} {title}", "a numbered thing and its title")
-TWO_SENTENCES: Final = _("{first} {second}", "two sentences")
 
 
 def label_field(name: str) -> str:

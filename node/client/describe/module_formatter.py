@@ -6,13 +6,13 @@ from dataclasses import dataclass
 from string import Formatter
 from typing import Final, Protocol
 
-from node.client.describe.labels import FIELD_AND_VALUE, NAME_AND_TITLE, TWO_SENTENCES, label_field, say_span
+from node.client.describe.labels import FIELD_AND_VALUE, NAME_AND_TITLE, label_field, say_span
 from node.client.describe.schema import ASSET, Given, Scope, find_object, list_answer_fields, name_values
 from node.common.i18n.dates import say_day
 from node.common.i18n.message import Translator, _, declared, join_messages
 from node.common.i18n.percent import write_percent
 from node.common.i18n.sentences import list_gaps
-from node.common.i18n.shared_messages import ABOUT, SENTENCE
+from node.common.i18n.shared_messages import ABOUT, SENTENCE, TWO_SENTENCES
 from node.common.i18n.translation import translate
 from node.common.journal.memo_text import format_line
 from protocol.codec import Value

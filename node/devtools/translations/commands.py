@@ -2,13 +2,13 @@
 
 from collections.abc import Iterator, Sequence
 from pathlib import Path
-from string import Formatter
 from typing import Final
 
 from babel.messages.catalog import Catalog
 from babel.messages.pofile import read_po, write_po
 
 from node.common.i18n.catalogue import LOCALE
+from node.common.i18n.sentences import list_gaps
 from node.devtools.translations.extract import Text
 
 CHINESE: Final = "zh"
@@ -63,7 +63,7 @@ def find_problems(path: Path, texts: Sequence[Text]) -> Iterator[str]:
 def list_placeholders(text: str) -> set[str] | None:
     """Return the names of the placeholders of a text, or None if its braces do not match."""
     try:
-        return {name for _, name, _, _ in Formatter().parse(text) if name is not None}
+        return set(list_gaps(text))
     except ValueError:
         return None
 

@@ -41,6 +41,7 @@ from protocol.sync.snapshot_messages import (
     encode_snapshot_message,
 )
 from protocol.types import EpochNumber, Hash32, Height
+from tests.node.salted_chain import switch_to_salts
 from tests.node.small_chain import SmallChain
 
 PEER, OTHER = PeerId(b"\2" + bytes(32)), PeerId(b"\3" + bytes(32))
@@ -76,9 +77,11 @@ class Node:
 
 
 @pytest.fixture
-def full(tmp_path: Path) -> Node:
+def full(tmp_path: Path, request: pytest.FixtureRequest) -> Node:
     chain = SmallChain(tmp_path / "full", int(time.time() * 1_000) - 60_000)
-    for _ in range(20):
+    if getattr(request, "param", "plain") == "salted":
+        switch_to_salts(chain)
+    while chain.executor.head.height < 20:
         chain.commit()
     node = Node(chain.store, SnapshotFolder(tmp_path / "a" / "snapshots"))
     create_snapshot(chain.store, node.folder)
@@ -116,6 +119,7 @@ async def fetch(full: Node, empty: Node) -> None:
         nursery.cancel_scope.cancel()
 
 
+@pytest.mark.parametrize("full", ["plain", "salted"], indirect=True)
 async def test_an_empty_node_takes_the_place_of_its_peers(
     full: Node, empty: Node, autojump_clock: MockClock
 ) -> None:
@@ -134,6 +138,7 @@ def test_a_node_that_is_to_have_all_blocks_wants_no_snapshot(empty: Node) -> Non
     assert not Node(empty.store, empty.folder).joining.holds_blocks(Height(20))
 
 
+@pytest.mark.parametrize("full", ["plain", "salted"], indirect=True)
 async def test_who_sends_another_chunk_is_a_liar(full: Node, empty: Node, autojump_clock: MockClock) -> None:
     async with trio.open_nursery() as nursery:
         nursery.start_soon(empty.joining.run)

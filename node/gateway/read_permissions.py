@@ -5,10 +5,10 @@ named; a query of a module names its readers itself. Where the members decided t
 (`books_public`, a parameter of the registry), whoever may call reads everything. Who may call at all is in
 `access.py`; how a member proves who he is, in `sign_in.py`.
 
-Rows are a member's own when they are of his address, his membership, his loan or his savings account. A
-transaction is his when it touched his account, and `redaction.py` says how much of it he sees. Bodies of
-blocks are nobody's own. What auditors read beyond is in `engagements.py`; which totals are not public, in
-`small_groups.py`.
+Rows are a member's own when they are of his address, his membership, his loan or his savings account; loan
+officers and a product's committee read loans too. A transaction is his when it touched his account, and
+`redaction.py` says how much of it he sees. Bodies of blocks are nobody's own. What auditors read beyond is in
+`engagements.py`; which totals are not public, in `small_groups.py`.
 
 *Source*: docs/internals/ledger.md#privacy.
 """
@@ -36,13 +36,14 @@ from protocol.addresses import parse_tx_id
 from protocol.builtins import REGISTRY
 from protocol.chain.transaction import decode_signed, decode_transaction
 from protocol.contracts.audit.readers import find_other_office
-from protocol.contracts.auth import is_open
+from protocol.contracts.auth import has_role, is_open
 from protocol.contracts.controls.officers import Officers
 from protocol.contracts.controls.records import REQUESTS
 from protocol.contracts.controls.roles import SUPERVISORS
 from protocol.contracts.grants import GRANTS
 from protocol.contracts.ledger.accounts import ACCOUNT
-from protocol.contracts.lending.records import LOANS, Loan
+from protocol.contracts.lending.product_records import get_product
+from protocol.contracts.lending.records import LOAN_OFFICER, LOANS, Loan
 from protocol.contracts.members.records import MemberStatus, find_by_account, get_member
 from protocol.contracts.multisig.records import PENDING, PENDINGS
 from protocol.contracts.multisig.signers import is_signer_of
@@ -55,7 +56,7 @@ from protocol.plugin import v2
 from protocol.plugin.v2.declare import ModuleQuery
 from protocol.types import Address
 from protocol.vm.contract import Query
-from protocol.vm.kinds import U48
+from protocol.vm.kinds import U32, U48
 from protocol.vm.records import Record
 from protocol.vm.tables import Table
 from protocol.vm.view import View
@@ -139,6 +140,16 @@ def _is_row_of(table: Table[Loan] | Table[Account]) -> _Owns:
         return row is not None and member is not None and row.member == member
 
     return owns
+
+
+def _handles_loan(call: Call, own: Address, value: Any) -> bool:
+    """Return whether an account is a loan's borrower, a loan officer, or on the committee of its product."""
+    if _is_row_of(LOANS)(call, own, value):
+        return True
+    with call.view() as view:
+        loan = LOANS.get(view, LOANS.key(value)) if U32.holds(value) else None
+        roles = () if loan is None else (LOAN_OFFICER, get_product(view, loan.product).committee)
+        return any(has_role(view, own, role) for role in roles)
 
 
 def _is_named_in(table: Table[R], list_parties: Callable[[R], tuple[Address, ...]]) -> _Owns:
@@ -250,7 +261,7 @@ OWN: Final[dict[str, tuple[str, _Owns]]] = {
     ),
     **_all_of(
         "loan",
-        _is_row_of(LOANS),
+        _handles_loan,
         """lending_claim lending_decision lending_events lending_loan lending_offer lending_rows
         lending_state loan_get loan_getSchedule security_case security_collateral security_cover
         security_guarantees""",

@@ -4,6 +4,7 @@ from typing import Any
 
 from cyclopts import App
 
+from node.backoffice.enrolment import find_account
 from node.cli.member.actions import act, act_and_show, describe_receipt
 from node.cli.member.actor import Actor, open_actor
 from node.cli.member.formatting import name_of
@@ -54,12 +55,15 @@ def cash_in(member: str, amount: str, ref: str, /, *, currency: str = "", dry_ru
     """Credit an account with cash that you have received as a cashier.
 
     Args:
-        member: Contact or address.
+        member: Contact, address or member number.
         amount: As in 100 or 100.50.
         ref: Number of the paper receipt; each number can be used only once.
         currency: Currency symbol. Default: the co-op's currency.
         dry_run: Show what would happen, without signing or sending anything.
     """
+    if member.isdecimal():
+        actor = open_actor()
+        member = session.home.format_address(find_account(actor.signer, actor.words.member(member)))
     act_and_show([("assets.cash_in", [member, currency, amount, ref])], dry_run=dry_run)
 
 

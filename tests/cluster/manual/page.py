@@ -13,7 +13,7 @@ from tests.cluster.transcript import ROOT, normalise
 FOLDERS = ("tutorial", "members", "staff", "board", "operators", "developers")
 """The folders of docs/ whose pages are run."""
 BEFORE_A_BLOCK = ("not run", "fails", "input", "file", "prepend", "append")
-ON_THEIR_OWN = ("stage", "unseen", "until", "wait", "date", "value", "varies")
+ON_THEIR_OWN = ("stage", "unseen", "until", "wait", "date", "value", "varies", "mail server")
 OMISSION = "..."
 
 _PART = re.compile(

@@ -7,7 +7,7 @@ import signal
 import subprocess
 import sys
 import time
-from contextlib import closing, suppress
+from contextlib import ExitStack, closing, suppress
 from dataclasses import dataclass, field
 from pathlib import Path
 
@@ -18,6 +18,7 @@ from node.devtools.localnet.cluster import STATE_FILE, LocalNet
 from tests.cluster.manual.launch import SHIFTED_CLOCK
 from tests.cluster.real_cluster import claim_ports, own_port, wait_until
 from tests.cluster.transcript import ROOT
+from tests.node.backoffice.notifier.receivers import serve_mail
 from tests.patience import PATIENCE_SECONDS
 from tests.warm_start import get_command
 
@@ -28,6 +29,7 @@ FIRST_PORT = 900
 """Within the thousand ports of this process, above those that a demo takes."""
 
 _FOREGROUND = re.compile(r"coopd (?:-y |--yes )?(?:run|rejoin)\b.*")
+_NOTIFIER = "sudo systemctl enable --now coopd-notify"
 _SERVICE = re.compile(r"sudo systemctl (start|stop|restart|reload) coopd")
 
 
@@ -44,6 +46,7 @@ class Stage:
     values: dict[str, str] = field(default_factory=dict)
     exported: dict[str, dict[str, str]] = field(default_factory=dict)
     nodes: dict[str, subprocess.Popen] = field(default_factory=dict)
+    helpers: ExitStack = field(default_factory=ExitStack)
 
     def __post_init__(self) -> None:
         (self.root / "bin").mkdir(exist_ok=True)
@@ -107,6 +110,9 @@ class Stage:
         if service := _SERVICE.fullmatch(command):
             self._control(who, service[1])
             return 0, ""
+        if command == _NOTIFIER:
+            self.helpers.callback(self.helpers.enter_context(self._spawn(who, "coopd notify")).terminate)
+            return 0, ""
         if _FOREGROUND.fullmatch(command):
             self.start(who, command)
             return 0, ""
@@ -144,11 +150,9 @@ class Stage:
         if action in ("start", "restart"):
             self.start(who)
 
-    def start(self, who: str, command: str = "coopd run", *, waits: bool = True) -> None:
-        """Start a node, and wait until it answers or, if it has no peers to wait for, until it is ready."""
-        assert who not in self.nodes, f"the node of {who} is running already"
+    def _spawn(self, who: str, command: str) -> subprocess.Popen:
         with (self.root / f"{who}.log").open("ab") as log:
-            self.nodes[who] = subprocess.Popen(
+            return subprocess.Popen(
                 [sys.executable, "-m", "node", *shlex.split(command)[1:]],
                 cwd=self.get_home(who),
                 env={**self.get_environment(who), "PYTHONPATH": f"{SHIFTED_CLOCK}:{ROOT}"},
@@ -156,6 +160,11 @@ class Stage:
                 stdout=log,
                 stderr=log,
             )
+
+    def start(self, who: str, command: str = "coopd run", *, waits: bool = True) -> None:
+        """Start a node, and wait until it answers or, if it has no peers to wait for, until it is ready."""
+        assert who not in self.nodes, f"the node of {who} is running already"
+        self.nodes[who] = self._spawn(who, command)
         if waits:
             wait_until(lambda: self.ask(who, "node_getStatus") is not None, f"the gateway of {who}", 0.2)
             if not self._load(who).peers:
@@ -189,7 +198,12 @@ class Stage:
         for process in stopped:
             process.wait(PATIENCE_SECONDS)
 
+    def start_mail_server(self) -> None:
+        box = self.helpers.enter_context(serve_mail())
+        self.values['"mail.example", port = 587'] = f'"127.0.0.1", port = {box.port}'
+
     def close(self) -> None:
+        self.helpers.close()
         self.stop(*self.nodes)
         for state in self.root.glob(f"*/{DATA}/localnet/{STATE_FILE}"):
             LocalNet.open(state.parent).stop()

@@ -11,6 +11,7 @@ with 5 when it waits for more signatures. Passphrases are typed automatically; f
 
 `coopd run`, `coopd rejoin` and `sudo systemctl start|stop|restart|reload coopd` control the person's node in
 the background. `export` lasts for that person. The gateway of north is `https://north.lakeside.example`.
+`sudo systemctl enable --now coopd-notify` starts the person's notifier.
 
 Comments in the English page direct the test. These stand on their own:
 
@@ -22,6 +23,7 @@ Comments in the English page direct the test. These stand on their own:
     <!-- date: 2027-01-11 -->           go to noon of that day
     <!-- value: 4821 = code (\d+) -->   4821 stands for the pattern's group in the latest output with it
     <!-- varies: took \d+ -->           this pattern may differ, anywhere on the page
+    <!-- mail server -->                serve `"mail.example", port = 587` on this machine
 
 These apply to the next block:
 
@@ -130,6 +132,8 @@ class Run:
                 stage.go_to(datetime.fromisoformat(f"{argument}T12:00+03:00").timestamp())
             case "value":
                 self._bind(*argument.split(" = ", 1))
+            case "mail server":
+                stage.start_mail_server()
             case "varies":
                 self.varying.append(argument)
             case "file" | "prepend" | "append":

@@ -44,7 +44,7 @@ def test_a_block_is_copied_to_its_own_place() -> None:
 
 def find_unknown(command: str) -> list[str]:
     """Return the subcommand and the options of a command line that its program does not have."""
-    program, *words = re.sub(r"--(as|home) \S+|-y |--quiet", "", command).split()
+    program, *words = re.sub(r"--(as|home) \S+|-y |--quiet|--help|--version", "", command).split()
     group = app = {"coop": coop_app, "coopd": coopd_app}[program]
     while words and words[0] in group and group[words[0]].show:
         group = group[words.pop(0)]
@@ -79,6 +79,7 @@ def test_the_commands_in_the_text_exist(folder: str) -> None:
 
 def test_a_wrong_command_is_found() -> None:
     assert find_unknown("coop --as bo loan forget 1") == ["forget"]
+    assert not find_unknown("coopd --version")
     assert find_unknown("coopd rejoin --accept-loss --fast") == ["--fast"]
 
 

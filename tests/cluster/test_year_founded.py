@@ -65,9 +65,9 @@ class Founded:
     def by_two_keys(self, line: str, number: int, first: str, second: str) -> str:
         self.settle()
         said = self.coopd(f"{line} --wallet {self.several.root / first}", Exit.MORE_SIGNATURES)
-        assert f"coop multisig approve {number}" in said, said
+        assert f"coop approvals approve {number}" in said, said
         self.settle()
-        self.coop(second, f"multisig approve {number}")
+        self.coop(second, f"approvals approve {number}")
         self.settle()
         return said
 
@@ -101,8 +101,9 @@ def live_december(coop: Founded) -> str:
         coop.coop(who, f"join {count}")
         coop.coop(who, f"pay {addresses[CASHIER]} {50 * number}")
     offices = "; ".join(f"members.grant_role {addresses[who]} treasurer 365d" for who in ("ada", "bo"))
-    coop.coop(BOARD[0], f"multisig propose board '{offices}'")
-    coop.coop(BOARD[1], "multisig approve 1")
+    coop.coop(BOARD[0], f"approvals request '{offices}'", Exit.MORE_SIGNATURES)
+    coop.coop(BOARD[1], "approvals approve 1")
+    coop.go_to("2026-12-04")  # An appointment waits for two days.
     coop.coop("ada", "treasury journal 1610 4090 1000")
     coop.coop("bo", "treasury journal approve 1")
     return addresses[CASHIER]

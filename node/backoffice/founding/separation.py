@@ -53,7 +53,7 @@ def _find_second_keys(plan: Plan, people: People) -> Iterator[Fault]:
                 "member holds other roles with the board card",
                 name=name,
             )
-            yield Fault("found.two_keys", f"cards/{own.file_name}", why)
+            yield Fault("found.two_keys", own.file_name, why)
 
 
 def _find_incompatible(plan: Plan, controls: Controls) -> Iterator[Fault]:

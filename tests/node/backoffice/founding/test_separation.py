@@ -61,9 +61,7 @@ def test_only_a_single_founder_may_have_two_keys(tmp_path):
     for name, said in boards.items():
         folder = make_folder(tmp_path / name, **said)
         (folder / "cards" / "omari.officer.toml").write_text(person_card("omari", OFFICER, secret("second")))
-    assert [fault[:2] for fault in refuse(tmp_path / "several")] == [
-        ("found.two_keys", "cards/omari.officer.toml")
-    ]
+    assert [fault[:2] for fault in refuse(tmp_path / "several")] == [("found.two_keys", "omari.officer.toml")]
     assert make_founding(tmp_path / "old", LATER_MS)
     assert any("omari acts alone" in line for line in summarise(tmp_path / "alone"))
     (tmp_path / "several" / "cards" / "omari.officer.toml").write_text(person_card("omari", OFFICER))

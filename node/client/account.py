@@ -1,7 +1,7 @@
 """An account with its signers, and a transaction that is prepared but not yet signed."""
 
 from collections.abc import Sequence
-from typing import Any, NamedTuple
+from typing import Any, Literal, NamedTuple
 
 from node.client.account_keys import is_signer, not_signer, record_new_keys
 from node.client.context import Context
@@ -97,6 +97,45 @@ class Account(Reader):
         """
         receipt = simulate(self.context, self._compose(calls)[0], self.fetch_gas_terms(sponsor), gas_limit)
         return check_simulation(self.context, receipt, self.address)
+
+    def prepare_request(self, *calls: Value, as_founding_board: bool = False) -> "Prepared":
+        """Prepare to file calls that were refused with `controls.signatures` or `controls.wait`.
+
+        The first result of the receipt is the number of the request.
+
+        Args:
+            as_founding_board: Run them as the founding board, for a founder before the first election.
+
+        Raises:
+            Refused: the calls could not succeed with any approvals.
+        """
+        from node.client.approvals import make_request
+
+        return self.prepare(make_request(self, calls, as_founding_board=as_founding_board))
+
+    def list_approvals(self) -> list[dict[str, Any]]:
+        """List what waits for approval and this account may see, as `approvals_list` writes it."""
+        from node.client.approvals import list_items
+
+        return list_items(self)
+
+    def prepare_decision(
+        self, item: dict[str, Any], decision: Literal["approve", "withdraw", "reject"]
+    ) -> "Prepared":
+        """Prepare to approve an item of `list_approvals`, to withdraw that approval, or to reject the item.
+
+        The approval of a request is bound to the `program` of the item as it is given here.
+
+        Raises:
+            Refused: this account may not do that.
+            Failure: the approval of a payment, a journal entry or a loan cannot be withdrawn.
+        """
+        from node.client.approvals import make_approval, make_rejection, make_withdrawal
+
+        make_call = {"approve": make_approval, "withdraw": make_withdrawal, "reject": make_rejection}[
+            decision
+        ]
+        return self.prepare(make_call(self, item))
 
     def fetch_gas_terms(self, sponsor: Address | None = None) -> GasTerms:
         """Return how much gas is free now, and the price of more."""

@@ -7,7 +7,7 @@ change to it needs a new format of the report.
 from collections.abc import Callable
 from typing import Final, NamedTuple
 
-from node.backoffice.controls.powers import ACT_BY_LETTER, Office, Power, Waiver
+from node.backoffice.controls.powers import ACT_BY_LETTER, ADMIT_VERIFIED, Office, Power, Waiver
 from node.client.describe.labels import say_role
 from node.common.i18n.message import Message, _, join_messages
 from protocol.contracts.acts import ANY
@@ -51,6 +51,7 @@ WORDINGS: Final = {
         _("act for a member whose activation code they have seen"),
         _("that member's balance"),
     ),
+    ADMIT_VERIFIED: Wording(_("admit applicants whom a registrar has verified")),
     "assets.cash_in": Wording(
         _("take cash for others"),
         _("{limit}: the till limit"),

@@ -30,6 +30,8 @@ from protocol.vm.view import View
 
 ACT_BY_LETTER: Final = "activation letter"
 """The power of the role `desk`, which comes from members' key policies and not from a method."""
+ADMIT_VERIFIED: Final = "verified admission"
+"""What is left of `members.admit` where a registrar's verification is the step that is counted."""
 
 _Count: TypeAlias = Annotated[int, Meta(ge=0, le=ANY)]
 
@@ -110,6 +112,8 @@ def _list_powers(view: View, registry: Registry, asset: int) -> Iterator[tuple[s
         if number == DutyKind.CASH_IN:
             tills = [row for key, row in CASHIERS.scan(view) if CASHIERS.parts(key)[1] == asset]
             power = Power(name, max([row.float_limit for row in tills], default=0) if limit else 0)
+        elif name == "members.admit" and _verifies_identity(view):
+            power = Power(ADMIT_VERIFIED)
         elif number == DutyKind.PAYMENT:
             roles = (*roles, *[line.owner for _, line in LINES.scan(view)])
         elif number == DutyKind.LOAN_APPROVAL:
@@ -128,6 +132,11 @@ def _list_loan_powers(view: View, method: str, asset: int) -> Iterator[tuple[str
     return ((committee, Power(method, principal)) for committee, principal in largest.items())
 
 
+def _verifies_identity(view: View) -> bool:
+    rules = members.RULES.get(view, members.RULES.key())
+    return rules is not None and rules.kyc_level > 0
+
+
 def _list_waivers(view: View, officers: Officers) -> Iterator[Waiver]:
     if not officers.state.is_handed_over:
         yield Waiver("sole" if officers.state.sole else "founders")
@@ -138,8 +147,7 @@ def _list_waivers(view: View, officers: Officers) -> Iterator[Waiver]:
         if account != officers.state.sole:
             pairs.update(list_incompatible(roles))
     yield from (Waiver("pair", pair) for pair in sorted(pairs))
-    rules = members.RULES.get(view, members.RULES.key())
-    if rules is not None and not rules.kyc_level:
+    if not _verifies_identity(view):
         yield Waiver("no_identity_check")
     policies = [auth.find_policy(view, account) for account in officers.list_persons()]
     if count := sum(1 for policy in policies if policy is not None and list_letter_keys(policy)):

@@ -24,6 +24,7 @@ from node.backoffice.terms.form import (
     locate_nothing,
 )
 from node.client.arguments import CallParser, pin_program
+from node.client.lookups import try_asking
 from node.client.queries import run_query
 from node.common.failure import Exit, Failure
 from node.common.i18n.message import Message, _, join_messages
@@ -275,12 +276,11 @@ def check_account(words: CallParser, account: Address, decisions: list[Decision]
             who = _("a vote of the members")
             if offices:
                 who = _("{offices} or ", offices=join_messages(sorted(offices), " or ")) + who
-            raise Failure(
-                _("This account cannot decide it."),
-                _("{name} requires {who}.", name=step.name, who=who),
-                _("put it to a vote of the members: coop propose"),
-                "cli.not_allowed",
-            )
+            do = _("put it to a vote of the members: coop propose")
+            if offices and try_asking(words.client, "controls_board").get("value", {}).get("isHandedOver"):
+                do = _("as a director, put it to the elected board: coop approvals request")
+            why = _("{name} requires {who}.", name=step.name, who=who)
+            raise Failure(_("This account cannot decide it."), why, do, "cli.not_allowed")
 
 
 def failure_of_terms(problems: list[Problem]) -> Failure:

@@ -199,3 +199,48 @@ def test_the_queue_reads_chinese(town: Town) -> None:
     number = town.file("reg", "report-death 10")
     text = town.ok("m0", f"--lang zh approvals show {number}")
     assert "还需要" in text and not re.search("[A-Za-z]+ [a-z]+", text), text
+
+
+def test_a_loan_application_waits_for_its_committee_in_the_same_list(town: Town) -> None:
+    coop = town.coop
+    coop.checked(coop.directors[-1], *[c("members.grant_role", person(n), "credit", 0) for n in ("m5", "m6")])
+    coop.wait(8 * DAY)
+    town.ok("m1", f"-y loan apply 1 {shares(town, 5)} 6 900000 seed")  # An officer gets no automatic loan.
+    assert list_names(town, "m5") == ["loan-1"] and not list_names(town, "m4")
+    assert "lending.apply" in town.ok("m5", "-y approvals approve loan-1")
+    assert town.json("m6", "approvals show loan-1")["approvals"] == [town.address("m5")]
+    town.ok("m6", "-y approvals reject loan-1")
+    assert not list_names(town, "m5")
+
+
+def test_every_part_of_a_long_list_is_filed(town: Town, monkeypatch: pytest.MonkeyPatch) -> None:
+    town.coop.checked(town.coop.directors[-1], c("members.grant_role", person("m4"), "recorder", 0))
+    town.coop.wait(8 * DAY)
+    monkeypatch.setattr("protocol.contracts.surplus.notes.NOTES_MAX", 2)
+    Path("hours.csv").write_text("member,hours\n1,5\n2,6\n3,7\n")
+    code, text = town.run("m4", "-y --json surplus record-patronage hours 2026 hours.csv")
+    assert code == Exit.MORE_SIGNATURES, text
+    assert (
+        list(map(str, json.loads(text)["requests"])) == list_names(town, "m1") != list_names(town, "m1")[:1]
+    )
+
+
+def test_a_request_whose_call_has_failed_says_so_and_can_be_retried(town: Town) -> None:
+    coop, deposit = town.coop, f"cash in {town.address('m4')} {shares(town, 40)}"
+    town.ok("till", f"-y {deposit} first")
+    number, before = town.file("till", f"{deposit} second"), coop.free(person("m4"))
+    town.ok("m0", f"-y officers stop {town.address('till')}")
+    assert "Its last attempt failed" in town.ok("till2", f"-y approvals approve {number}")
+    assert "could not be carried out" in town.ok("till", "due")
+    assert coop.resolve(c("controls.lift", coop.till))[1] == 0
+    assert "has run" in town.ok("till", f"-y approvals retry {number}")
+    assert coop.free(person("m4")) == before + 40
+
+
+def test_a_founding_account_that_has_lost_its_roles_points_to_the_queue(new_town: Town) -> None:
+    town, coop = new_town, new_town.coop
+    coop.elect("board", [person(name) for name in ("d0", "m0", "m1")])
+    board = town.open_home("d0").format_address(coop.board)
+    code, text = town.run("d0", f"-y multisig propose {board} --new loan --like flat --name Fees")
+    assert code == Exit.REFUSED and "coop approvals request" in text, text
+    town.file("d0", "approvals request --new loan --like flat --name Fees")

@@ -8,7 +8,13 @@ import pytest
 
 from node.backoffice.annual_report.publish import write_annual_report
 from node.backoffice.controls.power_texts import TITLE, WORDINGS
-from node.backoffice.controls.powers import ACT_BY_LETTER, Power, list_officers_methods, read_powers
+from node.backoffice.controls.powers import (
+    ACT_BY_LETTER,
+    ADMIT_VERIFIED,
+    Power,
+    list_officers_methods,
+    read_powers,
+)
 from node.client.known_contracts import INSTALLED
 from node.common.amounts import format_amount
 from node.common.config import Config
@@ -48,7 +54,7 @@ def test_every_method_that_one_officer_can_call_has_its_text(town: Town) -> None
         for name, duty, _ in list_officers_methods(INSTALLED.load_registry())
         if get_limits(view, DUTIES[duty], int(DUTIES[duty].is_money)).one
     }
-    assert alone == WORDINGS.keys() - {ACT_BY_LETTER}
+    assert alone == WORDINGS.keys() - {ACT_BY_LETTER, ADMIT_VERIFIED}
 
 
 def test_the_table_follows_the_holders_and_the_limits(town: Town) -> None:
@@ -62,6 +68,8 @@ def test_the_table_follows_the_holders_and_the_limits(town: Town) -> None:
     LIMITS.put(view, LIMITS.key(DutyKind.PAYMENT, 1), Limits(4 * share, 10 * share, 0, 0))
     treasurer = next(office for office in read_powers(view, 1).offices if office.role == "treasurer")
     assert Power("treasury.approve", 20 * share, 30) in treasurer.powers
+    board = next(row for row in town.json("m6", "controls")["offices"] if row["role"] == "board")
+    assert (board["holders"], board["loss"]) == (5, "none")
     text = town.ok("m6", "controls")
     assert "the till limit" in text and "cannot see relatives" in text and "Waived" not in text
     assert not re.search("[a-z]+ [a-z]+", town.ok("m6", "--lang zh controls"))

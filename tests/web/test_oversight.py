@@ -1,0 +1,83 @@
+"""Internal control on the page: a teller files a deposit, and a member rejects their death."""
+
+import socket
+import threading
+
+import pytest
+import uvicorn
+
+from node.gateway.app import configure_server
+from protocol.contracts.policies import LeafTag
+from tests.cluster.real_cluster import wait_until
+from tests.node.cli.member.founded_shell import found, open_town
+from tests.protocol.founded import DOC, c
+from tests.protocol.ledger_world import person
+from tests.web.looking import look_at, need_axe
+
+pytestmark = [pytest.mark.cluster, pytest.mark.slow]
+
+
+@pytest.fixture
+def town(tmp_path, monkeypatch):
+    """A founded co-op whose gateway listens, in a thread of this process."""
+    for opened in open_town(found(tmp_path / "founded", is_staffed=True), tmp_path, monkeypatch):
+        opened.coop.on_block = lambda height: None  # The gateway's events belong to its own thread.
+        with socket.create_server(("127.0.0.1", 0)) as listener:
+            port = listener.getsockname()[1]
+            server = uvicorn.Server(configure_server(opened.gateway.app, "127.0.0.1", port))
+            thread = threading.Thread(target=server.run, args=([listener],))
+            thread.start()
+            wait_until(lambda server=server: server.started, "the gateway listens")
+            opened.page = f"http://localhost:{port}/"
+            yield opened
+            server.should_exit = True
+            thread.join()
+
+
+def let_in(town, device, name):
+    device.open(f"{town.page}#link/{town.address(name)}")
+    device.fill("Your name (stored only on this device)", name)
+    device.click("Use this device")
+    device.see("coop device add")
+    keys = (person(name).key, bytes.fromhex(device.text(".ref").rpartition("0x")[2]))
+    policy = (1, tuple((LeafTag.KEY, key, 1) for key in keys))
+    town.coop.do(person(name), c("auth.set_policy", person(name), policy))
+    device.reload()
+    device.see(f"Hello, {name}")
+    return device
+
+
+def test_a_member_rejects_and_refutes_a_report_of_their_death(town, laptop):
+    need_axe()
+    coop, report = town.coop, c("members.report_death", 10, DOC)
+    number, _ = coop.file(coop.registrar, (), report)
+    member = let_in(town, laptop(), "m4")
+    member.click(f"Request {number} reports that you have died. Reject it, or your account will be frozen")
+    member.see("the till limit", "cannot see relatives")
+    member.click("I am alive")
+    member.sign(f"You reject request {number}")
+    assert coop.ask("controls", "request", number) is None
+    coop.checked(coop.registrar, report)
+    member.reload()
+    look_at(member, "oversight", ["en"])
+    member.click("I am alive")
+    member.sign("You refute the report of your death")
+    assert coop.ask("members", "member", 10).until == 0
+
+
+def test_a_teller_files_a_deposit_beyond_the_limit_of_one_officer(town, laptop):
+    coop, member = town.coop, person("m4")
+    coop.do(coop.till, c("assets.cash_in", coop.till, member, 1, 40 * coop.share, b"first"))
+    before, till = coop.free(member), let_in(town, laptop(), "till")
+    till.click("Back office")
+    for label, text in (
+        ("Member number", 10),
+        ("Amount", 40 * coop.share // 100),
+        ("Receipt number", "second"),
+    ):
+        till.fill(label, text)
+    till.click("Post deposit")
+    till.sign("filed for approval", "the approval of one of", "Member 7", button="File for approval")
+    (filed,) = coop.ask("controls", "requests", None)
+    assert coop.free(member) == before
+    assert coop.approve(person("till2"), filed.request).code == 0 and coop.free(member) == before + 40

@@ -14,7 +14,7 @@ from node.client.instructions import list_calls
 from node.client.json_values import from_hex
 from node.client.lookups import check_list_length
 from node.common.failure import Exit, Failure
-from node.common.i18n.message import _
+from node.common.i18n.message import _, join_messages
 from node.common.journal.memo_text import format_line
 from node.common.parsing import normalise
 from protocol.money import compute_day, date_from_days
@@ -110,6 +110,9 @@ def _describe(items: list[dict[str, Any]], names: OfficerNames) -> Iterator[str]
                 describe_call(call, words)
                 for call in list_calls(item["program"] and from_hex(item["program"]))
             ]
+            if item["members"]:
+                numbers = join_messages(map(str, item["members"]))
+                said.append(tr("members concerned: {numbers}", numbers=numbers))
             signers = names.join(map(session.home.find_address, item["signers"]))
             by = tr("signed by {who}", who=signers) if signers else tr("run by the chain")
             yield f"  {words.format_time(item['time'])}  " + "\n    ".join([*said, f"{by}  {item['ref']}"])

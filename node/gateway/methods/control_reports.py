@@ -22,6 +22,7 @@ from protocol.chain.receipt import Event, Receipt, decode_receipt
 from protocol.chain.transaction import decode_signed
 from protocol.contracts.assets.records import ASSETS
 from protocol.contracts.controls.officers import Officers
+from protocol.contracts.members.records import find_by_account
 from protocol.contracts.treasury import bookings
 from protocol.contracts.treasury.records import YEAR_MAX
 from protocol.money import compute_midnight, days_from_date
@@ -78,12 +79,16 @@ class PowersForm(Form):
 
 
 class ExceptionItem(Form):
-    """An event for the supervisors. `signers` is empty for a job; `program` has a journal entry's call."""
+    """An event for the supervisors, with the numbers of the `members` whom it names.
+
+    `signers` is empty for a job. `program` has the call of a journal entry.
+    """
 
     heading: str
     time: int
     ref: str
     signers: list[str]
+    members: list[int]
     event: EventForm
     program: str | None
 
@@ -160,9 +165,9 @@ def _list_items(
             found = None if is_job else call.store.transaction(receipt.tx_id)
             actors = () if found is None else decode_signed(found[2], call.facts.genesis_hash).tx.actors
             ref, signers = format_tx_id(receipt.tx_id), list(map(call.name, actors))
-            yield ExceptionItem(
-                heading, time, ref, signers, event_form(event, call.facts), _find_entry(view, event)
-            )
+            members = sorted(filter(None, [find_by_account(view, one) for one in parties.of_event(event)]))
+            form, entry = event_form(event, call.facts), _find_entry(view, event)
+            yield ExceptionItem(heading, time, ref, signers, members, form, entry)
 
 
 def _find_entry(view: View, event: Event) -> str | None:

@@ -161,7 +161,9 @@ def test_a_letter_is_kept_when_its_call_is_only_filed(town: Town) -> None:
     assert "Ann" in Path("letter.html").read_text()
 
 
-def test_an_admission_lists_all_since_the_last_countersignature(town: Town) -> None:
+def test_an_admission_lists_all_since_the_last_countersignature(
+    town: Town, monkeypatch: pytest.MonkeyPatch
+) -> None:
     verified = []
     for n in range(12):
         member = town.coop.do(town.coop.registrar, c("members.apply", 1, person(f"new{n}"), bytes(32), None))
@@ -171,6 +173,10 @@ def test_an_admission_lists_all_since_the_last_countersignature(town: Town) -> N
         verified.append(member)
     shown = town.json("m0", f"approvals show {json.loads(text)['request']}")
     assert verified and shown["admitted"][-len(verified) :] == verified and len(shown["admitted"]) == 10
+    # The registrar's newest transactions are the filing, that applicant's entry, and the last verification.
+    for most, admitted in ((3, verified[-1:]), (2, [])):
+        monkeypatch.setattr("node.gateway.methods.approvals.ADMISSION_TXS_MAX", most)
+        assert town.json("m0", f"approvals show {shown['item']}")["admitted"] == admitted
 
 
 @pytest.mark.parametrize(

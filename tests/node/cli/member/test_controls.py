@@ -108,6 +108,7 @@ def test_a_supervisor_reads_the_exceptions_of_a_month(town: Town, monkeypatch: p
     assert own == [town.address("m1")]  # Also after resigning; and no ordinary member's deposit.
     text = town.ok("m0", f"controls exceptions {month}")
     assert "Manual journal entries: 1" in text and "30.00 KES" in text and "signed by member 8" in text
+    assert "members concerned: 7" in text
     assert not town.json("m0", f"controls exceptions {this_month(town)}")["items"]
     monkeypatch.setattr(control_reports, "EXCEPTIONS_MAX", 2)
     assert town.json("m0", f"controls exceptions {month}")["items"] == items

@@ -11,7 +11,7 @@ from random import Random
 from typing import Final
 
 from protocol import crypto
-from protocol.builtins import LATEST, REGISTRY
+from protocol.builtins import LATER_VERSIONS, LATEST, REGISTRY
 from protocol.chain.transaction import SignedTransaction
 from protocol.chain.validators import EngineKind
 from protocol.codec import decode
@@ -134,7 +134,9 @@ class History:
     def _run(self, drafts: list[Draft], seconds: int) -> None:
         town, report = self.town, self.report
         if self._upgrade_at in range(report.programs, report.programs + len(drafts)):
-            town.take(*LATER_RULES)
+            town.take(
+                *(LATER_VERSIONS if self._upgrade_at % 2 else LATER_RULES)
+            )  # half of them with controls
         report.programs += len(drafts)
         for draft in drafts:
             for contract, number, _, _ in draft.calls:

@@ -5,9 +5,8 @@ can call alone fails them until `ALONE` lists it.
 """
 
 from dataclasses import replace
-from functools import cache, partial
 from inspect import isfunction, ismodule, unwrap
-from types import CodeType, SimpleNamespace
+from types import CodeType
 
 import pytest
 
@@ -20,28 +19,21 @@ from protocol.contracts.controls.errors import ControlsError
 from protocol.contracts.controls.guard import find_control, guard
 from protocol.contracts.controls.table import TABLE, UNGATED
 from protocol.contracts.lending.privacy import is_outsider
-from protocol.contracts.lending.queries import query_product
-from protocol.contracts.policies import single_key_policy
-from protocol.contracts.security.records import PAPER
 from protocol.contracts.voting.counting import make_successor
 from protocol.errors import CallFailed
 from protocol.modules import MODULES
 from protocol.plugin import v2
 from protocol.vm.context import Context, Environment
 from protocol.vm.execute import run_stored
-from protocol.vm.records import replace as replace_record
-from protocol.vm.records import to_value
 from protocol.vm.view import View
-from tests.protocol.contracts.controls.jobs import apply_for_loan, book, deposit, make_overdue, repay
-from tests.protocol.founded import DAY, DOC, HELD_BACK, c, staffed
-from tests.protocol.ledger_world import person
+from tests.protocol.contracts.controls.examples import PUPPETS, prepare_examples
+from tests.protocol.founded import DOC, HELD_BACK, c, staffed
 from tests.protocol.sample_values import example
 
 EVERYTHING = REGISTRY.at(tuple(sorted({**dict(NEWEST), **{one.id: one.version for one in MODULES}}.items())))
 METHODS = {
     f"{one.name}.{method.name}": (one, method) for one in EVERYTHING.contracts for method in one.methods
 }
-PUPPETS = [person(f"puppet {n}") for n in range(3)]
 BY_THE_BOARD = (DutyKind.RESOLUTION, DutyKind.STREAM)
 
 ALONE = {
@@ -174,103 +166,6 @@ def test_a_method_of_the_board_takes_a_majority_of_the_directors(name):
         return
     assert run_without_its_body(coop, contract, method, first, *staff) == ControlsError.SIGNATURES
     assert run_without_its_body(coop, contract, method, first, *others[:2]) in (0, ControlsError.WAIT)
-
-
-@cache
-def prepare_examples():
-    """Return a co-op with one of everything that an officer can act on, and for each method a call by
-    anybody.
-    """
-    coop = staffed()
-    member, borrower, applicant, lost, reader = (
-        *coop.members[20:22],
-        person("applicant"),
-        *coop.members[22:24],
-    )
-    teller, share = person("till2"), coop.share
-    loan = make_overdue(coop, borrower)
-    event = repay(coop, borrower, loan)
-    coop.do(borrower, c("lending.ask_plan", borrower, loan, 1))
-    coop.wait(40 * DAY)
-    recent = coop.do(borrower, c("lending.repay", borrower, loan, 1)) and event + 1
-    application = apply_for_loan(coop, member)
-    product = coop.read(query_product.question(1)).terms
-    secured = to_value(replace_record(product, name="Secured", collateral=(PAPER,)))
-    coop.checked(
-        coop.directors[-1], c("security.set_kind", PAPER, 0, 10_000), c("lending.create_product", *secured)
-    )
-    pledged = coop.do(member, c("lending.apply", member, 3, share, 1, 10_000 * share, ""))
-    piece = coop.do(member, c("security.pledge_document", member, pledged, DOC))
-    coop.checked(coop.directors[-1], c("members.grant_role", coop.members[26], "recorder", 0))
-    start = coop.time + 9 * DAY
-    coop.checked(coop.directors[-1], c("treasury.open_stream", 1, member, 1, 1, start, start + 1))
-    payment = coop.do(member, c("treasury.request", 1, member, share, DOC))
-    booking = book(coop, coop.directors[-1], member, 1)
-    hold = coop.do(teller, deposit(coop, member, 60, teller))
-    coop.do(teller, deposit(coop, lost, 1, teller))
-    applied = coop.do(coop.registrar, c("members.apply", 1, applicant, DOC, None))
-    coop.do(coop.directors[-1], c("recovery.attest", lost, single_key_policy(PUPPETS[0].key), DOC))
-    engagement = coop.do(coop.supervisor, c("audit.engage", reader, 1, 1, 1, 2, coop.time + DAY))
-    request, _ = coop.file(coop.directors[-1], [], c("treasury.create_fund", "roof", "a roof", 1, False))
-    for puppet in PUPPETS:
-        coop.do(coop.registrar, c("auth.open", puppet))
-    made = SimpleNamespace(
-        loan=loan,
-        recent=recent,
-        application=application,
-        pledged=pledged,
-        piece=piece,
-        payment=payment,
-        booking=booking,
-        hold=hold,
-        applied=applied,
-        engagement=engagement,
-        request=request,
-        lost=lost,
-    )
-    return coop, partial(list_examples, coop, made)
-
-
-def list_examples(coop, made, who):
-    """Return the arguments with which somebody would call each method."""
-    member, puppet, teller = coop.members[20], PUPPETS[0], person("till2")
-    share, number, expense = coop.share, coop.number, (5020, 0, None)
-    return {
-        "assets.attest": (who, 1, 0, DOC, coop.time - 1),
-        "assets.cash_in": (who, puppet, 1, share, b"in"),
-        "assets.confirm_cash": (made.hold,),
-        "assets.draw": (who, coop.bank, 1, share, b"draw"),
-        "assets.set_cashier": (puppet, 1, share, share, share),
-        "assets.settle": (who, teller, 1, share, b"settle"),
-        "audit.end": (made.engagement,),
-        "audit.engage": (puppet, 1, 1, 1, 2, coop.time + DAY),
-        "auth.open": (person("new"),),
-        "controls.reject": (made.request,),
-        "controls.stop": (teller, False),
-        "lending.approve": (made.application,),
-        "lending.backdate": (made.loan, made.recent, coop.today - 5),
-        "lending.reject": (made.application,),
-        "lending.reschedule": (made.loan,),
-        "lending.reverse": (made.loan, made.recent),
-        "lending.waive": (made.loan, False, 1),
-        "members.apply": (1, puppet, DOC, None),
-        "members.attest_kyc": (number[member], 1, 1 << 30, DOC, DOC),
-        "members.certify": (number[member], DOC, coop.time + DAY),
-        "members.decline": (made.applied,),
-        "members.grant_role": (puppet, "registrar", 0),
-        "members.report_death": (number[member], DOC),
-        "members.suspend": (number[member], DOC),
-        "recovery.attest": (member, single_key_policy(puppet.key), DOC),
-        "recovery.confirm": (made.lost,),
-        "security.value": (made.pledged, made.piece, 1, DOC),
-        "surplus.note": ("hours", 2026, ((number[member], 1),)),
-        "treasury.approve": (made.payment,),
-        "treasury.approve_booking": (made.booking,),
-        "treasury.book": (1, expense, (2010, 0, puppet.address), share, DOC, 0),
-        "treasury.reject": (made.payment,),
-        "treasury.reject_booking": (made.booking,),
-        "treasury.stop_stream": (1,),
-    }
 
 
 def find_holder(coop, role):

@@ -9,6 +9,7 @@ import pytest
 from node.common.control_refusals import RULES
 from node.common.failure import Exit
 from node.common.i18n.duties import DUTY_NAMES
+from node.gateway.methods import approvals
 from protocol.contracts import controls
 from protocol.contracts.controls.duties import DUTIES
 from tests.node.cli.member.founded_shell import Town
@@ -175,7 +176,7 @@ def test_an_admission_lists_all_since_the_last_countersignature(
     assert verified and shown["admitted"][-len(verified) :] == verified and len(shown["admitted"]) == 10
     # The registrar's newest transactions are the filing, that applicant's entry, and the last verification.
     for most, admitted in ((3, verified[-1:]), (2, [])):
-        monkeypatch.setattr("node.gateway.methods.approvals.ADMISSION_TXS_MAX", most)
+        monkeypatch.setattr(approvals, "ADMISSION_TXS_MAX", most)
         assert town.json("m0", f"approvals show {shown['item']}")["admitted"] == admitted
 
 

@@ -22,6 +22,7 @@ _PART = re.compile(
 )
 _COMMAND = re.compile(r"^( *)([a-z][a-z0-9]*)\$ ((?:.*\\\n)*.*)\n", re.MULTILINE)
 _VARIABLE = (
+    (r"/home/\w+", "~"),
     (r"\b(?:0x)?[0-9a-f]{16,}\b", "HEX"),
     (r"\bt?coop1[0-9a-z]{4,}(?:\.\.\.[0-9a-z]*)?", "ADDRESS"),
     (r"\b[0-9]{2}:[0-9]{2}(?::[0-9]{2})?\b", "HOUR"),

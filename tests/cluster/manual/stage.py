@@ -97,7 +97,8 @@ class Stage:
         return _replace_all(text, self._list_values(who))
 
     def to_page(self, who: str, text: str) -> str:
-        return _replace_all(text, {real: example for example, real in self._list_values(who).items()})
+        examples = {real: example for example, real in self._list_values(who).items()}
+        return _replace_all(text, {**examples, str(self.root / who): "~"})
 
     def _list_values(self, who: str) -> dict[str, str]:
         port, gateway = get_ports(who)

@@ -4,7 +4,7 @@ Run one page with `-k operators/backup`. WRITE_TRANSCRIPTS=1 renews the outputs 
 console blocks into the Chinese page; then read what changed.
 
 In a `console` block, the prompt names the person who types: `wema$ coop me`. Each person has a home directory
-of their own, shown as /home/wema, in which their commands run. A line of output that reads `...` stands for
+of their own, shown as `~`, in which their commands run. A line of output that reads `...` stands for
 any number of lines. Heights, hashes, addresses, hours and sizes may differ. A command must exit with 0, or
 with 5 when it waits for more signatures. Passphrases are typed automatically; for other questions pass
 `--yes`, or give the answers with `input`.

@@ -6,7 +6,6 @@ from protocol.contracts.acts import WaitDays
 from protocol.contracts.controls.records import (
     APPROVALS_MAX,
     ID,
-    DutyAsset,
     DutyNumber,
     RequestId,
     StepNumber,
@@ -14,7 +13,7 @@ from protocol.contracts.controls.records import (
 from protocol.types import Address
 from protocol.vm.events import EventRecord, event
 from protocol.vm.records import AtMost
-from protocol.vm.values import Time, Uint8, Uint32, Uint63
+from protocol.vm.values import Time, Uint8, Uint32
 
 
 @event(ID, 1, zh="{officer}在无人复核的情况下办理了{duty}")
@@ -33,8 +32,6 @@ class Countersigned(EventRecord):
     duty: DutyNumber
     step: StepNumber
     subject: Annotated[Address | None, "whom it concerns"]
-    asset: DutyAsset
-    size: Annotated[Uint63, "in minor units of the asset, or the number of calls"]
 
 
 @event(ID, 3, zh="{maker}已提交{request}号审批事项")

@@ -150,7 +150,7 @@ class _Review:
         elif attempt is not None and attempt.waited < wait:
             attempt.wait = max(attempt.wait, wait)
         subject = act.parties[0] if act.parties else None
-        self.ctx.emit(Countersigned(self.maker, act.duty, step, subject, act.asset, act.amount))
+        self.ctx.emit(Countersigned(self.maker, act.duty, step, subject))
         return None
 
     def _refuse(self) -> CallFailed | None:

@@ -18,8 +18,9 @@ from protocol.vm.context import Context, fail
 from protocol.vm.contract import Contract, Method, Role
 from protocol.vm.kinds import ADDRESS
 
-_ALSO_FOR_THE_BOARD: Final = ("assets.set_cashier",)
-"""Methods that took a vote before there was a cash ceiling."""
+_ALSO_FOR_THE_BOARD: Final = ("assets.set_cashier", "members.attest_kyc")
+"""A resolution may appoint a teller within the cash ceiling, and verify a registrar, who cannot do so alone.
+"""
 
 
 def find_control(contract: Contract, method: Method) -> Control | None:

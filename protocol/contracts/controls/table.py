@@ -14,7 +14,7 @@ from typing import Final
 from protocol.codec import Value
 from protocol.contracts.acts import ANY, Act, Control, DutyKind, Limits, Step
 from protocol.contracts.assets.records import AUDITOR, get_cashier
-from protocol.contracts.auth import REGISTRAR
+from protocol.contracts.auth import REGISTRAR, has_role
 from protocol.contracts.controls.duties import get_tiers
 from protocol.contracts.controls.errors import ControlsError
 from protocol.contracts.controls.officers import Officers
@@ -217,8 +217,10 @@ def _admit_one(ctx: Context, member: int) -> Act:
 
 
 def _attest_kyc(ctx: Context, member: int, *_: Value) -> Act:
-    is_applicant = get_member(ctx.view, member).status == MemberStatus.APPLICANT
-    return _admit_one(ctx, member) if is_applicant else Act(DutyKind.ROUTINE)
+    row = get_member(ctx.view, member)
+    if ctx.actor is None or not has_role(ctx.view, ctx.actor, REGISTRAR, ctx.environment.waited):
+        return Act(DutyKind.RESOLUTION, (row.account,))  # the board, in place of a registrar
+    return _admit_one(ctx, member) if row.status == MemberStatus.APPLICANT else Act(DutyKind.ROUTINE)
 
 
 def _admit(ctx: Context, member: int) -> Act:

@@ -1,6 +1,7 @@
 """No single officer changes who belongs to the co-op, who governs it, or who controls an account."""
 
 from protocol.contracts.controls.errors import ControlsError
+from protocol.contracts.members.errors import MembersError
 from protocol.contracts.members.records import MemberStatus
 from protocol.contracts.policies import single_key_policy
 from protocol.contracts.recovery import RecoveryError
@@ -168,3 +169,12 @@ def test_declining_an_applicant_takes_two_but_withdrawing_does_not(sacco):
     assert sacco.do(first, c("members.decline", numbers[0])) == MemberStatus.DECLINED
     assert sacco.send(sacco.directors[0], c("members.decline", numbers[1])).code == SIGNATURES
     sacco.do(sacco.directors[0], c("members.decline", numbers[1]), beside=[sacco.registrar])
+
+
+def test_the_board_verifies_the_identity_of_the_only_registrar(sacco):
+    registrar = sacco.registrar
+    number = sacco.do(registrar, c("members.apply", 1, registrar, DOC, None))
+    attest = c("members.attest_kyc", number, 1, 1 << 30, DOC, DOC)
+    assert sacco.request(registrar, attest).code == MembersError.SECOND_PERSON
+    assert sacco.file(sacco.directors[0], sacco.directors[1:2], attest)[1] == SIGNATURES
+    assert sacco.resolve(attest)[1] == 0

@@ -50,6 +50,7 @@ from protocol.contracts.multisig.signers import is_signer_of
 from protocol.contracts.parameters import BOOKS_PUBLIC, get_value
 from protocol.contracts.savings.records import ACCOUNTS, Account
 from protocol.contracts.sched import JOBS
+from protocol.contracts.treasury.records import PAYMENTS, TREASURER
 from protocol.errors import Rejected
 from protocol.modules.bridge.first import RECEIVED
 from protocol.plugin import v2
@@ -102,6 +103,7 @@ FOR_ACCOUNTS: Final = frozenset(
 WRITING: Final = frozenset({"audit_putEnvelope", "notify_exchange"})
 """They change what the gateway holds, so public books open neither."""
 FOR_ACTIVE_MEMBERS: Final = frozenset({"treasury_bookings", "treasury_waiting"})
+"""Also for treasurers, who approve these and need not be members."""
 _GOVERNANCE_NAMES: Final = """
 approvals_listOfficers controls_acceptedPairs controls_board controls_cashCeiling controls_duties
 controls_getPowers controls_officers controls_stop controls_stops
@@ -196,6 +198,14 @@ def _handles_request(call: Call, own: Address, value: Any) -> bool:
         return is_overseer(Officers(view), own) or is_involved(read_request(view, value, row), own)
 
 
+def _handles_payment(call: Call, own: Address, value: Any) -> bool:
+    """Return whether an account has requested or receives a payment, or is a treasurer."""
+    with call.view() as view:
+        if own in Officers(view).list_holders(TREASURER):
+            return True
+    return _is_named_in(PAYMENTS, lambda payment: (payment.requester, payment.payee))(call, own, value)
+
+
 def _is_transaction(call: Call, own: Address, value: str) -> bool:
     tx_id = parse_tx_id(value) if value.startswith("tx1") else from_hex(value, "id")
     found = call.store.receipt(tx_id)
@@ -247,6 +257,7 @@ OWN: Final[dict[str, tuple[str, _Owns]]] = {
     **_all_of("officer", _is_address, "claim_list desk_findMember desk_getWork desk_listServed"),
     **_all_of("holder", _is_address, "members_offices"),
     **_all_of("payee", _is_address, "treasury_streams"),
+    **_all_of("payment", _handles_payment, "treasury_payment"),
     **_all_of("account", _is_address, "members_byAccount recovery_guardian recovery_recovery"),
     **_all_of("address", _signs_for, "auth_account auth_roles"),
     **_all_of("account", _signs_for, "multisig_open multisig_rules multisig_settings"),
@@ -394,6 +405,8 @@ def _is_shared_with(call: Call, own: Address, name: str) -> bool:
             return own in Officers(view).list_holders(SUPERVISORS)
         if name in FOR_OVERSEERS:
             return is_overseer(Officers(view), own)
+        if name in FOR_ACTIVE_MEMBERS and own in Officers(view).list_holders(TREASURER):
+            return True
         member = find_by_account(view, own) if name in FOR_ACTIVE_MEMBERS else None
         return member is not None and get_member(view, member).status == MemberStatus.ACTIVE
 

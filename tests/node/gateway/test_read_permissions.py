@@ -45,7 +45,7 @@ TRUSTED_ALONE = """
     audit_finding audit_findings audit_listHoldings audit_unsettled
     docs_document docs_find ledger_account ledger_hold ledger_statement members_hearing
     members_members net_getPeers opening_newest sched_due sched_history
-    shares_position treasury_booking treasury_payment treasury_stream voting_leaving
+    shares_position treasury_booking treasury_stream voting_leaving
     voting_objections surplus_noted
     watch_get
     notify_exchange notify_getChanges notify_listDue

@@ -81,6 +81,15 @@ def test_a_second_officer_overrides_at_the_counter_in_one_transaction(town: Town
     assert (town.coop.free(person("m4")), town.coop.height) == (before + 40, height + 1)
 
 
+def test_a_payment_is_shown_to_its_parties_and_to_treasurers_only(town: Town) -> None:
+    town.ok("m5", f"-y treasury request 1 {town.address('m4')} {shares(town, 1)}")
+    town.ok("m1", "-y approvals approve payment-1")
+    for name in ("m5", "m4", "m2"):
+        assert "payment 1: " in town.ok(name, "treasury show 1")
+    for name in ("m6", "till"):
+        assert "rpc.not_yours" in town.run(name, "treasury show 1").text
+
+
 def test_the_list_holds_payments_journal_entries_and_programs(town: Town) -> None:
     Path("invoice").write_text("one invoice")
     ask = f"-y treasury request 1 {town.address('m4')} {shares(town, 2)} --invoice @invoice"

@@ -6,10 +6,11 @@ People's keys follow from their names, so their addresses are the same in every 
 
 import json
 import shlex
-from datetime import datetime
+from datetime import datetime, timedelta
 
 from node.backoffice.founding.plan_writer import format_founding
 from node.client.profile import Profile
+from node.common.failure import Exit
 from protocol.addresses import HRP_MAIN, format_address
 from protocol.contracts.policies import address_of_key
 from protocol.crypto import SecretKey, sha256
@@ -19,9 +20,11 @@ from tests.node.cli.member.member_shell import type_command
 
 FOUNDED = MORNING_AFTER
 PAGES_BEGIN = datetime.fromisoformat("2026-12-01T10:00+03:00")
+ELECTED_PAGES_BEGIN = datetime.fromisoformat("2026-12-17T10:00+03:00")
 WALLET = ".local/share/coop"
 
 DIRECTORS = ("wema", "omari", "zawadi")
+SUPERVISORS = ("ada", "bo")
 OFFICES = {
     "registrar": ["salma"],
     "cashier": ["baraka", "neema"],
@@ -58,6 +61,38 @@ def set_up(stage: Stage, nodes: int, *, has_members: bool) -> None:
         for number, who in enumerate(MEMBERS if has_members else (), 1):
             _admit(stage, who, number)
     stage.settle()
+    stage.stop(*operators)
+
+
+def hold_elections(stage: Stage, nodes: int) -> None:
+    """Elect the directors and supervisors, and leave the nodes stopped.
+
+    Meanwhile everybody saves the others as contacts, Salma becomes the patronage recorder, and Cy pays rent,
+    so that the year has an income.
+    """
+    operators = list(OPERATORS[:nodes])
+    elections = {1: ("board", DIRECTORS), 2: ("supervisors", SUPERVISORS)}
+    stage.set_clock(PAGES_BEGIN.timestamp())
+    stage.start_all(operators)
+    for who in EVERYBODY:
+        profile = Profile(stage.get_home(who) / WALLET)
+        profile.save_contacts(profile.contacts() | {one: get_address(one) for one in EVERYBODY if one != who})
+    with shifted_clock(datetime.fromtimestamp(stage.now)):
+        for number, (role, candidates) in elections.items():
+            _coop(stage, "wema", f"call-election 'Election of the {role}' {role} --seats {len(candidates)}")
+            for who in candidates:
+                _coop(stage, who, f"vote stand {number}")
+        _coop(stage, "wema", "officers appoint salma recorder")
+        _coop(stage, "omari", "approvals approve 1")
+        _coop(stage, "cy", "treasury journal cy 4090 5000")
+        for who in OFFICES["treasurer"]:
+            _coop(stage, who, "treasury journal approve 1")
+    stage.go_to((PAGES_BEGIN + timedelta(days=8)).timestamp())
+    with shifted_clock(datetime.fromtimestamp(stage.now)):
+        for number, (_, candidates) in elections.items():
+            ranking = " ".join(str(MEMBERS.index(who) + 1) for who in candidates)
+            _coop(stage, "cy", f"vote rank {number} {ranking}")
+    stage.go_to((PAGES_BEGIN + timedelta(days=15)).timestamp())
     stage.stop(*operators)
 
 
@@ -113,4 +148,4 @@ def _coop(stage: Stage, who: str, line: str, typed: str = "") -> None:
     """Type a command in this process, which saves a start of Python."""
     words = ["--home", str(stage.get_home(who) / WALLET), "--yes", *shlex.split(stage.to_run(who, line))]
     code, output = type_command(words, typed.encode())
-    assert code == 0, f"{who}$ coop {line}\n{output}"
+    assert code in (0, Exit.MORE_SIGNATURES), f"{who}$ coop {line}\n{output}"

@@ -15,7 +15,7 @@ the background. `export` lasts for that person. The gateway of north is `https:/
 
 Comments in the English page direct the test. These stand on their own:
 
-    <!-- stage: lakeside -->            the co-op of lakeside.py; add `, 3 nodes` or `, no members`
+    <!-- stage: lakeside -->            the co-op of lakeside.py; add `, 3 nodes`, `, no members` or `, elected`
     <!-- stage: empty -->               nothing but empty home directories, on today's date
     <!-- unseen: bo$ cp ../ada/f . -->  commands that the reader does not see, one on each line
     <!-- until: north$ coopd health --> repeat a command until it succeeds
@@ -65,7 +65,9 @@ from tests.cluster.real_cluster import wait_until
 
 pytestmark = pytest.mark.cluster
 
-STAGE = re.compile(r"empty|lakeside(?:, (?P<nodes>[2-4]) nodes)?(?P<is_new>, no members)?")
+STAGE = re.compile(
+    r"empty|lakeside(?:, (?P<nodes>[2-4]) nodes)?(?P<is_new>, no members)?(?P<elected>, elected)?"
+)
 SECONDS = {"h": 3_600, "d": 86_400}
 PAGES = [page for page in list_pages() if "<!-- stage:" in page.read_text(encoding="utf-8")]
 
@@ -98,8 +100,11 @@ def open_stage(stages: Path, name: str) -> Iterator[Stage]:
         if name != "empty":
             if not kept.exists():
                 lakeside.set_up(stage, nodes, has_members=not kind["is_new"])
+                if kind["elected"]:
+                    lakeside.hold_elections(stage, nodes)
                 shutil.copytree(root, kept, ignore=shutil.ignore_patterns("*.sock"))
-            stage.set_clock(lakeside.PAGES_BEGIN.timestamp())
+            begin = lakeside.ELECTED_PAGES_BEGIN if kind["elected"] else lakeside.PAGES_BEGIN
+            stage.set_clock(begin.timestamp())
             stage.start_all(list(OPERATORS[:nodes]))
         yield stage
 

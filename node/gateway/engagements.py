@@ -3,7 +3,7 @@
 A method that is not named here is open to no reader. One that shows a state is of the day of that state, so a
 reader whose days are over gets statements and `audit_listHoldings`, but not what stands today.
 
-*Source*: docs/year/audit.md.
+*Source*: docs/board/audit.md.
 """
 
 import asyncio

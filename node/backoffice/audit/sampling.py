@@ -1,6 +1,6 @@
 """Random samples for audits, seeded by a secret of the auditor and a block that he did not know.
 
-*Source*: docs/year/audit.md.
+*Source*: docs/board/audit.md.
 """
 
 import heapq

@@ -118,7 +118,7 @@ def _read(file: TomlFile, coop: Coop) -> Terms:
     try:
         return read_plan(file, coop)
     except BadTerms as bad:
-        do = _("correct each of them; docs/year/surplus.md has an example of a distribution plan")
+        do = _("correct each of them; docs/board/surplus.md has an example of a distribution plan")
         raise Failure(
             _NOTHING_PLANNED, describe_problems(bad.problems), do, "terms.refused", Exit.USAGE
         ) from None

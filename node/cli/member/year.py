@@ -144,7 +144,7 @@ def rules(file: Path, /, *, dry_run: bool = False) -> None:
     """Propose the reserves and limits for all distribution plans. Current rules: coop query surplus rules
 
     Args:
-        file: File with the rules, as described in docs/year/surplus.md.
+        file: File with the rules, as described in docs/board/surplus.md.
         dry_run: Show what would happen, without signing or sending anything.
     """
     from node.backoffice.terms.current_terms import open_coop

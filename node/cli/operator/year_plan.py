@@ -22,7 +22,7 @@ def try_plan(file: Path, /) -> None:
     """Preview a distribution plan and check it against the rules; nothing is sent to the chain.
 
     Args:
-        file: File with the distribution plan, as described in docs/year/surplus.md.
+        file: File with the distribution plan, as described in docs/board/surplus.md.
     """
     trial = run_trial(find_place().configs[0], file, session.terminal.language)
     session.terminal.show(
@@ -37,7 +37,7 @@ def plan(
     allocation.
 
     Args:
-        file: File with the distribution plan, as described in docs/year/surplus.md.
+        file: File with the distribution plan, as described in docs/board/surplus.md.
         wallet: Directory of your keys, as used by `coop`. Default: the founder's, or else COOP_HOME.
         key: Name of your key, if you have several.
     """

@@ -4,7 +4,7 @@ A ballot is a file named by its token until the chain has it; nothing is logged 
 full hour, in the order of their tokens. While tokens are still given, fewer than `CROWD` stay in the box: one
 that followed its asker alone would be his.
 
-*Source*: docs/year/secret-ballots.md.
+*Source*: docs/board/proposals.md#make-ballots-secret.
 """
 
 import math

@@ -7,7 +7,7 @@ reader, from the moment in which he does.
 A finding has an owner, which is an office, and a time by which it must be answered. Its words never come
 here, only their digest. No finding is deleted, and none is closed by those whom it concerns.
 
-*Source*: docs/year/audit.md.
+*Source*: docs/board/audit.md.
 
 Read `records.py`, `readers.py`, `methods.py`, `queries.py`, `contract.py`.
 """

@@ -7,7 +7,7 @@ Who asked is on record, and so is every ballot, but nothing joins the two. Deleg
 Checking a signature is dear. Whoever brings only new ones that hold gets his gas back: there are no more of
 them than members.
 
-*Source*: docs/year/secret-ballots.md.
+*Source*: docs/board/proposals.md#make-ballots-secret.
 """
 
 from itertools import pairwise

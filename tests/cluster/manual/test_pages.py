@@ -15,7 +15,8 @@ the background. `export` lasts for that person. The gateway of north is `https:/
 
 Comments in the English page direct the test. These stand on their own:
 
-    <!-- stage: lakeside -->            the co-op of lakeside.py; add `, 3 nodes`, `, no members` or `, elected`
+    <!-- stage: lakeside -->            the co-op of lakeside.py; add `, 3 nodes` or `, no members`
+    <!-- stage: lakeside, elected -->   the same on 17 December, with directors, supervisors and contacts
     <!-- stage: empty -->               nothing but empty home directories, on today's date
     <!-- unseen: bo$ cp ../ada/f . -->  commands that the reader does not see, one on each line
     <!-- until: north$ coopd health --> repeat a command until it succeeds

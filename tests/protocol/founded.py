@@ -195,9 +195,11 @@ class Founded(World):
     def join(self, one, cash_shares=25):
         """Admit a member, who brings cash worth so many shares and buys five."""
         self.number[one] = number = self.do(self.registrar, c("members.apply", 1, one, DOC, None))
-        tag = crypto.sha256(one.address)
+        attest = c("members.attest_kyc", number, 1, 1 << 30, DOC, crypto.sha256(one.address))
         if one != self.registrar:
-            self.checked(self.registrar, c("members.attest_kyc", number, 1, 1 << 30, DOC, tag))
+            self.checked(self.registrar, attest)
+        elif "controls" in self.running.by_name:
+            assert self.by_founders(attest) == 0
         if number % 8 == 0:
             self.wait(DAY)
         cash = cash_shares * self.share

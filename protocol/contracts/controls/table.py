@@ -142,6 +142,7 @@ def _complete(ctx: Context, act: Act, approvals: tuple[Address, ...], document: 
 
 
 def _get_borrower(ctx: Context, loan: int) -> Address:
+    check_concerned(ctx, loan)  # first, so that not even the gas tells an outsider anything about the loan
     return get_member(ctx.view, loans.get_loan(ctx.view, loan).member).account
 
 
@@ -165,7 +166,6 @@ def _approve_loan(ctx: Context, number: int) -> Act:
 
 def _decide_loan(ctx: Context, loan: int) -> None:
     """Refuse an automatic decision on the loan of any officer, as `lending` does for directors."""
-    check_concerned(ctx, loan)
     if Officers(ctx.view).is_officer(_get_borrower(ctx, loan)):
         fail(LendingError.COMMITTEE, "lending.insider")
 

@@ -161,6 +161,8 @@ def test_what_was_decided_before_an_upgrade_runs_after_it() -> None:
     hall.take(*LATER_RULES)
     hall.run(seconds=100)
     assert hall.state_of(number) == ProposalState.EXECUTED
-    for version, code in ((0, Code.VERSION_PIN), (1, Code.OK), (2, Code.OK), (3, Code.VERSION_PIN)):
+    newest = hall.running.by_id[auth.id].version
+    for version in range(newest + 2):
+        code = Code.OK if 1 <= version <= newest else Code.VERSION_PIN
         program = encode((((auth.id, version),), (auth.grant_role(BOB, "auditor"),)))
         assert hall.code(ALICE, propose(ALICE, program)) == code

@@ -1,6 +1,6 @@
 """The guides name only commands that exist, show the same in both languages, and their reference is current.
 
-tests/cluster/test_guides.py runs them.
+tests/cluster/manual/test_pages.py runs them.
 WRITE_TRANSCRIPTS=1 updates a translation.
 """
 

@@ -3,5 +3,5 @@
 Read `notifier.py`, then `database.py` (what it keeps), `templates.py`, `channels.py` and
 `settings.py`. What is due is `node/backoffice/reminders/`; addresses come by `node/wallet/subscription.py`.
 
-*Source*: docs/year/notices.md.
+*Source*: docs/staff/notifications.md.
 """

@@ -111,8 +111,8 @@ def reissue(member: int, name: str, file: Path, /, *, page: str = "", dry_run: b
     _show_letter(file, issued)
     session.terminal.note(
         tr(
-            "It takes effect in seven days, provided that another board member runs: coop teller confirm "
-            "{member}",
+            "It takes effect in seven days. Unless you signed for the founding board, another director must "
+            "first run: coop teller confirm {member}",
             member=member,
         )
     )

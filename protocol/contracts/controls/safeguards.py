@@ -4,18 +4,21 @@ from collections.abc import Callable
 from typing import Final
 
 from protocol.codec import Value
+from protocol.contracts.acts import DutyKind
 from protocol.contracts.controls.bylaws import get_cash_ceiling, is_pair_accepted
 from protocol.contracts.controls.errors import ControlsError
-from protocol.contracts.controls.events import StopEnded
+from protocol.contracts.controls.events import StopEnded, Waived
 from protocol.contracts.controls.officers import Officers
 from protocol.contracts.controls.records import CASH_CEILINGS, CashCeiling
 from protocol.contracts.controls.roles import CASHIER, ELECTED, list_incompatible
 from protocol.contracts.controls.stops import put_mark, put_stop
 from protocol.contracts.members.records import BOARD, OFFICES, get_member
+from protocol.contracts.recovery import RECOVERIES, RecoveryError
 from protocol.contracts.restrictions import STOPS
 from protocol.types import Address
 from protocol.vm.context import Context, fail
 from protocol.vm.contract import GOV
+from protocol.vm.records import replace
 
 
 def _is_vote(ctx: Context) -> bool:
@@ -72,6 +75,25 @@ def _note_estate(ctx: Context, _result: Value, member: int, *_: Value) -> None:
         put_stop(ctx.enter(STOPS.contract), account, 0)  # an executor inherits money, not a till or a role
 
 
+def _confirm_for_founders(ctx: Context, _result: Value, account: Address, *_: Value) -> None:
+    """Confirm a recovery that the founding account has attested, since its signers are the two people.
+
+    Before the first election there is no second director who could confirm it.
+    """
+    officers = Officers(ctx.view)
+    founding = next((one for one in officers.founding if one.address == ctx.actor), None)
+    if founding is None or officers.state.is_handed_over:
+        return
+    if founding.threshold < 2:
+        if not officers.is_waived(founding.address, ()):
+            return
+        ctx.emit(Waived(founding.address, DutyKind.REVIEW))
+    recovery = RECOVERIES.need(
+        ctx.view, RECOVERIES.key(account), RecoveryError.NO_RECOVERY, "recovery.recovery", account
+    )
+    RECOVERIES.put(ctx.view, RECOVERIES.key(account), replace(recovery, confirmed=True))
+
+
 def _note_recovery(ctx: Context, is_recovered: Value, account: Address) -> None:
     if is_recovered:
         put_mark(ctx, account)
@@ -86,6 +108,7 @@ BEFORE: Final[dict[str, Callable[..., None]]] = {
 AFTER: Final[dict[str, Callable[..., None]]] = {
     "members.grant_role": _note_election,
     "members.open_estate": _note_estate,
+    "recovery.attest": _confirm_for_founders,
     "recovery.finish": _note_recovery,
 }
 """Consequences that are given the context, the result and the arguments."""

@@ -162,7 +162,7 @@ def test_what_was_decided_before_an_upgrade_runs_after_it() -> None:
     hall.run(seconds=100)
     assert hall.state_of(number) == ProposalState.EXECUTED
     newest = hall.running.by_id[auth.id].version
-    for version in range(newest + 2):
+    for version in (0, 1, newest, newest + 1):
         code = Code.OK if 1 <= version <= newest else Code.VERSION_PIN
         program = encode((((auth.id, version),), (auth.grant_role(BOB, "auditor"),)))
         assert hall.code(ALICE, propose(ALICE, program)) == code

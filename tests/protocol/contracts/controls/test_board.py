@@ -249,3 +249,30 @@ def test_an_adopting_chain_votes_on_controls_with_the_proposal_types_it_has():
         for name in ("ordinary", "bylaw")
     ]
     assert [coop.send(member, call).code == 0 for call in propose] == [False, True]
+
+
+def is_recovered(coop, member):
+    coop.wait(7 * DAY + 5)
+    return coop.ask("controls", "mark", member.address) is not None
+
+
+def test_founders_replace_a_lost_letter_before_any_election():
+    coop = Founded(members=7)
+    member, new_keys = coop.members[6], single_key_policy(person("letter").key)
+    reissue = c("recovery.attest", member, new_keys, DOC)
+    number, _ = coop.file(coop.directors[0], coop.directors[1:2], reissue, as_founding_board=True)
+    assert not is_recovered(coop, member)
+    coop.approve(coop.directors[2], number)
+    assert is_recovered(coop, member)
+
+
+def test_a_single_founder_replaces_a_lost_letter_only_while_nobody_could_check():
+    coop = Founded("village", 6, 1, {name: ["d0"] for name in ("cashier", "custodian", "registrar")})
+    first, second, supervisor = coop.members[1:4]
+    new_keys = single_key_policy(person("letter").key)
+    assert coop.by_founders(c("recovery.attest", first, new_keys, DOC)) == 0
+    coop.members.remove(first)
+    assert is_recovered(coop, first)
+    coop.elect("supervisors", [supervisor])
+    assert coop.by_founders(c("recovery.attest", second, new_keys, DOC)) == 0
+    assert not is_recovered(coop, second)

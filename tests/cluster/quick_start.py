@@ -6,6 +6,7 @@ import signal
 import subprocess
 from contextlib import suppress
 from pathlib import Path
+from textwrap import dedent
 
 from tests.patience import PATIENCE_SECONDS
 
@@ -14,7 +15,8 @@ ROOT = Path(__file__).parents[2]
 
 def read_blocks(page: str) -> list[str]:
     text = (ROOT / page).read_text(encoding="utf-8")
-    return re.findall(r"^```(?:console|sh)\n(.*?)^```$", text, re.DOTALL | re.MULTILINE)
+    blocks = re.findall(r"^ *```(?:console|sh)\n(.*?)^ *```$", text, re.DOTALL | re.MULTILINE)
+    return [dedent(block) for block in blocks]
 
 
 def read_quick_start() -> tuple[str, str]:
@@ -23,9 +25,9 @@ def read_quick_start() -> tuple[str, str]:
     return first, second
 
 
-def find_block(start: str) -> str:
-    """Return the one block of the page on founding that starts with this text."""
-    (block,) = (block for block in read_blocks("docs/operators/found.md") if block.startswith(start))
+def find_block(page: str, start: str) -> str:
+    """Return the one block of a page that starts with this text."""
+    (block,) = (block for block in read_blocks(page) if block.startswith(start))
     return block
 
 

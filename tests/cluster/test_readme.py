@@ -57,7 +57,7 @@ def _found(founder: Typist) -> None:
 
 def test_a_newcomer_founds_a_co_op_with_the_guide_alone(tmp_path: Path) -> None:
     """Two terminals, an empty home folder, and the commands as they stand."""
-    lines = find_block("coopd found\n").splitlines()
+    lines = find_block("docs/operators/found.md", "coopd found\n").splitlines()
     assert lines[:2] == ["coopd found", "coopd run"]
     environ = {
         **environ_of(tmp_path),

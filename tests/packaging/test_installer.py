@@ -62,12 +62,12 @@ def machine(release: Path, tmp_path_factory: pytest.TempPathFactory) -> Iterator
 
 
 def test_the_commands_of_the_guide_install_it_and_make_blocks(machine: Machine) -> None:
-    commands = find_block("python3 coopd-*.pyz")
-    assert "localnet up" in commands
+    commands = find_block("docs/operators/install.md", "python3 coopd-*.pyz")
     # Who runs the tests as root shall not find it below /usr/local.
-    commands = commands.replace(".pyz", f".pyz --prefix {machine.prefix}").replace(" up", " up --detach")
+    commands = commands.replace(".pyz", f".pyz --prefix {machine.prefix}")
     done = machine.run(
         f"{commands}\n"
+        "coopd localnet up --detach\n"
         "export COOP_HOME=~/.local/share/coopd/localnet/coop\n"
         "coop --as ada --yes pay bo 25\n"
         "coop verify receipt; coop verify page\n"

@@ -1,6 +1,9 @@
-"""The contracts of a demo chain in a test."""
+"""The contracts and founding programs of a demo chain in a test."""
 
-from node.devtools.localnet import demo_genesis
+import pytest
+
+from node.devtools.localnet import demo_coop, demo_genesis
+from protocol.codec import Value
 from protocol.contracts.restrictions import CONTROLS_ID
 from protocol.vm.contract import Versions
 
@@ -10,3 +13,11 @@ def list_demo_versions(*, has_controls: bool) -> Versions:
     officer.
     """
     return tuple(pin for pin in demo_genesis.NEWEST if has_controls or pin[0] != CONTROLS_ID)
+
+
+def add_founding_calls(monkeypatch: pytest.MonkeyPatch, *calls: Value) -> None:
+    """Let the village be founded with further calls, which run after its proposal types are set."""
+    usual = demo_coop._voting
+    monkeypatch.setattr(
+        demo_coop, "_voting", lambda contracts: [*usual(contracts), demo_coop._program((), *calls)]
+    )

@@ -16,14 +16,13 @@ import pytest
 
 from node.backoffice.founding.programs import call
 from node.backoffice.notifier.database import open_notice_book
-from node.devtools.localnet import demo_coop
 from node.devtools.localnet.cluster import LocalNet
 from node.devtools.localnet.demo_coop import BOARD, NAMES, TREASURERS
 from node.devtools.localnet.demo_genesis import demo_address
 from protocol.contracts.ledger.accounts import FROZEN_IN
 from protocol.contracts.ledger.chart import Chart
 from tests.cluster.real_cluster import coopd, own_port, run, wait_equal, wait_served, wait_until
-from tests.demo_versions import list_demo_versions
+from tests.demo_versions import add_founding_calls, list_demo_versions
 from tests.node.backoffice.notifier.receivers import Mailbox, serve_mail
 from tests.patience import PATIENCE_SECONDS
 from tests.web.village import FOUNDED_MS
@@ -34,8 +33,7 @@ pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 @pytest.fixture
 def net(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[LocalNet]:
     frozen = call("ledger.freeze", (demo_address("tao"), Chart.FREE_BALANCE, 1, 0), FROZEN_IN)
-    programs = [*demo_coop._voting(), demo_coop._program((), frozen)]
-    monkeypatch.setattr(demo_coop, "_voting", lambda: programs)
+    add_founding_calls(monkeypatch, frozen)
     versions = list_demo_versions(has_controls=False)
     made = LocalNet.create(
         tmp_path / "ln", base_port=own_port(), scenario="village", founded_ms=FOUNDED_MS, versions=versions

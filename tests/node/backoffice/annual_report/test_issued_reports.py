@@ -1,8 +1,9 @@
 """Reports that co-ops have issued must still verify, so their rendering may never change.
 
 `coop verify report` renders a report again and compares it with the issued page. The pages in `issued/` were
-rendered by release 84b5006b from the figures below. If a test here fails, restore the text, in the source or
-in the catalogue. Do not write the pages again: new wording needs a new report format.
+rendered from the figures below, by release 84b5006b or, for internal control, by the first version that had
+it. If a test here fails, restore the text, in the source or in the catalogue. Do not write the pages again:
+new wording needs a new report format.
 """
 
 import ast
@@ -10,10 +11,12 @@ from dataclasses import replace
 from pathlib import Path
 from types import SimpleNamespace
 
+import msgspec
 import pytest
 
 from node.backoffice.annual_report import render, sections
 from node.backoffice.annual_report.figures import CHART, Basis, Figures, Sharing, Stated, Year
+from node.backoffice.controls.powers import Powers
 from node.backoffice.risk.budget import PlannedIncome
 from node.common.i18n import message
 from node.devtools.translations.extract import find_marked_calls
@@ -95,7 +98,14 @@ def make_quiet_figures():
     )
 
 
-FIGURES = {"busy": make_busy_figures, "quiet": make_quiet_figures}
+def make_controlled_figures():
+    """Return a year of a co-op that runs internal control, with every office and every kind of waiver."""
+    powers = msgspec.json.decode((ISSUED / "powers.json").read_bytes(), type=Powers)
+    figures = make_quiet_figures()
+    return replace(figures, basis=msgspec.structs.replace(figures.basis, controls=powers))
+
+
+FIGURES = {"busy": make_busy_figures, "quiet": make_quiet_figures, "controlled": make_controlled_figures}
 
 
 def render_page(name, language):

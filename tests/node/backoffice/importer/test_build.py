@@ -36,6 +36,7 @@ from node.wallet.activation import derive_letter_key
 from node.wallet.member_register import Entry, read_entry
 from protocol import codec
 from protocol.addresses import HRP_MAIN, format_address, parse_address
+from protocol.contracts import auth
 from protocol.contracts.assets import take_over as assets
 from protocol.contracts.members.records import MemberStatus
 from protocol.contracts.members.roles import grant_role
@@ -251,7 +252,8 @@ def test_the_cut_over_is_one_of_the_last_31_days(chain, folder, back, is_taken):
 
 
 def test_who_holds_the_desk_draws_no_codes_once_another_does(chain, folder):
-    other = address_of_key(chain.sitting.board.public_key)
+    other = bytes(range(20))
+    assert chain.do(auth.open_.instruction(other)).is_ok
     assert chain.do(grant_role.instruction(other, "desk", 0), key=chain.sitting.board).is_ok
     refusal("desk.draws_code", chain.make, folder, invent_books(2))
 

@@ -58,7 +58,10 @@ def test_each_loan_goes_on_as_in_the_old_system(tmp_path):
     lenient = {"approvals": 1, "penalty_rate": "0 %", "enforced_after": "300 days"}
     products = [{"name": name, **lenient} for name in given.loan_products]
     cashiers = dict.fromkeys(("most_cash", "most_in_a_day", "second_person_above"), "9,000 shares")
-    with local_chain(tmp_path, given, days_after=0, loans=products, cashiers=cashiers) as chain:
+    controls = dict.fromkeys(("cash_ceiling", "daily_cash_ceiling"), "9,000 shares")
+    with local_chain(
+        tmp_path, given, days_after=0, loans=products, cashiers=cashiers, controls=controls
+    ) as chain:
         read_and_load(chain, tmp_path, SACCO)
         payer, rows = chain.registrar.address, {loan.number: loan.rows for loan in chain.books.loans}
         numbers = {loan.old_number: loan.number for loan in chain.book.loans}

@@ -327,7 +327,7 @@ def test_members_are_those_of_the_last_day_and_an_answered_objection_is_not_over
     if version == 1:
         versions = tuple(pin for pin in demo_genesis.NEWEST if pin[0] != members.id)
         monkeypatch.setattr(demo_genesis, "NEWEST", versions)
-        monkeypatch.setattr(demo_coop, "_voting", list)  # some types of votes name newer methods
+        monkeypatch.setattr(demo_coop, "_voting", lambda _: [])  # some types of votes name newer methods
     small = Village(tmp_path / "small", "2025-11-06")
     for who in ("lin", "mei"):
         small.do(who, getattr(audit, "raise")(demo_address(who), 0, Weight.MINOR, "treasurer", 0, NO_TEXT))
@@ -351,7 +351,7 @@ def test_members_are_those_of_the_last_day_and_an_answered_objection_is_not_over
 def test_a_year_that_the_first_treasury_closed_has_its_result_alone(write, tmp_path, monkeypatch):
     versions = tuple(pin for pin in demo_genesis.NEWEST if pin[0] != treasury.id)
     monkeypatch.setattr(demo_genesis, "NEWEST", versions)
-    monkeypatch.setattr(demo_coop, "_voting", list)  # some types of votes name newer methods
+    monkeypatch.setattr(demo_coop, "_voting", lambda _: [])  # some types of votes name newer methods
     old = Village(tmp_path / "old", "2025-10-06")
     old.spend(2, 90)
     old.go_to("2026-01-02", step_days=50)

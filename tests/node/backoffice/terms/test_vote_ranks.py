@@ -37,7 +37,7 @@ RANKS = {
         treasury.approve treasury.stop_stream treasury.close_year treasury.set_year_month opening.stop""",
     Loss.ANY_AMOUNT: """
         treasury.appropriate treasury.allot treasury.change_line treasury.set_tiers treasury.open_stream
-        treasury.approve_booking opening.begin opening.resume""",
+        treasury.approve_booking opening.begin opening.begin_with_offices opening.resume""",
     Loss.THE_CODE: "registry.upgrade registry.cancel_upgrade registry.propose registry.cancel",
     Loss.THE_RULES: """
         voting.set_policy voting.set_retention voting.set_ballot members.set_rules members.define_role

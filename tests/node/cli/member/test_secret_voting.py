@@ -23,6 +23,7 @@ from protocol.contracts.policies import address_of_key
 from protocol.contracts.voting.records import Vote
 from protocol.contracts.voting.secret_ballots import ask_token
 from protocol.vm.records import to_value
+from tests.demo_versions import add_founding_calls
 from tests.node.cli.member.member_shell import Village, open_village
 from tests.protocol.calls import voting
 
@@ -33,11 +34,7 @@ RECALL = "--as bo -y propose Recall Dan 'members.revoke_role dan board' --text @
 def make_secret(monkeypatch: pytest.MonkeyPatch) -> None:
     """Let the village be founded with secret elections and recalls, whose clerks are the treasurers."""
     tables = [{"vote": name, "ballot": "secret", "clerks": "treasurer"} for name in ("election", "recall")]
-    programs = [
-        *demo_coop._voting(),
-        demo_coop._program((), *[demo_coop.decide(BALLOT, one) for one in tables]),
-    ]
-    monkeypatch.setattr(demo_coop, "_voting", lambda: programs)
+    add_founding_calls(monkeypatch, *[demo_coop.decide(BALLOT, one) for one in tables])
 
 
 @pytest.fixture

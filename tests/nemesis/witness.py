@@ -23,6 +23,7 @@ from node.devtools.localnet.demo_genesis import CURRENCY_NUMBER
 from node.store.integrity import check_store
 from protocol.addresses import HRP_TEST, format_address
 from protocol.chain.transaction import decode_signed
+from protocol.contracts import privacy
 from protocol.contracts.registry import contract as registry
 from protocol.errors import Rejected
 from tests.nemesis.bank import Bank, Outcome, Payment
@@ -99,12 +100,12 @@ def _see(cluster: Cluster, at: int, bank: Bank, to_prove: Sequence[Payment]) -> 
 
 
 def _is_act(cluster: Cluster, at: int, tx_id: str) -> bool:
-    """Return whether a transaction calls nothing but the registry."""
+    """Return whether a transaction is an operator's: it calls the registry, or contributes to the secret."""
     found = cluster.store(at).transaction(bytes.fromhex(tx_id[2:]))
     if found is None:
         return False
     program: Any = decode_signed(found[2], cluster.local.genesis.compute_hash()).tx.program
-    return all(call[0] == registry.CONTRACT.id for call in program[1])
+    return all(call[0] in (registry.CONTRACT.id, privacy.ID) for call in program[1])
 
 
 def _check_word(cluster: Cluster, at: int) -> Iterator[str]:

@@ -45,7 +45,7 @@ class Sender:
         except Refused as refusal:
             if not self.files_requests:
                 raise
-            from node.client.approvals import prepare_filing, report_filing  # It loads most contracts.
+            from node.client.filing import prepare_filing, report_filing  # It loads most contracts.
 
             filing = prepare_filing(self.account, calls, refusal)
             raise report_filing(self.account, _submit(filing.prepared, save)) from None

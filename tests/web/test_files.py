@@ -4,9 +4,9 @@ import re
 
 import pytest
 
-from node.client.approvals import HELD_BACK
 from node.client.arguments import find_method
 from node.client.describe.labels import say_role
+from node.client.filing import HELD_BACK
 from node.client.json_values import camel, choice_json
 from node.gateway.methods.loan import SECURED
 from node.gateway.page_files import FOLDER, load_books_page, load_page

@@ -13,6 +13,7 @@ from node.cli.member.actor import Actor, open_actor
 from node.cli.member.member_session import session, tr
 from node.client import Account, approvals
 from node.client.describe.approvals import OfficerNames, describe_needs, describe_stuck
+from node.client.filing import HELD_BACK
 from node.client.instructions import list_calls
 from node.client.json_values import from_hex
 from node.common.failure import Exit, Failure
@@ -181,7 +182,7 @@ def _describe(actor: Actor, names: OfficerNames, item: dict[str, Any]) -> list[s
         lines.append(tr(text, members=join_messages(map(str, item["admitted"]))))
     if item["approvals"]:
         lines.append(tr("Approved by {who}.", who=names.join(_read(item["approvals"]))))
-    if item["code"] and item["code"] not in approvals.HELD_BACK:
+    if item["code"] and item["code"] not in HELD_BACK:
         lines.append(tr(describe_stuck(item["number"], item["code"])))
     else:
         needs = (item["missing"], _read(item["eligible"]), item["waitDays"], item["readyAt"])

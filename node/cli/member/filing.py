@@ -8,9 +8,9 @@ from typing import Any
 from node.cli.member.actor import Actor, announce_fee, to_json
 from node.cli.member.member_session import session, tr
 from node.client import Account, Prepared, Refused
-from node.client.approvals import HELD_BACK, Filing, prepare_filing, report_filing
 from node.client.describe.approvals import describe_pending
 from node.client.errors import RequestFiled
+from node.client.filing import HELD_BACK, Filing, prepare_filing, report_filing
 from node.client.preview import describe_program
 from node.client.profile import Profile
 from node.client.signers import KeyringSigner, sign_proof

@@ -29,5 +29,5 @@ def test_one_key_proposes_and_the_others_approve_elsewhere(net: LocalNet) -> Non
     before = read_value()
     for name in BOARD[1:BOARD_THRESHOLD]:
         assert read_value() == before != 4_000
-        coop("--as", name, "--yes", "multisig", "approve", str(answer["pending"]), home=net.member_home)
+        coop("--as", name, "--yes", "approvals", "approve", str(answer["request"]), home=net.member_home)
     assert read_value() == 4_000

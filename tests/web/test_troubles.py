@@ -165,7 +165,8 @@ def test_an_open_connection_shows_and_proves_and_lets_nobody_sign(village, phone
     visitor.click("Verify")
     visitor.fill("Receipt ID or block number", "1")
     visitor.click("Search")
-    visitor.see("Block 1 0 transactions", "Your device verified this")
+    # The first block may hold a validator's contribution to the secret of private proofs.
+    visitor.see("Block 1 ", "Your device verified this")
     # The browser says that it ignores one header here, and nothing else.
     assert all("Cross-Origin-Opener-Policy" in text for text in visitor.complaints())
     visitor.events.clear()

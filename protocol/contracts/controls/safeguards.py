@@ -78,11 +78,11 @@ def _note_estate(ctx: Context, _result: Value, member: int, *_: Value) -> None:
 def _confirm_for_founders(ctx: Context, _result: Value, account: Address, *_: Value) -> None:
     """Confirm a recovery that the founding account has attested, since its signers are the two people.
 
-    Before the first election there is no second director who could confirm it.
+    This applies only while no director sits who could confirm it.
     """
     officers = Officers(ctx.view)
     founding = next((one for one in officers.founding if one.address == ctx.actor), None)
-    if founding is None or officers.state.is_handed_over:
+    if founding is None or officers.directors or officers.state.is_handed_over:
         return
     if founding.threshold < 2:
         if not officers.is_waived(founding.address, ()):

@@ -136,6 +136,9 @@ async def test_garbage_ends_the_connection_with_a_protocol_error(clock: MockCloc
 
 async def test_go_away_ends_the_connection_and_says_so(clock: MockClock) -> None:
     async with connected() as (one, two):
+        await trio.sleep(
+            0.1
+        )  # Until the first pings are answered, a write could meet the closed stream first.
         await one.close()
         await two.closed.wait()
         assert two.reason == "the peer went away with NORMAL"

@@ -8,12 +8,15 @@ import subprocess
 import sys
 import time
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import closing, contextmanager, suppress
 from pathlib import Path
 
 import pytest
 
+from node.client.rpc import RpcClient
+from node.common.config import load
 from node.common.errors import OperationError
+from node.common.failure import Failure
 from node.common.ipc.messages import AskStatus, Status
 from node.common.ipc.request import send_request
 from node.wallet.keyring import Keyring
@@ -38,6 +41,14 @@ def read_status(home: Path) -> Status | None:
     return answer
 
 
+def is_serving(home: Path, port: int) -> bool:
+    """Return whether a node is ready and its gateway, which starts in its own time, has connected to it."""
+    status = read_status(home)
+    with suppress(Failure), closing(RpcClient(f"http://127.0.0.1:{port}")) as client:
+        return status is not None and status.ready and client.call("page_getSetup")["isLive"]
+    return False
+
+
 @contextmanager
 def running(home: Path, *, is_alone: bool = True) -> Iterator[None]:
     """Run the node of a folder until the end of the block.
@@ -48,7 +59,7 @@ def running(home: Path, *, is_alone: bool = True) -> Iterator[None]:
     with subprocess.Popen([sys.executable, "-m", "node", "run", "--home", str(home)]) as node:
         try:
             deadline = time.monotonic() + START_SECONDS
-            while (status := read_status(home)) is None or (is_alone and not status.ready):
+            while not (is_serving(home, load(home).gateway_port) if is_alone else read_status(home)):
                 assert time.monotonic() < deadline and node.poll() is None, "the node does not start"
                 time.sleep(0.2)
             yield

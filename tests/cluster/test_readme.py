@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 
 from tests.cluster.quick_start import ROOT, find_block, pay_and_verify, read_quick_start
-from tests.cluster.test_found_alone import PASSPHRASE, environ_of, read_status
+from tests.cluster.test_found_alone import PASSPHRASE, environ_of, is_serving
 from tests.cluster.typist import Typist
 from tests.patience import PATIENCE_SECONDS
 
@@ -70,7 +70,7 @@ def test_a_newcomer_founds_a_co_op_with_the_guide_alone(tmp_path: Path) -> None:
     try:
         _found(first)
         deadline = time.monotonic() + PATIENCE_SECONDS
-        while (status := read_status(tmp_path / "data/coopd")) is None or not status.ready:
+        while not is_serving(tmp_path / "data/coopd", int(environ["COOPD_GATEWAY_PORT"])):
             assert time.monotonic() < deadline and first.process.poll() is None, "the node does not start"
             time.sleep(0.2)
         second = Typist("\n".join(lines[2:]), environ=environ, program=("sh", "-ec"))

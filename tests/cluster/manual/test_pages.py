@@ -34,6 +34,7 @@ These apply to the next block:
     <!-- file: wema fees.toml -->       write it to that person's file; also `prepend` and `append`
 """
 
+import atexit
 import os
 import re
 import shutil
@@ -42,6 +43,7 @@ from collections.abc import Iterator
 from contextlib import closing, contextmanager, suppress
 from datetime import datetime
 from difflib import unified_diff
+from functools import cache
 from pathlib import Path
 
 import pytest
@@ -64,7 +66,7 @@ from tests.cluster.manual.page import (
 from tests.cluster.manual.stage import OPERATORS, Stage
 from tests.cluster.real_cluster import wait_until
 
-pytestmark = pytest.mark.cluster
+pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 
 STAGE = re.compile(
     r"empty|lakeside(?:, (?P<nodes>[2-4]) nodes)?(?P<is_new>, no members)?(?P<elected>, elected)?"
@@ -73,11 +75,15 @@ SECONDS = {"h": 3_600, "d": 86_400}
 PAGES = [page for page in list_pages() if "<!-- stage:" in page.read_text(encoding="utf-8")]
 
 
-@pytest.fixture(scope="session")
-def stages() -> Iterator[Path]:
-    """Return the directory in which stages are kept; its path is short enough for sockets."""
-    with tempfile.TemporaryDirectory() as folder:
-        yield Path(folder)
+@cache
+def make_stages() -> Path:
+    """Make the directory in which this process keeps its stages; its path is short enough for sockets.
+
+    It is not a shared fixture, because that would put all pages into one shard of the long tier.
+    """
+    folder = tempfile.mkdtemp()
+    atexit.register(shutil.rmtree, folder)
+    return Path(folder)
 
 
 @contextmanager
@@ -181,11 +187,11 @@ def renew(page: Path, changed: dict[Command, str]) -> None:
 
 
 @pytest.mark.parametrize("page", PAGES, ids=lambda page: f"{page.parent.name}/{page.stem}")
-def test_a_page_shows_what_its_commands_show(page: Path, stages: Path) -> None:
+def test_a_page_shows_what_its_commands_show(page: Path) -> None:
     text = page.read_text(encoding="utf-8")
     first, *steps = read_page(text)
     assert isinstance(first, Directive) and first.name == "stage", "name the stage before anything else"
-    with open_stage(stages, first.argument) as stage:
+    with open_stage(make_stages(), first.argument) as stage:
         run = Run(stage)
         for step in steps:
             run.type(step) if isinstance(step, Command) else run.follow(step)

@@ -241,6 +241,29 @@ def schedule(
     Raises:
         CallFailed: ONE_A_RUN, DUE_TIME, or why the program is refused.
     """
+    return _add_own(ctx, program, parameters, due, recurrence, catches_up, gas)
+
+
+def schedule_continuation(ctx: Context, program: Value, gas: int = JOB_GAS_MAX) -> int:
+    """Schedule the rest of a long task for the next block, which need not wait a second; returns the job.
+
+    A block lists its due jobs as it begins, so the job never runs in the block that schedules it. The rules
+    are otherwise those of `schedule`.
+    """
+    now = ctx.environment.time
+    return _add_own(ctx, program, (), now, (Unit.ONCE, 1), True, gas, may_be_due=True)
+
+
+def _add_own(
+    ctx: Context,
+    program: Value,
+    parameters: tuple[Value, ...],
+    due: int,
+    recurrence: tuple[int, int],
+    catches_up: bool,
+    gas: int,
+    may_be_due: bool = False,
+) -> int:
     run = ctx.environment.job
     if run is not None:
         if run.has_scheduled:
@@ -248,7 +271,9 @@ def schedule(
         run.has_scheduled = True
     contract = ctx.contract
     raw, filled = codec.encode(program), codec.encode(parameters)
-    return _add(ctx, contract.address, contract.id, raw, filled, due, recurrence, 0, catches_up, gas)
+    return _add(
+        ctx, contract.address, contract.id, raw, filled, due, recurrence, 0, catches_up, gas, may_be_due
+    )
 
 
 def _add(
@@ -262,6 +287,7 @@ def _add(
     ends: int,
     catches_up: bool,
     gas: int,
+    may_be_due: bool = False,
 ) -> int:
     view, environment = ctx.view, ctx.environment
     template = read_template(ctx, program, 1, must_pin=not contract)
@@ -276,7 +302,8 @@ def _add(
         isinstance(s, Call) and s.actor != NO_ACTOR and not s.grant for s in template.program
     ):
         fail(SchedError.FULL_POWER, "sched.calls_use_grants")
-    if not environment.time < due <= environment.time + JOB_AHEAD_SECONDS_MAX:
+    earliest = environment.time if may_be_due else environment.time + 1
+    if not earliest <= due <= environment.time + JOB_AHEAD_SECONDS_MAX:
         fail(SchedError.DUE_TIME, "sched.due", JOB_AHEAD_SECONDS_MAX, due - environment.time)
     if ends and ends < due:
         fail(SchedError.DUE_TIME, "sched.ends", due, ends)

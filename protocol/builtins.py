@@ -68,6 +68,8 @@ LATER_VERSIONS: Final[tuple[Contract, ...]] = (
     voting.VERSION_3,
     lending.VERSION_3,
     security.VERSION_3,
+    members.VERSION_3,
+    surplus.VERSION_2,
 )
 """Oldest first; also the first version of a contract that the first release lacked. A chain runs one when its
 founding document pins it, or once it has decided it."""

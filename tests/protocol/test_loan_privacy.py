@@ -2,10 +2,12 @@
 
 import pytest
 
-from protocol.contracts.lending.errors import PrivacyError
+from protocol.contracts.lending.errors import LendingError, PrivacyError
 from protocol.contracts.lending.events import PaidByOutsider, Repaid
 from protocol.contracts.lending.privacy import OUTSIDER_PAYMENT_GAS
+from protocol.contracts.security import errors as security_errors
 from tests.protocol.founded import DAY, DOC, c, staffed
+from tests.protocol.test_member_privacy import observe
 
 LOAN, ROWS = 1, 6
 
@@ -54,6 +56,31 @@ def test_gas_does_not_show_whether_a_payment_has_closed_the_loan():
         coop, _, payer = lend(2, shares)
         receipts.append(coop.send(payer, c("lending.repay", payer, LOAN, 6 * coop.share)))
     assert all(one.is_ok for one in receipts) and receipts[0].gas == receipts[1].gas > OUTSIDER_PAYMENT_GAS
+
+
+def test_no_second_call_shows_whether_a_payment_has_closed_the_loan():
+    seen = []
+    for shares in (5, 7):
+        coop, _, payer = lend(2, shares)
+        seen.append(observe(coop, payer, {"loan": LOAN}, c("lending.repay", payer, LOAN, 6 * coop.share)))
+    assert seen[0] == seen[1]
+    assert seen[0]["security.offer_guarantee"][0][0] == security_errors.PrivacyError.AFTER_PAYMENT
+
+
+def test_a_payer_can_offer_a_guarantee_in_the_next_transaction():
+    coop, _, payer = lend(2)
+    account = coop.do(payer, c("savings.open", payer, 1, 5 * coop.share))
+    coop.do(payer, c("lending.repay", payer, LOAN, 1))
+    assert coop.do(payer, c("security.offer_guarantee", payer, LOAN, account, 100)) == 100
+
+
+def test_a_payment_on_the_day_of_closing_is_refundable_and_a_later_one_is_refused():
+    coop, borrower, payer = lend(2)
+    coop.do(borrower, c("lending.repay", borrower, LOAN, owed(coop)))
+    coop.do(payer, c("lending.repay", payer, LOAN, 70))
+    assert coop.do(borrower, c("lending.refund", borrower, LOAN)) == 70
+    coop.wait(DAY)
+    assert coop.send(payer, c("lending.repay", payer, LOAN, 70)).code == LendingError.STATUS
 
 
 def test_every_other_method_of_a_loan_refuses_an_outsider_first():

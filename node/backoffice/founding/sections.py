@@ -60,6 +60,8 @@ _FORM_2: Final = {
     "voting": 3,
     "lending": 3,
     "security": 3,
+    "members": 3,
+    "surplus": 2,
 }
 VERSIONS_BY_FORM: Final[dict[int, Versions]] = {
     form: tuple(sorted([(LATEST.by_name[name].id, version) for name, version in versions.items()]))

@@ -162,6 +162,13 @@ CHANGES: Final[dict[tuple[str, int], tuple[Message, ...]]] = {
         ),
     ),
     ("security", 3): (_("A refused call on another member's loan no longer shows who the borrower is."),),
+    ("members", 3): (
+        _("A refused call no longer shows another member's status."),
+        _("Only the member, a registrar or a director can complete a member's exit."),
+    ),
+    ("surplus", 2): (
+        _("Only the member, a treasurer or a director can forfeit surplus that was not collected in time."),
+    ),
 }
 
 

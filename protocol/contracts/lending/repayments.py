@@ -53,6 +53,7 @@ from protocol.contracts.lending.terms import find_due_day
 from protocol.contracts.members.records import get_member
 from protocol.contracts.members.status import bind
 from protocol.contracts.security import api as security
+from protocol.contracts.security.privacy import note_hidden_payment
 from protocol.money import check_amount
 from protocol.types import Address
 from protocol.vm.context import Context, fail
@@ -77,11 +78,18 @@ def repay(ctx: Context, from_: Address, loan: LoanId, amount: Positive) -> Amoun
 
 
 def _pay_as_outsider(ctx: Context, payer: Address, number: int, amount: int) -> None:
+    """Pay on a running loan, or on one that was closed today, whose borrower can have the money refunded.
+
+    Refusing the latter would show a payer who makes two payments whether the first paid the loan off.
+    """
     with hiding_effects(ctx):
         record = get_loan(ctx.view, number)
-        if record.status != LoanStatus.ACTIVE:
+        is_closed = record.status == LoanStatus.CLOSED
+        is_closed_today = is_closed and get_state(ctx.view, number).as_of == ctx.environment.day
+        if record.status != LoanStatus.ACTIVE and not is_closed_today:
             fail(LendingError.STATUS, "lending.status")
         _pay(ctx, payer, number, record, amount)
+        note_hidden_payment(ctx)
     ctx.emit(PaidByOutsider(number, amount))
 
 

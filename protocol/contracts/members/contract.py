@@ -5,6 +5,7 @@ from typing import Final
 
 from protocol.contracts.members import certificates, headcounts, methods, queries, roles, status, take_over
 from protocol.contracts.members.errors import MembersError
+from protocol.contracts.members.privacy import PRIVATE_VERSION
 from protocol.contracts.members.records import (
     COUNTER,
     ELIGIBLE,
@@ -91,4 +92,8 @@ VERSION_2: Final = replace(
     methods=(*CONTRACT.methods, take_over.take_over, take_over.take_office, certificates.certify),
     queries=(*CONTRACT.queries, certificates.query_certificate),
     events=(*CONTRACT.events, certificates.Certified.TYPE),
+)
+
+VERSION_3: Final = replace(
+    VERSION_2, version=PRIVATE_VERSION, doc="A refusal does not show the status of another member."
 )

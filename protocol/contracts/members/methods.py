@@ -10,6 +10,7 @@ from protocol.contracts.ledger.accounts import account_key, open_account
 from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.ledger.legs import leg
 from protocol.contracts.members.errors import MembersError
+from protocol.contracts.members.privacy import check_concerned, is_private
 from protocol.contracts.members.records import (
     BOARD,
     COUNTER,
@@ -224,6 +225,8 @@ def decline(ctx: Context, member: MemberId) -> Status:
     """Decline or withdraw an application, as the board or the applicant; any entry fee is refunded."""
     view = ctx.view
     row = get_member(view, member)
+    if is_private(ctx):
+        check_concerned(ctx, row, BOARD)
     after = check_step(row, "decline")
     if ctx.actor != row.account or ctx.grant:
         _check_board(ctx)
@@ -303,8 +306,13 @@ def exit_(ctx: Context, account: Address) -> Status:
 
 @method(ID, 14, Signed(), GOV, gas=40, zh="办结{member}的退社")
 def leave(ctx: Context, member: MemberId) -> Status:
-    """End a membership that has no remaining obligations."""
+    """End a membership that has no remaining obligations.
+
+    *Rule*: from version 3 on, only the member, a registrar, a director or a vote may do so.
+    """
     row = get_member(ctx.view, member)
+    if is_private(ctx):
+        check_concerned(ctx, row, REGISTRAR, BOARD)
     after = check_step(row, "leave")
     check_free(ctx.view, member)
     if row.status == MemberStatus.DECEASED and row.until:

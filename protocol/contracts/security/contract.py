@@ -4,7 +4,8 @@ from dataclasses import replace
 from typing import Final
 
 from protocol.contracts.security import auctions, collateral, events, guarantees, queries
-from protocol.contracts.security.errors import SecurityError
+from protocol.contracts.security.errors import PrivacyError, SecurityError
+from protocol.contracts.security.privacy import HIDDEN_PAYMENT, refuse_after_hidden_payment
 from protocol.contracts.security.records import (
     BASES,
     CASES,
@@ -100,5 +101,10 @@ VERSION_2: Final = replace(
 )
 
 VERSION_3: Final = replace(
-    VERSION_2, version=PRIVATE_VERSION, doc="A refusal does not name the borrower of a loan."
+    VERSION_2,
+    version=PRIVATE_VERSION,
+    doc="A refusal shows neither the borrower of a loan nor whether a payment has paid it off.",
+    tables=(*VERSION_2.tables, HIDDEN_PAYMENT),
+    methods=tuple([refuse_after_hidden_payment(method) for method in VERSION_2.methods]),
+    errors=(*VERSION_2.errors, *PrivacyError.types()),
 )

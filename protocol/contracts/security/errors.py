@@ -49,3 +49,14 @@ class SecurityError(ContractError):
          "Wait until the price has fallen, or raise the maximum."),
         ("价格高于所报上限。", "请等价格下降，或提高上限。"))
     # fmt: on
+
+
+class PrivacyError(ContractError):
+    """Why a call fails that could reveal the balance of somebody else's loan (version 3)."""
+
+    # fmt: off
+    AFTER_PAYMENT = (3320, Retry.CHANGE,
+        ("This cannot follow a payment on another member's loan in the same transaction.",
+         "Send it in a transaction of its own."),
+        ("在同一笔交易中，替别的社员还款之后不能办理此项业务。", "请另发一笔交易。"))
+    # fmt: on

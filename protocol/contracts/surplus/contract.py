@@ -1,5 +1,6 @@
 """The contract surplus: its tables, methods, queries, events, errors and invariants."""
 
+from dataclasses import replace
 from typing import Final
 
 from protocol.contracts.surplus import notes, paying, plans, queries, records
@@ -75,4 +76,11 @@ CONTRACT: Final = Contract(
         Invariant("paid_once", PAID_PARTS, _are_parts_new, "A part is paid once."),
         Invariant("plan_stands", PLANS, _do_plans_stand, "Terms and a confirmed list never change."),
     ),
+)
+
+VERSION_2: Final = replace(
+    CONTRACT,
+    version=paying.PRIVATE_VERSION,
+    oldest_pin=1,
+    doc="A refusal does not show whether another member has uncollected surplus.",
 )

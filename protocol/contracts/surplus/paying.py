@@ -17,7 +17,15 @@ from protocol.contracts.ledger.accounts import (
 )
 from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.ledger.legs import leg
-from protocol.contracts.members.records import Member, MemberId, MemberStatus, get_by_account, get_member
+from protocol.contracts.members.privacy import check_concerned
+from protocol.contracts.members.records import (
+    BOARD,
+    Member,
+    MemberId,
+    MemberStatus,
+    get_by_account,
+    get_member,
+)
 from protocol.contracts.savings import methods as savings
 from protocol.contracts.shares import methods as shares
 from protocol.contracts.shares.records import CLASS, get_class
@@ -50,6 +58,7 @@ from protocol.contracts.surplus.records import (
 from protocol.contracts.surplus.rows import Part, verify_part
 from protocol.contracts.treasury.funds import open_fund
 from protocol.contracts.treasury.general import GeneralClass, general_key, open_general
+from protocol.contracts.treasury.records import TREASURER
 from protocol.money import SECONDS_PER_DAY, add_months
 from protocol.params import JOB_GAS_MIN
 from protocol.types import Address
@@ -61,6 +70,7 @@ from protocol.vm.records import AtMost, Inline, replace
 from protocol.vm.values import Amount, AssetId, Hash, Uint8
 from protocol.vm.view import View
 
+PRIVATE_VERSION: Final = 2
 FREE_GAS_SECONDS_MAX: Final = 7 * SECONDS_PER_DAY
 PART_GAS: Final = 500_000
 """What a part takes at most when savings were settled within their last period."""
@@ -193,8 +203,13 @@ def claim(ctx: Context, from_: Address, asset: AssetId) -> Amount:
 
 @method(ID, 9, Signed(), GOV, gas=40, zh="按规则转出{member}逾期未领的盈余返还")
 def lapse(ctx: Context, member: MemberId, asset: AssetId) -> Amount:
-    """Forfeit surplus not collected in time, as the rules direct; returns the amount. Open to all."""
+    """Forfeit surplus not collected in time, as the rules direct; returns the amount.
+
+    *Rule*: from version 2 on, only the member, a treasurer, a director or a vote may do so.
+    """
     view, today = ctx.view, ctx.environment.day
+    if ctx.registry.by_id[ID].version >= PRIVATE_VERSION:
+        check_concerned(ctx, get_member(view, member), TREASURER, BOARD)
     rules, claims = get_rules(view, asset), _list_claims(view, get_member(view, member).account, asset)
     ends = [add_months(row.day, rules.wait_months) for _, row in claims]
     if not rules.wait_months or today < min(ends):

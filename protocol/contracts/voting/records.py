@@ -17,6 +17,8 @@ from protocol.vm.values import Amount, AssetId, BlockHeight, Hash, Time, Uint8, 
 from protocol.vm.view import View
 
 ID: Final = ContractId(22)
+PRIVATE_VERSION: Final = 3
+"""From this version on, a refusal does not show the status of another member."""
 ADDRESS_OF: Final[Address] = compute_contract_address("voting")
 
 

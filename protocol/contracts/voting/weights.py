@@ -13,6 +13,7 @@ from protocol.contracts.voting.records import (
     DELEGATORS_MAX,
     HEIGHT_LAST,
     ID,
+    PRIVATE_VERSION,
     SLOTS,
     Delegation,
     Policy,
@@ -110,7 +111,8 @@ def delegate(ctx: Context, account: Address, type_: ProposalType, to: Address) -
     member, _ = get_by_account(view, account)
     other, record = get_by_account(view, to)
     if other == member or record.status != MemberStatus.ACTIVE:
-        fail(VotingError.NOT_ELIGIBLE, "voting.delegate", MemberStatus.ACTIVE, record.status)
+        shown = None if ctx.registry.by_id[ID].version >= PRIVATE_VERSION else record.status
+        fail(VotingError.NOT_ELIGIBLE, "voting.delegate", MemberStatus.ACTIVE, shown)
     if find_delegate(view, member, type_, HEIGHT_LAST) is not None:
         _leave(ctx, member, type_)
     for slot in range(1, DELEGATORS_MAX + 1):

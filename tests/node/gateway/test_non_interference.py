@@ -4,6 +4,7 @@ import itertools
 import re
 import time
 from collections.abc import Iterator
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from typing import Any, NamedTuple
 
@@ -17,10 +18,12 @@ from node.devtools.localnet.demo_coop import CREDIT, YUAN
 from node.devtools.localnet.demo_genesis import demo_address, demo_key
 from node.gateway.methods.table import build_methods
 from node.gateway.read_permissions import OWN
+from protocol import crypto
 from protocol.addresses import HRP_TEST
 from protocol.builtins import REGISTRY
 from protocol.chain.receipt import decode_receipt
 from protocol.codec import Value
+from protocol.contracts.ledger.accounts import account_key
 from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.registry.upgrades import get_versions
 from protocol.vm.contract import Method, Owner
@@ -51,6 +54,22 @@ PUBLISHED_TOTALS = {
     "treasury_report",
     "treasury_year",
 }
+NOT_ABOUT_A_MEMBER = {
+    "audit_putEnvelope",
+    "chain_submitEvidence",
+    "claim_offer",
+    "gov_castSecret",
+    "notify_exchange",
+    "notify_getAnswer",
+    "notify_handOver",
+    "tx_explainFailure",
+    "tx_getSignBytes",
+    "tx_submit",
+    "tx_submitAndWait",
+    "util_formatAmount",
+    "util_parseUri",
+}
+"""Methods that only take or decode what the caller sends, for which no valid parameters are made."""
 OPERATORS = make_operators(3)
 
 
@@ -69,15 +88,19 @@ ONE = Secrets(9_000 * YUAN, 2, 800 * YUAN, 600 * YUAN, 8_000 * YUAN, 10 * YUAN, 
 OTHER = Secrets(7_000 * YUAN, 5, 1_200 * YUAN, 500 * YUAN, 20_000 * YUAN, 150 * YUAN, 70 * YUAN, "debts")
 
 
-def act(village: Village, who: str, call: Value) -> None:
+def act(village: Village, who: str, call: Value) -> str:
     signed = village.chain.act(who, call)
     village.daemon.commit(signed)
     receipt = decode_receipt(village.chain.store.receipt(signed.id)[2])
     assert receipt.is_ok, receipt.reason
+    return to_hex(signed.id)
 
 
-def live(village: Village, secrets: Secrets) -> None:
-    """Give Bo savings, shares, a loan in arrears and an application; Ada saves the same in both co-ops."""
+def live(village: Village, secrets: Secrets) -> str:
+    """Give Bo savings, shares, a loan in arrears and an application; returns the ID of his last transaction.
+
+    Ada saves the same in both co-ops.
+    """
     act(village, "bo", savings.open(BO, 1, secrets.saved))
     act(village, "ada", savings.open(demo_address("ada"), 1, 5_000 * YUAN))
     act(village, "bo", shares.buy(BO, 1, secrets.shares))
@@ -89,7 +112,7 @@ def live(village: Village, secrets: Secrets) -> None:
     village.ok(f"--as bo -y loan accept {RUNNING_LOAN}")
     act(village, "bo", lending.repay(BO, RUNNING_LOAN, secrets.repaid))
     village.advance(40 * DAY)
-    act(village, "bo", lending.apply(BO, 1, secrets.asked, 12, secrets.income, secrets.purpose))
+    return act(village, "bo", lending.apply(BO, 1, secrets.asked, 12, secrets.income, secrets.purpose))
 
 
 def ask(village: Village, caller: str | None, method: str, params: dict[str, Any]) -> str:
@@ -112,11 +135,44 @@ def ask(village: Village, caller: str | None, method: str, params: dict[str, Any
     return re.sub(r"0x[0-9a-f]{64,}|tx1[0-9a-z]{20,}", "hash", text)
 
 
-def list_questions(village: Village) -> Iterator[tuple[str, dict[str, Any]]]:
+def make_params(village: Village, tx_id: str) -> dict[str, dict[str, Any]]:
+    """Return parameters about Bo for the methods that need more than an address or a number."""
+    bo, key = village.address("bo"), demo_key("bo")
+    day = datetime.fromtimestamp(village.chain.executor.head.time_ms / 1_000, UTC).date() - timedelta(days=1)
+    digest = bytes(32)
+    payment = build_transaction(
+        village.chain.genesis, BO, (assets.transfer(BO, demo_address("cy"), 1, 8_000, None),), 9_000
+    )
+    return {
+        "audit_explain": {"id": tx_id},
+        "audit_listHoldings": {"of": "loans", "day": day.isoformat()},
+        "claim_prepare": {"key": to_hex(key.public_key), "member": BO_MEMBER},
+        "controls_listExceptions": {"year": day.year, "month": day.month},
+        "coop_getEvents": {"topic": f"account:{bo}"},
+        "coop_subscribe": {"topic": f"account:{bo}"},
+        "loan_quote": {"product": 1, "principal": "50000", "rows": 12, "address": bo},
+        "member_findKey": {
+            "address": bo,
+            "digest": to_hex(digest),
+            "signature": to_hex(crypto.sign(key, digest)),
+        },
+        "notify_listDue": {"readers": [{"address": bo}]},
+        "proof_get": {"key": to_hex(account_key(BO, Chart.FREE_BALANCE, 1))},
+        "tx_get": {"id": tx_id},
+        "tx_getReceipt": {"id": tx_id},
+        "tx_simulate": {"tx": to_hex(payment.encode())},
+    }
+
+
+def list_questions(village: Village, tx_id: str) -> Iterator[tuple[str, dict[str, Any]]]:
     """List a call of every gateway method, about Bo wherever a parameter can name him or his objects."""
     contracts = (*REGISTRY.contracts, *REGISTRY.newer)
     queries = {f"{one.name}_{camel(query.name)}": query for one in contracts for query in one.queries}
+    made = make_params(village, tx_id)
     for method in build_methods(REGISTRY):
+        if method.name in made:
+            yield method.name, made[method.name]
+            continue
         if query := queries.get(method.name):
             yield method.name, {camel(one.name): choose_argument(one) for one in query.arguments}
             continue
@@ -184,9 +240,8 @@ def observe(folder: Path, secrets: Secrets) -> Seen:
     seen = Seen({}, {}, {})
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr("tests.node.small_chain.make_operators", lambda _: OPERATORS)
-        for village in open_village(folder, patch, is_private=True):
-            live(village, secrets)
-            for name, params in list_questions(village):
+        for village in open_village(folder, patch, is_private=True, has_controls=True):
+            for name, params in list_questions(village, live(village, secrets)):
                 for caller in (None, "ada"):
                     seen.by_others[caller, name] = ask(village, caller, name, params)
                 if name in OWN:
@@ -218,6 +273,15 @@ def test_others_get_the_same_answers_apart_from_published_totals(worlds: tuple[S
     different = list_differences(worlds[0].by_others, worlds[1].by_others)
     assert {name for _, name in different} == PUBLISHED_TOTALS
     assert [key for key, answer in worlds[0].by_others.items() if "program.type" in answer] == []
+
+
+def test_every_method_that_can_name_a_member_was_asked_with_valid_parameters(
+    worlds: tuple[Seen, Seen],
+) -> None:
+    malformed = re.compile('{"code":[^{]*{"slug":"(rpc.bad_params|tx.not_canonical|chain.no_topic)"')
+    assert {
+        name for (_, name), text in worlds[0].by_others.items() if malformed.match(text)
+    } == NOT_ABOUT_A_MEMBER
 
 
 def test_no_published_total_shows_the_savings_of_two_savers(worlds: tuple[Seen, Seen]) -> None:

@@ -19,6 +19,7 @@ from protocol.contracts.controls.errors import ControlsError
 from protocol.contracts.controls.guard import find_control, guard
 from protocol.contracts.controls.table import TABLE, UNGATED
 from protocol.contracts.lending.privacy import is_outsider
+from protocol.contracts.members.privacy import check_concerned
 from protocol.contracts.voting.counting import make_successor
 from protocol.errors import CallFailed
 from protocol.modules import MODULES
@@ -89,6 +90,7 @@ READ_ROLES_OF_OTHERS = {
 NOT_AUTHORITY = {
     make_successor: "it asks whether a seat is vacant",
     is_outsider: "it decides who may see a loan's figures",
+    check_concerned: "it decides who may learn a member's status",
     run_stored: "the calls of a stored program meet the gate themselves",
 }
 """Functions that look at roles for another purpose, which the search does not enter."""

@@ -61,16 +61,17 @@ class Attempt:
 
 def judge(ctx: Context, maker: Address, act: Act) -> CallFailed | None:
     """Count a call against its limits; returns why it may not stand, or None."""
-    duty, attempt = DUTIES[act.duty], ctx.environment.attempt
+    duty = DUTIES[act.duty]
     limits = get_limits(ctx.view, duty, act.asset, act.defaults)
     of_party = None if act.counted_for is None else _read_sum(ctx, act, act.counted_for, of_signer=False)
-    is_for_board = isinstance(attempt, Attempt) and attempt.is_for_board
-    if act.least_step == Step.ONE and maker not in act.parties and not ctx.grant and not is_for_board:
+    if act.least_step == Step.ONE and maker not in act.parties and not ctx.grant and not _is_for_board(ctx):
         own = _read_signer_sum(ctx, act, maker)
         if _has_room(act, limits, Step.ONE, of_party) and _has_room(
             act, limits, Step.ONE, own, of_signer=True
         ):
-            _charge(ctx, act, Step.ONE, (of_party, own))  # daily work, which needs no look at the officers
+            _charge(
+                ctx, act, limits, Step.ONE, (of_party, own)
+            )  # daily work, which needs no look at the officers
             return None
     steps = [step for step in STEPS[act.least_step - 1 :] if _has_room(act, limits, step, of_party)]
     if not steps:
@@ -78,6 +79,11 @@ def judge(ctx: Context, maker: Address, act: Act) -> CallFailed | None:
         total = min(ANY, act.amount + (0 if of_party is None else of_party[1].used[-1]))
         return CallFailed(ControlsError.FOR_MEMBERS, Reason(f"controls.{duty.name}", most, total))
     return _Review(ctx, maker, act, limits, of_party, steps).decide()
+
+
+def _is_for_board(ctx: Context) -> bool:
+    attempt = ctx.environment.attempt
+    return isinstance(attempt, Attempt) and attempt.is_for_board
 
 
 class _Review:
@@ -92,7 +98,8 @@ class _Review:
     ) -> None:
         attempt = ctx.environment.attempt
         self.attempt = attempt if isinstance(attempt, Attempt) else None
-        self.is_for_board = self.attempt is not None and self.attempt.is_for_board
+        self.is_for_board = _is_for_board(ctx)
+        self.rule = f"controls.{DUTIES[act.duty].name}"
         self.ctx, self.maker, self.act, self.limits = ctx, maker, act, limits
         self.of_party, self.steps = of_party, steps
         self.officers = Officers(ctx.view)
@@ -141,12 +148,12 @@ class _Review:
         act, attempt, wait = self.act, self.attempt, self._get_wait_days(step) * SECONDS_PER_DAY
         if attempt is not None:
             attempt.needs.append(self._describe(step, 0, []))
-        _charge(self.ctx, act, step, (self.of_party, *sums))
+        _charge(self.ctx, act, self.limits, step, (self.of_party, *sums))
         if wait and self._is_waived():
             self.ctx.emit(Waived(self.maker, act.duty))
         elif wait and attempt is None:
             # Only time in the queue counts, since only there can the supervisors veto the call.
-            return CallFailed(ControlsError.WAIT, Reason(f"controls.{DUTIES[act.duty].name}", wait, 0))
+            return CallFailed(ControlsError.WAIT, Reason(self.rule, wait, 0))
         elif attempt is not None and attempt.waited < wait:
             attempt.wait = max(attempt.wait, wait)
         subject = act.parties[0] if act.parties else None
@@ -154,15 +161,15 @@ class _Review:
         return None
 
     def _refuse(self) -> CallFailed | None:
-        rule = f"controls.{DUTIES[self.act.duty].name}"
         found = self._find_nearest_step()
         if found is None:
-            return CallFailed(ControlsError.FOR_MEMBERS, Reason("controls.too_few_officers", None, rule))
+            return CallFailed(ControlsError.FOR_MEMBERS, Reason("controls.too_few_officers", None, self.rule))
         step, missing, eligible = found
         if self.attempt is None:
-            return CallFailed(ControlsError.SIGNATURES, Reason(rule, Step.words()[step], missing))
+            return CallFailed(ControlsError.SIGNATURES, Reason(self.rule, Step.words()[step], missing))
         self.attempt.needs.append(self._describe(step, missing, eligible))
-        _charge(self.ctx, self.act, step, (self.of_party, *self._list_sums_with_room(step, self.signers)))
+        sums = self._list_sums_with_room(step, self.signers)
+        _charge(self.ctx, self.act, self.limits, step, (self.of_party, *sums))
         return None
 
     def _find_nearest_step(self) -> tuple[int, int, list[Address]] | None:
@@ -229,11 +236,11 @@ def _has_room(act: Act, limits: Limits, step: int, counted: _Sum | None, *, of_s
     return limit == ANY or used + act.amount <= limit * multiple
 
 
-def _charge(ctx: Context, act: Act, step: int, sums: Sequence[_Sum | None]) -> None:
+def _charge(ctx: Context, act: Act, limits: Limits, step: int, sums: Sequence[_Sum | None]) -> None:
     view, now, amount = ctx.view, ctx.environment.time, act.amount
     for key, meter in filter(None, sums):
-        if step > Step.ONE and not DUTIES[act.duty].period_days:
-            METERS.delete(view, key)  # somebody has countersigned, which ends the period
+        if step > Step.ONE and not DUTIES[act.duty].period_days and limits.at(step) == ANY:
+            METERS.delete(view, key)  # a countersignature that has no limit of its own ends the period
         else:
             used = meter.used[: step - 1] + tuple([min(n + amount, ANY) for n in meter.used[step - 1 :]])
             METERS.put(view, key, Meter(meter.since or now, used))

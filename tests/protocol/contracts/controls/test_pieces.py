@@ -1,0 +1,48 @@
+"""For every duty and any limits, n calls of an amount need at least what one call of their sum needs."""
+
+from functools import cache
+
+import pytest
+from hypothesis import given
+from hypothesis import strategies as st
+
+from protocol.contracts.acts import ANY, Act, Limits, Step
+from protocol.contracts.controls.contract import CONTRACT
+from protocol.contracts.controls.duties import DUTIES
+from protocol.contracts.controls.gate import Attempt, judge
+from protocol.contracts.controls.officers import Officers
+from protocol.vm.context import Context, Environment
+from protocol.vm.view import View
+from tests.protocol.founded import staffed
+
+MEMBERS_DECIDE = Step.BOARD + 1
+LIMIT = st.integers(0, 30) | st.just(ANY)
+
+get_coop = cache(staffed)
+
+
+def find_highest_step(duty, limits, amounts):
+    """Return the highest step that calls for one member need, when every officer is willing to sign."""
+    coop = get_coop()
+    view, member, maker = View(coop.state), coop.members[20].address, coop.directors[0].address
+    environment = Environment(coop.time, coop.today, coop.height + 1, 0, bytes(32), (maker,))
+    environment.attempt = attempt = Attempt(tuple(Officers(view).list_persons()), 0, is_for_board=False)
+    ctx = Context(view, coop.running, environment, CONTRACT, maker)
+    for amount in amounts:
+        if judge(ctx, maker, Act(duty, (member,), amount, 1, member, defaults=limits)) is not None:
+            return MEMBERS_DECIDE
+    return max([Step.ONE, *[need.step for need in attempt.needs]])
+
+
+@pytest.mark.parametrize("duty", DUTIES, ids=[duty.name for duty in DUTIES.values()])
+@given(steps=st.tuples(LIMIT, LIMIT, LIMIT, LIMIT), count=st.integers(2, 6), amount=st.integers(1, 10))
+def test_pieces_need_at_least_what_their_sum_needs(duty, steps, count, amount):
+    limits = Limits(*steps, 0)
+    whole = find_highest_step(duty, limits, [count * amount])
+    assert find_highest_step(duty, limits, [amount] * count) >= whole
+
+
+@pytest.mark.parametrize("duty", DUTIES, ids=[duty.name for duty in DUTIES.values()])
+def test_the_second_piece_needs_a_second_officer(duty):
+    limits = Limits(1, 2, 0, 0, 0)
+    assert [find_highest_step(duty, limits, [1] * count) for count in (1, 2)] == [Step.ONE, Step.TWO]

@@ -14,8 +14,7 @@ from node.wallet.activation import DESK, list_letter_keys
 from protocol.builtins import REGISTRY
 from protocol.contracts import auth
 from protocol.contracts.acts import ANY, DutyKind, Step
-from protocol.contracts.assets.records import CASHIERS
-from protocol.contracts.controls.duties import DUTIES, get_limits, multiply
+from protocol.contracts.controls.duties import DUTIES, get_limits, list_tills, multiply
 from protocol.contracts.controls.guard import find_control, list_roles
 from protocol.contracts.controls.officers import Officers
 from protocol.contracts.controls.records import ACCEPTED_PAIRS, ID
@@ -110,7 +109,7 @@ def _list_powers(view: View, registry: Registry, asset: int) -> Iterator[tuple[s
         limit = get_limits(view, duty, asset if duty.is_money else 0).one
         power = Power(name, multiply(limit, duty.get_multiple(Step.ONE) or 1), duty.period_days)
         if number == DutyKind.CASH_IN:
-            tills = [row for key, row in CASHIERS.scan(view) if CASHIERS.parts(key)[1] == asset]
+            tills = list_tills(view, asset)
             power = Power(name, max([row.float_limit for row in tills], default=0) if limit else 0)
         elif name == "members.admit" and _verifies_identity(view):
             power = Power(ADMIT_VERIFIED)

@@ -9,8 +9,7 @@ from typing import Annotated
 from protocol import codec, crypto
 from protocol.contracts import auth
 from protocol.contracts.acts import Limits
-from protocol.contracts.assets.records import CASHIERS
-from protocol.contracts.controls.duties import DUTIES, get_tiers, multiply
+from protocol.contracts.controls.duties import DUTIES, get_tiers, list_tills, multiply
 from protocol.contracts.controls.errors import ControlsError
 from protocol.contracts.controls.officers import Officers
 from protocol.contracts.controls.records import (
@@ -82,7 +81,7 @@ def get_cash_ceiling(view: View, asset: int) -> CashCeiling:
     if stored is not None:
         return stored
     tier = get_tiers(view, asset).second
-    tellers = [row for key, row in CASHIERS.scan(view) if CASHIERS.parts(key)[1] == asset and row.float_limit]
+    tellers = list_tills(view, asset)
     return CashCeiling(
         held=max([multiply(tier, 250), *[row.float_limit for row in tellers]]),
         daily=max([multiply(tier, 100), *[row.daily_limit for row in tellers]]),

@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from typing import Final
 
 from protocol.contracts.acts import ANY, DutyKind, Limits, Step
-from protocol.contracts.assets.records import CASHIERS
+from protocol.contracts.assets.records import CASHIERS, Cashier
 from protocol.contracts.auth import REGISTRAR
 from protocol.contracts.controls.records import LIMITS
 from protocol.contracts.controls.roles import CASHIER, LOAN_OFFICER, SUPERVISORS
@@ -33,7 +33,8 @@ class Duty:
     Args:
         defaults: the limits for an asset while no bylaw has set others.
         checkers: the roles whose holders may countersign; directors always may.
-        period_days: the length of a period, from its first use; 0: it lasts until somebody countersigns.
+        period_days: the length of a period, from its first use; 0: it lasts until somebody countersigns
+            at a step without a limit.
         signer_multiple: each signer's own sum is limited to so many times the limits; 0: it is not counted.
         joint_multiple: replaces that multiple at the steps of two and three officers, if it is not 0.
         is_money: amounts are minor units of an asset; otherwise each call counts as 1.
@@ -71,6 +72,11 @@ def get_tiers(view: View, asset: int) -> Tiers:
     return TIERS.get(view, TIERS.key(asset)) or Tiers()
 
 
+def list_tills(view: View, asset: int) -> list[Cashier]:
+    """List the limits of all who are tellers of an asset."""
+    return [row for key, row in CASHIERS.scan(view) if CASHIERS.parts(key)[1] == asset and row.float_limit]
+
+
 def multiply(amount: int, factor: int) -> int:
     """Return a multiple of an amount that is still an amount."""
     return min(amount * factor, ANY)
@@ -83,8 +89,7 @@ def _fixed(one: int, two: int, three: int, board: int, wait_days: int = 0) -> Ca
 
 def _cash_in_limits(view: View, asset: int) -> Limits:
     """Return those of the teller with the highest limit; a call has those of its own teller."""
-    rows = [row for key, row in CASHIERS.scan(view) if CASHIERS.parts(key)[1] == asset and row.float_limit]
-    return Limits(max([row.four_eyes_limit for row in rows], default=0), ANY, 0, 0)
+    return Limits(max([row.four_eyes_limit for row in list_tills(view, asset)], default=0), ANY, 0, 0)
 
 
 def _payment_limits(view: View, asset: int) -> Limits:

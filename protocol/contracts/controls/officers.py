@@ -35,7 +35,7 @@ class FoundingAccount:
     """An account with the role of the council, and the people who sign for it."""
 
     def __init__(self, view: View, address: Address) -> None:
-        self.address = address
+        self._view, self.address = view, address
         policy = auth.find_policy(view, address)
         self.threshold = 1 if policy is None else policy.threshold
         self.weights: dict[Address, int] = {}
@@ -48,6 +48,11 @@ class FoundingAccount:
                     self.is_plain &= leaf.weight == 1
                 case KeyLeaf() | AccountLeaf() | RoleLeaf() | Policy():
                     self.is_plain = False
+
+    def takes_two_people(self) -> bool:
+        """Return whether it is certain that no single key can sign for the account."""
+        has_rules = any(RULES.scan(self._view, self.address))  # a rule could let fewer keys sign
+        return self.is_plain and self.threshold > 1 and not has_rules
 
     def count_missing(self, signers: Sequence[Address]) -> int:
         """Count the weight that the approvals of single founders lack to speak for the account."""
@@ -182,14 +187,14 @@ class Officers:
         for account in [account.address for account in self.founding if account.address != kept]:
             for role in (COUNCIL,) if account in self.directors else (COUNCIL, BOARD):
                 auth.ROLES.delete(self._view, auth.ROLES.key(account, role))
-        BOARD_STATE.put(self._view, BOARD_STATE.prefix, replace(self.state, founding=kept))
+        if kept != self.state.founding:
+            BOARD_STATE.put(self._view, BOARD_STATE.prefix, replace(self.state, founding=kept))
 
     def _is_the_board(self, account: FoundingAccount) -> bool:
         return (
-            account.is_plain
+            account.takes_two_people()
             and all(signer in self.directors for signer in account.weights)
-            and account.threshold > max(1, len(self.directors) // 2)
-            and not any(RULES.scan(self._view, account.address))  # a rule could let fewer keys sign
+            and account.threshold > len(self.directors) // 2
         )
 
 

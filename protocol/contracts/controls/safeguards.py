@@ -14,16 +14,11 @@ from protocol.contracts.controls.roles import CASHIER, ELECTED, list_incompatibl
 from protocol.contracts.controls.stops import put_mark, put_stop
 from protocol.contracts.members.records import BOARD, OFFICES, get_member
 from protocol.contracts.recovery import RECOVERIES, RecoveryError
+from protocol.contracts.registry.authority import is_by_members
 from protocol.contracts.restrictions import STOPS
 from protocol.types import Address
 from protocol.vm.context import Context, fail
-from protocol.vm.contract import GOV
 from protocol.vm.records import replace
-
-
-def _is_vote(ctx: Context) -> bool:
-    """Return whether the members decide; at the founding, the founders do in their place."""
-    return ctx.environment.system == GOV.name
 
 
 def _check_compatible(ctx: Context, holder: Address, role: str, *_: Value) -> None:
@@ -45,7 +40,11 @@ def _check_teller(ctx: Context, cashier: Address, asset: int, held: int, daily: 
     if ctx.environment.height == 0:
         return
     ceiling = get_cash_ceiling(ctx.view, asset)
-    if not ceiling.held and _is_vote(ctx) and CASH_CEILINGS.get(ctx.view, CASH_CEILINGS.key(asset)) is None:
+    if (
+        not ceiling.held
+        and is_by_members(ctx)
+        and CASH_CEILINGS.get(ctx.view, CASH_CEILINGS.key(asset)) is None
+    ):
         ceiling = CashCeiling(held, daily)  # a new asset has no tiers, so its first teller sets the ceiling
     CASH_CEILINGS.put(ctx.view, CASH_CEILINGS.key(asset), ceiling)
     if not held:
@@ -58,7 +57,7 @@ def _check_teller(ctx: Context, cashier: Address, asset: int, held: int, daily: 
 
 
 def _note_election(ctx: Context, _result: Value, holder: Address, role: str, _term: int) -> None:
-    if role not in ELECTED or not _is_vote(ctx) or ctx.environment.height == 0:
+    if role not in ELECTED or not is_by_members(ctx) or ctx.environment.height == 0:
         return
     stop = STOPS.get(ctx.view, STOPS.key(holder))
     if stop is not None and not stop.until:  # the board cannot keep out whom the members elect
@@ -84,7 +83,7 @@ def _confirm_for_founders(ctx: Context, _result: Value, account: Address, *_: Va
     founding = next((one for one in officers.founding if one.address == ctx.actor), None)
     if founding is None or officers.directors or officers.state.is_handed_over:
         return
-    if founding.threshold < 2:
+    if not founding.takes_two_people():
         if not officers.is_waived(founding.address, ()):
             return
         ctx.emit(Waived(founding.address, DutyKind.REVIEW))

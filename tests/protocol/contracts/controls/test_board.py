@@ -276,3 +276,14 @@ def test_a_single_founder_replaces_a_lost_letter_only_while_nobody_could_check()
     coop.elect("supervisors", [supervisor])
     assert coop.by_founders(c("recovery.attest", second, new_keys, DOC)) == 0
     assert not is_recovered(coop, second)
+
+
+def test_a_founder_whose_key_outweighs_the_others_cannot_replace_a_letter():
+    coop = Founded(members=7)
+    heavy, member = coop.directors[0], coop.members[6]
+    leaves = tuple(sorted((0, one.key, 3 if one == heavy else 1) for one in coop.directors))
+    assert coop.by_founders(c("auth.set_policy", coop.board, (3, leaves))) == 0
+    raw = coop.stored(c("recovery.attest", member, single_key_policy(person("letter").key), DOC))
+    coop.do(heavy, c("multisig.propose", heavy, coop.board, raw, coop.time + DAY))
+    assert coop.ask("recovery", "recovery", member.address) is not None
+    assert not is_recovered(coop, member)

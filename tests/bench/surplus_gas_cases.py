@@ -73,7 +73,7 @@ def make_surplus_cases(world: Sharing) -> dict[tuple[int, int], Case]:
         by(EAST, pay(1, PAYOUT, 0)),
         by(who, paying.choose.instruction(who.address, Destination(Where.SHARES, 1))),
         by(who, surplus.claim(who, COOP)),
-        by(EAST, surplus.lapse(len(WORKED), COOP)),
+        by(BOARD1, surplus.lapse(len(WORKED), COOP)),
         Case(as_vote(surplus.end_free_gas(1)), (), "sched:surplus"),
     )
     return index_by_method(*[replace(case, contracts=REGISTRY.at(WITHOUT_CONTROLS)) for case in cases])
@@ -97,7 +97,7 @@ def list_next_steps(town: Coop) -> list[Case]:
         return [by(ALICE, note(hours, year=year))]
     if any(CLAIMS.scan(view)):
         thaw = gov(ledger.unfreeze(free_balance(BOB), FROZEN_IN))
-        return [thaw, by(BOB, surplus.claim(BOB, COOP)), by(ALICE, surplus.lapse(2, COOP))]
+        return [thaw, by(BOB, surplus.claim(BOB, COOP)), by(BOARD1, surplus.lapse(2, COOP))]
     if find_newest_closed(view, COOP) < year:
         return [gov(treasury.close_year(COOP, year)), gov(treasury.close_year(COOP, year - 1))]
     if plan is None or plan.terms != Terms(COOP, year, (LINE,)):

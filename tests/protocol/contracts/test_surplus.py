@@ -446,7 +446,7 @@ def test_what_a_balance_refused_is_claimed_later(world: Sharing) -> None:
     world.gov(declare(plan))
     assert Paid(plan, 2, 180, waits=180) in Paid.find_all(world.pay_part(plan, payout).events)
     assert world.code(who, surplus.claim(who, COOP)) == Code.FROZEN
-    assert world.code(ALICE, surplus.lapse(2, COOP)) == SurplusError.TOO_EARLY
+    assert world.code(BOARD1, surplus.lapse(2, COOP)) == SurplusError.TOO_EARLY
     world.gov(ledger.unfreeze(free_balance(who), FROZEN_IN))
     assert world.do(who, surplus.claim(who, COOP)) == (180,)
     assert world.code(who, surplus.claim(who, COOP)) == SurplusError.NOTHING
@@ -465,9 +465,9 @@ def test_a_claim_lapses_after_its_months(world: Sharing, then: Recipient, gets: 
     share_out(world)
     before = world.trial_balance()
     world.go_to(2029, 1, 31)
-    assert world.code(ALICE, surplus.lapse(2, COOP)) == SurplusError.TOO_EARLY
+    assert world.code(BOARD1, surplus.lapse(2, COOP)) == SurplusError.TOO_EARLY
     world.run(seconds=DAY)
-    assert world.do(ALICE, surplus.lapse(2, COOP)) == (200,)
+    assert world.do(BOARD1, surplus.lapse(2, COOP)) == (200,)
     assert (world.trial_balance()[2050], world.trial_balance()[gets]) == (0, before[gets] - 200)
 
 

@@ -105,7 +105,7 @@ def decode_unchecked(data: bytes, size_bytes_max: int, values_max: int = INT_MAX
         )
         # Comparing with the canonical spelling refuses long integers, long headers and trailing bytes.
         canonical = _pack(value)
-    except Rejected:
+    except (Rejected, MemoryError):
         raise
     except Exception as failure:  # msgpack raises many kinds; none of them may leave this function
         _walk(data, values_max)
@@ -145,9 +145,25 @@ def decode_own(data: bytes) -> Value:
     """
     try:
         value: Value = msgpack.unpackb(data, use_list=False)
+    except MemoryError:
+        raise
     except Exception as failure:
         raise AssertionError(f"not bytes of our own: {type(failure).__name__}") from failure
     return value
+
+
+def decode_leniently(data: bytes) -> Value:
+    """Decode any MessagePack, canonical or not. The caller checks the type and depth of what it uses.
+
+    For stored programs: chains hold parts of opening books that were never checked for the canonical form.
+
+    Raises:
+        Rejected: `MALFORMED`.
+    """
+    try:
+        return decode_own(data)
+    except AssertionError:
+        raise Rejected(Code.MALFORMED, "not MessagePack") from None
 
 
 def is_text(text: str, size_bytes_max: int) -> bool:
@@ -305,7 +321,7 @@ def _walk(data: bytes, values_max: int) -> None:
                 unpacker.unpack()
             while outer and not left:
                 left = outer.pop()
-    except Rejected:
+    except (Rejected, MemoryError):
         raise
     except (IndexError, msgpack.OutOfData):
         raise _explain(ValueError) from None

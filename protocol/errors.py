@@ -2,9 +2,10 @@
 
 - `Rejected`: somebody else's data is wrong. Nothing was applied; the sender gets the code.
 - `CallFailed`: a program fails while it runs: the same receipt on every node.
-- `AssertionError`: our own bug; the shell records the last inputs and stops the process.
-- Failures of our machine (disk, network, configuration) are `node.common.errors.OperationError`; the core has
-  none.
+- `MachineFailure`: this machine cannot go on, and the process stops. The shell's failures of disk, network
+  and configuration (`node.common.errors.OperationError`) are of this kind.
+- Any other exception is our own bug. In contract code it is a fault, which the kernel contains
+  (`vm/faults.py`). Anywhere else, the shell records the last inputs and stops the process.
 
 Codes are never reused. 0-99 belong to the kernel, contract_id * 100 + n to a contract. The texts that a
 person reads are `node/common/error_catalog.py`, the numbers that JSON-RPC shows are mapped there too.
@@ -35,6 +36,7 @@ class Code(IntEnum):
     BAD_ADDRESS = 22
     INVALID_BLOCK = 23
     BAD_PROOF = 24
+    FAULT = 25
 
     BAD_SIG = 30
     POLICY_UNMET = 31
@@ -124,7 +126,11 @@ class CallFailed(Exception):
         self.reason = Reason(reason.rule, _carried(reason.limit), _carried(reason.actual))
 
 
-class VersionsMissing(Exception):
+class MachineFailure(Exception):
+    """This machine cannot go on, though others may. It never becomes a refusal, a receipt or a fault."""
+
+
+class VersionsMissing(MachineFailure):
     """A state runs contracts that this software does not have: nothing is to be computed on it here.
 
     Args:

@@ -26,6 +26,8 @@ PROGRAM_INSTRUCTIONS_MAX: Final = 64
 PROGRAM_STORED_INSTRUCTIONS_MAX: Final = 256
 PROGRAM_PINS_MAX: Final = 64
 ARGUMENT_LIST_ITEMS_MAX: Final = 1_024
+ARGUMENT_DEPTH_MAX: Final = 128
+"""Lists inside lists. Only a part of an opening book can get this deep: all else has `DECODE_DEPTH_MAX`."""
 ARGUMENT_BYTES_MAX: Final = 16 * 1024
 MEMO_BYTES_MAX: Final = 256
 CHAIN_NAME_BYTES_MAX: Final = 32
@@ -62,6 +64,8 @@ STATE_KEY_BYTES_MAX: Final = 64
 # --- vote: gas (docs/developers/transactions.md#limits, #gas, #fees)
 TX_GAS_MAX: Final = 2_000_000
 BLOCK_GAS_MAX: Final = 120_000_000
+SENDER_FAULT_GAS_MAX: Final = 200_000
+"""Once a sender's faulting transactions have used this much in one block, its builder skips that sender."""
 """Gas of one block. The tighter bounds are the builder's time budget and `BLOCK_TXS_MAX`."""
 QUOTA_GAS_PER_DAY: Final = 200_000
 QUOTA_DAYS: Final = 5
@@ -128,6 +132,8 @@ JOB_RETRY_SECONDS: Final = (1, 2, 4, 8, 3_600, 6 * 3_600, 24 * 3_600)
 """How long a failed job waits after its first, second, ... failure; after one more it is quarantined."""
 JOB_INDEX_FIRST: Final = 1 << 31
 """Places of jobs in a block begin here, so that they are never those of transactions."""
+PARKED_RETRY_SECONDS: Final = 3_600
+"""How long an item of a block hook that faulted waits for its next try."""
 PENDING_SECONDS_MAX: Final = 30 * 86_400
 PENDING_DELAY_SECONDS_MAX: Final = 7 * 86_400
 PENDING_APPROVALS_MAX: Final = 64

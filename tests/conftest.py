@@ -1,4 +1,4 @@
-"""What every test shares: how Hypothesis searches, and a node's garbage collector."""
+"""What every test shares: how Hypothesis searches, a node's garbage collector, and no hidden faults."""
 
 import gc
 import os
@@ -6,8 +6,10 @@ import os
 from hypothesis import HealthCheck, settings
 
 from node.common.process.garbage_collection import THRESHOLDS, calm_collector
+from tests.planted_faults import fail_on_faults
 
 gc.set_threshold(*THRESHOLDS)
+fail_on_faults()
 
 # A timing never decides a test, so there is no deadline. In CI the same commit always sees the same examples.
 settings.register_profile(

@@ -474,6 +474,14 @@ _TX: Final = (
         _("Send it again later."),
     ),
     Entry(
+        1117,
+        "tx.fault",
+        Retry.NEVER,
+        _("The software met an internal error, so nothing was applied."),
+        _("A contract has a bug that this operation reaches."),
+        _("Do not send it again. Tell the operator, whose node keeps a report in its faults folder."),
+    ),
+    Entry(
         1120,
         "program.gas",
         Retry.CHANGE,
@@ -893,6 +901,7 @@ _SLUG_OF_CODE: Final[dict[int, str]] = {
     Code.BAD_ADDRESS: "auth.bad_address",
     Code.INVALID_BLOCK: "chain.bad_proof",
     Code.BAD_PROOF: "chain.bad_proof",
+    Code.FAULT: "tx.fault",
     Code.BAD_SIG: "tx.bad_signature",
     Code.POLICY_UNMET: "tx.needs_signatures",
     Code.NONCE_USED: "tx.nonce_used",

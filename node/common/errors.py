@@ -1,6 +1,6 @@
 """Operational errors of this machine: disk, network, configuration, keys.
 
-The fourth family of errors (the other three are in `protocol/errors.py`). The three lines that a person
+The other families of errors are in `protocol/errors.py`. The three lines that a person
 reads are part of the error; their numbers are in `error_catalog.py`.
 """
 
@@ -11,11 +11,12 @@ from typing import TypeVar
 from node.common.i18n.message import Message, _
 from node.common.i18n.shared_messages import SENTENCE_ABOUT
 from node.common.i18n.translation import as_message
+from protocol.errors import MachineFailure
 
 E = TypeVar("E", bound=BaseException)
 
 
-class OperationError(Exception):
+class OperationError(MachineFailure):
     """Say that our machine could not do something, and what its owner can do about it.
 
     Args:

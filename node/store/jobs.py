@@ -15,7 +15,7 @@ from node.store.environment import Peek, Txn
 from node.store.packing import pack_list, unpack_item, unpack_list
 from node.store.tables import JOB_RUNS
 from protocol.chain.block import Header
-from protocol.chain.receipt import decode_receipt
+from protocol.chain.receipt import decode_receipt, peek_receipt_id
 from protocol.contracts.sched import History
 from protocol.errors import Code, Rejected
 from protocol.params import JOB_INDEX_FIRST
@@ -27,9 +27,9 @@ _RECEIPTS: Final = 2
 
 
 def save_runs(txn: Txn, height: Height, receipts: Sequence[bytes], proof: bytes) -> list[TxId]:
-    """Write the runs of a block; returns their ids."""
+    """Write the runs of a block; returns their ids. The block is certified, so no content may raise here."""
     assert proof, "runs without what proves them"
-    ids = [decode_receipt(raw).tx_id for raw in receipts]
+    ids = [peek_receipt_id(raw) for raw in receipts]
     txn.append(JOB_RUNS, height_key(height), pack_list((b"".join(ids), proof, *receipts)))
     return ids
 

@@ -4,7 +4,7 @@ Results and events are canonical values whose meaning is in the schema of the co
 """
 
 from dataclasses import dataclass
-from typing import TypeAlias
+from typing import Any, TypeAlias
 
 from protocol import codec
 from protocol.codec import Reader, Value
@@ -14,6 +14,8 @@ from protocol.types import ContractId, Gas, Height, TxId
 
 RECEIPT_BYTES_MAX = 1024 * 1024
 EVENTS_MAX = 4_096
+_ID_AT = 3
+"""The id follows the head of the array and its own head of two bytes."""
 
 
 @dataclass(slots=True, unsafe_hash=True)
@@ -98,6 +100,11 @@ def decode_receipt(data: bytes) -> Receipt:
     )
 
 
+def peek_receipt_id(data: bytes) -> TxId:
+    """Return the id in a receipt that `Receipt.encode` made, without decoding the rest."""
+    return TxId(data[_ID_AT : _ID_AT + 32])
+
+
 def _read_event(value: Value) -> Event:
     fields = Reader(value, "event", 3)
     return Event(ContractId(fields.uint(16)), fields.uint(16), fields.items(EVENTS_MAX))
@@ -111,10 +118,8 @@ def _read_reason(value: Value) -> Reason | None:
     if value is None:
         return None
     fields = Reader(value, "reason", 3)
-    return Reason(fields.text(128), _read_scalar(fields.any()), _read_scalar(fields.any()))
-
-
-def _read_scalar(value: Value) -> int | str | bytes | None:
-    if value is None or type(value) in (int, str, bytes):
-        return value  # type: ignore[return-value]
-    return Reader((value,), "reason", 1).integer(0, 0)
+    # Limit and actual value may be anything: chains hold booleans there, and a plugin can pass a list.
+    rule: str = fields.text(128)
+    limit: Any = fields.any()
+    actual: Any = fields.any()
+    return Reason(rule, limit, actual)

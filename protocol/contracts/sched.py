@@ -425,8 +425,7 @@ def finish_run(view: View, environment: Environment, number: int, has_succeeded:
     if not has_succeeded:
         tries = row.tries + 1
         if tries > len(JOB_RETRY_SECONDS):
-            JOBS.put(view, key, replace(row, state=JobState.QUARANTINED, tries=tries, runs=runs))
-            return Quarantined(number, owner, tries)
+            return quarantine(view, number, row)
         due = time + JOB_RETRY_SECONDS[tries - 1]
         JOBS.put(view, key, replace(row, due=due, tries=tries, runs=runs))
         return Failed(number, owner, tries, next_due=due)
@@ -436,6 +435,13 @@ def finish_run(view: View, environment: Environment, number: int, has_succeeded:
         return Ran(number, owner, next_due=0)
     JOBS.put(view, key, replace(row, due=due, occurrence=occurrence, tries=0, runs=runs))
     return Ran(number, owner, next_due=due)
+
+
+def quarantine(view: View, number: int, row: Job) -> Quarantined:
+    """Quarantine a job after its last failure, or at once after a fault; returns the event."""
+    tries = row.tries + 1
+    JOBS.put(view, JOBS.key(number), replace(row, state=JobState.QUARANTINED, tries=tries, runs=row.runs + 1))
+    return Quarantined(number, row.owner, tries)
 
 
 def _find_next(row: Job, environment: Environment) -> tuple[int, int]:

@@ -2,8 +2,8 @@
 
 A plugin declares with these; `world.py` is what its methods are given. Its functions are wrapped here, so
 that a mistake of a plugin aborts one program and never a node: whatever its code raises becomes INVARIANT
-with the rule `plugin.bug`. Only a stack or a memory that is used up ends the node, because where that
-happens differs from machine to machine.
+with the rule `plugin.bug`. Only what differs from machine to machine ends the node, such as a stack or
+a memory that is used up, or a damaged row.
 
 *Source*: docs/internals/ledger.md#versions.
 """
@@ -17,8 +17,9 @@ from protocol.errors import CallFailed, Code, Reason, Rejected
 from protocol.params import PLUGIN_ID_MIN, PLUGIN_LAYER_MIN
 from protocol.types import ContractId
 from protocol.vm import contract as vm
-from protocol.vm.context import Context, QueryContext
+from protocol.vm.context import Context, JobRun, QueryContext
 from protocol.vm.contract import Capability, Contract, ErrorType, EventType
+from protocol.vm.faults import is_fault
 from protocol.vm.keys import KeyField, KeyPart
 from protocol.vm.kinds import Field, Kind
 from protocol.vm.tables import Index, Table
@@ -224,13 +225,20 @@ def _guard_method(method: Method, wrap: Callable[[Context], object]) -> vm.Metho
     run, holds = method.run, method.result.holds
 
     def guarded(ctx: Context, *arguments: Value) -> Value:
+        # Chains hold `plugin.bug` for exceptions inside `Context.attempt`, which must not contain them here.
+        job = ctx.environment.job or JobRun()
+        was_in_plugin, job.is_in_plugin = job.is_in_plugin, True
         try:
             result = run(wrap(ctx), *arguments)
             is_typed = holds(result)
-        except (CallFailed, RecursionError, MemoryError):
+        except CallFailed:
             raise
-        except Exception:
+        except Exception as error:
+            if not is_fault(ctx.view, error):
+                raise
             raise CallFailed(Code.INVARIANT, Reason(BUG, None, method.name)) from None
+        finally:
+            job.is_in_plugin = was_in_plugin
         if not is_typed:
             raise CallFailed(Code.INVARIANT, Reason(BUG, None, method.name))
         return result

@@ -6,6 +6,7 @@ A method never sees keys or signatures, only the authority that they gave
 
 from collections.abc import Callable
 from dataclasses import dataclass
+from itertools import islice
 from typing import NoReturn, Protocol
 
 from protocol.chain.receipt import Event
@@ -17,6 +18,7 @@ from protocol.params import CALL_DEPTH_MAX, PENDING_DELAY_SECONDS_MAX
 from protocol.types import Address, Hash32, Height, Seconds
 from protocol.vm.contract import Contract, EventType, Method, Owner, Registry, Role, Signed, System
 from protocol.vm.events import EventRecord
+from protocol.vm.faults import FAULT_RULE, is_fault
 from protocol.vm.kinds import Integer
 from protocol.vm.view import JournalRow, View
 
@@ -117,12 +119,19 @@ class Environment:
 
 
 class JobRun:
-    """One run of a job, which may schedule one more job of its contract, not many."""
+    """One run of a job, which may schedule one more job of its contract, not many.
 
-    __slots__ = ("has_scheduled",)
+    Attributes:
+        faults: the exceptions of its steps that `Context.attempt` contained. No rewind takes them back.
+        is_in_plugin: a method of a plugin is running, whose guard deals with all exceptions below it.
+    """
+
+    __slots__ = ("faults", "has_scheduled", "is_in_plugin")
 
     def __init__(self) -> None:
         self.has_scheduled = False
+        self.faults: list[Exception] = []
+        self.is_in_plugin = False
 
 
 class JournalReader(Protocol):
@@ -248,15 +257,20 @@ class Context:
         For a job that does the same for many: one that fails does not hold up the others. The step uses no
         grant and schedules no job.
 
+        In a job, a step that faults has failed with FAULT. It costs all of `gas_max`, so that the place of
+        the exception leaves no trace. If that leaves the job no gas, the whole job faults. Outside a job the
+        exception passes through, so that the transaction stays out of the block.
+
         Args:
             gas_max: most that the step may use.
 
         Raises:
             CallFailed: INVARIANT, or GAS of the whole program: they stop it as they would without this.
         """
-        view = self.view
+        view, job = self.view, self.environment.job
         mark, outer = view.mark(), view.gas_limit
-        view.gas_limit = min(outer, view.gas_used + gas_max)
+        touched, touched_count = view.touched, len(view.touched)
+        view.gas_limit = limit = min(outer, view.gas_used + gas_max)
         try:
             step()
         except CallFailed as failure:
@@ -264,6 +278,14 @@ class Context:
                 raise
             view.rewind(mark)
             return failure
+        except Exception as error:
+            if job is None or job.is_in_plugin or limit == outer or not is_fault(view, error):
+                raise
+            view.rewind(mark)
+            view.gas_used, view.touched = limit, dict.fromkeys(islice(touched, touched_count))
+            error.add_note(f"a step of {self.contract.name}")
+            job.faults.append(error)
+            return CallFailed(Code.FAULT, Reason(FAULT_RULE))
         finally:
             view.gas_limit = outer
         return None

@@ -31,6 +31,7 @@ from protocol.codec import Value, is_text
 from protocol.errors import Code, Rejected
 from protocol.params import (
     ARGUMENT_BYTES_MAX,
+    ARGUMENT_DEPTH_MAX,
     ARGUMENT_LIST_ITEMS_MAX,
     PROGRAM_INSTRUCTIONS_MAX,
     PROGRAM_PARAMETERS_MAX,
@@ -329,7 +330,7 @@ def _parse_assertion(raw: tuple[Value, ...], scope: _Scope) -> Assertion:
     return Assertion(operator, sides[0], sides[1], code)
 
 
-def _parse_argument(raw: Value, kind: Kind, scope: _Scope) -> tuple[Argument, bool]:
+def _parse_argument(raw: Value, kind: Kind, scope: _Scope, depth: int = 0) -> tuple[Argument, bool]:
     """Return the typed argument and whether it is free of references."""
     if type(raw) is not tuple:
         if not kind.holds(raw):
@@ -339,7 +340,7 @@ def _parse_argument(raw: Value, kind: Kind, scope: _Scope) -> tuple[Argument, bo
         _refuse(Code.MALFORMED, "argument: an array without a tag")
     tag = raw[0]
     if tag == TAG_LIST:
-        return _parse_list(raw[1:], kind, scope)
+        return _parse_list(raw[1:], kind, scope, depth + 1)
     if tag == TAG_RESULT:
         return _parse_reference(raw, kind, scope.results), False
     if tag == TAG_ENVIRONMENT:
@@ -365,7 +366,9 @@ def _parse_parameter(raw: tuple[Value, ...], kind: Kind, parameters: dict[int, K
     return Parameter(number)
 
 
-def _parse_list(items: tuple[Value, ...], kind: Kind, scope: _Scope) -> tuple[Argument, bool]:
+def _parse_list(items: tuple[Value, ...], kind: Kind, scope: _Scope, depth: int) -> tuple[Argument, bool]:
+    if depth > ARGUMENT_DEPTH_MAX:
+        _refuse(Code.MALFORMED, f"list: deeper than {ARGUMENT_DEPTH_MAX}")
     if len(items) > ARGUMENT_LIST_ITEMS_MAX:
         _refuse(Code.LIMIT, f"list: {len(items)} items, limit {ARGUMENT_LIST_ITEMS_MAX}")
     if isinstance(kind, Maybe):
@@ -382,7 +385,7 @@ def _parse_list(items: tuple[Value, ...], kind: Kind, scope: _Scope) -> tuple[Ar
         kinds = [kind] * len(items)
     else:
         _refuse(Code.TYPE, f"a list where {kind.name} is expected")
-    parsed = [_parse_argument(item, k, scope) for item, k in zip(items, kinds, strict=True)]
+    parsed = [_parse_argument(item, k, scope, depth) for item, k in zip(items, kinds, strict=True)]
     if all(fixed for _, fixed in parsed):
         return tuple([value for value, _ in parsed]), True  # type: ignore[misc]
     return ListOf(tuple([value for value, _ in parsed])), False

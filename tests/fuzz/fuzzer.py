@@ -49,6 +49,9 @@ from protocol.transition import check_admission
 from protocol.types import EpochNumber, Height, PublicKey, Seconds
 from protocol.vm.view import MemoryState
 from tests.fuzz.corpus import GENESIS_HASH, Corpus, build
+from tests.planted_faults import fail_on_faults
+
+fail_on_faults()  # or a fault would pass for a refusal
 
 INPUT_CPU_MS_MAX = 10.0
 SLOW_TRIES = 3

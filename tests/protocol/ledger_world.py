@@ -10,10 +10,11 @@ from protocol.chain.receipt import Receipt, decode_receipt
 from protocol.chain.transaction import UNORDERED, SignedTransaction, Transaction, TxSignature, assemble
 from protocol.chain.validators import EngineKind, EpochRecord, Validator
 from protocol.codec import Value
-from protocol.contracts.ledger.accounts import Account, Total
+from protocol.contracts.ledger.accounts import HOLD_DUE, HOLDS, Account, Total
 from protocol.contracts.policies import address_of_key
 from protocol.contracts.registry.upgrades import get_versions, put_in_force
 from protocol.crypto import SecretKey
+from protocol.hooks import Hooks
 from protocol.transition import (
     BlockContext,
     Execution,
@@ -33,11 +34,15 @@ from protocol.types import (
     Signature,
     TimeMs,
 )
+from protocol.vm.context import Environment
 from protocol.vm.contract import Contract, Registry
 from protocol.vm.declare import Question
 from protocol.vm.view import JournalRow, MemoryState, View
+from tests.planted_faults import fail_on_faults
 from tests.protocol.answers import name_fields
 from tests.protocol.calls import assets, auth
+
+fail_on_faults()  # also for the scripts that use a world without pytest
 
 R = TypeVar("R")
 
@@ -104,6 +109,13 @@ def list_counters(row: Account | Total | None) -> tuple[int, int, int, int]:
     if row is None:
         return 0, 0, 0, 0
     return row.debits_pending, row.debits_posted, row.credits_pending, row.credits_posted
+
+
+def expire_holds(view: View, time: int) -> int:
+    """Run the hooks that begin a block on a bare view; returns how many holds expired."""
+    before = len(list(HOLDS.scan_index(view, HOLD_DUE)))
+    Hooks(view, REGISTRY, Environment(Seconds(time), 0, Height(1), 0, bytes(32), ()), []).begin()
+    return before - len(list(HOLDS.scan_index(view, HOLD_DUE)))
 
 
 def parent_for(transactions: tuple[SignedTransaction, ...]) -> BlockId:

@@ -202,6 +202,8 @@ class Trial:
             self._note("", receipt)
         for _, rejected in dropped:
             self.problems[f"a program was not admitted: {rejected}"] = None
+        for fault in done.faults:
+            self.problems[f"a fault in {fault.place}: {fault.error!r}"] = None
         self._apply(dict(done.writes))
         receipts = b"".join([*done.receipt_bytes, *done.job_receipt_bytes])
         return crypto.sha256(self.tree.root + receipts).hex()

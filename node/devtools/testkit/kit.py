@@ -86,6 +86,7 @@ from protocol.vm.context import Environment
 from protocol.vm.contract import GOV, Contract, Registry
 from protocol.vm.declare import DeclaredMethod, DeclaredQuery
 from protocol.vm.execute import run_program
+from protocol.vm.faults import Faulted
 from protocol.vm.program import NO_ACTOR, acted_by, parse_program
 from protocol.vm.records import Record
 from protocol.vm.tables import Key
@@ -330,6 +331,9 @@ class Coop:
         context = BlockContext(Height(self.height + 1), TimeMs(self.time * 1_000), parent, record, proposer)
         limits = (BLOCK_TXS_MAX, BLOCK_BYTES_MAX, BLOCK_GAS_MAX)
         done, _, dropped = build_block(self.state, self.rules, context, transactions, (), *limits)
+        faults = [*done.faults, *[one.fault for _, one in dropped if isinstance(one, Faulted)]]
+        if faults:
+            raise ScenarioFailed(f"a fault in {faults[0].place}: {faults[0].error!r}") from faults[0].error
         if dropped:
             raise Refused(dropped[0][1].code, Reason(dropped[0][1].detail))
         if any(one.reason and one.reason.rule == BUG for one in (*done.job_receipts, *done.receipts)):

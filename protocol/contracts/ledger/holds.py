@@ -11,7 +11,6 @@ from protocol.contracts.ledger.accounts import (
     CLOSE_DEBIT,
     CLOSED,
     COUNTER,
-    HOLD_DUE,
     HOLDS,
     ID,
     Account,
@@ -30,7 +29,7 @@ from protocol.contracts.ledger.legs import (
     post,
 )
 from protocol.errors import Code
-from protocol.params import HOLD_SECONDS_MAX, HOLDS_EXPIRED_PER_BLOCK_MAX
+from protocol.params import HOLD_SECONDS_MAX
 from protocol.types import Address
 from protocol.vm.context import Context, fail
 from protocol.vm.contract import GOV
@@ -141,19 +140,12 @@ def release(ctx: Context, hold: HoldId) -> Amount:
     return row.amount
 
 
-def expire_holds(view: View, time: int) -> int:
-    """Give back the holds whose time has come, oldest first, as a block starts; returns how many."""
-    due: list[int] = []
-    for expires, number in HOLDS.scan_index(view, HOLD_DUE):
-        if expires > time or len(due) == HOLDS_EXPIRED_PER_BLOCK_MAX:
-            break
-        due.append(number)
-    for number in due:
-        row = HOLDS.get(view, HOLDS.key(number))
-        assert row is not None, "the index follows the table"
-        _release_pending(view, row)
-        _resolve(view, number, row, HoldState.EXPIRED)
-    return len(due)
+def expire_hold(view: View, number: int) -> None:
+    """Give back a hold whose time has come, as a block starts."""
+    row = HOLDS.get(view, HOLDS.key(number))
+    assert row is not None, "the index follows the table"
+    _release_pending(view, row)
+    _resolve(view, number, row, HoldState.EXPIRED)
 
 
 def get_hold(view: View, number: int) -> Hold | None:

@@ -28,10 +28,15 @@ class Headcount(Record):
 HEADCOUNTS: Final = Table(ID, 21, "headcount", (uint_key("month", 32),), Headcount)
 
 
-def note_headcount(view: View, registry: Registry, height: int, day: int) -> None:
-    """At the end of a block: keep the number, if it has changed or the month is new. Cost: two looks."""
+def note_headcount(view: View, registry: Registry, height: int, day: int, is_overdue: bool) -> None:
+    """At the end of a block: keep the number, if it has changed or the month is new. Cost: two looks.
+
+    Args:
+        is_overdue: earlier blocks skipped this after a fault, so a change may have gone unnoted.
+    """
     if registry.by_id[ID].version >= HEADCOUNTS_VERSION:
         year, month, _ = date_from_days(day)
         key = HEADCOUNTS.key(year * 100 + month)
-        if ELIGIBLE.peek(view, ELIGIBLE.key(HEIGHT_LAST - height)) or not HEADCOUNTS.peek(view, key):
+        has_changed = is_overdue or ELIGIBLE.peek(view, ELIGIBLE.key(HEIGHT_LAST - height))
+        if has_changed or not HEADCOUNTS.peek(view, key):
             HEADCOUNTS.put(view, key, Headcount(count_eligible(view, height)))

@@ -183,16 +183,18 @@ def settle_roles(view: View, time: int) -> list[RoleTurned]:
         if at > time or len(due) == DUE_PER_BLOCK_MAX:
             break
         due.append((Address(holder), name))
-    changes: list[RoleTurned] = []
-    for address, name in due:
-        office = _get_office(view, address, name)
-        begins = not office.in_effect and not 0 < office.term_end <= time
-        if begins:
-            _begin(view, address, name, office)
-        else:
-            _end(view, address, name)
-        changes.append(RoleTurned(holder=address, role=name, holds=begins))
-    return changes
+    return [settle_office(view, time, address, name) for address, name in due]
+
+
+def settle_office(view: View, time: int, holder: Address, role: str) -> RoleTurned:
+    """Begin or end an office whose time has come; returns the event."""
+    office = _get_office(view, holder, role)
+    begins = not office.in_effect and not 0 < office.term_end <= time
+    if begins:
+        _begin(view, holder, role, office)
+    else:
+        _end(view, holder, role)
+    return RoleTurned(holder=holder, role=role, holds=begins)
 
 
 def _begin(view: View, holder: Address, role: str, office: Office) -> None:

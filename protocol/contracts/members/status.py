@@ -259,7 +259,7 @@ def settle_due(view: View, height: int, time: int) -> tuple[list[Changed], list[
     """End probations and suspensions whose time has come, and begin and end offices; oldest first.
 
     *Rule*: at most 100 of each; the rest waits for the next step. It needs no authority, so anybody may
-    cause it, and a block may do it by itself.
+    cause it. A block does the same by itself (`protocol/hooks.py`).
 
     Returns: the events, which the caller may emit.
     """
@@ -268,9 +268,11 @@ def settle_due(view: View, height: int, time: int) -> tuple[list[Changed], list[
         if until > time or len(due) == DUE_PER_BLOCK_MAX:
             break
         due.append(number)
-    changes: list[Changed] = []
-    for number in due:
-        member = get_member(view, number)
-        _change(view, height, number, member, MemberStatus.ACTIVE, 0, b"")
-        changes.append(Changed(number, from_=member.status, to=MemberStatus.ACTIVE))
-    return changes, settle_roles(view, time)
+    return [settle_member(view, height, number) for number in due], settle_roles(view, time)
+
+
+def settle_member(view: View, height: int, number: int) -> Changed:
+    """End a probation or a suspension whose time has come; returns the event."""
+    member = get_member(view, number)
+    _change(view, height, number, member, MemberStatus.ACTIVE, 0, b"")
+    return Changed(number, from_=member.status, to=MemberStatus.ACTIVE)

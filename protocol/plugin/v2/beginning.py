@@ -3,7 +3,6 @@
 The block that puts a version in force cannot: a node that lacks the version must still come to its state.
 """
 
-from collections.abc import Callable
 from typing import Final
 
 from protocol.plugin.v2.declare import BEGIN, Module
@@ -18,13 +17,21 @@ BEGUN: Final = 0
 """Key among a module's counts, which no table has: the newest version whose `begin` was scheduled."""
 
 
-def begin_modules(view: View, registry: Registry, make_environment: Callable[[], Environment]) -> None:
-    """Schedule `begin` for each module that has one and runs in its version for the first time."""
-    for module in registry.contracts:
-        _, begin = registry.methods.get((module.id, BEGIN), (None, None))
-        if isinstance(module, Module) and isinstance(begin, DeclaredMethod):
-            ctx = Ctx(Context(view, registry, make_environment(), module, module.address), module, BEGIN)
-            if ctx.get(module.kept.counts, BEGUN) != Count(module.version):
-                ctx.save(module.kept.counts, BEGUN, Count(module.version))
-                ctx.at(ctx.time, begin, b"")
-                view.events.pop()  # no receipt is there to carry it
+def list_beginning(registry: Registry) -> list[int]:
+    """List the modules whose running version has a `begin`."""
+    return [
+        module.id
+        for module in registry.contracts
+        if isinstance(module, Module) and (module.id, BEGIN) in registry.methods
+    ]
+
+
+def begin_module(view: View, registry: Registry, environment: Environment, number: int) -> None:
+    """Schedule the `begin` of a module if its version runs for the first time."""
+    module, begin = registry.methods[number, BEGIN]
+    if isinstance(module, Module) and isinstance(begin, DeclaredMethod):
+        ctx = Ctx(Context(view, registry, environment, module, module.address), module, BEGIN)
+        if ctx.get(module.kept.counts, BEGUN) != Count(module.version):
+            ctx.save(module.kept.counts, BEGUN, Count(module.version))
+            ctx.at(ctx.time, begin, b"")
+            view.events.pop()  # no receipt is there to carry it

@@ -4,6 +4,7 @@ from typing import Any
 
 import pytest
 
+from protocol import hooks
 from protocol.builtins import REGISTRY
 from protocol.codec import Value, decode
 from protocol.contracts.ledger import accounts as ledger
@@ -28,7 +29,17 @@ from protocol.vm.view import MemoryState, View
 from tests.protocol import calls
 from tests.protocol.answers import name_fields
 from tests.protocol.calls import auth
-from tests.protocol.ledger_world import ALICE, BOB, CAROL, COOP, Person, World, founding, program
+from tests.protocol.ledger_world import (
+    ALICE,
+    BOB,
+    CAROL,
+    COOP,
+    Person,
+    World,
+    expire_holds,
+    founding,
+    program,
+)
 
 A, B, C = (ledger.account_key(p.address, Chart.FREE_BALANCE, 1) for p in (ALICE, BOB, CAROL))
 NOW = 1_000_000
@@ -292,28 +303,28 @@ def test_expired_hold_is_gone_even_before_it_is_given_back() -> None:
     book = Book()
     book.run(hold(5, NOW + 10), hold(6, NOW + 11))
     book.time = NOW + 9
-    assert holds.expire_holds(book.view, book.time) == 0
+    assert expire_holds(book.view, book.time) == 0
     book.time = NOW + 10
     assert (
         book.code(calls.ledger.capture(hold=1, amount=None)) == Code.HOLD_EXPIRED
         and book.code(calls.ledger.release(hold=1)) == Code.HOLD_EXPIRED
     )
-    assert holds.expire_holds(book.view, book.time) == 1
+    assert expire_holds(book.view, book.time) == 1
     assert book.get(A) == (0, 6, 0, 0, 0)
     assert book.code(calls.ledger.capture(hold=1, amount=None)) == Code.HOLD_EXPIRED
     assert book.run(calls.ledger.capture(hold=2, amount=None)).results == (6,)
-    assert holds.expire_holds(book.view, NOW + 99) == 0
+    assert expire_holds(book.view, NOW + 99) == 0
 
 
 def test_expiry_stops_at_its_limit(monkeypatch: pytest.MonkeyPatch) -> None:
     assert HOLDS_EXPIRED_PER_BLOCK_MAX == 1_000
-    monkeypatch.setattr(holds, "HOLDS_EXPIRED_PER_BLOCK_MAX", 2)
+    monkeypatch.setattr(hooks, "HOLDS_EXPIRED_PER_BLOCK_MAX", 2)
     book = Book()
     book.run(*[hold(1, NOW + 5) for _ in range(3)])
     book.time = NOW + 5
-    assert holds.expire_holds(book.view, NOW + 5) == 2
+    assert expire_holds(book.view, NOW + 5) == 2
     assert book.code(calls.ledger.capture(hold=3, amount=None)) == Code.HOLD_EXPIRED
-    assert holds.expire_holds(book.view, NOW + 5) == 1
+    assert expire_holds(book.view, NOW + 5) == 1
     assert book.get(A) == (0, 0, 0, 0, 0)
 
 

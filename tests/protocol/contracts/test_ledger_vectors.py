@@ -18,7 +18,6 @@ from protocol.codec import Value
 from protocol.contracts.ledger import accounts as ledger
 from protocol.contracts.ledger.accounts import TOTAL
 from protocol.contracts.ledger.chart import Chart
-from protocol.contracts.ledger.holds import expire_holds
 from protocol.errors import Code
 from protocol.params import AMOUNT_MAX
 from protocol.types import Address, Height, Seconds
@@ -28,6 +27,7 @@ from protocol.vm.program import parse_program
 from protocol.vm.records import replace
 from protocol.vm.view import MemoryState, View
 from tests.protocol import calls
+from tests.protocol.ledger_world import expire_holds
 
 CASES = json.loads((Path(__file__).parents[2] / "vectors/ledger/two_phase_ledger.json").read_text())["cases"]
 ASSET = 1

@@ -5,7 +5,7 @@ A contract calls lower layers only (docs/internals/ledger.md#d17).
 
 from typing import Final
 
-from protocol.contracts import auth, documents, grants, opening, privacy, recovery, sched
+from protocol.contracts import auth, documents, grants, job_recovery, opening, privacy, recovery, sched
 from protocol.contracts.assets import contract as assets
 from protocol.contracts.audit import contract as audit
 from protocol.contracts.controls import contract as controls
@@ -70,6 +70,8 @@ LATER_VERSIONS: Final[tuple[Contract, ...]] = (
     security.VERSION_3,
     members.VERSION_3,
     surplus.VERSION_2,
+    job_recovery.VERSION_2,
+    treasury.VERSION_3,
 )
 """Oldest first; also the first version of a contract that the first release lacked. A chain runs one when its
 founding document pins it, or once it has decided it."""

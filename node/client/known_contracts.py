@@ -21,6 +21,8 @@ BUILTIN_NAMES: Final = {
     52: "controls", 53: "privacy",
 }  # fmt: skip
 """By number; a test holds it to `protocol/builtins.py`."""
+_MODULE_NAMES: Final = {"docs": "documents", "sched": "job_recovery"}
+"""The modules that declare a builtin's newest version, where they have another name."""
 
 
 class KnownContracts:
@@ -97,7 +99,7 @@ def _load_builtin(name: str) -> "Contract":
     """Load the newest version of a builtin."""
     from protocol.vm.contract import Contract
 
-    module = import_module(f"protocol.contracts.{'documents' if name == 'docs' else name}")
+    module = import_module(f"protocol.contracts.{_MODULE_NAMES.get(name, name)}")
     if hasattr(module, "__path__"):
         module = import_module(".contract", module.__name__)
     versions = [one for one in vars(module).values() if isinstance(one, Contract) and one.name == name]

@@ -19,6 +19,7 @@ from protocol.chain.transaction import SignedTransaction
 from protocol.chain.validators import EpochRecord
 from protocol.codec import Value
 from protocol.contracts import privacy
+from protocol.contracts.job_recovery import Postponed
 from protocol.contracts.sched import Failed, Quarantined, Ran
 from protocol.plugin.v2 import Module
 from protocol.types import Address
@@ -353,7 +354,7 @@ def run_form(receipt: Receipt, facts: ChainFacts) -> RunForm:
 
 def find_job(receipt: Receipt) -> tuple[int | None, Address | None]:
     """Return number and owner of the job that a run was of, as its last event says."""
-    for kind in (Ran, Failed, Quarantined):
+    for kind in (Ran, Failed, Quarantined, Postponed):
         for run in kind.find_all(receipt.events[-1:]):
             return run.job, run.owner
     return None, None

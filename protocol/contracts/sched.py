@@ -3,7 +3,8 @@
 A job has an owner, a program with parameters, a due time, perhaps a calendar period, and its own gas limit.
 Due jobs run as a block starts, in the order of due time and number. A run that fails leaves no trace but its
 receipt; it is tried again after 1, 2, 4, 8 seconds, 1, 6 and 24 hours, and after the eighth failure the job
-is quarantined until its owner or the role `scheduler` retries it. So a job cannot stop a block.
+is quarantined until its owner or the role `scheduler` retries it. So a job cannot stop a block. Version 2, in
+`job_recovery.py`, adds waiting for pauses and other ways to retry.
 
 A member's job never has its owner's full power: each of its calls uses a grant. It is pinned to the versions
 that its owner knew. A contract's job acts as the contract, with authority `sched:<name>`, and follows it to

@@ -7,6 +7,7 @@ from node.backoffice.reminders.reminder import Reminder, StateAtTime
 from node.common.i18n.dates import say_day
 from node.common.i18n.message import _
 from protocol.contracts import auth, recovery, sched
+from protocol.contracts.job_recovery import list_quarantined
 from protocol.contracts.lending import records as lending
 from protocol.contracts.lending.posting import open_book
 from protocol.contracts.lending.product_records import get_product
@@ -15,6 +16,7 @@ from protocol.contracts.restrictions import STOPS
 from protocol.contracts.savings import records as savings
 from protocol.contracts.security.records import list_given, list_guarantees
 from protocol.contracts.surplus import records as surplus
+from protocol.contracts.voting.deposits import DEPOSIT_CLAIMS
 from protocol.contracts.voting.secret_records import ASKERS
 from protocol.types import Address
 from protocol.vm.view import View
@@ -62,6 +64,8 @@ def list_owners(view: View, changed: Iterable[bytes]) -> Iterator[Address]:
             yield get_member(view, ASKERS.parts(key)[1]).account
         elif key.startswith(surplus.CLAIMS.prefix):
             yield Address(key.removeprefix(surplus.CLAIMS.prefix)[:20])
+        elif key.startswith(DEPOSIT_CLAIMS.prefix):
+            yield DEPOSIT_CLAIMS.parts(key)[0]
         elif key.startswith(lending.STATES.prefix):
             (number,) = lending.STATES.parts(key)
             if (stored := lending.STATES.get(view, key)) and stored.state.notices:
@@ -191,13 +195,6 @@ def _list_savings(at: StateAtTime, owner: Owner) -> Iterator[Reminder]:
                 yield Reminder(kind, f"{number}.{day}", "near", text, time=time, facts={"account": number})
 
 
-def list_quarantined(view: View, owner: Address) -> Iterator[tuple[int, sched.Job]]:
-    """List the jobs of an account that run no more until somebody retries them."""
-    for __, number in sched.JOBS.scan_index(view, sched.BY_OWNER, owner):
-        if (job := sched.get_job(view, number)) and not job.is_waiting:
-            yield number, job
-
-
 def _list_orders(at: StateAtTime, owner: Owner) -> Iterator[Reminder]:
     for number, job in list_quarantined(at.view, owner.account):
         text = _("Standing order {n} has failed and stopped", n=number)
@@ -214,6 +211,18 @@ def _list_claims(at: StateAtTime, owner: Owner) -> Iterator[Reminder]:
         yield Reminder("claim", str(plan), "waits", text, "coop surplus claim", facts={"plan": plan})
 
 
+def _list_deposits(at: StateAtTime, owner: Owner) -> Iterator[Reminder]:
+    for key, deposit in DEPOSIT_CLAIMS.scan(at.view, owner.account):
+        __, number = DEPOSIT_CLAIMS.parts(key)
+        text = _(
+            "Your deposit of {sum} for proposal {n} is waiting for you to collect",
+            sum=at.format_amount(deposit.amount, deposit.asset),
+            n=number,
+        )
+        command = f"coop call voting claim_deposit {number}"
+        yield Reminder("deposit", str(number), "waits", text, command, facts={"proposal": number})
+
+
 _SOURCES: Final = (
     _list_key_changes,
     _list_restrictions,
@@ -222,4 +231,5 @@ _SOURCES: Final = (
     _list_savings,
     _list_orders,
     _list_claims,
+    _list_deposits,
 )

@@ -3,7 +3,7 @@
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Final
 
-from node.backoffice.reminders.account import Owner, list_quarantined
+from node.backoffice.reminders.account import Owner
 from node.backoffice.reminders.reminder import OPERATORS, Reminder, SharedReminder, StateAtTime
 from node.backoffice.reminders.requests import list_recoveries, list_requests
 from node.backoffice.reminders.votes import list_votes
@@ -13,6 +13,7 @@ from node.common.i18n.message import Message, _
 from node.common.journal.memo_text import format_line
 from protocol.contracts import auth, policies, sched
 from protocol.contracts.audit import records as audit
+from protocol.contracts.job_recovery import list_quarantined
 from protocol.contracts.lending.decisions import is_for_members
 from protocol.contracts.lending.product_records import get_product
 from protocol.contracts.lending.records import APPROVALS, Loan, get_loan

@@ -31,6 +31,7 @@ SUBJECTS: Final = {
     "controls": _("Internal control"),
     "privacy": _("Private proofs"),
     "multisig": _("Joint signatures"),
+    "sched": _("Scheduled jobs"),
 }
 CHANGES: Final[dict[tuple[str, int], tuple[Message, ...]]] = {
     ("controls", 1): (
@@ -110,6 +111,23 @@ CHANGES: Final[dict[tuple[str, int], tuple[Message, ...]]] = {
             "used to cover a loss."
         ),
     ),
+    ("treasury", 3): (
+        _(
+            "An approved journal entry is rejected if it can no longer be posted when its waiting period "
+            "ends."
+        ),
+    ),
+    ("sched", 2): (
+        _(
+            "Standing orders and daily processing wait while a service is paused, and then resume "
+            "automatically."
+        ),
+        _(
+            "The board or a vote can retry any job that has stopped after failing, including a standing "
+            "order."
+        ),
+        _("The co-op's own stopped jobs are retried whenever new rules take effect, beginning with these."),
+    ),
     ("surplus", 1): (
         _(
             "A year's surplus can be distributed to members in proportion to shares, savings or patronage. "
@@ -150,6 +168,11 @@ CHANGES: Final[dict[tuple[str, int], tuple[Message, ...]]] = {
     ("voting", 3): (
         _("A secret vote needs at least two clerks."),
         _("A secret vote fails unless the clerks have signed every requested token 6 hours before it ends."),
+        _(
+            "A deposit that a frozen account cannot receive waits to be claimed, and no longer blocks the "
+            "vote."
+        ),
+        _("Large votes are counted faster, and a passed proposal waits for a paused service to resume."),
     ),
     ("lending", 3): (
         _(

@@ -30,7 +30,7 @@ from protocol.contracts.treasury.records import (
 )
 from protocol.contracts.treasury.spending import PAY_DUE_GAS, count_approvals_needed
 from protocol.contracts.treasury.years import find_retained, find_year, note_late
-from protocol.errors import Code
+from protocol.errors import CallFailed, Code
 from protocol.types import Address
 from protocol.vm.context import Context, QueryContext, fail
 from protocol.vm.contract import GOV, Signed, System
@@ -46,6 +46,9 @@ from protocol.vm.view import View
 _EQUITY: Final = (GeneralClass.RESERVES, GeneralClass.SURPLUS)
 _CLAIMS: Final = (GeneralClass.INVESTMENTS, GeneralClass.OTHER_CLAIMS)
 _DEBTS: Final = (GeneralClass.TAX, GeneralClass.PAYABLES, GeneralClass.BORROWINGS)
+
+LAPSE_VERSION: Final = 3
+"""From it on, an approved booking that the books no longer allow is rejected when it falls due."""
 
 BookingId: TypeAlias = Annotated[int, Integer("booking", 0, (1 << 48) - 1)]
 
@@ -101,6 +104,14 @@ class BookingTurned(EventRecord):
 
     booking: BookingId
     state: State
+
+
+@event(ID, 9, zh="{booking}号记账申请到期时已不能入账：{code}")
+class BookingLapsed(EventRecord):
+    """An approved journal entry could no longer be posted when it fell due, and is rejected."""
+
+    booking: BookingId
+    code: Annotated[Uint16, "why it could not be posted"]
 
 
 @method(ID, 21, Signed(), gas=60, zh="申请记账{amount}：借方{debit}，贷方{credit}")
@@ -174,6 +185,14 @@ def post_booking(ctx: Context, booking: BookingId) -> State:
         return row.state
     if now < row.due:
         fail(TreasuryError.TOO_EARLY, "treasury.due", row.due, now)
+    if ctx.contract.version >= LAPSE_VERSION:
+        try:
+            _check_now(ctx, row.entry)
+        except CallFailed as refusal:
+            if refusal.code == Code.GAS:
+                raise
+            ctx.emit(BookingLapsed(booking, int(refusal.code)))
+            return _put(ctx, booking, replace(row, state=PaymentState.REJECTED))
     return _post(ctx, booking, row)
 
 

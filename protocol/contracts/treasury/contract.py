@@ -104,3 +104,11 @@ VERSION_2: Final = replace(
     events=(*CONTRACT.events, bookings.BookingTurned.TYPE),
     errors=TreasuryError.types(),
 )
+
+VERSION_3: Final = replace(
+    VERSION_2,
+    version=bookings.LAPSE_VERSION,
+    doc="An approved journal entry that can no longer be posted when its delay ends, for example because its "
+    "year has been closed, is rejected.",
+    events=(*VERSION_2.events, bookings.BookingLapsed.TYPE),
+)

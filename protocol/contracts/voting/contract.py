@@ -7,6 +7,7 @@ from protocol.contracts.voting import (
     ballots,
     counting,
     deadlines,
+    deposits,
     dissent,
     elections,
     hearings,
@@ -203,7 +204,10 @@ VERSION_3: Final = replace(
     VERSION_2,
     version=issued_tokens.ISSUED_VERSION,
     doc="A secret vote needs at least two clerks, and fails unless every requested token was signed by all "
-    "of them at least 6 hours before its end.",
-    tables=(*VERSION_2.tables, issued_tokens.ISSUED),
-    errors=(*VERSION_2.errors, *issued_tokens.IssueError.types()),
+    "of them at least 6 hours before its end. A deposit that cannot be returned waits as a claim. A long "
+    "count continues in the next block, and a passed proposal that meets a pause uses up no try.",
+    tables=(*VERSION_2.tables, issued_tokens.ISSUED, deposits.DEPOSIT_CLAIMS),
+    methods=(*VERSION_2.methods, deposits.claim_deposit),
+    events=(*VERSION_2.events, deposits.DepositWaits.TYPE),
+    errors=(*VERSION_2.errors, *issued_tokens.IssueError.types(), *deposits.DepositError.types()),
 )

@@ -1,7 +1,7 @@
 """The count of an election, over as many runs as it takes, and the offices that follow from it.
 
 A run receives papers, then moves them from pile to pile, until it has used its gas; what it has not finished
-stays in the state, and the next run goes on from there, a second later. So no number of papers stops a block,
+stays in the state, and the next run goes on from there, a block later. So no number of papers stops a block,
 and where a run ends changes nothing: the lot comes from all papers, and a stage looks at no order of them.
 A count that one run finishes leaves no page behind.
 

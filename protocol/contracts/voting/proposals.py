@@ -8,9 +8,7 @@ from typing import Annotated, Final, TypeAlias
 
 from protocol import codec, crypto
 from protocol.codec import Value
-from protocol.contracts.ledger.accounts import account_key, open_account
-from protocol.contracts.ledger.chart import Chart, PostingCode
-from protocol.contracts.ledger.legs import leg
+from protocol.contracts import sched
 from protocol.contracts.members.records import MemberId, MemberStatus, find_by_account, get_by_account
 from protocol.contracts.members.roles import grant_role
 from protocol.contracts.shares.records import CLASS
@@ -18,6 +16,7 @@ from protocol.contracts.stored import PROGRAM, delete_program, load_program, rea
 from protocol.contracts.voting import rolls
 from protocol.contracts.voting.counting import is_counting, make_result, make_successor
 from protocol.contracts.voting.deadlines import call_later, find_end
+from protocol.contracts.voting.deposits import settle_deposit, take_deposit
 from protocol.contracts.voting.dissent import begin_leaving, carry_terms, freeze_terms, have_too_many_left
 from protocol.contracts.voting.elections import CandidateId, ElectionTerms, open_election
 from protocol.contracts.voting.errors import VotingError
@@ -26,10 +25,8 @@ from protocol.contracts.voting.issued_tokens import ISSUED, ISSUED_VERSION, Issu
 from protocol.contracts.voting.policies import may_call
 from protocol.contracts.voting.priorities import OPTIONS_MAX, Credits, OptionName, open_priorities
 from protocol.contracts.voting.records import (
-    ADDRESS_OF,
     BY_PROPOSER,
     COUNTER,
-    DEPOSITS,
     EXACT_VERSION,
     FROZEN,
     ID,
@@ -40,7 +37,6 @@ from protocol.contracts.voting.records import (
     TRIES_MAX,
     AllowedMethod,
     Counter,
-    Deposit,
     Policy,
     Proposal,
     ProposalId,
@@ -97,6 +93,8 @@ RETRY_SECONDS: Final = 3_600
 AFTERWARDS_GAS: Final = 20_000
 """Kept back from a program that a job runs: how it ended is written, and the next try is scheduled."""
 NO_PROGRAM: Final = bytes(32)
+JOBS_VERSION: Final = 3
+"""From it on, a count continues in the next block, and a program that meets a pause uses up no try."""
 
 ProposedProgram: TypeAlias = Annotated[
     bytes, Data("program or nothing", 0, PROGRAM.high), "canonical bytes; empty: none"
@@ -313,7 +311,7 @@ def _propose(
     freeze_terms(view, number, proposal_type)
     keep_calls(view, number, calls)
     if policy.deposit:
-        _take_deposit(ctx, number, account, policy)
+        take_deposit(ctx, number, account, policy)
     ctx.emit(Proposed(number, proposer=member, program_hash=proposal.program_hash))
     if hearing:
         keep_hearing(ctx, number, document, hearing)
@@ -350,16 +348,6 @@ def _check_program(ctx: Context, proposal_type: int, policy: Policy, program: by
             if policy.weight == Weight.SHARES and field.kind is CLASS and value != policy.share_class:
                 fail(VotingError.NOT_ALLOWED, "voting.share_class", policy.share_class)
     return list_calls(template)
-
-
-def _take_deposit(ctx: Context, number: int, account: Address, policy: Policy) -> None:
-    kept = account_key(ADDRESS_OF, Chart.ESCROW, policy.deposit_asset, number)
-    open_account(ctx.view, kept)
-    source = account_key(account, Chart.FREE_BALANCE, policy.deposit_asset)
-    leg(ctx, source, kept, policy.deposit, PostingCode.PROPOSAL_DEPOSIT)
-    DEPOSITS.put(
-        ctx.view, DEPOSITS.key(number), Deposit(account, policy.deposit_asset, amount=policy.deposit)
-    )
 
 
 @method(ID, 3, Owner("account"), gas=40, zh="联名提议表决{proposal}")
@@ -454,7 +442,7 @@ def close(ctx: Context, proposal: ProposalId) -> State:
     ready = now + policy.timelock
     passed = replace(row, state=ProposalState.PASSED, ready=ready, expires=ready + policy.window)
     put_proposal(view, proposal, passed)
-    _give_deposit_back(ctx, proposal, is_lost=False)
+    settle_deposit(ctx, proposal, is_lost=False)
     ctx.emit(Changed(proposal, ProposalState.PASSED, time=ready))
     if policy.timelock:
         call_later(ctx, execute.instruction(proposal), ready)
@@ -517,28 +505,9 @@ def _end(ctx: Context, number: int, proposal: Proposal, state: int) -> int:
         is_refused=state in (ProposalState.REJECTED, ProposalState.NO_QUORUM, ProposalState.VETOED),
     )
     delete_program(ctx.view, PROGRAMS, number)
-    _give_deposit_back(ctx, number, is_lost=state in (ProposalState.NO_QUORUM, ProposalState.LAPSED))
+    settle_deposit(ctx, number, is_lost=state in (ProposalState.NO_QUORUM, ProposalState.LAPSED))
     ctx.emit(Changed(number, state, time=0))
     return state
-
-
-def _give_deposit_back(ctx: Context, number: int, *, is_lost: bool) -> None:
-    view = ctx.view
-    row = DEPOSITS.get(view, DEPOSITS.key(number))
-    if row is None:
-        return
-    kept = account_key(ADDRESS_OF, Chart.ESCROW, row.asset, number)
-    owner, class_ = (ADDRESS_OF, Chart.FEE_INCOME) if is_lost else (row.account, Chart.FREE_BALANCE)
-    target = account_key(owner, class_, row.asset)
-    open_account(view, target)
-    leg(
-        ctx,
-        kept,
-        target,
-        row.amount,
-        PostingCode.PROPOSAL_DEPOSIT_LOST if is_lost else PostingCode.PROPOSAL_DEPOSIT_BACK,
-    )
-    DEPOSITS.delete(view, DEPOSITS.key(number))
 
 
 # --- the run
@@ -579,7 +548,8 @@ def _run(ctx: Context, number: int, proposal: Proposal, policy: Policy) -> int:
         drop_calls(ctx, number, is_refused=False)
         ctx.emit(Changed(number, ProposalState.EXECUTED, time=0))
         return ProposalState.EXECUTED
-    tries = min(proposal.tries + 1, 255)
+    is_paused = outcome.code == Code.PAUSED and ctx.contract.version >= JOBS_VERSION
+    tries = proposal.tries if is_paused else min(proposal.tries + 1, 255)
     put_proposal(view, number, replace(proposal, state=ProposalState.PASSED, tries=tries, code=outcome.code))
     ctx.emit(RunFailed(number, outcome.code, tries))
     again = int(outer.time) + RETRY_SECONDS
@@ -600,8 +570,12 @@ def _count_on(ctx: Context, number: int, proposal: Proposal) -> int:
 
 
 def _count_later(ctx: Context, instruction: Value, *, is_begun: bool) -> None:
-    """Schedule the next run of a count in a second, unless a member calls and it has its job already."""
-    if ctx.environment.job is not None or not is_begun:
+    """Schedule the next run of a count, unless a member calls and it has its job already."""
+    if ctx.environment.job is None and is_begun:
+        return
+    if ctx.contract.version >= JOBS_VERSION:
+        sched.schedule_continuation(ctx, ((), (instruction,)))
+    else:
         call_later(ctx, instruction, int(ctx.environment.time) + 1)
 
 

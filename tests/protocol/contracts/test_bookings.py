@@ -3,7 +3,8 @@
 import pytest
 
 from protocol.codec import Value
-from protocol.contracts.treasury.bookings import Entry, Side, book
+from protocol.contracts.treasury.bookings import BookingLapsed, Entry, Side, book
+from protocol.contracts.treasury.contract import VERSION_2, VERSION_3
 from protocol.contracts.treasury.errors import TreasuryError
 from protocol.contracts.treasury.records import PaymentState
 from protocol.contracts.treasury.take_over import take_over_account
@@ -122,3 +123,20 @@ def test_last_year_is_booked_to_until_it_is_closed(world: Newcomer) -> None:
     world.do(T2, treasury.approve_booking(1))
     assert world.do(BOARD1, treasury.close_year(COOP, 2026)) == (-9,)
     assert world.code(T2, treasury.approve_booking(2)) == TreasuryError.YEAR_CLOSED
+
+
+@pytest.mark.parametrize("version", [VERSION_2, VERSION_3], ids=lambda one: one.version)
+def test_a_booking_whose_year_is_closed_while_it_waits_is_rejected(world: Newcomer, version) -> None:
+    world.take(version)
+    world.do(T1, ask(COST, EQUIPMENT, SECOND + 1, 2026), ask(COST, EQUIPMENT, SECOND + 1))
+    world.gov(treasury.approve_booking(1), treasury.approve_booking(2))
+    world.do(BOARD1, treasury.close_year(COOP, 2026))
+    late, honest = world.run(seconds=DAY).job_receipts
+    states = [world.ask("treasury", "booking", number).state for number in (1, 2)]
+    assert honest.is_ok and states[1] == PaymentState.PAID
+    if version is VERSION_2:
+        assert (late.code, states[0]) == (TreasuryError.YEAR_CLOSED, PaymentState.APPROVED)
+    else:
+        assert list(BookingLapsed.find_all(late.events)) == [BookingLapsed(1, TreasuryError.YEAR_CLOSED)]
+        assert states[0] == PaymentState.REJECTED and not world.ask("treasury", "bookings")
+    check_books(world)

@@ -10,6 +10,7 @@ from hypothesis import strategies as st
 
 from protocol.contracts.voting import counting as c
 from protocol.contracts.voting import elections as e
+from protocol.contracts.voting.contract import VERSION_2, VERSION_3
 from protocol.contracts.voting.counting import Phase
 from protocol.contracts.voting.elections import CountMethod
 from protocol.contracts.voting.errors import VotingError
@@ -17,6 +18,7 @@ from protocol.contracts.voting.queries import query_count
 from protocol.contracts.voting.records import ProposalState
 from protocol.elections.approval import elect_by_approval
 from protocol.elections.stv import UNIT, Ballots, MemoryPiles, Stage, count_votes
+from protocol.transition import next_due_time
 from protocol.types import Seconds
 from protocol.vm.context import QueryContext
 from protocol.vm.view import MemoryState, View
@@ -179,6 +181,19 @@ def test_anybody_helps_a_count_and_the_chain_goes_on_with_one_job(monkeypatch: p
         hall.run()
     assert hall.state_of(number) == ProposalState.EXECUTED and hall.holds(BOB)
     assert hall.ask("sched", "due", None) == ()
+
+
+@pytest.mark.parametrize(("version", "pause"), [(VERSION_2, 1), (VERSION_3, 0)], ids=("second", "next block"))
+def test_a_count_continues_in_the_next_block(version, pause: int, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(c, "RUN_GAS", 1)
+    hall = Assembly()
+    hall.take(version)
+    number = held(hall, 1, FEW)
+    assert hall.state_of(number) == ProposalState.COUNTING
+    while hall.state_of(number) == ProposalState.COUNTING:
+        assert next_due_time(hall.state) == hall.time_ms // 1_000 + pause
+        assert len(hall.run(seconds=pause).job_receipts) == 1
+    assert hall.holds(BOB)
 
 
 def test_a_count_that_was_begun_in_its_window_comes_to_its_end(monkeypatch: pytest.MonkeyPatch) -> None:

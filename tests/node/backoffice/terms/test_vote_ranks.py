@@ -34,7 +34,8 @@ RANKS = {
         audit.engage audit.end audit.settle audit.set_limit surplus.declare
         shares.create_class shares.set_terms
         registry.resume registry.adopt registry.set_parameter treasury.create_fund treasury.transfer
-        treasury.approve treasury.stop_stream treasury.close_year treasury.set_year_month opening.stop""",
+        treasury.approve treasury.stop_stream treasury.close_year treasury.set_year_month opening.stop
+        sched.retry_any""",
     Loss.ANY_AMOUNT: """
         treasury.appropriate treasury.allot treasury.change_line treasury.set_tiers treasury.open_stream
         treasury.approve_booking opening.begin opening.begin_with_offices opening.resume""",

@@ -1,5 +1,6 @@
 """Everyday jobs in a staffed co-op, as its members and officers do them."""
 
+from protocol.contracts.sched import JobState
 from tests.protocol.founded import DAY, DOC, c
 
 
@@ -45,3 +46,17 @@ def make_overdue(coop, borrower):
     while coop.ask("lending", "state", loan).penalty_charged < 3:
         coop.wait(10 * DAY)
     return loan
+
+
+def quarantine_journal_entry(coop, member, treasurers):
+    """Return a quarantined job, whose journal entry debits a member one share price too much."""
+    amount = coop.ask("assets", "balance", member.address, 1).posted + coop.share
+    booking = coop.do(
+        member, c("treasury.book", 1, (2010, 0, member.address), (4090, 0, None), amount, DOC, 0)
+    )
+    for treasurer in treasurers:
+        coop.do(treasurer, c("treasury.approve_booking", booking))
+    (job,) = coop.ask("sched", "by_owner", coop.running.by_name["treasury"].address, None)
+    coop.wait(5 * DAY)
+    assert coop.ask("sched", "job", job).state == JobState.QUARANTINED
+    return job

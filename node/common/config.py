@@ -186,6 +186,10 @@ class Config:
         return self.home / "gateway.token"
 
 
+_DEFAULTS: Final = {entry.name: entry.default for entry in fields(Config) if "doc" in entry.metadata}
+"""The settings that have a single line in the file."""
+
+
 def find_home(program: str, environ: Mapping[str, str] = os.environ) -> Path:
     """Return the data folder of coopd or coop: COOPD_HOME or COOP_HOME, else the one for this user's data.
 
@@ -217,11 +221,11 @@ def load(
     folder = (home or find_home("coopd", environ)).expanduser().absolute()
     config = Config(folder)
     for values, origin in (
-        (_read_file(folder / CONFIG_FILE), str(folder / CONFIG_FILE)),
+        (parse_file(folder / CONFIG_FILE, read_file(folder / CONFIG_FILE)), str(folder / CONFIG_FILE)),
         (_read_environment(environ), "the environment"),
         ({name: value for name, value in (flags or {}).items() if value is not None}, "the command line"),
     ):
-        config = _merge(config, values, origin)
+        config = merge(config, values, origin)
     return config
 
 
@@ -244,7 +248,7 @@ def render(config: Config, environ: Mapping[str, str] = MappingProxyType({})) ->
         comment = "# " if value == entry.default and not origin else ""
         lines += [f"# {entry.metadata['doc']}", f"{comment}{entry.name} = {_to_toml(value)}{origin}", ""]
     lines += [
-        "# The other nodes of the roster, one block each: operator, node_key (hex), host, port.",
+        "# The other nodes, as `coopd peers add` writes them. Settings belong above this line.",
     ]
     for peer in config.peers:
         lines += [
@@ -279,13 +283,28 @@ def read_token(path: Path) -> str | None:
     return None if found is None else found[0].decode("ascii")
 
 
-def _read_file(path: Path) -> dict[str, Any]:
+def read_file(path: Path) -> str:
+    """Return the text of a settings file, which is empty if there is none.
+
+    Raises:
+        OperationError: config.unreadable.
+    """
     try:
-        return tomllib.loads(read_text_file(path, CONFIG_BYTES_MAX))
+        return read_text_file(path, CONFIG_BYTES_MAX)
     except BadInput as bad:
         if isinstance(bad.__cause__, FileNotFoundError):
-            return {}
+            return ""
         raise bad.under("config.unreadable") from bad
+
+
+def parse_file(path: Path, text: str) -> dict[str, Any]:
+    """Return the values in the text of a settings file, unchecked.
+
+    Raises:
+        OperationError: config.unreadable.
+    """
+    try:
+        return tomllib.loads(text)
     except (ValueError, RecursionError) as failure:
         raise OperationError(
             "config.unreadable",
@@ -295,26 +314,30 @@ def _read_file(path: Path) -> dict[str, Any]:
         ) from failure
 
 
+def parse_value(name: str, text: str) -> Any:
+    """Read a typed value as the type of its setting; what does not fit stays text, which `merge` refuses."""
+    kind = type(_DEFAULTS.get(name))
+    if kind is int and re.fullmatch(r"[0-9]{1,10}", text, re.ASCII):
+        return int(text)
+    if kind is bool and text in ("true", "false"):
+        return text == "true"
+    if kind is tuple:
+        return [part.strip() for part in text.split(",") if part.strip()]
+    return text
+
+
 def _read_environment(environ: Mapping[str, str]) -> dict[str, Any]:
     """Take `COOPD_<KEY>` of known keys; other variables with the prefix belong to other tools."""
-    found: dict[str, Any] = {}
-    for entry in fields(Config):
-        text = environ.get(ENVIRONMENT_PREFIX + entry.name.upper())
-        if text is None or entry.name in ("home", "peers"):
-            continue
-        kind = type(entry.default)
-        if kind is int and re.fullmatch(r"[0-9]{1,9}", text, re.ASCII):
-            found[entry.name] = int(text)
-        elif kind is bool and text in ("true", "false"):
-            found[entry.name] = text == "true"
-        elif kind is tuple:
-            found[entry.name] = [part for part in text.split(",") if part]
-        else:
-            found[entry.name] = text
-    return found
+    texts = {name: environ.get(ENVIRONMENT_PREFIX + name.upper()) for name in _DEFAULTS}
+    return {name: parse_value(name, text) for name, text in texts.items() if text is not None}
 
 
-def _merge(config: Config, values: Mapping[str, Any], origin: str) -> Config:
+def merge(config: Config, values: Mapping[str, Any], origin: str) -> Config:
+    """Return the settings with some values changed.
+
+    Raises:
+        OperationError: config.unknown_key, config.bad_value or config.misplaced.
+    """
     known = {entry.name: entry for entry in fields(Config) if entry.name != "home"}
     changes: dict[str, Any] = {}
     for name, value in values.items():
@@ -405,13 +428,17 @@ def _check_peers(value: Any, origin: str) -> tuple[Peer, ...]:
 
 def _check_peer(entry: Any, name: str, origin: str) -> Peer:
     wanted = {"operator": str, "node_key": str, "host": str, "port": int}
-    if not isinstance(entry, dict) or set(entry) != set(wanted):
-        _refuse(
-            name,
-            _("its keys"),
-            origin,
-            _("a table with operator, node_key, host and port"),
+    if not isinstance(entry, dict):
+        _refuse(name, entry, origin, _("a table with operator, node_key, host and port"))
+    if misplaced := [key for key in entry if key in _DEFAULTS and key not in wanted]:
+        raise OperationError(
+            "config.misplaced",
+            _("A setting is in the wrong place: {names}.", names=join_messages(misplaced)),
+            _("in {origin} it is below a [[peers]] line, so it counts as part of that peer.", origin=origin),
+            _("move it above the first [[peers]] line; or delete it, and use: coopd config set"),
         )
+    if set(entry) != set(wanted):
+        _refuse(name, ", ".join(entry), origin, _("a table with operator, node_key, host and port"))
     for key, kind in wanted.items():
         if type(entry[key]) is not kind:
             _refuse(

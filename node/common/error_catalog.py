@@ -838,6 +838,7 @@ _MONEY: Final = (
 # fmt: off
 OPERATION_NUMBERS: Final = {
     "config.unreadable": 101, "config.unknown_key": 102, "config.bad_value": 103,
+    "config.misplaced": 118, "config.disk": 119,
     "genesis.missing": 104, "genesis.malformed": 105, "genesis.other": 106,
     "sign_state.missing": 107, "sign_state.locked": 108, "sign_state.damaged": 109,
     "sign_state.other_key": 110, "sign_state.double_sign": 111, "sign_state.exists": 112,

@@ -146,7 +146,7 @@ class Daemon:
     def __init__(
         self, config: Config, clock: Clock, node_key: SecretKey, own_keys: OwnKeys, store: Store
     ) -> None:
-        self.config = config
+        self.config, self.settings = config, Settings(config, lambda: load(config.home))
         self.store = store
         self.log = get_logger("daemon")
         self.executor = Executor(store)
@@ -261,9 +261,14 @@ class Daemon:
         """Ask for an orderly end."""
         self.stopping.set()
 
-    def take(self, config: Config) -> None:
-        """Go on with other settings: of them, only the peers are looked at again."""
-        self.config = config
+    def reload(self) -> None:
+        """Read the settings again, and connect to the peers that they now list.
+
+        Raises:
+            OperationError: they are invalid, and nothing has changed.
+        """
+        self.settings.reload()
+        self.config = self.settings.config
         self._meet_peer_set()
 
     # --- building the parts
@@ -566,11 +571,12 @@ async def _run_daemon(
     config = settings.config
     store = open_store(config)
     daemon = Daemon(config, clock, node_key, own_keys, store)
+    daemon.settings = settings  # They know the command line's flags and the gateway.
     calm_collector()
     failure: OperationError | None = None
     try:
         async with trio.open_nursery() as nursery:
-            nursery.start_soon(_heed_signals, daemon, settings, nursery.cancel_scope)
+            nursery.start_soon(_heed_signals, daemon, nursery.cancel_scope)
             if beside is not None:
                 nursery.start_soon(beside)
             await daemon.run()
@@ -609,15 +615,15 @@ def _begin_anew(config: Config, fetched: tuple[Manifest, Anchor] | EpochRecord) 
         store.close()
 
 
-async def _heed_signals(daemon: Daemon, settings: Settings, scope: trio.CancelScope) -> None:
+async def _heed_signals(daemon: Daemon, scope: trio.CancelScope) -> None:
     """End the node when it is told to; read its settings again at a SIGHUP that no closed terminal sent."""
     # A program started with this signal ignored (nohup) is meant to outlive the terminal.
     ends_with_terminal = _has_terminal() and signal.getsignal(signal.SIGHUP) is not signal.SIG_IGN
     with trio.open_signal_receiver(signal.SIGTERM, signal.SIGINT, signal.SIGHUP) as signals:
         async for number in signals:
             if number == signal.SIGHUP and not (ends_with_terminal and not _has_terminal()):
-                settings.reload()
-                daemon.take(settings.config)
+                with suppress(OperationError):  # It is in the log.
+                    daemon.reload()
                 continue
             daemon.snapshots.fetched = daemon.restart.fetched = None
             if daemon.stopping.is_set():

@@ -126,6 +126,7 @@ async def _serve(config: Config, policy: AccessPolicy, store: Store) -> None:
         _read_site(config),
         config.lists_path,
         home=config.home,
+        listen_port=config.listen_port,
     )
 
     def on_bug(method: str, bug: BaseException) -> None:

@@ -107,6 +107,7 @@ class Service:
         lists: Path | None = None,
         *,
         home: Path,
+        listen_port: int,
     ) -> None:
         self.lists = lists
         """Folder of the lists of surplus plans."""
@@ -116,6 +117,8 @@ class Service:
         self.block_notifier = block_notifier
         self.site = site
         self.home = home
+        self.listen_port = listen_port
+        """Port on which other nodes reach this one."""
         self.read_log = ReadLog(home)
         self.populations: dict[tuple[Population, int, int], list[Holding]] = {}
         self.waiting = PendingItems()

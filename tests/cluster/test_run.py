@@ -17,8 +17,11 @@ import pytest
 
 from node.cli.operator.prometheus import make_scrape, read_rules
 from node.common.config import CONFIG_FILE, Config, Peer, load, render
+from node.common.ipc.messages import Admin
+from node.common.ipc.request import send_request
 from node.daemon.monitoring.dashboard import make_dashboard
 from protocol.crypto import SecretKey, public_key_of
+from protocol.errors import Rejected
 from tests.cluster.real_cluster import coopd, own_port, wait_until
 from tests.cluster.running_node import RunningNode
 from tests.system_tools import find_tool
@@ -81,9 +84,14 @@ def test_a_node_tells_its_manager_how_it_is_and_reads_its_settings_again(
     assert not node.events("gateway.ended")
     assert node.status()["peers_known"] == 1
 
+    coopd("peers", "remove", "salt", home=node.home)
+    assert node.status()["peers_known"] == 0
+
     (node.home / CONFIG_FILE).write_text("log_level = 'loud'")
     node.process.send_signal(signal.SIGHUP)
     assert "loud" in node.wait_for("settings.refused")["why"]
+    with pytest.raises(Rejected, match="loud"):
+        send_request(config.socket_path, Admin("reload"))
     node.end()
     assert node.process.returncode == 0 and node.events("node.stopped")
 

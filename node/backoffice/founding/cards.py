@@ -11,6 +11,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Any, Final
 
+from node.backoffice.founding.fingerprint import compute_founding_number
 from node.backoffice.founding.problems import Fault, FoundingRefused
 from node.common.i18n.message import Message, _
 from node.common.toml_file import TomlFile
@@ -64,6 +65,11 @@ class Card:
     def keys(self) -> tuple[PublicKey, ...]:
         """Return the keys that sign it."""
         return (self.key,) if self.consensus_key is None else (self.key, self.consensus_key)
+
+    @property
+    def fingerprint(self) -> str:
+        """Return the digits by which people compare its key on the phone."""
+        return compute_founding_number(crypto.sha256(self.key))
 
     def compute_digest(self) -> Hash32:
         """Compute what is signed."""

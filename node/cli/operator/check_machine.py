@@ -180,7 +180,7 @@ def check_chain(config: Config) -> Iterator[Finding]:
     unknown = [
         one.operator for one in founders.values() if one.node_key not in {p.node_key for p in config.peers}
     ]
-    yield from _check_founders_known(config, unknown)
+    yield from _check_founders_known(unknown)
     if me is None:
         yield fine(
             "chain",
@@ -251,7 +251,7 @@ def check_ports(config: Config) -> Iterator[Finding]:
             "ports",
             _("Other nodes cannot connect to this one."),
             _("listen_host is {listen_host}.", listen_host=config.listen_host),
-            _('set listen_host = "0.0.0.0" in {path}', path=config.home / CONFIG_FILE),
+            _("run: coopd config set listen_host=0.0.0.0"),
         )
 
 
@@ -401,11 +401,11 @@ def _dial(peer: Peer) -> str:
     return ""
 
 
-def _check_founders_known(config: Config, unknown: list[str]) -> Iterator[Finding]:
+def _check_founders_known(unknown: list[str]) -> Iterator[Finding]:
     if unknown:
         yield warn(
             "chain",
             _("Some founders cannot be reached."),
             _("no [[peers]] entry has the key of: {names}.", names=", ".join(unknown)),
-            _("add their addresses to {path}", path=config.home / CONFIG_FILE),
+            _("unless they have left, add their key cards: coopd peers add CARD"),
         )

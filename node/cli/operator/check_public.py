@@ -136,7 +136,7 @@ def _check_books(address: Address, home: Path | None) -> Iterator[Finding]:
             "books",
             _("This gateway is not open to the public."),
             info.why,
-            _("set gateway_open = true and gateway_names in coopd.toml"),
+            _("run: coopd config set gateway_open=true gateway_names=HOST"),
         )
         return
     genesis = load(home).genesis_path

@@ -7,6 +7,7 @@ from node.cli.command_table import CommandTable, Subcommands
 SECTIONS: dict[str, dict[str, str | Subcommands]] = {
     "Set up": {
         "found": "found:found_app",
+        "join": "join:join",
         "init": "init:init",
         "keys": "keys:keys_app",
         "config": "settings:config_app",
@@ -60,6 +61,7 @@ SECTIONS: dict[str, dict[str, str | Subcommands]] = {
         "audit": "audit_commands:audit_app",
     },
     "Network changes": {
+        "peers": "peers:peers_app",
         "validator": Subcommands(
             "Manage this node as a validator.",
             {

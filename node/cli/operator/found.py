@@ -5,6 +5,7 @@ from typing import Annotated
 
 from cyclopts import App, Parameter
 
+from node.backoffice.founding import texts
 from node.cli.found_output import check, show_checked
 from node.cli.operator.found_alone import Keys, found
 from node.cli.operator.found_questions import Said
@@ -13,9 +14,9 @@ from node.cli.operator.found_several import (
     begin,
     make_document,
     own_public_keys,
-    write_operator_card,
 )
-from node.cli.session import session
+from node.cli.operator.node_card import write_card
+from node.cli.session import session, tr
 from node.common.config import load
 
 found_app = App(name="found", help="Found a co-operative.")
@@ -117,7 +118,9 @@ def card(*, host: str, port: int | None = None, name: str = "", out: Path = Path
         out: Directory to write the key card to.
     """
     config = load(session.home)
-    write_operator_card(config, name or config.operator, host, port or config.listen_port, out)
+    written = write_card(config, name or config.operator, host, port or config.listen_port, out)
+    file = out / written.file_name
+    session.terminal.show({"file": str(file), "name": written.name}, tr(texts.CARD_WRITTEN, file=file))
 
 
 @found_app.command

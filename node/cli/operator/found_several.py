@@ -2,13 +2,12 @@
 
 import time
 import tomllib
-from dataclasses import replace
 from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
 
 from node.backoffice.founding import texts
-from node.backoffice.founding.cards import OPERATOR, Card, format_card, is_host, is_name
+from node.backoffice.founding.cards import OPERATOR
 from node.backoffice.founding.ceremony import SUMMARY_FILE, Checked, save_folder
 from node.backoffice.founding.genesis import (
     CARDS_FOLDER,
@@ -25,11 +24,13 @@ from node.backoffice.terms.form import BadTerms, describe_problems
 from node.backoffice.terms.notation import Unreadable
 from node.cli.found_output import accept, check, failure_of_founding, show_founding
 from node.cli.operator.found_questions import Said, prompt_coop
+from node.cli.operator.node_card import list_card_settings
 from node.cli.operator.target_node import own_secrets
 from node.cli.session import session, tr
-from node.common.config import CONFIG_FILE, CONSENSUS_KEY, NODE_KEY, Config, Peer, is_loopback, render
+from node.common.config import CONSENSUS_KEY, NODE_KEY, Config, Peer
+from node.common.config_editor import edit_settings
 from node.common.errors import disk_errors
-from node.common.failure import Exit, Failure
+from node.common.failure import Failure
 from node.common.files import write_whole
 from node.common.i18n.message import _
 from node.common.i18n.shared_messages import NOTHING_WRITTEN
@@ -38,8 +39,6 @@ from node.common.parsing import read_text_file
 from node.common.toml_file import read_toml_file
 from node.wallet.keyring import Keyring
 from protocol.types import PublicKey
-
-ANY_ADDRESS = "0.0.0.0"
 
 
 def begin(
@@ -114,45 +113,6 @@ def _fill_up(known: dict[str, Any]) -> str:
     return text
 
 
-def write_operator_card(config: Config, name: str, host: str, port: int, out: Path) -> None:
-    """Write the card of this node.
-
-    Raises:
-        Failure: it has no keys yet, or name or host cannot be on a card.
-    """
-    if not (config.home / CONFIG_FILE).exists():
-        raise Failure(
-            _("No key card was written: this node has no keys yet."),
-            _("{home} is not set up.", home=config.home),
-            _("set it up first: coopd init --name north"),
-            "found.no_node",
-            Exit.USAGE,
-        )
-    if not is_name(name) or not is_host(host) or not 1 <= port <= 65_535:
-        raise Failure(
-            _("No key card was written."),
-            _(
-                "{name!r} at {host!r}, port {port}: a name must be a single word using only a-z, 0-9, - and "
-                "_.",
-                name=name,
-                host=host,
-                port=port,
-            ),
-            _("for example: coopd found card --name north --host north.example --port 9400"),
-            "found.card",
-            Exit.USAGE,
-        )
-    secrets = own_secrets(config)
-    node, consensus = secrets[NODE_KEY], secrets[CONSENSUS_KEY]
-    made = datetime.now(UTC).date().isoformat()
-    card = Card(name, OPERATOR, node.public_key, made, consensus.public_key, host, port)
-    file = out / card.file_name
-    with disk_errors("found.disk", _("write {file}", file=file)):
-        write_whole(file, format_card(card, (node, consensus)).encode())
-    terminal = session.terminal
-    terminal.show({"file": str(file), "name": name}, tr(texts.CARD_WRITTEN, file=file))
-
-
 def make_document(folder: Path, *, dry_run: bool) -> None:
     """Make the founding document of a folder, and show it.
 
@@ -224,23 +184,17 @@ def accept_as_operator(config: Config, folder: Path, number: str | None) -> None
         )
     slip = accept(terminal, folder, checked, number, lambda _: own_secrets(config)[NODE_KEY])
     save_folder(folder, checked.founding, config.home / FOUNDING_FOLDER)
-    settings = render(_add_peers(config, checked))
+    edit_settings(config.home, _list_settings(config, checked))
     with disk_errors("found.disk", _("write the settings")):
-        write_whole(config.home / CONFIG_FILE, settings.encode())
         write_whole(config.genesis_path, genesis)
     value = {"slip": str(slip), "number": checked.founding.number, "home": str(config.home)}
     terminal.show(value, tr(texts.ACCEPTED_NODE, file=slip))
 
 
-def _add_peers(config: Config, checked: Checked) -> Config:
+def _list_settings(config: Config, checked: Checked) -> dict[str, Any]:
     """Return the settings with the nodes of all others, and with the port that this one's card names."""
     cards = checked.founding.people.cards
     named = [cards[OPERATOR, name] for name in checked.founding.plan.operators.validators]
     own = next(card for card in named if card in checked.own)
     peers = tuple([Peer(c.name, c.key, c.host, c.port) for c in named if c is not own])
-    is_hidden = is_loopback(config.listen_host) and not is_loopback(own.host)
-    host = ANY_ADDRESS if is_hidden else config.listen_host
-    name = checked.founding.plan.name
-    return replace(
-        config, operator=own.name, page_name=name, peers=peers, listen_host=host, listen_port=own.port
-    )
+    return {**list_card_settings(config, own), "page_name": checked.founding.plan.name, "peers": peers}

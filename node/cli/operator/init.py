@@ -40,8 +40,7 @@ def init(*, name: str = "", genesis: Path | None = None) -> None:
         if genesis is not None
         else tr(
             "Next: found a co-operative: coopd found\n      or take part in founding one: coopd found card\n "
-            "     or join one: put its genesis.bin and its peers' addresses in {home}, then run: coopd run",
-            home=config.home,
+            "     or add this node to one: coopd join"
         )
     )
     session.terminal.show(

@@ -50,7 +50,7 @@ NO_CONTROLS: Final = _(
 NO_LEADER: Final = _("no leader is known: the chain cannot make progress")
 NO_LINK: Final = _("no connection to {names}: {why}")
 NO_PEER: Final = _(
-    "no peer is connected: the others need this node's key (coopd keys show) in their [[peers]]"
+    "no peer is connected: the other operators must add this node's key card with coopd peers add"
 )
 NO_QUORUM: Final = _(
     "{parts} of {count} validators are online, but {quorum} are needed: the chain cannot make progress"

@@ -1,4 +1,4 @@
-"""Reload the settings of a running node on SIGHUP.
+"""Reload the settings of a running node, on SIGHUP or at the request of a command.
 
 Peers and log are taken at once. The gateway is started anew when something that it reads has changed, its
 token and certificate too. All else waits for the next start of the node, and the log says so.
@@ -40,14 +40,18 @@ class Settings:
         self._secrets = _read_secrets(config)
 
     def reload(self) -> None:
-        """Read the settings again and take what can be taken; what cannot be read changes nothing."""
+        """Read the settings again and take what can be taken.
+
+        Raises:
+            OperationError: they are invalid; this is logged, and nothing has changed.
+        """
         log = get_logger("settings")
         try:
             found = self._read()
             check_certificate(found)
         except OperationError as failure:
             log.error("settings.refused", what=failure.what, why=failure.why, do=failure.do)
-            return
+            raise
         changed = {f.name for f in fields(Config) if getattr(self.config, f.name) != getattr(found, f.name)}
         secrets = _read_secrets(found)
         of_gateway = {name for name in changed if is_of_gateway(name)} if self._renew_gateway else set()

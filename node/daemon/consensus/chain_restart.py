@@ -85,7 +85,7 @@ class ChainRestart:
                 peer=peer.hex(),
                 height=height - 1,
                 hash=epoch_hash.hex(),
-                do="ask the co-operative for its hash; if it is the same: accepted_restarts in coopd.toml",
+                do="if the co-op published this hash, run: coopd config set accepted_restarts=HASH",
             )
 
     def lose(self, peer: PeerId) -> None:

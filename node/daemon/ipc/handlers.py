@@ -8,6 +8,7 @@ import trio
 
 from node.common.clock import SystemClock
 from node.common.config import VERSION
+from node.common.errors import OperationError
 from node.common.i18n.message import _
 from node.common.i18n.translation import detail_of
 from node.common.ipc.messages import BlockState, Network, NodeState, Peers, PeerState, Proved, Status, Verdict
@@ -83,7 +84,7 @@ class NodeHandlers:
         """Carry out an act of the operator.
 
         Raises:
-            Rejected: `MALFORMED`: no such command, or not on this chain.
+            Rejected: `MALFORMED`: no such command, not on this chain, or the settings to reload are invalid.
         """
         parts = self._parts
         match command, arguments:
@@ -91,6 +92,11 @@ class NodeHandlers:
                 parts.driver.feed(HandOverAsked())
             case "shutdown", ():
                 parts.stop()
+            case "reload", ():
+                try:
+                    parts.reload()
+                except OperationError as failure:
+                    raise Rejected(Code.MALFORMED, failure.why) from None
             case "log", (level,) if level in LEVELS:
                 set_level(level)
             case "check", (height,):

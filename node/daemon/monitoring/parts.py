@@ -51,3 +51,7 @@ class Parts(Protocol):
     def stop(self) -> None:
         """Ask for an orderly end."""
         ...
+
+    def reload(self) -> None:
+        """Read the settings again."""
+        ...

@@ -89,6 +89,15 @@ class PeerForm(Form):
     bytes_out: int
 
 
+class EndpointForm(Form):
+    """Where a validator's node accepts other nodes; `host` is empty for the node of this gateway."""
+
+    operator: str
+    node_key: str
+    host: str
+    port: int
+
+
 class MempoolForm(Form):
     """How much waits."""
 
@@ -178,6 +187,20 @@ async def get_peers(call: Call, params: NoParams) -> list[PeerForm]:
     ]
 
 
+async def get_endpoints(call: Call, params: NoParams) -> list[EndpointForm]:
+    """List the validators whose address this node knows. Observers are not listed."""
+    answer = await call.service.query(AskPeers())
+    assert isinstance(answer, Peers)
+    others = {peer.node_key: peer.address for peer in answer.peers}
+    found = []
+    for one in call.store.epoch_at(call.height + 1).validators:
+        # The daemon lists every validator but itself.
+        host, _, port = others.get(one.node_key, f":{call.service.listen_port}").rpartition(":")
+        if port:
+            found.append(EndpointForm(one.operator, to_hex(one.node_key), host, int(port)))
+    return found
+
+
 async def get_mempool(call: Call, params: NoParams) -> MempoolForm:
     """Say how much waits."""
     status = await fetch_status(call)
@@ -196,5 +219,12 @@ METHODS: tuple[Method[Any], ...] = (
     Method("node_getStatus", NoParams, NodeStatus, "How this node is now.", get_status),
     Method("node_getLimits", NoParams, NodeLimits, "What one caller may ask.", get_limits),
     Method("net_getPeers", NoParams, list[PeerForm], "The nodes of the roster.", get_peers),
+    Method(
+        "net_getEndpoints",
+        NoParams,
+        list[EndpointForm],
+        "Where a new node reaches the validators.",
+        get_endpoints,
+    ),
     Method("mempool_getStatus", NoParams, MempoolForm, "How many transactions wait.", get_mempool),
 )

@@ -173,7 +173,9 @@ def real_gateway(tmp_path: Path) -> Iterator[Caller]:
 def open_gateway(chain: SmallChain, *, is_open: bool = True, trusts_machine: bool = True) -> Iterator[Caller]:
     daemon = FakeDaemon(chain)
     facts = facts_of(chain.genesis, REGISTRY)
-    service = Service(chain.store, facts, daemon, BlockNotifier(), Site(), chain.lists, home=chain.home)
+    service = Service(
+        chain.store, facts, daemon, BlockNotifier(), Site(), chain.lists, home=chain.home, listen_port=9400
+    )
     daemon.service = service
     policy = AccessPolicy(LOCAL_NAMES, frozenset({APP}), "token", is_open, trusts_machine)
     bugs: list[BaseException] = []

@@ -72,6 +72,8 @@ LATER_VERSIONS: Final[tuple[Contract, ...]] = (
     surplus.VERSION_2,
     job_recovery.VERSION_2,
     treasury.VERSION_3,
+    savings.VERSION_3,
+    shares.VERSION_3,
 )
 """Oldest first; also the first version of a contract that the first release lacked. A chain runs one when its
 founding document pins it, or once it has decided it."""

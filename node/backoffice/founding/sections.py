@@ -64,6 +64,8 @@ _FORM_2: Final = {
     "surplus": 2,
     "sched": 2,
     "treasury": 3,
+    "savings": 3,
+    "shares": 3,
 }
 VERSIONS_BY_FORM: Final[dict[int, Versions]] = {
     form: tuple(sorted([(LATEST.by_name[name].id, version) for name, version in versions.items()]))

@@ -183,6 +183,14 @@ CHANGES: Final[dict[tuple[str, int], tuple[Message, ...]]] = {
             "A standing order that pays what is due on another member's loan stops working; replace it with "
             "one for a fixed amount."
         ),
+        _("A loan that the daily run cannot process is reported and tried again; the others go on."),
+    ),
+    ("savings", 3): (
+        _("The executor of an estate, and an expelled member, can withdraw and close savings."),
+        _("An account whose interest cannot be credited is reported and tried again; the others go on."),
+    ),
+    ("shares", 3): (
+        _("A redemption that cannot be processed is reported and tried again; those behind it go on."),
     ),
     ("security", 3): (_("A refused call on another member's loan no longer shows who the borrower is."),),
     ("members", 3): (

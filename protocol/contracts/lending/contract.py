@@ -3,6 +3,7 @@
 import dataclasses
 from typing import Final
 
+from protocol.contracts import deferrals
 from protocol.contracts.lending import (
     applications,
     collection,
@@ -169,7 +170,9 @@ VERSION_3: Final = dataclasses.replace(
     VERSION_2,
     version=PRIVATE_VERSION,
     doc="Only the borrower, loan officers and the committee call the methods of a loan. Anybody can still "
-    "repay a fixed amount, and learns neither the borrower nor the balance.",
+    "repay a fixed amount, and learns neither the borrower nor the balance. A loan that the daily run "
+    "cannot process is deferred, and the others go on.",
+    tables=(*VERSION_2.tables, deferrals.LOAN.table),
     events=(*VERSION_2.events, events.PaidByOutsider.TYPE),
     errors=(*VERSION_2.errors, *PrivacyError.types()),
 )

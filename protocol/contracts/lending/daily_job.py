@@ -11,7 +11,7 @@ from functools import partial
 from typing import Final
 
 from protocol.codec import Value
-from protocol.contracts import sched
+from protocol.contracts import deferrals, sched
 from protocol.contracts.lending.book import NOTICE_DAYS, Book
 from protocol.contracts.lending.collection import charge_off, enforce, enforce_all
 from protocol.contracts.lending.events import Classed, FellDue, Noticed, PutOff
@@ -20,6 +20,7 @@ from protocol.contracts.lending.posting import load_book, read_total, save_book,
 from protocol.contracts.lending.product_records import get_product
 from protocol.contracts.lending.records import (
     BY_DAY,
+    DEFERRING_VERSION,
     ID,
     STATES,
     TOTALS,
@@ -28,9 +29,10 @@ from protocol.contracts.lending.records import (
     State,
     get_loan,
     get_state,
+    get_version,
     put_state,
 )
-from protocol.contracts.open_book import check_arrived
+from protocol.contracts.open_book import OpeningError, check_arrived
 from protocol.contracts.periods import Unit
 from protocol.money import compute_midnight
 from protocol.vm.context import Context
@@ -40,7 +42,7 @@ from protocol.vm.records import replace
 
 RUN_LOANS_MAX: Final = 200
 RUN_GAS: Final = 500_000
-"""A run looks at no more loans once it has looked at so many, or used so much; the rest waits a second."""
+"""A run looks at no more loans once it has looked at so many, or used so much; the rest is another run's."""
 LOAN_GAS_MAX: Final = 480_000
 """Most that one loan may use in a run, so that a run that has begun with it ends within its gas: a quarter to
 look at it, the rest to use all that stands for it, with as many rows and guarantors as a loan can have."""
@@ -57,17 +59,19 @@ def run_day(ctx: Context, product: ProductId) -> bool:
     for _, day, loan in STATES.scan_index(view, BY_DAY, product):
         if day > today or len(found) > RUN_LOANS_MAX:
             break
-        found.append((_look_at, loan))
+        found.append((partial(_look_at, product=product), loan))
     begun, done = view.gas_used, 0
     while done < len(found) and done < RUN_LOANS_MAX and view.gas_used - begun < RUN_GAS:
         step, loan = found[done]
         step(ctx, loan)
         done += 1
     settle_floor(ctx, product, terms)
-    if done < len(found):
-        sched.schedule(ctx, _make_daily(product), (), int(ctx.environment.time) + 1)
-    else:
+    if done == len(found):
         _stop_if_idle(ctx, product)
+    elif get_version(ctx) >= DEFERRING_VERSION:
+        sched.schedule_continuation(ctx, _make_daily(product))
+    else:
+        sched.schedule(ctx, _make_daily(product), (), int(ctx.environment.time) + 1)
     return True
 
 
@@ -93,19 +97,23 @@ def _stop_if_idle(ctx: Context, number: int) -> None:
         TOTALS.put(ctx.view, TOTALS.key(number), replace(total, job=0))
 
 
-def _look_at(ctx: Context, number: int) -> None:
+def _look_at(ctx: Context, number: int, product: int) -> None:
     """Look at a loan and do what its lateness asks for; when that fails, once more tomorrow.
 
     *Rule*: what ageing has found stays, though what follows from it fails.
     """
-    for step, quarters in ((touch, 1), (_follow, 3)):
-        failed = ctx.attempt(quarters * LOAN_GAS_MAX // 4, partial(step, ctx, number))
-        if failed is not None:
-            loan, state = get_loan(ctx.view, number), get_state(ctx.view, number)
-            state.next_day = ctx.environment.day + 1
-            put_state(ctx.view, number, loan.product, state)
-            ctx.emit(PutOff(number, loan.member, int(failed.code)))
-            return
+    ageing = (LOAN_GAS_MAX // 4, partial(touch, ctx, number))
+    collection = (3 * LOAN_GAS_MAX // 4, partial(_follow, ctx, number))
+    if get_version(ctx) >= DEFERRING_VERSION:
+        awaits_import = (OpeningError.BOOK_OPEN,)
+        failed = deferrals.LOAN.process(ctx, product, number, ageing, collection, expected=awaits_import)
+    else:
+        failed = ctx.attempt(*ageing) or ctx.attempt(*collection)
+    if failed is not None:
+        loan, state = get_loan(ctx.view, number), get_state(ctx.view, number)
+        state.next_day = ctx.environment.day + 1
+        put_state(ctx.view, number, loan.product, state)
+        ctx.emit(PutOff(number, loan.member, int(failed.code)))
 
 
 def touch(ctx: Context, number: int) -> None:

@@ -9,14 +9,17 @@ product then lets it lapse, so that no savings stay locked for a loan that will 
 from functools import partial
 from typing import Final
 
+from protocol.contracts.deferrals import isolate
 from protocol.contracts.lending.events import Decided
 from protocol.contracts.lending.records import (
     BY_OFFER,
+    DEFERRING_VERSION,
     LOANS,
     OFFER_DAYS,
     Loan,
     LoanStatus,
     get_loan,
+    get_version,
     put_loan,
 )
 from protocol.contracts.security import api as security
@@ -62,7 +65,8 @@ def lapse(ctx: Context, number: int) -> None:
     *Rule*: what stood for it and cannot be given back by itself, its owners take back.
     """
     loan = get_loan(ctx.view, number)
-    if ctx.attempt(OFFER_GAS_MAX, partial(_lapse, ctx, number, loan)) is not None:
+    attempt = isolate if get_version(ctx) >= DEFERRING_VERSION else Context.attempt
+    if attempt(ctx, OFFER_GAS_MAX, partial(_lapse, ctx, number, loan)) is not None:
         put_loan(ctx.view, number, replace(loan, status=LoanStatus.LAPSED))
         ctx.emit(Decided(number, loan.member, LoanStatus.LAPSED))
 

@@ -20,6 +20,7 @@ from collections.abc import Iterable, Sequence
 from functools import partial
 from typing import Final
 
+from protocol.contracts import deferrals
 from protocol.contracts.credit.api import note_row, undo_row
 from protocol.contracts.ledger.accounts import get_account, open_account
 from protocol.contracts.ledger.chart import Chart, PostingCode
@@ -148,7 +149,14 @@ def save_book(
 def save_state(
     ctx: Context, number: int, book: Book, before: State, outside: bytes = b"", amount: int = 0
 ) -> None:
-    """Do all that `save_book` does after the rows are written."""
+    """Do all that `save_book` does after the rows are written.
+
+    *Rule*: a deferred loan stays due for the daily run until it is paid off.
+    """
+    if book.is_settled():
+        deferrals.LOAN.forget(ctx.view, book.loan.product, number)
+    elif deferrals.LOAN.is_deferred(ctx.view, book.loan.product, number):
+        book.state.next_day = before.next_day
     put_state(ctx.view, number, book.loan.product, book.state)
     post_change(ctx, book.loan.product, book.product, before, book.state, outside, amount, number)
     has_ended = book.is_settled() and book.loan.status == LoanStatus.ACTIVE

@@ -41,6 +41,8 @@ OFFER_DAYS: Final = 30
 """Days for which an approval waits for the borrower."""
 DAY_NEVER: Final = (1 << 32) - 1
 EXACT_BYTES: Final = 24
+DEFERRING_VERSION: Final = 3
+"""From it on, the daily run records the loans that it defers, and collection waits after an outage."""
 
 PRODUCT: Final = Integer("loan product", 1, (1 << 16) - 1)
 LOAN: Final = Integer("loan", 1, (1 << 32) - 1)

@@ -6,6 +6,7 @@ reschedule makes no income. The class of the loan stays for a while what it was,
 *Source*: docs/internals/ledger.md#lending.
 """
 
+from protocol.contracts import deferrals
 from protocol.contracts.lending.applications import get_own
 from protocol.contracts.lending.book import Book, is_held_back
 from protocol.contracts.lending.book_2 import Book2, cut_interest
@@ -99,6 +100,7 @@ def reschedule(ctx: Context, loan: LoanId) -> RowCount:
     state.held_class, state.sealed = state.loan_class, state.events
     new = begin_book(ctx, loan, product, record, state, rows)
     put_state(view, loan, record.product, state)
+    deferrals.LOAN.forget(view, record.product, loan)
     put_origin(view, loan, state)
     post_change(ctx, record.product, product, before, state, b"", 0, loan)
     report_change(ctx, loan, new, before)

@@ -3,12 +3,14 @@
 from dataclasses import replace
 from typing import Final
 
+from protocol.contracts import deferrals
 from protocol.contracts.savings import exits, interest, methods, queries, take_over
 from protocol.contracts.savings.errors import SavingsError
 from protocol.contracts.savings.records import (
     ACCOUNTS,
     CLOSED,
     COUNTER,
+    DEFERRING_VERSION,
     DEPOSIT_MONTHS,
     EXITS,
     FIXED_RATES,
@@ -68,4 +70,13 @@ VERSION_2: Final = replace(
     ),
     tables=(*CONTRACT.tables, FIXED_RATES, FIXED_SUMS, MATURING, OWN_RATES, CLOSED),
     methods=(*CONTRACT.methods, take_over.take_over),
+)
+
+VERSION_3: Final = replace(
+    VERSION_2,
+    version=DEFERRING_VERSION,
+    doc="An estate and an expelled member can withdraw and close their savings. An account that a job "
+    "cannot process is deferred, and the others go on.",
+    tables=(*VERSION_2.tables, deferrals.INTEREST.table, deferrals.WITHDRAWAL.table),
+    methods=(*VERSION_2.methods, methods.credit_deferred),
 )

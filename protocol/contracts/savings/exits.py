@@ -11,6 +11,7 @@ no advantage, so nobody has to run.
 from functools import partial
 from typing import Annotated, Final
 
+from protocol.contracts import deferrals
 from protocol.contracts.ledger.accounts import account_key, open_account
 from protocol.contracts.ledger.books import find_balance as find_class
 from protocol.contracts.ledger.books import list_balances
@@ -20,6 +21,7 @@ from protocol.contracts.members.records import get_by_account, get_member
 from protocol.contracts.savings.errors import SavingsError
 from protocol.contracts.savings.interest import change_balance, settle
 from protocol.contracts.savings.records import (
+    DEFERRING_VERSION,
     EXITS,
     FREE_USED,
     ID,
@@ -36,6 +38,7 @@ from protocol.contracts.savings.records import (
     put_savings,
 )
 from protocol.elections.decision import WHOLE_BP
+from protocol.errors import Code
 from protocol.types import Address
 from protocol.vm.context import Context, fail
 from protocol.vm.contract import Owner
@@ -133,6 +136,7 @@ def queue_exit(
         fail(SavingsError.QUEUED, "savings.queue", None, account)
     else:
         EXITS.delete(view, key)
+        deferrals.WITHDRAWAL.forget(view, product.asset, account)
     ctx.emit(Waits(account, amount))
     return amount
 
@@ -155,8 +159,13 @@ def pay_exits(ctx: Context, product: Product) -> None:
     first, begun = ctx.environment.day * EXITS_PER_DAY_MAX % len(waiting), view.gas_used
     for number, amount in (*waiting[first:], *waiting[:first])[:EXITS_PER_DAY_MAX]:
         part = amount * budget // asked
-        if part and view.gas_used - begun < EXITS_GAS:
-            ctx.attempt(EXIT_GAS_MAX, partial(_pay, ctx, number, amount, part))
+        if not part or view.gas_used - begun >= EXITS_GAS:
+            continue
+        step = partial(_pay, ctx, number, amount, part)
+        if ctx.contract.version >= DEFERRING_VERSION:
+            deferrals.WITHDRAWAL.process(ctx, asset, number, (EXIT_GAS_MAX, step), expected=(Code.FROZEN,))
+        else:
+            ctx.attempt(EXIT_GAS_MAX, step)
 
 
 def _pay(ctx: Context, number: int, asked: int, amount: int) -> None:

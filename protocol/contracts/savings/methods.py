@@ -3,14 +3,24 @@
 What waits because too little is liquid is `exits.py`.
 """
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
+from functools import partial
+from itertools import islice
 from typing import Annotated, Final
 
-from protocol.contracts import sched
+from protocol.codec import Value
+from protocol.contracts import deferrals, sched
 from protocol.contracts.ledger.accounts import account_key, open_account
 from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.ledger.legs import leg
-from protocol.contracts.members.records import MemberId, MemberKind, MemberStatus, get_by_account, get_member
+from protocol.contracts.members.records import (
+    Member,
+    MemberId,
+    MemberKind,
+    MemberStatus,
+    get_by_account,
+    get_member,
+)
 from protocol.contracts.members.status import bind, unbind
 from protocol.contracts.periods import Unit
 from protocol.contracts.registry.records import DECIDERS
@@ -26,6 +36,7 @@ from protocol.contracts.savings.records import (
     CLOSED,
     COUNTER,
     DAY_LAST,
+    DEFERRING_VERSION,
     FIXED_RATES_VERSION,
     ID,
     OWN_RATES,
@@ -64,6 +75,10 @@ from protocol.vm.values import Amount, Positive, Uint16, Uint32
 CREDIT_ITEMS: Final = 40
 CREDIT_GAS: Final = 500_000
 """A run credits no more accounts once it has credited so many, or used so much; the rest waits a second."""
+BATCH_ITEMS_MAX: Final = 200
+"""Replaces `CREDIT_ITEMS` from version 3 on, where the rest waits only for the next block."""
+ACCOUNT_GAS_MAX: Final = 400_000
+"""Most that crediting one account may use, so that a run that has begun with it ends within its gas."""
 
 
 @event(ID, 1, zh="已开办{product}")
@@ -322,6 +337,7 @@ def _end(ctx: Context, number: int) -> None:
         CLOSED.put(ctx.view, CLOSED.key(number), Closed(account.member, account.product))
     if OWN_RATES.peek(ctx.view, OWN_RATES.key(number)) is not None:
         OWN_RATES.delete(ctx.view, OWN_RATES.key(number))
+    deferrals.INTEREST.forget(ctx.view, account.product, number)
     unbind(ctx.view, account.member, ID)
 
 
@@ -330,14 +346,22 @@ def _find(ctx: Context, owner: Address, number: int) -> tuple[Account, Product]:
     member, record = get_by_account(ctx.view, owner)
     if account.member != member:
         fail(SavingsError.NO_ACCOUNT, "savings.account_of_member", None, number)
-    if record.status not in (
+    if not _may_withdraw(ctx, record):
+        fail(SavingsError.STANDING, "savings.owner", MemberStatus.ACTIVE, record.status)
+    return account, get_product(ctx.view, account.product)
+
+
+def _may_withdraw(ctx: Context, member: Member) -> bool:
+    """Return whether a member's status allows it. After a death it does once the estate has been opened."""
+    is_estate = member.status == MemberStatus.DECEASED and not member.until
+    if is_estate or member.status == MemberStatus.EXPELLED:
+        return ctx.registry.by_id[ID].version >= DEFERRING_VERSION
+    return member.status in (
         MemberStatus.ACTIVE,
         MemberStatus.PROBATION,
         MemberStatus.SUSPENDED,
         MemberStatus.EXITING,
-    ):
-        fail(SavingsError.STANDING, "savings.owner", MemberStatus.ACTIVE, record.status)
-    return account, get_product(ctx.view, account.product)
+    )
 
 
 def _check_free(
@@ -428,6 +452,8 @@ def run_day(ctx: Context, product: ProductId) -> bool:
         _credit_later(ctx, product, 0)
     elif take_change(view, product, ctx.environment.day):
         _credit_later(ctx, product, 0)
+    elif ctx.contract.version >= DEFERRING_VERSION and any(deferrals.INTEREST.walk(view, product)):
+        sched.schedule_continuation(ctx, ((), (credit_deferred.instruction(product, 0),)))
     _sleep(ctx, product)
     return True
 
@@ -438,6 +464,9 @@ def credit_some(
 ) -> Uint16:
     """Credit interest to a batch of accounts, run by the chain; returns the number of accounts."""
     view, begun = ctx.view, ctx.view.gas_used
+    if ctx.contract.version >= DEFERRING_VERSION:
+        rows = ACCOUNTS.scan_index(view, BY_PRODUCT, product, after=(after,))
+        return _credit_batch(ctx, product, (number for _, number in rows), credit_some.instruction)
     terms = get_product(view, product)
     found: list[int] = []
     for _, account in ACCOUNTS.scan_index(view, BY_PRODUCT, product, after=(after,)):
@@ -446,17 +475,47 @@ def credit_some(
             break
     done = 0
     while done < min(len(found), CREDIT_ITEMS) and view.gas_used - begun < CREDIT_GAS:
-        account = found[done]
-        put_savings(view, account, settle(ctx, account, get_savings(view, account), terms))
+        _credit_account(ctx, found[done], terms)
         done += 1
     if done < len(found):
         _credit_later(ctx, product, found[done - 1])
     return done
 
 
+@method(ID, 14, System("sched:savings"), gas=200, zh="补记{product}被推迟的利息，从{after}号账户之后开始")
+def credit_deferred(
+    ctx: Context, product: ProductId, after: Annotated[Uint32, "number of the last account that was tried"]
+) -> Uint16:
+    """Retry a batch of accounts whose interest was deferred, run by the chain; returns their number."""
+    accounts = deferrals.INTEREST.walk(ctx.view, product, after)
+    return _credit_batch(ctx, product, accounts, credit_deferred.instruction)
+
+
+def _credit_batch(
+    ctx: Context, product: int, accounts: Iterable[int], make_rest: Callable[[int, int], Value]
+) -> int:
+    """Credit accounts one by one, deferring each that fails; the rest continues in the next block."""
+    view, begun, done = ctx.view, ctx.view.gas_used, 0
+    terms, found = get_product(view, product), list(islice(accounts, BATCH_ITEMS_MAX + 1))
+    while done < min(len(found), BATCH_ITEMS_MAX) and view.gas_used - begun < CREDIT_GAS:
+        step = partial(_credit_account, ctx, found[done], terms)
+        deferrals.INTEREST.process(ctx, product, found[done], (ACCOUNT_GAS_MAX, step))
+        done += 1
+    if done < len(found):
+        sched.schedule_continuation(ctx, ((), (make_rest(product, found[done - 1]),)))
+    return done
+
+
+def _credit_account(ctx: Context, number: int, product: Product) -> None:
+    put_savings(ctx.view, number, settle(ctx, number, get_savings(ctx.view, number), product))
+
+
 def _credit_later(ctx: Context, number: int, after: int) -> None:
     program = ((), (credit_some.instruction(number, after),))
-    sched.schedule(ctx, program, (), int(ctx.environment.time) + 1)
+    if ctx.contract.version >= DEFERRING_VERSION:
+        sched.schedule_continuation(ctx, program)
+    else:
+        sched.schedule(ctx, program, (), int(ctx.environment.time) + 1)
 
 
 # --- called by higher contracts

@@ -3,6 +3,7 @@
 from dataclasses import replace
 from typing import Final
 
+from protocol.contracts import deferrals
 from protocol.contracts.shares import methods, queries, queue, take_over
 from protocol.contracts.shares.errors import SharesError
 from protocol.contracts.shares.records import (
@@ -74,4 +75,11 @@ VERSION_2: Final = replace(
         "An opening book brings in old shares."
     ),
     methods=(*CONTRACT.methods, take_over.take_over),
+)
+
+VERSION_3: Final = replace(
+    VERSION_2,
+    version=queue.DEFERRING_VERSION,
+    doc="A redemption request that the daily run cannot process is deferred, and those behind it go on.",
+    tables=(*VERSION_2.tables, deferrals.REDEMPTION.table),
 )

@@ -3,9 +3,11 @@
 Buying is `methods.py`.
 """
 
+from functools import partial
+from itertools import islice
 from typing import Annotated, Final, NamedTuple
 
-from protocol.contracts import sched
+from protocol.contracts import deferrals, sched
 from protocol.contracts.ledger.accounts import (
     CLOSED,
     FROZEN_IN,
@@ -64,6 +66,12 @@ DAILY_ITEMS: Final = 50
 
 EXACT_VERSION: Final = 2
 """From it on a payment is rounded once, and a yearly cap lets at least one share go."""
+
+DEFERRING_VERSION: Final = 3
+"""From it on the daily run defers a request that fails."""
+DAILY_GAS: Final = 800_000
+REQUEST_GAS_MAX: Final = 100_000
+"""The daily run takes no further request once it has used the first, and one request may use the second."""
 
 DEPOSITS: Final = (Chart.FREE_BALANCE, Chart.SAVINGS, Chart.TERM_DEPOSITS)
 
@@ -137,7 +145,7 @@ def cancel_request(ctx: Context, from_: Address, class_: ClassId, request: Uint4
     row = REQUESTS.get(view, key)
     if row is None or row.member != member:
         fail(SharesError.NO_REQUEST, "shares.request_of_member", None, request)
-    REQUESTS.delete(view, key)
+    _delete_request(view, key)
     holding = get_holding(view, member, class_)
     put_holding(ctx, member, class_, holding, replace(holding, queued=holding.queued - row.shares))
     return row.shares
@@ -167,7 +175,10 @@ def redeem_daily(ctx: Context, class_: ClassId) -> Amount:
     """Pay queued requests once a day, as far as the limits allow; returns the shares redeemed."""
     view = ctx.view
     QUEUE_JOBS.delete(view, QUEUE_JOBS.key(class_))
-    total, _ = _redeem_waiting(ctx, class_, DAILY_ITEMS)
+    if ctx.contract.version >= DEFERRING_VERSION:
+        total = _redeem_each(ctx, class_)
+    else:
+        total, _ = _redeem_waiting(ctx, class_, DAILY_ITEMS)
     for _ in REQUESTS.scan(view, class_):
         _run_tomorrow(ctx, class_)
         break
@@ -201,6 +212,30 @@ def _redeem_waiting(ctx: Context, number: int, items: int) -> tuple[int, tuple[i
     return total, limit
 
 
+def _redeem_each(ctx: Context, number: int) -> int:
+    """Pay requests in their order until a limit stops one. One that fails is deferred and keeps its place."""
+    view, begun, total = ctx.view, ctx.view.gas_used, 0
+    paid: dict[bytes, int] = {}
+
+    def pay(key: bytes, row: Request) -> None:
+        paid[key], _, _ = _redeem_some(ctx, number, key, row)
+
+    for key, row in list(islice(REQUESTS.scan(view, number), DAILY_ITEMS)):
+        if view.gas_used - begun >= DAILY_GAS:
+            break
+        step = (REQUEST_GAS_MAX, partial(pay, key, row))
+        if deferrals.REDEMPTION.process(ctx, number, REQUESTS.parts(key)[1], step) is None:
+            total += paid[key]
+            if paid[key] < row.shares:
+                break
+    return total
+
+
+def _delete_request(view: View, key: bytes) -> None:
+    REQUESTS.delete(view, key)
+    deferrals.REDEMPTION.forget(view, *REQUESTS.parts(key))
+
+
 def _redeem_some(ctx: Context, number: int, key: bytes, row: Request) -> tuple[int, int, str]:
     """Pay as much of one request as the limits allow: how much, and what forbids more."""
     view = ctx.view
@@ -217,7 +252,7 @@ def _redeem_some(ctx: Context, number: int, key: bytes, row: Request) -> tuple[i
         return 0, SharesError.SOLVENCY, "shares.solvency"
     YEARS.put(view, year_key, replace(year, redeemed=year.redeemed + count * share.par))
     if count == row.shares:
-        REQUESTS.delete(view, key)
+        _delete_request(view, key)
     else:
         REQUESTS.put(view, key, replace(row, shares=row.shares - count))
     _pay(ctx, row.member, number, share, price, count)
@@ -291,7 +326,7 @@ def redeem_all(ctx: Context, member: MemberId) -> Shares:
             fail(SharesError.SOLVENCY, "shares.solvency", 0, count)
         for class_, place in waiting:
             if class_ == number:
-                REQUESTS.delete(view, REQUESTS.key(class_, place))
+                _delete_request(view, REQUESTS.key(class_, place))
         put_holding(ctx, member, number, holding, replace(holding, queued=count))
         _pay(ctx, member, number, share, price, count)
         total += count

@@ -184,6 +184,8 @@ CHANGES: Final[dict[tuple[str, int], tuple[Message, ...]]] = {
             "one for a fixed amount."
         ),
         _("A loan that the daily run cannot process is reported and tried again; the others go on."),
+        _("After an outage of three days or more, penalties, notices and collection wait for a week."),
+        _("In that week the board can waive all penalties of the outage by one resolution."),
     ),
     ("savings", 3): (
         _("The executor of an estate, and an expelled member, can withdraw and close savings."),

@@ -7,7 +7,7 @@ history in which that payment never was. `posting.py` brings the difference of t
 
 Interest grows by a slope, an exact integer for each part of a year, from row to row, and meets the interest
 of the row when it falls due. A payment goes to what is due; the rest follows the early rule of the product.
-These are the rules of version 1; `book_2.py` has what version 2 does otherwise.
+These are the rules of version 1; `book_2.py` and `book_3.py` have what later versions do otherwise.
 
 *Source*: docs/internals/ledger.md#lending, #d4, #d5, #d19, #d20.
 """
@@ -103,7 +103,7 @@ class Book:
             state.accrued += grown
         if self.product.penalty_ppm:
             late = sum([self.row(n).principal_owed for n in range(state.unpaid_n, state.late_n)])
-            state.penalty_exact += late * self.product.penalty_ppm * (day - state.as_of)
+            self._add_penalty(late * self.product.penalty_ppm * (day - state.as_of), state.as_of)
         state.as_of = day
         self._charge()
 
@@ -113,10 +113,18 @@ class Book:
             self._fall_due()
         while state.late_n < state.due_n and self.row(state.late_n).due_day + self.product.grace_days < day:
             if self._judge_late(state.late_n):
-                state.penalty_exact += self.product.penalty_flat * PENALTY_UNIT
+                self._add_penalty(self.product.penalty_flat * PENALTY_UNIT, day - 1)
             state.late_n += 1
         self._charge()
         self._refresh()
+
+    def _add_penalty(self, exact: int, for_day: int) -> None:
+        """Add a penalty for not paying on a day, or on the days from it on."""
+        self.state.penalty_exact += exact
+
+    def is_collection_waiting(self) -> bool:
+        """Return whether notices and collection must wait today; they never do before version 3."""
+        return False
 
     def _judge_late(self, n: int) -> bool:
         """Decide whether a row whose days of grace are over costs the flat penalty."""

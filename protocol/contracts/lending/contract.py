@@ -11,13 +11,15 @@ from protocol.contracts.lending import (
     daily_job,
     decisions,
     events,
+    outage_waiver,
+    outages,
     products,
     queries,
     repayments,
     rescheduling,
     take_over,
 )
-from protocol.contracts.lending.errors import LendingError, PrivacyError
+from protocol.contracts.lending.errors import LendingError, OutageError, PrivacyError
 from protocol.contracts.lending.privacy import PRIVATE_VERSION
 from protocol.contracts.lending.product_records import PRODUCTS
 from protocol.contracts.lending.records import (
@@ -171,8 +173,17 @@ VERSION_3: Final = dataclasses.replace(
     version=PRIVATE_VERSION,
     doc="Only the borrower, loan officers and the committee call the methods of a loan. Anybody can still "
     "repay a fixed amount, and learns neither the borrower nor the balance. A loan that the daily run "
-    "cannot process is deferred, and the others go on.",
-    tables=(*VERSION_2.tables, deferrals.LOAN.table),
-    events=(*VERSION_2.events, events.PaidByOutsider.TYPE),
-    errors=(*VERSION_2.errors, *PrivacyError.types()),
+    "cannot process is deferred, and the others go on. After an outage, penalties and collection wait, "
+    "and the board can waive the penalties of those days.",
+    tables=(
+        *VERSION_2.tables,
+        deferrals.LOAN.table,
+        outages.LAST_RUNS,
+        outages.OUTAGES,
+        outages.HELD_PENALTIES,
+    ),
+    methods=(*VERSION_2.methods, outage_waiver.waive_outage),
+    queries=(*VERSION_2.queries, outage_waiver.query_outages),
+    events=(*VERSION_2.events, *event_types(events.PaidByOutsider, events.OutageEnded, events.OutageWaived)),
+    errors=(*VERSION_2.errors, *PrivacyError.types(), *OutageError.types()),
 )

@@ -16,6 +16,7 @@ from protocol.contracts.lending.book import NOTICE_DAYS, Book
 from protocol.contracts.lending.collection import charge_off, enforce, enforce_all
 from protocol.contracts.lending.events import Classed, FellDue, Noticed, PutOff
 from protocol.contracts.lending.expired_offers import has_offers, lapse, list_lapsed
+from protocol.contracts.lending.outages import LAST_RUNS, note_run
 from protocol.contracts.lending.posting import load_book, read_total, save_book, settle_floor, settle_total
 from protocol.contracts.lending.product_records import get_product
 from protocol.contracts.lending.records import (
@@ -54,6 +55,8 @@ def run_day(ctx: Context, product: ProductId) -> bool:
     view, today = ctx.view, ctx.environment.day
     terms = get_product(view, product)
     settle_total(ctx, product, terms)
+    if get_version(ctx) >= DEFERRING_VERSION:
+        note_run(ctx, product)
     found: list[tuple[Callable[[Context, int], None], int]] = []
     found += [(lapse, loan) for loan in list_lapsed(view, product, today, RUN_LOANS_MAX + 1)]
     for _, day, loan in STATES.scan_index(view, BY_DAY, product):
@@ -87,6 +90,8 @@ def start_daily_job(ctx: Context, number: int) -> None:
     midnight = compute_midnight(ctx.environment.day + 1, ctx.environment.utc_offset_seconds)
     job = sched.schedule(ctx, _make_daily(number), (), midnight + 120, (Unit.DAYS, 1), catches_up=False)
     TOTALS.put(ctx.view, TOTALS.key(number), replace(total, job=job))
+    if get_version(ctx) >= DEFERRING_VERSION:
+        note_run(ctx, number)
 
 
 def _stop_if_idle(ctx: Context, number: int) -> None:
@@ -95,6 +100,8 @@ def _stop_if_idle(ctx: Context, number: int) -> None:
     if total.job and not (total.loans or total.floor_allowance or has_offers(ctx.view, number)):
         sched.unschedule(ctx, total.job)
         TOTALS.put(ctx.view, TOTALS.key(number), replace(total, job=0))
+        if get_version(ctx) >= DEFERRING_VERSION:
+            LAST_RUNS.delete(ctx.view, LAST_RUNS.key(number))
 
 
 def _look_at(ctx: Context, number: int, product: int) -> None:
@@ -130,6 +137,8 @@ def _follow(ctx: Context, number: int) -> None:
         return
     check_arrived(ctx.view, loan.member)  # the savings that it would take may stand for a loan yet to come
     book, _ = load_book(ctx, number, loan)
+    if book.is_collection_waiting():
+        return
     late, product = book.days_late(), book.product
     if late >= product.charge_off_days:
         if product.enforce_days:
@@ -145,6 +154,8 @@ def _emit_changes(ctx: Context, number: int, book: Book, before: State) -> None:
     if state.due_n > before.due_n:
         ctx.emit(FellDue(number, member, amount=book.count_due()))
     notice = len([day for day in NOTICE_DAYS if day <= late])
+    if book.is_collection_waiting():
+        notice = min(notice, state.notices)
     if notice > state.notices:
         ctx.emit(Noticed(number, member, notice, days_late=late))
     state.notices = notice

@@ -74,3 +74,16 @@ class PrivacyError(ContractError):
          "Check the loan's number. To pay on another member's loan, repay a fixed amount."),
         ("只有借款人、信贷员或贷款审批小组才能办理。", "请检查贷款编号。替别的社员还款，请按固定金额归还。"))
     # fmt: on
+
+
+class OutageError(ContractError):
+    """Why the penalties of an outage cannot be waived (version 3)."""
+
+    # fmt: off
+    NO_OUTAGE = (3140, Retry.CHANGE,
+        ("There is no outage whose penalties can still be waived.",
+         "none lies within these days, it has been waived already, or its waiting days have ended.",
+         "See coop loan outage. A loan officer can still waive penalties loan by loan."),
+        ("没有还能免除罚息的停机期间。", "这些日期之内没有停机期间，或者已经免除，或者暂缓期已经结束。",
+         "请查看 coop loan outage。信贷员仍可逐笔减免罚息。"))
+    # fmt: on

@@ -181,3 +181,21 @@ class PaidByOutsider(EventRecord):
 
     loan: LoanId
     amount: Amount
+
+
+@event(ID, 21, zh="{product}的每日处理已恢复；{first_day}至{last_day}暂缓罚息和催收")
+class OutageEnded(EventRecord):
+    """The daily run of a product has resumed; penalties and collection wait in these days."""
+
+    product: ProductId
+    first_day: Uint32
+    last_day: Uint32
+
+
+@event(ID, 22, zh="已免除{product}在{first_day}至{last_day}的罚息")
+class OutageWaived(EventRecord):
+    """The loans of a product owe no penalties for these days."""
+
+    product: ProductId
+    first_day: Uint32
+    last_day: Uint32

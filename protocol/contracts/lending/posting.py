@@ -27,9 +27,12 @@ from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.ledger.legs import leg
 from protocol.contracts.lending.book import Book
 from protocol.contracts.lending.book_2 import Book2
+from protocol.contracts.lending.book_3 import Book3
 from protocol.contracts.lending.notify import count_term, report_change
+from protocol.contracts.lending.outages import get_held_penalties, list_outages, put_held_penalties
 from protocol.contracts.lending.product_records import Product, get_product, ledger_key, list_bands
 from protocol.contracts.lending.records import (
+    DEFERRING_VERSION,
     EVENTS,
     FRESH_DAYS,
     ID,
@@ -116,7 +119,10 @@ def open_book(
         book = Book(product, loan, state, load)
     else:
         sequel = get_sequel(view, number, state)
-        book = Book2(product, loan, state, load, sequel.has_old_rows, sequel.diverted, sequel.taken_from)
+        rules = Book3 if version >= DEFERRING_VERSION else Book2
+        book = rules(product, loan, state, load, sequel.has_old_rows, sequel.diverted, sequel.taken_from)
+    if isinstance(book, Book3):
+        book.observe(list_outages(view, loan.product, state.as_of, day), get_held_penalties(view, number))
     book.settle(day)
     return book
 
@@ -130,6 +136,7 @@ def begin_book(
     else:
         book = Book2(product, loan, state, rows.__getitem__)
         SEQUELS.put(ctx.view, SEQUELS.key(number), Sequel())
+        put_held_penalties(ctx.view, number, 0)
     book.begin()
     return book
 
@@ -164,6 +171,8 @@ def save_state(
         close_loan(ctx, number, book)
     if isinstance(book, Book2):
         put_diverted(ctx.view, number, before, book.diverted)
+    if isinstance(book, Book3):
+        put_held_penalties(ctx.view, number, 0 if book.is_settled() else book.held_penalties)
     # Version 1 frees no security when the last thing paid was interest or a penalty.
     report_change(ctx, number, book, before, has_ended and isinstance(book, Book2))
 

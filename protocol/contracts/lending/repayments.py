@@ -11,10 +11,12 @@ from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.lending.applications import get_own
 from protocol.contracts.lending.book import Book
 from protocol.contracts.lending.book_2 import Book2
+from protocol.contracts.lending.book_3 import Book3
 from protocol.contracts.lending.daily_job import start_daily_job
 from protocol.contracts.lending.errors import LendingError
 from protocol.contracts.lending.events import Backdated, Forgave, GaveBack, PaidByOutsider, Repaid, Reversed
 from protocol.contracts.lending.notify import report_change
+from protocol.contracts.lending.outages import list_outages
 from protocol.contracts.lending.posting import (
     add_event,
     count_loan,
@@ -29,6 +31,7 @@ from protocol.contracts.lending.product_records import Product, get_terms, ledge
 from protocol.contracts.lending.records import (
     BACKDATE_DAYS_MAX,
     BY_OFFICER,
+    DEFERRING_VERSION,
     EVENTS,
     ID,
     REPLAY_EVENTS_MAX,
@@ -292,7 +295,10 @@ def _replay(ctx: Context, number: int, product: Product, loan: Loan, stored: Sta
         _replay_events(book, [(n, entry) for day, n, entry in by_day if (day, n) <= old_until], sequel.day)
         events = [(n, entry) for day, n, entry in by_day if (day, n) > old_until]
         # Nothing is diverted when rows are made or version 1 hands over; the events bring it back.
-        book = Book2(product, loan, state, book.row, sequel.has_old_rows, taken_from=sequel.taken_from)
+        rules = Book3 if get_version(ctx) >= DEFERRING_VERSION else Book2
+        book = rules(product, loan, state, book.row, sequel.has_old_rows, taken_from=sequel.taken_from)
+    if isinstance(book, Book3):
+        book.observe(list_outages(view, loan.product, state.as_of, ctx.environment.day))
     _replay_events(book, events, ctx.environment.day)
     state.events, state.sealed, state.notices = stored.events, stored.sealed, stored.notices
     return book

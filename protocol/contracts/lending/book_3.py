@@ -1,0 +1,55 @@
+"""The state machine of one loan in version 3: as `book_2.py`, but penalties wait during an outage.
+
+A penalty for a day that an outage covers (`outages.py`) is held back, so nobody owes or pays it yet. When the
+period ends, it is charged or, if the board has waived it, dropped. A loan that is paid off before then never
+owes it. Interest, arrears and provisions go on as usual.
+"""
+
+from collections.abc import Sequence
+
+from protocol.contracts.lending.book_2 import Book2
+from protocol.contracts.lending.outages import Outage
+
+
+class Book3(Book2):
+    """A loan as it stands on a day. `observe` must be called before it is settled."""
+
+    __slots__ = ("_outages", "held_penalties")
+
+    def observe(self, outages: Sequence[Outage], held_penalties: int = 0) -> None:
+        """Learn of the outages from the day of the state on, and of the penalties held back so far."""
+        self._outages, self.held_penalties = outages, held_penalties
+
+    def is_collection_waiting(self) -> bool:
+        """Return whether an outage covers the day of the state."""
+        return any(outage.covers(self.state.as_of) for outage in self._outages)
+
+    def _find_next(self) -> int:
+        """Stop also where a period begins or ends, so the daily run comes back to a late loan at its end."""
+        state, found = self.state, super()._find_next()
+        if state.unpaid_n == state.due_n and not self.held_penalties:
+            return found
+        edges = [day for outage in self._outages for day in (outage.first_day, outage.last_day + 1)]
+        return min([found, *[day for day in edges if day > state.as_of]])
+
+    def _add_penalty(self, exact: int, for_day: int) -> None:
+        if any(outage.covers(for_day) for outage in self._outages):
+            self.held_penalties += exact
+        else:
+            super()._add_penalty(exact, for_day)
+
+    def _happen(self, day: int) -> None:
+        super()._happen(day)
+        for outage in self._outages:
+            if outage.last_day + 1 == day and self.held_penalties:
+                held, self.held_penalties = self.held_penalties, 0
+                if not outage.is_waived and not self.is_settled():
+                    self._charge_held(held)
+
+    def _charge_held(self, exact: int) -> None:
+        state = self.state
+        state.penalty_exact += exact
+        self._charge()
+        if state.advance:  # it would have paid the penalty first, had that been owed when it came
+            amount, state.advance = state.advance, 0
+            self.pay(amount)

@@ -431,7 +431,11 @@ _TX: Final = (
         Retry.LATER,
         _("Your free quota is used up, and no fee covers the rest."),
         _("{detail}."),
-        _("Wait until it refills, or offer a fee."),
+        _(
+            "Wait: it refills continuously, in full within five days. Officers and cashiers get more with "
+            "version 3 of auth (coop upgrades), and the board can raise the parameter quota_gas_per_day for "
+            "everybody. Where the co-op sells gas, you can pay a fee."
+        ),
     ),
     Entry(
         1111,

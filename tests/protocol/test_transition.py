@@ -270,7 +270,7 @@ def test_bucket_refills_without_loss(world: World) -> None:
     def left(seconds: int) -> int:
         found = auth.ACCOUNT.peek(View(world.state), key)
         assert found is not None
-        return auth.available_gas(View(world.state), found, world.time_ms // 1_000 + seconds)
+        return auth.available_gas(View(world.state), ALICE.address, found, world.time_ms // 1_000 + seconds)
 
     assert left(0) == auth.QUOTA_CAPACITY - QUOTA_GAS_PER_DAY
     assert left(43_200) == auth.QUOTA_CAPACITY - QUOTA_GAS_PER_DAY // 2

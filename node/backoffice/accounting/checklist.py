@@ -57,7 +57,7 @@ def _check_statements(books: Books, asset: int, year: int) -> Iterator[Missing]:
             "Bank accounts without an attested statement dated on or after the last day of the year: {n}",
             n=len(old),
         )
-        yield Missing("statements", what, "coop call assets attest")
+        yield Missing("statements", what, "coop cash attest")
     for key, row in CUSTODIANS.scan(books.view, asset):
         yield from _compare_statement(books, asset, CUSTODIANS.parts(key)[1], row)
 
@@ -71,7 +71,7 @@ def _compare_statement(books: Books, asset: int, keeper: Address, row: Custodian
             "statement that covers the book balance",
             who=who,
         )
-        yield Missing("short", what, "coop call assets confirm_attestation")
+        yield Missing("short", what, "coop cash confirm-attestation")
     day = books.day_of(row.as_of)
     if not row.as_of or (books.store.base() and day <= books.first_day):
         return

@@ -15,6 +15,7 @@ from protocol.contracts import auth, policies, sched
 from protocol.contracts.audit import records as audit
 from protocol.contracts.job_recovery import list_quarantined
 from protocol.contracts.lending.decisions import is_for_members
+from protocol.contracts.lending.outage_waiver import list_open_outages
 from protocol.contracts.lending.product_records import get_product
 from protocol.contracts.lending.records import APPROVALS, Loan, get_loan
 from protocol.contracts.members.records import BOARD, OFFICES, find_by_account, get_member
@@ -188,6 +189,17 @@ def _list_offices(at: StateAtTime) -> Iterator[SharedReminder]:
             yield SharedReminder(matter, at.list_holders(BOARD) | {Address(holder)})
 
 
+def _list_outages(at: StateAtTime) -> Iterator[SharedReminder]:
+    """Tell the board, once a day, by when it can waive the penalties of an outage."""
+    ends = [one.record.last_day for one in list_open_outages(at.view, at.today) if not one.record.is_waived]
+    if ends:
+        text = _(
+            "Decide by {day} whether to waive the loan penalties of the outage",
+            day=at.format_day_of(at.begin_of(min(ends))),
+        )
+        yield _make_work(at, "outage", min(ends), text, "coop loan waive-outage", at.list_holders(BOARD))
+
+
 def _list_paid(at: StateAtTime) -> Iterator[SharedReminder]:
     for __, declaration in surplus.DECLARATIONS.scan(at.view):
         plan = surplus.get_plan(at.view, declaration.plan)
@@ -224,6 +236,7 @@ _SOURCES: Final = (
     _list_pending,
     _list_findings,
     _list_offices,
+    _list_outages,
     _list_paid,
     _list_jobs,
 )

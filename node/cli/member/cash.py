@@ -92,6 +92,108 @@ def confirm(hold: int, /, *, dry_run: bool = False) -> None:
     act_and_show([("assets.confirm_cash", [str(hold)])], dry_run=dry_run)
 
 
+@cash_app.command(name="till")
+def show_till(*, currency: str = "") -> None:
+    """Show your till as a cashier: its balance, and what is left of your limits and your free quota.
+
+    Args:
+        currency: Currency symbol. Default: the co-op's currency.
+    """
+    actor = open_actor()
+    asset = actor.words.find_asset(currency)
+    work = actor.client.call("desk_getWork", officer=actor.account, asset=asset.number)
+    if work["till"] is None:
+        raise Failure(
+            _("You have no till."),
+            _("you are not a cashier for {symbol}.", symbol=asset.symbol),
+            _("ask the board to appoint you: coop officers appoint-cashier"),
+            "auth.role",
+            Exit.REFUSED,
+        )
+    till, left = work["till"], work["headroom"]
+
+    def money(amount: str) -> str:
+        return actor.words.format_amount(int(amount), asset.number)
+
+    lines = [
+        tr(
+            "Your till holds {held}, and has room for {room} more (limit {limit}).",
+            held=money(till["float"]),
+            room=money(left["inTill"]),
+            limit=money(till["floatLimit"]),
+        ),
+        tr(
+            "You can take {left} more today (limit {limit}).",
+            left=money(left["today"]),
+            limit=money(till["dailyLimit"]),
+        ),
+        tr(
+            "Your free quota of {gas:,} gas covers about {deposits:,} deposits, and refills continuously.",
+            gas=left["freeGas"],
+            deposits=left["deposits"],
+        ),
+    ]
+    session.terminal.show({**till, "headroom": left}, "\n".join(lines))
+
+
+@cash_app.command
+def bank(cashier: str, amount: str, ref: str, /, *, currency: str = "", dry_run: bool = False) -> None:
+    """Confirm cash that a cashier has brought to the bank, as the custodian.
+
+    Args:
+        cashier: Contact or address.
+        amount: As in 100 or 100.50.
+        ref: Number of the bank slip; each number can be used only once.
+        currency: Currency symbol. Default: the co-op's currency.
+        dry_run: Show what would happen, without signing or sending anything.
+    """
+    act_and_show([("assets.settle", [cashier, currency, amount, ref])], dry_run=dry_run)
+
+
+@cash_app.command
+def draw(custodian: str, amount: str, ref: str, /, *, currency: str = "", dry_run: bool = False) -> None:
+    """Confirm cash that you have drawn from the bank for your till, as a cashier.
+
+    Args:
+        custodian: Contact or address.
+        amount: As in 100 or 100.50.
+        ref: Number of the bank slip; each number can be used only once.
+        currency: Currency symbol. Default: the co-op's currency.
+        dry_run: Show what would happen, without signing or sending anything.
+    """
+    act_and_show([("assets.draw", [custodian, currency, amount, ref])], dry_run=dry_run)
+
+
+@cash_app.command
+def attest(amount: str, statement: str, as_of: str, /, *, currency: str = "", dry_run: bool = False) -> None:
+    """Attest the balance of a bank statement, as the custodian.
+
+    Args:
+        amount: As in 100 or 100.50.
+        statement: Hash of the bank statement: @FILE or 0x-hex.
+        as_of: Time of the balance, such as 2030-01-31T23:59.
+        currency: Currency symbol. Default: the co-op's currency.
+        dry_run: Show what would happen, without signing or sending anything.
+    """
+    act_and_show([("assets.attest", [currency, amount, statement, as_of])], dry_run=dry_run)
+
+
+@cash_app.command(name="confirm-attestation")
+def confirm_attestation(
+    custodian: str, statement: str, /, *, currency: str = "", dry_run: bool = False
+) -> None:
+    """Confirm a custodian's latest attestation against the bank statement, as an auditor.
+
+    Args:
+        custodian: Contact or address.
+        statement: Hash of the bank statement: @FILE or 0x-hex.
+        currency: Currency symbol. Default: the co-op's currency.
+        dry_run: Show what would happen, without signing or sending anything.
+    """
+    texts = [open_actor().account, custodian, currency, statement]
+    act_and_show([("assets.confirm_attestation", texts)], dry_run=dry_run)
+
+
 @escrow_app.command(name="open")
 def open_escrow(
     payee: str,

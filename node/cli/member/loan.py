@@ -29,7 +29,7 @@ from node.common.parsing import parse_amount, parse_date, read_number
 from protocol.codec import Value
 from protocol.contracts.grants import Cap
 from protocol.contracts.lending import repayments
-from protocol.contracts.lending.records import ID, LOAN, PRODUCT, LoanStatus
+from protocol.contracts.lending.records import DEFERRING_VERSION, ID, LOAN, PRODUCT, LoanStatus
 from protocol.contracts.periods import Unit
 from protocol.money import compute_midnight
 from protocol.params import AMOUNT_MAX
@@ -426,6 +426,61 @@ def backdate(loan: int, payment: int, date: str, /, *, dry_run: bool = False) ->
     numbers = read_number(loan, LOAN.low, LOAN.high, "LOAN"), read_number(payment, 1, U32.high, "PAYMENT")
     call = repayments.backdate.instruction(*numbers, day)
     show_receipt(act(actor, (call,), dry_run=dry_run, said=said), actor.words)
+
+
+@loan_app.command(name="outage")
+def show_outages() -> None:
+    """Show whether penalties and collection are waiting after an outage, and until when."""
+    rows = _fetch_outages(session.client())
+    held = _(
+        "Product {product}: penalties from {first} to {last} are held back, and are then charged unless the "
+        "board waives them."
+    )
+    waived = _("Product {product}: penalties from {first} to {last} are waived.")
+    lines = [
+        tr(
+            waived if row["isWaived"] else held,
+            product=row["product"],
+            first=format_day(row["firstDay"]),
+            last=format_day(row["lastDay"]),
+        )
+        for row in rows
+    ]
+    session.terminal.show(
+        rows, "\n".join(lines) or tr("No penalties or collection are waiting after an outage.")
+    )
+
+
+@loan_app.command(name="waive-outage")
+def waive_outage(*, dry_run: bool = False) -> None:
+    """Waive the penalties of all loans for an outage and its waiting days, by a resolution of the board.
+
+    Args:
+        dry_run: Show what would happen, without signing or sending anything.
+    """
+    rows = [row for row in _fetch_outages(session.client()) if not row["isWaived"]]
+    if not rows:
+        raise Failure(
+            NOTHING_SIGNED,
+            _("no penalties are held back. That begins when the daily run resumes, and ends a week later."),
+            _("waive the charges caused by the delay: coop loan waive"),
+            "cli.nothing",
+            Exit.USAGE,
+        )
+    days = min([row["firstDay"] for row in rows]), max([row["lastDay"] for row in rows])
+    act_and_show([("lending.waive_outage", [str(day) for day in days])], dry_run=dry_run)
+
+
+def _fetch_outages(client: RpcClient) -> list[dict[str, Any]]:
+    if dict(session.fetch_versions()).get(ID, 1) < DEFERRING_VERSION:
+        raise Failure(
+            _("This co-op keeps no record of outages."),
+            _("that requires version 3 of lending, which it has not adopted."),
+            _("waive the charges caused by the delay: coop loan waive"),
+            "cli.usage",
+            Exit.USAGE,
+        )
+    return list(client.call("lending_outages")["value"])
 
 
 @loan_app.command(name="repay-charged-off")

@@ -16,9 +16,10 @@ from node.daemon.consensus.consensus_keys import OwnKeys
 from node.store.executor import Executor
 from protocol.builtins import REGISTRY
 from protocol.contracts.registry.epochs import query_pending
-from protocol.contracts.registry.records import ContractVersion, ContractVersions, Upgrade
+from protocol.contracts.registry.records import Upgrade
 from protocol.contracts.registry.upgrades import query_upgrades, query_versions
 from protocol.contracts.restrictions import CONTROLS_ID
+from protocol.contracts.versions import ContractVersion, ContractVersions
 from protocol.params import UPGRADE_RETRIES_MAX
 from protocol.types import PublicKey
 from protocol.vm.contract import RETIRED

@@ -20,12 +20,13 @@ from node.gateway.service import Call
 from node.wallet.activation import DESK
 from protocol.chain.transaction import decode_signed
 from protocol.contracts import auth, recovery
+from protocol.contracts.assets.cash import compute_float
 from protocol.contracts.assets.queries import query_cashier
-from protocol.contracts.assets.records import AUDITOR, CASHIERS
+from protocol.contracts.assets.records import AUDITOR, CASHIERS, get_cashier
 from protocol.contracts.assets.records import ID as ASSETS_ID
 from protocol.contracts.controls.officers import Officers
-from protocol.contracts.ledger.accounts import HOLD_DUE, HOLDS, AccountName
-from protocol.contracts.ledger.chart import PostingCode
+from protocol.contracts.ledger.accounts import HOLD_DUE, HOLDS, AccountName, account_key
+from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.ledger.holds import get_hold
 from protocol.contracts.lending.product_records import get_product
 from protocol.contracts.lending.records import APPROVALS, get_loan
@@ -45,6 +46,8 @@ from protocol.vm.view import StateReader, View
 
 TASKS_MAX: Final = 50
 """Items of one list in an answer."""
+DEPOSIT_GAS: Final = 3_000
+"""What a cash deposit uses, rounded up."""
 AUDITED_TXS_MAX: Final = 50
 """Newest transactions of an account in which an audit looks who stood beside it."""
 
@@ -179,6 +182,18 @@ class Recovery(Person):
     ready_at: int
 
 
+class Headroom(Form):
+    """How much more cash a cashier can take in today, and before banking; and their free gas.
+
+    `deposits` estimates how many deposits that gas covers, not counting what refills meanwhile.
+    """
+
+    today: str
+    in_till: str
+    free_gas: int
+    deposits: int
+
+
 class Work(Form):
     """What waits for an officer; `till` is as `assets_cashier` tells it."""
 
@@ -189,6 +204,7 @@ class Work(Form):
     loans: list[Application]
     payments: list[Payment]
     recoveries: list[Recovery]
+    headroom: Headroom | None = None
 
 
 async def get_work(call: Call, params: WorkParams) -> Work:
@@ -203,6 +219,7 @@ async def get_work(call: Call, params: WorkParams) -> Work:
             work.till = record_json(
                 read_query(call, state, query_cashier.question(officer, asset)), call.facts.hrp
             )
+            work.headroom = _compute_headroom(call, view, officer, asset)
             mine = [
                 one
                 for one in _list_cash(call, view, asset)
@@ -217,6 +234,17 @@ async def get_work(call: Call, params: WorkParams) -> Work:
             work.loans = list(islice(_list_applications(call, view, officer, asset), TASKS_MAX))
             work.payments = list(islice(_list_payments(call, state, officer, asset), TASKS_MAX))
     return work
+
+
+def _compute_headroom(call: Call, view: View, cashier: Address, asset: int) -> Headroom:
+    limits, now = get_cashier(view, cashier, asset), call.now()
+    taken = limits.cashed_in if limits.day == compute_day(now, call.facts.genesis.utc_offset_seconds) else 0
+    held = compute_float(view, account_key(cashier, Chart.CASH, asset))
+    account = auth.ACCOUNT.peek(view, auth.ACCOUNT.key(cashier))
+    assert account is not None, "a cashier has an account"
+    gas = auth.available_gas(view, cashier, account, now)
+    today, in_till = max(0, limits.daily_limit - taken), max(0, limits.float_limit - held)
+    return Headroom(str(today), str(in_till), gas, gas // DEPOSIT_GAS)
 
 
 async def get_person(call: Call, params: MemberNumberParams) -> Registered:

@@ -10,7 +10,6 @@ from protocol.contracts.assets.records import (
     CASHIERS,
     ID,
     Asset,
-    Cashier,
     CashRef,
     UsedRef,
     get_asset,
@@ -26,6 +25,7 @@ from protocol.contracts.ledger.accounts import (
 )
 from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.ledger.legs import leg
+from protocol.contracts.tills import Cashier
 from protocol.errors import Code
 from protocol.params import CASH_CONFIRM_SECONDS, PAUSE_EXIT_SECONDS_MAX
 from protocol.types import Address

@@ -23,12 +23,16 @@ class AssetsError(ContractError):
         ("这个单据号已经入账，不会重复记。", "如为另一笔款项，请使用新的单据号。"))
     FLOAT_LIMIT = (1605, Retry.LATER,
         ("The cashier would hold more cash than allowed.",
-         "Take cash to the custodian first, or use a smaller amount."),
-        ("出纳持有的现金将超过限额。", "请先把现金送存银行，或减少金额。"))
+         "the till has room for {limit} more, and this is {actual}.",
+         "Take cash to the custodian first, or use a smaller amount. Your limits: coop cash till"),
+        ("出纳持有的现金将超过限额。", "现金箱还能再放 {limit}，本次为 {actual}。",
+         "请先把现金送存银行，或减少金额。查看限额：coop cash till"))
     DAILY_LIMIT = (1606, Retry.LATER,
         ("The cashier would exceed the daily cash limit.",
-         "Use a smaller amount, or continue tomorrow or with another cashier."),
-        ("出纳今日收付将超过限额。", "请减少金额、明日继续或换一名出纳。"))
+         "you can take {limit} more today, and this is {actual}.",
+         "Use a smaller amount, or continue tomorrow or with another cashier. Your limits: coop cash till"),
+        ("出纳今日收付将超过限额。", "今天还能再收 {limit}，本次为 {actual}。",
+         "请减少金额、明日继续或换一名出纳。查看限额：coop cash till"))
     ASSET_PAUSED = (1607, Retry.LATER,
         ("The asset is paused.", "Wait until the co-operative resumes it."),
         ("这个币种已暂停。", "请等待合作社恢复。"))

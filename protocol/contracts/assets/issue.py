@@ -11,11 +11,7 @@ from protocol.contracts.assets.records import (
     ID,
     Asset,
     AssetStatus,
-    Cashier,
-    DailyLimit,
     Decimals,
-    FloatLimit,
-    FourEyesLimit,
     KindOfAsset,
     Name,
     SupplyCap,
@@ -26,6 +22,7 @@ from protocol.contracts.assets.records import (
 )
 from protocol.contracts.ledger.accounts import account_key, open_account
 from protocol.contracts.ledger.chart import Chart
+from protocol.contracts.tills import Cashier, DailyLimit, FloatLimit, FourEyesLimit
 from protocol.types import Address
 from protocol.vm.context import Context, fail
 from protocol.vm.contract import GOV

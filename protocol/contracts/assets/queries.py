@@ -12,7 +12,6 @@ from protocol.contracts.assets.records import (
     FROZEN,
     ID,
     Asset,
-    Cashier,
     Custodian,
     Escrow,
     Freeze,
@@ -28,6 +27,7 @@ from protocol.contracts.ledger.accounts import (
     get_account,
 )
 from protocol.contracts.ledger.chart import Chart
+from protocol.contracts.tills import Cashier
 from protocol.params import UINT32_MAX
 from protocol.types import Address
 from protocol.vm.context import QueryContext

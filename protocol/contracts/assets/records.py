@@ -3,9 +3,11 @@
 from typing import Annotated, Final, TypeAlias
 
 from protocol.contracts.assets.errors import AssetsError
+from protocol.contracts.tills import ASSETS_ID, Cashier
+from protocol.contracts.tills import CASHIERS as CASHIERS
 from protocol.errors import Code
 from protocol.params import ASSET_DECIMALS_MAX, MEMO_BYTES_MAX, SYMBOL_CHARS_MAX
-from protocol.types import Address, ContractId
+from protocol.types import Address
 from protocol.vm.context import fail
 from protocol.vm.keys import data_key, uint_key
 from protocol.vm.kinds import Choice, Data, Integer, Text
@@ -14,7 +16,7 @@ from protocol.vm.tables import Index, Table
 from protocol.vm.values import Amount, Hash, Time, Uint8, Uint32
 from protocol.vm.view import View
 
-ID: Final = ContractId(16)
+ID: Final = ASSETS_ID
 
 
 AUDITOR: Final = "auditor"
@@ -50,9 +52,6 @@ Decimals: TypeAlias = Annotated[int, Integer("decimals", 0, ASSET_DECIMALS_MAX)]
 KindOfAsset: TypeAlias = Annotated[int, Integer("asset kind", AssetKind.POINT, AssetKind.BRIDGED), AssetKind]
 Memo: TypeAlias = Annotated[bytes, Data("memo", 0, MEMO_BYTES_MAX)]
 CashRef: TypeAlias = Annotated[bytes, Data("cash ref", 1, 16)]
-FloatLimit: TypeAlias = Annotated[Amount, "most cash a cashier may hold; 0: no cashier any more"]
-DailyLimit: TypeAlias = Annotated[Amount, "most cash in on one calendar day"]
-FourEyesLimit: TypeAlias = Annotated[Amount, "above it a second cashier confirms"]
 Tolerance: TypeAlias = Annotated[Amount, "by which an attestation may be below the books"]
 SupplyCap: TypeAlias = Annotated[Amount, "most that may be issued"]
 
@@ -67,16 +66,6 @@ class Asset(Record):
     cap: SupplyCap
     status: Annotated[Uint8, AssetStatus] = AssetStatus.ACTIVE
     issued: Amount = 0
-
-
-class Cashier(Record):
-    """Who may take and give cash."""
-
-    float_limit: FloatLimit
-    daily_limit: DailyLimit
-    four_eyes_limit: FourEyesLimit
-    day: Uint32 = 0
-    cashed_in: Annotated[Amount, "on that day"] = 0
 
 
 class UsedRef(Record):
@@ -125,7 +114,6 @@ BY_SYMBOL: Final = Index(
     2, "by_symbol", (data_key("symbol", SYMBOL_CHARS_MAX),), lambda _, asset: (pad_symbol(asset.symbol),)
 )
 ASSETS: Final = Table(ID, 1, "asset", (uint_key("asset", 32),), Asset, (BY_SYMBOL,))
-CASHIERS: Final = Table(ID, 3, "cashier", (data_key("cashier", 20), uint_key("asset", 32)), Cashier)
 CASH_REFS: Final = Table(ID, 4, "cash_ref", (data_key("cashier", 20), data_key("ref", 16)), UsedRef)
 COUNTER: Final = Table(ID, 5, "counter", (), Counter)
 CUSTODIANS: Final = Table(ID, 6, "custodian", (uint_key("asset", 32), data_key("custodian", 20)), Custodian)

@@ -28,7 +28,7 @@ class OutageAnswer(Record):
 
 @method(
     ID,
-    21,
+    22,
     *DECIDERS,
     gas=200,
     pause_seconds_max=0,
@@ -43,7 +43,7 @@ def waive_outage(ctx: Context, first_day: Day, last_day: Day) -> Uint16:
     """
     found = [
         one
-        for one in _list_open(ctx.view, ctx.environment.day)
+        for one in list_open_outages(ctx.view, ctx.environment.day)
         if first_day <= one.record.first_day and one.record.last_day <= last_day and not one.record.is_waived
     ]
     if not found:
@@ -58,9 +58,10 @@ def waive_outage(ctx: Context, first_day: Day, last_day: Day) -> Uint16:
 @query(ID)
 def query_outages(ctx: QueryContext) -> Page[OutageAnswer]:
     """List the outages whose waiting days have not ended, by product."""
-    return tuple(_list_open(ctx.view, ctx.day)[:QUERY_ITEMS_MAX])
+    return tuple(list_open_outages(ctx.view, ctx.day)[:QUERY_ITEMS_MAX])
 
 
-def _list_open(view: View, today: int) -> list[OutageAnswer]:
+def list_open_outages(view: View, today: int) -> list[OutageAnswer]:
+    """List the recorded outages of all products whose waiting days have not ended."""
     products = [LAST_RUNS.parts(key)[0] for key, _ in LAST_RUNS.scan(view)]
     return [OutageAnswer(number, one) for number in products for one in list_recorded(view, number, today)]

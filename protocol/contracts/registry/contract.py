@@ -25,8 +25,8 @@ from protocol.contracts.registry.records import (
     RUNNING,
     TAKEN_OVER,
     UPGRADES,
-    VERSIONS,
 )
+from protocol.contracts.versions import VERSIONS
 from protocol.vm.contract import Contract
 from protocol.vm.events import event_types
 

@@ -3,13 +3,13 @@
 from typing import Annotated, Final, TypeAlias
 
 from protocol.chain.validators import OPERATOR_BYTES_MAX, EngineKind
-from protocol.params import PACKAGE_BYTES_MAX, UPGRADE_RETRIES_MAX, UPGRADES_MAX, VALIDATORS_MAX
+from protocol.params import PACKAGE_BYTES_MAX, UPGRADE_RETRIES_MAX, VALIDATORS_MAX
 from protocol.types import ContractId, Hash32, PublicKey
-from protocol.vm.contract import GOV, Role, Versions
+from protocol.vm.contract import GOV, Role
 from protocol.vm.events import EventRecord, event
 from protocol.vm.keys import data_key, uint_key
 from protocol.vm.kinds import Choice, Integer, Text
-from protocol.vm.records import AtMost, Inline, Record, shape_of
+from protocol.vm.records import Inline, Record
 from protocol.vm.tables import Table
 from protocol.vm.values import BlockHeight, Time, Uint8, Uint16, Uint63
 
@@ -91,23 +91,6 @@ class Pause(Record):
     until: Annotated[Time, "when it ends, or ended"]
 
 
-class ContractVersion(Record):
-    """The version that a contract runs."""
-
-    contract: Uint16
-    version: Uint16
-
-
-ContractVersions: TypeAlias = Annotated[tuple[ContractVersion, ...], AtMost(UPGRADES_MAX)]
-
-
-class VersionsInForce(Record):
-    """Contracts that run another version than the chain began with, from the next block on."""
-
-    # Plain pairs, as `Registry.at` takes them for every block and admission.
-    versions: Annotated[Versions, shape_of(ContractVersions).kind, "ascending by contract"]
-
-
 class Upgrade(Record):
     """A version of a contract, and from when it may run."""
 
@@ -160,7 +143,6 @@ READY: Final = Table(ID, 1, "ready", (data_key("consensus_key", 33),), Ready)
 PENDING: Final = Table(ID, 2, "pending", (), PendingChange)
 NEXT: Final = Table(ID, 3, "next_validator", (data_key("consensus_key", 33),), NextValidator)
 PAUSES: Final = Table(ID, 4, "pause", (uint_key("contract", 16), uint_key("method", 16)), Pause)
-VERSIONS: Final = Table(ID, 7, "versions", (), VersionsInForce)
 UPGRADES: Final = Table(ID, 8, "upgrade", (uint_key("contract", 16),), PendingUpgrade)
 INSTALLED: Final = Table(
     ID,

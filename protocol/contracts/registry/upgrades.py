@@ -26,10 +26,7 @@ from protocol.contracts.registry.records import (
     MODULES_VERSION,
     RUNNING,
     UPGRADES,
-    VERSIONS,
     Adoption,
-    ContractVersion,
-    ContractVersions,
     Fingerprint,
     Installed,
     InstalledEvent,
@@ -39,9 +36,10 @@ from protocol.contracts.registry.records import (
     Upgrade,
     UpgradeCancelled,
     UpgradeDecided,
-    VersionsInForce,
 )
 from protocol.contracts.registry.values import check_height
+from protocol.contracts.versions import VERSIONS, ContractVersion, ContractVersions, VersionsInForce
+from protocol.contracts.versions import get_versions as get_versions
 from protocol.errors import Code, Reason
 from protocol.params import (
     MODULE_IDS,
@@ -55,7 +53,7 @@ from protocol.params import (
 )
 from protocol.types import Address, Hash32, PublicKey
 from protocol.vm.context import Context, QueryContext, fail
-from protocol.vm.contract import RETIRED, Contract, Owner, Registry, Versions
+from protocol.vm.contract import RETIRED, Contract, Owner, Registry
 from protocol.vm.declare import method, query
 from protocol.vm.records import AtMost, Inline, Record, replace
 from protocol.vm.values import BlockHeight, Uint16
@@ -193,12 +191,6 @@ def _of(key: bytes) -> int:
 
 
 # --- kernel
-
-
-def get_versions(view: View) -> Versions:
-    """Return the versions that the next block runs, besides the first ones of builtins."""
-    row = VERSIONS.peek(view, VERSIONS.prefix)
-    return () if row is None else row.versions
 
 
 def get_running(view: View, contract: int) -> Running:

@@ -482,7 +482,7 @@ def credit_some(
     return done
 
 
-@method(ID, 14, System("sched:savings"), gas=200, zh="补记{product}被推迟的利息，从{after}号账户之后开始")
+@method(ID, 15, System("sched:savings"), gas=200, zh="补记{product}被推迟的利息，从{after}号账户之后开始")
 def credit_deferred(
     ctx: Context, product: ProductId, after: Annotated[Uint32, "number of the last account that was tried"]
 ) -> Uint16:

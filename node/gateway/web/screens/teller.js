@@ -122,7 +122,7 @@ function applicant(one, { roles, rules, pepper }) {
   );
 }
 
-function cashIn({ float, fourEyesLimit }) {
+function cashIn({ float, floatLimit, dailyLimit, fourEyesLimit }, { today: leftToday, inTill, deposits }) {
   const take = async ({ member, amount, slip }) => {
     const found = await call('desk_findMember', { officer: me.address, member });
     await act([['assets.cash_in', { member: parseAddress(found.address), asset: me.asset, amount, ref: utf8(slip) }]], {
@@ -143,7 +143,13 @@ function cashIn({ float, fourEyesLimit }) {
       take,
     ),
     hint(t('fourEyes', { sum: price(fourEyesLimit) })),
-    facts([t('inBox'), sum(float)], [t('counter'), counter(me.address)]),
+    facts(
+      [t('inBox'), sum(float)],
+      [t('tillRoom', { sum: price(floatLimit) }), sum(inTill)],
+      [t('leftToday', { sum: price(dailyLimit) }), sum(leftToday)],
+      [t('depositsLeft'), deposits],
+      [t('counter'), counter(me.address)],
+    ),
   );
 }
 
@@ -208,7 +214,11 @@ export function view(work) {
   ];
   return [
     h('div.head', h('h1', t('way.desk')), hint(t('deskNote'))),
-    h('div.counter', work.till && cashIn(work.till), waiting.some(Boolean) ? waiting : card(null, hint(t('deskFree')))),
+    h(
+      'div.counter',
+      work.till && cashIn(work.till, work.headroom),
+      waiting.some(Boolean) ? waiting : card(null, hint(t('deskFree'))),
+    ),
     work.roles.some((role) => ['treasurer', 'registrar'].includes(role)) && hint(t('oldBooks')),
   ];
 }

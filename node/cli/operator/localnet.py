@@ -213,7 +213,9 @@ def advance(what: str, /, *, steps: int = 0) -> None:
         due = client.call("sched_due")["value"]
         return int(due[0]["due"]) if due else None
 
-    taken = advance_clocks(net, target_ms, find_due, steps)
+    products = [one["product"] for one in client.call("lending_products")["value"]]
+    has_loans = any(client.call("lending_total", product=one)["value"]["loans"] for one in products)
+    taken = advance_clocks(net, target_ms, find_due, steps, has_loans)
     header = client.call("chain_getHeader", block="latest")
     shown = format_time(int(header["time"]) // 1_000, offset)
     session.terminal.show(

@@ -22,7 +22,10 @@ from node.common.ipc.messages import Admin
 from node.common.ipc.request import send_request
 from node.devtools.localnet.cluster import READY_SECONDS, LocalNet, LocalNode
 from node.devtools.localnet.processes import is_alive, is_paused
+from protocol.contracts.lending.outages import MISSED_DAYS_MIN, WAITING_DAYS
+from protocol.money import SECONDS_PER_DAY
 
+DAY_MS: Final = SECONDS_PER_DAY * 1_000
 STEPS_MAX: Final = 400
 FOLLOWS_MS: Final = 1_000
 """So much later is due what a run leaves for another one."""
@@ -34,12 +37,16 @@ def compute_now_ms(net: LocalNet) -> int:
     return time.time_ns() // 1_000_000 + net.state.ahead_ms
 
 
-def advance(net: LocalNet, target_ms: int, find_due: Callable[[], int | None], steps: int = 0) -> int:
+def advance(
+    net: LocalNet, target_ms: int, find_due: Callable[[], int | None], steps: int = 0, has_loans: bool = False
+) -> int:
     """Move all clocks to a time; returns in how many steps.
 
     Args:
         steps: in so many at most; 0, or more than `STEPS_MAX`, is as many as there may be.
         find_due: asks for the time, Unix seconds, at which the next job is due; None when none waits.
+        has_loans: a long step is an outage to `lending`, so the last week is crossed in up to three further
+            steps that are short enough. By the end, the waiting days are then over.
 
     Raises:
         OperationError: localnet.not_running, localnet.stuck, ipc.unreachable.
@@ -59,7 +66,9 @@ def advance(net: LocalNet, target_ms: int, find_due: Callable[[], int | None], s
     while taken == 0 or now_ms < target_ms:
         due = find_due()
         due_ms = target_ms if due is None else due * 1_000
-        now_ms = min(target_ms, max(due_ms, now_ms + shortest_ms, compute_now_ms(net)))
+        end_ms = min(target_ms, max(due_ms, now_ms + shortest_ms, compute_now_ms(net)))
+        latest_ms = max(target_ms - WAITING_DAYS * DAY_MS, now_ms + MISSED_DAYS_MIN * DAY_MS)
+        now_ms = min(end_ms, latest_ms) if has_loans else end_ms
         _move(net, now_ms)
         _await_jobs(now_ms, find_due)
         while (due := find_due()) is not None and due * 1_000 <= compute_now_ms(net) + FOLLOWS_MS:

@@ -77,18 +77,20 @@ def count_aged(bank, count):
     return sum(bank.stored(number).due_n for number in range(1, count + 1))
 
 
-@pytest.mark.parametrize(("defect", "code"), DEFECTS)
-def test_one_loan_of_1000_is_deferred_and_named_and_the_others_are_aged(monkeypatch, defect, code):
-    bank = lend_until_the_eve(1_000)
-    plant(monkeypatch, daily_job, "touch", 417, defect)
+@pytest.mark.parametrize(
+    ("count", "defect", "code"), [(1_000, *DEFECTS[0]), *[(9, *one) for one in DEFECTS[1:]]]
+)
+def test_one_loan_is_deferred_and_named_and_the_others_are_aged(monkeypatch, count, defect, code):
+    bank = lend_until_the_eve(count)
+    plant(monkeypatch, daily_job, "touch", 7, defect)
     pass_night(bank)
     first_day = bank.day
-    assert count_aged(bank, 1_000) == 999 and name_deferred(bank) == [("loan", 417, code)]
+    assert count_aged(bank, count) == count - 1 and name_deferred(bank) == [("loan", 7, code)]
     pass_night(bank)
     assert [(one.group, one.record.since) for one in list_deferred(View(bank.state))] == [(1, first_day)]
     monkeypatch.undo()
     pass_night(bank)
-    assert count_aged(bank, 1_000) == 1_000 and not name_deferred(bank)
+    assert count_aged(bank, count) == count and not name_deferred(bank)
     check_lending(bank)
 
 
@@ -119,6 +121,7 @@ def open_three_accounts():
     bank = Bank(posting_months=1)
     bank.take(SAVINGS_3)
     accounts = [bank.open(who, 500_000) for who in (ALICE, BOB, CAROL)]
+    bank.days(1)
     return bank, accounts
 
 

@@ -3,11 +3,16 @@
 import pytest
 
 from protocol.contracts.members.records import MemberStatus
+from protocol.contracts.savings.contract import VERSION_3
 from protocol.contracts.savings.errors import SavingsError
+from protocol.contracts.savings.records import ProductKind
 from protocol.errors import Code, Rejected
+from tests.protocol.calls import as_vote, members, savings
+from tests.protocol.contracts.savings_world import Bank, product
 from tests.protocol.founded import DAY, DOC, HELD_BACK, c, staffed
+from tests.protocol.ledger_world import ALICE
 
-BOOK, NOTICE, TERM = 1, 2, 3
+NOTICE, TERM, BOOK = 1, 2, 3
 
 
 def open_savings(coop, member):
@@ -28,45 +33,44 @@ def open_estate(coop, member, executor):
     coop.checked(coop.directors[-1], c("members.open_estate", coop.number[member], executor, DOC))
 
 
-def expel(coop, member):
-    coop.decide("recall", c("members.announce_expulsion", coop.number[member], DOC), discussion=3, days=40)
-    coop.decide("recall", c("members.expel", coop.number[member]), discussion=3, days=10)
+def test_an_executor_closes_all_savings_and_the_membership_ends():
+    coop = staffed()
+    member, executor = coop.members[20:22]
+    (book, notice, term), before = open_savings(coop, member), coop.free(member)
+    open_estate(coop, member, executor)
 
-
-def settle_and_leave(coop, member, accounts, send):
     def do(name, *arguments):
-        receipt = send(c(name, *arguments))
+        receipt = act_for(coop, executor, member, c(name, member, *arguments))
         assert receipt.code == 0, (name, receipt.reason)
-        return receipt.results[0]
 
-    (book, notice, term), before = accounts, coop.free(member)
-    assert send(c("savings.deposit", member, book, 1)).code == SavingsError.STANDING
-    do("savings.withdraw", member, book, 1)
-    do("savings.close", member, book)
-    do("savings.end_term", member, term)
-    do("savings.give_notice", member, notice, 2 * coop.share)
-    do("shares.request", member, 1, 5)
+    assert (
+        act_for(coop, executor, member, c("savings.deposit", member, book, 1)).code == SavingsError.STANDING
+    )
+    do("savings.withdraw", book, 1)
+    do("savings.close", book)
+    do("savings.end_term", term)
+    do("savings.give_notice", notice, 2 * coop.share)
+    do("shares.request", 1, 5)
     coop.wait(31 * DAY)
-    do("savings.close", member, notice)
+    do("savings.close", notice)
     assert coop.free(member) > before + 8, "the savings, their interest and the shares"
     assert coop.do(coop.registrar, c("members.leave", coop.number[member])) == MemberStatus.EXITED
 
 
-def test_an_executor_closes_all_savings_and_the_membership_ends():
-    coop = staffed()
-    member, executor = coop.members[20:22]
-    accounts = open_savings(coop, member)
-    open_estate(coop, member, executor)
-    settle_and_leave(coop, member, accounts, lambda call: act_for(coop, executor, member, call))
-
-
-def test_an_expelled_member_closes_all_savings_and_the_membership_ends():
-    coop = staffed()
-    member = coop.members[20]
-    accounts = open_savings(coop, member)
-    expel(coop, member)
-    assert coop.ask("members", "member", coop.number[member]).status == MemberStatus.EXPELLED
-    settle_and_leave(coop, member, accounts, lambda call: coop.send(member, call))
+def test_an_expelled_member_closes_all_savings_from_version_3_on_and_the_membership_ends():
+    bank = Bank()
+    bank.gov(product(kind=ProductKind.FOR_A_TERM, term_days=365))
+    book, term, member = bank.open(ALICE, 1_000), bank.open(ALICE, 1_000, 2), bank.numbers[ALICE]
+    bank.gov(*as_vote(members.announce_expulsion(member, DOC)))
+    bank.days(15)
+    bank.gov(members.expel(member))
+    assert bank.code(ALICE, savings.withdraw(ALICE, book, 1)) == SavingsError.STANDING
+    bank.take(VERSION_3)
+    assert bank.code(ALICE, savings.deposit(ALICE, book, 1)) == SavingsError.STANDING
+    bank.do(
+        ALICE, savings.withdraw(ALICE, book, 1), savings.close(ALICE, book), savings.end_term(ALICE, term)
+    )
+    assert bank.do(ALICE, members.leave(member)) == (MemberStatus.EXITED,)
 
 
 def test_version_2_refuses_the_executor():

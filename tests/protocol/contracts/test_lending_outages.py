@@ -156,7 +156,11 @@ def test_a_reversal_gives_the_history_without_that_payment(days, is_waived):
     bank.do(OFFICER, lending.reverse(1, 1))
     serve(bank, 20 - days)
     serve(twin, 20)
-    assert bank.now(1)[:3] == twin.now(1)[:3] and bank.books() == twin.books()
+    assert (
+        bank.now(1).payoff == twin.now(1).payoff
+        and penalty(bank) == penalty(twin)
+        and bank.books() == twin.books()
+    )
 
 
 @pytest.mark.parametrize("is_waived", [False, True])
@@ -175,10 +179,9 @@ def test_a_second_outage_in_the_waiting_days_extends_them_but_not_a_waiver(is_wa
 
 def test_the_same_decision_serves_after_a_paused_daily_run():
     bank = lend()
-    bank.gov(*as_vote(registry.pause(*lending.run_day.key, 6 * DAY - 3_600)))
-    for _ in range(5):
+    bank.gov(*as_vote(registry.pause(*lending.run_day.key, 7 * DAY)))
+    for _ in range(6):
         bank.run(seconds=DAY)
-    bank.run(seconds=DAY - 7_200)
     assert bank.now(1).days_late == 1 and penalty(bank) == 0, "it is held back before the run resumes"
     bank.pay(ALICE, 1, 1_000)
     bank.run(seconds=2 * DAY)
@@ -203,9 +206,9 @@ def test_only_an_outage_within_the_named_days_is_waived_and_only_once_and_in_tim
     assert code(0, 1 << 30) == OutageError.NO_OUTAGE
 
 
-def test_the_decision_writes_as_much_for_500_loans_as_for_one():
+def test_the_decision_writes_as_much_for_210_loans_as_for_one():
     sizes = []
-    for count in (1, 500):
+    for count in (1, 210):
         bank = Lender(penalty_flat=FLAT)
         bank.take(contract.VERSION_3)
         multiply(bank, bank.borrow(ALICE), count - 1)

@@ -32,11 +32,12 @@ def deposit(coop, customer, amount):
 def serve(coop, customers):
     """Take one share price from each customer in a transaction of its own, 50 in every 24 minutes."""
     for first in range(0, len(customers), 50):
+        coop.wait(24 * 60)
         batch = [
             coop.tx(deposit(coop, one, coop.share), actors=(coop.till,), gas=9_000)
             for one in customers[first : first + 50]
         ]
-        coop.ok(*batch, seconds=24 * 60)
+        coop.ok(*batch)
 
 
 def bank_the_cash(coop):
@@ -45,6 +46,7 @@ def bank_the_cash(coop):
 
 
 def work_for(coop, days):
+    coop.wait(20 * HOUR)  # the founders' own deposits count for the first day
     for _ in range(days):
         coop.wait((8 * HOUR - coop.time - coop.genesis.utc_offset_seconds) % DAY)
         for customers in (CUSTOMERS[:500], CUSTOMERS[500:]):

@@ -6,7 +6,7 @@ from node.common.failure import Exit
 from node.gateway.methods.officers import DEPOSIT_GAS
 from tests.node.cli.member.founded_shell import Town
 from tests.protocol.contracts.controls.jobs import lend
-from tests.protocol.contracts.test_estates import open_estate
+from tests.protocol.contracts.test_estates import BOOK, open_estate
 from tests.protocol.founded import DAY, c
 from tests.protocol.ledger_world import person
 
@@ -31,7 +31,7 @@ def test_the_till_shows_what_is_left_and_a_refusal_says_how_much_more_fits(town:
 
 def test_cash_is_banked_drawn_and_attested_and_an_auditor_confirms(town: Town) -> None:
     coop, till, bank = town.coop, town.address("till"), town.address("bank")
-    coop.checked(coop.directors[-1], c("members.grant_role", person("m4"), "auditor", 100 * DAY))
+    coop.elect("auditor", [person("m4")])
     town.ok("till", f"-y cash draw {bank} 3000 B-1")
     town.ok("bank", f"-y cash bank {till} 1000 B-2")
     assert town.json("till", "cash till")["float"] == "200000"
@@ -60,7 +60,7 @@ def test_the_board_is_reminded_of_an_outage_and_waives_it_with_one_command(town:
 
 def test_an_executor_closes_the_savings_of_an_estate(town: Town) -> None:
     coop, member = town.coop, person("m4")
-    account, before = coop.do(member, c("savings.open", member, 1, coop.share)), coop.free(member)
+    account, before = coop.do(member, c("savings.open", member, BOOK, coop.share)), coop.free(member)
     open_estate(coop, member, person("m5"))
     town.ok("m5", f"-y multisig propose {town.address('m4')} 'savings.close {account}'")
     assert coop.free(member) > before + 1

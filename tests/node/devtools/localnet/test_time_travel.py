@@ -6,7 +6,7 @@ from typing import Any
 import pytest
 
 from node.devtools.localnet import time_travel
-from node.devtools.localnet.time_travel import STEPS_MAX, advance
+from node.devtools.localnet.time_travel import DAY_MS, STEPS_MAX, advance
 
 
 @pytest.mark.parametrize(
@@ -25,3 +25,16 @@ def test_time_passes_in_at_most_so_many_steps(
     target_ms = 2 * STEPS_MAX * (STEPS_MAX - 1) * 1_000
     assert advance(net, target_ms, lambda: now[0] // 1_000 + 2, asked) == taken
     assert now[0] == target_ms
+
+
+@pytest.mark.parametrize(("days", "stops"), [(40, [33, 36, 39, 40]), (8, [3, 6, 8]), (3, [3])])
+def test_with_loans_the_last_week_has_no_outage(
+    days: int, stops: list[int], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    net: Any = SimpleNamespace(state=SimpleNamespace(nodes=(), ahead_ms=0))
+    moves = [0]
+    monkeypatch.setattr(time_travel, "compute_now_ms", lambda _: moves[-1])
+    monkeypatch.setattr(time_travel, "_move", lambda _, now_ms: moves.append(now_ms))
+    monkeypatch.setattr(time_travel, "_await_jobs", lambda *_: None)
+    advance(net, days * DAY_MS, lambda: None, 1, has_loans=True)
+    assert moves[1:] == [day * DAY_MS for day in stops]

@@ -36,7 +36,8 @@ from protocol.contracts.assets import cash, issue, payments
 from protocol.contracts.assets.records import AssetKind
 from protocol.contracts.ledger.accounts import ACCOUNT, NONNEG_CREDIT, NONNEG_DEBIT, TOTAL
 from protocol.contracts.policies import address_of_key
-from protocol.contracts.registry.records import RUNNING, VERSIONS, Running, VersionsInForce
+from protocol.contracts.registry.records import RUNNING, Running
+from protocol.contracts.versions import VERSIONS, VersionsInForce
 from protocol.crypto import SecretKey
 from protocol.errors import Code
 from protocol.merkle.tree import StateTree

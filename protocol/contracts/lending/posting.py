@@ -160,10 +160,11 @@ def save_state(
 
     *Rule*: a deferred loan stays due for the daily run until it is paid off.
     """
-    if book.is_settled():
-        deferrals.LOAN.forget(ctx.view, book.loan.product, number)
-    elif deferrals.LOAN.is_deferred(ctx.view, book.loan.product, number):
-        book.state.next_day = before.next_day
+    if deferrals.LOAN.is_deferred(ctx.view, book.loan.product, number):
+        if book.is_settled():
+            deferrals.LOAN.forget(ctx.view, book.loan.product, number)
+        else:
+            book.state.next_day = before.next_day
     put_state(ctx.view, number, book.loan.product, book.state)
     post_change(ctx, book.loan.product, book.product, before, book.state, outside, amount, number)
     has_ended = book.is_settled() and book.loan.status == LoanStatus.ACTIVE

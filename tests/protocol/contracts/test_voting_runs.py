@@ -7,7 +7,7 @@ import pytest
 from protocol import transition
 from protocol.builtins import BUILTINS, REGISTRY
 from protocol.contracts import auth
-from protocol.contracts.registry.records import VERSIONS, VersionsInForce
+from protocol.contracts.versions import VERSIONS, VersionsInForce
 from protocol.contracts.voting import proposals
 from protocol.contracts.voting.records import ProposalState
 from protocol.errors import Code

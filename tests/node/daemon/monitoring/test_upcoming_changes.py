@@ -11,7 +11,7 @@ from node.daemon.consensus.consensus_keys import OwnKeys
 from node.daemon.monitoring.upcoming_changes import UpcomingChanges
 from node.wallet.keyring import Keyring
 from protocol.chain.validators import EngineKind
-from protocol.contracts.registry.records import ContractVersion
+from protocol.contracts.versions import ContractVersion
 from protocol.params import UPGRADE_DELAY_BLOCKS, UPGRADE_RETRIES_MAX, UPGRADE_RETRY_SECONDS
 from tests.node.small_chain import SmallChain
 from tests.protocol.calls import assets, registry

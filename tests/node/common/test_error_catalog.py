@@ -64,10 +64,10 @@ def test_every_code_of_a_contract_has_a_message_of_its_own(contract: Contract) -
 
 
 def test_what_a_contract_refuses_names_rule_limit_and_value() -> None:
-    params: dict[str, object] = {"rule": "assets.daily_limit", "limit": "5", "actual": "7"}
-    english, chinese = (fill(by_code(1606), language, params) for language in ("en", "zh"))
-    assert english.why == "Rule assets.daily_limit: the limit is 5, here it is 7."
-    assert chinese.why == "规定为 5，本次为 7（assets.daily_limit）。"
+    params: dict[str, object] = {"rule": "assets.cap", "limit": "5", "actual": "7"}
+    english, chinese = (fill(by_code(1603), language, params) for language in ("en", "zh"))
+    assert english.why == "Rule assets.cap: the limit is 5, here it is 7."
+    assert chinese.why == "规定为 5，本次为 7（assets.cap）。"
 
 
 def test_every_entry_is_raised_somewhere() -> None:

@@ -6,12 +6,15 @@ from typing import Any
 
 from hypothesis import strategies as st
 
-from protocol import crypto
+from protocol import codec, crypto
 from protocol.builtins import REGISTRY
+from protocol.chain.transaction import SignedTransaction
 from protocol.codec import Value
 from protocol.contracts.ledger import accounts as ledger
+from protocol.contracts.lending.outages import LAST_RUNS, LastRun
 from protocol.contracts.members.records import Member, find_member, put_member
 from protocol.money import compute_day
+from protocol.transition import Execution
 from protocol.types import Height
 from protocol.vm.context import Context, Environment
 from protocol.vm.execute import Outcome, run_program
@@ -47,11 +50,21 @@ def tag_of(who: Person) -> bytes:
 class Coop(World):
     """A world whose board and registrar hold their roles; `gov` runs what a vote would have decided."""
 
+    has_outages = False
+    """Tests skip days to save time, so a long step is no outage to `lending` unless they ask for it."""
+
     def __init__(self, *programs: Value) -> None:
         opened = program(*[auth.open(p, actor=NONE) for p in (BOARD1, BOARD2, REGISTRAR)])
         roles = [(BOARD1, "board"), (BOARD2, "board"), (REGISTRAR, "registrar")]
         granted = program(*[auth.grant_role(p, role) for p, role in roles])
         super().__init__((*founding(), opened, granted, program(RULES), *programs))
+
+    def run(self, *transactions: SignedTransaction, seconds: int = 1) -> Execution:
+        if seconds > DAY and not self.has_outages:
+            day = compute_day(self.time + seconds - 1, self.genesis.utc_offset_seconds)
+            yesterday = codec.encode(LAST_RUNS.write(LastRun(day - 1)))
+            self.write({key: yesterday for key, _ in self.state.scan(LAST_RUNS.prefix)})
+        return super().run(*transactions, seconds=seconds)
 
     def gov_outcome(self, *calls: Value) -> Outcome:
         """Run a program with the authority of a passed proposal, between two blocks."""

@@ -18,6 +18,7 @@ from protocol.vm.context import fail
 from protocol.vm.records import replace
 from protocol.vm.view import View
 from tests.bench.gas_cases import Case, keep_gas_case
+from tests.planted_faults import Planted
 from tests.protocol.calls import as_vote, ledger, savings, shares
 from tests.protocol.contracts.coop_world import DAY, check_books
 from tests.protocol.contracts.lending_world import Lender, check_lending
@@ -36,7 +37,11 @@ def use_all_gas(ctx):
     ctx.view.charge(JOB_GAS_MAX)
 
 
-DEFECTS = [(break_invariant, Code.INVARIANT), (use_all_gas, Code.GAS)]
+def raise_exception(ctx):
+    raise Planted
+
+
+DEFECTS = [(raise_exception, Code.FAULT), (break_invariant, Code.INVARIANT), (use_all_gas, Code.GAS)]
 
 
 def plant(monkeypatch, module, name, item, defect):
@@ -125,6 +130,10 @@ def open_three_accounts():
     return bank, accounts
 
 
+def as_job(call):
+    return Case(as_vote(call), (), "sched:savings")
+
+
 def pass_until(bank, is_done):
     for _ in range(32):
         runs = pass_night(bank)
@@ -142,7 +151,7 @@ def test_an_account_is_deferred_and_later_gets_the_same_interest(monkeypatch, de
     pass_night(bank)
     assert name_deferred(bank) == [("interest", second, code)]
     monkeypatch.undo()
-    keep_gas_case(bank, Case(as_vote(savings.credit_deferred(1, 0)), (), "sched:savings"))
+    keep_gas_case(bank, as_job(savings.credit_deferred(product=1, after=0)))
     pass_night(bank)
     assert bank.balance(second) == bank.balance(first) and not name_deferred(bank)
     check_books(bank)

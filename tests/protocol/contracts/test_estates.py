@@ -7,7 +7,7 @@ from protocol.contracts.savings.contract import VERSION_3
 from protocol.contracts.savings.errors import SavingsError
 from protocol.contracts.savings.records import ProductKind
 from protocol.errors import Code, Rejected
-from tests.protocol.calls import as_vote, members, savings
+from tests.protocol.calls import members, savings
 from tests.protocol.contracts.savings_world import Bank, product
 from tests.protocol.founded import DAY, DOC, HELD_BACK, c, staffed
 from tests.protocol.ledger_world import ALICE
@@ -61,7 +61,7 @@ def test_an_expelled_member_closes_all_savings_from_version_3_on_and_the_members
     bank = Bank()
     bank.gov(product(kind=ProductKind.FOR_A_TERM, term_days=365))
     book, term, member = bank.open(ALICE, 1_000), bank.open(ALICE, 1_000, 2), bank.numbers[ALICE]
-    bank.gov(*as_vote(members.announce_expulsion(member, DOC)))
+    bank.gov(members.announce_expulsion(member, DOC))
     bank.days(15)
     bank.gov(members.expel(member))
     assert bank.code(ALICE, savings.withdraw(ALICE, book, 1)) == SavingsError.STANDING

@@ -9,7 +9,7 @@ from protocol.contracts.lending.outages import HELD_PENALTIES, MISSED_DAYS_MIN, 
 from protocol.contracts.lending.records import LoanStatus
 from protocol.vm.view import View
 from tests.bench.gas_cases import gov, keep_gas_case
-from tests.protocol.calls import as_vote, lending, registry, savings
+from tests.protocol.calls import lending, registry, savings
 from tests.protocol.contracts.controls.jobs import make_overdue
 from tests.protocol.contracts.coop_world import DAY
 from tests.protocol.contracts.lending_world import OFFICER, Lender, check_lending
@@ -33,6 +33,7 @@ def lend(version=contract.VERSION_3, **terms):
 
 def stop_for(bank, days):
     """Make the next block so many days later; returns the events of its jobs."""
+    bank.has_outages = True
     return [event for run in bank.run(seconds=days * DAY).job_receipts for event in run.events]
 
 
@@ -46,7 +47,7 @@ def list_periods(bank):
 
 def waive(bank):
     periods = list_periods(bank)
-    return bank.gov(*as_vote(lending.waive_outage(periods[0][0], periods[-1][1])))
+    return bank.gov(lending.waive_outage(periods[0][0], periods[-1][1]))
 
 
 def penalty(bank):
@@ -179,7 +180,8 @@ def test_a_second_outage_in_the_waiting_days_extends_them_but_not_a_waiver(is_wa
 
 def test_the_same_decision_serves_after_a_paused_daily_run():
     bank = lend()
-    bank.gov(*as_vote(registry.pause(*lending.run_day.key, 7 * DAY)))
+    bank.has_outages = True
+    bank.gov(registry.pause(*lending.run_day.key, 7 * DAY))
     for _ in range(6):
         bank.run(seconds=DAY)
     assert bank.now(1).days_late == 1 and penalty(bank) == 0, "it is held back before the run resumes"
@@ -194,7 +196,7 @@ def test_only_an_outage_within_the_named_days_is_waived_and_only_once_and_in_tim
     bank = lend()
 
     def code(first_day, last_day):
-        return bank.gov_outcome(*as_vote(lending.waive_outage(first_day, last_day))).code
+        return bank.gov_outcome(lending.waive_outage(first_day, last_day)).code
 
     assert code(0, 1 << 30) == OutageError.NO_OUTAGE
     stop_for(bank, 25)

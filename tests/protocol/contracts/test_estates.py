@@ -1,4 +1,4 @@
-"""savings 3: an estate or an expelled member takes out all savings, so that the membership can end."""
+"""savings 3: an estate or an expelled member takes out all savings, so that no obligation is left."""
 
 import pytest
 
@@ -57,7 +57,7 @@ def test_an_executor_closes_all_savings_and_the_membership_ends():
     assert coop.do(coop.registrar, c("members.leave", coop.number[member])) == MemberStatus.EXITED
 
 
-def test_an_expelled_member_closes_all_savings_from_version_3_on_and_the_membership_ends():
+def test_an_expelled_member_closes_all_savings_from_version_3_on_and_no_obligation_is_left():
     bank = Bank()
     bank.gov(product(kind=ProductKind.FOR_A_TERM, term_days=365))
     book, term, member = bank.open(ALICE, 1_000), bank.open(ALICE, 1_000, 2), bank.numbers[ALICE]
@@ -66,11 +66,12 @@ def test_an_expelled_member_closes_all_savings_from_version_3_on_and_the_members
     bank.gov(members.expel(member))
     assert bank.code(ALICE, savings.withdraw(ALICE, book, 1)) == SavingsError.STANDING
     bank.take(VERSION_3)
+    before = bank.free(ALICE)
     assert bank.code(ALICE, savings.deposit(ALICE, book, 1)) == SavingsError.STANDING
     bank.do(
         ALICE, savings.withdraw(ALICE, book, 1), savings.close(ALICE, book), savings.end_term(ALICE, term)
     )
-    assert bank.do(ALICE, members.leave(member)) == (MemberStatus.EXITED,)
+    assert bank.free(ALICE) >= before + 2_000 and bank.ask("shares", "exit_plan", member, None) == ()
 
 
 def test_version_2_refuses_the_executor():

@@ -3,10 +3,11 @@
 import gc
 import os
 
+import pytest
 from hypothesis import HealthCheck, settings
 
 from node.common.process.garbage_collection import THRESHOLDS, calm_collector
-from tests.planted_faults import fail_on_faults
+from tests.planted_faults import fail_on_faults, list_unplanted_reports
 
 gc.set_threshold(*THRESHOLDS)
 fail_on_faults()
@@ -22,3 +23,11 @@ settings.register_profile("fast", settings.default, max_examples=20)  # scripts/
 
 def pytest_collection_finish():
     calm_collector()
+
+
+@pytest.fixture(autouse=True, scope="session")
+def no_unplanted_faults(tmp_path_factory):
+    """Fail the session if a node or a gateway, in whichever process, has reported a fault."""
+    yield
+    reports = list_unplanted_reports(tmp_path_factory.getbasetemp())
+    assert not reports, reports[0].read_text()

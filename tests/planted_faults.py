@@ -4,12 +4,15 @@ Containment turns a bug into a refusal or a failed receipt, which a test could t
 `fail_on_faults` ends the test instead, wherever in this process the kernel contains an exception.
 """
 
+import re
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
+from pathlib import Path
 
 from protocol.vm.contract import Method
 from protocol.vm.faults import Fault
 
+_UNPLANTED = r"(?m)^exception: (?!.*Planted)"
 _make_fault = Fault.__init__
 _expected: list[type[Exception]] = []
 
@@ -31,6 +34,11 @@ def fail_on_faults() -> None:
         _make_fault(fault, error, id, place)
 
     Fault.__init__ = make
+
+
+def list_unplanted_reports(folder: Path) -> list[Path]:
+    """List the reports of faults that no test has planted, in all data directories under a folder."""
+    return [path for path in folder.rglob("faults/*.txt") if re.search(_UNPLANTED, path.read_text())]
 
 
 @contextmanager

@@ -188,7 +188,7 @@ def _fetch_final_status(client: RpcClient, ref: str) -> TxStatus | None:
         # A gateway that keeps records private says of an unknown transaction that it is not the caller's.
         # It says the same of a committed one to an anonymous caller, who therefore learns nothing from it.
         slug = slug_of(failure)
-        if slug != "tx.unknown" and not (slug == NOT_YOURS and client.is_signed_in):
+        if slug not in ("tx.unknown", "tx.fault") and not (slug == NOT_YOURS and client.is_signed_in):
             raise
         return None
     return TxStatus(status) if status in (TxStatus.COMMITTED, TxStatus.FAILED) else None

@@ -9,10 +9,7 @@ import os
 import signal
 import sys
 import time
-import traceback
 from collections.abc import Awaitable, Callable, Sequence
-from contextlib import suppress
-from pathlib import Path
 from typing import Any, Final
 
 import trio
@@ -20,7 +17,7 @@ import trio
 from node.common.clock import Clock, SystemClock
 from node.common.config import NODE_KEY, Config, is_loopback, load
 from node.common.errors import OperationError, first_of
-from node.common.files import write_private
+from node.common.fault_reports import FaultReports
 from node.common.i18n.message import _
 from node.common.i18n.translation import as_message, detail_of
 from node.common.log import get_logger, operators
@@ -35,6 +32,7 @@ from node.daemon.consensus.driver import Driver
 from node.daemon.consensus.evidence_pool import EvidencePool
 from node.daemon.consensus.signer import Signer
 from node.daemon.consensus.signing_permission import SigningPermission
+from node.daemon.crash_report import report_crash
 from node.daemon.ipc.handlers import NodeHandlers
 from node.daemon.ipc.listener import IpcServer
 from node.daemon.jobs.access_log import record_days
@@ -42,6 +40,7 @@ from node.daemon.jobs.peer_journal import PeerJournal
 from node.daemon.jobs.surplus_allocation import ListMaker
 from node.daemon.jobs.surplus_payout import ListSender
 from node.daemon.mempool.ballot_box import BallotBox
+from node.daemon.mempool.fault_screen import FaultScreen
 from node.daemon.mempool.intake import Intake
 from node.daemon.mempool.mempool import Mempool
 from node.daemon.monitoring.after_block import look_after_blocks
@@ -67,7 +66,18 @@ from node.daemon.net.peer_scoring import (
     Repeats,
 )
 from node.daemon.net.transport import Address, Channel, Frame, PeerDown, PeerEntry, PeerId, PeerUp
-from node.daemon.net.wire import BATCH_BYTES_MAX, UNKNOWN_KIND, FrameKind, decode_batch, kind_of, split
+from node.daemon.net.wire import (
+    BATCH_BYTES_MAX,
+    FAULTED_VERSION,
+    UNKNOWN_KIND,
+    FaultedIds,
+    FrameKind,
+    decode_batch,
+    decode_faulted,
+    encode_faulted,
+    kind_of,
+    split,
+)
 from node.daemon.sync.block_sync import BlockSync
 from node.daemon.sync.snapshot_sync import SnapshotSync
 from node.daemon.wakeup import Wakeup
@@ -93,6 +103,7 @@ from protocol.params import BLOCK_INTERVAL_MS_MIN
 from protocol.sync.snapshot import Anchor, Manifest
 from protocol.transition import Admission, check_admissions
 from protocol.types import Height, PublicKey
+from protocol.vm.faults import Faulted
 
 SWITCH_SECONDS: Final = 0.0005
 """How long a busy thread keeps the interpreter. The default of 5 ms makes a commit of 1,000 keys in a worker
@@ -125,6 +136,7 @@ FRAME_RATES: Final = {
     int(FrameKind.EVIDENCE): Rate(100, 400),
     int(FrameKind.SNAPSHOT): Rate(1_000, 2_000),
     int(FrameKind.JOURNAL): Rate(1_000, 2_000),
+    int(FrameKind.FAULTED): Rate(60, 400),
     UNKNOWN_KIND: Rate(50, 400),
     REPEATED: Rate(200, 500),
 }
@@ -149,7 +161,8 @@ class Daemon:
         self.config, self.settings = config, Settings(config, lambda: load(config.home))
         self.store = store
         self.log = get_logger("daemon")
-        self.executor = Executor(store)
+        self._faults = FaultReports(config.home)
+        self.executor = Executor(store, self._faults.write)
         self.mempool, self.new_block = Mempool(), Wakeup()
         peer_set = _peer_set(config, self.executor.record, node_key.public_key)
         self.links = _make_links(config, node_key, peer_set, self._takes)
@@ -158,26 +171,15 @@ class Daemon:
             store.genesis().name, self.network, self.links.host, _is_batch, self._on_gossip
         )
         self.broadcast.observe(_has_observers(peer_set))
+        self.screen = FaultScreen(self.executor, self.mempool, clock, self._expect_block)
         self.intake = self._intake()
         self.evidence = self._evidence()
         self.ballots = BallotBox(config.home / "ballots", self.store, self.executor, node_key)
         pace = Pace(config.batch_window_ms, BLOCK_INTERVAL_MS_MIN, config.block_txs_max)
         self.keys = Keychain.open(own_keys, self.executor.record)
         me = self.signer.public_key
-        self.builder = Builder(self.executor, self.mempool, self.evidence, clock, me, pace)
-        self.driver = Driver(
-            self._machine(me),
-            executor=self.executor,
-            builder=self.builder,
-            intake=self.intake,
-            mempool=self.mempool,
-            evidence=self.evidence,
-            store=store,
-            keys=self.keys,
-            network=self.network,
-            clock=clock,
-            listener=self,
-        )
+        self.builder = Builder(self.executor, self.mempool, self.evidence, clock, me, pace, self.screen)
+        self.driver = self._driver(me, clock)
         self.snapshots = SnapshotSync(
             config, store, self.network, lambda: self.executor.head.height, self.stop, self._penalise
         )
@@ -213,6 +215,7 @@ class Daemon:
             await nursery.start(self.ipc.run)
             nursery.start_soon(self.driver.run)
             nursery.start_soon(self.intake.run)
+            nursery.start_soon(self.screen.run, self._publish_faulted)
             nursery.start_soon(self.sync.run)
             nursery.start_soon(self.scrubber.run)
             nursery.start_soon(self._watch)
@@ -281,13 +284,34 @@ class Daemon:
             self._admit,
             lambda tx_id: self.store.place_of(tx_id) is not None,
             self._on_pending,
+            self.screen,
         )
 
     def _admit(self, transactions: Sequence[SignedTransaction]) -> list[Admission | Rejected]:
         """Check each transaction for itself against the head state, at the time of a block made now."""
         time = self.executor.compute_now(self.clock.wall_ms())
         with self.store.view() as state:
-            return check_admissions(state, self.executor.rules, time, transactions)
+            admissions = check_admissions(state, self.executor.rules, time, transactions)
+        for admission in admissions:
+            if isinstance(admission, Faulted):
+                self._faults.write(self.executor.head.height + 1, admission.fault)
+        return admissions
+
+    def _driver(self, me: PublicKey, clock: Clock) -> Driver:
+        return Driver(
+            self._machine(me),
+            executor=self.executor,
+            builder=self.builder,
+            intake=self.intake,
+            mempool=self.mempool,
+            screen=self.screen,
+            evidence=self.evidence,
+            store=self.store,
+            keys=self.keys,
+            network=self.network,
+            clock=clock,
+            listener=self,
+        )
 
     def _machine(self, me: PublicKey) -> Consensus:
         head = self.executor.head
@@ -489,6 +513,19 @@ class Daemon:
                     self.snapshots.on_frame(peer, payload)
             case FrameKind.JOURNAL:
                 self.peer_journal.on_frame(peer, payload)
+            case FrameKind.FAULTED:
+                self.screen.hear(decode_faulted(payload))
+
+    def _publish_faulted(self, notice: FaultedIds) -> None:
+        """Tell the gateway, and each peer that knows this message, of transactions that have faulted."""
+        self.ipc.publish_faulted(notice.ids)
+        data = encode_faulted(notice)
+        for peer in self.network.peers():
+            if self.links.hello_of(peer).newest >= FAULTED_VERSION:
+                self.network.send(peer, Channel.VOTE, data)
+
+    def _expect_block(self, after: Height) -> None:
+        self.builder.expect_block(after)
 
     def _on_pending(self) -> None:
         """Notify the block builder and the driver that there is work."""
@@ -542,9 +579,10 @@ async def run_node(
         settings: how to read them again at SIGHUP; those of the file when None.
 
     Raises:
-        OperationError: it cannot start, or its disk or network failed.
-        BaseExceptionGroup: a bug of ours; `crash.txt` holds the last inputs.
+        OperationError: it cannot start, or its disk or network failed. `node.crashed` for a bug of ours;
+            `crash.txt` then holds the last inputs.
     """
+    _require_assertions()
     install_plugins(config.plugins)
     sys.setswitchinterval(SWITCH_SECONDS)
     keyring = Keyring(config.keys_path)
@@ -588,8 +626,9 @@ async def _run_daemon(
         with store.view() as state:
             failure = explain_missing(state, first_of(group).versions)
     except* Exception as group:
-        _leave_trace(config.home / "crash.txt", daemon, group)
-        raise
+        failure = report_crash(config.home, daemon.executor.head.height, group, daemon.driver.trace)
+        failure.__cause__ = group
+        daemon.log.critical("invariant.broken", why=repr(group)[:500])
     finally:
         store.close()
         daemon.keys.close()
@@ -640,11 +679,15 @@ def _has_terminal() -> bool:
     return True
 
 
-def _leave_trace(path: Path, daemon: Daemon, failure: BaseException) -> None:
-    inputs = "".join(f"{event!r}\n" for event in daemon.driver.trace)
-    with suppress(OSError):
-        write_private(path, ("".join(traceback.format_exception(failure)) + inputs).encode(errors="replace"))
-    daemon.log.critical("invariant.broken", trace=str(path), why=repr(failure)[:500])
+def _require_assertions() -> None:
+    """Refuse to run under `python -O`: a failed assertion in a job is a fault, which all nodes must meet."""
+    if sys.flags.optimize:
+        raise OperationError(
+            "node.optimized",
+            _("Node did not start: Python runs without assertions."),
+            _("this node would not notice faults that the other nodes record, so its books would differ."),
+            _("start it without the option -O, and remove PYTHONOPTIMIZE from its environment"),
+        )
 
 
 def _weigh(refusal: Rejected, size_bytes: int, cpu_seconds: float) -> int:

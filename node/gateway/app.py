@@ -117,7 +117,9 @@ async def _serve(config: Config, policy: AccessPolicy, store: Store) -> None:
     log = get_logger("gateway")
     choose_vocabulary(config.chinese_words)
     block_notifier = BlockNotifier()
-    daemon = DaemonClient(config.socket_path, lambda height: service.on_committed(height))
+    daemon = DaemonClient(
+        config.socket_path, lambda height: service.on_committed(height), lambda ids: service.on_faulted(ids)
+    )
     service = Service(
         store,
         facts_of(store.genesis(), REGISTRY),

@@ -17,6 +17,7 @@ from node.common.ipc.messages import (
     SUBMIT_TXS_MAX,
     Answer,
     Committed,
+    Dropped,
     Refused,
     Request,
     Submit,
@@ -25,7 +26,7 @@ from node.common.ipc.messages import (
     encode_message,
 )
 from protocol.errors import Rejected
-from protocol.types import Height
+from protocol.types import Height, TxId
 
 ANSWER_TIMEOUT_SECONDS: Final = 10
 RECONNECT_SECONDS: Final = 0.1
@@ -49,11 +50,18 @@ class DaemonClient:
 
     Args:
         on_committed: called with each announced height.
+        on_faulted: called with the ids of transactions that the daemon has dropped for a fault.
     """
 
-    def __init__(self, path: Path, on_committed: Callable[[Height], None]) -> None:
+    def __init__(
+        self,
+        path: Path,
+        on_committed: Callable[[Height], None],
+        on_faulted: Callable[[tuple[TxId, ...]], None] = lambda _: None,
+    ) -> None:
         self._path = path
         self._on_committed = on_committed
+        self._on_faulted = on_faulted
         self._writer: asyncio.StreamWriter | None = None
         self._waiting: dict[int, asyncio.Future[Answer]] = {}
         self._ids = itertools.cycle(range(1, 1 << 32))
@@ -163,6 +171,8 @@ class DaemonClient:
             for request_id, message in answers.feed(data):
                 if isinstance(message, Committed):
                     self._on_committed(message.height)
+                elif isinstance(message, Dropped):
+                    self._on_faulted(message.ids)
                 else:
                     waiting = self._waiting.get(request_id)
                     if waiting is not None and not waiting.done():

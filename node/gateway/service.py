@@ -18,6 +18,7 @@ from node.backoffice.audit.access_log import ReadLog
 from node.backoffice.audit.populations import Holding
 from node.backoffice.audit.sampling import Population
 from node.client.json_values import parse_network_address, to_hex
+from node.common.fault_reports import FaultReports
 from node.common.i18n.message import _
 from node.common.i18n.translation import as_message
 from node.common.ipc.messages import Admin, Answer, Request, Verdict
@@ -120,12 +121,14 @@ class Service:
         self.listen_port = listen_port
         """Port on which other nodes reach this one."""
         self.read_log = ReadLog(home)
+        self.faults = FaultReports(home)
         self.populations: dict[tuple[Population, int, int], list[Holding]] = {}
         self.waiting = PendingItems()
         self.report_worker = ReportWorker(store, home)
         self.relay = Relay()
         self._submitted: OrderedDict[TxId, bytes] = OrderedDict()
         self._submitted_bytes = 0
+        self._faulted: OrderedDict[TxId, None] = OrderedDict()
         self._unjudged_bytes = 0
         self._receipts: dict[TxId, set[asyncio.Future[None]]] = {}
         self._receipts_height = Height(0)
@@ -188,13 +191,13 @@ class Service:
         return self._submitted.get(tx_id)
 
     async def wait_commit(self, tx_id: TxId, until: float) -> None:
-        """Wait until a transaction is committed, at most until a time of the loop."""
+        """Wait until a transaction is committed or has faulted, at most until a time of the loop."""
         future: asyncio.Future[None] = asyncio.get_running_loop().create_future()
         if not self._receipts:
             self._receipts_height = self.store.head().height
         self._receipts.setdefault(tx_id, set()).add(future)
         try:
-            if self.store.place_of(tx_id) is None:
+            if tx_id not in self._faulted and self.store.place_of(tx_id) is None:
                 await asyncio.wait([future], timeout=until - asyncio.get_running_loop().time())
         finally:
             waiting = self._receipts[tx_id]
@@ -207,11 +210,31 @@ class Service:
         if self._receipts:
             for h in range(self._receipts_height + 1, height + 1):
                 for tx_id in self.store.tx_ids(h):
-                    for future in self._receipts.get(tx_id, ()):
-                        if not future.done():
-                            future.set_result(None)
+                    self._wake(tx_id)
         self._receipts_height = height
         self.block_notifier.announce(height)
+
+    def on_faulted(self, ids: tuple[TxId, ...]) -> None:
+        """Wake those who wait for transactions that the daemon has dropped for a fault."""
+        for tx_id in ids:
+            self._faulted[tx_id] = None
+            self._wake(tx_id)
+        while len(self._faulted) > SUBMITTED_KEPT_MAX:
+            self._faulted.popitem(last=False)
+
+    def check_not_faulted(self, tx_id: TxId) -> None:
+        """Check that the daemon has not dropped a transaction for a fault.
+
+        Raises:
+            RpcFailure: tx.fault.
+        """
+        if tx_id in self._faulted:
+            raise failure_of_rejection(Code.FAULT, "", id=to_hex(tx_id))
+
+    def _wake(self, tx_id: TxId) -> None:
+        for future in self._receipts.get(tx_id, ()):
+            if not future.done():
+                future.set_result(None)
 
 
 async def check_verdict(tx_id: TxId, coming: asyncio.Future[Verdict], work: Work) -> None:

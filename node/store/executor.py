@@ -7,7 +7,7 @@ of it is on disk before `write`.
 *Cost*: about 35 us a transfer, in the caller's thread; `write` waits for the disk and belongs in a worker.
 """
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, replace
 from typing import TypeVar
@@ -50,10 +50,12 @@ from protocol.transition import (
     list_missing_versions,
     next_due_time,
     rules_of,
+    simulate,
 )
 from protocol.types import BlockId, Height, PublicKey, Seconds, TimeMs, TxId, View
 from protocol.vm.contract import Versions
 from protocol.vm.declare import Question
+from protocol.vm.faults import Fault, Faulted
 from protocol.vm.view import StateReader
 
 CACHED_PROPOSALS_MAX = 8
@@ -119,14 +121,17 @@ class Executor:
 
     Args:
         store: open for writing.
+        on_fault: is told of each fault with its height: in a block that was written, in a proposal that is
+            refused, and in a trial run.
     """
 
-    def __init__(self, store: Store) -> None:
+    def __init__(self, store: Store, on_fault: Callable[[int, Fault], None] = lambda *_: None) -> None:
         genesis = store.genesis()
         self.rules = rules_of(genesis)
         self.head: Head = store.head()
         self.record: EpochRecord = store.epoch_at(Height(self.head.height + 1))
         self._store = store
+        self._on_fault = on_fault
         self._prepared: dict[BlockId, Prepared] = {}
         with store.view() as view:
             self.tree = build_tree(view, genesis.tree_bits)
@@ -234,16 +239,7 @@ class Executor:
         if tip.record.index_of(header.proposer) is None:
             raise Rejected(Code.INVALID_BLOCK, "proposer is not a validator of the epoch")
         self._check_last_certificate(block, tip)
-        with self._store.view() as state:
-            before = state if ahead is None else StateAhead(state, ahead.writes)
-            require_versions(before)
-            execution = execute_block(
-                before,
-                self.rules,
-                self._context(tip.head, header.time_ms, header.proposer),
-                block.transactions,
-                block.evidence,
-            )
+        execution = self._execute(block, tip.head, ahead)
         delta = self.tree.preview(execution.writes, tip.delta)
         following = execution.next_record or tip.record
         for name, claimed, found in (
@@ -257,6 +253,43 @@ class Executor:
         if tip.head is self.head:
             self._keep(prepared)
         return prepared
+
+    def _execute(self, block: Block, parent: Head, ahead: Ahead | None) -> Execution:
+        context = self._context(parent, block.header.time_ms, block.header.proposer)
+        with self._store.view() as state:
+            before = state if ahead is None else StateAhead(state, ahead.writes)
+            require_versions(before)
+            try:
+                return execute_block(before, self.rules, context, block.transactions, block.evidence)
+            except Faulted as faulted:
+                self._on_fault(block.height, faulted.fault)
+                raise
+
+    def find_fault(
+        self, signed: SignedTransaction, time_ms: int, after: Prepared | None = None
+    ) -> Faulted | None:
+        """Run a transaction alone in the next block, and keep nothing of it; returns its fault, if any.
+
+        Args:
+            time_ms: of that block, unless its parent is later.
+            after: a proposal of the next height for that block to follow; None for the head.
+        """
+        with self._store.view() as state:
+            # The disk can be ahead of `self.head` while a block is written.
+            parent = state.head if after is None else _head_after(after)
+            before = state if after is None else StateAhead(state, after.execution.writes)
+            if list_missing_versions(before):
+                return None
+            proposer = self.record.validators[0].consensus_key
+            context = self._context(parent, TimeMs(max(time_ms, parent.time_ms + 1)), proposer)
+            try:
+                simulate(before, self.rules, context, signed)
+            except Faulted as faulted:
+                self._on_fault(context.height, faulted.fault)
+                return faulted
+            except Rejected:
+                pass
+        return None
 
     def can_run(self, signed: SignedTransaction) -> bool:
         """Return whether a transaction could stand in a block on the head."""
@@ -316,6 +349,9 @@ class Executor:
         self._store.commit_blocks(
             [self._commit_of(prepared, certificate) for prepared, certificate in blocks]
         )
+        for prepared, __ in blocks:
+            for fault in prepared.execution.faults:
+                self._on_fault(prepared.block.height, fault)
 
     def _commit_of(self, prepared: Prepared, certificate: Certificate) -> BlockCommit:
         execution, proof = prepared.execution, b""

@@ -21,6 +21,7 @@ from node.daemon.consensus.consensus_keys import Keychain
 from node.daemon.consensus.driver import Driver
 from node.daemon.consensus.evidence_pool import EvidencePool
 from node.daemon.consensus.signer import Signer
+from node.daemon.mempool.fault_screen import FaultScreen
 from node.daemon.mempool.intake import Intake
 from node.daemon.mempool.mempool import Mempool
 from node.daemon.net.transport import Channel, PeerId
@@ -71,7 +72,8 @@ def make_node(folder: Path, chain: SmallChain, executor: Executor, index: int, w
     evidence = EvidencePool(
         folder / f"evidence{index}", executor.check_accusation, lambda data: 0, lambda: None
     )
-    intake = Intake(chain.genesis_hash, mempool, None, lambda _: [], lambda _: False, lambda: None)  # type: ignore[arg-type]
+    screen = FaultScreen(executor, mempool, SystemClock(), lambda _: None)
+    intake = Intake(chain.genesis_hash, mempool, None, lambda _: [], lambda _: False, lambda: None, screen)  # type: ignore[arg-type]
     Signer.create(folder / f"guard{index}", me)
     head = executor.head
     sync: BlockSync
@@ -81,9 +83,10 @@ def make_node(folder: Path, chain: SmallChain, executor: Executor, index: int, w
     driver = Driver(
         Consensus(chain.genesis_hash, me, executor.record, head.height, head.block_id, LOCAL),
         executor=executor,
-        builder=Builder(executor, mempool, evidence, SystemClock(), me, Pace(5, 10, 1_000)),
+        builder=Builder(executor, mempool, evidence, SystemClock(), me, Pace(5, 10, 1_000), screen),
         intake=intake,
         mempool=mempool,
+        screen=screen,
         evidence=evidence,
         store=store,
         keys=Keychain(Signer.open(folder / f"guard{index}", secret), executor.record),

@@ -75,6 +75,7 @@ def build() -> Corpus:
         wire.encode_outline(proposal, [hash_leaf(s.raw) for s in signed]),
         wire.encode_get_txs(wire.GetTxs(block.id, 5)),
         wire.encode_txs(wire.Txs(block.id, tuple(s.raw for s in signed))),
+        wire.encode_faulted(wire.FaultedIds(Height(2), (TxId(b"t" * 32),))),
         wire.encode_starve(wire.Starve(EpochNumber(0), Height(2), (TxId(b"t" * 32),), SIGNATURE)),
         *(wire.frame(wire.FrameKind.SYNC, encode_sync(message)) for message in _syncs(block, certificate)),
         wire.frame(wire.FrameKind.SNAPSHOT, encode_snapshot_message(GetChunk(Height(9), Hash32(b"c" * 32)))),

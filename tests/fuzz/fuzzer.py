@@ -22,6 +22,7 @@ from node.daemon.net.transport import Channel, PeerFault
 from node.daemon.net.wire import (
     FrameKind,
     decode_batch,
+    decode_faulted,
     decode_get_txs,
     decode_outline,
     decode_starve,
@@ -111,6 +112,7 @@ def _frame(data: bytes) -> object:
         FrameKind.GET_TXS: decode_get_txs,
         FrameKind.TXS: decode_txs,
         FrameKind.STARVE: decode_starve,
+        FrameKind.FAULTED: decode_faulted,
         FrameKind.SYNC: decode_sync,
         FrameKind.SNAPSHOT: decode_snapshot_message,
     }

@@ -77,3 +77,6 @@ VOTE_RECORD_LOST: Final = _(
     "it voted at height {sign_from:,} and lost the record of that vote, so it will only sign above that "
     "height"
 )
+TOO_MANY_FAULTS: Final = _(
+    "too many transactions of this account have met an internal error: try again in {seconds} s"
+)

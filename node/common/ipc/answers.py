@@ -14,7 +14,7 @@ from node.common.ipc.messages import (
     NOTICE_ID,
     TEXTS_MAX,
     Answer,
-    Committed,
+    Notice,
     Refused,
     Status,
     Submitted,
@@ -27,7 +27,7 @@ from node.common.ipc.messages import (
 from protocol.codec import INT_MAX, INT_MIN
 
 
-def encode_answer(request_id: int, answer: Answer | Committed) -> bytes:
+def encode_answer(request_id: int, answer: Answer | Notice) -> bytes:
     """Encode an answer or a notice, preceded by the notice of its messages if it has any."""
     texts: dict[Text, int] = {}
     for message in _list_messages(answer):
@@ -43,7 +43,7 @@ class AnswerReader:
         self._frames = FrameReader()
         self._messages: dict[str, Message] = {}
 
-    def feed(self, data: bytes) -> Iterator[tuple[int, Answer | Committed]]:
+    def feed(self, data: bytes) -> Iterator[tuple[int, Answer | Notice]]:
         """Yield each answer or notice that these bytes complete, with the id of its request.
 
         Raises:
@@ -53,12 +53,12 @@ class AnswerReader:
             request_id, received = decode_message(frame)
             if isinstance(received, Texts):
                 self._messages = {str(message): message for message in _restore_messages(received)}
-            elif isinstance(received, Answer | Committed):
+            elif isinstance(received, Answer | Notice):
                 messages, self._messages = self._messages, {}
                 yield request_id, _attach(received, messages) if messages else received
 
 
-def _list_messages(answer: Answer | Committed) -> list[Message]:
+def _list_messages(answer: Answer | Notice) -> list[Message]:
     texts: Iterable[str] = ()
     match answer:
         case Submitted(verdicts):
@@ -70,7 +70,7 @@ def _list_messages(answer: Answer | Committed) -> list[Message]:
     return [text for text in texts if isinstance(text, Message)]
 
 
-def _attach(answer: Answer | Committed, messages: dict[str, Message]) -> Answer | Committed:
+def _attach(answer: Answer | Notice, messages: dict[str, Message]) -> Answer | Notice:
     """Return an answer with messages in place of their English."""
     match answer:
         case Submitted(verdicts):

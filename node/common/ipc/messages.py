@@ -21,7 +21,7 @@ from protocol.codec import Reader, Value
 from protocol.errors import Code, Rejected
 from protocol.merkle.proof import StateProof
 from protocol.params import INT64_MAX, STATE_KEY_BYTES_MAX, TX_BYTES_MAX, TX_SIGNED_BYTES_MAX
-from protocol.types import Height, TimeMs
+from protocol.types import Height, TimeMs, TxId
 
 SUBMIT_TXS_MAX: Final = 2_000
 PEERS_LISTED_MAX: Final = 1_024
@@ -403,6 +403,17 @@ class Committed:
 
 
 @dataclass(frozen=True, slots=True)
+class Dropped:
+    """Notice that waiting transactions have faulted, so that nobody waits for their receipts."""
+
+    ids: tuple[TxId, ...]
+
+    def to_value(self) -> Value:
+        """Return the fields."""
+        return (self.ids,)
+
+
+@dataclass(frozen=True, slots=True)
 class Text:
     """A message for people, as its id and values.
 
@@ -432,7 +443,8 @@ Request: TypeAlias = (
     Submit | AskStatus | AskPeers | Prove | Accuse | Admin | AskNetwork | KeepBallot | Unknown
 )
 Answer: TypeAlias = Submitted | Status | Peers | Proved | Done | Refused | Network
-Message: TypeAlias = Request | Answer | Committed | Texts
+Notice: TypeAlias = Committed | Dropped
+Message: TypeAlias = Request | Answer | Notice | Texts
 
 
 def encode_message(request_id: int, message: Message) -> bytes:
@@ -636,6 +648,11 @@ def _read_committed(value: Value) -> Committed:
     return Committed(Height(Reader(value, "committed", 1).integer(0, INT64_MAX)))
 
 
+def _read_dropped(value: Value) -> Dropped:
+    fields = Reader(value, "dropped", 1)
+    return Dropped(fields.records(SUBMIT_TXS_MAX, lambda v: TxId(Reader((v,), "id", 1).data(32))))
+
+
 def _read_texts(value: Value) -> Texts:
     return Texts(Reader(value, "texts", 1).records(TEXTS_MAX, _read_text))
 
@@ -683,6 +700,7 @@ _READERS: Final = cast(
         (Network, _read_network),
         (KeepBallot, _read_keep_ballot),
         (Texts, _read_texts),
+        (Dropped, _read_dropped),
     ),
 )
 _KINDS: Final[dict[type[Message], int]] = {kind: number for number, (kind, _) in enumerate(_READERS)}

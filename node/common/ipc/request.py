@@ -8,7 +8,7 @@ from node.common.i18n.message import _
 from node.common.i18n.shared_messages import SENTENCE_ABOUT
 from node.common.i18n.translation import as_message
 from node.common.ipc.answers import AnswerReader
-from node.common.ipc.messages import Answer, Committed, Refused, Request, encode_message
+from node.common.ipc.messages import Answer, Notice, Refused, Request, encode_message
 from protocol.errors import Rejected
 
 _READ_BYTES = 64 * 1024
@@ -29,7 +29,7 @@ def send_request(path: Path, request: Request, timeout_seconds: float = 5) -> An
             answers = AnswerReader()
             while data := sock.recv(_READ_BYTES):
                 for request_id, message in answers.feed(data):
-                    if isinstance(message, Committed) or request_id != 1:
+                    if isinstance(message, Notice) or request_id != 1:
                         continue
                     if isinstance(message, Refused):
                         raise Rejected(message.code, message.detail)

@@ -13,13 +13,15 @@ import trio
 
 from node.common.clock import Clock
 from node.daemon.consensus.evidence_pool import EvidencePool
+from node.daemon.mempool.fault_screen import FaultScreen
 from node.daemon.mempool.mempool import Mempool
 from node.store.executor import BLOCK_OVERHEAD_BYTES, Executor, Prepared
 from protocol.chain.block import Block
 from protocol.chain.certificate import Certificate
 from protocol.chain.transaction import SignedTransaction
+from protocol.errors import Code
 from protocol.params import BLOCK_BYTES_MAX, BLOCK_GAS_MAX, HEARTBEAT_BLOCK_SECONDS
-from protocol.types import PublicKey, TimeMs, View
+from protocol.types import Height, PublicKey, TimeMs, View
 
 EXECUTION_BUDGET_SECONDS: Final = 0.1
 """Longest time that one block may keep the node's loop busy, at the leader and at each follower."""
@@ -62,6 +64,7 @@ class Builder:
         clock: Clock,
         me: PublicKey,
         pace: Pace,
+        screen: FaultScreen,
     ) -> None:
         self._executor = executor
         self._mempool = mempool
@@ -69,6 +72,8 @@ class Builder:
         self._clock = clock
         self._me = me
         self._pace = pace
+        self._screen = screen
+        self._expected_height = 0
         self._pending = trio.Event()
         self._idle = trio.CancelScope()
         self._is_clock_moved = False
@@ -91,6 +96,12 @@ class Builder:
         """Let the next block come at once, even an empty one: the clock was moved, and all shall see it."""
         self._is_clock_moved = True
         self._idle.deadline = trio.current_time()
+
+    def expect_block(self, after: Height) -> None:
+        """Let a block follow the one of this height, even an empty one: validators that were waiting for a
+        transaction which has faulted would give up on the leader."""
+        self._expected_height = max(self._expected_height, after + 1)
+        self._idle.deadline = min(self._idle.deadline, trio.current_time() + max(self._pace_seconds(), 0.0))
 
     async def wait_for_work(self, parent: Prepared | None = None) -> bool:
         """Wait for evidence, for a transaction and its batch window, or for the idle time to pass.
@@ -145,13 +156,17 @@ class Builder:
             view, self._me, time_ms, last_certificate, candidates, evidence, txs_max, parent
         )
         for tx_id, refusal in dropped:
-            if not refusal.retry:
+            if refusal.code == Code.FAULT and (signed := self._mempool.get(tx_id)):
+                # It may fault only behind the others of this block. Then it waits for the next one.
+                self._screen.try_now(signed)
+            elif not refusal.retry:
                 self._mempool.drop(tx_id)
         self.last_build_seconds = trio.current_time() - started
         self._learn_cost(len(block.transactions), self.last_build_seconds)
         has_waiting = len(candidates) > 0 if parent is not None else len(self._mempool) > 0
         self._is_barren = has_waiting and not block.transactions
-        return block if block.transactions or block.evidence or even_empty else None
+        is_due = even_empty or (parent is None and block.height <= self._expected_height)
+        return block if block.transactions or block.evidence or is_due else None
 
     def _take(self, txs_max: int, taken: tuple[SignedTransaction, ...]) -> list[SignedTransaction]:
         """Choose candidates besides what an undecided parent has taken: it is still in the mempool."""
@@ -173,6 +188,8 @@ class Builder:
         head, idle_seconds = self._executor.head, float(self._pace.idle_seconds)
         if head.height == 0 or self._is_clock_moved:
             return 0.0  # The first block shows that the chain runs.
+        if head.height < self._expected_height:
+            return max(self._pace_seconds(), 0.0)
         left_seconds = idle_seconds - (self._clock.wall_ms() - head.time_ms) / 1_000
         due = self._executor.next_due_time()
         if due is not None:

@@ -27,6 +27,7 @@ from node.daemon.consensus.inbox import Inbox
 from node.daemon.consensus.peer_messages import PeerMessages
 from node.daemon.consensus.signer import Signer
 from node.daemon.mempool.fairness import Fairness
+from node.daemon.mempool.fault_screen import FaultScreen
 from node.daemon.mempool.intake import Intake
 from node.daemon.mempool.mempool import Mempool
 from node.daemon.net.transport import Channel, PeerId
@@ -167,6 +168,7 @@ class Driver:
         builder: Builder,
         intake: Intake,
         mempool: Mempool,
+        screen: FaultScreen,
         evidence: EvidencePool,
         store: Store,
         keys: Keychain,
@@ -179,6 +181,7 @@ class Driver:
         self._builder = builder
         self._intake = intake
         self._mempool = mempool
+        self._screen = screen
         self.evidence = evidence
         self._store = store
         self._keys = keys
@@ -547,8 +550,10 @@ class Driver:
 
     def _has_work(self) -> bool:
         """Look at the first that wait. What cannot run yet may wait for ever: no proposer is late."""
-        waiting = islice(self._mempool.next_of_payers(), WORK_LOOKED_AT_MAX)
-        return bool(len(self.evidence)) or any(self._executor.can_run(signed) for signed in waiting)
+        waiting = list(islice(self._mempool.next_of_payers(), WORK_LOOKED_AT_MAX))
+        return bool(len(self.evidence)) or any(
+            not self._screen.screen(signed) and self._executor.can_run(signed) for signed in waiting
+        )
 
     def _take_key(self, following: EpochRecord) -> OwnKey | None:
         """Let another key be ours from the next height on, if one stands in the epoch that follows."""

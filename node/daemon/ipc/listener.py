@@ -5,6 +5,8 @@ daemon.
 """
 
 import os
+from collections import deque
+from collections.abc import Sequence
 from contextlib import suppress
 from pathlib import Path
 from typing import Any, Final, Protocol, assert_never
@@ -19,6 +21,7 @@ from node.common.ipc.answers import encode_answer
 from node.common.ipc.framing import FrameReader
 from node.common.ipc.messages import (
     NOTICE_ID,
+    SUBMIT_TXS_MAX,
     Accuse,
     Admin,
     Answer,
@@ -27,8 +30,10 @@ from node.common.ipc.messages import (
     AskStatus,
     Committed,
     Done,
+    Dropped,
     KeepBallot,
     Network,
+    Notice,
     Peers,
     Prove,
     Proved,
@@ -42,7 +47,7 @@ from node.common.ipc.messages import (
     decode_request,
 )
 from protocol.errors import Code, Rejected
-from protocol.types import Height
+from protocol.types import Height, TxId
 
 CLIENTS_MAX: Final = 32
 REQUESTS_RUNNING_MAX: Final = 64
@@ -89,6 +94,12 @@ class IpcServer:
         """Tell every client that a block is on disk; never waits."""
         self._height = height
         for client in self._clients:
+            client.news.set()
+
+    def publish_faulted(self, ids: Sequence[TxId]) -> None:
+        """Tell every client of transactions that were dropped for a fault; never waits."""
+        for client in self._clients:
+            client.dropped.extend(ids)
             client.news.set()
 
     async def run(self, task_status: Any = trio.TASK_STATUS_IGNORED) -> None:
@@ -198,6 +209,10 @@ class IpcServer:
             if self._height > sent:
                 sent = self._height
                 await client.send(NOTICE_ID, Committed(sent))
+            elif client.dropped:
+                ids = tuple(client.dropped)
+                client.dropped.clear()
+                await client.send(NOTICE_ID, Dropped(ids))
             else:
                 client.news = trio.Event()
                 await client.news.wait()
@@ -206,15 +221,16 @@ class IpcServer:
 class _Client:
     """One connection: its stream, the news it waits for, and who may write now."""
 
-    __slots__ = ("_writing", "news", "running", "stream")
+    __slots__ = ("_writing", "dropped", "news", "running", "stream")
 
     def __init__(self, stream: trio.SocketStream) -> None:
         self.stream = stream
         self.news = trio.Event()
+        self.dropped: deque[TxId] = deque(maxlen=SUBMIT_TXS_MAX)
         self.running = trio.Semaphore(REQUESTS_RUNNING_MAX)
         self._writing = trio.Lock()
 
-    async def send(self, request_id: int, answer: Answer | Committed) -> None:
+    async def send(self, request_id: int, answer: Answer | Notice) -> None:
         data = encode_answer(request_id, answer)
         async with self._writing:
             await self.stream.send_all(data)

@@ -6,6 +6,7 @@ finds unwelcome is still valid.
 
 from collections.abc import Callable, Sequence
 from dataclasses import replace
+from itertools import islice
 from typing import Final, Protocol
 
 import trio
@@ -71,8 +72,7 @@ class Fairness:
         self._attestations.forget([signed.id for signed in block.transactions])
         starving = self._suspicion.on_block(block, self._mempool.next_of_payers(), trio.current_time())
         if own_index is not None and (starving or self._is_heard):
-            found = [signed for signed in starving if self._executor.can_run(signed)][:OPEN_MAX]
-            self._say(found, own_index)
+            self._say(list(islice(filter(self._can_run, starving), OPEN_MAX)), own_index)
         self._mempool.favour(self._attestations.list_attested())
 
     def on_frame(self, peer: PeerId, payload: bytes) -> None:
@@ -103,13 +103,25 @@ class Fairness:
         left_out = list_left_out(
             block,
             [signed for signed in due if signed is not None],
-            lambda signed: self._executor.can_run_after(prepared, signed),
+            lambda signed: self._can_run_after(prepared, signed),
         )
         if left_out:
             self.unwelcome_total += 1
             ids = [signed.id.hex() for signed in left_out]
             self._log.warning("block.unwelcome", height=block.height, left_out=ids)
         return not left_out
+
+    def _can_run(self, signed: SignedTransaction) -> bool:
+        """Return whether a block on the head could hold a transaction. None can hold one that faults."""
+        executor = self._executor
+        return executor.can_run(signed) and executor.find_fault(signed, executor.head.time_ms) is None
+
+    def _can_run_after(self, prepared: Prepared, signed: SignedTransaction) -> bool:
+        """Return whether a transaction could follow a proposal, and faults neither before it nor after it."""
+        executor, time_ms = self._executor, prepared.block.header.time_ms
+        return executor.can_run_after(prepared, signed) and not any(
+            executor.find_fault(signed, time_ms, after) for after in (None, prepared)
+        )
 
     def _follow_epoch(self) -> None:
         """What was said in another epoch does not count: its validators were others."""

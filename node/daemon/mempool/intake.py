@@ -16,6 +16,7 @@ import trio
 
 from node.common.i18n.daemon_texts import ALREADY_RECEIVED, BAD_SIGNATURE, BAD_SIGNATURE_IN_BLOCK
 from node.daemon.mempool.backpressure import Backpressure
+from node.daemon.mempool.fault_screen import FaultScreen
 from node.daemon.mempool.mempool import Mempool
 from node.daemon.mempool.signature_queue import SignatureQueue
 from node.daemon.net.transport import Channel, PeerId
@@ -54,6 +55,7 @@ _KNOWN: Final = Rejected(Code.EXISTS, ALREADY_RECEIVED())
 """The commonest answer, made once: it is handed back, never raised."""
 
 _FORGED: Final = Rejected(Code.BAD_SIG, BAD_SIGNATURE())
+_FAULTED: Final = Rejected(Code.FAULT)
 
 
 class Broadcast(Protocol):
@@ -104,6 +106,7 @@ class Intake:
         admit: Callable[[Sequence[SignedTransaction]], list[Admission | Rejected]],
         is_committed: Callable[[TxId], bool],
         on_pending: Callable[[], None],
+        screen: FaultScreen,
     ) -> None:
         self._genesis_hash = genesis_hash
         self._mempool = mempool
@@ -111,6 +114,7 @@ class Intake:
         self._admit = admit
         self._is_committed = is_committed
         self._on_pending = on_pending
+        self._screen = screen
         self._outbox: list[bytes] = []
         self._outbox_filled = trio.Event()
         self._own: dict[TxId, _Own] = {}
@@ -166,7 +170,7 @@ class Intake:
         async with self._backpressure.enter(len(raws)):
             for part in _split(raws):
                 async with self._turn:
-                    taken = await self._take(part)
+                    taken = await self._take(part, is_shared=False)
                 now = trio.current_time()
                 for raw, outcome in zip(part, taken, strict=True):
                     if outcome.refusal is None and outcome.tx_id is not None:
@@ -183,7 +187,7 @@ class Intake:
 
     async def accept(self, raws: Sequence[bytes], sender: PeerId | None = None) -> list[Rejected]:
         """Admit a part of what another node sent; return the refusals of what no node can have admitted."""
-        outcomes = zip(raws, await self._take(raws), strict=True)
+        outcomes = zip(raws, await self._take(raws, is_shared=True), strict=True)
         refused = [(raw, one.tx_id, one.refusal) for raw, one in outcomes if one.refusal]
         if refused:
             self.batches.charge(sender, sum([len(raw) for raw, _, _ in refused if raw not in self._verified]))
@@ -249,7 +253,7 @@ class Intake:
                 await trio.lowlevel.checkpoint()
         return verdicts
 
-    async def _take(self, raws: Sequence[bytes]) -> list[Outcome]:
+    async def _take(self, raws: Sequence[bytes], *, is_shared: bool) -> list[Outcome]:
         outcomes: list[Outcome | None] = []
         fresh: list[tuple[int, SignedTransaction]] = []
         began = trio.current_time()
@@ -259,7 +263,11 @@ class Intake:
             except Rejected as refusal:
                 outcomes.append(Outcome(None, refusal))
                 continue
-            if self._mempool.known(signed.id):
+            if self._screen.has_faulted(signed.id) and not self._is_committed(signed.id):
+                outcomes.append(Outcome(signed.id, _FAULTED))
+                if is_shared:
+                    self._screen.tell(signed.id)
+            elif self._mempool.known(signed.id):
                 outcomes.append(Outcome(signed.id, _KNOWN))
             else:
                 outcomes.append(None)
@@ -273,7 +281,10 @@ class Intake:
         # Between this look at the head state and the last `add` nothing awaits.
         admissions = self._admit([signed for _, signed in fresh]) if fresh else []
         for (place, signed), admission in zip(fresh, admissions, strict=True):
-            outcomes[place] = Outcome(signed.id, self._add(signed, signed.raw not in false, admission))
+            why_not = self._add(signed, signed.raw not in false, admission)
+            if why_not is None and self._screen.screen_new(signed, is_shared=is_shared):
+                why_not = _FAULTED
+            outcomes[place] = Outcome(signed.id, why_not)
         self._spent("admit", began)
         if fresh:
             self._on_pending()
@@ -311,6 +322,7 @@ class Intake:
             is_repeated = admission.code == Code.NONCE_USED and self._is_committed(signed.id)
             return _KNOWN if is_repeated else admission
         try:
+            self._screen.check_sender(signed)
             self._mempool.add(signed, admission.payer, admission.gas)
         except Rejected as refusal:
             return refusal

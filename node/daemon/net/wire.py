@@ -16,7 +16,7 @@ from typing import Final
 from protocol import codec, crypto
 from protocol.chain.block import decode_bare, read_raw_tx
 from protocol.chain.certificate import UNSIGNED
-from protocol.codec import Reader
+from protocol.codec import Reader, Value
 from protocol.consensus.messages import MESSAGE_BYTES_MAX, Proposal, decode_message, encode_message
 from protocol.crypto import Domain
 from protocol.errors import Code, Rejected
@@ -34,6 +34,9 @@ OPEN_MAX: Final = 8
 """Transactions that one validator attests at once. All that can become due fits the smallest block."""
 
 STARVE_BYTES_MAX: Final = OPEN_MAX * (DIGEST_BYTES + 2) + 128
+FAULTED_VERSION: Final = 3
+FAULTED_IDS_MAX: Final = 64
+FAULTED_BYTES_MAX: Final = FAULTED_IDS_MAX * (DIGEST_BYTES + 2) + 16
 OUTLINE_BYTES_MAX: Final = MESSAGE_BYTES_MAX
 BITMAP_BYTES_MAX: Final = BLOCK_TXS_MAX // 8
 GET_TXS_BYTES_MAX: Final = BITMAP_BYTES_MAX + 64
@@ -54,6 +57,8 @@ class FrameKind(IntEnum):
     SNAPSHOT = 9
     JOURNAL = 10
     """From version 2 of the messages on."""
+    FAULTED = 11
+    """From version 3 of the messages on."""
 
 
 UNKNOWN_KIND: Final = 0
@@ -216,9 +221,40 @@ def decode_starve(payload: bytes) -> Starve:
     return Starve(
         EpochNumber(fields.uint(32)),
         Height(fields.integer(1, INT64_MAX)),
-        fields.records(OPEN_MAX, lambda value: TxId(Reader((value,), "id", 1).data(DIGEST_BYTES))),
+        fields.records(OPEN_MAX, _read_id),
         Signature(fields.data(64)),
     )
+
+
+@dataclass(frozen=True, slots=True)
+class FaultedIds:
+    """A node says that transactions fault (`fault_screen.py`). Nobody believes it, so it is not signed.
+
+    Args:
+        height: of its head.
+    """
+
+    height: Height
+    ids: tuple[TxId, ...]
+
+
+def encode_faulted(notice: FaultedIds) -> bytes:
+    """Encode a notice of faulting transactions."""
+    return frame(FrameKind.FAULTED, codec.encode((notice.height, notice.ids)))
+
+
+def decode_faulted(payload: bytes) -> FaultedIds:
+    """Decode a notice of faulting transactions.
+
+    Raises:
+        Rejected: `TOO_LARGE`, `MALFORMED`, `NOT_CANONICAL`.
+    """
+    fields = Reader(codec.decode(payload, FAULTED_BYTES_MAX), "faulting transactions", 2)
+    return FaultedIds(Height(fields.integer(0, INT64_MAX)), fields.records(FAULTED_IDS_MAX, _read_id))
+
+
+def _read_id(value: Value) -> TxId:
+    return TxId(Reader((value,), "id", 1).data(DIGEST_BYTES))
 
 
 _KINDS: Final = frozenset(int(kind) for kind in FrameKind)

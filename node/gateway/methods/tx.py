@@ -38,9 +38,17 @@ from protocol.merkle.proof import prove_item
 from protocol.params import JOB_INDEX_FIRST, TX_SIGNED_BYTES_MAX
 from protocol.transition import BlockContext, rules_of, simulate
 from protocol.types import BlockId, Height, TimeMs, TxId
+from protocol.vm.faults import Faulted
 
 WAIT_MS_MAX = 30_000
-_ERRORS = ("tx.not_canonical", "tx.bad_signature", "tx.expired", "tx.mempool_full", "node.not_ready")
+_ERRORS = (
+    "tx.not_canonical",
+    "tx.bad_signature",
+    "tx.expired",
+    "tx.mempool_full",
+    "tx.fault",
+    "node.not_ready",
+)
 _UNKNOWN = ("tx.unknown", "chain.damaged")
 
 
@@ -179,6 +187,7 @@ async def submit_and_wait(call: Call, params: WaitParams) -> Later:
         await _wait(call, tx_id, until)
         found = call.store.receipt(tx_id)
         if found is None:
+            call.service.check_not_faulted(tx_id)
             raise RpcFailure("node.timeout", waited=params.timeout_ms, id=format_tx_id(tx_id))
         return receipt_form(decode_receipt(found[2]), call.facts)
 
@@ -223,6 +232,8 @@ def _find_waiting(call: Call, tx_id: TxId) -> TxState:
     signed = decode_signed(raw, call.facts.genesis_hash)
     head = call.store.head()
     status = "pending" if signed.tx.valid_until * 1_000 >= head.time_ms else "expired"
+    if status == "pending":
+        call.service.check_not_faulted(tx_id)
     return TxState(to_hex(tx_id), status, None, None, transaction_form(signed, call.facts), None)
 
 
@@ -282,7 +293,12 @@ async def simulate_tx(call: Call, params: TrialParams) -> ReceiptForm:
         record.validators[0].consensus_key,
     )
     with call.state(height) as state:
-        receipt = simulate(state, rules, context, signed)
+        try:
+            receipt = simulate(state, rules, context, signed)
+        except Faulted as faulted:
+            # Clients simulate first and then send nothing, so the daemon may never meet this fault.
+            call.service.faults.write(context.height, faulted.fault)
+            raise
     return receipt_form(receipt, call.facts)
 
 
@@ -376,7 +392,7 @@ METHODS: tuple[Method[Any], ...] = (
         (*_ERRORS, "node.timeout"),
         Scope.SUBMIT,
     ),
-    Method("tx_get", IdParams, TxState, "Where a transaction stands.", get, _UNKNOWN),
+    Method("tx_get", IdParams, TxState, "Where a transaction stands.", get, (*_UNKNOWN, "tx.fault")),
     Method("tx_getReceipt", ReceiptParams, ReceiptBundle, "A receipt, with proof.", get_receipt, _UNKNOWN),
     Method("tx_list", ListParams, TxPage, "Transactions and jobs of an account, newest first.", list_for),
     Method("tx_simulate", TrialParams, ReceiptForm, "The receipt a transaction would have.", simulate_tx),

@@ -529,15 +529,29 @@ async def test_a_bug_of_ours_leaves_a_trace_and_ends_the_node(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, bug: Exception
 ) -> None:
     def fail(*_: object) -> None:
-        raise bug
+        raise type(bug)(*bug.args)
 
     monkeypatch.setattr("node.store.executor.Executor.write", fail)
     config = lone_node(tmp_path)
-    with trio.fail_after(PATIENCE_SECONDS), pytest.raises(BaseExceptionGroup):
-        await run_node(config)
-    assert is_free(config)
-    trace = (tmp_path / "crash.txt").read_text()
-    assert type(bug).__name__ in trace and "Start(" in trace and "BlockBuilt(" in trace
+    for is_repeated in (False, True):
+        with trio.fail_after(PATIENCE_SECONDS), pytest.raises(OperationError) as caught:
+            await run_node(config)
+        assert is_free(config)
+        failure, trace = caught.value, (tmp_path / "crash.txt").read_text()
+        assert type(bug).__name__ in trace and "Start(" in trace
+        assert is_repeated or "BlockBuilt(" in trace
+        assert failure.slug == "node.crashed" and str(tmp_path / "crash.txt") in failure.do
+        assert f"{type(bug).__name__} at height 0" in failure.why
+        assert ("at the same height before" in failure.why) == is_repeated
+
+
+async def test_a_node_does_not_start_without_assertions(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(daemon_module, "sys", SimpleNamespace(flags=SimpleNamespace(optimize=1)))
+    with pytest.raises(OperationError) as caught:
+        await run_node(lone_node(tmp_path))
+    assert caught.value.slug == "node.optimized"
 
 
 async def test_a_thread_that_meets_a_missing_version_first_ends_the_node_as_the_executor_would(

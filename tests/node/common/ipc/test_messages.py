@@ -26,6 +26,7 @@ from node.common.ipc.messages import (
     BlockState,
     Committed,
     Done,
+    Dropped,
     KeepBallot,
     Message,
     Network,
@@ -50,7 +51,7 @@ from node.common.ipc.messages import (
 from protocol import codec
 from protocol.errors import Code, Rejected
 from protocol.merkle.proof import StateProof
-from protocol.types import Height, TimeMs
+from protocol.types import Height, TimeMs, TxId
 
 STATUS = Status(
     "n1",
@@ -89,6 +90,7 @@ EVERY: list[Message] = [
     Done(),
     Refused(int(Code.FULL), "the mempool is full"),
     Committed(Height(12)),
+    Dropped((TxId(bytes(32)),)),
     Texts((Text("none", "", (), ()), Text("{n} of {what}", "count", (("n", 3),), (("what", 0),)))),
     AskNetwork(),
     Network((NODE,), (BLOCK,)),

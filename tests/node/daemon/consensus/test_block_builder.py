@@ -15,6 +15,7 @@ from node.daemon.consensus.block_builder import (
     Pace,
 )
 from node.daemon.consensus.evidence_pool import EvidencePool
+from node.daemon.mempool.fault_screen import FaultScreen
 from node.daemon.mempool.mempool import Mempool
 from protocol.chain.transaction import SignedTransaction
 from protocol.params import BLOCK_INTERVAL_MS_MIN
@@ -44,7 +45,10 @@ class Stage:
             lambda: self.builder.wake(),
         )
         me = self.chain.executor.record.validators[0].consensus_key
-        self.builder = Builder(self.chain.executor, self.pool, self.evidence, self.clock, me, PACE)
+        screen = FaultScreen(
+            self.chain.executor, self.pool, self.clock, lambda h: self.builder.expect_block(h)
+        )
+        self.builder = Builder(self.chain.executor, self.pool, self.evidence, self.clock, me, PACE, screen)
 
     def head_age(self, age_ms: int) -> None:
         self.clock.set_wall(self.chain.executor.head.time_ms + age_ms)

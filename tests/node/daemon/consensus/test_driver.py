@@ -34,6 +34,7 @@ from node.daemon.consensus.driver import (
 from node.daemon.consensus.evidence_pool import EvidencePool
 from node.daemon.consensus.inbox import PEER_MESSAGES_MAX
 from node.daemon.consensus.signer import Signer
+from node.daemon.mempool.fault_screen import FaultScreen
 from node.daemon.mempool.intake import Intake
 from node.daemon.mempool.mempool import Mempool
 from node.daemon.net.transport import Channel, PeerId
@@ -169,15 +170,17 @@ def make_stage(folder: Path, validators: int) -> Stage:
     evidence = EvidencePool(folder / "evidence.bin", executor.check_accusation, lambda data: 0, lambda: None)
     me, secret = executor.record.validators[0].consensus_key, chain.secret(0)
     stage = Stage.__new__(Stage)
-    intake = Intake(chain.genesis_hash, mempool, None, lambda _: [], lambda _: False, lambda: None)  # type: ignore[arg-type]
+    screen = FaultScreen(executor, mempool, clock, lambda _: None)
+    intake = Intake(chain.genesis_hash, mempool, None, lambda _: [], lambda _: False, lambda: None, screen)  # type: ignore[arg-type]
     Signer.create(folder / "guard", me)
     head = executor.head
     driver = Driver(
         Consensus(chain.genesis_hash, me, executor.record, head.height, head.block_id, LOCAL),
         executor=executor,
-        builder=Builder(executor, mempool, evidence, clock, me, Pace(5, 10, 1_000)),
+        builder=Builder(executor, mempool, evidence, clock, me, Pace(5, 10, 1_000), screen),
         intake=intake,
         mempool=mempool,
+        screen=screen,
         evidence=evidence,
         store=chain.store,
         keys=Keychain(Signer.open(folder / "guard", secret), executor.record),
@@ -655,6 +658,7 @@ def test_work_is_seen_behind_so_many_that_cannot_run_and_not_behind_more(stuck: 
         _mempool=SimpleNamespace(next_of_payers=lambda: iter(waiting)),
         _executor=SimpleNamespace(can_run=lambda signed: signed == "runs"),
     )
+    parts._screen = SimpleNamespace(screen=lambda _: False)
     assert driver_module.Driver._has_work(parts) == (stuck < WORK_LOOKED_AT_MAX)
 
 

@@ -11,6 +11,7 @@ from trio.testing import MockClock
 
 from node.daemon.consensus.block_builder import Builder, Pace
 from node.daemon.consensus.evidence_pool import DEAF_SECONDS, REPEAT_SECONDS, WAITING_MAX, EvidencePool
+from node.daemon.mempool.fault_screen import FaultScreen
 from node.daemon.mempool.mempool import Mempool
 from node.daemon.net.transport import PeerId
 from node.daemon.net.wire import FrameKind, split
@@ -98,7 +99,9 @@ async def test_an_idle_chain_makes_a_block_for_it(stage: Stage, autojump_clock: 
     pool = EvidencePool(stage.folder / "e", executor.check_accusation, lambda data: 0, lambda: builder.wake())
     me = executor.record.validators[0].consensus_key
     clock = FakeClock(executor.head.time_ms)
-    builder = Builder(executor, Mempool(), pool, clock, me, Pace(50, 100, 1_000, 300))
+    mempool = Mempool()
+    screen = FaultScreen(executor, mempool, clock, lambda _: None)
+    builder = Builder(executor, mempool, pool, clock, me, Pace(50, 100, 1_000, 300), screen)
     waited: list[tuple[bool, float]] = []
 
     async def wait() -> None:

@@ -8,8 +8,10 @@ import pytest
 import trio
 from trio.testing import MockClock
 
+from node.common.clock import SystemClock
 from node.daemon.mempool import intake as intake_module
 from node.daemon.mempool.backpressure import HOLD_SECONDS_EACH
+from node.daemon.mempool.fault_screen import FaultScreen
 from node.daemon.mempool.intake import REPEAT_SECONDS, REPEAT_SECONDS_MAX, TURN_BYTES, TURN_TXS_MAX, Intake
 from node.daemon.mempool.mempool import Mempool, MempoolLimits
 from node.daemon.mempool.signature_queue import REFUSED_BYTE_SECONDS
@@ -43,6 +45,8 @@ class Stage:
     def __init__(self, folder: Path, limits: MempoolLimits | None = None) -> None:
         self.chain = SmallChain(folder / "store", int(time.time() * 1_000) - 60_000)
         self.pool, self.wire, self.woken = Mempool(limits), Wire(), 0
+        self.expected: list[int] = []
+        self.screen = FaultScreen(self.chain.executor, self.pool, SystemClock(), self.expected.append)
         self.intake = Intake(
             self.chain.genesis_hash,
             self.pool,
@@ -50,6 +54,7 @@ class Stage:
             self.admit,
             lambda tx_id: self.chain.store.place_of(tx_id) is not None,
             self.wake,
+            self.screen,
         )
 
     def admit(self, transactions):  # type: ignore[no-untyped-def]
@@ -96,7 +101,7 @@ async def test_what_was_received_or_committed_exists(stage: Stage) -> None:
     late = Stage.__new__(Stage)
     late.__dict__.update(stage.__dict__, pool=Mempool())
     late.intake = Intake(
-        stage.chain.genesis_hash, late.pool, stage.wire, late.admit, lambda _: True, stage.wake
+        stage.chain.genesis_hash, late.pool, stage.wire, late.admit, lambda _: True, stage.wake, stage.screen
     )
     assert await late.submit(signed) == [Code.EXISTS]
 

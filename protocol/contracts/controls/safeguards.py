@@ -13,6 +13,7 @@ from protocol.contracts.controls.records import CASH_CEILINGS, CashCeiling
 from protocol.contracts.controls.roles import CASHIER, ELECTED, list_incompatible
 from protocol.contracts.controls.stops import put_mark, put_stop
 from protocol.contracts.members.records import BOARD, OFFICES, get_member
+from protocol.contracts.members.roles import revoke_role
 from protocol.contracts.recovery import RECOVERIES, RecoveryError
 from protocol.contracts.registry.authority import is_by_members
 from protocol.contracts.restrictions import STOPS
@@ -21,7 +22,7 @@ from protocol.vm.context import Context, fail
 from protocol.vm.records import replace
 
 
-def _check_compatible(ctx: Context, holder: Address, role: str, *_: Value) -> None:
+def _check_compatible(ctx: Context, holder: Address, role: str) -> None:
     """Refuse an appointment to a role that conflicts with another. A vote accepts the pair by deciding it."""
     if ctx.environment.system is not None:
         return
@@ -33,6 +34,17 @@ def _check_compatible(ctx: Context, holder: Address, role: str, *_: Value) -> No
     for pair in list_incompatible([role, *appointed, *founder, *officers.roles.get(holder, ())]):
         if role in pair and not is_pair_accepted(ctx.view, pair):
             fail(ControlsError.INCOMPATIBLE, "controls.incompatible", *pair)
+
+
+def _prepare_grant(ctx: Context, holder: Address, role: str, term_seconds: int) -> None:
+    """End the running term of a director or supervisor whom the members elect for longer.
+
+    A role cannot be granted to its holder, and that refusal would void the election for all its winners.
+    """
+    _check_compatible(ctx, holder, role)
+    office = OFFICES.peek(ctx.view, OFFICES.key(holder, role)) if role in ELECTED and is_by_members(ctx) else None
+    if office is not None and 0 < office.term_end < ctx.environment.time + term_seconds:
+        revoke_role(ctx.enter(OFFICES.contract), holder, role)
 
 
 def _check_teller(ctx: Context, cashier: Address, asset: int, held: int, daily: int, _four_eyes: int) -> None:
@@ -100,9 +112,9 @@ def _note_recovery(ctx: Context, is_recovered: Value, account: Address) -> None:
 
 BEFORE: Final[dict[str, Callable[..., None]]] = {
     "assets.set_cashier": _check_teller,
-    "members.grant_role": _check_compatible,
+    "members.grant_role": _prepare_grant,
 }
-"""Checks that are given the context and the arguments."""
+"""Checks and preparations that are given the context and the arguments."""
 
 AFTER: Final[dict[str, Callable[..., None]]] = {
     "members.grant_role": _note_election,

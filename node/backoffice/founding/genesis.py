@@ -13,6 +13,7 @@ from pathlib import Path
 from typing import Final
 
 from node.backoffice.founding.cards import BOARD, OFFICER, OPERATOR, Card, read_card
+from node.backoffice.founding.completion import complete_people
 from node.backoffice.founding.fingerprint import compute_founding_number
 from node.backoffice.founding.plan import Plan, read_plan
 from node.backoffice.founding.problems import Fault, FoundingRefused
@@ -23,7 +24,8 @@ from node.backoffice.terms.form import Terms
 from node.common.errors import OperationError, disk_errors
 from node.common.i18n.message import _
 from node.common.i18n.translation import as_message
-from node.common.toml_file import read_toml_file
+from node.common.parsing import read_text_file
+from node.common.toml_file import TomlFile, read_toml_file
 from protocol.chain.genesis import Genesis, list_pinned_versions, pin_versions
 from protocol.chain.validators import EpochRecord, Validator, order_validators
 from protocol.errors import Rejected
@@ -57,15 +59,31 @@ class Founding:
         return compute_founding_number(self.genesis.compute_hash())
 
 
-def make_founding(folder: Path, now_ms: int) -> Founding:
+def complete_file(folder: Path) -> str:
+    """Return the text of a folder's founding.toml, completed from its key cards.
+
+    Raises:
+        OperationError: it cannot be read.
+    """
+    path, cards = folder / FOUNDING_FILE, _collect_cards(_read_cards(folder, []), [])
+    table = read_toml_file(path).table
+    return complete_people(read_text_file(path), table, cards)
+
+
+def make_founding(folder: Path, now_ms: int, text: str | None = None) -> Founding:
     """Make the founding document of a folder, and run it.
+
+    Args:
+        text: stands in for founding.toml.
 
     Raises:
         FoundingRefused: with all faults at once.
         OperationError: founding.toml or a card cannot be read at all.
     """
     faults: list[Fault] = []
-    plan = read_plan(read_toml_file(folder / FOUNDING_FILE), faults)
+    plan = read_plan(
+        read_toml_file(folder / FOUNDING_FILE) if text is None else TomlFile(FOUNDING_FILE, text), faults
+    )
     people = People(_collect_cards(_read_cards(folder, faults), faults))
     bylaws = _read_bylaws(folder, plan, faults)
     return make_document(plan, people, now_ms, faults, bylaws)

@@ -184,7 +184,10 @@ def _check_people(plan: Plan, faults: list[Fault]) -> None:
 
     board, operators = plan.board, plan.operators
     members, count = len(board.members or ()), len(operators.validators or ())
-    if members < (board.threshold or 1):
+    if board.members == ():
+        why = _("no director is named, and cards/ has no director's key card")
+        refuse("found.threshold", "board", "members", why)
+    elif members < (board.threshold or 1):
         why = _(
             "a threshold of {threshold} out of {members} can never be reached",
             threshold=board.threshold or 1,

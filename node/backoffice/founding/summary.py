@@ -6,6 +6,7 @@ from typing import Any
 from node.backoffice.controls import power_texts
 from node.backoffice.controls.powers import read_powers
 from node.backoffice.founding import sections, texts
+from node.backoffice.founding.cards import BOARD, OPERATOR
 from node.backoffice.founding.genesis import Founding
 from node.backoffice.founding.locale_defaults import find_zone, list_offsets
 from node.backoffice.founding.plan import Controls, Plan
@@ -32,6 +33,8 @@ from protocol.types import Seconds
 from protocol.vm.records import from_value
 from protocol.vm.view import MemoryState, View
 
+NEEDED_OFFICES = ("registrar", "cashier", "custodian")
+"""Without them, nobody admits members, takes cash or banks it."""
 FIRST_ASSET = 1
 EXAMPLE_SHARES = 20
 """The example of a loan is so many shares, in so many instalments, as far as the product allows it."""
@@ -63,6 +66,7 @@ def describe_founding(founding: Founding, language: str) -> list[str]:
             *_describe_officers(plan),
             *_describe_controls(plan, plan.controls),
             *_describe_powers(founding),
+            *_list_warnings(founding),
         ]
     for key, value, usual in list_unusual(plan):
         lines.append(texts.UNUSUAL(kind=texts.KINDS[plan.kind], key=key, value=value, usual=usual))
@@ -144,6 +148,25 @@ def _describe_officers(plan: Plan) -> list[Message]:
             if named := [say_role(role) for role in roles if (role in for_members) == is_later]:
                 lines.append(text(name=name, roles=join_messages(named)))
     return lines or [texts.NO_OFFICERS]
+
+
+def _list_warnings(founding: Founding) -> list[Message]:
+    """Warn of likely mistakes: a minority that decides, empty offices, unused cards."""
+    plan, lines = founding.plan, []
+    threshold, count = plan.board.threshold, len(plan.board.members)
+    if threshold <= count // 2:
+        lines.append(texts.LOW_THRESHOLD(threshold=threshold, count=count, majority=count // 2 + 1))
+    if empty := [say_role(role) for role in NEEDED_OFFICES if not plan.offices.get(role)]:
+        lines.append(texts.EMPTY_OFFICES(roles=join_messages(empty)))
+    named = {(BOARD, name) for name in plan.board.members}
+    named |= {(OPERATOR, name) for name in plan.operators.validators}
+    used = [founding.people.cards[one] for one in named]
+    used += filter(
+        None, [founding.people.find_officer(name) for names in plan.offices.values() for name in names]
+    )
+    if unused := sorted(card.file_name for card in founding.people.cards.values() if card not in used):
+        lines.append(texts.UNUSED_CARDS(files=join_messages(unused)))
+    return lines
 
 
 def _describe_controls(plan: Plan, controls: Controls) -> list[Message]:

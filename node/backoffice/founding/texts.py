@@ -67,6 +67,15 @@ SINGLE_FOUNDER: Final = _(
 CASH_CEILING: Final = _(
     "Only a bylaw can let a cashier hold more than {held} or take in more than {daily} a day."
 )
+LOW_THRESHOLD: Final = _(
+    "Warning: {threshold} of {count} directors is not a majority, so they can decide against the others. A "
+    "majority is {majority}; set threshold under [board]."
+)
+EMPTY_OFFICES: Final = _(
+    "Warning: nobody is named as: {roles}. That work waits until the board appoints somebody; name them "
+    "under [offices]."
+)
+UNUSED_CARDS: Final = _("Warning: founding.toml does not use these key cards: {files}.")
 UNUSUAL: Final = _("Unusual for a {kind}: {key} is {value} (usually {usual}).")
 
 # Results and next steps

@@ -99,9 +99,11 @@ def new(
         offset: UTC offset in hours, for time zones with daylight saving time.
         share_price: As in 500.00.
         chain: Short name of the chain.
-        board: Name of a board member, as on their key card; repeat for each board member.
+        board: Name of a board member, as on their key card; repeat for each. Default: all who send a key
+            card.
         threshold: Number of board members needed for a decision. Default: more than half.
-        operators: Name of an operator, as on its key card; repeat for each operator.
+        operators: Name of an operator, as on its key card; repeat for each. Default: all that send a key
+            card.
     """
     said = Said(name, kind, currency, decimals, zone, offset, share_price, chain)
     begin(folder, said, board, threshold, operators)

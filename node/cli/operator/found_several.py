@@ -9,12 +9,14 @@ from typing import Any
 from node.backoffice.founding import texts
 from node.backoffice.founding.cards import OPERATOR
 from node.backoffice.founding.ceremony import SUMMARY_FILE, Checked, save_folder
+from node.backoffice.founding.completion import MAJORITY
 from node.backoffice.founding.genesis import (
     CARDS_FOLDER,
     FOUNDING_FILE,
     FOUNDING_FOLDER,
     GENESIS_FILE,
     Founding,
+    complete_file,
     make_founding,
 )
 from node.backoffice.founding.plan_writer import find_lost, format_founding
@@ -61,7 +63,10 @@ def begin(
     else:
         known = {
             **prompt_coop(said).to_table(datetime.now(UTC)),
-            "board": {"threshold": threshold or len(board) // 2 + 1, "members": list(board)},
+            "board": {
+                "threshold": threshold or (len(board) // 2 + 1 if board else MAJORITY),
+                "members": list(board),
+            },
             "operators": {"validators": list(operators)},
             "offices": {"cashier": [], "custodian": [], "registrar": [], "desk": []},
         }
@@ -119,15 +124,17 @@ def make_document(folder: Path, *, dry_run: bool) -> None:
     Raises:
         Failure: with all faults of the folder.
     """
-    terminal = session.terminal
+    terminal, text = session.terminal, complete_file(folder)
     try:
-        founding = make_founding(folder, time.time_ns() // 1_000_000)
+        founding = make_founding(folder, time.time_ns() // 1_000_000, text)
         refuse_demo_keys(founding)
     except FoundingRefused as refused:
         raise failure_of_founding(refused) from None
     if not dry_run:
         summary = [*describe_founding(founding, terminal.language), founding.number]
         with disk_errors("found.disk", _("write {genesis_file}", genesis_file=GENESIS_FILE)):
+            if text != read_text_file(folder / FOUNDING_FILE):
+                write_whole(folder / FOUNDING_FILE, text.encode())
             write_whole(folder / SUMMARY_FILE, ("\n".join(summary) + "\n").encode())
             write_whole(folder / GENESIS_FILE, founding.genesis.encode())
     following = tr(texts.NEXT_DRY if dry_run else texts.NEXT_MAKE, folder=folder)

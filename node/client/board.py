@@ -6,15 +6,14 @@ proposes the call on the chain, and the others approve it there: no key ever tra
 """
 
 from collections.abc import Callable, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import partial
 from pathlib import Path
 from typing import Any, Final, NamedTuple
 
-import msgspec
-
 from node.client.account import Account
 from node.client.client import Client, trust_gateway
+from node.client.founders import FOUNDERS_FILE, BoardAccount, fetch_signers
 from node.client.gas import GasTerms
 from node.client.receipt import Receipt
 from node.client.rpc import RpcClient
@@ -25,6 +24,7 @@ from node.common.i18n.message import _
 from node.common.parsing import read_json_file
 from node.wallet.keyring import Keyring
 from protocol import codec
+from protocol.addresses import choose_hrp, format_address
 from protocol.chain.genesis import Genesis
 from protocol.codec import Value
 from protocol.contracts.multisig.methods import propose, reveal
@@ -36,13 +36,6 @@ GAS_LIMIT: Final = 200_000
 """Above what any call of the registry takes; what is not used is not taken from the quota."""
 APPROVAL_SECONDS: Final = 7 * 86_400
 """How long a proposed call waits for the other keys."""
-
-
-class BoardAccount(msgspec.Struct, frozen=True):
-    """What `account.json` says: so many of these keys decide."""
-
-    threshold: int
-    keys: list[str]
 
 
 @dataclass(frozen=True, slots=True)
@@ -92,6 +85,8 @@ def read_council(home: Path) -> BoardSigner:
         Failure: there is none, or it is malformed.
     """
     path = home / "account.json"
+    if not path.exists() and (home / FOUNDERS_FILE).exists():
+        path = home / FOUNDERS_FILE
     try:
         account = read_json_file(path, BoardAccount)
         keys = tuple(bytes.fromhex(key) for key in account.keys)
@@ -107,6 +102,20 @@ def read_council(home: Path) -> BoardSigner:
     names = tuple(name for name in ring.names() if ring.entry(name).public_key in keys)
     policy: Value = (account.threshold, tuple((LeafTag.KEY, key, 1) for key in keys))
     return BoardSigner(policy, account.threshold, len(keys), ring, names)
+
+
+def follow_policy(client: Client, board: BoardSigner) -> BoardSigner:
+    """Return a board with today's signers. Its directory names the first ones, which give its address."""
+    today = fetch_signers(
+        client.context.rpc, format_address(board.address, choose_hrp(client.genesis.is_dev))
+    )
+    if today is None:
+        return board
+    names = tuple([name for name in board.ring.names() if board.ring.entry(name).public_key in today.keys])
+    size, account = len(today.keys), board.address
+    return replace(
+        board, policy=today.policy, threshold=today.threshold, size=size, names=names, account=account
+    )
 
 
 def submit_as_board(client: Client, board: BoardSigner, call: Value) -> Receipt:

@@ -4,15 +4,25 @@ From what `chain_getMigration` and `chain_getEvidence` answered alone: nothing i
 refusal names operators and numbers before anything is signed. The chain checks all of it again.
 """
 
+import shlex
+import time
 from typing import Any, Final
 
+from node.client.json_values import from_hex
 from node.common.failure import Exit, Failure
 from node.common.i18n.message import Message, _, join_messages
 from node.common.i18n.shared_messages import NOBODY
+from protocol.addresses import format_address
+from protocol.chain.validators import EngineKind
+from protocol.codec import Value
+from protocol.contracts.policies import address_of_key
+from protocol.contracts.registry import epochs
 from protocol.params import BFT_VALIDATORS_MIN
+from protocol.types import Address, PublicKey
 
 KEY_DIGITS_MIN: Final = 8
 """So many hexadecimal digits of a consensus key name it."""
+DELAY_UNITS: Final = {"s": 1, "m": 60, "h": 3_600, "d": 86_400}
 LEFT: Final = {
     "blocksLeft": _("{count:,} blocks"),
     "secondsLeft": _("{count:,} seconds"),
@@ -28,9 +38,179 @@ def choose_validators(
         Failure: a rule of the registry would refuse it; names rule, limit and actual value.
     """
     chosen = list_chosen(answer, add, remove)
-    for obstacle in list_obstacles(answer, engine, chosen):
-        raise obstacle
+    _raise_first(list_obstacles(answer, engine, chosen))
     return chosen
+
+
+def check_change(
+    answer: dict[str, Any],
+    evidence: dict[str, Any],
+    engine: str,
+    chosen: list[dict[str, Any]],
+    *,
+    is_today: bool,
+) -> None:
+    """Check that the registry would accept a change.
+
+    Args:
+        is_today: otherwise, leave out what passes by itself while the members vote.
+
+    Raises:
+        Failure: it would not.
+    """
+    passing = () if is_today else ("registry.not_ready", "registry.change_pending")
+    found = [*list_obstacles(answer, engine, chosen), *list_suspended(evidence, chosen)]
+    _raise_first([one for one in found if one.label not in passing])
+
+
+def _raise_first(obstacles: list[Failure]) -> None:
+    for obstacle in obstacles:
+        raise obstacle
+
+
+def is_return(answer: dict[str, Any], engine: str) -> bool:
+    """Return whether a change leads from BFT back to Raft, which has a method of its own."""
+    return bool(answer["epoch"]["protocol"] == "bft") and engine == "raft"
+
+
+def make_change(
+    answer: dict[str, Any], engine: str, chosen: list[dict[str, Any]], at_height: int, not_before: int
+) -> tuple[Value, ...]:
+    """Return the call that schedules the next epoch."""
+    keys = tuple(sorted(PublicKey(from_hex(one["consensusKey"])) for one in chosen))
+    if is_return(answer, engine):
+        return epochs.return_to_raft.instruction(keys, at_height, not_before)
+    return epochs.propose.instruction(EngineKind[engine.upper()].value, keys, at_height, not_before)
+
+
+def make_cancellation(answer: dict[str, Any]) -> tuple[Value, ...]:
+    """Return the call that cancels the scheduled change."""
+    return (
+        epochs.cancel_return if is_return(answer, answer["pending"]["protocol"]) else epochs.cancel
+    ).instruction()
+
+
+def check_scheduled(answer: dict[str, Any]) -> None:
+    """Check that there is a change to cancel."""
+    if answer["pending"] is None:
+        raise Failure(
+            _("Nothing was cancelled: no change is scheduled."),
+            _("rule: only a change that has been decided can be cancelled, and only before its seal."),
+            _("see: coopd consensus status"),
+            "registry.no_change",
+        )
+
+
+def check_suspended(evidence: dict[str, Any], operator: str) -> None:
+    """Check that an operator can be reinstated."""
+    if operator not in evidence["suspended"]:
+        raise Failure(
+            _("No operator was reinstated: {operator} is not suspended.", operator=operator[:70]),
+            _("the suspended operators are: {names}.", names=", ".join(evidence["suspended"]) or NOBODY),
+            _("see: coopd validator evidence"),
+            "registry.not_suspended",
+        )
+
+
+def find_node_account(node: dict[str, Any]) -> Address:
+    """Return the account of a validator's or a ready operator's node."""
+    return address_of_key(PublicKey(from_hex(node["nodeKey"])))
+
+
+def find_newcomer(answer: dict[str, Any], who: str | Address) -> dict[str, Any]:
+    """Return the latest declaration of a node that does not validate, by its name or its account.
+
+    Raises:
+        Failure: there is none, or several nodes claim the name.
+    """
+    validating = {one["nodeKey"] for one in answer["epoch"]["validators"]}
+    others = [one for one in answer["ready"] if one["nodeKey"] not in validating]
+    found = [one for one in others if who in (one["operator"], find_node_account(one))]
+    if not found and isinstance(who, str):
+        what = _("is ready to join")
+        raise _no_such(who, what, sorted({one["operator"] for one in others}))
+    if not found:
+        raise Failure(
+            _("Nothing was decided: that node is not waiting to join."),
+            _("it is a validator already, or has not declared itself ready."),
+            _("choose one of them, or first run this on the operator's node: coopd validator ready"),
+            "registry.no_operator",
+        )
+    if (count := len({one["nodeKey"] for one in found})) > 1:
+        raise Failure(
+            _("Which operator named {name} do you mean?", name=who),
+            _("{count} different nodes claim that name.", count=count),
+            _("give the operator's key card in place of the name"),
+            "registry.which",
+            Exit.USAGE,
+        )
+    return dict(max(found, key=lambda one: one["height"]))
+
+
+def find_new_key(answer: dict[str, Any], name: str) -> dict[str, Any]:
+    """Return the latest declaration of another consensus key by a validator's own node.
+
+    One from before the current epoch does not count, since it may be of a key that was replaced.
+
+    Raises:
+        Failure: there is none.
+    """
+    epoch = answer["epoch"]
+    nodes = {(one["operator"], one["nodeKey"]) for one in epoch["validators"]}
+    declared = [
+        one
+        for one in answer["ready"]
+        if (one["operator"], one["nodeKey"]) in nodes
+        and not one["isValidator"]
+        and one["height"] >= epoch["sinceHeight"] - 1
+    ]
+    found = [one for one in declared if one["operator"] == name]
+    if not found:
+        raise Failure(
+            _("Nothing was decided: {name} has no new consensus key.", name=name[:70]),
+            _(
+                "these validators have declared one: {names}.",
+                names=", ".join(sorted({one["operator"] for one in declared})) or NOBODY,
+            ),
+            _("first run this on the operator's node: coopd validator rotate"),
+            "registry.no_operator",
+        )
+    return dict(max(found, key=lambda one: one["height"]))
+
+
+def format_change(answer: dict[str, Any], engine: str, chosen: list[dict[str, Any]], hrp: str) -> str:
+    """Write the `coop` command that proposes a change. A name that two nodes claim is given as an account."""
+    leaving = {one["nodeKey"]: one for one in answer["epoch"]["validators"]}
+    words = [] if engine == answer["epoch"]["protocol"] else ["--engine", engine]
+    for one in chosen:
+        before, name = leaving.pop(one["nodeKey"], None), one["operator"]
+        if before is None:
+            claims = {row["nodeKey"] for row in answer["ready"] if row["operator"] == name}
+            words += ["--add", name if len(claims) == 1 else format_address(find_node_account(one), hrp)]
+        elif before["consensusKey"] != one["consensusKey"]:
+            words += ["--new-key", name]
+    words += [word for one in leaving.values() for word in ("--remove", one["operator"])]
+    return shlex.join(["coop", "network", "change", *words])
+
+
+def read_delay(answer: dict[str, Any], delay: str) -> int:
+    """Return the Unix time, s, that lies so long ahead of now and of the last block; 0 without a delay."""
+    if not delay:
+        return 0
+    number, unit = delay[:-1], DELAY_UNITS.get(delay[-1:])
+    if unit is None or not number.isdecimal():
+        raise Failure(
+            _("Nothing was decided: the delay is not valid."),
+            _(
+                "a delay is a number followed by one of {names}; you entered {delay}.",
+                names=", ".join(DELAY_UNITS),
+                delay=delay[:20],
+            ),
+            _("enter a delay such as 90s, 10m, 2h or 7d"),
+            "cli.usage",
+            Exit.USAGE,
+        )
+    return max(int(answer["time"]) // 1_000, int(time.time())) + int(number) * unit
 
 
 def list_chosen(
@@ -79,14 +259,11 @@ def list_obstacles(answer: dict[str, Any], engine: str, chosen: list[dict[str, A
             )
         )
     ready = {one["consensusKey"]: one for one in answer["ready"]}
+    late = [one for one in chosen if ready.get(one["consensusKey"], {}).get("blocksLeft", 0) <= 0]
+    if late:
+        found.append(_not_ready(late, answer))
     for one in chosen:
-        said = ready.get(one["consensusKey"])
-        if said is None or said["blocksLeft"] <= 0:
-            when = _("has never done so")
-            if said is not None:
-                when = _("last did so at block {height:,}", height=said["height"])
-            found.append(_not_ready(one, when, answer))
-        elif engine not in said["engines"]:
+        if one not in late and engine not in (said := ready[one["consensusKey"]])["engines"]:
             found.append(_lacks_engine(one, said, engine))
     return found
 
@@ -127,15 +304,13 @@ def list_taken_over(taken: list[int], *, is_return: bool) -> list[Failure]:
         taken: methods of the registry in which the council has no part.
         is_return: from BFT back to Raft, which has a method of its own.
     """
-    from protocol.contracts.registry import epochs
-
     if (epochs.return_to_raft if is_return else epochs.propose).id not in taken:
         return []
     return [
         Failure(
             _("Nothing was decided: this is for the members to decide."),
             _("rule: the board can no longer make decisions that the members have taken over."),
-            _('propose it to the members: coop propose TYPE TITLE "$(coopd consensus migrate program ...)"'),
+            _("propose it to the members: coop network change --vote"),
             "registry.for_members",
         )
     ]
@@ -215,18 +390,28 @@ def _change_pending(pending: dict[str, Any]) -> Failure:
     )
 
 
-def _not_ready(one: dict[str, Any], when: str, answer: dict[str, Any]) -> Failure:
+def _not_ready(late: list[dict[str, Any]], answer: dict[str, Any]) -> Failure:
+    """Return one refusal that lists all who are not ready."""
+    heights = {one["consensusKey"]: one["height"] for one in answer["ready"]}
+    names, clauses = join_messages(sorted(one["operator"] for one in late)), []
+    for one in sorted(late, key=lambda one: one["operator"]):
+        height = heights.get(one["consensusKey"])
+        when = (
+            _("has never done so") if height is None else _("last did so at block {height:,}", height=height)
+        )
+        clauses.append(_("{operator} {when}", "not ready", operator=one["operator"], when=when))
     return Failure(
-        _("Nothing was decided: {operator} is not ready.", operator=one["operator"]),
+        _("Nothing was decided: {operator} is not ready.", operator=names)
+        if len(late) == 1
+        else _("Nothing was decided: {names} are not ready.", names=names),
         _(
             "rule: every validator must have declared itself ready within the last {ready_blocks:,} blocks; "
-            "{operator} {when}, and the chain is at block {height:,}.",
+            "{clauses}, and the chain is at block {height:,}.",
             ready_blocks=answer["readyBlocks"],
-            operator=one["operator"],
-            when=when,
+            clauses=join_messages(clauses),
             height=answer["height"],
         ),
-        _("on the node of {operator}, run: coopd validator ready", operator=one["operator"]),
+        _("on the node of {operator}, run: coopd validator ready", operator=names),
         "registry.not_ready",
     )
 

@@ -47,6 +47,7 @@ from node.daemon.mempool.mempool import Mempool
 from node.daemon.monitoring.after_block import look_after_blocks
 from node.daemon.monitoring.job_backlog import Backlog
 from node.daemon.monitoring.key_expiry import KeyExpiry
+from node.daemon.monitoring.readiness_renewer import ReadinessRenewer
 from node.daemon.monitoring.scrubber import Scrubber
 from node.daemon.monitoring.secret_contributor import contribute_to_secret
 from node.daemon.monitoring.signatures import Signatures
@@ -189,6 +190,7 @@ class Daemon:
         self.key_expiry = KeyExpiry(own_keys, store, self.executor)
         self.backlog = Backlog(store, self.executor)
         self.upcoming = UpcomingChanges(self.executor, own_keys, lambda: PublicKey(self.links.me))
+        self.readiness = ReadinessRenewer(self.executor, own_keys, node_key, config.operator)
         self.restart = ChainRestart(config.restarts, self.executor, self.network, self.stop)
         self.sync = self._block_sync()
         self.permission = self._permission()
@@ -222,6 +224,7 @@ class Daemon:
             nursery.start_soon(self._watch)
             sender = (self.executor, self.intake, self.clock, self._node_key)
             nursery.start_soon(announce_versions, *sender)
+            nursery.start_soon(self.readiness.run, self.intake, self.clock, lambda: self.sync.is_behind)
             nursery.start_soon(contribute_to_secret, *sender)
             nursery.start_soon(record_days, self.config.home, *sender, self.new_block)
             nursery.start_soon(self.evidence.run)

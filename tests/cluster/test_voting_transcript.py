@@ -37,7 +37,7 @@ def village(tmp_path: Path) -> Iterator[LocalNet]:
 
 def bare(text: str) -> str:
     """Take out what the load of other members changes from run to run."""
-    text = normalise(re.sub(r"0x[0-9a-f]{66}", "0x...", text))
+    text = normalise(re.sub(r"(?<=has the account )\w+", "ADDRESS", text))
     text = re.sub(r"[0-9] of [34] operators.*|signed by .*", "OPERATORS", text)
     return re.sub(r"\b(from|to|block) [0-9,]+(?= |$)", r"\1 N", text, flags=re.MULTILINE)
 

@@ -12,7 +12,8 @@ from node.cli.member.actions import act, show_receipt
 from node.cli.member.actor import Actor, open_actor
 from node.cli.member.member_session import session, tr
 from node.client import Account, approvals
-from node.client.describe.approvals import OfficerNames, describe_needs, describe_stuck
+from node.client.describe.approvals import describe_needs, describe_stuck
+from node.client.describe.officer_names import OfficerNames
 from node.client.filing import HELD_BACK
 from node.client.instructions import list_calls
 from node.client.json_values import from_hex

@@ -15,7 +15,7 @@ from node.cli.member.calls import format_answer
 from node.cli.member.keys import add_contact
 from node.cli.member.member_session import session, tr
 from node.client.arguments import NOTHING, CallParser
-from node.client.board import BoardAccount
+from node.client.founders import BoardAccount
 from node.client.instructions import list_calls
 from node.client.queries import query_all, run_query
 from node.common.amounts import format_amount

@@ -8,8 +8,8 @@ from cyclopts import App
 
 from node.cli.member.actor import open_actor
 from node.cli.member.member_session import session, tr
-from node.client.describe.approvals import OfficerNames
 from node.client.describe.calls import describe_call, describe_event
+from node.client.describe.officer_names import OfficerNames
 from node.client.instructions import list_calls
 from node.client.json_values import from_hex
 from node.client.lookups import check_list_length

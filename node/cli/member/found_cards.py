@@ -96,7 +96,7 @@ def accept_founding(folder: Path, /, *, number: str | None = None) -> None:
     slip = accept(terminal, folder, checked, number, _load_secret)
     policy = founding.people.board_policy(founding.plan)
     keys = [founding.people.cards["board", name].key.hex() for name in founding.plan.board.members]
-    account = {"threshold": founding.plan.board.threshold, "keys": keys}
+    account = {"threshold": founding.plan.board.threshold, "keys": keys, "names": founding.plan.board.members}
     hrp = choose_hrp(founding.genesis.is_dev)
     home.save_contacts({**home.contacts(), "board": format_address(compute_address(policy), hrp)})
     write_whole(home.path / "account-board.json", msgspec.json.encode(account))

@@ -2,6 +2,7 @@
 
 import sys
 from contextlib import closing, suppress
+from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from cyclopts import App
@@ -9,6 +10,7 @@ from cyclopts import App
 from node.cli.member.actions import act, show_receipt
 from node.cli.member.actor import open_actor
 from node.cli.member.devices import list_leaves
+from node.cli.member.key_cards import is_card_file, load_card
 from node.cli.member.member_session import session, tr
 from node.client.account_keys import is_unused, not_signer, query_is_signer
 from node.client.failover import look_at
@@ -184,14 +186,15 @@ def contacts_add(name: str, address: str, /, *, replace: bool = False) -> None:
 
     Args:
         name: Name to save it under.
-        address: Address as shown to its owner by coop me; or the https://... URL of a co-op to query for
-            invoices.
+        address: Address as shown to its owner by coop me; their key card; or the https://... URL of a co-op
+            to query for invoices.
         replace: Replace the address that is currently saved under this name.
     """
     if normalise(address).lower().startswith(("http://", "https://")):
         _add_coop(parse_name(name), normalise(address), replace=replace)
         return
-    found = session.home.find_address(address)
+    is_card = is_card_file(address)
+    found = address_of_key(load_card(Path(address)).key) if is_card else session.home.find_address(address)
     name, text = add_contact(name, found, replace=replace), session.home.format_address(found)
     session.terminal.show({"name": name, "address": text}, f"{name}   {text}")
 

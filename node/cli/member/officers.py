@@ -10,7 +10,7 @@ from node.cli.member.actor import open_actor
 from node.cli.member.formatting import format_role
 from node.cli.member.member_session import session, tr
 from node.client.arguments import NOTHING
-from node.client.describe.approvals import OfficerNames
+from node.client.describe.officer_names import OfficerNames
 from node.client.lookups import try_asking
 from node.client.queries import query_all, run_query
 from node.common.failure import Exit, Failure

@@ -34,7 +34,9 @@ def send_as_board(place: TargetNode, wallet: Path | None, key: str | None, call:
     if wallet is None and key is None and (place.board / BOARD_FILE).exists():
         address = format_address(read_council(place.board).address, choose_hrp(genesis.is_dev))
         if BOARD in client.call("auth_roles", address=address)["value"]:
-            return send_as_council(client, genesis, load_council(place.board), call)
+            return send_as_council(
+                client, genesis, load_council(place.board, trust_gateway(client, genesis)), call
+            )
     with closing(Store.open(place.configs[0].store_path, readonly=True)) as store, store.view() as state:
         council = _find_council(View(state), Keyring((wallet or place.wallet) / "keys"), key)
     if council is not None:

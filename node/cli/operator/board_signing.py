@@ -1,15 +1,17 @@
 """Sign a call at the operator's terminal: with the board's keys, a node key or a wallet's key."""
 
+import shlex
 from collections.abc import Iterable
 from dataclasses import replace
 from pathlib import Path
-from typing import Any, TypeAlias
+from typing import Any, Final, TypeAlias
 
 from node.cli.operator.target_node import BOARD_FILE, TargetNode
 from node.cli.session import session, tr
 from node.client.board import (
     APPROVAL_SECONDS,
     BoardSigner,
+    follow_policy,
     propose_as_board,
     read_council,
     submit_as_board,
@@ -25,8 +27,8 @@ from node.client.resolutions import (
     submit_resolution,
 )
 from node.client.rpc import RpcClient
-from node.common.failure import Exit, Failure
-from node.common.i18n.message import _
+from node.common.failure import Exit, Failure, slug_of
+from node.common.i18n.message import Message, _
 from node.wallet.keyring import Keyring
 from protocol.addresses import choose_hrp, format_address
 from protocol.chain.genesis import Genesis
@@ -38,6 +40,34 @@ from protocol.money import SECONDS_PER_DAY
 
 BoardKeys: TypeAlias = BoardSigner | Voters
 """The keys on this machine that sign for the board: those of its account, or those of its members."""
+NO_KEYS: Final = ("council.missing", "tx.needs_signatures")
+"""The failures of `load_board` when none of the board's keys is here."""
+
+
+def load_board_or_refer(place: TargetNode, folder: Path | None, command: str) -> BoardKeys:
+    """Find the board's keys as `load_board` does, for a decision that a director can also propose.
+
+    Raises:
+        Failure: there is none; it gives the `coop` command to pass on.
+    """
+    try:
+        return load_board(place, folder)
+    except Failure as failure:
+        if slug_of(failure) not in NO_KEYS:
+            raise
+        why = failure.why if folder else _("the board decides this.")
+        raise Failure(failure.what, why, say_referral(command), failure.label, Exit.MORE_SIGNATURES) from None
+
+
+def say_referral(command: str) -> Message:
+    """Tell an operator which command to pass on."""
+    return _("ask a director to run: {command}", command=command)
+
+
+def format_options(**options: str | int) -> str:
+    """Write those options of a command line that have a value, each after a space."""
+    given = [(name.replace("_", "-"), str(value)) for name, value in options.items() if value]
+    return "".join([f" --{name} {shlex.quote(value)}" for name, value in given])
 
 
 def load_board(
@@ -55,17 +85,17 @@ def load_board(
     client = trust_gateway(place.client(), place.genesis)
     board = fetch_sitting_board(client, role)
     if board is None:
-        return load_council(folder or place.board)
+        return load_council(folder or place.board, client)
     folder = folder or (place.board if place.board.exists() else place.wallet)
     has_account = board.do_founders_count and key is None and (folder / BOARD_FILE).exists()
-    if has_account and read_council(folder).is_complete:
-        return load_council(folder)
+    if has_account and follow_policy(client, read_council(folder)).is_complete:
+        return load_council(folder, client)
     voters = find_voters(client, board, folder, key, open_key)
     if voters is not None:
         _note_keys(voters.names.values(), folder)
         return voters
     if board.do_founders_count:
-        return load_council(folder)
+        return load_council(folder, client)
     raise Failure(
         _("Nothing was signed: none of the board's keys is here."),
         _(
@@ -78,13 +108,16 @@ def load_board(
     )
 
 
-def load_council(home: Path) -> BoardSigner:
+def load_council(home: Path, client: Client | None = None) -> BoardSigner:
     """Read the folder of a council's keys: no more of them than decide.
+
+    Args:
+        client: is asked who signs for the account today.
 
     Raises:
         Failure: there is none, it is malformed, or it holds no key of the council.
     """
-    council = read_council(home)
+    council = read_council(home) if client is None else follow_policy(client, read_council(home))
     if not council.names:
         raise Failure(
             _("Nothing was signed: none of the board's keys is here."),

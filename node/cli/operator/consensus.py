@@ -7,34 +7,36 @@ decides, and three blocks later, or when the council said, the old epoch seals. 
 
 import time
 from pathlib import Path
-from typing import Annotated, Any, Final, Literal
+from typing import Annotated, Any, Literal
 
 from cyclopts import App, Parameter
 
-from node.cli.operator.board_signing import load_board, send_as_council
+from node.cli.operator.board_signing import BoardKeys, format_options, load_board_or_refer, send_as_council
 from node.cli.operator.target_node import TargetNode, find_place
 from node.cli.session import session, tr
 from node.client.next_epoch import (
+    check_scheduled,
     choose_validators,
     describe_remaining,
+    format_change,
+    is_return,
     list_chosen,
     list_obstacles,
     list_suspended,
     list_taken_over,
+    make_cancellation,
+    make_change,
+    read_delay,
 )
 from node.client.rpc import RpcClient
-from node.common.failure import Exit, Failure
-from node.common.i18n.message import _
+from node.common.failure import Exit
 from node.common.i18n.shared_messages import SIGN_AS_COUNCIL
+from protocol.addresses import choose_hrp
 from protocol.chain.validators import EngineKind
-from protocol.contracts.registry import epochs
-from protocol.types import PublicKey
 
 migrate_app = App(
     name="migrate", help="Change the consensus engine or the validators while the chain is running."
 )
-
-DELAY_UNITS: Final = {"s": 1, "m": 60, "h": 3_600, "d": 86_400}
 
 
 def consensus_status() -> None:
@@ -75,9 +77,12 @@ def migrate_propose(
     place = find_place()
     client = place.client()
     answer = client.call("chain_getMigration")
-    not_before = _time_after(answer, delay)
+    not_before = read_delay(answer, delay)
     chosen = choose_validators(answer, engine, add, remove)
-    shown = decide(place, client, answer, engine, chosen, board, at_height, not_before)
+    line = format_change(answer, engine, chosen, choose_hrp(place.genesis.is_dev))
+    line += format_options(delay=delay, at_height=at_height)
+    council = load_board_or_refer(place, board, line)
+    shown = decide(place, client, answer, engine, chosen, council, at_height, not_before)
     waits, was, names = (
         shown["notBefore"],
         answer["epoch"]["protocol"].upper(),
@@ -106,16 +111,15 @@ def decide(
     answer: dict[str, Any],
     engine: str,
     chosen: list[dict[str, Any]],
-    board: Path | None,
+    council: BoardKeys,
     at_height: int = 0,
     not_before: int = 0,
 ) -> dict[str, Any]:
     """Decide the next epoch with the keys of the council, after a look at what is signed.
 
     Raises:
-        Failure: refused, the keys are not here, or the outcome is unknown.
+        Failure: refused, or the outcome is unknown.
     """
-    council = load_board(place, board)
     was, names = answer["epoch"]["protocol"].upper(), ", ".join(one["operator"] for one in chosen)
     session.terminal.note(
         tr(
@@ -129,7 +133,7 @@ def decide(
         session.terminal.note(
             tr("  {operator:<10} consensus key {key}", operator=one["operator"], key=one["consensusKey"][2:])
         )
-    if _is_return(answer, engine):
+    if is_return(answer, engine):
         session.terminal.note(
             tr(
                 "Raft does not tolerate a dishonest validator. Members' clients will reject blocks certified "
@@ -137,11 +141,7 @@ def decide(
             )
         )
     session.terminal.confirm(SIGN_AS_COUNCIL)
-    keys = tuple(sorted(PublicKey(bytes.fromhex(one["consensusKey"][2:])) for one in chosen))
-    if _is_return(answer, engine):
-        call = epochs.return_to_raft.instruction(keys, at_height, not_before)
-    else:
-        call = epochs.propose.instruction(EngineKind[engine.upper()].value, keys, at_height, not_before)
+    call = make_change(answer, engine, chosen, at_height, not_before)
     receipt = send_as_council(client, place.genesis, council, call)
     seal = int(receipt["results"][0])
     decided = client.call("chain_getMigration")["pending"]
@@ -154,11 +154,6 @@ def decide(
         "notBefore": 0 if decided is None else decided["notBefore"],
         "validators": [one["operator"] for one in chosen],
     }
-
-
-def _is_return(answer: dict[str, Any], engine: str) -> bool:
-    """Return whether a change leads from BFT back to Raft, which has a method of its own."""
-    return bool(answer["epoch"]["protocol"] == "bft") and engine == "raft"
 
 
 @migrate_app.command(name="program")
@@ -178,8 +173,9 @@ def migrate_program(
     answer = find_place().client().call("chain_getMigration")
     chosen = choose_validators(answer, engine, add, remove)
     keys = ",".join(f'"{key}"' for key in sorted(one["consensusKey"] for one in chosen))
-    is_return = _is_return(answer, engine)
-    begin = "registry.return_to_raft" if is_return else f"registry.propose {EngineKind[engine.upper()].value}"
+    begin = f"registry.propose {EngineKind[engine.upper()].value}"
+    if is_return(answer, engine):
+        begin = "registry.return_to_raft"
     program = f"{begin} '[{keys}]' 0 0"
     session.terminal.show({"program": program}, program)
 
@@ -194,15 +190,8 @@ def migrate_cancel(*, board: Path | None = None) -> None:
     place = find_place()
     client = place.client()
     answer = client.call("chain_getMigration")
-    pending = answer["pending"]
-    if pending is None:
-        raise Failure(
-            _("Nothing was cancelled: no change is scheduled."),
-            _("rule: only a change that has been decided can be cancelled, and only before its seal."),
-            _("see: coopd consensus status"),
-            "registry.no_change",
-        )
-    council = load_board(place, board)
+    check_scheduled(answer)
+    pending, council = answer["pending"], load_board_or_refer(place, board, "coop network cancel")
     session.terminal.note(
         tr(
             "Cancel the change to {engine} that is scheduled for the seal at block {seal:,}, {left}",
@@ -212,8 +201,7 @@ def migrate_cancel(*, board: Path | None = None) -> None:
         )
     )
     session.terminal.confirm(SIGN_AS_COUNCIL)
-    method = epochs.cancel_return if _is_return(answer, pending["protocol"]) else epochs.cancel
-    receipt = send_as_council(client, place.genesis, council, method.instruction())
+    receipt = send_as_council(client, place.genesis, council, make_cancellation(answer))
     session.terminal.show(
         {"id": receipt["id"], "height": receipt["height"], "cancelled": True},
         tr("Cancelled in block {height:,}: the current epoch continues.", height=receipt["height"]),
@@ -240,11 +228,11 @@ def migrate_dry_run(
     obstacles = list_obstacles(answer, engine, chosen)
     obstacles += list_suspended(client.call("chain_getEvidence"), chosen)
     taken = client.call("registry_takenOver")["value"]
-    obstacles += list_taken_over(taken, is_return=_is_return(answer, engine))
+    obstacles += list_taken_over(taken, is_return=is_return(answer, engine))
     ready = {one["consensusKey"]: one for one in answer["ready"]}
     rows = [{**one, **ready.get(one["consensusKey"], {})} for one in chosen]
     seal = answer["height"] + 1 + answer["delayBlocks"]
-    waits = answer["returnSeconds"] if _is_return(answer, engine) else 0
+    waits = answer["returnSeconds"] if is_return(answer, engine) else 0
     lines = _trial_lines(rows, answer, seal, waits)
     lines += [tr("refused     {why}\n            {do}", why=one.why, do=one.do) for one in obstacles]
     lines.append(
@@ -284,26 +272,6 @@ def _trial_lines(rows: list[dict[str, Any]], answer: dict[str, Any], seal: int, 
             tr("note        the validators run different software versions; this does not prevent the change")
         )
     return lines
-
-
-def _time_after(answer: dict[str, Any], delay: str) -> int:
-    """Return the Unix time, s, that lies so long ahead of now and of the last block; 0 without a delay."""
-    if not delay:
-        return 0
-    number, unit = delay[:-1], DELAY_UNITS.get(delay[-1:])
-    if unit is None or not number.isdecimal():
-        raise Failure(
-            _("Nothing was decided: the delay is not valid."),
-            _(
-                "a delay is a number followed by one of {names}; you entered {delay}.",
-                names=", ".join(DELAY_UNITS),
-                delay=delay[:20],
-            ),
-            _("enter a delay such as 90s, 10m, 2h or 7d"),
-            "cli.usage",
-            Exit.USAGE,
-        )
-    return max(int(answer["time"]) // 1_000, int(time.time())) + int(number) * unit
 
 
 def format_time(time_ms: int) -> str:

@@ -9,7 +9,7 @@ from typing import Annotated, Any
 from cyclopts import App, Parameter
 
 from node.cli.operator.adoption_review import describe_review
-from node.cli.operator.board_signing import load_board, send_as_council
+from node.cli.operator.board_signing import format_options, load_board_or_refer, send_as_council
 from node.cli.operator.target_node import client_of, find_place, read_passphrase
 from node.cli.session import session, tr
 from node.client.board import send_call
@@ -117,7 +117,9 @@ def contract_decide(number: int, version: int, /, *, from_height: int = 0, board
         fingerprint, package = _find(place.configs[0].plugins, number, version)
     if number == CONTROLS_ID and (review := describe_review(place, is_adopted=False)[1]):
         session.terminal.note("\n".join(review))
-    council = load_board(place, board)
+    plugin = format_options(package=package, fingerprint=fingerprint.hex()) if package else ""
+    line = f"coop network upgrade {_name(number)} {version}{plugin}" + format_options(from_height=from_height)
+    council = load_board_or_refer(place, board, line)
     session.terminal.confirm(
         _(
             "Approve version {version} of contract {number}: sign on behalf of the board and send?",
@@ -150,7 +152,7 @@ def contract_cancel(number: int, /, *, board: Path | None = None) -> None:
         board: Directory of the board's keys.
     """
     place = find_place()
-    council = load_board(place, board)
+    council = load_board_or_refer(place, board, f"coop network cancel-upgrade {_name(number)}")
     session.terminal.confirm(
         _(
             "Cancel the approved version of contract {number}: sign on behalf of the board and send?",
@@ -202,6 +204,11 @@ def contract_installed(number: int, version: int, /) -> None:
         said,
         "\n".join(tr("{operator} has installed it", operator=one["operator"]) for one in said),
     )
+
+
+def _name(number: int) -> str:
+    """Return what `coop` calls a contract: its name, or its number if it is a plugin's."""
+    return next((one.name for one in (*LATER_VERSIONS, *MODULES) if one.id == number), str(number))
 
 
 def _list_versions(plugins: tuple[str, ...]) -> list[tuple[Contract, str]]:

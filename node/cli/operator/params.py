@@ -8,12 +8,11 @@ from typing import Any
 
 from cyclopts import App
 
-from node.cli.operator.board_signing import load_board, send_as_council
+from node.cli.operator.board_signing import format_options, load_board_or_refer, send_as_council
 from node.cli.operator.target_node import find_place
 from node.cli.session import session, tr
-from node.common.failure import Exit, Failure
-from node.common.i18n.message import _, join_messages
-from node.common.i18n.shared_messages import NAME_ONE, SIGN_AS_COUNCIL
+from node.client.parameters import find_row, format_row
+from node.common.i18n.shared_messages import SIGN_AS_COUNCIL
 from protocol.contracts.registry import values
 
 params_app = App(name="params", help="Show and change the chain's parameters.")
@@ -23,7 +22,7 @@ params_app = App(name="params", help="Show and change the chain's parameters.")
 def params_ls() -> None:
     """List all parameters."""
     rows = _fetch_parameters()
-    session.terminal.show(rows, lambda: "\n".join(format_row(row) for row in rows))
+    session.terminal.show(rows, lambda: "\n".join(tr(format_row(row)) for row in rows))
 
 
 @params_app.command(name="show")
@@ -34,7 +33,7 @@ def params_show(name: str, /) -> None:
         name: Parameter name, as shown by `coopd params ls`.
     """
     row = find_row(_fetch_parameters(), name)
-    session.terminal.show(row, lambda: format_row(row))
+    session.terminal.show(row, lambda: tr(format_row(row)))
 
 
 @params_app.command(name="set")
@@ -50,7 +49,8 @@ def params_set(name: str, value: int, /, *, from_height: int = 0, board: Path | 
     place = find_place()
     client = place.client()
     row = find_row(_fetch_parameters(), name)
-    council = load_board(place, board)
+    line = f"coop network parameter {name} {value}" + format_options(from_height=from_height)
+    council = load_board_or_refer(place, board, line)
     session.terminal.note(
         tr(
             "Change {name} from {old} to {value} {unit}",
@@ -81,37 +81,3 @@ def _fetch_parameters() -> list[dict[str, Any]]:
     answer = find_place().client().call("registry_parameters")
     rows: list[dict[str, Any]] = answer["value"]
     return rows
-
-
-def find_row(rows: list[dict[str, Any]], name: str) -> dict[str, Any]:
-    """Return the row of a name.
-
-    Raises:
-        Failure: there is none.
-    """
-    for row in rows:
-        if row["name"] == name:
-            return row
-    raise Failure(
-        _("There is no parameter {name}.", name=name[:70]),
-        _("available: {names}.", names=join_messages(row["name"] for row in rows)),
-        NAME_ONE,
-        "registry.no_parameter",
-        Exit.USAGE,
-    )
-
-
-def format_row(row: dict[str, Any]) -> str:
-    """Write a parameter on one line."""
-    bounds = (
-        tr("fixed at genesis")
-        if row["isFounding"]
-        else tr("{low} to {high}", low=row["low"], high=row["high"])
-    )
-    following = row["next"]
-    coming = (
-        ""
-        if following is None
-        else tr("   {value} from block {first}", value=following["value"], first=following["fromHeight"])
-    )
-    return f"{row['name']:<22} {row['value']:>14} {row['unit']:<8} {bounds}{coming}"

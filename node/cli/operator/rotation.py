@@ -5,10 +5,14 @@ from typing import Annotated, Any
 
 from cyclopts import Parameter
 
+from node.cli.operator.board_signing import load_board
 from node.cli.operator.consensus import decide
 from node.cli.operator.target_node import find_place, open_node
 from node.cli.session import session, tr
+from node.client.next_epoch import format_change
+from node.common.i18n.message import _
 from node.daemon.admin.rotation import list_own_keys, rotate_keys
+from protocol.addresses import choose_hrp
 
 
 def validator_rotate(
@@ -26,10 +30,7 @@ def validator_rotate(
     """
     place = find_place()
     client = place.client()
-    said, answer, engine, future, obstacles, removed, added = rotate_keys(
-        list(map(open_node, place.configs)), client, node
-    )
-    words = " ".join([f"--remove {name} --add {digits}" for name, digits in zip(removed, added, strict=True)])
+    said, answer, engine, future, obstacles = rotate_keys(list(map(open_node, place.configs)), client, node)
     shown: dict[str, Any] = {"keys": said, "decided": None, "reasons": [one.why for one in obstacles]}
     lines = [
         tr("{operator} is ready with the key {key}", operator=one["operator"], key=one["consensusKey"][2:])
@@ -37,16 +38,12 @@ def validator_rotate(
     ]
     if obstacles or not ((board or place.board) / "account.json").exists():
         lines += [session.terminal.translate(one.why + "\n  " + one.do) for one in obstacles]
-        lines.append(
-            tr(
-                "The board must then approve the change: coopd consensus migrate propose --engine {engine} "
-                "{words}",
-                engine=engine,
-                words=words,
-            )
-        )
+        line = format_change(answer, engine, future, choose_hrp(place.genesis.is_dev))
+        text = _("The board must approve the new key. Ask a director to run: {command}")
+        lines.append(tr(text, command=line))
+        shown["command"] = line
     else:
-        shown["decided"] = decided = decide(place, client, answer, engine, future, board)
+        shown["decided"] = decided = decide(place, client, answer, engine, future, load_board(place, board))
         lines.append(
             tr(
                 "Decided in block {height:,}: the new key will sign from block {first:,} onwards. See: coopd "

@@ -3,18 +3,20 @@
 A fresh key for it is `rotation.py`; which engine and validators certify is `consensus.py`.
 """
 
+import shlex
 from pathlib import Path
 from typing import Annotated, Any
 
 from cyclopts import Parameter
 
-from node.cli.operator.board_signing import load_board, send_as_council
+from node.cli.operator.board_signing import load_board_or_refer, send_as_council
 from node.cli.operator.target_node import find_place, open_node
 from node.cli.session import session, tr
+from node.client.next_epoch import check_suspended
 from node.common.errors import OperationError
 from node.common.failure import Exit, Failure, failure_of_error, slug_of
 from node.common.i18n.message import _
-from node.common.i18n.shared_messages import NAME_ONE, NOBODY
+from node.common.i18n.shared_messages import NAME_ONE
 from node.daemon.admin.readiness import report_ready
 from protocol.contracts.registry import conduct
 
@@ -79,14 +81,8 @@ def validator_lift(operator: str, /, *, board: Path | None = None) -> None:
     place = find_place()
     client = place.client()
     answer = client.call("chain_getEvidence")
-    if operator not in answer["suspended"]:
-        raise Failure(
-            _("No operator was reinstated: {operator} is not suspended.", operator=operator[:70]),
-            _("the suspended operators are: {names}.", names=", ".join(answer["suspended"]) or NOBODY),
-            _("see: coopd validator evidence"),
-            "registry.not_suspended",
-        )
-    council = load_board(place, board)
+    check_suspended(answer, operator)
+    council = load_board_or_refer(place, board, f"coop network reinstate {shlex.quote(operator)}")
     session.terminal.note("\n".join(evidence_lines(answer)))
     session.terminal.confirm(
         _("Reinstate {operator} for future epochs: sign on behalf of the board and send?", operator=operator)

@@ -59,6 +59,7 @@ _FULL_STOP: Final = _(".", "end of a sentence")
 _WITH_WEIGHT: Final = _("{signer} with weight {n}", "in a policy")
 _ON_BEHALF: Final = _("On behalf of {who}: {action}")
 _NOTHING: Final = (None, "", "0x", "0x" + "00" * 32)
+_OF_AUTHORITY: Final = ("registry.propose", "registry.return_to_raft", "auth.set_policy")
 _SUMS: Final = {
     ("members", "feePaid"): ("amount", _("The entry fee is {sum}.")),
     ("shares", "bought"): ("paid", _("The shares cost {sum}.")),
@@ -148,6 +149,11 @@ def _describe(
 ) -> str:
     if spoken := _describe_in_module(contract.name, method, values, words, signer):
         return spoken
+    if (name := f"{contract.name}.{method.name}") in _OF_AUTHORITY:
+        from node.client.describe.authority import describe_authority
+
+        if spoken := describe_authority(name, values, words):
+            return spoken
     record = _Record(values, words, words.find_currency(method.arguments, values), depth)
     sentence = find_sentence(contract.name, method, words.language)
     if not sentence:

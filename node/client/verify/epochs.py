@@ -263,7 +263,7 @@ class EpochChain:
         Raises:
             Rejected: MALFORMED.
         """
-        data = parse_hex(record_hash, HASH_BYTES)
+        data = parse_hex("0x" + record_hash.strip().lower().removeprefix("0x"), HASH_BYTES)
         if len(data) != HASH_BYTES:
             raise Rejected(
                 Code.MALFORMED,

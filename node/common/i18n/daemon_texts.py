@@ -20,6 +20,9 @@ HEIGHT_UNKNOWN: Final = _("no peer has reported the height of the chain yet")
 HISTORY_DAMAGED: Final = _(
     "{faults} records of stored history are damaged: check the disk, then run `coopd rejoin`"
 )
+KEY_NOT_USABLE: Final = _(
+    "the consensus key that it names is missing, cannot sign, was replaced or was never declared ready"
+)
 LIST_DIFFERS: Final = _(
     "{name} has calculated a different allocation for distribution plan {plan}: its journal differs from "
     "that of the other nodes"
@@ -67,6 +70,15 @@ RESTART_UNKNOWN: Final = _(
     "the restart: 0x{found}"
 )
 SEQUENCE_TAKEN: Final = _("sequence {sequence} of lane {lane} is already pending")
+READINESS_EXPIRED: Final = _(
+    "a proposed change of validators will fail unless {name} is ready: its operator must start the node, or "
+    "run coopd validator ready"
+)
+READINESS_NOT_RENEWED: Final = _(
+    "a proposed change of validators names this node, which cannot declare itself ready ({why}): coopd "
+    "validator ready"
+)
+STILL_CATCHING_UP: Final = _("it is still catching up")
 STRANDED: Final = _("no peer has block {height:,}, which this node needs next: run `coopd rejoin`")
 VALIDATOR_UNSEEN: Final = _("waiting for {name} (not seen yet)")
 VERSION_ABSENT: Final = _(

@@ -13,9 +13,11 @@ from node.wallet.keyring import Keyring
 from protocol import crypto
 from protocol.chain.genesis import decode_genesis
 from protocol.chain.validators import EngineKind
+from protocol.codec import Value
 from protocol.contracts.policies import address_of_key
 from protocol.contracts.registry import epochs
 from protocol.contracts.registry.epochs import compute_ready_digest
+from protocol.crypto import SecretKey
 
 LAG_BLOCKS_MAX: Final = 10
 """Further behind, a node is still catching up."""
@@ -63,13 +65,20 @@ def report_ready(local: LocalNode, key: OwnKey | None = None) -> dict[str, Any]:
     keys = local.open_keys()
     key = key or _choose_key(config, keys, client)
     public_key = key.public_key
-    proof = crypto.sign(keys.load(key), compute_ready_digest(node.public_key, public_key))
+    call = make_declaration(node, keys.load(key), config.operator, int(status["height"]))
     genesis = decode_genesis(config.genesis_path.read_bytes())
     address = address_of_key(node.public_key)
-    said = (config.operator, f"coopd {VERSION}", sum(EngineKind), int(status["height"]))
-    call = epochs.ready.instruction(address, node.public_key, public_key, proof, *said)
     receipt = send_call(client, genesis, address, call, node)
     return {"operator": config.operator, "height": receipt["height"], "consensusKey": "0x" + public_key.hex()}
+
+
+def make_declaration(node: SecretKey, consensus: SecretKey, operator: str, height: int) -> Value:
+    """Return the call by which a node that has the chain up to a height declares a consensus key ready."""
+    proof = crypto.sign(consensus, compute_ready_digest(node.public_key, consensus.public_key))
+    said = (operator, f"coopd {VERSION}", sum(EngineKind), height)
+    return epochs.ready.instruction(
+        address_of_key(node.public_key), node.public_key, consensus.public_key, proof, *said
+    )
 
 
 def _choose_key(config: Config, keys: OwnKeys, client: RpcClient) -> OwnKey:

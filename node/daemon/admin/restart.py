@@ -6,41 +6,33 @@ ratified it. The file passes from one board member to the next, and each adds th
 reaches that block later crosses it once its operator accepts the hash (`chain_restart.py`).
 """
 
-from collections.abc import Iterable
-from dataclasses import replace
 from pathlib import Path
-from typing import Any
 
 from node.client.board import read_council
+from node.client.founders import FOUNDERS_FILE
 from node.common.config import Config
 from node.common.errors import OperationError
 from node.common.i18n.message import Message, _
 from node.common.i18n.shared_messages import SENTENCE
 from node.common.i18n.translation import as_message
 from node.common.log import get_logger
-from node.daemon.admin.ratification import find_officers, is_ratified, make_directors_policy
+from node.daemon.admin.ratification import choose_policy, is_ratified
 from node.daemon.consensus.consensus_keys import OwnKeys
 from node.daemon.consensus.signer import SignKind, load_newest_height
 from node.store.bootstrap import open_store
 from node.store.store import Store
-from node.wallet.home import find_account
-from node.wallet.keyring import Keyring
-from protocol import crypto
 from protocol.chain.block import decode_block
 from protocol.chain.restart import (
-    RESTART_BYTES_MAX,
     Restart,
     check_restart,
     check_signatures,
-    decode_restart,
     make_record,
 )
 from protocol.chain.transaction import decode_signed
 from protocol.chain.validators import EngineKind, read_epoch
 from protocol.codec import Value
 from protocol.consensus.safety import RaftSafety, decode_safety
-from protocol.contracts import policies
-from protocol.contracts.policies import AccountLeaf, Policy, address_of_key, compute_address, read_policy
+from protocol.contracts.policies import compute_address
 from protocol.errors import Rejected
 from protocol.vm.view import View
 
@@ -51,7 +43,7 @@ def propose_restart(
     """Return an unsigned restart after this node's latest block, and the warnings of `find_promises`.
 
     Args:
-        board: the directory of the board's account, which is not needed once directors decide.
+        board: the directory of the board's account, which is needed only if it has never signed.
 
     Raises:
         OperationError: `restart.refused`, or the node is running.
@@ -69,64 +61,17 @@ def propose_restart(
         check_restart(header, previous, record)
         promises = find_promises(config, store)
         with store.view() as rows:
-            policy = _choose_policy(View(rows), board)
+            policy = choose_policy(View(rows), _read_first_policy(board))
+        if policy is None:
+            raise _not_ratified(_("too few directors and officers are in office to ratify it."))
     finally:
         store.close()
     return Restart(header, certificate, record, compute_address(policy), policy), promises
 
 
-def _choose_policy(state: View, board: Path) -> Value:
-    """Return who is asked to sign: the directors, or the founding account while it counts."""
-    officers = find_officers(state)
-    if officers is None:
-        return read_council(board).policy
-    if not officers.state.is_handed_over:
-        has_directors = bool(officers.directors) and not officers.count_missing_votes(officers.directors, ())
-        if (board / "account.json").exists() or not has_directors:
-            return read_council(board).policy
-    if officers.count_missing_votes(officers.list_voters(()), ()):
-        raise _refused(_("too few directors are in office to ratify it."))
-    return make_directors_policy(state, officers)
-
-
-def list_signing_keys(restart: Restart, board: Path) -> list[str]:
-    """List the names of the keys in the directory `board` that a restart asks to sign.
-
-    Raises:
-        OperationError: `restart.no_key`.
-    """
-    policy, ring = read_policy(restart.policy), Keyring(board / "keys")
-    asked = _list_asked(policy) if compute_address(restart.policy) == restart.council else []
-    keys = {name: ring.entry(name).public_key for name in ring.names()}
-    names = [name for name, key in keys.items() if key in asked or find_account(board, key) in asked]
-    if not names:
-        raise OperationError(
-            "restart.no_key",
-            _("Nothing was signed: none of the keys here belongs to the board named in the restart."),
-            _(
-                "{count} of the {size} keys are in {path}.",
-                count=0,
-                size=len(policy.leaves),
-                path=board / "keys",
-            ),
-            _("specify the directory with the board's keys: --board DIR"),
-        )
-    return names
-
-
-def _list_asked(policy: Policy) -> list[bytes]:
-    """List the keys and the accounts that the policy of a restart names."""
-    return [
-        *policies.list_keys(policy),
-        *[one.address for one in policy.leaves if isinstance(one, AccountLeaf)],
-    ]
-
-
-def sign_restart(restart: Restart, secrets: Iterable[crypto.SecretKey]) -> Restart:
-    """Return a restart with the signatures of these keys added to those that it has."""
-    digest = restart.compute_digest()
-    signed = dict(restart.signatures) | {secret.public_key: crypto.sign(secret, digest) for secret in secrets}
-    return replace(restart, signatures=tuple(sorted(signed.items())))
+def _read_first_policy(board: Path) -> Value:
+    has_account = any((board / name).exists() for name in ("account.json", FOUNDERS_FILE))
+    return read_council(board).policy if has_account else None
 
 
 def apply_restart(config: Config, restart: Restart, accept: str) -> None:
@@ -135,7 +80,7 @@ def apply_restart(config: Config, restart: Restart, accept: str) -> None:
     Raises:
         OperationError: `restart.refused`, or the node is running.
     """
-    if accept.removeprefix("0x") != restart.record.compute_hash().hex():
+    if accept.strip().lower().removeprefix("0x") != restart.record.compute_hash().hex():
         raise _refused(_("its hash differs from the one that you accepted."))
     store = open_store(config)
     try:
@@ -173,7 +118,7 @@ def check_fits(restart: Restart, store: Store) -> None:
         check_signatures(restart)
         with store.view() as rows:
             if not is_ratified(View(rows), restart):
-                raise _refused(_("it was not signed by the board."))
+                raise _not_ratified(_("it was not signed by the board."))
     except Rejected as refusal:
         raise _refused(SENTENCE(text=as_message(refusal.detail))) from refusal
 
@@ -213,51 +158,6 @@ def find_promises(config: Config, store: Store) -> list[Message]:
     return found
 
 
-def read_restart(file: Path) -> Restart:
-    """Read a restart record.
-
-    Raises:
-        OperationError: `restart.unreadable`.
-    """
-    try:
-        with file.open("rb") as opened:
-            restart = decode_restart(opened.read(RESTART_BYTES_MAX + 1))
-        read_policy(restart.policy)
-    except (OSError, Rejected) as failure:
-        raise OperationError(
-            "restart.unreadable",
-            _("{file} is not a restart file.", file=file),
-            SENTENCE(text=as_message(failure)),
-            _("ask for the file again; its hash was published"),
-        ) from failure
-    return restart
-
-
-def describe_restart(restart: Restart) -> dict[str, Any]:
-    """Say what a restart says and who signed it, by the policy in the file; the state has the last word."""
-    header, record, digest = restart.header, restart.record, restart.compute_digest()
-    policy = policies.read_policy(restart.policy)
-    asked = _list_asked(policy)
-    sound = {key for key, signature in restart.signatures if crypto.verify(key, digest, signature)}
-    accounts = {address_of_key(key) for key in sound}
-    is_met = policies.is_met(policy, sound, accounts, lambda role: False)
-    signed = {*sound, *accounts}.intersection(asked)
-    return {
-        "hash": "0x" + record.compute_hash().hex(),
-        "height": header.height,
-        "block": "0x" + header.compute_id().hex(),
-        "stateRoot": "0x" + header.state_root.hex(),
-        "epoch": record.number,
-        "protocol": record.engine.name.lower(),
-        "validators": [validator.operator for validator in record.validators],
-        "threshold": policy.threshold,
-        "signed": [one.hex() for one in asked if one in signed],
-        "missing": [one.hex() for one in asked if one not in signed],
-        "unsound": [key.hex() for key, _ in restart.signatures if not signed & {key, address_of_key(key)}],
-        "ratified": is_met,
-    }
-
-
 def _find_votes(config: Config, newest: int) -> list[Message]:
     """Say which keys of this node voted above a height."""
 
@@ -289,4 +189,16 @@ def _refused(why: Message) -> OperationError:
         _("Nothing was done: this restart does not match the chain on this node."),
         why,
         _("compare the latest block on every remaining node, and propose the restart from the highest"),
+    )
+
+
+def _not_ratified(why: Message) -> OperationError:
+    return OperationError(
+        "restart.refused",
+        _("Nothing was done: this restart is not ratified."),
+        why,
+        _(
+            "more than half of those who sit on the board as of the last block must run: coop board "
+            "sign-restart FILE"
+        ),
     )

@@ -33,8 +33,6 @@ class Rotation(NamedTuple):
         migration: the result of `chain_getMigration` after the keys were declared ready.
         validators: those of the new epoch.
         obstacles: why the chain would refuse the change now.
-        removed: the operators whose keys are replaced.
-        added: the first digits of their new keys.
     """
 
     keys: list[dict[str, Any]]
@@ -42,8 +40,6 @@ class Rotation(NamedTuple):
     engine: str
     validators: list[dict[str, Any]]
     obstacles: list[Failure]
-    removed: tuple[str, ...]
-    added: tuple[str, ...]
 
 
 def rotate_keys(nodes: Sequence[LocalNode], client: RpcClient, operators: tuple[str, ...]) -> Rotation:
@@ -69,7 +65,7 @@ def rotate_keys(nodes: Sequence[LocalNode], client: RpcClient, operators: tuple[
     future = list_chosen(answer, added, removed)
     obstacles = list_obstacles(answer, engine, future)
     obstacles += list_suspended(client.call("chain_getEvidence"), future)
-    return Rotation(said, answer, engine, future, obstacles, removed, added)
+    return Rotation(said, answer, engine, future, obstacles)
 
 
 def list_own_keys(nodes: Sequence[LocalNode], answer: dict[str, Any]) -> list[dict[str, Any]]:

@@ -117,6 +117,14 @@ groups:
           summary: "{{ $labels.instance }} and another node run versions that do not understand each other"
           do: "coopd status names the node: the older one of the two upgrades"
 
+      - alert: CoopdReadinessMissing
+        expr: coopd_warnings{kind="readiness_missing"} > 0
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} sees a proposed change of validators for which a node is not ready"
+          do: "coopd status names the node and the cause; its operator runs coopd validator ready"
+
       - alert: CoopdNotPrepared
         expr: coopd_warnings{kind="not_prepared"} > 0
         for: 1h

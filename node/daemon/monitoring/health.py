@@ -45,6 +45,7 @@ KINDS: Final = {
     "disk_filling": True,
     "peer_incompatible": True,
     "not_prepared": True,
+    "readiness_missing": True,
     "restart_unknown": True,
     "jobs_late": True,
     "surplus_list": True,
@@ -69,6 +70,7 @@ def find_warnings(parts: Parts) -> list[Warned]:
     found += [Warned("peer_incompatible", text) for text in _find_incompatible(parts)]
     found += [Warned("restart_unknown", parts.restart.warning)] if parts.restart.warning else []
     found += [Warned("not_prepared", text) for text in parts.upcoming.warnings]
+    found += [Warned("readiness_missing", text) for text in parts.readiness.warnings]
     found += [Warned("jobs_late", text) for text in parts.backlog.warnings]
     found += [Warned("surplus_list", text) for text in parts.lists.warnings]
     if damaged := len(parts.store.damaged):

@@ -13,6 +13,7 @@ from node.daemon.mempool.ballot_box import BallotBox
 from node.daemon.mempool.intake import Intake
 from node.daemon.mempool.mempool import Mempool
 from node.daemon.monitoring.job_backlog import Backlog
+from node.daemon.monitoring.readiness_renewer import ReadinessRenewer
 from node.daemon.monitoring.scrubber import Scrubber
 from node.daemon.monitoring.signatures import Signatures
 from node.daemon.monitoring.upcoming_changes import UpcomingChanges
@@ -43,6 +44,7 @@ class Parts(Protocol):
     permission: SigningPermission
     restart: ChainRestart
     upcoming: UpcomingChanges
+    readiness: ReadinessRenewer
     backlog: Backlog
     lists: ListMaker
     scrubber: Scrubber

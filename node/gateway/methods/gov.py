@@ -8,15 +8,17 @@ from typing import Annotated, Any, Final
 
 import msgspec
 
+from node.client.describe.validators import explain_change
 from node.client.json_values import choice_json, from_hex, parse_network_address, record_json
 from node.common.ballot_checks import check_handed, decode_ballot
 from node.common.error_catalog import by_code
-from node.common.i18n.message import _
+from node.common.i18n.message import Message, _
 from node.common.i18n.rule_changes import explain_upgrade
 from node.common.ipc.messages import KeepBallot
 from node.common.rpc_errors import RpcFailure
-from node.gateway.dispatch import Method, Scope
+from node.gateway.dispatch import Method, NoParams, Scope
 from node.gateway.methods.books import RecordProof, prove_record
+from node.gateway.methods.epochs import get_migration
 from node.gateway.methods.modules import explain_module_call
 from node.gateway.methods.param_types import AddressParam, At, Hex, Params
 from node.gateway.read_permissions import find_signed_in
@@ -26,7 +28,9 @@ from node.gateway.state_proofs import would_expose_others
 from protocol import codec
 from protocol.chain.receipt import decode_receipt
 from protocol.chain.transaction import decode_signed
+from protocol.codec import Value
 from protocol.contracts.members.records import find_by_account
+from protocol.contracts.registry import epochs
 from protocol.contracts.stored import load_program
 from protocol.contracts.voting import records as v
 from protocol.contracts.voting import vetoes, weights
@@ -142,8 +146,8 @@ class ProposalForm(Form):
     `signers` are the members who have signed for it, as its policy may ask before it is discussed; `ends` of
     a draft is until when. `objections` are those of members who would stop what has passed. `calls`
     are the program by name, `words` the memo with which it was proposed, `credits` what each member spreads.
-    `changes` has, for each call that upgrades a contract or concerns a module, a heading and what it
-    changes, by language.
+    `changes` has, for each call that upgrades a contract, concerns a module or changes the validators, a
+    heading and what it changes, by language.
     """
 
     height: int
@@ -263,16 +267,32 @@ async def get_proposal(call: Call, params: ProposalParams) -> ProposalForm:
         calls=program_form(codec.decode(raw, len(raw)), [], call.facts) if raw else [],
         words=_find_words(call, params.proposal, proposal),
         credits=None if priorities is None else priorities.credits,
-        changes=_list_changes(call, raw),
+        changes=await _list_changes(call, raw),
         is_secret=is_secret,
     )
 
 
-def _list_changes(call: Call, raw: bytes) -> list[list[dict[str, str]]]:
+async def _list_changes(call: Call, raw: bytes) -> list[list[dict[str, str]]]:
     match codec.decode(raw, len(raw)) if raw else None:
         case (_, tuple(calls)):
-            changes = [explain_upgrade(made) or explain_module_call(call, made) for made in calls]
+            changes = [
+                explain_upgrade(made) or explain_module_call(call, made) or await _explain_epoch(call, made)
+                for made in calls
+            ]
             return [[line.render_all() for line in lines] for lines in changes]
+    return []
+
+
+async def _explain_epoch(call: Call, made: Value) -> list[Message]:
+    """Say by operators' names what a call changes, if it decides the next epoch."""
+    match made:
+        case (contract, epochs.propose.id | epochs.return_to_raft.id, _, _) if (
+            contract == epochs.propose.contract
+        ):
+            facts, [form] = call.facts, program_form(((), (made,)), [], call.facts)
+            if isinstance(form.arguments, dict):
+                answer = msgspec.to_builtins(await get_migration(call, NoParams()))
+                return explain_change(form.arguments, answer, facts.hrp, facts.genesis.utc_offset_seconds)
     return []
 
 

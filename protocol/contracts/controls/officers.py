@@ -131,7 +131,7 @@ class Officers:
             signers: none of them is a party or is stopped.
         """
         return min(
-            self._count_missing_directors(signers, parties), self._count_missing_founders(signers, parties)
+            self.count_missing_directors(signers, parties), self._count_missing_founders(signers, parties)
         )
 
     def list_voters(self, parties: Sequence[Address]) -> list[Address]:
@@ -141,7 +141,8 @@ class Officers:
         voters = self.list_persons() if len(free) == 1 else [*free, *self.founders]
         return [voter for voter in dict.fromkeys(voters) if voter not in parties]
 
-    def _count_missing_directors(self, signers: Sequence[Address], parties: Sequence[Address]) -> int:
+    def count_missing_directors(self, signers: Sequence[Address], parties: Sequence[Address]) -> int:
+        """Count the approvals that a resolution of the directors lacks."""
         free = [director for director in self.directors if director not in parties]
         if not free or not self._can_take_over():
             return UNREACHABLE
@@ -168,7 +169,7 @@ class Officers:
 
     def note_resolution(self, signers: Sequence[Address], parties: Sequence[Address]) -> None:
         """Hand over if the directors have passed a resolution by their own signatures."""
-        if not self._count_missing_directors(signers, parties):
+        if not self.count_missing_directors(signers, parties):
             self.hand_over()
 
     def hand_over(self) -> None:

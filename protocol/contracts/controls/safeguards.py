@@ -42,7 +42,9 @@ def _prepare_grant(ctx: Context, holder: Address, role: str, term_seconds: int) 
     A role cannot be granted to its holder, and that refusal would void the election for all its winners.
     """
     _check_compatible(ctx, holder, role)
-    office = OFFICES.peek(ctx.view, OFFICES.key(holder, role)) if role in ELECTED and is_by_members(ctx) else None
+    office = (
+        OFFICES.peek(ctx.view, OFFICES.key(holder, role)) if role in ELECTED and is_by_members(ctx) else None
+    )
     if office is not None and 0 < office.term_end < ctx.environment.time + term_seconds:
         revoke_role(ctx.enter(OFFICES.contract), holder, role)
 

@@ -174,4 +174,4 @@ def test_what_members_have_taken_over_is_refused_to_the_council_before_it_signs(
     assert list_taken_over([], is_return=True) == list_taken_over([way_back], is_return=False) == []
     for taken, is_return in ((change, False), (way_back, True)):
         [refused] = list_taken_over([4, taken], is_return=is_return)
-        assert refused.label == "registry.for_members" and "coop propose" in refused.do
+        assert refused.label == "registry.for_members" and "coop network change --vote" in refused.do

@@ -9,6 +9,7 @@ import pytest
 
 from node.client.profile import Connection, Profile
 from node.client.rpc import RpcClient
+from node.daemon.admin.readiness import make_declaration
 from node.devtools.localnet.demo_genesis import Operator
 from node.store.bootstrap import found_store
 from node.store.executor import Executor
@@ -86,6 +87,12 @@ def found(path: Path, *, is_staffed: bool, form: int = 2) -> StoredCoop:
         coop.wait(31 * DAY)
     coop.chain.store.close()
     return coop
+
+
+def declare_ready(coop: Founded, operator: str, node: str, consensus: str) -> None:
+    """Declare a node ready as `coopd validator ready` does; its two keys follow from the names."""
+    contract, method, _, arguments = make_declaration(key_of(node), key_of(consensus), operator, coop.height)
+    coop.do(person(node), (contract, method, 0, arguments))
 
 
 class Town(Village):

@@ -10,6 +10,8 @@ from node.cli.operator.board_access import send_as_board
 from node.cli.operator.target_node import TargetNode
 from node.cli.session import session
 from node.cli.terminal import Terminal
+from node.client import restart_file
+from node.client.parameters import find_row
 from node.client.rpc import RpcClient
 from node.common.config import Config
 from node.common.errors import OperationError
@@ -88,7 +90,7 @@ class Office:
     def get_parameter(self):
         for _ in range(4):
             self.village.advance(1)
-        return int(params.find_row(self.ask("registry_parameters"), "ready_blocks")["value"])
+        return int(find_row(self.ask("registry_parameters"), "ready_blocks")["value"])
 
     def propose_restart(self, board):
         keep = (self.chain.executor.record.validators[0].operator,)
@@ -99,7 +101,7 @@ class Office:
         file.write_bytes(record.encode())
         for folder in folders:
             restart.sign(file, board=folder)
-        return restarting.read_restart(file)
+        return restart_file.read_restart(file)
 
     def accepts(self, record):
         try:
@@ -170,9 +172,9 @@ def test_a_restart_takes_a_majority_of_the_directors_of_the_last_state(office):
     office.replace_founders()
     record = office.propose_restart(office.founders)
     two = office.sign_restart(record, office.wallet("ada"), office.wallet("gus"))
-    assert not restarting.describe_restart(two)["ratified"] and not office.accepts(two)
+    assert not restart_file.describe_restart(two)["ratified"] and not office.accepts(two)
     three = office.sign_restart(two, office.wallet("bo"))
-    shown = restarting.describe_restart(three)
+    shown = restart_file.describe_restart(three)
     assert shown["ratified"] and (len(shown["signed"]), len(shown["missing"]), shown["unsound"]) == (3, 2, [])
     assert office.accepts(three)
 
@@ -188,5 +190,5 @@ def test_a_director_signs_a_restart_with_the_present_key_only(office):
     new = demo_key("phone")
     office.do("ada", auth.rotate(demo_address("ada"), new.public_key))
     record = office.sign_restart(office.propose_restart(office.founders), office.wallet("bo", "cy"))
-    assert not office.accepts(restarting.sign_restart(record, [demo_key("ada")]))
+    assert not office.accepts(restart_file.sign_restart(record, [demo_key("ada")]))
     assert office.accepts(office.sign_restart(record, office.wallet("phone")))

@@ -4,7 +4,7 @@ from typing import Any
 
 import pytest
 
-from node.cli.operator.params import find_row, format_row
+from node.client.parameters import find_row, format_row
 from node.common.failure import Failure
 from protocol.contracts.parameters import PARAMETERS, RAFT_RETURN
 from tests.node.gateway.conftest import spare_gateway  # noqa: F401

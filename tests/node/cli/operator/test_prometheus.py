@@ -54,6 +54,7 @@ REASONS: dict[str, dict[str, str]] = {
     "CoopdDiskFilling": {"coopd_disk_free_bytes": "40000000000-5000000xN"},
     "CoopdDataDamaged": {"coopd_warnings{kind='data_damaged'}": "2"},
     "CoopdPeerIncompatible": {"coopd_warnings{kind='peer_incompatible'}": "1"},
+    "CoopdReadinessMissing": {"coopd_warnings{kind='readiness_missing'}": "1"},
     "CoopdNotPrepared": {"coopd_warnings{kind='not_prepared'}": "1"},
     "CoopdRestartUnknown": {"coopd_warnings{kind='restart_unknown'}": "1"},
     "CoopdJobsLate": {"coopd_warnings{kind='jobs_late'}": "1"},

@@ -12,11 +12,12 @@ import pytest
 from node.cli.operator.restart import sign
 from node.cli.session import session
 from node.cli.terminal import Terminal
+from node.client.restart_file import describe_restart, read_restart
 from node.client.verify.epochs import EpochChain, Seal
 from node.common.config import CONSENSUS_KEY, Config
 from node.common.errors import OperationError
 from node.common.failure import Failure
-from node.daemon.admin.restart import check_fits, describe_restart, find_promises, read_restart
+from node.daemon.admin.restart import check_fits, find_promises
 from node.daemon.consensus.signer import Signer, SignKind, SignPosition
 from node.devtools.localnet.cluster import write_board
 from node.devtools.localnet.demo_genesis import BOARD, BOARD_THRESHOLD, board_policy, demo_address, demo_key
@@ -189,4 +190,8 @@ def test_a_client_refuses_until_its_owner_accepts(chain: SmallChain) -> None:
     text = "\n".join(epochs.explain_trust(number))
     assert "without trusting any node" not in text and "above block 2" in text
     assert restart.record.compute_hash().hex() in text
+    without_prefix = EpochChain(chain.genesis)
+    without_prefix.accept_restart(restart.record.compute_hash().hex())
+    without_prefix.follow([seal])
+    assert without_prefix.records[-1] == restart.record
     assert EpochChain.restore(chain.genesis, epochs.remember()).records[-1] == restart.record

@@ -157,11 +157,11 @@ groups:
           do: "coopd status names the node"
 
       - alert: CoopdBackupOld
-        expr: coopd_backup_age_seconds and on (instance) coopd_warnings{kind="backup_old"} > 0
+        expr: coopd_warnings{kind="backup_old"} > 0
         for: 1h
         labels: {severity: warning}
         annotations:
-          summary: "The last backup of {{ $labels.instance }} is {{ $value | humanizeDuration }} old"
+          summary: "{{ $labels.instance }} has never been backed up, or not for more than two days"
           do: "coopd backup run FOLDER; look why the timer did not"
 
       - alert: CoopdNoInternalControl

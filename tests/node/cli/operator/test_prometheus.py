@@ -100,6 +100,8 @@ def test_each_alert_fires_for_its_own_reason_alone(promtool: str, tmp_path: Path
     # The first has a number of its own, the second happens on chains of development alone.
     assert list(REASONS) == re.findall(r"alert: (\w+)", read_rules())
     tests = [history({}, None), *(history(changes, name) for name, changes in REASONS.items())]
+    never = {**REASONS["CoopdBackupOld"], "coopd_backup_age_seconds": "_xN"}
+    tests += [history(never, "CoopdBackupOld"), history({"coopd_backup_age_seconds": "_xN"}, None)]
     document = {"rule_files": ["rules.yml"], "evaluation_interval": "1m", "tests": tests}
     (tmp_path / "tests.json").write_text(json.dumps(document))  # JSON is YAML.
     check(promtool, "test", "rules", "tests.json", cwd=tmp_path)

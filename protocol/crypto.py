@@ -79,6 +79,8 @@ class Domain(Enum):
     PAPERS = "coopd/papers/1"
     REGISTER_COPY = "coopd/register_copy/1"
     ENVELOPE = "coopd/envelope/1"
+    RECOVERY_KEY = "coopd/recovery_key/1"
+    SEALED_FILE = "coopd/sealed_file/1"
     SIGN_IN = "coopd/sign_in/1"
     NOTICE_REQUEST = "coopd/notice_request/1"
     NOTICE_BOX = "coopd/notice_box/1"

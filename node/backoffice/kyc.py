@@ -27,9 +27,11 @@ from node.common.i18n.translation import as_message
 from node.wallet.envelopes import seal_envelope
 from node.wallet.kyc_vault import KycRecord, shape_name
 from node.wallet.member_register import ENTRY_FILE, seal_copy
+from protocol.codec import Value
 from protocol.contracts import documents
 from protocol.contracts.audit import records as audit
 from protocol.types import Hash32, PublicKey
+from protocol.vm.program import TAG_RESULT
 
 KIND: Final = "papers"
 """The kind of document under which the ledger records ID documents."""
@@ -107,7 +109,8 @@ def list_records(reader: Reader, register: Register) -> Iterator[RetainedRecord]
 def erase_documents(sender: Sender, register: Register, member: int) -> int:
     """Destroy all records of a member, and return how many there were.
 
-    The erasure is recorded first, because the ledger refuses it until the retention date has passed.
+    The erasure is recorded first, because the ledger refuses it until the retention date has passed. That of
+    a record without a retention date is recorded too, so that no restore brings the record back.
 
     Raises:
         Failure: papers.none, docs.retained.
@@ -122,11 +125,15 @@ def erase_documents(sender: Sender, register: Register, member: int) -> int:
             _("see: coop kyc list"),
             "papers.none",
         )
-    calls = [
-        documents.erase.instruction(account.address, int(document["document"]))
-        for document in [_find_document(account, commitment) for commitment in commitments]
-        if document is not None and not document["erased"]
-    ]
+    calls = list[Value]()
+    for commitment in commitments:
+        document = _find_document(account, commitment)
+        if document is None:
+            number = (TAG_RESULT, len(calls))
+            calls.append(documents.register.instruction(account.address, commitment, KIND, 0))
+            calls.append((documents.erase.contract, documents.erase.id, 0, (account.address, number)))
+        elif not document["erased"]:
+            calls.append(documents.erase.instruction(account.address, int(document["document"])))
     if calls:
         sender.send(*calls)
     if not sender.dry_run:

@@ -28,18 +28,18 @@ class Register:
 
     def __init__(self, profile: Path, owner: Address, open_keys: OpenKeys) -> None:
         self.owner = owner
-        self._directory = find_vault(profile, owner)
+        self.directory = find_vault(profile, owner)
         self._open_keys = open_keys
 
     def open_vault(self) -> Vault:
         """Open the owner's own vault."""
-        return Vault(self._directory, next(self._open_keys()), lambda: islice(self._open_keys(), 1, None))
+        return Vault(self.directory, next(self._open_keys()), lambda: islice(self._open_keys(), 1, None))
 
     def find_entries(self, commitments: list[bytes]) -> list[Entry]:
         """Return the entry behind each commitment, or `UNKNOWN`, from the vault and the imported copies."""
         found = dict[bytes, Entry]()
-        if commitments and self._directory.exists():
-            for copy in self._directory.glob("*.copy"):
+        if commitments and self.directory.exists():
+            for copy in self.directory.glob("*.copy"):
                 found |= self._open_copy(copy.read_bytes())[1]
             vault = self.open_vault()
             for record in map(vault.open, filter(vault.has, commitments)):
@@ -54,7 +54,7 @@ class Register:
             OperationError: papers.copy, papers.disk.
         """
         registrar, entries = self._open_copy(copy)
-        file = self._directory / f"{registrar.hex()}.copy"
+        file = self.directory / f"{registrar.hex()}.copy"
         with disk_errors("papers.disk", KEEP_THE_PAPERS):
             file.parent.mkdir(mode=0o700, exist_ok=True)
             (write_over if file.exists() else write_new)(file, copy)

@@ -115,6 +115,10 @@ class Terminal:
                 Exit.USAGE,
             ) from None
 
+    def read_secret(self, prompt: str) -> str:
+        """Read a line that must stay out of a shell's history: typed unseen, or from standard input."""
+        return self.secret(prompt) if sys.stdin.isatty() else sys.stdin.readline().strip()
+
     def new_passphrase(self) -> str:
         """Read a new passphrase twice.
 

@@ -29,7 +29,14 @@ from node.common.parsing import (
     read_file,
     read_text_file,
 )
-from node.wallet.home import CONNECTION_FILE, DEFAULT_KEY_FILE, find_account, find_account_file, find_wallet
+from node.wallet.home import (
+    BOARD_FILE,
+    CONNECTION_FILE,
+    DEFAULT_KEY_FILE,
+    find_account,
+    find_account_file,
+    find_wallet,
+)
 from node.wallet.keyring import Keyring
 from protocol.addresses import HRP_MAIN, HRP_TEST, choose_hrp, format_address, parse_address
 from protocol.chain.genesis import Genesis, decode_genesis
@@ -321,7 +328,16 @@ class Profile:
         """Let a key act without `--as`, unless one of another account does so, or could."""
         same, chosen = self.list_keys_of(self.account_of(name)), self._load_chosen_key()
         if chosen in same or (chosen is None and len(same) == len(self.keyring.names())):
-            self._write(self.path / DEFAULT_KEY_FILE, name.encode())
+            self.choose_key(name)
+
+    def save_sole_board(self, key: PublicKey) -> None:
+        """Record that a key is the board of a single founder, unless this directory knows the board."""
+        if not (self.path / BOARD_FILE).exists():
+            self._write(self.path / BOARD_FILE, msgspec.json.encode({"threshold": 1, "keys": [key.hex()]}))
+
+    def choose_key(self, name: str) -> None:
+        """Let a key act without `--as`."""
+        self._write(self.path / DEFAULT_KEY_FILE, name.encode())
 
     def _load_chosen_key(self) -> str | None:
         file = self.path / DEFAULT_KEY_FILE
@@ -351,7 +367,7 @@ class Profile:
         raise Failure(
             _("Which key should be used?"),
             _("there are several: {names}.", names=join_messages(names)),
-            _("choose one, for example: coop --as {names} me", names=names[0]),
+            _("choose one with --as NAME, or for all commands: coop key default NAME"),
             "member.which_key",
             Exit.USAGE,
         )

@@ -782,6 +782,41 @@ _MONEY: Final = (
         _("Check the clock of this machine."),
     ),
     Entry(
+        1955,
+        "backup.no_recovery_key",
+        Retry.LATER,
+        _("This node takes no registers."),
+        _("It has no recovery key."),
+        _("Ask its operator to run: coopd backup key FILE"),
+    ),
+    Entry(
+        1956,
+        "backup.bad_upload",
+        Retry.CHANGE,
+        _("The node has not stored the register."),
+        _("The upload is incomplete, unsigned, or sealed to another recovery key."),
+        _("Send it again: coop kyc backup"),
+    ),
+    Entry(
+        1957,
+        "backup.no_space",
+        Retry.LATER,
+        _("The node cannot use its copies of the registers."),
+        _("Its disk is almost full, or a file cannot be read or written."),
+        _("Ask its operator to run: coopd check"),
+    ),
+    Entry(
+        1958,
+        "backup.no_register",
+        Retry.CHANGE,
+        _("This node has no copy of that register."),
+        _("It was sent to another node, or by another registrar, or it has expired."),
+        _(
+            "Try another node, name the registrar with --from, or ask the operator for a file from the "
+            "backup."
+        ),
+    ),
+    Entry(
         1910,
         "signin.malformed",
         Retry.CHANGE,
@@ -854,6 +889,8 @@ OPERATION_NUMBERS: Final = {
     "snapshot.missing": 190, "snapshot.damaged": 191, "snapshot.unavailable": 192, "snapshot.other": 193,
     "backup.missing": 230, "backup.damaged": 231, "backup.other": 232, "backup.gap": 233,
     "backup.unsound": 234, "backup.disk": 235, "backup.rules": 236, "backup.keys": 237,
+    "backup.recovery_key": 580, "backup.wrong_key": 581, "backup.sealed": 582, "backup.fingerprint": 583,
+    "backup.other_register": 584, "backup.too_large": 585, "store.same_pid": 586,
     "store.block_damaged": 129, "store.readers_full": 130,
     "store.state_damaged": 132, "store.row_damaged": 133,
     "net.listen": 140, "ipc.socket": 141, "ipc.unreachable": 142, "gateway.no_token": 143,

@@ -5,9 +5,10 @@ All files have mode 0600. A failure raises `OSError`; the caller explains what i
 
 import os
 import stat
-from contextlib import suppress
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
 from pathlib import Path
-from typing import Final
+from typing import BinaryIO, Final
 
 REMOTE_FILE_SYSTEMS: Final = frozenset(
     {"9p", "afs", "beegfs", "ceph", "cifs", "fuse.glusterfs", "fuse.sshfs", "gfs2", "lustre", "nfs", "nfs4",
@@ -24,6 +25,21 @@ def write_whole(path: Path, data: bytes) -> None:
     except OSError:
         draft.unlink()
         raise
+    sync(path.parent)
+
+
+@contextmanager
+def open_whole(path: Path) -> Iterator[BinaryIO]:
+    """Do what `write_whole` does, for content that is written piece by piece."""
+    draft = name_draft(path)
+    try:
+        with open(os.open(draft, os.O_WRONLY | os.O_CREAT | os.O_EXCL | os.O_CLOEXEC, 0o600), "wb") as file:
+            yield file
+            file.flush()
+            os.fsync(file.fileno())
+        draft.replace(path)
+    finally:
+        draft.unlink(missing_ok=True)
     sync(path.parent)
 
 
@@ -102,9 +118,14 @@ def find_file_system(path: Path) -> str:
     return ""
 
 
+def name_draft(path: Path) -> Path:
+    """Return a hidden name beside a path that no other process draws."""
+    return path.parent / f".{path.name}.{os.urandom(8).hex()}"
+
+
 def _draft_of(path: Path, data: bytes) -> Path:
     """Write content under a name that no other process draws."""
-    draft = path.parent / f".{path.name}.{os.urandom(8).hex()}"
+    draft = name_draft(path)
     try:
         write_part(draft, data)
     except OSError:

@@ -100,8 +100,11 @@ FOR_ACCOUNTS: Final = frozenset(
     {"assets_getCashiers", "audit_engagement", "audit_engagements", "audit_listSeeds", "member_getPayee"}
 )
 """For everybody who has an account."""
-WRITING: Final = frozenset({"audit_putEnvelope", "notify_exchange"})
-"""They change what the gateway holds, so public books open neither."""
+_BACKUP_NAMES: Final = """
+backup_findAccounts backup_findErased backup_listRegisters backup_putRegister backup_readRegister
+"""
+WRITING: Final = frozenset({"audit_putEnvelope", "notify_exchange", *_BACKUP_NAMES.split()})
+"""They change what the gateway holds, or serve a registrar's backup, so public books open none of them."""
 FOR_ACTIVE_MEMBERS: Final = frozenset({"treasury_bookings", "treasury_waiting"})
 """Also for treasurers, who approve these and need not be members."""
 _GOVERNANCE_NAMES: Final = """
@@ -255,6 +258,7 @@ OWN: Final[dict[str, tuple[str, _Owns]]] = {
     **_all_of("engagement", _is_reader, "audit_replied"),
     **_all_of("owner", _is_address, "docs_byOwner ledger_accounts sched_byOwner"),
     **_all_of("officer", _is_address, "claim_list desk_findMember desk_getWork desk_listServed"),
+    **_all_of("officer", _is_address, _BACKUP_NAMES),
     **_all_of("holder", _is_address, "members_offices"),
     **_all_of("payee", _is_address, "treasury_streams"),
     **_all_of("payment", _handles_payment, "treasury_payment"),

@@ -502,6 +502,17 @@ def _refuse(failure: lmdb.Error, path: Path) -> NoReturn:
             _("that is the largest size that this version supports."),
             _("run a version that supports a larger database; no data has been lost."),
         ) from failure
+    if isinstance(failure, lmdb.LockError):
+        raise OperationError(
+            "store.same_pid",
+            _("The database in {path} cannot be read from this container.", path=path),
+            _(
+                "its readers are told apart by their process IDs, and a process in another container has the "
+                "ID {pid} too. The database and the disk are sound.",
+                pid=os.getpid(),
+            ),
+            _("run the command in the node's own container, with docker exec"),
+        ) from failure
     if isinstance(failure, lmdb.ReadersFullError):
         raise OperationError(
             "store.readers_full",

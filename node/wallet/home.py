@@ -12,6 +12,8 @@ from protocol.types import Address, PublicKey
 FOUNDER_FOLDER: Final = "coop"
 """In the data folder of a node: the keys of who has founded the chain there."""
 CONNECTION_FILE: Final = "connection.json"
+BOARD_FILE: Final = "account.json"
+"""In a folder with the keys of a board: which of them decide, and how many."""
 DEFAULT_KEY_FILE: Final = "default_key"
 """Name of the key that acts when there are several and none is named."""
 

@@ -7,7 +7,7 @@
 What the chain has of them is a commitment, sha256(salt || content), which names the record here; and a tag,
 which is the same for the same number and tells nothing to whoever lacks the pepper. To erase is to destroy
 the key and then the rest: a copy of the box that somebody made opens no more. A copy of the key file does,
-together with the registrar's own key; so the folder belongs on no backup that cannot forget.
+together with the registrar's own key; so backups keep it only in sealed files, which expire.
 
 This file knows no node and no chain: whether a record may be erased yet is the contract docs' to say.
 
@@ -132,6 +132,10 @@ class Vault:
         if not path.exists():
             self.set_pepper(secrets.token_bytes(PEPPER_BYTES))
         return self._unseal_own(path, b"pepper")
+
+    def has_pepper(self) -> bool:
+        """Return whether the secret of the registrars has been drawn or taken over."""
+        return (self._folder / "pepper").exists()
 
     def set_pepper(self, pepper: bytes) -> None:
         """Take over the secret of another registrar, so that both make the same tags.

@@ -90,12 +90,23 @@ def test_the_backup_restores_the_chain_and_the_node_keys(sacco: StoredCoop) -> N
     restored = sacco.read(
         "coopd --home restored --json backup restore backup --keys-passphrase passphrase.txt"
     )
-    assert restored["height"] == sacco.height
+    assert (restored["height"], restored["isSealed"]) == (sacco.height, False)
+    assert (sacco.home / "restored" / "gateway.token").exists()
     report = sacco.read("coopd --home restored --json db check --books")
     assert (report["sound"], report["base"], report["height"]) == (True, 0, sacco.height)
     assert sacco.read("coopd --home restored --json keys show") == sacco.read(
         "coopd --home node --json keys show"
     )
+
+
+def test_a_new_backup_restores_the_imported_names(sacco: StoredCoop) -> None:
+    paper = sacco.read("coop --json recovery-key new recovery.pub")["recoveryKey"]
+    sacco.run("coopd --home node backup key recovery.pub")
+    assert sacco.read("coopd --home node --json backup run backup")["missing"] == []
+    sacco.run("coopd --home again backup restore backup --keys-passphrase passphrase.txt")
+    sacco.run("coopd --home again backup unseal", paper)
+    sacco.run("coopd --home again export csv --report balances --names --out names.csv")
+    assert "Rehema Cherupai" in (sacco.home / "names.csv").read_text(encoding="utf-8")
 
 
 def test_the_founder_adopts_internal_control_and_the_chain_goes_on(sacco: StoredCoop) -> None:

@@ -2,7 +2,6 @@
 
 from pathlib import Path
 
-from node.cli.member.kyc import read_secret
 from node.cli.member.member_session import session, tr
 from node.client.activation import ensure_key, open_letter, request_activation, save_request
 from node.common.i18n.message import _
@@ -47,4 +46,4 @@ def claim_account(
 
 def prompt_code() -> str:
     """Ask for an activation code without showing it."""
-    return read_secret(_("activation code"))
+    return session.terminal.read_secret(_("activation code"))

@@ -58,6 +58,7 @@ SECTIONS = {
         "multisig": "board:multisig_app",
         "draft": "drafts:draft_app",
         "audit": "audit:audit_app",
+        "recovery-key": "recovery_key:recovery_key_app",
         "found": "found_cards:found_app",
     },
     "Keys and connection": {

@@ -69,6 +69,8 @@ def key_recover(name: str, /, *, board: bool = False, plain: bool = False) -> No
     words = _read_typed_phrase()
     passphrase = None if plain else session.terminal.new_passphrase()
     entry = session.home.keyring.recover(name, words, passphrase, BOARD_KEY_INDEX if board else 0)
+    if board:
+        session.home.save_sole_board(entry.public_key)
     address = _address_text(entry.name)
     session.terminal.show({"name": name, "address": address}, f"{name}   {address}")
 
@@ -102,6 +104,19 @@ def key_show(name: str = "", /) -> None:
         for row in rows
     ]
     session.terminal.show(rows, "\n".join(lines) or tr("no keys yet: coop key new NAME"))
+
+
+@key_app.command(name="default")
+def key_default(name: str = "", /) -> None:
+    """Choose the key that acts when no --as is given, or show which one does.
+
+    Args:
+        name: Name of a key on this machine.
+    """
+    chosen = session.home.keyring.entry(session.home.pick_key(name or None)).name
+    if name:
+        session.home.choose_key(chosen)
+    session.terminal.show({"name": chosen}, tr("The default key is {name}.", name=chosen))
 
 
 @key_app.command(name="use")

@@ -1,11 +1,12 @@
 """`coop kyc`: a registrar's vault of ID documents, and the ID hashes that detect a second application."""
 
-import sys
+from contextlib import nullcontext
 from pathlib import Path
+from typing import Annotated
 
-from cyclopts import App
+from cyclopts import App, Parameter
 
-from node.backoffice import kyc
+from node.backoffice import kyc, register_backup
 from node.backoffice.register import Register
 from node.cli.member.actions import act_and_show
 from node.cli.member.actor import open_actor, open_words
@@ -17,9 +18,12 @@ from node.client.arguments import NOTHING, CallParser
 from node.client.json_values import from_hex, to_hex
 from node.common.errors import disk_errors
 from node.common.failure import Failure
-from node.common.i18n.message import Message, _
+from node.common.i18n.message import _
 from node.common.parsing import read_json_file
+from node.wallet.recovery_key import derive_recovery_key
+from node.wallet.sealed_file import read_header
 from protocol.contracts import documents
+from protocol.contracts.policies import address_of_key
 from protocol.errors import Rejected
 
 papers_app = App(
@@ -34,11 +38,6 @@ def open_register() -> Register:
         Failure: no key, or one must be named.
     """
     return Register(session.home.path, session.me().address, open_keys)
-
-
-def read_secret(prompt: Message) -> str:
-    """Read a line that must not stand in the history of a shell: typed unseen, or from standard input."""
-    return session.terminal.secret(prompt) if sys.stdin.isatty() else sys.stdin.readline().strip()
 
 
 @papers_app.command(name="verify")
@@ -182,6 +181,62 @@ def take(file: Path, /) -> None:
     )
 
 
+@papers_app.command
+def backup(*, fingerprint: str = "", replace: bool = False) -> None:
+    """Encrypt your register to the board's recovery key, and send it to the node for its backup.
+
+    Args:
+        fingerprint: Fingerprint of the recovery key, as a director has told you. It is needed the first time.
+        replace: Replace the node's copy even if it was not made from the register on this machine.
+    """
+    sent = register_backup.send_register(
+        open_actor().signer, open_register(), next(open_keys()), fingerprint, replace=replace
+    )
+    session.terminal.show(
+        sent._asdict(),
+        tr(
+            "Records sent for the node's backup: {records:,}, encrypted to the recovery key {fingerprint}",
+            **sent._asdict(),
+        ),
+    )
+
+
+@papers_app.command
+def restore(*, registrar: Annotated[str, Parameter(name="--from")] = "", file: Path | None = None) -> None:
+    """Take your register back from the node after a loss. A director enters the recovery key.
+
+    Args:
+        registrar: Take over the register of another registrar: a contact or an address.
+        file: Read this sealed register from a backup, instead of the node's copy.
+    """
+    reader, register = open_actor().signer, open_register()
+    owner = session.home.find_address(registrar) if registrar else register.owner
+    with nullcontext(file) if file else register_backup.fetch_register(reader, register, owner) as path:
+        _confirm_signer(path)
+        secret = derive_recovery_key(session.terminal.read_secret(_("recovery key")))
+        restored = register_backup.restore_register(reader, register, path, secret)
+    session.terminal.show(
+        restored._asdict(),
+        tr(
+            "Records restored: {records:,}. Left out because they were erased: {erased:,}.",
+            **restored._asdict(),
+        ),
+    )
+
+
+def _confirm_signer(path: Path) -> None:
+    """Ask, unless this machine can tell by itself that the register's owner has signed the file."""
+    signer, owner = register_backup.read_signer(path), read_header(path).owner
+    if address_of_key(signer) != owner and session.home.name_of_key(signer) is None:
+        session.terminal.confirm(
+            _(
+                "The copy is signed by the key {key}. Restore it only if that was a key of {owner}. Was it?",
+                key=to_hex(signer),
+                owner=session.home.format_address(owner),
+            )
+        )
+
+
 @papers_app.command(name="hash")
 def tag() -> None:
     """Ask for a national ID number and show its ID hash; the same number always gives the same hash."""
@@ -198,7 +253,7 @@ def pepper(*, take: bool = False) -> None:
     """
     vault = open_register().open_vault()
     if take:
-        text = read_secret(_("ID hashing secret"))
+        text = session.terminal.read_secret(_("ID hashing secret"))
         try:
             vault.set_pepper(from_hex(text))
         except Rejected:

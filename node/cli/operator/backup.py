@@ -2,30 +2,45 @@
 
 import os
 import time
+from contextlib import closing
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
 from cyclopts import App
 
-from node.cli.operator.target_node import read_passphrase
+from node.cli.operator.init import make_token
+from node.cli.operator.target_node import find_place, read_passphrase
 from node.cli.session import session, tr
 from node.common.config import CONFIG_FILE, CONSENSUS_KEY, NODE_KEY, Config, load
 from node.common.errors import disk_errors
-from node.common.failure import Failure
+from node.common.failure import Exit, Failure
 from node.common.files import write_whole
 from node.common.i18n.message import _
+from node.common.i18n.shared_messages import MISSING_FILE
 from node.common.plugins.loading import install_plugins
 from node.daemon.admin.rejoin import find_own
+from node.store.backup import private_files
 from node.store.backup.create import OnHeight, write_backup
-from node.store.backup.folder import GENESIS, SETTINGS, BackupFolder, missing
+from node.store.backup.data_directory import UNOPENED
+from node.store.backup.folder import GENESIS, KEYS, SETTINGS, BackupFolder, missing
 from node.store.backup.key_backup import read_passphrase_file, restore_keys, save_keys
 from node.store.backup.last_backup import LastBackup, save_last_backup
+from node.store.backup.omissions import list_omissions
 from node.store.backup.restore import make_store, open_backup, walk_blocks
 from node.store.bootstrap import load_genesis
 from node.store.environment import locked
 from node.store.previous_database import PreviousDatabase, replace_store
 from node.store.store import Store
 from node.wallet.keyring import Keyring
+from node.wallet.recovery_key import (
+    PUBLIC_FILE,
+    compute_fingerprint,
+    derive_recovery_key,
+    find_public_half,
+    format_public_half,
+    read_public_half,
+)
+from node.wallet.sealed_file import check_intact
 from protocol.chain.genesis import Genesis
 
 backup_app = App(name="backup", help="Create, verify and restore off-site backups of the ledger.")
@@ -36,7 +51,8 @@ NOTE_SECONDS = 5.0
 
 @backup_app.command
 def run(folder: Path, /, *, keys_passphrase: Path | None = None) -> None:
-    """Update a backup with all blocks since the last run. The node can keep running.
+    """Update a backup with the new blocks and the private files, and say what it lacks. The node can keep
+    running.
 
     Args:
         folder: Backup location: an off-site disk, or a directory that is copied off site.
@@ -45,29 +61,68 @@ def run(folder: Path, /, *, keys_passphrase: Path | None = None) -> None:
     os.nice(10)  # the node comes first
     config, backup = load(session.home), BackupFolder(folder.expanduser().absolute())
     passphrase = None if keys_passphrase is None else read_passphrase_file(keys_passphrase)
-    store = Store.open(config.store_path, readonly=True)
-    try:
-        written = write_backup(store, backup, _progress(tr("written")))
-    finally:
-        store.close()
+    with closing(Store.open(config.store_path, readonly=True)) as store:
+        added = write_backup(store, backup, _progress(tr("written"))).added
+        recovery_key = private_files.save_private_files(config, backup, store.genesis().compute_hash())
+        # The private files must not refer to a block that the backup lacks.
+        written = write_backup(store, backup)
+        added += written.added
     settings = config.home / CONFIG_FILE
     if settings.exists():
         with disk_errors("backup.disk", _("write the settings into the backup")):
             write_whole(backup.path / SETTINGS, settings.read_bytes())
     if passphrase is not None:
         save_keys(backup, config, read_passphrase(config), passphrase)
-    save_last_backup(config, LastBackup(time.time_ns() // 1_000_000, written.last, str(backup.path)))
+    sealed_to = compute_fingerprint(recovery_key) if recovery_key else ""
+    last = _record_backup(config, backup, time.time_ns() // 1_000_000, written.last, sealed_to)
+    omissions = list_omissions(config, last)
+    for omission in () if session.terminal.json else omissions:
+        lines = omission.what, _("Why: {why}", why=omission.why), _("Do:  {do}", do=omission.do)
+        session.terminal.warn("\n  ".join(map(session.terminal.translate, lines)))
     if backup.path.stat().st_dev == config.home.stat().st_dev:
         session.terminal.note(tr("This folder is on the same disk as the node: copy it to another location."))
     session.terminal.show(
-        {"first": written.first, "last": written.last, "added": written.added, "folder": str(backup.path)},
+        {
+            "first": written.first,
+            "last": written.last,
+            "added": added,
+            "folder": str(backup.path),
+            "missing": [omission._asdict() for omission in omissions],
+        },
         tr(
             "{added:,} blocks added; the backup now has blocks {first:,} to {last:,}\n  {folder}",
-            added=written.added,
+            added=added,
             first=written.first,
             last=written.last,
             folder=backup.path,
         ),
+    )
+
+
+@backup_app.command(name="key")
+def install_key(file: Path | None = None, /) -> None:
+    """Install the public half of the board's recovery key, or show the fingerprint of the installed one.
+
+    Args:
+        file: The file that a director wrote with coop recovery-key new.
+    """
+    config = find_place().configs[0]
+    key = read_public_half(file or config.home / PUBLIC_FILE)
+    if file is not None:
+        installed = find_public_half(config.home)
+        if installed not in (None, key):
+            session.terminal.confirm(
+                _(
+                    "Replace the recovery key? Earlier backups still need the old one, and every registrar "
+                    "must confirm the new one."
+                )
+            )
+        with disk_errors("backup.disk", _("save the file")):
+            write_whole(config.home / PUBLIC_FILE, format_public_half(key))
+    fingerprint = compute_fingerprint(key)
+    session.terminal.show(
+        {"fingerprint": fingerprint},
+        tr("Private files are encrypted to the recovery key {fingerprint}", fingerprint=fingerprint),
     )
 
 
@@ -94,6 +149,8 @@ def verify(folder: Path, /, *, books: bool = False) -> None:
     newest = max([stretch.last for stretch in backup.stretches()], default=height)
     if height < newest:
         raise _has_gap(height, newest)
+    for file in backup.sealed.list_files():
+        check_intact(file.path)
     founding = genesis.compute_hash().hex()
     session.terminal.show(
         {"first": start.height + 1, "last": height, "genesis": founding, "books": books},
@@ -148,15 +205,88 @@ def restore(folder: Path, /, *, keys_passphrase: Path | None = None) -> None:
         replace_store(
             config.store_path, draft, PreviousDatabase(max(own.height, height), wants_all_blocks=True)
         )
-    following = _describe_next(config)
+    following = _complete_directory(config, backup)
     session.terminal.show(
-        {"height": height, "home": str(config.home)},
+        {"height": height, "home": str(config.home), "isSealed": (config.home / UNOPENED).exists()},
         tr("Restored up to block {height:,}\n{following}", height=height, following=following),
     )
 
 
-def _describe_next(config: Config) -> str:
-    """Say what follows a restore."""
+@backup_app.command
+def unseal(file: Path | None = None, /) -> None:
+    """Restore the private files after coopd backup restore. A director enters the recovery key.
+
+    KYC records whose erasure the ledger has recorded are left out, and no existing file is overwritten.
+
+    Args:
+        file: A node's file from the directory `sealed` of a backup. Default: the one that the restore found.
+    """
+    config = load(session.home)
+    if file is None and not (config.home / UNOPENED).exists():
+        raise Failure(
+            _("There is nothing to unseal."),
+            MISSING_FILE(path=config.home / UNOPENED),
+            _("run coopd backup restore first, or name a file from the directory `sealed` of the backup"),
+            "cli.nothing",
+            Exit.USAGE,
+        )
+    with closing(Store.open(config.store_path, readonly=True)) as store:
+        secret = derive_recovery_key(session.terminal.read_secret(_("recovery key")))
+        done = private_files.unseal(config, store, file or config.home / UNOPENED, secret)
+    for name in done.kept:
+        session.terminal.note(
+            tr("{name} is here already with other content, and was left as it is.", name=name)
+        )
+    session.terminal.show(
+        done._asdict(),
+        tr(
+            "Private files restored: {restored:,}. KYC records left out because they were erased: "
+            "{erased:,}.",
+            restored=done.restored,
+            erased=done.erased,
+        ),
+    )
+
+
+def _record_backup(
+    config: Config, backup: BackupFolder, made_ms: int, height: int, sealed_to: str
+) -> LastBackup:
+    last = LastBackup(made_ms, height, str(backup.path), (backup.path / KEYS).exists(), sealed_to)
+    save_last_backup(config, last)
+    return last
+
+
+def _complete_directory(config: Config, backup: BackupFolder) -> str:
+    """Add what a new data directory lacks besides the database, and say what follows."""
+    with closing(Store.open(config.store_path, readonly=True)) as store:
+        head = store.head()
+        validators = [one.node_key for one in store.epoch_at(head.height).validators]
+    if not config.token_path.exists():
+        make_token(config)
+    is_new = not config.last_backup_path.exists()  # The directory that was backed up still has its files.
+    if is_new:
+        sealed_to = private_files.fetch_sealed_files(config, backup)
+        _record_backup(config, backup, head.time_ms, head.height, sealed_to)
+    steps = []
+    if (config.home / UNOPENED).exists():
+        steps.append(
+            tr("Next, a director enters the recovery key for the private files: coopd backup unseal")
+        )
+    elif is_new:
+        steps.append(
+            tr("The backup has no private files of this node, such as audit findings or a founder's keys.")
+        )
+    is_alone = validators == [Keyring(config.keys_path).entry(NODE_KEY).public_key]
+    return "\n".join([*steps, _describe_start(config, head.height, is_alone=is_alone)])
+
+
+def _describe_start(config: Config, height: int, *, is_alone: bool) -> str:
+    if is_alone and not config.guard_path.exists():
+        return tr(
+            "This is the only validator. Once the old machine is off for good, let it sign, and start it:\n  "
+            "coopd keys adopt --after {height}\n  coopd run",
+            height=height,
+        )
     following = tr("Next: coopd run; the node will fetch newer blocks from its peers.")
     if not config.guard_path.exists():
         following += tr(

@@ -5,13 +5,14 @@ from pathlib import Path
 from typing import Any
 
 from node.cli.operator.board_signing import load_board, load_council, send_as_council
-from node.cli.operator.target_node import BOARD_FILE, TargetNode
+from node.cli.operator.target_node import TargetNode
 from node.cli.operator.wallet_keys import open_wallet_key
 from node.client.board import BoardSigner, read_council, send_call
 from node.client.client import trust_gateway
 from node.client.resolutions import fetch_sitting_board
 from node.common.parsing import find_name
 from node.store.store import Store
+from node.wallet.home import BOARD_FILE
 from node.wallet.keyring import Keyring
 from protocol.addresses import choose_hrp, format_address
 from protocol.codec import Value

@@ -6,7 +6,7 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any, Final, TypeAlias
 
-from node.cli.operator.target_node import BOARD_FILE, TargetNode
+from node.cli.operator.target_node import TargetNode
 from node.cli.session import session, tr
 from node.client.board import (
     APPROVAL_SECONDS,
@@ -29,6 +29,7 @@ from node.client.resolutions import (
 from node.client.rpc import RpcClient
 from node.common.failure import Exit, Failure, slug_of
 from node.common.i18n.message import Message, _
+from node.wallet.home import BOARD_FILE
 from node.wallet.keyring import Keyring
 from protocol.addresses import choose_hrp, format_address
 from protocol.chain.genesis import Genesis

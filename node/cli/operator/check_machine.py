@@ -76,6 +76,7 @@ def check_machine(home: Path | None) -> list[Finding]:
         check_clock,
         check_disk,
         check_limits,
+        check_backup,
     )
     for look in looks:
         try:
@@ -144,7 +145,10 @@ def check_record(config: Config) -> Iterator[Finding]:
             "record",
             _("This node will not sign."),
             _("its signing state, {guard_path}, is missing.", guard_path=config.guard_path),
-            _("give it a new key: coopd validator rotate"),
+            _(
+                "give it a new key: coopd validator rotate; or, if no other copy of the key is in use "
+                "anywhere, run: coopd keys adopt --after HEIGHT"
+            ),
         )
         return
     __, height = load_newest_height(config.guard_path, *SignKind)
@@ -203,6 +207,14 @@ def check_gateway(config: Config) -> Iterator[Finding]:
         from node.gateway.app import load_access_policy
 
         load_access_policy(config)
+        if not config.token_path.exists():
+            yield warn(
+                "gateway",
+                _("The gateway has no token, so it refuses this node's own commands."),
+                MISSING_FILE(path=config.token_path),
+                _("create one: coopd keys token"),
+            )
+            return
         yield fine(
             "gateway",
             _("The gateway's token can be read only by its owner."),
@@ -362,6 +374,27 @@ def check_limits(config: Config) -> Iterator[Finding]:
         "limits",
         _("{memory:,} MiB of memory; up to {files:,} open files.", memory=memory >> 20, files=files),
     )
+
+
+def check_backup(config: Config) -> Iterator[Finding]:
+    """Report what the latest backup lacks. A node that has never run has nothing to lose."""
+    from node.store.backup.last_backup import load_last_backup
+    from node.store.backup.omissions import list_omissions
+
+    if not config.store_path.exists():
+        return
+    last = load_last_backup(config)
+    if last is None:
+        yield warn(
+            "backup",
+            _("This node has never been backed up."),
+            MISSING_FILE(path=config.last_backup_path),
+            _("make a backup every night: coopd backup run FOLDER"),
+        )
+        return
+    omissions = [warn("backup", *omission[1:]) for omission in list_omissions(config, last)]
+    complete = _("The latest backup, of block {height:,}, is complete.", height=last.height)
+    yield from omissions or [fine("backup", complete)]
 
 
 def find_mount(path: Path, mountinfo: str) -> Mount:

@@ -17,7 +17,7 @@ from node.backoffice.founding.summary import describe_founding
 from node.cli.found_output import failure_of_founding
 from node.cli.operator.found_questions import Said, prompt_coop, prompt_founders
 from node.cli.operator.init import generate_node_keys, make_node_folder
-from node.cli.operator.target_node import BOARD_FILE, own_secrets
+from node.cli.operator.target_node import own_secrets
 from node.cli.prompts import Unclear, prompt_for
 from node.cli.session import session, tr
 from node.common.config import CONFIG_FILE, Config
@@ -29,7 +29,7 @@ from node.common.ipc.messages import AskStatus
 from node.common.ipc.request import send_request as ask_daemon
 from node.common.parsing import read_passphrase_text
 from node.store.store import Store
-from node.wallet.home import CONNECTION_FILE, DEFAULT_KEY_FILE, FOUNDER_FOLDER, find_wallet
+from node.wallet.home import BOARD_FILE, CONNECTION_FILE, DEFAULT_KEY_FILE, FOUNDER_FOLDER, find_wallet
 from node.wallet.keyring import Keyring
 from node.wallet.phrase import Language, Phrase, new_phrase
 

@@ -23,7 +23,7 @@ from node.common.config import (
 )
 from node.common.failure import Exit, Failure
 from node.common.i18n.message import _
-from node.wallet.home import FOUNDER_FOLDER, find_wallet
+from node.wallet.home import BOARD_FILE, FOUNDER_FOLDER, find_wallet
 from node.wallet.keyring import Keyring
 from protocol.chain.genesis import Genesis, decode_genesis
 from protocol.crypto import SecretKey
@@ -33,8 +33,6 @@ if TYPE_CHECKING:
     from node.daemon.consensus.consensus_keys import OwnKeys
 
 BOARD_FOLDER = "board"
-BOARD_FILE = "account.json"
-"""In a folder with keys: which of them decide, and how many."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -119,9 +117,9 @@ def find_place() -> TargetNode:
     home = (session.home or find_home("coopd")).expanduser().absolute()
     cluster = home if session.home is not None else localnet_home()
     if (home / CONFIG_FILE).exists():
-        founder = home / FOUNDER_FOLDER
-        has_board = (founder / BOARD_FILE).exists()
-        return TargetNode((load(home),), founder if has_board else home.parent / BOARD_FOLDER)
+        usual = home.parent / BOARD_FOLDER
+        boards = [one for one in (home / FOUNDER_FOLDER, usual, find_wallet()) if (one / BOARD_FILE).exists()]
+        return TargetNode((load(home),), boards[0] if boards else usual)
     from node.devtools.localnet.cluster import STATE_FILE, LocalNet
 
     if (cluster / STATE_FILE).exists():

@@ -63,6 +63,10 @@ NO_SIGNING_RECORD: Final = _(
     "key (coopd validator rotate); or, if no other copy of the key is in use anywhere, run: coopd keys adopt "
     "--after HEIGHT"
 )
+ONLY_KEY_UNRECORDED: Final = _(
+    "this key has no signing state; once the old machine is off for good, stop this node and run: coopd keys "
+    "adopt --after {height}"
+)
 PEER_NEWER: Final = _("it runs {theirs} and this node runs {ours}: upgrade this node")
 PEER_OLDER: Final = _("it runs {theirs} and this node runs {ours}: upgrade that node")
 RESTART_UNKNOWN: Final = _(

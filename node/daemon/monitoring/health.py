@@ -23,7 +23,9 @@ from node.common.i18n.daemon_texts import (
     NO_LINK,
     NO_PEER,
     NO_QUORUM,
+    NO_SIGNING_RECORD,
     NOT_SIGNING,
+    ONLY_KEY_UNRECORDED,
     STRANDED,
     VALIDATOR_UNSEEN,
 )
@@ -122,9 +124,15 @@ def has_quorum(parts: Parts) -> bool:
     return is_led or count_validators_up(parts) >= machine.record.quorum
 
 
+def _is_held_alone(parts: Parts) -> bool:
+    """Return whether the only validator may not sign, which alone explains that no block is made."""
+    is_only = is_named_validator(parts) and len(parts.driver.machine.record.validators) == 1
+    return is_only and bool(parts.permission.why)
+
+
 def _find_quorum(parts: Parts) -> list[Warned]:
     machine = parts.driver.machine
-    if not is_named_validator(parts) or has_quorum(parts):
+    if not is_named_validator(parts) or has_quorum(parts) or _is_held_alone(parts):
         return []
     waits = [Warned("no_quorum", VALIDATOR_UNSEEN(name=name)) for name in _list_unseen(parts)]
     if machine.is_validating and machine.leader is None:
@@ -148,6 +156,8 @@ def _find_silence(parts: Parts) -> list[Warned]:
     if not is_named_validator(parts):
         return []
     why = KEY_ABSENT() if parts.driver.machine.own_index is None else parts.permission.why
+    if _is_held_alone(parts) and why == NO_SIGNING_RECORD():  # No block could give it a new key.
+        why = ONLY_KEY_UNRECORDED(height=parts.executor.head.height)
     kind = "below_signing_record" if parts.permission.is_below_record else "not_signing"
     return [Warned(kind, NOT_SIGNING(why=why))] if why else []
 
@@ -155,7 +165,7 @@ def _find_silence(parts: Parts) -> list[Warned]:
 def _find_lag(parts: Parts) -> list[Warned]:
     sync, height = parts.sync, parts.executor.head.height
     found = []
-    if not parts.driver.machine.is_validating and sync.is_unaware:
+    if not parts.driver.machine.is_validating and sync.is_unaware and not _is_held_alone(parts):
         unknown = HEIGHT_UNKNOWN()
         alone = NO_PEER()
         found.append(unknown if parts.network.peers() else alone)

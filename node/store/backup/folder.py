@@ -5,6 +5,7 @@
     blocks-000000000001-000000000193.gz blocks of these heights
     snapshot/<height>/                  only where the node has no blocks below it
     keys.json                           only when asked for, and sealed
+    sealed/                             what the chain cannot rebuild (`sealed_folder.py`)
 
 All else in a database follows from the blocks, so a backup serves every later version of it. A file of blocks
 never changes once it is there: a copy to another town carries each block once. What is read here is proved by
@@ -27,6 +28,7 @@ from node.common.files import write_whole
 from node.common.i18n.message import Message, _
 from node.common.i18n.shared_messages import ABOUT, SENTENCE
 from node.common.i18n.translation import as_message
+from node.store.backup.sealed_folder import SealedFolder
 from node.store.snapshot_files import SnapshotFolder
 from protocol.chain.certificate import CERTIFICATE_BYTES_MAX
 from protocol.chain.validators import EPOCH_BYTES_MAX
@@ -37,6 +39,7 @@ GENESIS: Final = "genesis.bin"
 SETTINGS: Final = "coopd.toml"
 KEYS: Final = "keys.json"
 SNAPSHOT: Final = "snapshot"
+SEALED: Final = "sealed"
 
 FILE_BYTES_MAX: Final = 16 << 20
 """A file of blocks ends when its blocks have so many bytes, before they are compressed."""
@@ -77,6 +80,11 @@ class BackupFolder:
     def snapshots(self) -> SnapshotFolder:
         """Return the folder of the snapshot with which it begins, where the first blocks are missing."""
         return SnapshotFolder(self.path / SNAPSHOT)
+
+    @property
+    def sealed(self) -> SealedFolder:
+        """Return the folder of the files that are encrypted to the recovery key."""
+        return SealedFolder(self.path / SEALED)
 
     def stretches(self) -> tuple[BlockRange, ...]:
         """List which blocks are there, ascending."""

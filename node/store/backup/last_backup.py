@@ -13,11 +13,15 @@ class LastBackup(msgspec.Struct, frozen=True):
         made_ms: Unix time in milliseconds.
         height: of the newest block in it.
         place: folder that it lies in.
+        has_keys: whether it has the node's keys; true where an earlier release did not say.
+        sealed_to: fingerprint of the recovery key that opens its private files; empty if it has none.
     """
 
     made_ms: int
     height: int
     place: str
+    has_keys: bool = True
+    sealed_to: str = ""
 
 
 def load_last_backup(config: Config) -> LastBackup | None:

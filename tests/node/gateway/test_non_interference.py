@@ -146,6 +146,8 @@ def make_params(village: Village, tx_id: str) -> dict[str, dict[str, Any]]:
     return {
         "audit_explain": {"id": tx_id},
         "audit_listHoldings": {"of": "loans", "day": day.isoformat()},
+        "backup_findAccounts": {"officer": bo, "members": [BO_MEMBER]},
+        "backup_findErased": {"officer": bo, "registrar": bo, "commitments": [to_hex(digest)]},
         "claim_prepare": {"key": to_hex(key.public_key), "member": BO_MEMBER},
         "controls_listExceptions": {"year": day.year, "month": day.month},
         "coop_getEvents": {"topic": f"account:{bo}"},

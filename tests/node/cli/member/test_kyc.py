@@ -105,13 +105,13 @@ def test_registrars_share_a_pepper(
     pepper()
     given = capsys.readouterr().out.strip()
     session.acts_as = "ada"
-    monkeypatch.setattr("node.cli.member.kyc.read_secret", lambda prompt: given)
+    monkeypatch.setattr("node.cli.terminal.Terminal.read_secret", lambda terminal, prompt: given)
     pepper(take=True)
     capsys.readouterr()
     monkeypatch.setattr("sys.stdin", StringIO("3702 82 1990"))
     tag()
     assert capsys.readouterr().out == made
-    monkeypatch.setattr("node.cli.member.kyc.read_secret", lambda prompt: "xyz")
+    monkeypatch.setattr("node.cli.terminal.Terminal.read_secret", lambda terminal, prompt: "xyz")
     with pytest.raises(OperationError, match="not an ID hashing secret"):
         pepper(take=True)
 

@@ -16,7 +16,7 @@ from tests.node.cli.operator.test_backup import make_node
 
 LONG = "x" * 300
 NAMES = (
-    r"coopd [ -~]*|[!-~]*[/\d_][!-~]*"
+    r"coopd? [ -~]*|[!-~]*[/\d_][!-~]*"
     r"|\b(riverbend-demo|genesis.bin|node|consensus|address|bft|raft|gas|blocks?)\b"
 )
 

@@ -9,6 +9,8 @@ from typing import Any
 import pytest
 
 from node.cli.operator import backup
+from node.cli.operator.check_machine import check_gateway
+from node.cli.operator.finding import Level
 from node.cli.session import session
 from node.cli.terminal import Terminal
 from node.common.config import CONSENSUS_KEY, NODE_KEY, Config
@@ -46,6 +48,10 @@ def home(tmp_path: Path) -> Path:
     return make_node(tmp_path / "node", 5)
 
 
+def list_missing(made: dict[str, Any]) -> list[str]:
+    return [omission["kind"] for omission in made["missing"]]
+
+
 def make_node(home: Path, blocks: int) -> Path:
     chain = SmallChain(home / "store", int(time.time() * 1_000) - 60_000)
     for number in range(blocks):
@@ -63,7 +69,8 @@ def test_a_node_is_made_of_the_backup_of_another(operator: Operator, home: Path,
     secret.write_text("correct horse\n")
     assert load_last_backup(Config(home)) is None
     made = operator.ask(home, backup.run, folder)
-    assert made == {"first": 1, "last": 5, "added": 5, "folder": str(folder)}
+    assert list_missing(made) == ["recovery_key", "keys"]
+    assert made == {"first": 1, "last": 5, "added": 5, "folder": str(folder), "missing": made["missing"]}
     last = load_last_backup(Config(home))
     assert last is not None and (last.height, last.place) == (5, str(folder))
     assert {path.name for path in folder.iterdir()} == {
@@ -81,7 +88,10 @@ def test_a_node_is_made_of_the_backup_of_another(operator: Operator, home: Path,
     assert operator.ask(home, backup.run, folder, keys_passphrase=secret)["added"] == 0
     assert operator.ask(new, backup.restore, folder, keys_passphrase=secret)["height"] == 5
     assert (new / "coopd.toml").read_text() == 'operator = "ann"\n'
-    assert not (new / "sign_state").exists()
+    assert not (new / "sign_state").exists() and (new / "gateway.token").exists()
+    assert [finding.level for finding in check_gateway(Config(new))] == [Level.FINE]
+    (new / "gateway.token").unlink()
+    assert [finding.do for finding in check_gateway(Config(new))] == ["create one: coopd keys token"]
     for name in (NODE_KEY, CONSENSUS_KEY):
         assert Keyring(new / "keys").entry(name) == Keyring(home / "keys").entry(name)
 

@@ -10,6 +10,7 @@ import trio
 from node.common.config import CONSENSUS_KEY
 from node.common.i18n.translation import translate
 from node.common.metrics import DAEMON_METRICS
+from node.daemon.consensus.signer import Signer
 from node.daemon.ipc import metric_samples
 from node.daemon.monitoring import health
 from node.daemon.monitoring.health import BACKUP_AGE_SECONDS_MAX, DISK_FREE_BYTES_WARNED, KINDS
@@ -100,6 +101,23 @@ async def test_a_validator_without_signing_record_or_key_is_not_ready(tmp_path: 
         seen = Seen(net, 1)
         assert not seen.is_ready and seen.samples["signing",] == 0
         assert "its consensus key is not on this machine" in seen.text
+
+
+async def test_the_only_validator_gives_its_signing_state_as_the_only_reason(tmp_path: Path) -> None:
+    async with cluster(tmp_path, validators_count=1) as net:
+        await height_everywhere(net, 1)
+        await net.kill(0)
+        net.configs[0].guard_path.unlink()
+        await net.start(0)
+        seen, height = Seen(net, 0), net.nodes[0].executor.head.height
+        assert not seen.is_ready and seen.kinds == {"not_signing"}
+        assert f"coopd keys adopt --after {height}" in seen.text and "rotate" not in seen.text
+        await net.kill(0)
+        key = Keyring(net.configs[0].keys_path).entry(CONSENSUS_KEY).public_key
+        Signer.create(net.configs[0].guard_path, key, height)
+        await net.start(0)
+        seen = Seen(net, 0)
+        assert seen.kinds == {"not_signing"} and "checking whether its key is in use" in seen.text
 
 
 async def test_nodes_that_lost_their_books_are_not_ready(tmp_path: Path) -> None:

@@ -32,6 +32,7 @@ from node.devtools.localnet.scenarios import SCENARIOS
 from node.devtools.localnet.time_travel import advance as advance_clocks
 from node.devtools.localnet.time_travel import compute_now_ms, send_clock_offset
 from protocol.chain.validators import EngineKind
+from protocol.contracts.lending import records as lending
 from protocol.params import BFT_VALIDATORS_MIN, HEARTBEAT_BLOCK_SECONDS
 
 localnet_app = App(name="localnet", help="Run a demo co-operative with several nodes on this machine.")
@@ -213,15 +214,22 @@ def advance(what: str, /, *, steps: int = 0) -> None:
         due = client.call("sched_due")["value"]
         return int(due[0]["due"]) if due else None
 
-    products = [one["product"] for one in client.call("lending_products")["value"]]
-    has_loans = any(client.call("lending_total", product=one)["value"]["loans"] for one in products)
-    taken = advance_clocks(net, target_ms, find_due, steps, has_loans)
+    taken = advance_clocks(net, target_ms, find_due, steps, _has_loans_with_outages(client))
     header = client.call("chain_getHeader", block="latest")
     shown = format_time(int(header["time"]) // 1_000, offset)
     session.terminal.show(
         {"time": header["time"], "height": header["height"], "steps": taken},
         tr("The time is now {shown}, at height {height:,}.", shown=shown, height=header["height"]),
     )
+
+
+def _has_loans_with_outages(client: RpcClient) -> bool:
+    """Return whether loans are running under a version of lending that waits after an outage."""
+    versions = {one["contract"]: one["version"] for one in client.call("registry_versions")["value"]}
+    if versions.get(lending.ID, 1) < lending.DEFERRING_VERSION:
+        return False
+    products = [one["product"] for one in client.call("lending_products")["value"]]
+    return any(client.call("lending_total", product=one)["value"]["loans"] for one in products)
 
 
 def parse_time_ms(text: str, now_ms: int, utc_offset_seconds: int, refusal: Message = NOT_MOVED) -> int:

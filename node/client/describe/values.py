@@ -6,6 +6,7 @@ from node.client.describe.formatter import ValueFormatter
 from node.client.describe.labels import say_choice
 from node.client.json_values import AMOUNT_NAMES, camel
 from node.client.plugin_enums import words_of
+from node.common.i18n.dates import say_day
 from node.common.i18n.message import Message, _, verbatim
 from node.common.journal.memo_text import format_line, format_memo
 from protocol.addresses import parse_address
@@ -34,6 +35,8 @@ def find_word(field: Field, values: dict[str, Any], words: ValueFormatter) -> st
     value = values[camel(field.name)]
     if type(value) is not int or not isinstance(kind := bare(field.kind), Integer):
         return None
+    if field.name in ("first_day", "last_day") and value:
+        return words.tr(say_day(value))
     if field.name == "contract" and (contract := words.contracts.get(value)):
         return contract.name
     if field.name == "method" and (found := words.contracts.get_method(values.get("contract", 0), value)):

@@ -16,6 +16,7 @@ from node.devtools.localnet.demo_genesis import (
     demo_key,
     make_genesis,
 )
+from node.devtools.localnet.time_travel import find_stop_for_loans
 from node.store.bootstrap import found_store
 from node.store.executor import Executor
 from node.store.store import Store
@@ -33,6 +34,7 @@ from protocol.chain.transaction import (
 )
 from protocol.chain.validators import EngineKind
 from protocol.codec import Value
+from protocol.contracts.lending.outages import LAST_RUNS
 from protocol.contracts.policies import address_of_key, compute_address
 from protocol.contracts.registry.epochs import compute_ready_digest
 from protocol.contracts.registry.records import UPGRADES
@@ -176,8 +178,16 @@ class SmallChain:
         return self._write(self.build(*transactions, evidence=evidence))
 
     def commit_later(self, seconds: int) -> Block:
-        """Commit a block without transactions, so many seconds after the head."""
-        return self._write(self.build(time_ms=self.executor.head.time_ms + seconds * 1_000))
+        """Commit a block without transactions, so many seconds after the head.
+
+        While loans run, a few blocks may come before it, so that the skipped days leave no outage behind.
+        """
+        target_ms = self.executor.head.time_ms + seconds * 1_000
+        with self.store.view() as state:
+            has_loans = any(state.scan(LAST_RUNS.prefix))
+        while has_loans and (stop := find_stop_for_loans(self.executor.head.time_ms, target_ms)) < target_ms:
+            self._write(self.build(time_ms=stop))
+        return self._write(self.build(time_ms=target_ms))
 
     def _write(self, block: Block) -> Block:
         prepared = self.executor.prepared(block.id)

@@ -192,6 +192,9 @@ def test_cash_takes_two_cashiers_above_the_limit_and_goes_out_again(village, pho
         village.let_in(phone(), "mei"),
     )
     till.click("Back office")
+    till.see(
+        "Room in the till (limit", "Left to take in today (limit", "Deposits that your free quota covers"
+    )
     for label, text in (("Member number", 9999), ("Amount", 1), ("Receipt number", "R-2")):
         till.fill(label, text)
     till.click("Post deposit")

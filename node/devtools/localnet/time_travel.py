@@ -45,8 +45,7 @@ def advance(
     Args:
         steps: in so many at most; 0, or more than `STEPS_MAX`, is as many as there may be.
         find_due: asks for the time, Unix seconds, at which the next job is due; None when none waits.
-        has_loans: a long step is an outage to `lending`, so the last week is crossed in up to three further
-            steps that are short enough. By the end, the waiting days are then over.
+        has_loans: up to three further steps are made, as `find_stop_for_loans` says.
 
     Raises:
         OperationError: localnet.not_running, localnet.stuck, ipc.unreachable.
@@ -67,8 +66,7 @@ def advance(
         due = find_due()
         due_ms = target_ms if due is None else due * 1_000
         end_ms = min(target_ms, max(due_ms, now_ms + shortest_ms, compute_now_ms(net)))
-        latest_ms = max(target_ms - WAITING_DAYS * DAY_MS, now_ms + MISSED_DAYS_MIN * DAY_MS)
-        now_ms = min(end_ms, latest_ms) if has_loans else end_ms
+        now_ms = min(end_ms, find_stop_for_loans(now_ms, target_ms)) if has_loans else end_ms
         _move(net, now_ms)
         _await_jobs(now_ms, find_due)
         while (due := find_due()) is not None and due * 1_000 <= compute_now_ms(net) + FOLLOWS_MS:
@@ -77,6 +75,14 @@ def advance(
             _await_jobs(now_ms, find_due)
         taken += 1
     return taken
+
+
+def find_stop_for_loans(now_ms: int, target_ms: int) -> int:
+    """Return how far the next step may go, so that no loan still waits after an outage at the target.
+
+    A long step is an outage to `lending`, so the last week is crossed in steps that are short enough.
+    """
+    return min(target_ms, max(target_ms - WAITING_DAYS * DAY_MS, now_ms + MISSED_DAYS_MIN * DAY_MS))
 
 
 def send_clock_offset(net: LocalNet, node: LocalNode) -> None:

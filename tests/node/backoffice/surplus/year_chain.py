@@ -36,7 +36,6 @@ from protocol.contracts.treasury.years import list_results
 from protocol.contracts.voting.records import PROPOSALS
 from protocol.crypto import SecretKey
 from protocol.money import compute_day, compute_midnight
-from protocol.types import TimeMs
 from protocol.vm.view import View
 from tests.node.operators import make_operators
 from tests.node.small_chain import SmallChain
@@ -147,7 +146,7 @@ class YearChain(SmallChain):
         """Move the clock, unless it is there; the next block is a second later."""
         time = compute_midnight(day_of(day), UTC_OFFSET_SECONDS) + second
         if time > self.now:
-            self._write(self.build(time_ms=TimeMs(time * 1_000)))
+            self.commit_later(time - self.now)
 
     def sign(self, who: int | str, *calls):
         tx = build_transaction(self.genesis, address_of(who), calls, 400_000, self.now)

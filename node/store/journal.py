@@ -1,4 +1,4 @@
-"""Iterate over the whole journal, account by account, and verify it against the state.
+"""Iterate over the journal of all or some blocks, account by account, and verify it against the state.
 
 The index is merged as it is read, so nothing but the walk's place is in memory. It is for exports and the
 check of a store; statements of one account are `history.find_journal`.
@@ -12,6 +12,7 @@ from heapq import merge
 from itertools import groupby
 from operator import attrgetter
 from struct import iter_unpack
+from typing import Final
 
 from node.common.journal.postings import (
     NO_ROWS,
@@ -22,12 +23,13 @@ from node.common.journal.postings import (
     read_record,
     roll,
 )
+from node.store.account_rows import height_of, load_row
 from node.store.environment import Peek
 from node.store.history import JOURNAL_ACCOUNT_BYTES, JOURNAL_ENTRY_BYTES, JOURNAL_KEY_BYTES, load_receipt
-from node.store.packing import unpack_item
 from node.store.records import TxPlace
+from node.store.runs import find_runs
 from node.store.store import Store
-from node.store.tables import JOURNAL, JOURNAL_RUNS
+from node.store.tables import JOURNAL_RUNS
 from protocol.chain.receipt import Receipt, decode_receipt
 from protocol.contracts.ledger.accounts import ACCOUNT, NO_HISTORY, TOTAL
 from protocol.errors import Rejected
@@ -36,22 +38,20 @@ from protocol.params import AMOUNT_MAX
 from protocol.types import Height, TxId
 from protocol.vm.view import StateReader, View
 
-_ENTRY = f"{JOURNAL_ENTRY_BYTES}s"
+ALL_HEIGHTS: Final = range(1 << 48)
+_ENTRY: Final = f"{JOURNAL_ENTRY_BYTES}s"
 
 
-def walk_postings(peek: Peek) -> Iterator[tuple[Posting, bytes]]:
-    """Walk all postings with their rows, by account and sequence.
+def walk_postings(peek: Peek, heights: range = ALL_HEIGHTS) -> Iterator[tuple[Posting, bytes]]:
+    """Walk the postings of some blocks with their rows, by account and sequence.
 
     Raises:
         Rejected: a row is damaged.
     """
-    runs = [iter_unpack(_ENTRY, run) for _, run in peek.descend(JOURNAL_RUNS)]
-    for (entry,) in merge(*runs):
+    runs = [iter_unpack(_ENTRY, run) for run in find_runs(peek, JOURNAL_RUNS, heights)]
+    for entry in merge(*[(entry for (entry,) in run if height_of(entry) in heights) for run in runs]):
         account, sequence = entry[:JOURNAL_ACCOUNT_BYTES], entry[JOURNAL_ACCOUNT_BYTES:JOURNAL_KEY_BYTES]
-        height, at = entry[JOURNAL_KEY_BYTES:-4], entry[-4:]
-        packed = peek.get(JOURNAL, b"\0\0" + height)
-        assert packed is not None, "an index entry without its row"
-        raw = unpack_item(packed, int.from_bytes(at, "big"))
+        raw = load_row(peek, entry)
         yield decode_posting(account, int.from_bytes(sequence, "big"), raw), raw
 
 
@@ -64,10 +64,10 @@ def find_first_whole_day(store: Store) -> str:
     return format_day(compute_day(header.time_ms // 1_000, store.genesis().utc_offset_seconds) + 1)
 
 
-def walk_moves(peek: Peek, state: StateReader) -> Iterator[Posting]:
-    """Walk all movements once, by account: the debited account's posting, or the other one's where that
-    account keeps no journal."""
-    for posting, _ in walk_postings(peek):
+def walk_moves(peek: Peek, state: StateReader, heights: range = ALL_HEIGHTS) -> Iterator[Posting]:
+    """Walk each movement of some blocks once, by account: the debited account's posting, or the other one's
+    where that account keeps no journal."""
+    for posting, _ in walk_postings(peek, heights):
         if not posting.is_credit or load_record(state, posting.contra).flags & NO_HISTORY:
             yield posting
 

@@ -94,6 +94,19 @@ def find_entries(
             yield entry
 
 
+def find_runs(peek: Peek, table: str, heights: range) -> list[memoryview]:
+    """Find the runs that can hold entries of some heights. The first and last may also hold others."""
+    found: list[memoryview] = []
+    for key, run in peek.descend(table) if heights else ():
+        newest = int.from_bytes(key[:8], "big")
+        if newest < heights.start:
+            break
+        if newest >= heights[-1]:
+            found.clear()  # the runs after this one begin above the heights
+        found.append(run)
+    return found
+
+
 def _name_run(height: bytes, run: bytes) -> bytes:
     name = height + len(run).to_bytes(4, "big")
     return name + crypto.sha256(name + crypto.sha256(run))[:RUN_DIGEST_BYTES]

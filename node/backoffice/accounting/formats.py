@@ -46,7 +46,7 @@ def _as_tables(tabulate: Callable[[Source], Table]) -> dict[str, Writer]:
 
 
 def _tabulate_journal(source: Source) -> Table:
-    return tabulate_journal(journals.load_journal(source).moves, journals.name_owners(source))
+    return tabulate_journal(journals.load_moves(source), journals.name_owners(source))
 
 
 def _tabulate_statement(source: Source) -> Table:
@@ -70,7 +70,7 @@ def _write_trial_balance(write: Callable[[Source], str], source: Source) -> Writ
 
 _OF_ALL_POSTINGS: Final[dict[str, Writer]] = {
     "beancount": _write_beancount,
-    "saft": lambda source: Written(*saft.format_saft(source, journals.load_journal(source).moves)),
+    "saft": lambda source: Written(*saft.format_saft(source, journals.load_moves(source))),
 }
 REPORTS: Final[dict[str, dict[str, Writer]]] = {
     "journal": _as_tables(_tabulate_journal) | _OF_ALL_POSTINGS,

@@ -57,30 +57,49 @@ class Journal:
     closings: Mapping[bytes, int]
 
 
-def load_journal(source: Source) -> Journal:
-    """Load the movements of all currencies, or of the one that was named.
+def load_moves(source: Source) -> list[Posting]:
+    """Load the movements of the days in order, in all currencies or in the one that was named.
 
     Raises:
         OperationError: export.incomplete, export.currency.
     """
-    state, days, place = source.books.state, source.days, source.place
     whole_from = find_first_whole_day(source.books.store)
-    if format_day(days.first or 0) < whole_from:
+    if format_day(source.days.first or 0) < whole_from:
         raise _days_missing(whole_from)
-    asset = source.asset.to_bytes(4, "big") if source.options.currency else b""
+    return _add_remarks(source, sorted(_walk_moves(source, _find_heights(source)), key=by_place))
+
+
+def load_journal(source: Source) -> Journal:
+    """Load the movements with the balances before and after them.
+
+    Raises:
+        OperationError: as `load_moves`.
+
+    Cost: also reads every account, and the movements after the last day.
+    """
+    moves, state, asset = load_moves(source), source.books.state, _encode_asset(source)
     closings: dict[bytes, int] = defaultdict(int)
     for key, value in state.scan(ACCOUNT.prefix):
         account = key[len(ACCOUNT.prefix) :]
         if account.startswith(asset, 22):
             closings[account] = compute_balance(account, 1, 0) * read_record(account, value).balance
-    moves = []
-    for move in walk_moves(source.peek, state):
-        if days.last is not None and move.time >= place.begin_of(days.last + 1):
-            _take_back(closings, [move] if move.account in closings else [])
-        elif move.time >= place.begin_of(days.first or 0) and move.account in closings:
-            moves.append(move)
-    moves = _add_remarks(source, sorted(moves, key=by_place))
+    _take_back(closings, _walk_moves(source, range(_find_heights(source).stop, state.height + 1)))
     return Journal(moves, _take_back(closings.copy(), moves), closings)
+
+
+def _find_heights(source: Source) -> range:
+    books = source.books
+    return range(books.find_height(source.days.first or 0), books.find_height(source.last_day + 1))
+
+
+def _encode_asset(source: Source) -> bytes:
+    """Return the named currency as it stands in the key of an account; empty for all currencies."""
+    return source.asset.to_bytes(4, "big") if source.options.currency else b""
+
+
+def _walk_moves(source: Source, heights: range) -> Iterator[Posting]:
+    asset, moves = _encode_asset(source), walk_moves(source.peek, source.books.state, heights)
+    return (move for move in moves if move.account.startswith(asset, 22))
 
 
 def _take_back(balances: dict[bytes, int], moves: Iterable[Posting]) -> dict[bytes, int]:

@@ -29,6 +29,8 @@ ENVIRONMENT_PREFIX: Final = "COOPD_"
 CONFIG_BYTES_MAX: Final = 1024 * 1024
 PEERS_MAX: Final = 256
 TOKEN_FILE_BYTES_MAX: Final = 1_024
+DATABASE_LIMIT_GIB_DEFAULT: Final = 128
+DATABASE_LIMIT_GIB_MAX: Final = 16_384
 DEFAULT_HOME: Final = "~/.local/share/coopd"
 """Where the demo lies for everybody, as its pages name it; that of a node is `find_home`."""
 
@@ -105,6 +107,9 @@ class Config:
     scrub_share_pct: int = _key(
         2, "share of one core that checks stored data against its hashes, in percent; 0 turns it off"
     )
+    database_limit_gib: int = _key(
+        DATABASE_LIMIT_GIB_DEFAULT, "size in GiB at which the database is full; it reserves no disk or memory"
+    )
     past_blocks: int = _key(1_000, "heights below the newest whose state can be asked for (`at`)")
     snapshot_every_blocks: int = _key(1_000, "blocks between two snapshots of this node; 0 makes none")
     snapshot_lag_blocks: int = _key(
@@ -143,6 +148,11 @@ class Config:
     def store_path(self) -> Path:
         """Folder of the store."""
         return self.home / "store"
+
+    @property
+    def database_limit_bytes(self) -> int:
+        """Size at which the store is full."""
+        return self.database_limit_gib << 30
 
     @property
     def snapshots_path(self) -> Path:
@@ -407,6 +417,7 @@ _BOUNDS: Final = {
     "batch_window_ms": (0, 10_000),
     "block_txs_max": (1, 5_000),
     "scrub_share_pct": (0, 50),
+    "database_limit_gib": (1, DATABASE_LIMIT_GIB_MAX),
     "past_blocks": (100, 1_000_000),
     "snapshot_every_blocks": (0, 1_000_000),
     "snapshot_lag_blocks": (1, 1_000_000_000),

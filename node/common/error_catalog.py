@@ -892,7 +892,7 @@ OPERATION_NUMBERS: Final = {
     "backup.recovery_key": 580, "backup.wrong_key": 581, "backup.sealed": 582, "backup.fingerprint": 583,
     "backup.other_register": 584, "backup.too_large": 585, "store.same_pid": 586,
     "store.block_damaged": 129, "store.readers_full": 130,
-    "store.state_damaged": 132, "store.row_damaged": 133,
+    "store.state_damaged": 132, "store.row_damaged": 133, "store.address_space": 134,
     "net.listen": 140, "ipc.socket": 141, "ipc.unreachable": 142, "gateway.no_token": 143,
     "gateway.token_mode": 144, "gateway.certificate": 145,
     "key.missing": 150, "key.exists": 151, "key.name": 152, "key.mode": 153, "key.disk": 154,

@@ -54,6 +54,12 @@ DAEMON_METRICS: Final = (
         ("operator",),
     ),
     Metric("disk_free_bytes", "gauge", "Free bytes of the disk that holds the data folder."),
+    Metric("database_bytes", "gauge", "Size of the database."),
+    Metric("database_limit_bytes", "gauge", "Size at which the database is full and the node stops."),
+    Metric("state_keys", "gauge", "Records in the ledger's state."),
+    Metric(
+        "state_tree_capacity_keys", "gauge", "Records for which the state tree was sized at the founding."
+    ),
     Metric("backup_age_seconds", "gauge", "Time since this node made its last backup."),
     Metric("snapshot_age_seconds", "gauge", "Time since the newest snapshot was made."),
 )

@@ -55,7 +55,7 @@ def run_gateway(config: Config) -> None:
     policy = load_access_policy(config)
     allow_open_files()
     install_plugins(config.plugins)
-    store = wait_for_store(config.store_path)
+    store = wait_for_store(config)
     try:
         with asyncio.Runner(loop_factory=uvloop.new_event_loop) as runner:
             trusting = replace(policy, trusts_machine=store.genesis().is_dev)
@@ -97,7 +97,7 @@ def load_access_policy(config: Config) -> AccessPolicy:
     return AccessPolicy(frozenset(names), frozenset(origins), token, config.gateway_open)
 
 
-def wait_for_store(path: Path) -> Store:
+def wait_for_store(config: Config) -> Store:
     """Open the store read-only; a node that starts beside this process founds or converts it first.
 
     Raises:
@@ -106,7 +106,7 @@ def wait_for_store(path: Path) -> Store:
     deadline = time.monotonic() + STORE_WAIT_SECONDS
     while True:
         try:
-            return Store.open(path, readonly=True)
+            return Store.open(config.store_path, readonly=True, limit_bytes=config.database_limit_bytes)
         except OperationError as failure:
             if failure.slug not in ("store.missing", "store.older") or time.monotonic() > deadline:
                 raise

@@ -29,7 +29,9 @@ def open_store(config: Config) -> Store:
     convert_store(config.store_path)
     if not config.store_path.exists():
         found_store(config.store_path, genesis)
-    store = Store.open(config.store_path, past_blocks=config.past_blocks)
+    store = Store.open(
+        config.store_path, past_blocks=config.past_blocks, limit_bytes=config.database_limit_bytes
+    )
     if store.genesis() != genesis:
         store.close()
         raise OperationError(

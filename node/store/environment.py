@@ -14,7 +14,8 @@ Rules for threads:
        age of a reader is its owner's affair.
 
 LMDB may move its map only while no transaction of the process is active (lmdb.h, mdb_env_set_mapsize), in
-every process that has it open. So each process reserves `MAP_BYTES` from the start, and no map ever moves.
+every process that has it open. So each process reserves the database's size limit from the start, and no map
+ever moves. That takes address space, but neither disk nor memory.
 """
 
 import errno
@@ -30,6 +31,7 @@ from typing import Final, NoReturn, TypeVar
 
 import lmdb
 
+from node.common.config import DATABASE_LIMIT_GIB_DEFAULT
 from node.common.errors import OperationError
 from node.common.files import sync
 from node.common.i18n.message import _
@@ -37,9 +39,8 @@ from node.common.i18n.shared_messages import SENTENCE_ABOUT
 from node.common.i18n.translation import as_message
 from node.store.tables import META, Schema
 
-MAP_BYTES: Final = 1 << 37
-"""Address space reserved for a database, and so its largest size: 128 GiB, some 80 years of 2,000 payments a
-day. It costs neither disk nor memory; a small 64-bit machine has room for three."""
+MAP_BYTES: Final = DATABASE_LIMIT_GIB_DEFAULT << 30
+"""The least that a process reserves when it is given no limit. A small 64-bit machine has room for three."""
 
 DISK_FREE_BYTES_MIN: Final = 256 << 20
 """Below this much free disk every write is refused, while reads and an orderly stop still work."""
@@ -245,15 +246,19 @@ class Environment:
         schema: Schema,
         *,
         readonly: bool = False,
+        limit_bytes: int | None = None,
         disk_free: Callable[[Path], int] = free_disk_bytes,
     ) -> "Environment":
         """Open a data folder; at most one process may open it for writing.
 
         Args:
             readonly: for another process beside the writer; sees each block as soon as it is committed.
+            limit_bytes: size at which the database is full. None, for a command that soon ends, leaves room
+                for twice the present size.
 
         Raises:
-            OperationError: `store.missing`, `store.locked`, `store.newer`, `store.older`.
+            OperationError: `store.missing`, `store.locked`, `store.newer`, `store.older`,
+                `store.address_space`.
             StorageBroken: the file cannot be read as a database.
         """
         _open_folder(path)
@@ -266,7 +271,7 @@ class Environment:
             )
         lock = None if readonly else _take_lock(path)
         try:
-            raw = _open_lmdb(path, readonly=readonly)
+            raw = _open_lmdb(path, readonly=readonly, limit_bytes=limit_bytes)
             try:
                 with _translated(path):
                     _check_schema(raw, schema, path)
@@ -371,6 +376,10 @@ class Environment:
         """Return the address space reserved, the largest size of the database."""
         return self._lmdb.info()["map_size"]
 
+    def used_bytes(self) -> int:
+        """Return the size of the database, including pages that wait to be reused."""
+        return (self._lmdb.info()["last_pgno"] + 1) * self._lmdb.stat()["psize"]
+
     def release_dead_readers(self) -> int:
         """Free the slots of readers whose process died, which keep old pages alive; return their number."""
         with _translated(self._path):
@@ -389,22 +398,39 @@ def _open_folder(path: Path) -> None:
             path.chmod(0o700)
 
 
-def _open_lmdb(path: Path, *, readonly: bool) -> lmdb.Environment:
+def _open_lmdb(path: Path, *, readonly: bool, limit_bytes: int | None = None) -> lmdb.Environment:
+    if limit_bytes is None:
+        file = path / DATA_FILE
+        limit_bytes = max(MAP_BYTES, 2 * file.stat().st_size if file.exists() else 0)
     with _translated(path):
-        return lmdb.Environment(
-            str(path),
-            map_size=MAP_BYTES,
-            readonly=readonly,
-            create=not readonly,
-            mode=0o600,
-            sync=True,
-            metasync=True,
-            writemap=False,
-            readahead=False,
-            max_readers=READERS_MAX,
-            max_dbs=32,
-            max_spare_txns=8,
-        )
+        try:
+            return lmdb.Environment(
+                str(path),
+                map_size=limit_bytes,
+                readonly=readonly,
+                create=not readonly,
+                mode=0o600,
+                sync=True,
+                metasync=True,
+                writemap=False,
+                readahead=False,
+                max_readers=READERS_MAX,
+                max_dbs=32,
+                max_spare_txns=8,
+            )
+        except lmdb.MemoryError as failure:
+            raise OperationError(
+                "store.address_space",
+                _("The database in {path} could not be opened.", path=path),
+                _(
+                    "this process cannot reserve {limit:,} GiB of address space for it.",
+                    limit=limit_bytes >> 30,
+                ),
+                _(
+                    "lower database_limit_gib in coopd.toml, or remove the limit on virtual memory (ulimit "
+                    "-v)."
+                ),
+            ) from failure
 
 
 def _read_version(raw: lmdb.Environment, path: Path) -> int:
@@ -495,12 +521,15 @@ def _translated(path: Path) -> Iterator[None]:
 def _refuse(failure: lmdb.Error, path: Path) -> NoReturn:
     if failure.code == errno.ENOSPC or isinstance(failure, lmdb.DiskError):
         raise _disk_low(path, free_disk_bytes(path)) from failure
-    if isinstance(failure, lmdb.MapFullError):
+    if isinstance(failure, lmdb.MapFullError | lmdb.MapResizedError):
         raise StorageBroken(
             "store.map_full",
-            _("The database in {path} has reached {map_bytes} GiB.", path=path, map_bytes=MAP_BYTES >> 30),
-            _("that is the largest size that this version supports."),
-            _("run a version that supports a larger database; no data has been lost."),
+            _("The database in {path} has reached its size limit.", path=path),
+            _("the setting database_limit_gib allows no more; no data has been lost."),
+            _(
+                "double database_limit_gib in coopd.toml, make sure that the disk has room, and restart the "
+                "node and its gateway. Tell the other operators, whose databases are about as large."
+            ),
         ) from failure
     if isinstance(failure, lmdb.LockError):
         raise OperationError(

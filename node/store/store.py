@@ -92,17 +92,25 @@ class Store:
         Environment.create(path, SCHEMA, fill)
 
     @classmethod
-    def open(cls, path: Path, *, readonly: bool = False, past_blocks: int = state.PAST_BLOCKS) -> "Store":
+    def open(
+        cls,
+        path: Path,
+        *,
+        readonly: bool = False,
+        past_blocks: int = state.PAST_BLOCKS,
+        limit_bytes: int | None = None,
+    ) -> "Store":
         """Open the database of a chain; at most one process for writing, others beside it `readonly`.
 
         Args:
             past_blocks: heights below the head whose state can be asked for.
+            limit_bytes: as for `Environment.open`.
 
         Raises:
-            OperationError: `store.missing`, `store.locked`, `store.newer`, `store.older`.
+            OperationError: as `Environment.open`.
             StorageBroken: the file cannot be read as a database.
         """
-        return cls(Environment.open(path, SCHEMA, readonly=readonly), past_blocks)
+        return cls(Environment.open(path, SCHEMA, readonly=readonly, limit_bytes=limit_bytes), past_blocks)
 
     @property
     def environment(self) -> Environment:

@@ -60,6 +60,11 @@ class SaltedTree:
         """Number of rows."""
         return self._tree.size
 
+    @property
+    def capacity(self) -> int:
+        """Number of rows that fill the average bucket."""
+        return self._tree.capacity
+
     def preview(self, changes: Mapping[bytes, bytes | None], above: SaltedDelta | None = None) -> SaltedDelta:
         """Compute the tree after changes without changing it; a value of None deletes.
 

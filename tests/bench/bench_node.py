@@ -60,7 +60,13 @@ class Node:
             ),
         )
         self.genesis = Genesis(
-            "bench-1", 1_750_000_000_000, record, choose_tree_bits(accounts), 0, True, (((), founding),)
+            "bench-1",
+            1_750_000_000_000,
+            record,
+            choose_tree_bits(accounts, form=1),
+            0,
+            True,
+            (((), founding),),
         )
         self.hash, rows = self.genesis.compute_hash(), dict(apply_genesis(self.genesis).writes)
         view = View(MemoryState(rows))  # no founding document holds a million accounts

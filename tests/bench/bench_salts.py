@@ -53,7 +53,7 @@ def bench_changes():
 def make_large_chain(folder, members):
     chain = SmallChain(folder / "small", int(time.time() * 1_000))
     chain.store.close()
-    chain.genesis = replace(chain.genesis, tree_bits=choose_tree_bits(members))
+    chain.genesis = replace(chain.genesis, tree_bits=choose_tree_bits(members, form=1))
     chain.genesis_hash = chain.genesis.compute_hash()
     rows = invent_rows(members * ROWS_PER_MEMBER) | apply_genesis(chain.genesis).writes
     Store.create(

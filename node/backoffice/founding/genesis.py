@@ -37,8 +37,12 @@ FOUNDING_FOLDER: Final = "founding"
 FOUNDING_FILE: Final = "founding.toml"
 CARDS_FOLDER: Final = "cards"
 GENESIS_FILE: Final = "genesis.bin"
-MEMBERS_BY_BITS: Final = ((8_000, 12), (130_000, 16))
-"""A state tree of 2^bits buckets serves so many members well: some 32 keys each, at most 64 a bucket."""
+MEMBERS_BY_BITS: Final = {1: ((8_000, 12), (130_000, 16)), 2: ((1_500, 12), (25_000, 16))}
+"""By founding form, the most members for a state tree of 2^bits buckets.
+
+Form 1 counts 32 records for a member. In fact a member has about 40 at first and adds 20 a year, so form 2
+leaves room for thirty years before the average bucket splits.
+"""
 TREE_BITS_MOST: Final = 20
 _PROGRAM: Final = re.compile(r"founding program (\d+)(?:, instruction \d+)?: (.*)", re.DOTALL)
 _REASON: Final = re.compile(r"Reason\(rule='(.*?)', limit=(.*), actual=(.*)\)", re.DOTALL)
@@ -119,9 +123,9 @@ def make_document(
     return Founding(plan, people, genesis, tuple([one.terms for one in programs if one.terms is not None]))
 
 
-def choose_tree_bits(members: int) -> int:
+def choose_tree_bits(members: int, form: int) -> int:
     """Choose the size of the state tree for so many members."""
-    return next((bits for most, bits in MEMBERS_BY_BITS if members <= most), TREE_BITS_MOST)
+    return next((bits for most, bits in MEMBERS_BY_BITS[form] if members <= most), TREE_BITS_MOST)
 
 
 def _assemble(plan: Plan, people: People, programs: Sequence[Program]) -> Genesis:
@@ -133,7 +137,7 @@ def _assemble(plan: Plan, people: People, programs: Sequence[Program]) -> Genesi
         EpochRecord(
             EpochNumber(0), ENGINES[plan.operators.engine], Height(1), order_validators(tuple(validators))
         ),
-        choose_tree_bits(plan.members),
+        choose_tree_bits(plan.members, plan.form),
         plan.utc_offset_seconds,
         plan.trial,
         pin_versions(tuple([program.value for program in programs]), VERSIONS_BY_FORM[plan.form]),

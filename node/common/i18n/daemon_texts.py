@@ -11,6 +11,14 @@ BAD_SIGNATURE_IN_BLOCK: Final = _("block contains a transaction with an invalid 
 BLOCKS_DAMAGED: Final = _("{damaged} stored blocks are damaged and are being fetched again: check the disk")
 CATCHING_UP: Final = _("catching up: {height} of {target}")
 CLOCK_MOVED: Final = _("the clock has been moved forward by {offset_ms:,} s")
+DATABASE_FILLING: Final = _(
+    "the database has reached {percent} % of its limit of {limit:,} GiB, at which this node stops: raise "
+    "database_limit_gib in coopd.toml and restart the node"
+)
+STATE_TREE_FILLING: Final = _(
+    "the state has {keys:,} records, and its tree was sized for {capacity:,}: the chain keeps working, but "
+    "check that this machine has enough memory"
+)
 DISK_FILLING: Final = _(
     "{free:,} MiB of disk space are free: below {least} MiB this node stops writing and voting"
 )

@@ -71,6 +71,10 @@ def _measure_condition(parts: Parts, warnings: list[Warned]) -> Iterator[Sample]
         height = parts.signatures.newest_of(PeerId(validator.node_key))
         yield _sample("last_signed_height", height, operator=validator.operator)
     yield _sample("disk_free_bytes", free_disk_bytes(parts.config.home))
+    yield _sample("database_bytes", parts.store.environment.used_bytes())
+    yield _sample("database_limit_bytes", parts.store.environment.map_bytes())
+    yield _sample("state_keys", parts.executor.tree.size)
+    yield _sample("state_tree_capacity_keys", parts.executor.tree.capacity)
     made_ms = SnapshotFolder(parts.config.snapshots_path).newest_made_ms()
     if made_ms is not None:
         yield _sample("snapshot_age_seconds", max(parts.clock.wall_ms() - made_ms, 0) / 1_000)

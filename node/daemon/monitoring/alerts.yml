@@ -102,6 +102,22 @@ groups:
           summary: "The disk of {{ $labels.instance }} will be full within two weeks, or nearly is"
           do: "free space, or move the data folder to a larger disk"
 
+      - alert: CoopdDatabaseFilling
+        expr: coopd_warnings{kind="database_filling"} > 0
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "The database of {{ $labels.instance }} has used three quarters of its size limit"
+          do: "raise database_limit_gib in coopd.toml and restart the node; tell the other operators"
+
+      - alert: CoopdStateTreeFilling
+        expr: coopd_warnings{kind="state_tree_filling"} > 0
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "The state of {{ $labels.instance }} is outgrowing the size chosen at the founding"
+          do: "the chain keeps working; check the machine's memory, then silence this alert"
+
       - alert: CoopdDataDamaged
         expr: coopd_warnings{kind="data_damaged"} > 0
         labels: {severity: critical}

@@ -11,6 +11,7 @@ from node.common.i18n.daemon_texts import (
     BLOCKS_DAMAGED,
     CATCHING_UP,
     CLOCK_MOVED,
+    DATABASE_FILLING,
     DISK_FILLING,
     DISK_FULL,
     FETCHING_SNAPSHOT,
@@ -26,6 +27,7 @@ from node.common.i18n.daemon_texts import (
     NO_SIGNING_RECORD,
     NOT_SIGNING,
     ONLY_KEY_UNRECORDED,
+    STATE_TREE_FILLING,
     STRANDED,
     VALIDATOR_UNSEEN,
 )
@@ -38,6 +40,11 @@ from protocol.chain.validators import EngineKind
 BACKUP_AGE_SECONDS_MAX: Final = 2 * 86_400
 """A backup is made each day; an older one means that its timer stands still."""
 
+FILLED_PCT_WARNED: Final = 75
+"""Of the database's limit and of the state tree's capacity. At a steady rate of growth, the rest lasts a
+third as long as the chain has run.
+"""
+
 KINDS: Final = {
     "no_quorum": False,
     "not_signing": False,
@@ -45,6 +52,8 @@ KINDS: Final = {
     "behind": False,
     "disk_full": False,
     "disk_filling": True,
+    "database_filling": True,
+    "state_tree_filling": True,
     "peer_incompatible": True,
     "not_prepared": True,
     "readiness_missing": True,
@@ -69,6 +78,7 @@ class Warned(NamedTuple):
 def find_warnings(parts: Parts) -> list[Warned]:
     """Return all that is wrong with a node now, the gravest first."""
     found = [*_find_quorum(parts), *_find_silence(parts), *_find_lag(parts), *_find_disk(parts)]
+    found += _find_growth(parts)
     found += [Warned("peer_incompatible", text) for text in _find_incompatible(parts)]
     found += [Warned("restart_unknown", parts.restart.warning)] if parts.restart.warning else []
     found += [Warned("not_prepared", text) for text in parts.upcoming.warnings]
@@ -203,6 +213,18 @@ def _find_backup(parts: Parts) -> list[str]:
     if age <= BACKUP_AGE_SECONDS_MAX:
         return []
     return [BACKUP_OLD(age=int(age) // 86400)]
+
+
+def _find_growth(parts: Parts) -> list[Warned]:
+    found, database, tree = [], parts.store.environment, parts.executor.tree
+    used, limit = database.used_bytes(), database.map_bytes()
+    if 100 * used >= FILLED_PCT_WARNED * limit:
+        text = DATABASE_FILLING(percent=100 * used // limit, limit=limit >> 30)
+        found.append(Warned("database_filling", text))
+    if 100 * tree.size >= FILLED_PCT_WARNED * tree.capacity:
+        text = STATE_TREE_FILLING(keys=tree.size, capacity=tree.capacity)
+        found.append(Warned("state_tree_filling", text))
+    return found
 
 
 def _find_disk(parts: Parts) -> list[Warned]:

@@ -150,17 +150,41 @@ def test_what_outlives_a_reader_keeps_no_slot_of_it(tmp_path: Path) -> None:
     env.close()
 
 
-def test_a_database_ends_at_its_map(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_full_database_goes_on_with_a_higher_limit(tmp_path: Path) -> None:
     create(tmp_path / "chain")
-    monkeypatch.setattr(module, "MAP_BYTES", 1 << 21)
-    env = opened(tmp_path / "chain")
+    env = Environment.open(tmp_path / "chain", SCHEMA, limit_bytes=1 << 21)
     fill(env, 100)
     with pytest.raises(StorageBroken) as caught:
         fill(env, 1_000)
-    assert caught.value.slug == "store.map_full"
+    assert caught.value.slug == "store.map_full" and "double database_limit_gib" in caught.value.do
     with env.read() as txn:
         assert txn.count(STATE) == 100
     env.close()
+    env = Environment.open(tmp_path / "chain", SCHEMA, limit_bytes=1 << 24)
+    fill(env, 1_000)
+    assert 1 << 21 < env.used_bytes() == (tmp_path / "chain" / "data.mdb").stat().st_size
+    env.close()
+
+
+def test_a_command_opens_a_database_above_the_default_limit(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    create(tmp_path / "chain")
+    env = opened(tmp_path / "chain")
+    fill(env, 1_000)
+    env.close()
+    monkeypatch.setattr(module, "MAP_BYTES", 1 << 21)
+    env = Environment.open(tmp_path / "chain", SCHEMA, readonly=True)
+    assert env.map_bytes() == 2 * env.used_bytes() > 1 << 21
+    env.close()
+
+
+def test_a_limit_beyond_the_address_space_is_explained(tmp_path: Path) -> None:
+    create(tmp_path / "chain")
+    with pytest.raises(OperationError) as caught:
+        Environment.open(tmp_path / "chain", SCHEMA, limit_bytes=1 << 60)
+    assert caught.value.slug == "store.address_space"
+    opened(tmp_path / "chain").close()
 
 
 def test_a_low_disk_refuses_before_it_writes(tmp_path: Path) -> None:

@@ -78,7 +78,8 @@ def open_day_end(store: Store, day: date, scratch: Path) -> Iterator[StateReader
         folder = TemporaryDirectory(prefix="compare-", dir=scratch)
     with folder:
         found_store(Path(folder.name, "store"), store.genesis())
-        with closing(Store.open(Path(folder.name, "store"))) as replayed:
+        limit_bytes = store.environment.map_bytes()
+        with closing(Store.open(Path(folder.name, "store"), limit_bytes=limit_bytes)) as replayed:
             execute(replayed, _walk_blocks(store, height), lambda _: None)
             with replayed.view() as state:
                 yield state

@@ -17,6 +17,7 @@ from node.backoffice.terms.context import KINDS
 from node.common.i18n.translation import translate
 from protocol.builtins import NEWEST
 from protocol.chain.genesis import list_pinned_versions
+from protocol.merkle.tree import StateTree
 from tests.node.backoffice.founding.folders import (
     LATER_MS,
     make_folder,
@@ -137,8 +138,17 @@ def test_names_and_hosts_have_a_length(tmp_path: Path) -> None:
     assert is_host("a" * HOST_CHARS_MAX) and not is_host("a" * (HOST_CHARS_MAX + 1))
 
 
+@pytest.mark.parametrize("members", [1_500, 25_000])
+def test_the_state_tree_has_room_for_thirty_years(members: int) -> None:
+    assert StateTree(choose_tree_bits(members, 2)).capacity >= members * (40 + 30 * 20)
+
+
 def test_the_state_tree_grows_with_the_members_that_are_expected(tmp_path: Path) -> None:
-    assert [choose_tree_bits(count) for count in (8_000, 8_001, 130_000, 130_001)] == [12, 16, 16, 20]
+    assert [choose_tree_bits(count, 1) for count in (8_000, 8_001, 130_000, 130_001)] == [12, 16, 16, 20]
+    assert [choose_tree_bits(count, 2) for count in (1_500, 1_501, 25_000, 25_001)] == [12, 16, 16, 20]
+    for form, bits in ((1, 12), (2, 16)):
+        folder = make_folder(tmp_path / f"form{form}", members=2_000, form=form)
+        assert make_founding(folder, LATER_MS).genesis.tree_bits == bits
     folder = make_folder(tmp_path / "f", members=MEMBERS_MAX)
     assert make_founding(folder, LATER_MS).genesis.tree_bits == 20
     (folder / "founding.toml").write_text(format_founding(said("sacco", members=MEMBERS_MAX + 1)))

@@ -52,6 +52,8 @@ REASONS: dict[str, dict[str, str]] = {
     "CoopdDoubleSigning": {"coopd_double_sign_evidence_total": "0x60 1xN"},
     "CoopdDiskFull": {"coopd_signing": "0", "coopd_warnings{kind='disk_full'}": "1"},
     "CoopdDiskFilling": {"coopd_disk_free_bytes": "40000000000-5000000xN"},
+    "CoopdDatabaseFilling": {"coopd_warnings{kind='database_filling'}": "1"},
+    "CoopdStateTreeFilling": {"coopd_warnings{kind='state_tree_filling'}": "1"},
     "CoopdDataDamaged": {"coopd_warnings{kind='data_damaged'}": "2"},
     "CoopdPeerIncompatible": {"coopd_warnings{kind='peer_incompatible'}": "1"},
     "CoopdReadinessMissing": {"coopd_warnings{kind='readiness_missing'}": "1"},

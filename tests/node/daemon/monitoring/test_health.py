@@ -15,7 +15,7 @@ from node.daemon.ipc import metric_samples
 from node.daemon.monitoring import health
 from node.daemon.monitoring.health import BACKUP_AGE_SECONDS_MAX, DISK_FREE_BYTES_WARNED, KINDS
 from node.store.backup.last_backup import LastBackup, save_last_backup
-from node.store.environment import DISK_FREE_BYTES_MIN
+from node.store.environment import DISK_FREE_BYTES_MIN, Environment
 from node.wallet.keyring import Keyring
 from protocol.chain.validators import EngineKind
 from tests.chinese import COMMAND, ENGLISH
@@ -171,6 +171,24 @@ async def test_an_old_backup_is_seen_and_ends_nothing(tmp_path: Path) -> None:
         rules = replace(net.nodes[0].executor.rules, is_dev=False)
         net.nodes[0].executor.rules = rules
         assert Seen(net, 0).kinds == {"backup_old"}
+
+
+async def test_growth_is_seen_long_before_the_limits(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    async with cluster(tmp_path, validators_count=1) as net:
+        await height_everywhere(net, 1)
+        samples, node = Seen(net, 0).samples, net.nodes[0]
+        limit, capacity = samples["database_limit_bytes",], samples["state_tree_capacity_keys",]
+        assert (limit, capacity) == (128 << 30, 256 << node.store.genesis().tree_bits)
+        assert 0 < samples["database_bytes",] < 1 << 30
+        with node.store.view() as state:
+            assert samples["state_keys",] == len(list(state.scan(b"")))
+        used, keys = (int(most) * health.FILLED_PCT_WARNED // 100 for most in (limit, capacity))
+        for less, kinds in ((1, set()), (0, {"database_filling", "state_tree_filling"})):
+            monkeypatch.setattr(Environment, "used_bytes", lambda _, less=less: used - less)
+            monkeypatch.setattr(type(node.executor.tree), "size", keys - less)
+            seen = Seen(net, 0)
+            assert (seen.kinds, seen.is_ready) == (kinds, True)
+        assert "75 % of its limit of 128 GiB" in seen.text and "raise database_limit_gib" in seen.text
 
 
 async def test_a_full_disk_is_seen_before_the_next_block(

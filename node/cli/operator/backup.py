@@ -140,7 +140,14 @@ def verify(folder: Path, /, *, books: bool = False) -> None:
     if books:
         install_plugins(config.plugins)
         with TemporaryDirectory(prefix="coopd-verify-") as place:
-            height = make_store(backup, genesis, start, Path(place) / "store", _progress(tr("executed")))
+            height = make_store(
+                backup,
+                genesis,
+                start,
+                Path(place) / "store",
+                _progress(tr("executed")),
+                config.database_limit_bytes,
+            )
     else:
         note = _progress(tr("checked"))
         for proved in walk_blocks(backup, start):
@@ -200,7 +207,7 @@ def restore(folder: Path, /, *, keys_passphrase: Path | None = None) -> None:
         restore_keys(backup, config, passphrase, read_kept_passphrase(config))
     install_plugins(config.plugins)
     draft = config.store_path.with_name("store.restored")
-    height = make_store(backup, genesis, start, draft, _progress(tr("executed")))
+    height = make_store(backup, genesis, start, draft, _progress(tr("executed")), config.database_limit_bytes)
     with locked(config.store_path):
         replace_store(
             config.store_path, draft, PreviousDatabase(max(own.height, height), wants_all_blocks=True)

@@ -130,8 +130,12 @@ def make_store(
     start: Start,
     path: Path,
     on_height: OnHeight = lambda height: None,
+    limit_bytes: int | None = None,
 ) -> Height:
     """Make a database of a backup, or go on with one that was not finished; return its height.
+
+    Args:
+        limit_bytes: as for `Store.open`.
 
     Raises:
         OperationError: backup.damaged, store.*, upgrade.missing.
@@ -142,7 +146,7 @@ def make_store(
             restore_store(verified, folder.snapshots, path)
         else:
             found_store(path, genesis)
-    store = Store.open(path)
+    store = Store.open(path, limit_bytes=limit_bytes)
     try:
         execute(store, walk_blocks(folder, start, store.head().height), on_height)
         return store.head().height

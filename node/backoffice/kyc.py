@@ -18,6 +18,7 @@ from node.client.json_values import from_hex, to_hex
 from node.client.queries import run_query
 from node.client.reader import Reader
 from node.client.sender import Sender
+from node.client.transactions import read_clock
 from node.common.errors import disk_errors
 from node.common.failure import Failure
 from node.common.files import write_new
@@ -25,11 +26,12 @@ from node.common.i18n.message import _
 from node.common.i18n.shared_messages import KEEP_THE_PAPERS, NAME_A_NEW_FILE, SENTENCE_ABOUT
 from node.common.i18n.translation import as_message
 from node.wallet.envelopes import seal_envelope
-from node.wallet.kyc_vault import KycRecord, shape_name
+from node.wallet.kyc_vault import KycRecord, compute_tombstone, shape_name
 from node.wallet.member_register import ENTRY_FILE, seal_copy
 from protocol.codec import Value
 from protocol.contracts import documents
 from protocol.contracts.audit import records as audit
+from protocol.params import PROGRAM_INSTRUCTIONS_MAX
 from protocol.types import Hash32, PublicKey
 from protocol.vm.program import TAG_RESULT
 
@@ -125,17 +127,7 @@ def erase_documents(sender: Sender, register: Register, member: int) -> int:
             _("see: coop kyc list"),
             "papers.none",
         )
-    calls = list[Value]()
-    for commitment in commitments:
-        document = _find_document(account, commitment)
-        if document is None:
-            number = (TAG_RESULT, len(calls))
-            calls.append(documents.register.instruction(account.address, commitment, KIND, 0))
-            calls.append((documents.erase.contract, documents.erase.id, 0, (account.address, number)))
-        elif not document["erased"]:
-            calls.append(documents.erase.instruction(account.address, int(document["document"])))
-    if calls:
-        sender.send(*calls)
+    _record_erasures(sender, commitments)
     if not sender.dry_run:
         for commitment in commitments:
             vault.erase(commitment)
@@ -188,6 +180,42 @@ def export_records(reader: Reader, register: Register, member: str, file: Path) 
     with disk_errors("papers.file", KEEP_THE_PAPERS):
         write_new(file, seal_envelope(msgspec.json.encode(export), key))
     return len(records)
+
+
+def _record_erasures(sender: Sender, commitments: list[Hash32]) -> None:
+    """Mark records as erased on the ledger, first those whose retention date may forbid it."""
+    account, unrecorded = sender.account, list[Hash32]()
+    own, calls = account.context.profile.format_address(account.address), list[Value]()
+    for commitment in commitments:
+        document = _find_document(account, commitment)
+        if document is not None and document["owner"] != own:
+            _check_retention(account, int(document["keepUntil"]))
+            tombstone = compute_tombstone(commitment)
+            unrecorded += [] if _find_document(account, tombstone) else [tombstone]
+        elif document is None:
+            unrecorded.append(commitment)
+        elif not document["erased"]:
+            calls.append(documents.erase.instruction(account.address, int(document["document"])))
+    for commitment in unrecorded:
+        if len(calls) + 2 > PROGRAM_INSTRUCTIONS_MAX:
+            sender.send(*calls)
+            calls = []
+        number = (TAG_RESULT, len(calls))
+        calls.append(documents.register.instruction(account.address, commitment, KIND, 0))
+        calls.append((documents.erase.contract, documents.erase.id, 0, (account.address, number)))
+    if calls:
+        sender.send(*calls)
+
+
+def _check_retention(reader: Reader, keep_until: int) -> None:
+    """Respect the retention date of a former registrar, which the ledger enforces only against that one."""
+    if read_clock(reader.context.rpc, reader.context.genesis) <= keep_until:
+        raise Failure(
+            _("The document's retention period has not ended."),
+            _("another registrar has recorded a later date."),
+            _("see: coop kyc list"),
+            "E5103 docs.retained",
+        )
 
 
 def _fetch_view_key(reader: Reader, who: str) -> PublicKey:

@@ -81,6 +81,11 @@ def compute_commitment(salt: bytes, content: bytes) -> Hash32:
     return Hash32(crypto.sha256(salt + content))
 
 
+def compute_tombstone(commitment: bytes) -> Hash32:
+    """Compute what a registrar marks as erased when another account has put the commitment on record."""
+    return compute_commitment(b"erased", commitment)
+
+
 def plain_number(number: str) -> str:
     """Return the digits and letters of a national number, in one width and case."""
     return "".join(c for c in unicodedata.normalize("NFKC", number).upper() if c.isalnum())

@@ -48,13 +48,13 @@ DISK_RESERVE_BYTES: Final = 2 * DISK_FREE_BYTES_MIN
 Offset = Annotated[int, msgspec.Meta(ge=0, lt=1 << 53)]
 
 
-class OfficerParams(Params):
+class RegistrarParams(Params):
     """The registrar who calls."""
 
     officer: AddressParam
 
 
-class PartParams(OfficerParams):
+class RegisterPartParams(RegistrarParams):
     """A part of a sealed register."""
 
     size: Offset
@@ -62,20 +62,20 @@ class PartParams(OfficerParams):
     data: str
 
 
-class ReadParams(OfficerParams):
+class RegisterReadParams(RegistrarParams):
     """A place in the sealed register of a registrar."""
 
     registrar: AddressParam
     offset: Offset
 
 
-class AccountsParams(OfficerParams):
+class MemberNumbersParams(RegistrarParams):
     """Member numbers."""
 
     members: Annotated[list[Number], msgspec.Meta(max_length=REGISTER_LOOKUPS_MAX)]
 
 
-class ErasedParams(OfficerParams):
+class ErasedParams(RegistrarParams):
     """The commitments of records in a registrar's register."""
 
     registrar: AddressParam
@@ -97,7 +97,7 @@ class Registers(Form):
     registers: list[RegisterCopy]
 
 
-async def list_registers(call: Call, params: OfficerParams) -> Registers:
+async def list_registers(call: Call, params: RegistrarParams) -> Registers:
     """List the registers. The recovery key is the operator's word: check its fingerprint with the board."""
     _check_registrar(call, params.officer)
     with _using_disk():
@@ -109,7 +109,7 @@ async def list_registers(call: Call, params: OfficerParams) -> Registers:
     return Registers(None if key is None else to_hex(key), copies)
 
 
-async def put_register(call: Call, params: PartParams) -> bool:
+async def put_register(call: Call, params: RegisterPartParams) -> bool:
     """Store a part, and return whether it has completed the register. A part may be sent again."""
     registrar, folder = _check_registrar(call, params.officer), _open_folder(call)
     try:
@@ -132,7 +132,7 @@ async def put_register(call: Call, params: PartParams) -> bool:
     return True
 
 
-async def read_register(call: Call, params: ReadParams) -> str:
+async def read_register(call: Call, params: RegisterReadParams) -> str:
     """Return a part of a sealed register in base64; it is empty at the end."""
     _check_registrar(call, params.officer)
     registrar = parse_network_address(params.registrar, call.facts.hrp)
@@ -144,7 +144,7 @@ async def read_register(call: Call, params: ReadParams) -> str:
             return b64encode(file.read(REGISTER_PART_BYTES_MAX)).decode()
 
 
-async def find_accounts(call: Call, params: AccountsParams) -> list[str | None]:
+async def find_accounts(call: Call, params: MemberNumbersParams) -> list[str | None]:
     """Return the account of each member number, or nil if there is no such member."""
     _check_registrar(call, params.officer)
     with call.view() as view:
@@ -185,7 +185,7 @@ def _using_disk() -> Iterator[None]:
         raise RpcFailure("backup.no_space") from failure
 
 
-def _write_part(draft: Path, params: PartParams, data: bytes) -> None:
+def _write_part(draft: Path, params: RegisterPartParams, data: bytes) -> None:
     received = draft.stat().st_size if draft.exists() else 0
     if params.offset > received or params.offset + len(data) > params.size:
         raise RpcFailure("backup.bad_upload")
@@ -241,7 +241,7 @@ _TEXTS: Final = {
 METHODS: tuple[Method[Any], ...] = (
     Method(
         "backup_listRegisters",
-        OfficerParams,
+        RegistrarParams,
         Registers,
         "For a registrar: the recovery key, and the sealed registers that this node has.",
         list_registers,
@@ -249,7 +249,7 @@ METHODS: tuple[Method[Any], ...] = (
     ),
     Method(
         "backup_putRegister",
-        PartParams,
+        RegisterPartParams,
         bool,
         "For a registrar: store a part of the sealed register; true when it is complete.",
         put_register,
@@ -259,7 +259,7 @@ METHODS: tuple[Method[Any], ...] = (
     ),
     Method(
         "backup_readRegister",
-        ReadParams,
+        RegisterReadParams,
         str,
         "For a registrar: a part of a sealed register, in base64.",
         read_register,
@@ -268,7 +268,7 @@ METHODS: tuple[Method[Any], ...] = (
     ),
     Method(
         "backup_findAccounts",
-        AccountsParams,
+        MemberNumbersParams,
         list[str | None],
         "For a registrar: the accounts of member numbers.",
         find_accounts,

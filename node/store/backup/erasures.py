@@ -2,6 +2,7 @@
 
 from collections.abc import Callable
 
+from node.wallet.kyc_vault import compute_tombstone
 from protocol.contracts import auth
 from protocol.contracts.documents import BY_COMMITMENT, DOCUMENTS
 from protocol.types import Address
@@ -15,5 +16,6 @@ def is_erased(view: View, commitment: bytes, is_keeper: Callable[[Address], bool
     """
     return any(
         row.erased and (is_keeper(row.owner) or auth.holds_role(view, row.owner, auth.REGISTRAR))
-        for _, row in DOCUMENTS.page(view, BY_COMMITMENT, commitment)
+        for marked in (commitment, compute_tombstone(commitment))
+        for _, row in DOCUMENTS.page(view, BY_COMMITMENT, marked)
     )

@@ -32,6 +32,7 @@ from node.wallet.sealed_file import (
     read_sealed,
     write_sealed,
 )
+from protocol.params import PROGRAM_INSTRUCTIONS_MAX
 from tests.node.cli.member.founded_shell import Town, key_of
 from tests.protocol.founded import DAY, TERM, c
 from tests.protocol.ledger_world import person
@@ -215,6 +216,26 @@ def test_a_restore_applies_the_erasures_that_a_registrar_has_recorded(office: Of
         assert office.unseal(config, backup).erased == 1
         (vault,) = (config.home / "coop").glob("papers-*")
         assert {path.stem for path in vault.iterdir()} == {juma.hex(), "recovery-key"}
+
+
+def test_a_successor_erases_many_records_after_the_retention_that_her_predecessor_set(office: Office) -> None:
+    town, reg, number = office.town, person("reg"), office.nia["member"]
+    scans = [
+        KycRecord(number, "scan", bytes([at]) * 32, b"scan") for at in range(PROGRAM_INSTRUCTIONS_MAX // 2)
+    ]
+    office.vault().save_all(scans)
+    until = town.coop.time_ms // 1_000 + 15 * DAY
+    town.coop.do(reg, c("docs.register", reg, scans[0].compute_commitment(), "papers", until))
+    sent = office.send()
+    town.coop.checked(town.coop.directors[-1], c("members.grant_role", person("m4"), "registrar", TERM))
+    town.coop.wait(10 * DAY)
+    town.open_home("m4").pin(Connection("http://localhost:1", "token"), town.chain.genesis)
+    town.ok("m4", f"kyc restore --file {sent}", office.paper)
+    assert "docs.retained" in town.run("m4", f"-y kyc erase {number}").text and b"Nia" in office.names("m4")
+    town.coop.wait(10 * DAY)
+    town.ok("m4", f"-y kyc erase {number}")
+    assert f"erased: {len(scans) + 1}." in town.ok("m4", f"kyc restore --file {sent}", office.paper)
+    assert office.names("m4") == {b"Juma"}
 
 
 def test_a_register_is_reported_when_it_is_old_and_deleted_after_30_days(office: Office) -> None:

@@ -12,7 +12,9 @@ It needs Python with its standard library; no network, no compiler, no pip. As r
     lib/coopd/current             leads to the one in use, `previous` to the one before
     lib/coopd/plugins/            wheels of the co-op's own contracts, put there by the operator; each release
                                   is installed with them, and is another one when they change
+    lib/coopd/python/             a Python that the operator put there, if the system's is too old or too new
 
+Under a Python that it has no wheels for, it runs again under one of that folder or of PATH.
 A node that runs keeps its own release until it is started again.
 """
 
@@ -72,16 +74,38 @@ def check_machine(release: dict[str, str]) -> None:
             ),
             say(f"take the file whose name ends with {here}.pyz", f"请改用名称以 {here}.pyz 结尾的文件"),
         )
-    python, pythons = ".".join(PYTHON), release["pythons"].replace(" ", ", ")
-    if python not in pythons.split(", "):
-        raise Failure(
-            UNCHANGED,
-            say(
-                f"{sys.executable} is Python {python}; this file is for Python {pythons}.",
-                f"{sys.executable} 是 Python {python}；这个文件用于 Python {pythons}。",
-            ),
-            say("name another one, such as: ", "请换一个 Python，例如：") + f"python3.12 {ARCHIVE.name}",
-        )
+
+
+def find_python(versions: list[str], own: Path) -> str | None:
+    """Return a Python of one of these versions: that of the installation's own folder, or one on PATH."""
+    names = [f"python{version}" for version in reversed(versions)]
+    found = [shutil.which(name, path=path) for path in (str(own / "bin"), None) for name in names]
+    asking = ["-I", "-c", "import sys; print(*sys.version_info[:2], sep='.')"]
+    for python in filter(None, found):
+        # A version manager's shim has the name, but may not run.
+        answer = subprocess.run([python, *asking], capture_output=True, text=True, check=False)
+        if answer.stdout.strip() in versions:
+            return python
+    return None
+
+
+def switch_python(release: dict[str, str], own: Path) -> None:
+    """Run this file again under another Python, unless it has wheels for this one."""
+    python, versions = ".".join(PYTHON), release["pythons"].split()
+    if python in versions:
+        return
+    if other := find_python(versions, own):
+        os.execv(other, [other, str(ARCHIVE), *sys.argv[1:]])
+    pythons = ", ".join(versions)
+    raise Failure(
+        UNCHANGED,
+        say(
+            f"{sys.executable} is Python {python}; this file is for Python {pythons}.",
+            f"{sys.executable} 是 Python {python}；这个文件用于 Python {pythons}。",
+        ),
+        say("install one and run this file again, for example: ", "请装好其中一个再运行这个文件，例如：")
+        + f"micromamba create --yes --prefix {own} --channel conda-forge python={versions[-1]}",
+    )
 
 
 def run(command: list[str], **settings: str) -> None:
@@ -222,6 +246,7 @@ def main() -> None:
         name = find_previous(releases)
     else:
         check_machine(release)
+        switch_python(release, releases / "python")
         plugins = sorted((releases / "plugins").glob("*.whl"))
         contents = [release["digest"].encode(), *(plugin.read_bytes() for plugin in plugins)]
         name = f"{version}-{hashlib.sha256(b''.join(contents)).hexdigest()[:8]}"

@@ -1,5 +1,6 @@
-# One operator's node with Docker or Podman. From a checkout: docker compose -f docs/operators/compose.yaml up --detach
-# What has to be done before the first start is described in docs/operators/install.md.
+# One operator's node with Docker Compose. "Run in a container" in install.md, beside this file, gives the commands.
+name: coopd
+
 services:
   coopd:
     image: coopd
@@ -10,16 +11,28 @@ services:
       - "9400:9400" # the other operators
       - "127.0.0.1:9500:9500" # members, through a TLS proxy on this machine
     environment:
-      # Names under which members reach the gateway, with commas between them.
-      COOPD_GATEWAY_NAMES: ${COOPD_GATEWAY_NAMES:-}
-      # Whether members come without the token, each to read their own records.
-      COOPD_GATEWAY_OPEN: ${COOPD_GATEWAY_OPEN:-false}
+      # A proxy on this machine reaches the container from the address of the bridge, which is set below.
+      COOPD_GATEWAY_PROXIES: 172.29.94.1
+      # These are passed on if they are set where Compose runs, and then override coopd.toml.
+      COOPD_GATEWAY_NAMES:
+      COOPD_GATEWAY_OPEN:
+      COOPD_PAGE_DOMAIN:
+    working_dir: /files
     volumes:
-      - node:/var/lib/coopd
+      - data:/var/lib/coopd
+      - /srv/coopd:/files # key cards, the founding directory, backups and exports
     cap_drop: [ALL]
     security_opt: ["no-new-privileges:true"]
     read_only: true
     tmpfs: [/tmp]
 
 volumes:
-  node:
+  data:
+    name: coopd
+
+networks:
+  default:
+    ipam:
+      config:
+        - subnet: 172.29.94.0/24
+          gateway: 172.29.94.1

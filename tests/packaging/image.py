@@ -39,8 +39,6 @@ class Stage:
 
 def missing() -> str | None:
     """Return what this machine lacks for it; None when all is there."""
-    if not (Path(sys.base_prefix) / "bin/python").exists():
-        return "this Python does not stand in a folder of its own, as that of the image does"
     probe = subprocess.run(["unshare", "--mount", "true"], capture_output=True, check=False)
     return "mounting needs root" if probe.returncode else None
 
@@ -69,7 +67,7 @@ class Builder:
     def __init__(
         self, namespace: int, context: Path, caches: Mapping[str, Path], words: Mapping[str, str]
     ) -> None:
-        self._enter = ["nsenter", f"--mount=/proc/{namespace}/ns/mnt", "--"]
+        self.enter = ["nsenter", f"--mount=/proc/{namespace}/ns/mnt", "--"]
         self._context = context
         self._caches = caches
         self._words = dict(words)
@@ -92,26 +90,36 @@ class Builder:
 
     def inside(self, stage: Stage, command: str, **settings: str) -> list[str]:
         """Return the command that runs a line of shell as a container of this image would."""
+        return [*self.enter, *self.change_root(stage, command, **settings)]
+
+    def change_root(self, stage: Stage, command: str, **settings: str) -> list[str]:
+        """Return the same command, for a process that already sees the roots."""
         environment = [f"{name}={value}" for name, value in {**stage.settings, **settings}.items()]
         ids = f"--userspec={stage.user}:{stage.user}"
         shell = ["sh", "-c", f"cd {shlex.quote(stage.folder)} && {command}"]
-        return [*self._enter, "chroot", ids, "--groups=", str(stage.root), "env", "-i", *environment, *shell]
+        return ["chroot", ids, "--groups=", str(stage.root), "env", "-i", *environment, *shell]
 
     def run(self, *command: str) -> None:
         """Run a command of this machine that sees the roots."""
-        done = subprocess.run([*self._enter, *command], capture_output=True, text=True, check=False)
+        done = subprocess.run([*self.enter, *command], capture_output=True, text=True, check=False)
         assert done.returncode == 0, f"{shlex.join(command)}\n{done.stdout}{done.stderr}"
 
     def _begin(self, rest: str) -> Stage:
         image, _, name = rest.partition(" AS ")
         assert re.fullmatch(r"python:[\d.]+-slim", image), f"no root for {image}"
         root = Path("/mnt") / (name or "last")
+        python = f"mount --bind {sys.base_prefix} {root}/usr/local"
+        if sys.base_prefix == "/usr":  # A distribution's Python has no folder of its own, and no pip.
+            python = (
+                f"mount -t tmpfs -o mode=755 tmpfs {root}/usr/local\n"
+                f"chroot {root} {Path(sys.executable).resolve()} -m venv /usr/local"
+            )
         self.run(
             *("sh", "-ec"),
             f"mkdir -p {root}.upper {root}.work {root}\n"
             f"mount -t overlay overlay -o lowerdir=/,upperdir={root}.upper,workdir={root}.work {root}\n"
-            f"mount --bind {sys.base_prefix} {root}/usr/local\n"
             f"mount --rbind /dev {root}/dev; mount --rbind /proc {root}/proc\n"
+            f"{python}\n"
             f"cd {root}/usr/bin; rm -f {COMPILERS}\n"
             f"chroot {root} ldconfig",
         )

@@ -5,15 +5,18 @@ import shlex
 import signal
 import subprocess
 import sys
+from collections.abc import Iterator
 from contextlib import ExitStack
 from pathlib import Path
 
 import pytest
 
 from node.devtools.localnet.cluster import LocalNet, LocalNode
+from tests.cluster.quick_start import read_blocks
 from tests.cluster.real_cluster import wait_until
 from tests.netns import namespaces
 from tests.netns.namespaces import Namespaces
+from tests.packaging.compose import Compose
 from tests.packaging.conftest import ROOT
 from tests.packaging.image import Builder, Stage, export_context, missing, private_mounts
 
@@ -24,6 +27,11 @@ pytestmark = [
     pytest.mark.skipif((why := missing() or namespaces.missing()) is not None, reason=str(why)),
 ]
 
+FOUND = (
+    "found --name Lakeside --kind sacco --currency KES --zone Africa/Nairobi --share-price 500 --who wema "
+    "--plain --yes"
+)
+
 ASK = """
 import json, sys, urllib.request
 url, token = sys.argv[1:]
@@ -33,17 +41,44 @@ print(urllib.request.urlopen(urllib.request.Request(url, body, headers), timeout
 """
 
 
-def test_the_image_runs_a_node_that_others_reach(release: Path, tmp_path: Path) -> None:
-    """Two validators, so no block without both: n1 in the image, which cannot reach n2, and n2 elsewhere."""
+@pytest.fixture(scope="module")
+def built(release: Path, tmp_path_factory: pytest.TempPathFactory) -> Iterator[tuple[Builder, Stage]]:
     assert release.exists(), "the build takes from its cache what making a release has fetched"
-    inner, outer = LocalNet.create(tmp_path / "net", 2).state.nodes
-    context = tmp_path / "context"
-    context.mkdir()
+    context = export_context(ROOT, tmp_path_factory.mktemp("context"))
     caches = {"/src/dist/downloads": ROOT / "dist/downloads"}
     python = ".".join(map(str, sys.version_info[:2]))
-    with private_mounts() as mounts, Namespaces(2) as net, ExitStack() as stack:
-        builder = Builder(mounts, export_context(ROOT, context), caches, {"PYTHON": python})
-        image = builder.build((ROOT / "Dockerfile").read_text())
+    with private_mounts() as mounts:
+        builder = Builder(mounts, context, caches, {"PYTHON": python})
+        yield builder, builder.build((ROOT / "Dockerfile").read_text())
+
+
+def test_the_steps_of_the_guide_found_back_up_and_restore(
+    built: tuple[Builder, Stage], tmp_path: Path
+) -> None:
+    blocks = read_blocks("docs/operators/install.md")
+    prepare, start, back_up, restore = [block for block in blocks if block.startswith("docker compose")]
+    with Namespaces(1) as net, ExitStack() as stack:
+        compose = Compose(*built, net, tmp_path)
+        stack.callback(compose.stop)
+        files, volume = compose.mounts["/files"], compose.mounts["/var/lib/coopd"]
+        compose.type(prepare)
+        assert len(list(files.glob("north*.toml"))) == 1, "the key card is where the host can take it"
+        compose.type(f"docker compose run --rm coopd {FOUND}")
+        assert "leader" in compose.type(start)
+        assert "Backup verified" in compose.type(back_up)
+        assert (files / "journal.csv").exists()
+        compose.type("docker compose down")
+        genesis = (volume / "genesis.bin").read_bytes()
+        subprocess.run(["find", volume, "-mindepth", "1", "-delete"], check=True)
+        assert "Restored up to block" in compose.type(restore)
+        assert (volume / "genesis.bin").read_bytes() == genesis
+
+
+def test_the_image_runs_a_node_that_others_reach(built: tuple[Builder, Stage], tmp_path: Path) -> None:
+    """Two validators, so no block without both: n1 in the image, which cannot reach n2, and n2 elsewhere."""
+    builder, image = built
+    inner, outer = LocalNet.create(tmp_path / "net", 2).state.nodes
+    with Namespaces(2) as net, ExitStack() as stack:
         token = fill_volume(builder, image, inner)
         options = {"COOPD_GATEWAY_NAMES": net.host(CONTAINER), "COOPD_GATEWAY_WITH_NODE": "true"}
         command = builder.inside(image, f"exec {shlex.join(image.entry)}", **options)

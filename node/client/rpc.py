@@ -15,6 +15,7 @@ from urllib.parse import urlsplit
 import msgspec
 
 from node.common.failure import Exit, Failure, failure_of_rpc, slug_of
+from node.common.host_names import encode_host
 from node.common.i18n.message import Message, _
 from node.common.i18n.shared_messages import SENTENCE_ABOUT
 
@@ -249,7 +250,7 @@ def _parse_address(url: str) -> _Address:
     """
     try:
         parts = urlsplit(url if "://" in url else f"http://{url}")
-        host = (parts.hostname or "").encode("idna").decode("ascii")
+        host = encode_host(parts.hostname or "")
         is_plain = re.fullmatch("[!-~]*", host + parts.path)  # Nothing else may stand in a request.
         if host and is_plain and parts.scheme in ("http", "https"):
             return _Address(parts.scheme == "https", host, parts.port, parts.path)

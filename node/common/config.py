@@ -31,8 +31,6 @@ PEERS_MAX: Final = 256
 TOKEN_FILE_BYTES_MAX: Final = 1_024
 DATABASE_LIMIT_GIB_DEFAULT: Final = 128
 DATABASE_LIMIT_GIB_MAX: Final = 16_384
-DEFAULT_HOME: Final = "~/.local/share/coopd"
-"""Where the demo lies for everybody, as its pages name it; that of a node is `find_home`."""
 
 NODE_KEY: Final = "node"
 CONSENSUS_KEY: Final = "consensus"
@@ -84,6 +82,9 @@ class Config:
     )
     gateway_open: bool = _key(
         False, "whether callers from elsewhere may come without a token: for totals, and own rows"
+    )
+    gateway_proxies: tuple[str, ...] = _key(
+        (), "addresses or networks, beside loopback, of proxies whose X-Forwarded-For is believed"
     )
     gateway_tls_certificate: str = _key(
         "", "PEM file with a certificate and its chain: the gateway serves https too; none when empty"
@@ -201,15 +202,19 @@ _DEFAULTS: Final = {entry.name: entry.default for entry in fields(Config) if "do
 
 
 def find_home(program: str, environ: Mapping[str, str] = os.environ) -> Path:
-    """Return the data folder of coopd or coop: COOPD_HOME or COOP_HOME, else the one for this user's data.
+    """Return the data folder of coopd or coop: COOPD_HOME or COOP_HOME, else `find_user_data`."""
+    if named := environ.get(f"{program.upper()}_HOME"):
+        return Path(named).expanduser()
+    return find_user_data(program, environ)
 
-    That one lies below XDG_DATA_HOME, or below ~/.local/share without it. A folder that is only in the second
-    place stays in use.
+
+def find_user_data(program: str, environ: Mapping[str, str] = os.environ) -> Path:
+    """Return a program's folder below XDG_DATA_HOME, or below ~/.local/share without it.
+
+    A folder that is only in the second place stays in use.
 
     *Source*: XDG Base Directory Specification; a relative path in XDG_DATA_HOME counts as none.
     """
-    if named := environ.get(f"{program.upper()}_HOME"):
-        return Path(named).expanduser()
     usual = Path("~/.local/share", program).expanduser()
     base = environ.get("XDG_DATA_HOME", "")
     chosen = Path(base, program) if os.path.isabs(base) else usual
@@ -380,6 +385,8 @@ def _check(default: Any, name: str, value: Any, origin: str) -> Any:
                 origin,
                 _("a list of hashes, each of 64 hexadecimal digits"),
             )
+        if name == "gateway_proxies" and not all(map(_is_network, value)):
+            _refuse(name, value, origin, _("a list of IP addresses or networks, such as 10.0.0.0/24"))
         return tuple(value)
     if type(value) is not type(default):
         _refuse(
@@ -404,6 +411,14 @@ def _check(default: Any, name: str, value: Any, origin: str) -> Any:
     if name in _CHOICES and value not in _CHOICES[name]:
         _refuse(name, value, origin, join_messages(_CHOICES[name], _(" or ", "separator")))
     return value
+
+
+def _is_network(text: str) -> bool:
+    try:
+        ipaddress.ip_network(text)
+    except ValueError:
+        return False
+    return True
 
 
 _RESTART_HASH: Final = re.compile(r"(0x)?[0-9a-f]{64}", re.ASCII)

@@ -20,10 +20,11 @@ from contextlib import suppress
 from dataclasses import dataclass
 from enum import Enum
 from functools import lru_cache
-from ipaddress import IPv6Address, ip_address
-from typing import Final
+from ipaddress import IPv4Network, IPv6Address, IPv6Network, ip_address
+from typing import Final, TypeAlias
 
 from node.common.config import is_loopback
+from node.common.host_names import encode_host
 from node.common.i18n.message import Message, _
 from node.gateway.sign_in import SCHEME, Proof
 
@@ -32,6 +33,8 @@ _PROXY_HEADERS: Final = ("forwarded", "x-forwarded-for", "x-real-ip")
 _is_loopback: Final = lru_cache(1_024)(is_loopback)
 JSON_TYPES: Final = ("application/json", "application/json-rpc", "application/jsonrequest")
 """A browser sends none of them to another origin without asking it first."""
+
+Networks: TypeAlias = tuple[IPv4Network | IPv6Network, ...]
 
 
 class Trust(Enum):
@@ -114,6 +117,7 @@ class AccessPolicy:
         token: None when there is none; then nobody can show it.
         is_open: whether callers without a token may come from elsewhere.
         trusts_machine: whether programs of this machine need no token: on chains of development alone.
+        proxies: where proxies are that may say where a caller is, besides this machine. They gain no trust.
     """
 
     names: frozenset[str]
@@ -121,6 +125,7 @@ class AccessPolicy:
     token: str | None
     is_open: bool = False
     trusts_machine: bool = False
+    proxies: Networks = ()
 
 
 def judge(
@@ -162,15 +167,27 @@ def judge(
     return _WRONG_TOKEN
 
 
-def find_address(headers: Mapping[str, str], client_host: str) -> str:
+def find_address(headers: Mapping[str, str], client_host: str, proxies: Networks = ()) -> str:
     """Return where a caller is, for sharing the gateway fairly and never for trust.
 
-    A proxy on this machine is believed in the last address that it names: the caller wrote those before.
+    A proxy on this machine or in `proxies` is believed in the last address that it names: the caller wrote
+    those before.
     """
     told = headers.get("x-forwarded-for") or headers.get("x-real-ip")
-    if told and _is_loopback(client_host):
+    if told and (_is_loopback(client_host) or _is_among(client_host, proxies)):
         return _parse_network(told.rpartition(",")[2].strip()[:64]) or client_host
     return _parse_network(client_host) or client_host
+
+
+@lru_cache(1_024)
+def _is_among(host: str, networks: Networks) -> bool:
+    try:
+        address = ip_address(host)
+    except ValueError:
+        return False
+    if isinstance(address, IPv6Address):
+        address = address.ipv4_mapped or address
+    return any(address in network for network in networks)
 
 
 @lru_cache(1_024)
@@ -198,10 +215,10 @@ def name_of(host: str) -> str:
 def parse_origin(text: str) -> str:
     """Return what an operator typed as a web origin, or as a host name, in the form that browsers send."""
     scheme, _, rest = text.strip().lower().rpartition("://")
-    host = rest.partition("/")[0]
+    host, colon, port = rest.partition("/")[0].partition(":")
     with suppress(UnicodeError):  # what is no name in any script matches nothing
-        host = host.encode("idna").decode("ascii")
-    return f"{scheme or 'https'}://{host}"
+        host = encode_host(host)
+    return f"{scheme or 'https'}://{host}{colon}{port}"
 
 
 def _is_own_origin(origin: str, host: str, policy: AccessPolicy) -> bool:

@@ -11,6 +11,7 @@ import time
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import replace
+from ipaddress import ip_network
 from pathlib import Path
 from typing import Any, Final
 
@@ -94,7 +95,8 @@ def load_access_policy(config: Config) -> AccessPolicy:
     origins = [parse_origin(text) for text in config.gateway_origins]
     names = {parse_origin(text).partition("://")[2] for text in config.gateway_names}
     names = {name_of(name) for name in names} | LOCAL_NAMES | {config.gateway_host.lower()}
-    return AccessPolicy(frozenset(names), frozenset(origins), token, config.gateway_open)
+    proxies = tuple(map(ip_network, config.gateway_proxies))
+    return AccessPolicy(frozenset(names), frozenset(origins), token, config.gateway_open, proxies=proxies)
 
 
 def wait_for_store(config: Config) -> Store:

@@ -22,7 +22,6 @@ MEDIA_TYPES: Final = {
     ".html": "text/html",
     ".js": "text/javascript",
     ".svg": "image/svg+xml",
-    ".webmanifest": "application/manifest+json",
 }
 _IMPORTER: Final = "importer/"
 _FETCHED_LATER: Final = ("modules/", "oversight/", "secret/", "screens/report.js", "screens/teller.js")

@@ -11,7 +11,7 @@ import brotli
 from starlette.requests import Request
 from starlette.responses import Response
 
-from node.gateway.page_files import MEDIA_TYPES, Site, load_page
+from node.gateway.page_files import FOLDER, MEDIA_TYPES, Site, load_page
 
 POLICY: Final = (
     "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; "
@@ -30,16 +30,27 @@ HEADERS: Final = {
     "Vary": "Accept-Encoding",
 }
 RELATED_ORIGINS: Final = "/.well-known/webauthn"
-PATHS: Final = ("/", "/sw.js", "/page/{name:path}", RELATED_ORIGINS)
+MANIFEST: Final = "/page.webmanifest"
+ICON: Final = "/apple-touch-icon.png"
+"""iOS looks for it under this name, and only when the page is put on the home screen."""
+PATHS: Final = ("/", "/sw.js", "/page/{name:path}", RELATED_ORIGINS, MANIFEST, ICON)
 
 
 class Pages:
     """Answer requests for `PATHS`. No request ever names a file on the disk."""
 
-    def __init__(self, site: Site) -> None:
+    def __init__(self, site: Site, chain_name: str) -> None:
         self._site = site
+        self._home_screen = {
+            MANIFEST: (_write_manifest(site.name or chain_name), "application/manifest+json"),
+            ICON: ((FOLDER / "icon.png").read_bytes(), "image/png"),
+        }
         self._page = load_page()
         self._packing = Lock()
+
+    def is_for_passkeys(self, host: str, path: str) -> bool:
+        """Return whether a browser asks the passkeys' own domain at which other origins they may sign."""
+        return bool(host) and (host, path) == (self._site.domain, RELATED_ORIGINS)
 
     def answer(self, request: Request) -> Response:
         """Return a file, or that it has not changed, or that there is none.
@@ -49,6 +60,9 @@ class Pages:
         path = request.scope["path"]
         if path == RELATED_ORIGINS:
             return Response(json.dumps({"origins": self._site.origins}), media_type="application/json")
+        if path in self._home_screen and self._site.is_served:
+            content, media_type = self._home_screen[path]
+            return Response(content, 200, {**HEADERS, "Cache-Control": "max-age=86400"}, media_type)
         if path not in self._page.files or not self._site.is_served:
             return Response(status_code=404)
         tag = f'"{self._page.digest}"'
@@ -63,6 +77,20 @@ class Pages:
                     packed = pack(self._page.files[path], coding)
                 return Response(packed, 200, {**headers, "Content-Encoding": coding}, media_type)
         return Response(self._page.files[path], 200, headers, media_type)
+
+
+def _write_manifest(name: str) -> bytes:
+    """Describe the page's icon on a home screen. It names the co-op, so the page's digest leaves it out."""
+    manifest = {
+        "name": name,
+        "start_url": "/",
+        "scope": "/",
+        "display": "standalone",
+        "background_color": "#faf5ec",
+        "theme_color": "#1d5743",
+        "icons": [{"src": ICON, "sizes": "192x192", "type": "image/png"}],
+    }
+    return json.dumps(manifest).encode()
 
 
 @cache

@@ -110,7 +110,7 @@ class Web:
         self._service = service
         self._methods = methods
         self._policy = policy
-        self._pages = Pages(service.site)
+        self._pages = Pages(service.site, service.facts.genesis.name)
         self._numbers = exposition
         self._dispatcher: Dispatcher[Call] = Dispatcher(methods, self._count_call, on_bug)
         self._on_bug = on_bug
@@ -225,7 +225,8 @@ class Web:
 
     async def _page(self, request: Request) -> Response:
         """Serve the page also where calls are refused: it then says which setting opens the gateway."""
-        if name_of(request.headers.get("host", "")) not in self._policy.names:
+        host = name_of(request.headers.get("host", ""))
+        if host not in self._policy.names and not self._pages.is_for_passkeys(host, request.scope["path"]):
             return _denied(OTHER_NAME, _language_of(request))
         return await asyncio.to_thread(self._pages.answer, request)
 
@@ -429,7 +430,7 @@ class Web:
                     return ActiveRequest(caller.proof.address.hex(), self._turns, self.memory)
         # Of a header that stands twice the last counts, which is the proxy's.
         headers, client = dict(connection.headers.items()), connection.client
-        address = find_address(headers, "" if client is None else client.host)
+        address = find_address(headers, "" if client is None else client.host, self._policy.proxies)
         name = f"token at {address}" if caller.trust is Trust.TRUSTED else address
         return ActiveRequest(name, self._turns, self.memory)
 

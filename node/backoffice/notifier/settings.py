@@ -10,6 +10,7 @@ from urllib.parse import SplitResult, urlsplit
 
 from node.common.config import is_loopback
 from node.common.errors import OperationError
+from node.common.host_names import encode_mail_domain
 from node.common.i18n.catalogue import list_languages
 from node.common.i18n.message import _, join_messages
 from node.common.i18n.shared_messages import CORRECT_THE_LINE, SENTENCE_ABOUT
@@ -182,7 +183,7 @@ class _Table:
 
 
 def _read_mail(table: _Table) -> MailServer:
-    host, sender, user = table.text("host"), table.text("from"), table.text("user", "")
+    host, sender, user = table.text("host"), encode_mail_domain(table.text("from")), table.text("user", "")
     if not _HOST.fullmatch(host):
         table.refuse("host", _("it must be a host name such as mail.example"))
     if not Contact("mail", sender).is_valid:
@@ -211,7 +212,7 @@ def _read_quiet(top: _Table) -> tuple[int, int]:
 
 
 def _read_operator(top: _Table) -> Contact | None:
-    address, language = top.text("operator", ""), top.text("language", "en")
+    address, language = encode_mail_domain(top.text("operator", "")), top.text("language", "en")
     if language not in list_languages():
         top.refuse(
             "language",

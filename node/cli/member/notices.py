@@ -10,7 +10,9 @@ from cyclopts import App
 
 from node.cli.member.actor import Actor, open_actor
 from node.cli.member.member_session import session, tr
+from node.common.config import is_loopback
 from node.common.failure import Exit, Failure
+from node.common.host_names import encode_mail_domain
 from node.common.i18n.catalogue import list_languages
 from node.common.i18n.message import Message, _
 from node.common.i18n.shared_messages import SENTENCE, SENTENCE_ABOUT
@@ -149,6 +151,8 @@ def _make_contact(channel: str, address: str, language: str, *, has_detail: bool
     address = normalise(address).strip()
     if channel == "webhook":
         address = address.replace(" ", "")
+    else:
+        address = encode_mail_domain(address)
     if channel not in ("mail", "webhook") or language not in list_languages():
         raise _bad_row(
             _(
@@ -157,7 +161,11 @@ def _make_contact(channel: str, address: str, language: str, *, has_detail: bool
             )
         )
     contact = Contact("mail" if channel == "mail" else "webhook", address, language, has_detail)
-    if not contact.is_valid:
+    domain = address.rpartition("@")[2]
+    lacks_dot = (
+        channel == "mail" and "." not in domain and not is_loopback(domain)
+    )  # a@gmail is a typing error
+    if lacks_dot or not contact.is_valid:
         why = _("{text!r} is not a valid address for {way}", text=address[:60], way=channel)
         raise _bad_row(why)
     return contact

@@ -1,10 +1,12 @@
 """The checks of `coopd check --public URL`, made without a token, a proof or a proxy's header.
 
-It asks the address that it is given and no other: no redirect is followed.
+It follows no redirect. Besides the address that it is given, it asks only the domain of that gateway's
+passkeys, as a member's browser would.
 """
 
 import base64
 import http.client
+import json
 import secrets
 import ssl
 import time
@@ -18,12 +20,15 @@ from node.cli.operator.finding import Finding, fine, refuse, warn
 from node.client.rpc import RpcClient
 from node.common.config import is_loopback, load
 from node.common.failure import Exit, Failure
+from node.common.host_names import encode_host, is_within
 from node.common.i18n.message import _
 from node.common.i18n.shared_messages import SENTENCE
+from node.gateway.pages import RELATED_ORIGINS
 
 TIMEOUT_SECONDS: Final = 10.0
 CERTIFICATE_DAYS_MIN: Final = 14
 """Certificates of Let's Encrypt are renewed 30 days before they end."""
+_ORIGINS_BYTES: Final = 1 << 16
 
 
 class Address(NamedTuple):
@@ -54,7 +59,7 @@ def check_public(url: str, home: Path | None) -> list[Finding]:
     address = _parse_address(url)
     try:
         found = [*_check_encryption(address), *_check_books(address, home)]
-        return [*found, *_check_metrics(address), *_check_events(address)]
+        return [*found, *_check_metrics(address), *_check_events(address), *_check_passkeys(address)]
     except ssl.SSLCertVerificationError as failure:
         return [
             refuse(
@@ -79,9 +84,9 @@ def _parse_address(url: str) -> Address:
     try:
         parts = urlsplit(url if "://" in url else f"https://{url}")
         if parts.scheme in ("http", "https") and parts.hostname and parts.path in ("", "/"):
-            return Address(parts.scheme == "https", parts.hostname, parts.port)
+            return Address(parts.scheme == "https", encode_host(parts.hostname), parts.port)
     except ValueError:
-        pass  # a port that is none
+        pass  # a port or a name that is none
     raise Failure(
         _("Nothing was checked: this is not a public address."),
         _("{url!r} is not of the form https://NAME.", url=url[:80]),
@@ -220,6 +225,47 @@ def _check_events(address: Address) -> Iterator[Finding]:
             _("/ws responds with status {status}.", status=status),
             _("configure the proxy to forward the Upgrade and Connection headers, as `coopd proxy` does"),
         )
+
+
+def _check_passkeys(address: Address) -> Iterator[Finding]:
+    """Look whether the passkeys' domain lists an address that lies outside it as a related origin."""
+    setup = _call(address, "page_getSetup")
+    domain = None if isinstance(setup, Failure) else setup["domain"]
+    if not domain or is_within(address.host, domain) or is_loopback(address.host):
+        return
+    origin, url = address.url.removesuffix(":443"), f"https://{domain}{RELATED_ORIGINS}"
+    failed = _("Members' passkeys do not work at this address.")
+    origins = _fetch_related_origins(domain)
+    if origins is None:
+        yield refuse(
+            "passkeys",
+            failed,
+            _("it is outside page_domain, and {url} does not answer with a list of origins.", url=url),
+            _("have one operator serve that domain: coopd proxy --serve-page-domain"),
+        )
+    elif origin not in origins:
+        yield refuse(
+            "passkeys",
+            failed,
+            _("it is outside page_domain, and {url} does not list it.", url=url),
+            _("ask the operator who serves that domain to add {origin} to page_origins", origin=origin),
+        )
+    else:
+        yield fine("passkeys", _("{url} allows passkeys at this address.", url=url))
+
+
+def _fetch_related_origins(domain: str) -> list[Any] | None:
+    """Return the origins that a domain lists, or None if a browser would get no list from it."""
+    try:
+        with closing(Address(True, domain, None).open()) as connection:
+            connection.request("GET", RELATED_ORIGINS)
+            answer = connection.getresponse()
+            is_json = answer.status == 200 and answer.headers.get_content_type() == "application/json"
+            found = json.loads(answer.read(_ORIGINS_BYTES)) if is_json else None
+    except (OSError, ValueError, RecursionError, http.client.HTTPException):
+        return None
+    origins = found.get("origins") if isinstance(found, dict) else None
+    return origins if isinstance(origins, list) else None
 
 
 def _call(address: Address, method: str, **params: Any) -> Any:

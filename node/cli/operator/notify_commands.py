@@ -28,6 +28,7 @@ from node.client.failover import fetch_genesis
 from node.client.rpc import ASK_ANOTHER
 from node.common.config import find_home, load
 from node.common.failure import Exit, Failure, slug_of
+from node.common.host_names import encode_mail_domain
 from node.common.i18n.message import _
 from node.common.i18n.shared_messages import SENTENCE
 from node.common.log import get_logger, set_up
@@ -100,7 +101,7 @@ def send_test(address: str, /) -> None:
     Args:
         address: Recipient; an address with @ is sent by e-mail, and any other to the webhook.
     """
-    contact = Contact(guess_channel(address), address, session.terminal.language)
+    contact = Contact(guess_channel(address), encode_mail_domain(address), session.terminal.language)
     try:
         if not contact.is_valid:
             raise Undelivered(_("{text!r} is not a valid address", text=address[:60]))

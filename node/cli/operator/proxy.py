@@ -11,8 +11,11 @@ from typing import Final, Literal
 from node.cli.session import session, tr
 from node.common.config import CONFIG_FILE, Config, load
 from node.common.failure import Exit, Failure
+from node.common.host_names import encode_host
 from node.common.i18n.message import _
+from node.gateway.access import name_of, parse_origin
 from node.gateway.dispatch import TRUSTED_LIMITS
+from node.gateway.pages import RELATED_ORIGINS
 from node.gateway.sign_in import HOST_BYTES_MAX
 
 _LABEL: Final = r"[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?"
@@ -77,6 +80,22 @@ server {{
     return 301 https://$host$request_uri;
 }}
 """
+NGINX_PASSKEYS: Final = """
+# Browsers ask the passkeys' domain at which other origins they may sign: see page_origins in coopd.toml.
+server {{
+    server_name {name};
+{listen}
+    location = {path} {{
+        proxy_pass http://{gateway};
+        proxy_set_header Host $host;
+        proxy_set_header X-Forwarded-For $remote_addr;
+    }}
+
+    location / {{
+        return 404;
+    }}
+}}
+"""
 
 CADDY: Final = """\
 # The books of {name}, by Caddy: made by `coopd proxy caddy --name {name}`.
@@ -96,6 +115,17 @@ CADDY: Final = """\
 	}}
 }}
 """
+CADDY_PASSKEYS: Final = """
+# Browsers ask the passkeys' domain at which other origins they may sign: see page_origins in coopd.toml.
+{name} {{
+{tls}	handle {path} {{
+		reverse_proxy {gateway}
+	}}
+	handle {{
+		respond 404
+	}}
+}}
+"""
 CADDY_TLS: Final = """\
 	tls {certificate} {key}
 
@@ -109,6 +139,7 @@ def proxy(
     name: str,
     certificate: Path | None = None,
     certificate_key: Path | None = None,
+    serve_page_domain: bool = False,
 ) -> None:
     """Print a reverse proxy configuration that makes this node available to remote members.
 
@@ -117,6 +148,7 @@ def proxy(
         name: Host name that members use to reach the node, such as books.example.coop
         certificate: File with the certificate and its chain (PEM). If omitted, certbot or Caddy obtains one.
         certificate_key: File with the certificate's private key (PEM).
+        serve_page_domain: Also serve the list of page_origins at page_domain itself. One operator must do so.
     """
     if (certificate is None) != (certificate_key is None):
         raise Failure(
@@ -128,6 +160,8 @@ def proxy(
         )
     config, host = load(session.home), parse_host_name(name)
     text = render_proxy(server, config, host, certificate, certificate_key)
+    if serve_page_domain:
+        text += render_page_domain(server, config, host, certificate, certificate_key)
     session.terminal.note(_missing_settings(config, host))
     session.terminal.show({"config": text}, text)
 
@@ -139,7 +173,7 @@ def parse_host_name(text: str) -> str:
         Failure: it is no host name.
     """
     try:
-        host = text.strip().encode("idna").decode("ascii").lower()
+        host = encode_host(text.strip())
     except UnicodeError:
         host = ""
     if len(host) > HOST_BYTES_MAX or not _HOST.fullmatch(host):
@@ -155,6 +189,36 @@ def parse_host_name(text: str) -> str:
 
 def render_proxy(server: str, config: Config, host: str, certificate: Path | None, key: Path | None) -> str:
     """Return the configuration of nginx or Caddy in front of a gateway."""
+    values = _list_values(config, host, certificate, key)
+    if server == "caddy":
+        return CADDY.format(**values)
+    return NGINX.format(**values) + ("" if certificate is None else NGINX_REDIRECT.format(**values))
+
+
+def render_page_domain(
+    server: str, config: Config, host: str, certificate: Path | None, key: Path | None
+) -> str:
+    """Return the block that serves the related origins at the passkeys' domain, unless `host` is that domain.
+
+    Raises:
+        Failure: there is no such domain, or there are no such origins.
+    """
+    if not (config.page_domain and config.page_origins):
+        raise Failure(
+            _("No configuration was generated."),
+            _("--serve-page-domain needs the settings page_domain and page_origins."),
+            _("set both in {path}", path=config.home / CONFIG_FILE),
+            "cli.usage",
+            Exit.USAGE,
+        )
+    domain = parse_host_name(name_of(parse_origin(config.page_domain).partition("://")[2]))
+    block = CADDY_PASSKEYS if server == "caddy" else NGINX_PASSKEYS
+    values = _list_values(config, domain, certificate, key)
+    return "" if domain == host else block.format(path=RELATED_ORIGINS, **values)
+
+
+def _list_values(config: Config, host: str, certificate: Path | None, key: Path | None) -> dict[str, object]:
+    """Return what the templates fill in for one host name."""
     local = {"0.0.0.0": "127.0.0.1", "::": "[::1]"}.get(config.gateway_host, config.gateway_host)
     values = {
         "name": host,
@@ -165,11 +229,8 @@ def render_proxy(server: str, config: Config, host: str, certificate: Path | Non
         "certificate": certificate and certificate.absolute(),
         "key": key and key.absolute(),
     }
-    is_given = certificate is not None
-    if server == "caddy":
-        return CADDY.format(tls=CADDY_TLS.format(**values) if is_given else "", **values)
-    listen = (NGINX_TLS if is_given else NGINX_PLAIN).format(**values)
-    return NGINX.format(listen=listen, **values) + (NGINX_REDIRECT.format(**values) if is_given else "")
+    tls, listen = ("", NGINX_PLAIN) if certificate is None else (CADDY_TLS, NGINX_TLS)
+    return {**values, "tls": tls.format(**values), "listen": listen.format(**values)}
 
 
 def _missing_settings(config: Config, host: str) -> str:

@@ -14,10 +14,10 @@ from node.client.rpc import RpcClient
 from node.common.config import (
     CONFIG_FILE,
     CONSENSUS_KEY,
-    DEFAULT_HOME,
     NODE_KEY,
     Config,
     find_home,
+    find_user_data,
     load,
     read_token,
 )
@@ -104,7 +104,8 @@ def localnet_home() -> Path:
 
 def default_localnet_home() -> Path:
     """Return the directory of the local cluster when --home is not given."""
-    return Path(os.environ.get("COOPD_LOCALNET") or f"{DEFAULT_HOME}/localnet").expanduser().absolute()
+    usual = find_user_data("coopd") / "localnet"
+    return Path(os.environ.get("COOPD_LOCALNET") or usual).expanduser().absolute()
 
 
 def find_place() -> TargetNode:

@@ -1,6 +1,8 @@
 """How a gateway serves the members' page, and packs its answers."""
 
+import json
 import shutil
+import struct
 
 import pytest
 from starlette.requests import Request
@@ -8,7 +10,7 @@ from starlette.requests import Request
 from node.gateway import server
 from node.gateway.page_files import FOLDER, Site, load_page
 from node.gateway.page_script import join_modules, strip_layout
-from node.gateway.pages import POLICY, RELATED_ORIGINS, Pages
+from node.gateway.pages import MANIFEST, POLICY, RELATED_ORIGINS, Pages
 
 PAGE = load_page()
 
@@ -35,7 +37,7 @@ def test_nothing_else_is_served(gateway):
     for path in (f"/page/{PAGE.digest}/%2e%2e/config.py", "/page/0000000000000000/main.js", "/page/"):
         assert gateway.request("GET", path).status_code == 404
     assert gateway.request("GET", "/", headers={"host": "other.example"}).status_code == 403
-    off = Pages(Site(is_served=False, origins=("https://south.example",)))
+    off = Pages(Site(is_served=False, origins=("https://south.example",)), "lakeside-1")
     assert off.answer(Request({"type": "http", "path": "/"})).status_code == 404
     assert (
         off.answer(Request({"type": "http", "path": RELATED_ORIGINS})).body
@@ -77,3 +79,18 @@ def test_what_would_mean_something_else_once_joined_is_refused(text):
 def test_only_layout_is_stripped():
     kept = "/* a */ f('  // b');\ng(); /* c */\n"
     assert strip_layout(f"// one\n  /**\n   * two\n   */\n\n  {kept}") == kept
+
+
+@pytest.mark.parametrize(("set_name", "shown"), [("Lakeside SACCO", "Lakeside SACCO"), ("", "lakeside-1")])
+def test_the_home_screen_icon_bears_the_name_of_the_co_op(set_name, shown):
+    answer = Pages(Site(name=set_name), "lakeside-1").answer(Request({"type": "http", "path": MANIFEST}))
+    assert json.loads(answer.body)["name"] == shown
+
+
+def test_the_home_screen_icon_is_a_png_outside_the_first_download(gateway):
+    assert f'href="{MANIFEST[1:]}"'.encode() in PAGE.files["/"]
+    (icon,) = gateway.request("GET", MANIFEST).json()["icons"]
+    answer = gateway.request("GET", icon["src"])
+    assert (icon["src"], answer.headers["content-type"]) == ("/apple-touch-icon.png", "image/png")
+    assert icon["sizes"] == "{}x{}".format(*struct.unpack(">II", answer.content[16:24]))
+    assert not any(b"apple-touch-icon" in content for content in PAGE.files.values())

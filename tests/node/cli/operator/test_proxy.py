@@ -11,6 +11,8 @@ from node.cli.terminal import Terminal
 from node.common.failure import Failure
 from tests.system_tools import find_tool
 
+RELATED = 'page_domain = "pay.example"\npage_origins = ["https://south.example"]'
+
 
 @pytest.fixture(autouse=True)
 def home(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
@@ -25,6 +27,7 @@ def home(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
         ("books.example.coop", "books.example.coop"),
         (" Books.Example.COOP ", "books.example.coop"),
         ("账本.example", "xn--8pv585f.example"),
+        ("straße.example", "xn--strae-oqa.example"),
         ("ｂｏｏｋｓ．example", "books.example"),
         (".".join(["a" * 63] * 3 + ["b" * 61]), ".".join(["a" * 63] * 3 + ["b" * 61])),
         (".".join(["a" * 63] * 3 + ["b" * 62]), None),
@@ -64,11 +67,35 @@ def test_a_certificate_has_its_key(capsys: pytest.CaptureFixture[str]) -> None:
     assert f"ssl_certificate {Path.cwd()}/c.pem;" in text and "return 301 https://" in text
 
 
+def test_the_domain_of_the_passkeys_is_served_on_request(
+    home: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
+    with pytest.raises(Failure, match="No configuration was generated"):
+        proxy("caddy", name="north.pay.example", serve_page_domain=True)
+    (home / "coopd.toml").write_text(RELATED)
+    for name, is_asked, blocks in (
+        ("north.pay.example", False, 0),
+        ("north.pay.example", True, 1),
+        ("pay.example", True, 1),
+    ):
+        proxy("caddy", name=name, serve_page_domain=is_asked)
+        assert capsys.readouterr().out.count("\npay.example {") == blocks
+
+
+def test_caddy_takes_the_block_for_the_passkeys(home: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    (home / "coopd.toml").write_text(RELATED)
+    proxy("caddy", name="north.pay.example", serve_page_domain=True)
+    (home / "Caddyfile").write_text(capsys.readouterr().out)
+    read = subprocess.run([find_tool("caddy", "caddy"), "adapt"], cwd=home, capture_output=True, check=True)
+    assert b'"/.well-known/webauthn"' in read.stdout
+
+
 def test_nginx_takes_what_is_printed_before_there_is_a_certificate(
     home: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
     nginx = find_tool("nginx", "nginx-light")
-    proxy("nginx", name="books.example.coop")
+    (home / "coopd.toml").write_text(RELATED)
+    proxy("nginx", name="books.example.coop", serve_page_domain=True)
     frame = f"pid {home}/pid; events {{}} http {{ access_log off; {capsys.readouterr().out} }}"
     (home / "nginx.conf").write_text(frame)
     command = [nginx, "-t", "-e", "stderr", "-p", str(home), "-c", str(home / "nginx.conf")]

@@ -5,8 +5,9 @@ from pathlib import Path
 import pytest
 
 from node.cli.operator.board_signing import load_council
-from node.cli.operator.target_node import find_place
+from node.cli.operator.target_node import default_localnet_home, find_place
 from node.cli.session import session
+from node.common.config import find_home
 from node.common.failure import Exit, Failure
 from node.devtools.localnet.cluster import LocalNet
 
@@ -33,3 +34,14 @@ def test_an_operator_whose_node_is_silent_is_told_to_start_it(
     assert refused.value.exit_code is Exit.UNREACHABLE and refused.value.do.startswith(
         "start the node: coopd run"
     )
+
+
+def test_the_demo_and_a_later_node_both_follow_xdg_data_home(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    for name in ("COOPD_HOME", "COOPD_LOCALNET"):
+        monkeypatch.delenv(name, raising=False)
+    monkeypatch.setenv("HOME", str(tmp_path / "home"))
+    monkeypatch.setenv("XDG_DATA_HOME", str(tmp_path / "data"))
+    default_localnet_home().mkdir(parents=True)
+    assert default_localnet_home().parent == find_home("coopd") == tmp_path / "data/coopd"

@@ -20,8 +20,9 @@ from node.client.instructions import name_call
 from node.client.json_values import AMOUNT_NAMES, camel, from_hex, kind_value
 from node.client.known_contracts import INSTALLED, KnownContracts
 from node.client.plugin_enums import words_of
+from node.client.rpc import NOT_YOURS
 from node.client.transactions import Asset
-from node.common.failure import Exit, Failure
+from node.common.failure import Exit, Failure, slug_of
 from node.common.i18n.catalogue import ENGLISH
 from node.common.i18n.message import Message, _, computed, join_messages, verbatim
 from node.common.i18n.shared_messages import NOTHING_SIGNED, SENTENCE
@@ -250,8 +251,8 @@ class CallParser(ValueFormatter):
         if re.fullmatch("[0-9]+", normalise(who)):
             return read_number(who)
         address = self.home.find_address(who)
-        found = self.client.call("members_byAccount", account=self.home.format_address(address))["value"]
-        if found is None:
+        number = self._fetch_number(self.home.format_address(address))
+        if number is None:
             name = self.home.name_of(address)
             why = _("{name} is not a member yet.", name=name)
             raise NoMember(
@@ -260,7 +261,17 @@ class CallParser(ValueFormatter):
                 _("apply with: coop apply"),
                 "cli.nothing",
             )
-        return int(found["member"])
+        return int(number)
+
+    def _fetch_number(self, address: str) -> Any:
+        """Return an account's member number or None, even if the caller may not read its membership."""
+        try:
+            found = self.client.call("members_byAccount", account=address)["value"]
+        except Failure as failure:
+            if slug_of(failure) != NOT_YOURS:
+                raise
+            found = self.client.call("member_getPayee", address=address)
+        return None if found is None else found["member"]
 
     def find_asset(self, symbol: str) -> Asset:
         """Return the asset of a symbol, or the first one of the chain when none is named.

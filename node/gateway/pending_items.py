@@ -9,6 +9,7 @@ from node.backoffice.reminders.reminder import SharedReminder
 from node.common.rpc_errors import RpcFailure
 from node.wallet.activation import Claim
 from protocol.contracts.lending.records import LOANS, LoanStatus, get_loan
+from protocol.contracts.members.records import MEMBERS, MemberStatus, get_member
 from protocol.types import Address
 from protocol.vm.tables import Table
 from protocol.vm.view import View
@@ -56,6 +57,12 @@ class PendingItems:
     loans: Undecided = field(default_factory=Undecided)
     shared: list[SharedReminder] = field(default_factory=list)
     shared_read_at: object = None
+
+    def list_applicants(self, view: View) -> list[int]:
+        """List the member numbers of those who have applied, in the newest state."""
+        return self.applicants.renew(
+            view, MEMBERS, lambda one: get_member(view, one).status == MemberStatus.APPLICANT
+        )
 
     def list_applications(self, view: View) -> list[int]:
         """List the loans that are applied for, in the newest state."""

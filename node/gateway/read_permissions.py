@@ -36,7 +36,7 @@ from protocol.addresses import parse_tx_id
 from protocol.builtins import REGISTRY
 from protocol.chain.transaction import decode_signed, decode_transaction
 from protocol.contracts.audit.readers import find_other_office
-from protocol.contracts.auth import has_role, is_open
+from protocol.contracts.auth import REGISTRAR, has_role, is_open
 from protocol.contracts.controls.officers import Officers
 from protocol.contracts.controls.records import REQUESTS
 from protocol.contracts.controls.roles import SUPERVISORS
@@ -119,6 +119,13 @@ FOR_OVERSEERS: Final = frozenset(
 """For directors, supervisors and auditors, and for the founders until they hand over."""
 FOR_SUPERVISORS: Final = frozenset({"controls_listExceptions"})
 """It shows the accounts of the officers whom they supervise."""
+FOR_OFFICERS: Final = frozenset({"docs_find"})
+"""Who registered a document whose hash the officer holds, and how long it must be kept."""
+FOR_ROLE: Final = {
+    **dict.fromkeys(("members_byAccount", "members_member", "members_offices", "shares_holdings"), REGISTRAR),
+    **dict.fromkeys(("lending_loans", "member_getCredit"), LOAN_OFFICER),
+}
+"""Records of any member that one role needs for its work."""
 
 _Owns: TypeAlias = Callable[[Call, Address, Any], bool]
 
@@ -405,6 +412,10 @@ def _is_shared_with(call: Call, own: Address, name: str) -> bool:
             return is_open(view, own)
         if name in FOR_MEMBERS_AND_OFFICERS:
             return _belongs(view, own)
+        if name in FOR_OFFICERS:
+            return Officers(view).is_officer(own)
+        if name in FOR_ROLE:
+            return has_role(view, own, FOR_ROLE[name])
         if name in FOR_SUPERVISORS:
             return own in Officers(view).list_holders(SUPERVISORS)
         if name in FOR_OVERSEERS:

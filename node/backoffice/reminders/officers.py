@@ -1,6 +1,7 @@
 """What is due for several accounts: votes, the work of officers, and what operators must know."""
 
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from itertools import islice
 from typing import Final
 
 from node.backoffice.reminders.account import Owner
@@ -30,21 +31,25 @@ from protocol.vm.view import View
 
 OFFICE_SECONDS: Final = 30 * SECONDS_PER_DAY
 """So long before its end an office is told."""
+APPLICANTS_MAX: Final = 20
+"""Only the newest applicants are listed, because some never come to be verified."""
 SURPLUS_DAYS: Final = 30
 """So long after its declaration a surplus that is paid is listed."""
 
 
 def list_shared(
-    at: StateAtTime, applications: Iterable[int], missing_operators: Iterable[str]
+    at: StateAtTime, applicants: Sequence[int], applications: Iterable[int], missing_operators: Iterable[str]
 ) -> list[SharedReminder]:
     """List the shared matters. Cost: what is open, whatever the number of members.
 
     Args:
+        applicants: member numbers of those who have applied for membership, oldest first.
         applications: numbers of the loans that are applied for.
         missing_operators: whose nodes this one does not reach.
     """
     return [
         *[shared for source in _SOURCES for shared in source(at)],
+        *_list_unverified(at, applicants),
         *_list_applications(at, applications),
         *_list_missing(at, missing_operators),
     ]
@@ -121,6 +126,16 @@ def _list_payments(at: StateAtTime) -> Iterator[SharedReminder]:
             one for one in at.officers if one not in payment.approvals and may_approve(view, one, payment)
         ]
         yield _make_work(at, "payment", number, text, f"coop treasury approve {number}", officers)
+
+
+def _list_unverified(at: StateAtTime, applicants: Sequence[int]) -> Iterator[SharedReminder]:
+    """List for the registrars the applicants whose identity nobody has verified; each is told once."""
+    rows = ((number, get_member(at.view, number)) for number in reversed(applicants))
+    for number, row in islice((one for one in rows if not one[1].kyc_level), APPLICANTS_MAX):
+        text = _("Applicant {n} is awaiting identity verification", n=number)
+        command = f"coop kyc verify {number}"
+        matter = Reminder("applicant", str(number), "applied", text, command, facts={"member": number})
+        yield SharedReminder(matter, at.list_holders(auth.REGISTRAR) - {row.account})
 
 
 def _list_applications(at: StateAtTime, numbers: Iterable[int]) -> Iterator[SharedReminder]:

@@ -230,7 +230,10 @@ def show(member: str = "", /, *, loan: int = 0) -> None:
             return
         numbers = [row["loan"] for row in rows]
     found = [client.call("loan_get", loan=number)["loan"] for number in numbers]
-    lines = [line for one in found for line in told.format_loan(one, _money(words, one["asset"]))]
+    lines = []
+    for one in found:
+        is_own = bool(session.home.list_keys_of(session.home.find_address(one["address"])))
+        lines += told.format_loan(one, _money(words, one["asset"]), names_borrower=not is_own)
     session.terminal.show(found, "\n".join(lines) or tr("no loans"))
 
 

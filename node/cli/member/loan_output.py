@@ -141,7 +141,7 @@ def format_row(number: int, row: ScheduleRow, money: Money) -> str:
     return line + (tr("   {left} left", left=money(whole - row.paid)) if row.paid else "")
 
 
-def format_loan(one: dict[str, Any], money: Money) -> list[str]:
+def format_loan(one: dict[str, Any], money: Money, *, names_borrower: bool) -> list[str]:
     """Write how a loan stands."""
     lines = [
         tr(
@@ -152,6 +152,9 @@ def format_loan(one: dict[str, Any], money: Money) -> list[str]:
             status=tr(STATUSES[one["status"]]),
         )
     ]
+    if names_borrower:
+        who = name_of(parse_address(one["address"])[1])
+        lines.append(tr("  borrower member {n}, {who}", n=one["member"], who=who))
     if one["owed"] is not None:
         lines.append(tr("  owed     ") + money(one["owed"]))
     elif one["status"] == "active":

@@ -32,8 +32,6 @@ from protocol.contracts.lending.product_records import get_product
 from protocol.contracts.lending.records import APPROVALS, get_loan
 from protocol.contracts.members.records import (
     BOARD,
-    MEMBERS,
-    MemberStatus,
     find_by_account,
     find_member,
     get_member,
@@ -323,10 +321,7 @@ def _list_cash(call: Call, view: View, asset: int) -> Iterator[Cash]:
 
 def _list_applicants(call: Call, view: View) -> Iterator[Applicant]:
     """Newest first: who stands at the desk has just applied."""
-    waiting = call.service.waiting.applicants
-    for number in reversed(
-        waiting.renew(view, MEMBERS, lambda one: get_member(view, one).status == MemberStatus.APPLICANT)
-    ):
+    for number in reversed(call.service.waiting.list_applicants(view)):
         who = get_member(view, number)
         yield Applicant.of(who, member=number, address=call.name(who.account))
 

@@ -1,4 +1,4 @@
-"""Cashiers and loan officers do their jobs from their own homes, without the gateway's token."""
+"""Cashiers, registrars and loan officers do their jobs from their own homes, without the gateway's token."""
 
 import pytest
 
@@ -31,7 +31,66 @@ def test_only_its_borrower_and_loan_staff_on_duty_read_a_loan(town: Town, role: 
     assert not list_refused("m4") and list_refused("m5") == list(READS)
     coop.checked(coop.directors[-1], c("members.grant_role", officer, role, TERM))
     coop.wait(3 * DAY)
-    assert [town.ok("m5", line) for line in READS] == [town.ok("m4", line) for line in READS]
+    assert [town.json("m5", line) for line in READS] == [town.json("m4", line) for line in READS]
     assert list_refused("m1") == list(READS), "a treasurer has no business with it"
     town.ok("m0", "-y officers stop 11")
     assert list_refused("m5") == list(READS)
+
+
+def apply_as(town: Town, name: str) -> int:
+    """Let a newcomer apply; returns their member number."""
+    town.ok("reg", f"-y call auth open {town.address(name)}")
+    town.ok(name, "-y apply")
+    return town.json(name, "member")["member"]["member"]
+
+
+def test_a_registrar_finds_verifies_and_checks_an_applicant(town: Town) -> None:
+    assert "Applicant" not in town.ok("reg", "due")
+    number, address = apply_as(town, "nia"), town.address("nia")
+    due = f"Applicant {number} is awaiting identity verification: coop kyc verify {number}"
+    assert due in town.ok("reg", "due") and "Applicant" not in town.ok("till", "due")
+    for who in (number, address):
+        assert "applicant" in town.ok("reg", f"member {who}")
+        assert "rpc.not_yours" in town.run("m5", f"member {who}").text
+        assert "rpc.not_yours" in town.run("till", f"member {who}").text
+    town.ok("reg", f"-y kyc verify {address} --tag 0x{'ab' * 32}")
+    assert "Applicant" not in town.ok("reg", "due")
+
+
+def test_only_the_newest_applicants_are_due(town: Town, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("node.backoffice.reminders.officers.APPLICANTS_MAX", 2)
+    numbers = [apply_as(town, name) for name in ("nia", "obi", "pat")]
+    listed = [one["facts"]["member"] for one in town.json("reg", "due") if one["kind"] == "applicant"]
+    assert sorted(listed) == numbers[1:]
+
+
+def test_a_registrar_stores_lists_and_reads_id_documents(town: Town) -> None:
+    (town.folder / "id.txt").write_text("Nia, born 1990")
+    town.ok("reg", f"-y call auth open {town.address('nia')}")
+    town.ok("nia", "-y apply --id-document id.txt")
+    nia = town.address("nia")
+    town.ok("reg", f"-y kyc store {nia} id.txt --salt @nia/papers-nia.json --keep-until +3650d")
+    assert "kept until" in town.ok("reg", "kyc list")
+    town.ok("reg", f"kyc show {nia} copy.txt")
+    assert (town.folder / "copy.txt").read_text() == "Nia, born 1990"
+    assert "docs.retained" in town.run("reg", f"-y kyc erase {nia}").text
+    assert "rpc.not_yours" in town.run("m5", f"query docs find 0x{'ab' * 32}").text
+
+
+def test_a_member_names_another_by_address_where_a_call_takes_a_member_number(town: Town) -> None:
+    town.ok("reg", f"-y call auth open {town.address('nia')}")
+    town.ok("nia", f"-y apply --referrer {town.address('m4')}")
+    assert town.json("nia", "member")["member"]["referrer"] == 10
+
+
+def test_a_loan_officer_looks_up_a_borrower(town: Town) -> None:
+    coop, borrower, address = town.coop, person("m4"), town.address("m4")
+    coop.do(borrower, c("savings.open", borrower, 1, 2 * coop.share))
+    coop.do(borrower, c("lending.apply", borrower, 1, coop.share, 3, 100 * coop.share, "seeds"))
+    coop.checked(coop.directors[-1], c("members.grant_role", person("m5"), "loan_officer", TERM))
+    coop.wait(3 * DAY)
+    assert "borrower member 10, coop1" in town.ok("m5", "loan show --loan 1")
+    assert "borrower" not in town.ok("m4", "loan show --loan 1")
+    for line in ("loan show 10", f"loan show {address}", f"credit explain {address}"):
+        town.ok("m5", line)
+        assert "rpc.not_yours" in town.run("m6", line).text and "rpc.not_yours" in town.run("reg", line).text

@@ -6,7 +6,7 @@ from pathlib import Path
 
 from node.common.errors import disk_errors
 from node.common.files import write_private
-from node.common.i18n.message import _
+from node.common.i18n.message import Message, _
 from node.common.journal.model import Days
 from node.common.parsing import BadInput, fold_name, parse_date
 
@@ -47,11 +47,28 @@ def parse_days(from_day: str, to_day: str, today: str) -> Days:
     return Days.between(first, last)
 
 
+def list_cautions(form: str) -> list[Message]:
+    """List what somebody should know before they import a file of this format into another program."""
+    if form != "camt053":
+        return []
+    return [
+        _(
+            "If you imported any of these days from coopd 0.1.0, leave them out with --from-day. Their "
+            "references (AcctSvcrRef) have changed, so an accounting program would post them twice."
+        )
+    ]
+
+
 def save_export(path: Path, content: str | bytes) -> None:
     """Write an export with the line ends that it has, for its owner alone to read.
+
+    A file named *.csv begins with a byte order mark unless it is plain ASCII, because Excel would otherwise
+    read it in the system's code page.
 
     Raises:
         OperationError: export.disk.
     """
+    if isinstance(content, str) and path.suffix.lower() == ".csv" and not content.isascii():
+        content = "\ufeff" + content
     with disk_errors("export.disk", _("write the export")):
         write_private(path, content.encode() if isinstance(content, str) else content)

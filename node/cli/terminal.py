@@ -7,6 +7,7 @@ with NO_COLOR.
 import errno
 import os
 import sys
+import warnings
 from collections.abc import Callable, Iterable
 from itertools import pairwise
 from pathlib import Path
@@ -98,11 +99,9 @@ class Terminal:
 
     def secret(self, prompt: str) -> str:
         """Read a secret from the terminal without showing it; never from arguments."""
-        import getpass
-
         colon = self.translate(_(": "))
         try:
-            return getpass.getpass(self.translate(prompt).rstrip(":： ") + colon)
+            return _read_unseen(self.translate(prompt).rstrip(":： ") + colon)
         except EOFError:
             raise Failure(
                 _("Nothing was done: a secret is missing."),
@@ -282,3 +281,22 @@ def _encode_message(value: object) -> str:
 
 def _is_coloured(stream: Any) -> bool:
     return "NO_COLOR" not in os.environ and bool(stream.isatty())
+
+
+def _read_unseen(prompt: str) -> str:
+    """Read a line from the terminal without echo, or from standard input if there is no terminal.
+
+    Raises:
+        EOFError: there is no line.
+    """
+    import getpass
+
+    with warnings.catch_warnings():
+        warnings.simplefilter("error", getpass.GetPassWarning)
+        try:
+            return getpass.getpass(prompt)
+        except getpass.GetPassWarning:
+            line = sys.stdin.readline()
+    if not line:
+        raise EOFError
+    return line.removesuffix("\n")

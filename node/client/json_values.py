@@ -66,11 +66,13 @@ def kind_json(kind: Kind, value: Value, hrp: str, *, in_words: bool = False) -> 
     Args:
         in_words: named numbers are their words, as of modules; the builtins were released with numbers.
     """
+    if value is None:
+        return None
     match kind:
         case Named() if in_words and type(value) is int and value in kind.words:
             return choice_json(kind.choice, value)
         case Maybe(kind=inner):
-            return None if value is None else kind_json(inner, value, hrp, in_words=in_words)
+            return kind_json(inner, value, hrp, in_words=in_words)
         case Many(kind=inner) if isinstance(value, tuple):
             return [kind_json(inner, item, hrp, in_words=in_words) for item in value]
         case Fields(fields=fields) if isinstance(value, tuple):

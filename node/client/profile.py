@@ -17,6 +17,7 @@ import msgspec
 from node.common.errors import OperationError, disk_errors
 from node.common.failure import Exit, Failure
 from node.common.files import write_whole
+from node.common.fingerprint import compute_founding_number
 from node.common.i18n.message import Message, _, join_messages
 from node.common.i18n.shared_messages import NOTHING_SIGNED, SENTENCE, SENTENCE_ABOUT, UNREADABLE_FILE
 from node.common.i18n.translation import as_message, detail_of
@@ -77,9 +78,8 @@ class Chain(msgspec.Struct, frozen=True):
 
     @property
     def fingerprint(self) -> str:
-        """Return the first bytes of its identity, to compare by eye."""
-        text = self.genesis.compute_hash().hex()[:16]
-        return " ".join(text[at : at + 4] for at in range(0, 16, 4))
+        """Return its genesis fingerprint, the number that the founders compared."""
+        return compute_founding_number(self.genesis.compute_hash())
 
 
 class Profile:

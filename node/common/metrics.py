@@ -74,6 +74,6 @@ INDICATOR: Final = Metric(
 LIMIT_CROSSED: Final = Metric(
     "limit_crossed_since_seconds",
     "gauge",
-    "Midnight of the day since which a limit is crossed.",
+    "Midnight of the day since which a limit is crossed; absent in a co-op's first 90 days.",
     _OF_AN_INDICATOR,
 )

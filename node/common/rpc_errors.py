@@ -24,7 +24,7 @@ MONEY_RULES: Final = frozenset(
         *("savings.lock", "savings.locked", "savings.minimum", "savings.notice", "treasury.allotted"),
         *("treasury.budget", "treasury.line_used", "treasury.surplus", "treasury.tiers"),
         *("surplus.business", "surplus.by_use", "surplus.cap_of_pool", "surplus.free", "treasury.loss"),
-        "surplus.kept_of_one_member",
+        *("surplus.kept_of_one_member", "treasury.owed"),
     }
 )
 """Rules whose limit and actual value are amounts."""

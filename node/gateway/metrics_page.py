@@ -114,6 +114,6 @@ def _collect_indicators(look: IndicatorSnapshot) -> Iterable[Metric]:
         for name, ratio in watch.reading.ratios.items():
             if ratio.bp is not None and name not in watch.reading.of_few:
                 values.add_metric([currency, name], ratio.bp / WHOLE_BP)
-        for name, alarm in watch.alarms.items():
+        for name, alarm in () if look.is_young else watch.alarms.items():
             crossed.add_metric([currency, name], compute_midnight(alarm.since, look.utc_offset_seconds))
     return values, crossed

@@ -12,7 +12,7 @@ from node.backoffice.annual_report.build import make_basis, state_year_ends
 from node.backoffice.annual_report.figures import Figures, Stated, read_figures
 from node.backoffice.risk.budget import BudgetFile, load_budget, read_planned_income
 from node.backoffice.risk.day_balances import Books
-from node.backoffice.risk.limits import Watch, Watcher
+from node.backoffice.risk.limits import Watch, Watcher, is_young
 from node.common.errors import OperationError
 from node.common.log import get_logger
 from node.store.store import Store
@@ -31,6 +31,7 @@ class IndicatorSnapshot:
     height: int
     utc_offset_seconds: int
     watches: dict[tuple[int, str], Watch]
+    is_young: bool
 
 
 class ReportWorker:
@@ -109,7 +110,9 @@ class ReportWorker:
         assets = [(ASSETS.parts(key)[0], row.symbol) for key, row in ASSETS.scan(books.view)]
         asked = books.last_day if day is None else day
         watches = {one: self._find_watcher(one[0]).look(books, asked) for one in assets}
-        look = IndicatorSnapshot(books.state.height, books.genesis.utc_offset_seconds, watches)
+        look = IndicatorSnapshot(
+            books.state.height, books.genesis.utc_offset_seconds, watches, is_young(books)
+        )
         if day is None:
             self._newest = look
         return look

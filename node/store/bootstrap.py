@@ -82,7 +82,7 @@ def load_genesis(path: Path) -> Genesis:
             "genesis.missing",
             _("Node did not start: it has no chain."),
             MISSING_FILE(path=path),
-            _("copy the co-op's genesis.bin there, or create a local chain: coopd localnet up"),
+            _("found a co-op: coopd found; or, to join one, copy its genesis.bin there"),
         ) from None
     except Rejected as refusal:
         raise OperationError(

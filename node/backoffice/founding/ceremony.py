@@ -10,7 +10,6 @@ from pathlib import Path
 from typing import Final
 
 from node.backoffice.founding.cards import FORM, OPERATOR, Card
-from node.backoffice.founding.fingerprint import is_same_number
 from node.backoffice.founding.genesis import (
     CARDS_FOLDER,
     FOUNDING_FILE,
@@ -21,6 +20,7 @@ from node.backoffice.founding.genesis import (
 from node.backoffice.founding.problems import Fault, FoundingRefused
 from node.common.errors import disk_errors
 from node.common.files import write_whole
+from node.common.fingerprint import is_same_number
 from node.common.i18n.message import Message, _
 from protocol import codec, crypto
 from protocol.crypto import Domain, SecretKey

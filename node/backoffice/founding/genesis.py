@@ -14,7 +14,6 @@ from typing import Final
 
 from node.backoffice.founding.cards import BOARD, OFFICER, OPERATOR, Card, read_card
 from node.backoffice.founding.completion import complete_people
-from node.backoffice.founding.fingerprint import compute_founding_number
 from node.backoffice.founding.plan import Plan, read_plan
 from node.backoffice.founding.problems import Fault, FoundingRefused
 from node.backoffice.founding.programs import People, Program, make_programs
@@ -22,6 +21,7 @@ from node.backoffice.founding.sections import ENGINES, OFFICES, VERSIONS_BY_FORM
 from node.backoffice.founding.separation import list_control_faults
 from node.backoffice.terms.form import Terms
 from node.common.errors import OperationError, disk_errors
+from node.common.fingerprint import compute_founding_number
 from node.common.i18n.message import _
 from node.common.i18n.translation import as_message
 from node.common.parsing import read_text_file

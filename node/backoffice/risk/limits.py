@@ -5,12 +5,16 @@ Nothing is written down: the day follows from the books, so all nodes name the s
 
 from collections.abc import Mapping
 from dataclasses import dataclass
+from typing import Final
 
 from node.backoffice.risk.day_balances import Books, NoJournal
 from node.backoffice.risk.history import BalanceCursor, Reading, Survey, load_limits
 from node.backoffice.risk.indicators import Limit, Side
 from node.backoffice.risk.portfolio import CurrentLoans, Portfolio
 from protocol.money import date_from_days, days_from_date
+
+YOUNG_DAYS: Final = 90
+"""For so many days after the founding, breaches are reported to the board but not to the operators."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -92,6 +96,11 @@ class Watcher:
                     alarms[name] = Alarm(alarm.side, alarm.limit_bp, day, is_older)
                     del undated[name]
             day -= 1
+
+
+def is_young(books: Books) -> bool:
+    """Return whether a co-op is too new to meet the limits: it has had no time to lend or build reserves."""
+    return books.last_day - books.day_of(books.genesis.time_ms // 1_000) < YOUNG_DAYS
 
 
 def _find_crossed(reading: Reading, limits: Mapping[str, Limit]) -> dict[str, tuple[Side, int]]:

@@ -17,13 +17,14 @@ from node.client.describe.officer_names import OfficerNames
 from node.client.filing import HELD_BACK
 from node.client.instructions import list_calls
 from node.client.json_values import from_hex
-from node.common.failure import Exit, Failure
+from node.common.failure import Exit, Failure, slug_of
 from node.common.i18n.duties import say_duty
 from node.common.i18n.message import _, join_messages
 from node.common.i18n.shared_messages import NOTHING_SIGNED
 from node.common.parsing import normalise
 from protocol.codec import Value
 from protocol.contracts.controls import requests
+from protocol.contracts.members.records import BOARD
 from protocol.types import Address
 
 approvals_app = App(name="approvals", help="List, approve and reject everything that is awaiting approval.")
@@ -150,7 +151,12 @@ def request_decision(
             "cli.usage",
             Exit.USAGE,
         )
-    show_receipt(act(actor, list_calls(raw), dry_run=dry_run), actor.words)
+    try:
+        show_receipt(act(actor, list_calls(raw), dry_run=dry_run), actor.words)
+    except Failure as failure:
+        if slug_of(failure) == "auth.role" and actor.name != BOARD and BOARD in session.home.keyring.names():
+            failure.do = _("the board's key is on this machine: run the command again with --as board")
+        raise
 
 
 def _fetch(actor: Actor, name: str) -> dict[str, Any]:

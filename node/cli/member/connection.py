@@ -35,7 +35,13 @@ def connect(url: str, /, *others: str, replace: bool = False, token_file: Path |
     fingerprint = session.home.chain().fingerprint
     operators = ", ".join(validator.operator for validator in genesis.epoch.validators)
     session.terminal.show(
-        {"chain": genesis.name, "genesisHash": genesis_hash[2:], "url": url, "others": states},
+        {
+            "chain": genesis.name,
+            "genesisHash": genesis_hash[2:],
+            "fingerprint": fingerprint,
+            "url": url,
+            "others": states,
+        },
         tr(
             "Connected to {name} at {url}\n"
             "  fingerprint {fingerprint}   compare it with what the co-operative published\n"

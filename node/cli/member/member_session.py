@@ -163,12 +163,17 @@ class Session:
             return Identity(name, self.home.account_of(name))
         return Identity(name, self.home.find_address(self.account))
 
+    def switch_key(self, name: str) -> None:
+        """Act with another key from now on, and sign in with it when a gateway next asks."""
+        self.acts_as = name
+        self._proofs, self._readers, self._gateways, self._clients = {}, [], {}, {}
+
     @contextmanager
     def aside(self, key: str, account: str) -> Iterator[None]:
         """Do what a member has ordered earlier, silently and whatever the flags of this run say."""
         before = dict(vars(self))
-        self.acts_as, self.account, self.sponsor, self.command = key, account, None, ""
-        self._proofs, self._readers, self._gateways, self._clients = {}, [], {}, {}
+        self.switch_key(key)
+        self.account, self.sponsor, self.command = account, None, ""
         self.terminal = Terminal(quiet=True, yes=True, language=self.terminal.language)
         try:
             yield

@@ -14,7 +14,7 @@ from node.cli.member.member_session import session, tr
 from node.cli.member.notices import fetch_holding
 from node.client.json_values import from_hex
 from node.client.queries import query_all
-from node.client.verify.statements import PAGE_ROWS
+from node.client.verify.statements import PAGE_ROWS, fetch_page
 from node.common.errors import disk_errors
 from node.common.failure import Failure, slug_of
 from node.common.files import write_new
@@ -110,7 +110,7 @@ def _gather_rows(actor: Actor) -> dict[str, Any]:
 
 def _read_statement(actor: Actor, method: str, **params: Any) -> dict[str, Any]:
     """Read all rows of an account that the node has."""
-    page = actor.client.call(method, first=(1 << 48) - 1, **params)
+    page = fetch_page(actor.client, method, first=(1 << 48) - 1, **params)
     rows, first = [], page["firstRow"]
     while first is not None:
         page = actor.client.call(method, first=first, limit=PAGE_ROWS, **params)

@@ -11,7 +11,7 @@ from typing import Annotated, Any
 
 from cyclopts import Parameter
 
-from node.cli.export_options import parse_days, parse_format, save_export
+from node.cli.export_options import list_cautions, parse_days, parse_format, save_export
 from node.cli.member.actor import open_words
 from node.cli.member.formatting import name_of
 from node.cli.member.member_session import session, tr
@@ -129,6 +129,8 @@ def export_statement(
             "export.form",
         ) from None
     rows = len(export.postings)
+    for caution in list_cautions(form):
+        session.terminal.note(tr(caution))
     if out is None:
         assert isinstance(text, str), "a workbook has its file"
         session.terminal.show({"rows": rows, "text": text}, text)

@@ -13,9 +13,10 @@ from node.cli.member.member_session import session, tr
 from node.client.arguments import CallParser
 from node.client.json_values import from_hex
 from node.client.outbox import FOLDER, Outbox, TxStatus, Unanswered
+from node.client.rpc import NOT_YOURS
 from node.client.submit import fetch_or_send, unknown_outcome
 from node.client.verify.receipts import load_bundle
-from node.common.failure import Exit, Failure
+from node.common.failure import Exit, Failure, slug_of
 from node.common.i18n.message import _
 from node.common.i18n.shared_messages import NOTHING_SENT
 from node.common.parsing import normalise
@@ -42,7 +43,7 @@ def tx_show(tx_id: str, /) -> None:
     Args:
         tx_id: ID of the transaction.
     """
-    _show_state(session.client().call("tx_get", id=normalise(tx_id).lower()))
+    _show_state(_fetch_state(tx_id))
 
 
 @tx_app.command(name="wait")
@@ -54,7 +55,7 @@ def tx_wait(tx_id: str, /, *, seconds: int = 20) -> None:
         seconds: Number of seconds to wait, up to 30.
     """
     wait_ms = 1_000 * min(30, max(1, seconds))
-    state = session.client().call("tx_get", id=normalise(tx_id).lower(), waitMs=wait_ms)
+    state = _fetch_state(tx_id, waitMs=wait_ms)
     _show_state(state)
     if state["status"] == "pending":
         raise SystemExit(Exit.UNKNOWN)
@@ -98,6 +99,31 @@ def tx_resend(receipt: str = "", /) -> None:
     session.terminal.show(found, lambda: done if waiting else f"{done}\n{_describe(signed, _open_words())}")
     if more := len(waiting[1:]):
         session.terminal.note(tr("{n} more without a result: coop tx resend", n=more))
+
+
+def _fetch_state(tx_id: str, **options: int) -> dict[str, Any]:
+    """Ask for a transaction. A gateway shows it only to its parties, so each key is tried unless one is
+    named.
+    """
+
+    def ask() -> dict[str, Any]:
+        return dict(session.client().call("tx_get", id=normalise(tx_id).lower(), **options))
+
+    try:
+        return ask()
+    except Failure as failure:
+        if slug_of(failure) != "member.which_key" or session.account:
+            raise
+    *others, last = session.home.keyring.names()
+    for name in others:
+        session.switch_key(name)
+        try:
+            return ask()
+        except Failure as failure:
+            if slug_of(failure) != NOT_YOURS:
+                raise
+    session.switch_key(last)
+    return ask()
 
 
 def _resend(one: Unanswered) -> dict[str, Any]:

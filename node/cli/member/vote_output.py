@@ -121,6 +121,8 @@ def describe_times(proposal: dict[str, Any], words: CallParser) -> Iterator[str]
 def _describe_missing(missing: int | None) -> str:
     if missing is None:
         return tr("it can no longer pass")
+    if missing == 1:
+        return tr("1 more yes vote needed")
     if missing:
         return tr("{n} more yes votes needed", n=missing)
     return tr("enough yes votes so far")

@@ -10,7 +10,7 @@ from cyclopts import Parameter
 
 from node.backoffice.accounting.formats import REPORTS, Writer, Written
 from node.backoffice.accounting.source import Options, open_source, refuse
-from node.cli.export_options import parse_days, parse_format, save_export
+from node.cli.export_options import list_cautions, parse_days, parse_format, save_export
 from node.cli.operator.import_options import RegistrarOptions, open_registrar
 from node.cli.operator.target_node import find_place
 from node.cli.session import session, tr
@@ -96,7 +96,9 @@ def export_books(
         lines = [tr("{rows:,} entries written to {file}", "export: export books", rows=rows, file=out)]
     if first_day:
         lines.append(tr("This node has the books from {day} onwards.", day=first_day))
-    if parse_format(form, REPORTS[_parse_report(report)]) == "saft" and options.settings is None:
+    form = parse_format(form, REPORTS[_parse_report(report)])
+    lines += map(tr, list_cautions(form))
+    if form == "saft" and options.settings is None:
         lines.append(
             tr(
                 "The file uses Norway's standard accounts, and has no registration number or contact details "

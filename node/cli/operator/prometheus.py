@@ -25,6 +25,12 @@ scrape_configs:
 # Made by `coopd prometheus rules`.
 rule_files:
   - /etc/prometheus/coopd.rules.yml
+
+# Prometheus only raises alerts. An Alertmanager must run at this address to send them to somebody.
+alerting:
+  alertmanagers:
+    - static_configs:
+        - targets: ["127.0.0.1:9093"]
 """
 
 

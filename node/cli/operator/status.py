@@ -9,6 +9,7 @@ from node.cli.session import session, tr
 from node.common.config import load
 from node.common.errors import OperationError
 from node.common.failure import Exit, Failure
+from node.common.i18n.columns import width_of
 from node.common.i18n.message import _
 from node.common.i18n.translation import translate
 from node.common.ipc.messages import AskNetwork, AskStatus, Network, NodeState, Status
@@ -25,11 +26,12 @@ def status() -> None:
         nodes = fetch_network().nodes
     except Failure:
         nodes = ()
-    alarms = _fetch_alarms()
+    watch = _fetch_watch()
+    alarms = None if watch is None else watch["alarms"]
     lines = [
         status_text(answer),
         *([_format_programs(nodes)] if len(nodes) > 1 else []),
-        *_format_alarms(alarms),
+        *_format_alarms(watch),
     ]
     session.terminal.show(
         {**status_json(answer), "nodes": [node_json(node) for node in nodes], "limits_crossed": alarms},
@@ -84,19 +86,20 @@ def fetch_network() -> Network:
     return answer
 
 
-def _fetch_alarms() -> list[dict[str, Any]] | None:
+def _fetch_watch() -> dict[str, Any] | None:
     """Ask the gateway which limits of the books are crossed; None when it does not say so soon."""
     client = client_of(load(session.home))
     client.timeout = _ALARMS_SECONDS
     try:
-        return list(client.call("watch_get")["alarms"])
+        return dict(client.call("watch_get"))
     except Failure:
         return None
 
 
-def _format_alarms(alarms: list[dict[str, Any]] | None) -> list[str]:
-    if alarms is None:
+def _format_alarms(watch: dict[str, Any] | None) -> list[str]:
+    if watch is None:
         return [tr("limits: not reported by the gateway; see coopd indicators")]
+    alarms = [] if watch.get("isYoung") else watch["alarms"]
     return [tr("limit breached, {currency}: {text}", **one) for one in alarms]
 
 
@@ -196,5 +199,7 @@ def status_text(status: Status) -> str:
         ),
     ]
     if status.warnings:
-        lines.append(tr("warnings: ") + "; ".join(list_warnings(status, session.terminal.language)))
+        label = tr("warnings: ")
+        below = "\n" + " " * width_of(label)
+        lines.append(label + below.join(list_warnings(status, session.terminal.language)))
     return "\n".join(lines)

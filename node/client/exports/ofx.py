@@ -52,7 +52,8 @@ def format_account(export: AccountExport, place: ExportContext) -> str:
     add(balance, "BALAMT", format_amount(export.closing, asset.decimals))
     add(balance, "DTASOF", _format_time(end, place))
     ET.indent(document)
-    return _HEAD + ET.tostring(document, encoding="unicode") + "\n"
+    # Other characters become numeric references, because some readers decode every OFX file as ASCII.
+    return _HEAD + ET.tostring(document, encoding="us-ascii").decode("ascii") + "\n"
 
 
 def _add_success(parent: ET.Element) -> None:

@@ -17,6 +17,7 @@ from node.client.rows import decode_row
 from node.client.rpc import RpcClient
 from node.client.verify.epochs import EpochChain, Seal, parse_hex, parse_proof
 from node.client.verify.receipts import make_bundle, verify_bundle
+from node.common.failure import Exit, Failure
 from node.common.i18n.message import _
 from node.common.journal.model import Asset
 from node.common.journal.postings import Posting, asset_of, check_statement, read_record
@@ -57,14 +58,37 @@ class ProvenStatement:
     receipt_ids: Mapping[tuple[int, int], str]
 
 
+def fetch_page(client: RpcClient, method: str, **params: Any) -> Any:
+    """Return one page of a statement.
+
+    Raises:
+        Failure: cli.older_node, if the gateway's release is too old to give the pages that are needed.
+    """
+    page = client.call(method, **params)
+    if "firstRow" not in page:
+        raise Failure(
+            _("This gateway cannot give the statement."),
+            _(
+                "{url} runs coopd {version}, which is older than this program.",
+                url=client.url,
+                version=client.call("node_getInfo")["version"],
+            ),
+            _("ask another gateway with --rpc URL, or ask its operator to upgrade"),
+            "cli.older_node",
+            Exit.UNREACHABLE,
+        )
+    return page
+
+
 def open_pages(client: RpcClient, account: bytes, hrp: str) -> Callable[..., Any]:
     """Return the call that answers with pages of an account's statement."""
     name = AccountName.from_key(account)
     if name.class_ in SAVINGS_CLASSES:  # It is the contract's: a gateway knows its member by the number.
-        return partial(client.call, "savings_getStatement", account=name.sub)
+        return partial(fetch_page, client, "savings_getStatement", account=name.sub)
     address = format_address(name.owner, hrp)
     return partial(
-        client.call,
+        fetch_page,
+        client,
         "member_getStatement",
         address=address,
         accountClass=name.class_,

@@ -12,18 +12,18 @@ def line_up(rows: Iterable[Sequence[str]], right: Collection[int] = ()) -> str:
     """
     columns = []
     for place, cells in enumerate(zip_longest(*rows, fillvalue="")):
-        if width := max(map(_width_of, cells)):
+        if width := max(map(width_of, cells)):
             columns.append([pad(cell, width, is_right=place in right) for cell in cells])
     return "\n".join("  ".join(line).rstrip() for line in zip(*columns, strict=True))
 
 
 def pad(text: str, width: int, *, is_right: bool = False) -> str:
     """Return a text filled up with spaces to so many cells."""
-    spaces = " " * (width - _width_of(text))
+    spaces = " " * (width - width_of(text))
     return spaces + text if is_right else text + spaces
 
 
-def _width_of(text: str) -> int:
+def width_of(text: str) -> int:
     if text.isascii():
         return len(text)
     from rich.cells import cell_len

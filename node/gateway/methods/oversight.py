@@ -44,11 +44,15 @@ class ReportForm(Form):
 
 
 class WatchForm(Form):
-    """The indicators of all currencies, and those beyond their limits."""
+    """The indicators of all currencies, and those beyond their limits.
+
+    `isYoung` says that the co-op was founded so recently that its operators are not alerted to breaches.
+    """
 
     height: int
     indicators: list[IndicatorForm]
     alarms: list[AlarmForm]
+    is_young: bool
 
 
 async def get_watch(call: Call, params: WatchParams) -> WatchForm:
@@ -60,7 +64,7 @@ async def get_watch(call: Call, params: WatchParams) -> WatchForm:
         look = await call.service.report_worker.look(day)
     except NoJournal as lack:
         raise RpcFailure("chain.no_journal", detail=lack.why.without_stop()) from None
-    form = WatchForm(look.height, [], [])
+    form = WatchForm(look.height, [], [], look.is_young)
     for (asset, currency), watch in look.watches.items():
         form.indicators.extend(list_indicators(asset, currency, watch, call.language))
         form.alarms.extend(list_alarms(asset, currency, watch, call.language))

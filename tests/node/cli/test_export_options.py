@@ -25,3 +25,16 @@ def test_an_export_can_be_written_into_a_pipe(tmp_path):
     with open(os.open(tmp_path / "pipe", os.O_RDONLY | os.O_NONBLOCK), "rb") as pipe:
         save_export(tmp_path / "pipe", b"a,b")
         assert pipe.read() == b"a,b"
+
+
+@pytest.mark.parametrize(
+    ("name", "text", "encoding"),
+    [
+        ("a.csv", "种子,1\r\n", "utf-8-sig"),
+        ("a.csv", "seeds,1\r\n", "ascii"),
+        ("a.txt", "种子,1\r\n", "utf-8"),
+    ],
+)
+def test_a_csv_file_that_excel_would_garble_has_a_byte_order_mark(tmp_path, name, text, encoding):
+    save_export(tmp_path / name, text)
+    assert (tmp_path / name).read_bytes() == text.encode(encoding)

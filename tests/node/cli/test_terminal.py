@@ -1,5 +1,6 @@
 """The three lines, exit codes and streams that every command shares."""
 
+import getpass
 import io
 import json
 import os
@@ -178,3 +179,16 @@ def test_a_command_ends_its_work_although_nobody_reads_any_more(monkeypatch: pyt
             monkeypatch.setattr(sys, name, stack.enter_context(open(writing, "w")))
         run_command(lambda: terminal, pay)
     assert ended.value.code == Exit.UNKNOWN
+
+
+@pytest.mark.filterwarnings("always")
+def test_without_a_terminal_a_secret_is_read_from_standard_input_without_a_warning(
+    monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str], recwarn: pytest.WarningsRecorder
+) -> None:
+    monkeypatch.setattr("getpass.getpass", getpass.fallback_getpass)  # what it calls without a terminal
+    monkeypatch.setattr(sys, "stdin", io.StringIO("open sesame\n"))
+    assert Terminal().secret("passphrase") == "open sesame"
+    with pytest.raises(Failure) as refused:
+        Terminal().secret("passphrase")
+    assert "cli.no_secret" in refused.value.label
+    assert not recwarn.list and capsys.readouterr().err == ""

@@ -36,6 +36,7 @@ def test_what_cannot_be_booked_is_refused_in_words(typed: Village) -> None:
         ("5020 nobody 5", "nobody"),
         ("5020 2110 0", "0"),
         ("2110 bo 5", "Less than that is owed"),
+        ("2110 bo 5", "the limit is 0.00 CNY, here it is 5.00 CNY"),
         ("5020 2110 5 --year 70000", "year"),
         ("5020 2110 5 --year 1999", "booking_year"),
     ):

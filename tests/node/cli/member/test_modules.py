@@ -103,6 +103,8 @@ def test_an_amount_is_read_and_shown_in_the_currency_of_its_object(coop: Village
     assert "can accept only 50 HRS more, not 51 HRS" in coop("--as bo -y call campaigns pledge hedge 51").text
     assert coop("--as bo -y campaigns pledge hedge 1.50").code == 2
     assert "40 HRS" in coop.ok("--as bo query campaigns campaign hedge")
+    coop.ok("--as bo -y campaigns pledge hedge 1")
+    assert coop.json("--as bo campaigns show hedge")["mine"][0]["back"] is None
     assert "cannot be determined" in coop("--as bo -y campaigns pledge 999 1").text
 
 

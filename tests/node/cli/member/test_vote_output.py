@@ -1,5 +1,6 @@
 """A proposal says what it would do and what became of it in words."""
 
+from node.cli.member.vote_output import _describe_missing
 from tests.node.cli.member.member_shell import Village
 
 DAY = 86_400
@@ -37,3 +38,10 @@ def test_a_file_that_is_not_there_is_named(typed: Village) -> None:
     for line in ("docs register gone bylaws", "propose budget x --text @gone", "apply --id-document gone"):
         code, text = typed(f"--as ada -y {line}")
         assert code == 2 and "gone cannot be read" in text
+
+
+def test_one_missing_vote_is_singular() -> None:
+    assert [_describe_missing(count) for count in (1, 2)] == [
+        "1 more yes vote needed",
+        "2 more yes votes needed",
+    ]

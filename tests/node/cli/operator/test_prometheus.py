@@ -114,6 +114,7 @@ def test_prometheus_takes_the_scrape_settings_whatever_the_operator_is_called(
 ) -> None:
     for operator in ("", "salt", 'Salt: "100 %" #1', "盐村"):
         text = make_scrape(Config(tmp_path, operator=operator))
+        assert "\nalerting:\n  alertmanagers:" in text
         (tmp_path / "prometheus.yml").write_text(text.replace("/etc/prometheus/", ""))
         (tmp_path / "coopd.rules.yml").write_text(read_rules())
         check(promtool, "check", "config", "prometheus.yml", cwd=tmp_path)

@@ -1,6 +1,6 @@
 """The founding number is that of the identity of the chain, however somebody types it."""
 
-from node.backoffice.founding.fingerprint import compute_founding_number, is_same_number
+from node.common.fingerprint import compute_founding_number, is_same_number
 from protocol.types import Hash32
 
 HASH = Hash32(bytes.fromhex("d594ff65ca997f0be4a898d3cf13bc94aa8e6174d59f54f65499ac1d398fc643"))

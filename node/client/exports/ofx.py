@@ -53,7 +53,8 @@ def format_account(export: AccountExport, place: ExportContext) -> str:
     add(balance, "DTASOF", _format_time(end, place))
     ET.indent(document)
     # Other characters become numeric references, because some readers decode every OFX file as ASCII.
-    return _HEAD + ET.tostring(document, encoding="us-ascii").decode("ascii") + "\n"
+    body: bytes = ET.tostring(document, encoding="us-ascii")
+    return _HEAD + body.decode("ascii") + "\n"
 
 
 def _add_success(parent: ET.Element) -> None:

@@ -38,14 +38,17 @@ SURPLUS_DAYS: Final = 30
 
 
 def list_shared(
-    at: StateAtTime, applicants: Sequence[int], applications: Iterable[int], missing_operators: Iterable[str]
+    at: StateAtTime,
+    applications: Iterable[int],
+    missing_operators: Iterable[str],
+    applicants: Sequence[int] = (),
 ) -> list[SharedReminder]:
     """List the shared matters. Cost: what is open, whatever the number of members.
 
     Args:
-        applicants: member numbers of those who have applied for membership, oldest first.
         applications: numbers of the loans that are applied for.
         missing_operators: whose nodes this one does not reach.
+        applicants: member numbers of those who have applied for membership, oldest first.
     """
     return [
         *[shared for source in _SOURCES for shared in source(at)],

@@ -186,7 +186,7 @@ def _get_shared(call: Call, at: StateAtTime, missing: tuple[str, ...]) -> list[S
     room = call.service.waiting
     read_at = (call.store.head().height, at.now // _SHARED_SECONDS, missing)
     if room.shared_read_at != read_at:
-        room.shared = list_shared(at, room.list_applicants(at.view), room.list_applications(at.view), missing)
+        room.shared = list_shared(at, room.list_applications(at.view), missing, room.list_applicants(at.view))
         room.shared_read_at = read_at
     return room.shared
 

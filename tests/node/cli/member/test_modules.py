@@ -97,14 +97,18 @@ def test_the_first_module_has_its_commands_from_its_schema(coop: Village) -> Non
     assert "it is a plugin" in coop("--as ada -y propose module off kitty").text
 
 
+def test_a_missing_amount_is_null_in_json(coop: Village) -> None:
+    coop.ok("--as ada -y campaigns open fence 40 50 +9d")
+    coop.ok("--as bo -y campaigns pledge fence 10")
+    assert coop.json("--as bo campaigns show fence")["mine"][0]["back"] is None
+
+
 def test_an_amount_is_read_and_shown_in_the_currency_of_its_object(coop: Village) -> None:
     coop.ok("--as ada -y campaigns open hedge 40 50 +9d --asset HRS")
     assert "can accept only 50 HRS more, not 51 HRS" in coop("--as bo -y campaigns pledge hedge 51").text
     assert "can accept only 50 HRS more, not 51 HRS" in coop("--as bo -y call campaigns pledge hedge 51").text
     assert coop("--as bo -y campaigns pledge hedge 1.50").code == 2
     assert "40 HRS" in coop.ok("--as bo query campaigns campaign hedge")
-    coop.ok("--as bo -y campaigns pledge hedge 1")
-    assert coop.json("--as bo campaigns show hedge")["mine"][0]["back"] is None
     assert "cannot be determined" in coop("--as bo -y campaigns pledge 999 1").text
 
 

@@ -2,9 +2,10 @@
 
 import pytest
 
+from node.backoffice.reminders.officers import APPLICANTS_MAX
 from node.common.failure import Exit
 from tests.node.cli.member.founded_shell import Town
-from tests.protocol.founded import DAY, TERM, c
+from tests.protocol.founded import DAY, DOC, TERM, c
 from tests.protocol.ledger_world import person
 
 READS = ("loan show --loan 1", "loan payments 1", "loan schedule 1")
@@ -57,9 +58,10 @@ def test_a_registrar_finds_verifies_and_checks_an_applicant(town: Town) -> None:
     assert "Applicant" not in town.ok("reg", "due")
 
 
-def test_only_the_newest_applicants_are_due(town: Town, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("node.backoffice.reminders.officers.APPLICANTS_MAX", 2)
-    numbers = [apply_as(town, name) for name in ("nia", "obi", "pat")]
+def test_only_the_newest_applicants_are_due(town: Town) -> None:
+    coop, numbers = town.coop, []
+    for count in range(APPLICANTS_MAX + 1):
+        numbers.append(coop.do(coop.registrar, c("members.apply", 1, person(f"new{count}"), DOC, None)))
     listed = [one["facts"]["member"] for one in town.json("reg", "due") if one["kind"] == "applicant"]
     assert sorted(listed) == numbers[1:]
 

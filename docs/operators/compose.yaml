@@ -13,10 +13,6 @@ services:
     environment:
       # A proxy on this machine reaches the container from the address of the bridge, which is set below.
       COOPD_GATEWAY_PROXIES: 172.29.94.1
-      # These are passed on if they are set where Compose runs, and then override coopd.toml.
-      COOPD_GATEWAY_NAMES:
-      COOPD_GATEWAY_OPEN:
-      COOPD_PAGE_DOMAIN:
     working_dir: /files
     volumes:
       - data:/var/lib/coopd

@@ -15,7 +15,6 @@ from urllib.parse import urlsplit
 import msgspec
 
 from node.backoffice.founding.cards import OPERATOR, Card, is_host, read_card
-from node.backoffice.founding.fingerprint import compute_founding_number, is_same_number
 from node.backoffice.founding.genesis import Founding, make_founding
 from node.backoffice.founding.problems import FoundingRefused
 from node.client.failover import fetch_genesis
@@ -25,6 +24,7 @@ from node.client.rpc import RpcClient
 from node.client.verify.epochs import EpochChain
 from node.common.config import Peer
 from node.common.failure import Failure, slug_of
+from node.common.fingerprint import compute_founding_number, is_same_number
 from node.common.i18n.message import Message, _
 from node.common.i18n.shared_messages import NOTHING_WRITTEN, SENTENCE
 from node.common.toml_file import read_toml_file

@@ -82,7 +82,7 @@ def load_genesis(path: Path) -> Genesis:
             "genesis.missing",
             _("Node did not start: it has no chain."),
             MISSING_FILE(path=path),
-            _("found a co-op: coopd found; or, to join one, copy its genesis.bin there"),
+            _("found a co-op: coopd found; or join one: coopd join"),
         ) from None
     except Rejected as refusal:
         raise OperationError(

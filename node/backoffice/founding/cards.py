@@ -11,8 +11,8 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Any, Final
 
-from node.backoffice.founding.fingerprint import compute_founding_number
 from node.backoffice.founding.problems import Fault, FoundingRefused
+from node.common.fingerprint import compute_founding_number
 from node.common.i18n.message import Message, _
 from node.common.toml_file import TomlFile
 from protocol import codec, crypto

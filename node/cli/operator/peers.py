@@ -6,7 +6,6 @@ from typing import Any
 from cyclopts import App
 
 from node.backoffice.founding.cards import Card
-from node.backoffice.founding.fingerprint import compute_founding_number
 from node.backoffice.joining import read_node_card, to_peer
 from node.cli.operator.node_card import write_card
 from node.cli.operator.settings import describe_reload, find_node_home, reload_node
@@ -15,6 +14,7 @@ from node.common.config import NODE_KEY, Config, load
 from node.common.config_editor import edit_settings
 from node.common.errors import OperationError
 from node.common.failure import Failure
+from node.common.fingerprint import compute_founding_number
 from node.common.i18n.message import Message, _
 from node.common.ipc.messages import AskPeers, Peers, PeerState
 from node.common.ipc.request import send_request

@@ -1,7 +1,6 @@
-"""What the operator of a new node reads: its settings, its status, and why it does not start yet."""
+"""What the operator of a new node reads: its status, and why it does not start yet."""
 
 import asyncio
-import json
 from pathlib import Path
 from types import SimpleNamespace
 
@@ -9,14 +8,12 @@ import pytest
 
 from node.backoffice.risk.limits import YOUNG_DAYS
 from node.cli.operator import status
-from node.cli.operator.settings import config_default, config_show
 from node.cli.session import session
 from node.cli.terminal import Terminal
 from node.client.rpc import RpcClient
 from node.common.errors import OperationError
 from node.gateway.metrics_page import _collect_indicators
 from node.store.bootstrap import load_genesis
-from protocol.crypto import SecretKey
 from tests.node.cli.member.founded_shell import Town
 from tests.protocol.founded import DAY
 
@@ -31,24 +28,6 @@ def test_a_node_without_a_chain_advises_founding_a_co_op(tmp_path: Path) -> None
     with pytest.raises(OperationError) as refused:
         load_genesis(tmp_path / "genesis.bin")
     assert "coopd found" in refused.value.do and "localnet" not in refused.value.do
-
-
-def test_settings_are_shown_as_json_on_request(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
-    peer = {
-        "operator": "south",
-        "node_key": SecretKey(bytes([1]) * 32).public_key.hex(),
-        "host": "s",
-        "port": 1,
-    }
-    lines = [f"{name} = {json.dumps(value)}" for name, value in peer.items()]
-    (tmp_path / "coopd.toml").write_text("\n".join(["gateway_port = 9700", "[[peers]]", *lines]))
-    config_show()
-    assert "\ngateway_port = 9700\n" in capsys.readouterr().out
-    session.terminal = Terminal(json=True)
-    config_show()
-    config_default()
-    shown, default = map(json.loads, capsys.readouterr().out.splitlines())
-    assert shown == default | {"gateway_port": 9700, "peers": [peer]}
 
 
 def test_each_warning_has_a_line_of_its_own() -> None:

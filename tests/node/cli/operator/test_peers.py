@@ -7,7 +7,6 @@ from pathlib import Path
 
 import pytest
 
-from node.backoffice.founding.fingerprint import compute_founding_number
 from node.backoffice.founding.genesis import make_founding
 from node.backoffice.joining import read_node_card
 from node.cli.operator import peers
@@ -18,6 +17,7 @@ from node.cli.terminal import Terminal
 from node.client.rpc import RpcClient
 from node.common.config import CONFIG_FILE, Config, load
 from node.common.failure import Failure
+from node.common.fingerprint import compute_founding_number
 from node.daemon.consensus.consensus_keys import OwnKeys
 from tests.node.backoffice.founding import folders
 from tests.node.cli.member.founded_shell import Town, found, open_town

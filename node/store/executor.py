@@ -131,7 +131,7 @@ class Executor:
         self.head: Head = store.head()
         self.record: EpochRecord = store.epoch_at(Height(self.head.height + 1))
         self._store = store
-        self._on_fault = on_fault
+        self.on_fault = on_fault
         self._prepared: dict[BlockId, Prepared] = {}
         with store.view() as view:
             self.tree = build_tree(view, genesis.tree_bits)
@@ -262,7 +262,7 @@ class Executor:
             try:
                 return execute_block(before, self.rules, context, block.transactions, block.evidence)
             except Faulted as faulted:
-                self._on_fault(block.height, faulted.fault)
+                self.on_fault(block.height, faulted.fault)
                 raise
 
     def find_fault(
@@ -285,7 +285,7 @@ class Executor:
             try:
                 simulate(before, self.rules, context, signed)
             except Faulted as faulted:
-                self._on_fault(context.height, faulted.fault)
+                self.on_fault(context.height, faulted.fault)
                 return faulted
             except Rejected:
                 pass
@@ -351,7 +351,7 @@ class Executor:
         )
         for prepared, __ in blocks:
             for fault in prepared.execution.faults:
-                self._on_fault(prepared.block.height, fault)
+                self.on_fault(prepared.block.height, fault)
 
     def _commit_of(self, prepared: Prepared, certificate: Certificate) -> BlockCommit:
         execution, proof = prepared.execution, b""

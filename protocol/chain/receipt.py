@@ -105,6 +105,13 @@ def peek_receipt_id(data: bytes) -> TxId:
     return TxId(data[_ID_AT : _ID_AT + 32])
 
 
+def peek_receipt_outcome(data: bytes) -> tuple[int, tuple[Event, ...]]:
+    """Return the code and the events in a receipt that `Receipt.encode` made, whatever else it holds."""
+    fields: Any = codec.decode_own(data)
+    _, _, _, code, _, _, events, _, _ = fields
+    return code, tuple([Event(*event) for event in events])
+
+
 def _read_event(value: Value) -> Event:
     fields = Reader(value, "event", 3)
     return Event(ContractId(fields.uint(16)), fields.uint(16), fields.items(EVENTS_MAX))

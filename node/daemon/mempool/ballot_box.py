@@ -31,6 +31,7 @@ from protocol.contracts.voting.records import get_proposal
 from protocol.contracts.voting.secret_ballots import SIGNATURE_GAS, SIGNATURES_MAX, cast_secret
 from protocol.crypto import SecretKey
 from protocol.errors import CallFailed, Code, Rejected
+from protocol.vm.faults import Fault, Faulted, is_fault
 from protocol.vm.view import View
 
 CROWD: Final = 10
@@ -66,7 +67,8 @@ class BallotBox:
         """Take a ballot; it is on disk when this returns.
 
         Raises:
-            Rejected: the chain would not take it, or not from this node; FULL: the disk does not.
+            Rejected: the chain would not take it, or not from this node; FULL: the disk does not; FAULT:
+                checking it met a bug.
         """
         handed = decode_ballot(raw)
         with self._store.view() as state:
@@ -75,6 +77,15 @@ class BallotBox:
                 check_handed(view, self._executor.rules.genesis_hash, handed, now)
             except CallFailed as failed:
                 raise Rejected(Code.MALFORMED, failed.reason.rule) from None
+            except Rejected:
+                raise
+            except Exception as error:
+                if not is_fault(view, error):
+                    raise
+                # The id says nothing of the ballot, which is secret.
+                fault = Fault(error, bytes(32), f"ballot of proposal {handed.proposal}")
+                self._executor.on_fault(self._executor.head.height + 1, fault)
+                raise Faulted(fault) from None
             if not auth.is_open(view, address_of_key(self._node_key.public_key)):
                 raise Rejected(Code.NO_ACCOUNT, "this node has no account to cast ballots from")
             token = handed.ballot.token

@@ -13,9 +13,10 @@ from node.common.i18n.daemon_texts import JOBS_LATE
 from node.common.log import get_logger
 from node.store.executor import Executor
 from node.store.store import Store
-from protocol.chain.receipt import decode_receipt
+from protocol.chain.receipt import peek_receipt_outcome
 from protocol.contracts import sched
 from protocol.contracts.sched import Quarantined
+from protocol.errors import Code
 from protocol.params import JOBS_PER_BLOCK_MAX
 from protocol.types import Seconds
 from protocol.vm.view import View
@@ -72,12 +73,12 @@ class Backlog:
 
     def _count_runs(self, height: int) -> None:
         for raw in self._store.run_receipts(height):
-            receipt = decode_receipt(raw)
+            code, events = peek_receipt_outcome(raw)
             self.runs += 1
-            self.failed += not receipt.is_ok
-            for event in Quarantined.find_all(receipt.events):
+            self.failed += code != Code.OK
+            for event in Quarantined.find_all(events):
                 self.quarantined += 1
-                self._log.warning("job.quarantined", job=event.job, code=receipt.code, height=height)
+                self._log.warning("job.quarantined", job=event.job, code=code, height=height)
 
 
 def _late(count: int, seconds: int) -> str:

@@ -45,19 +45,23 @@ def are_flags_kept(changes: list[Change[Account]]) -> bool:
 
 def are_books_balanced(changes: list[Change[Account]]) -> bool:
     """Return whether as much was debited as credited of each asset, pending and posted."""
-    first, _, _ = changes[0]
-    asset = first[_ASSET_IN_KEY]
-    pending = posted = 0
-    others = []
-    for change in changes:
-        key, old, new = change
-        if key[_ASSET_IN_KEY] != asset:
-            others.append(change)
-            continue
-        old, new = old or _UNOPENED, new or _UNOPENED
-        pending += new.debits_pending - old.debits_pending - new.credits_pending + old.credits_pending
-        posted += new.debits_posted - old.debits_posted - new.credits_posted + old.credits_posted
-    return not pending and not posted and (not others or are_books_balanced(others))
+    while changes:
+        first, _, _ = changes[0]
+        asset = first[_ASSET_IN_KEY]
+        pending = posted = 0
+        others = []
+        for change in changes:
+            key, old, new = change
+            if key[_ASSET_IN_KEY] != asset:
+                others.append(change)
+                continue
+            old, new = old or _UNOPENED, new or _UNOPENED
+            pending += new.debits_pending - old.debits_pending - new.credits_pending + old.credits_pending
+            posted += new.debits_posted - old.debits_posted - new.credits_posted + old.credits_posted
+        if pending or posted:
+            return False
+        changes = others
+    return True
 
 
 def are_journals_gapless(changes: list[Change[Account]]) -> bool:

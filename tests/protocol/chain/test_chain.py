@@ -28,7 +28,7 @@ from protocol.chain.certificate import (
     read_vote,
 )
 from protocol.chain.genesis import Genesis, decode_genesis
-from protocol.chain.receipt import Event, Receipt, decode_receipt
+from protocol.chain.receipt import Event, Receipt, decode_receipt, peek_receipt_id, peek_receipt_outcome
 from protocol.chain.transaction import (
     SCHEME_ECDSA,
     UNORDERED,
@@ -224,6 +224,9 @@ def test_receipt_round_trip() -> None:
         Reason("ledger.nonneg_credit", 5, 6),
     )
     assert decode_receipt(receipt.encode()) == receipt and not receipt.is_ok
+    unreadable = replace(receipt, reason=Reason("r" * 129)).encode()
+    assert peek_receipt_id(unreadable) == receipt.tx_id
+    assert peek_receipt_outcome(unreadable) == (receipt.code, receipt.events)
     plain = replace(receipt, code=0, failed_instruction=None, reason=None)
     assert decode_receipt(plain.encode()) == plain and plain.is_ok
 

@@ -162,3 +162,9 @@ def hold(state: int, amount: int = 9) -> Any:
 )
 def test_holds(old: Any, new: Any, holds: bool) -> None:
     assert are_holds_resolved_once([(HOLDS.key(1), old, new)]) is holds
+
+
+def test_the_books_of_more_assets_than_the_stack_has_frames_are_checked() -> None:
+    changes = [(KEY[:25] + n.to_bytes(4, "big") + KEY[29:], None, account()) for n in range(1_100)]
+    assert are_books_balanced(changes)
+    assert not are_books_balanced([*changes, (changes[-1][0], None, account(d=1))])

@@ -5,7 +5,7 @@ from types import SimpleNamespace
 import pytest
 import trio
 
-from node.daemon.mempool import fault_screen
+from node.daemon.mempool import ballot_box, fault_screen
 from node.daemon.mempool.fairness import Fairness
 from node.daemon.mempool.fault_screen import (
     BLOCKS_OF_A_FAULT_MAX,
@@ -147,3 +147,17 @@ def test_a_notice_has_a_bounded_number_of_ids():
     assert decode_faulted(split(encode_faulted(full))[1]) == full
     with pytest.raises(Rejected):
         decode_faulted(split(encode_faulted(FaultedIds(1, (*full.ids, bytes(32)))))[1])
+
+
+def test_a_fault_in_checking_a_secret_ballot_refuses_it(tmp_path, monkeypatch):
+    def buggy(*_):
+        raise Planted
+
+    monkeypatch.setattr(ballot_box, "decode_ballot", lambda _: SimpleNamespace(proposal=7))
+    monkeypatch.setattr(ballot_box, "check_handed", buggy)
+    chain, reported = Stage(tmp_path).chain, []
+    chain.executor.on_fault = lambda _, fault: reported.append(fault.place)
+    box = ballot_box.BallotBox(tmp_path / "ballots", chain.store, chain.executor, chain.operators[0].node_key)
+    with pytest.raises(Rejected) as refused:
+        box.add(b"", 0)
+    assert (refused.value.code, reported) == (Code.FAULT, ["ballot of proposal 7"])

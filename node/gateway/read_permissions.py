@@ -44,7 +44,7 @@ from protocol.contracts.grants import GRANTS
 from protocol.contracts.ledger.accounts import ACCOUNT
 from protocol.contracts.lending.product_records import get_product
 from protocol.contracts.lending.records import LOAN_OFFICER, LOANS, Loan
-from protocol.contracts.members.records import MemberStatus, find_by_account, get_member
+from protocol.contracts.members.records import BOARD, MemberStatus, find_by_account, get_member
 from protocol.contracts.multisig.records import PENDING, PENDINGS
 from protocol.contracts.multisig.signers import is_signer_of
 from protocol.contracts.parameters import BOOKS_PUBLIC, get_value
@@ -124,6 +124,7 @@ FOR_OFFICERS: Final = frozenset({"docs_find"})
 FOR_ROLE: Final = {
     **dict.fromkeys(("members_byAccount", "members_member", "members_offices", "shares_holdings"), REGISTRAR),
     **dict.fromkeys(("lending_loans", "member_getCredit"), LOAN_OFFICER),
+    "recovery_recovery": BOARD,
 }
 """Records of any member that one role needs for its work."""
 

@@ -15,6 +15,7 @@ from node.common.config import CONFIG_FILE, CONSENSUS_KEY, NODE_KEY, Config, loa
 from node.common.errors import disk_errors
 from node.common.failure import Exit, Failure
 from node.common.files import write_whole
+from node.common.fingerprint import compute_founding_number
 from node.common.i18n.message import _
 from node.common.i18n.shared_messages import MISSING_FILE
 from node.common.plugins.loading import install_plugins
@@ -166,7 +167,7 @@ def verify(folder: Path, /, *, books: bool = False) -> None:
             first=start.height + 1,
             last=height,
             name=genesis.name,
-            founding=founding,
+            founding=compute_founding_number(genesis.compute_hash()),
         )
         + (tr("\n  The books match those that the operators signed.") if books else ""),
     )

@@ -4,7 +4,8 @@ import pytest
 
 from node.backoffice.reminders.officers import APPLICANTS_MAX
 from node.common.failure import Exit
-from tests.node.cli.member.founded_shell import Town
+from node.wallet.activation import compute_check_number
+from tests.node.cli.member.founded_shell import Town, key_of
 from tests.protocol.founded import DAY, DOC, TERM, c
 from tests.protocol.ledger_world import person
 
@@ -96,3 +97,10 @@ def test_a_loan_officer_looks_up_a_borrower(town: Town) -> None:
     for line in ("loan show 10", f"loan show {address}", f"credit explain {address}"):
         town.ok("m5", line)
         assert "rpc.not_yours" in town.run("m6", line).text and "rpc.not_yours" in town.run("reg", line).text
+
+
+def test_a_director_sees_the_key_of_a_recovery_before_confirming_it(town: Town) -> None:
+    address, key = town.address("m4"), key_of("new").public_key
+    town.ok("d0", f"-y recover start {address} 0x{key.hex()}")
+    assert "rpc.not_yours" in town.run("m5", f"query recovery recovery {address}").text
+    assert compute_check_number(key) in town.ok("d1", f"-y recover confirm {address}")

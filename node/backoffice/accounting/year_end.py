@@ -48,6 +48,7 @@ class YearEndStatus:
     """
 
     asset: int
+    symbol: str
     year: int
     first_day: int
     last_day: int
@@ -158,6 +159,7 @@ def load_standing(config: Config, currency: str, to_close: int | None = None) ->
         plan = _find_plan(view, source.asset, year)
         return YearEndStatus(
             source.asset,
+            asset.symbol,
             year,
             answer.first_day,
             answer.last_day,

@@ -20,7 +20,8 @@ from node.client.founders import (
     find_founding_account,
     read_founder_names,
 )
-from node.common.failure import Exit, Failure
+from node.client.rpc import WRONG_KEY
+from node.common.failure import Exit, Failure, slug_of
 from node.common.i18n.message import Message, _
 from node.common.i18n.shared_messages import NOTHING_PROPOSED
 from protocol.contracts import auth
@@ -77,7 +78,13 @@ def change(
     for card in cards:
         add_contact(card.name, address_of_key(card.key))
     address = session.home.find_address(account)
-    act_as(actor, address, (auth.set_policy.instruction(address, new.policy),), dry_run=dry_run)
+    try:
+        act_as(actor, address, (auth.set_policy.instruction(address, new.policy),), dry_run=dry_run)
+    except Failure as failure:  # A single founder's key has just lost the right to read its own receipt.
+        if slug_of(failure) != WRONG_KEY or not failure.is_applied_unknown:
+            raise
+        text = _("This key no longer signs for the board. Check the result with your own: coop board")
+        session.terminal.show({"ok": True, "proven": False}, tr(text))
 
 
 @board_app.command(name="sign-restart")

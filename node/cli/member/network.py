@@ -41,7 +41,7 @@ network_app = App(name="network", help="Decide on validators, the consensus engi
 
 Names = Annotated[tuple[str, ...], Parameter(negative=())]
 
-_CONTRACT_MAX: Final = 65_535
+CONTRACT_NUMBER_MAX: Final = 65_535
 
 
 @network_app.default
@@ -240,7 +240,7 @@ def _read_operator(text: str) -> str | Address:
 
 def _find_contract(text: str) -> int:
     numbers = {one.name: int(one.id) for one in (*REGISTRY.contracts, *LATER_VERSIONS, *MODULES)}
-    if text.isdecimal() and len(text) <= len(str(_CONTRACT_MAX)) and int(text) <= _CONTRACT_MAX:
+    if text.isdecimal() and len(text) <= len(str(CONTRACT_NUMBER_MAX)) and int(text) <= CONTRACT_NUMBER_MAX:
         return int(text)
     if text not in numbers:
         why = _("there is no contract named {name}.", name=text[:70])

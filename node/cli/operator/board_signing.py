@@ -1,7 +1,8 @@
 """Sign a call at the operator's terminal: with the board's keys, a node key or a wallet's key."""
 
 import shlex
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
+from contextlib import contextmanager
 from dataclasses import replace
 from pathlib import Path
 from typing import Any, Final, TypeAlias
@@ -28,7 +29,7 @@ from node.client.resolutions import (
 )
 from node.client.rpc import RpcClient
 from node.common.failure import Exit, Failure, slug_of
-from node.common.i18n.message import Message, _
+from node.common.i18n.message import _
 from node.wallet.home import BOARD_FILE
 from node.wallet.keyring import Keyring
 from protocol.addresses import choose_hrp, format_address
@@ -51,18 +52,25 @@ def load_board_or_refer(place: TargetNode, folder: Path | None, command: str) ->
     Raises:
         Failure: there is none; it gives the `coop` command to pass on.
     """
-    try:
+    with referring(command, folder):
         return load_board(place, folder)
+
+
+@contextmanager
+def referring(command: str, folder: Path | None) -> Iterator[None]:
+    """Turn a failure for lack of the board's keys into one that gives the `coop` command to pass on.
+
+    Args:
+        folder: where the operator said that the keys are.
+    """
+    try:
+        yield
     except Failure as failure:
         if slug_of(failure) not in NO_KEYS:
             raise
         why = failure.why if folder else _("the board decides this.")
-        raise Failure(failure.what, why, say_referral(command), failure.label, Exit.MORE_SIGNATURES) from None
-
-
-def say_referral(command: str) -> Message:
-    """Tell an operator which command to pass on."""
-    return _("ask a director to run: {command}", command=command)
+        do = _("ask a director to run: {command}", command=command)
+        raise Failure(failure.what, why, do, failure.label, Exit.MORE_SIGNATURES) from None
 
 
 def format_options(**options: str | int) -> str:

@@ -9,7 +9,7 @@ from node.backoffice.importer.chain_facts import fetch_facts
 from node.backoffice.terms.form import LIKE, BadTerms, describe_problems, read_terms, write_terms
 from node.backoffice.terms.products import LOAN, SAVINGS
 from node.backoffice.terms.toml_writer import format_table
-from node.cli.operator.board_signing import load_board, send_as_council
+from node.cli.operator.board_signing import format_options, load_board_or_refer, send_as_council
 from node.cli.operator.import_options import open_chain
 from node.cli.operator.target_node import find_place
 from node.cli.session import session
@@ -39,7 +39,8 @@ def product(
     coop = facts.make_coop()
     if fold_name(name) in map(fold_name, facts.loans if kind is LOAN else facts.savings):
         raise _refused(_("the co-op already has a product named {name}.", name=name))
-    council = load_board(place, board)
+    line = f"coop approvals request --new {form}" + format_options(like=like, name=name, rate=rate)
+    council = load_board_or_refer(place, board, line)
     is_alone = isinstance(council, BoardSigner) and council.size == 1
     table = {"name": name, "rate": rate} | ({LIKE: like} if like else {})
     try:

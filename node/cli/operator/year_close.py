@@ -7,6 +7,7 @@ from cyclopts import Parameter
 
 from node.backoffice.accounting.year_end import load_standing
 from node.cli.operator.board_access import send_as_board
+from node.cli.operator.board_signing import referring
 from node.cli.operator.target_node import find_place
 from node.cli.session import session, tr
 from node.common.i18n.message import Translator, _
@@ -47,7 +48,8 @@ def close(
     standing = load_standing(place.configs[0], currency, year)
     session.terminal.note(standing.describe(Translator(session.terminal.language)))
     session.terminal.confirm(_("Close {year} permanently?", year=year))
-    receipt = send_as_board(place, wallet, key, close_year.instruction(standing.asset, year))
+    with referring(f"coop approvals request 'treasury.close_year {standing.symbol} {year}'", wallet):
+        receipt = send_as_board(place, wallet, key, close_year.instruction(standing.asset, year))
     result = int(receipt["results"][0])
     session.terminal.show(
         {"id": receipt["id"], "year": year, "result": str(result)},

@@ -40,9 +40,7 @@ def describe_authority(name: str, values: dict[str, Any], words: ValueFormatter)
 def _describe_founders(address: str, new: Signers | None, words: ValueFormatter) -> list[Message]:
     if new is None or address != find_founding_account(words.client, words.home):
         return []
-    old = fetch_signers(words.client, address)
-    if old is None:
-        return []
+    old = fetch_signers(words.client, address) or new  # A single founder's key is not on the chain.
     text = _("The founding directors will be {names}, any {threshold} of whom decide together.")
     sentences = [text(names=name_founders(new.keys, words), threshold=new.threshold)]
     if joining := tuple([key for key in new.keys if key not in old.keys]):

@@ -15,7 +15,7 @@ from protocol.chain.validators import EngineKind
 
 ENGINE_NAMES: Final = {"raft": "Raft", "bft": "BFT"}
 _PLAIN_NAME: Final = re.compile(r"[A-Za-z0-9_.-]+", re.ASCII)
-_TIME_MAX: Final = 1 << 37
+SHOWN_TIME_MAX: Final = 1 << 37
 """Seconds; within what a calendar can show."""
 
 
@@ -32,7 +32,7 @@ def explain_change(
     seal, time = values["sealHeight"], values["notBefore"]
     if not isinstance(keys, list) or not all(isinstance(one, int) for one in (number, seal, time)):
         return []
-    if number not in tuple(EngineKind) or not 0 <= time < _TIME_MAX:
+    if number not in tuple(EngineKind) or not 0 <= time <= SHOWN_TIME_MAX:
         return []
     engine = EngineKind(number).name.lower()
     current = answer.get("epoch", {}).get("validators", [])

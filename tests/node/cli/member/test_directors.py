@@ -15,7 +15,7 @@ from node.daemon.admin import restart as restarting
 from protocol.chain.validators import EngineKind
 from protocol.params import POLICY_LEAVES_MAX
 from tests.node.backoffice.founding.folders import person_card
-from tests.node.cli.member.founded_shell import Town, found, key_of, open_town
+from tests.node.cli.member.founded_shell import StoredCoop, Town, found, key_of, open_town
 from tests.node.cli.operator.test_board_signing import _KeptOpen
 from tests.protocol.founded import DAY, TERM, c
 from tests.protocol.ledger_world import person
@@ -104,6 +104,21 @@ def test_a_change_that_makes_no_sound_board_is_refused(new_town):
     ):
         code, text = new_town.run(who, f"-y board change {options}")
         assert code and said in text, text
+
+
+def test_a_single_founder_forms_a_board_and_then_decides_nothing_alone(tmp_path, monkeypatch):
+    offices = {role: ["d0"] for role in ("cashier", "custodian", "registrar")}
+    coop = StoredCoop(tmp_path / "alone", members=1, board=1, offices=offices)
+    coop.chain.store.close()
+    for town in open_town(coop, tmp_path, monkeypatch):
+        home = town.open_home("d0")
+        home.keyring.save("board", key_of("board key"), None)
+        town.ok("d0", f"--as d0 -y open-account {write_card('dalia')}")
+        line = f"--as board -y board change --add dalia.board.toml --add {write_card('d0')}"
+        assert "--remove board" in town.run("d0", line).text
+        assert "will be d0, dalia, any 2 of whom" in town.ok("d0", f"{line} --remove board")
+        number = town.file("d0", "--as d0 network parameter ready_blocks 2000")
+        assert "has run" in town.ok("dalia", f"-y approvals approve {number}")
 
 
 def test_after_the_hand_over_only_an_election_changes_the_board(town):

@@ -2,12 +2,17 @@
 
 import re
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 
 from node.backoffice.founding.cards import OPERATOR, Card, format_card
-from node.cli.operator import consensus, contract, params
+from node.cli.member.network import CONTRACT_NUMBER_MAX
+from node.cli.operator import consensus, contract, params, year_close
 from node.cli.operator.target_node import TargetNode
+from node.cli.session import session
+from node.cli.terminal import Terminal
+from node.client.describe.validators import SHOWN_TIME_MAX, explain_change
 from node.client.rpc import RpcClient
 from node.common.config import Config
 from node.common.failure import Exit, Failure
@@ -108,6 +113,21 @@ def test_a_node_that_claims_the_name_of_another_is_not_taken_for_it(town):
     assert town.address("other-stranger") in shown and "Leaving: north." in shown
 
 
+def test_a_change_that_cannot_be_put_into_words_is_left_to_its_raw_form(town):
+    answer = town.gateway.call("chain_getMigration")
+    keys = [answer["epoch"]["validators"][0]["consensusKey"]]
+    values = {"engine": 1, "consensusKeys": keys, "sealHeight": 0, "notBefore": SHOWN_TIME_MAX}
+    assert explain_change(values, answer, "coop", 0)[-1].startswith("It waits until")
+    for odd in (
+        {"notBefore": SHOWN_TIME_MAX + 1},
+        {"consensusKeys": [*keys, "0x" + "02" * 33]},
+        {"engine": 3},
+    ):
+        assert explain_change(values | odd, answer, "coop", 0) == []
+    answer["epoch"]["validators"][0]["operator"] = "north, south"
+    assert explain_change(values, answer, "coop", 0)[0].endswith("will be 'north, south'.")
+
+
 def test_a_rotated_key_is_approved_by_the_name_of_its_operator(town):
     declare_ready(town.coop, "north", "node", "new key")
     number = town.file("d0", "network change --new-key north")
@@ -150,6 +170,8 @@ def test_the_board_and_the_members_take_upgrades_by_name(tmp_path, monkeypatch):
         assert [one["contract"] for one in town.gateway.call("registry_upgrades")["value"]] == [CONTROLS_ID]
         assert "registry.cancel_upgrade" in town.ok("d0", "network cancel-upgrade controls --dry-run")
         assert '"upgrade"' in town.ok("m4", "-y network upgrade")
+        assert town.run("m4", f"network cancel-upgrade {CONTRACT_NUMBER_MAX} --dry-run").code == 0
+        assert town.run("m4", f"network cancel-upgrade {CONTRACT_NUMBER_MAX + 1}").code == Exit.USAGE
         assert town.run("m4", "-y network upgrade lending 99").code == Exit.USAGE
 
 
@@ -159,7 +181,7 @@ def test_coopd_without_the_boards_keys_prints_the_line_that_a_director_runs(town
     config.genesis_path.write_bytes(town.chain.genesis.encode())
     monkeypatch.setenv("COOP_HOME", str(tmp_path / "no wallet"))
     monkeypatch.setattr(TargetNode, "client", lambda _: RpcClient("http://localhost:1", "token"))
-    for module in (params, consensus, contract):
+    for module in (params, consensus, contract, year_close):
         monkeypatch.setattr(module, "find_place", lambda: TargetNode((config,), tmp_path / "board"))
     declare_ready(town.coop, "north", "node", "validator")
     let_join(town, "west")
@@ -177,3 +199,7 @@ def test_coopd_without_the_boards_keys_prints_the_line_that_a_director_runs(town
     line = refer(contract.contract_decide, PRIVACY_ID, 1)
     assert line == "network upgrade privacy 1"
     assert refer(contract.contract_cancel, PRIVACY_ID) == "network cancel-upgrade privacy"
+    monkeypatch.setattr(session, "terminal", Terminal(yes=True))
+    standing = SimpleNamespace(asset=1, symbol="KES", describe=lambda translator: "")
+    monkeypatch.setattr(year_close, "load_standing", lambda *_: standing)
+    assert refer(year_close.close, 2025) == "approvals request 'treasury.close_year KES 2025'"

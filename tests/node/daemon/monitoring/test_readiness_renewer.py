@@ -13,12 +13,19 @@ from node.daemon.mempool.own_transactions import EXPIRY_SECONDS
 from node.daemon.monitoring import readiness_renewer
 from node.daemon.monitoring.readiness_renewer import ReadinessRenewer
 from node.wallet.keyring import Keyring
+from protocol import codec
 from protocol.chain.transaction import decode_signed
 from protocol.chain.validators import EngineKind
+from protocol.contracts.multisig import methods as multisig
+from protocol.contracts.policies import single_key_policy
+from protocol.contracts.registry.epochs import query_ready
+from protocol.contracts.registry.records import ID as REGISTRY_ID
 from protocol.contracts.voting.records import ProposalState
 from protocol.vm.program import NO_ACTOR
 from tests.node.cli.member.founded_shell import StoredCoop, declare_ready, key_of
+from tests.node.daemon.test_app import CASHIER, address_of, cluster
 from tests.patience import PATIENCE_SECONDS
+from tests.protocol.calls import registry
 from tests.protocol.founded import DAY, DOC, c
 
 LASTS = 100
@@ -122,3 +129,23 @@ async def test_a_refused_declaration_is_reported_and_sent_again(coop, tmp_path, 
                 await trio.sleep(0.001)
             nursery.cancel_scope.cancel()
     assert len(sent) == 2
+
+
+async def test_running_nodes_declare_themselves_once_the_council_names_them(tmp_path):
+    async with cluster(tmp_path, validators_count=2) as net:
+        await net.has_leader()
+        council, keys = address_of(CASHIER), [consensus.public_key for _, consensus in net.keys]
+        change = registry.propose(int(EngineKind.RAFT), (0, *sorted(keys)), seal_height=0, not_before=0)
+        program, expires = codec.encode((((REGISTRY_ID, 1),), (change,))), net.genesis.time_ms // 1_000 + DAY
+        reveal = multisig.reveal.instruction(council, single_key_policy(CASHIER.public_key))
+        signed = net.sign(
+            CASHIER, reveal, multisig.propose.instruction(council, council, program, expires), sequence=1
+        )
+        await net.nodes[0].intake.submit([signed.raw])
+
+        def list_ready() -> set[bytes]:
+            with net.nodes[0].executor.queries() as head:
+                return {one.consensus_key for one in head.query(query_ready.question(after=None))}
+
+        await net.until(lambda: list_ready() == set(keys))
+        await net.until(lambda: not any(node.readiness.warnings for node in net.nodes.values()))

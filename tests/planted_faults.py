@@ -11,6 +11,10 @@ from pathlib import Path
 
 from protocol.vm.contract import Method
 from protocol.vm.faults import Fault
+from protocol.vm.keys import uint_key
+from protocol.vm.records import Record
+from protocol.vm.tables import Table
+from protocol.vm.values import Uint8
 
 _UNPLANTED = r"(?m)^exception: (?!.*Planted)"
 _make_fault = Fault.__init__
@@ -19,6 +23,15 @@ _expected: list[type[Exception]] = []
 
 class Planted(Exception):
     """Stands for a bug in a contract."""
+
+
+class Trace(Record):
+    """Rows that a planted bug writes before it raises."""
+
+    value: Uint8 = 1
+
+
+TRACES = Table(65_535, 1, "trace", (uint_key("number", 8),), Trace)
 
 
 class UnplantedFault(BaseException):

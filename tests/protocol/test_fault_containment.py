@@ -22,7 +22,7 @@ from protocol.vm.faults import FAULT_RULE, Faulted
 from protocol.vm.kinds import U8
 from protocol.vm.program import literal
 from protocol.vm.view import MemoryState, View
-from tests.planted_faults import Planted, UnplantedFault, expecting, planting, replacing
+from tests.planted_faults import TRACES, Planted, Trace, UnplantedFault, expecting, planting, replacing
 from tests.protocol import calls
 from tests.protocol.contracts.coop_world import Coop, check_books
 from tests.protocol.contracts.lending_world import Lender
@@ -33,7 +33,7 @@ from tests.protocol.ledger_world import ALICE, BOB, CAROL, COOP, World
 from tests.protocol.sample_values import example
 
 LIMITS = (BLOCK_TXS_MAX, BLOCK_BYTES_MAX, BLOCK_GAS_MAX)
-PLANTED_KEY = b"\xff\xff\x01planted"
+PLANTED_KEY = TRACES.key(1)
 VERSIONS = pytest.mark.parametrize("versions", [(), LATER_VERSIONS], ids=["first", "newest"])
 
 
@@ -42,7 +42,7 @@ def build(world, *transactions):
 
 
 def write_and_raise(ctx, *_):
-    ctx.view.put(PLANTED_KEY, (1,))
+    TRACES.put(ctx.view, PLANTED_KEY, Trace())
     ctx.view.emit(Event(1, 1, ()))
     ctx.view.touched[CAROL.address] = None
     raise Planted
@@ -148,7 +148,7 @@ def test_faults_of_one_sender_use_a_bounded_part_of_the_builders_time(world):
     ("run", "kind"),
     [
         (lambda ctx, *_: "no amount", AssertionError),
-        (lambda ctx, *_: ctx.view.put(PLANTED_KEY, (object(),)) or 1, TypeError),
+        (lambda ctx, *_: TRACES.put(ctx.view, PLANTED_KEY, Trace(object())) or 1, TypeError),
         (lambda ctx, *_: ctx.view.emit(Event(1, 1, (0.5,))) or 1, Rejected),
         (lambda ctx, *_: fail(Code.LIMIT, "r" * 129), Rejected),
         (lambda ctx, *_: fail(Code.LIMIT, "rule", {"a": 1}), Rejected),

@@ -14,7 +14,7 @@ from protocol.contracts.members.records import SUSPENSION_SECONDS, MemberStatus
 from protocol.contracts.parked import Hook, Item, Parking, list_parked
 from protocol.params import PARKED_RETRY_SECONDS
 from protocol.vm.view import View
-from tests.planted_faults import Planted
+from tests.planted_faults import TRACES, Planted, Trace
 from tests.protocol.calls import ledger, members
 from tests.protocol.contracts.coop_world import BOARD1, DAY, HASH, Coop, check_books
 from tests.protocol.contracts.test_member_roles import define, grant, holds, revoke
@@ -133,14 +133,14 @@ def test_a_headcount_that_was_skipped_is_made_up(coop):
 
 def test_a_parked_module_blocks_no_other(coop, monkeypatch):
     def begin(view, registry, environment, number):
-        view.put(b"\xff\xff\x01" + bytes((number,)), (1,))
+        TRACES.put(view, TRACES.key(number), Trace())
         if number == 1:
             raise Planted
 
     monkeypatch.setattr(hooks, "list_beginning", lambda _: [1, 2])
     monkeypatch.setattr(hooks, "begin_module", begin)
     coop.run()
-    assert [key[-1] for key, _ in coop.state.scan(b"\xff\xff\x01")] == [2]
+    assert [key for key, _ in TRACES.scan(View(coop.state))] == [TRACES.key(2)]
     assert parked(coop) == [Item(Hook.MODULE_START, 1)]
 
 

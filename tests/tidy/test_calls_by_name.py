@@ -11,6 +11,7 @@ WIRE_FORM = {
     "tests/node/store/chain_maker.py": "bytes that are stored and never run",
     "tests/protocol/chain/test_chain.py": "fixed bytes of transactions, below the contracts",
     "tests/protocol/vm/test_program.py": "malformed instructions",
+    "tests/released/faulted_chain.py": "a frozen contract, whose stored jobs must keep their bytes",
 }
 """Files that test the encoding of instructions itself."""
 

@@ -18,6 +18,7 @@ BELOW_RECORDS = (
     "protocol/plugin/v1.py",
     "protocol/plugin/world.py",
     "tests/protocol/vm/",
+    "tests/released/faulted_chain.py",
     "tests/released/schemas.py",
     "tests/plugin_sample/",
     "tests/protocol/contracts/test_upgrades.py",

@@ -83,7 +83,8 @@ class BallotBox:
                 if not is_fault(view, error):
                     raise
                 # The id says nothing of the ballot, which is secret.
-                fault = Fault(error, bytes(32), f"ballot of proposal {handed.proposal}")
+                place = f"ballot of proposal {handed.proposal}"
+                fault = Fault(error, bytes(32), place)
                 self._executor.on_fault(self._executor.head.height + 1, fault)
                 raise Faulted(fault) from None
             if not auth.is_open(view, address_of_key(self._node_key.public_key)):

@@ -17,6 +17,7 @@ import { weave } from './weave.js';
 
 const LIFE_SECONDS = 480;
 const GAS_SPARE = 10_000;
+const TX_GAS_MAX = 2_000_000;
 const TRIAL_GAS_BOUGHT = 200_000;
 /** The codes of calls that need more officers, or a waiting period. */
 const HELD_BACK = [5201, 5202];
@@ -29,7 +30,8 @@ export async function trial(calls) {
     head: ['chain_getHeader'],
   });
   const gasPrice = fee?.price ?? 0;
-  const most = Math.max(Math.floor(account.freeGas * 0.9), gasPrice ? TRIAL_GAS_BOUGHT : GAS_SPARE);
+  const free = Math.min(account.freeGas, TX_GAS_MAX);
+  const most = Math.max(Math.floor(free * 0.9), gasPrice ? TRIAL_GAS_BOUGHT : GAS_SPARE);
   const until = Math.floor(head.time / 1000) + LIFE_SECONDS;
   const receipt = await call('tx_simulate', { tx: hex(encodeBody({ calls, until, gas: most, gasPrice })) });
   const gas = Math.min(most, Math.ceil(receipt.gas * 1.3) + GAS_SPARE);

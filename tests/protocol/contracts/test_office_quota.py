@@ -5,7 +5,7 @@ import pytest
 from protocol.contracts import auth
 from protocol.contracts.assets.errors import AssetsError
 from protocol.errors import Code, Rejected
-from protocol.params import QUOTA_GAS_PER_DAY
+from protocol.params import QUOTA_GAS_PER_DAY, TX_GAS_MAX
 from protocol.vm.view import View
 from tests.protocol.founded import DAY, DOC, Founded, c, staffed
 from tests.protocol.ledger_world import person
@@ -16,7 +16,9 @@ CUSTOMERS = [person(f"customer {n}") for n in range(1_000)]
 
 
 def free_gas(coop, who):
-    return coop.ask("auth", "account", who.address).free_gas
+    view = View(coop.state)
+    row = auth.ACCOUNT.peek(view, auth.ACCOUNT.key(who.address))
+    return auth.available_gas(view, who.address, row, coop.time_ms // 1_000)
 
 
 def use_up(coop, who):
@@ -85,6 +87,7 @@ def test_officers_and_cashiers_have_the_larger_quota_and_members_do_not():
     officers = (person("till2"), coop.registrar, coop.treasurers[0], coop.directors[0])
     assert {free_gas(coop, one) for one in officers} == {OF_AN_OFFICER}
     assert free_gas(coop, coop.members[20]) == auth.QUOTA_CAPACITY
+    assert coop.ask("auth", "account", coop.registrar.address).free_gas == TX_GAS_MAX, "a valid gas limit"
 
 
 def test_the_larger_quota_is_used_up_and_refills_like_the_other():

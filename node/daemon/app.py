@@ -51,6 +51,7 @@ from node.daemon.monitoring.readiness_renewer import ReadinessRenewer
 from node.daemon.monitoring.scrubber import Scrubber
 from node.daemon.monitoring.secret_contributor import contribute_to_secret
 from node.daemon.monitoring.signatures import Signatures
+from node.daemon.monitoring.stalled_work import StalledWork
 from node.daemon.monitoring.upcoming_changes import UpcomingChanges
 from node.daemon.monitoring.version_announcer import announce_versions
 from node.daemon.net.connection import Keepalive
@@ -189,6 +190,7 @@ class Daemon:
         self.signatures = Signatures(store, self.driver.peer_messages.votes)
         self.key_expiry = KeyExpiry(own_keys, store, self.executor)
         self.backlog = Backlog(store, self.executor)
+        self.stalled = StalledWork(store)
         self.upcoming = UpcomingChanges(self.executor, own_keys, lambda: PublicKey(self.links.me))
         self.readiness = ReadinessRenewer(self.executor, own_keys, node_key, config.operator)
         self.restart = ChainRestart(config.restarts, self.executor, self.network, self.stop)
@@ -546,7 +548,13 @@ class Daemon:
 
     async def _watch(self) -> None:
         """Look after each block what it means for this node."""
-        looks = (self.key_expiry.look, self.upcoming.look, self.backlog.look, self._drop_former)
+        looks = (
+            self.key_expiry.look,
+            self.upcoming.look,
+            self.backlog.look,
+            self.stalled.look,
+            self._drop_former,
+        )
         await look_after_blocks(lambda: self.executor.head.height, looks)
 
     def _drop_former(self) -> None:

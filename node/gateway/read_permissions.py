@@ -114,7 +114,7 @@ controls_getPowers controls_officers controls_stop controls_stops
 FOR_MEMBERS_AND_OFFICERS: Final = frozenset(_GOVERNANCE_NAMES.split())
 """Who runs the co-op, and within which limits."""
 FOR_OVERSEERS: Final = frozenset(
-    {"controls_mark", "controls_requests", "controls_requestsAbout", "controls_voucher"}
+    {"controls_mark", "controls_requests", "controls_requestsAbout", "controls_voucher", "sched_listStalled"}
 )
 """For directors, supervisors and auditors, and for the founders until they hand over."""
 FOR_SUPERVISORS: Final = frozenset({"controls_listExceptions"})

@@ -137,7 +137,7 @@ ROWS = (
             "coopd: localnet advance 5d",
         ],
         [
-            Told("ops", "of treasury is quarantined", "treasury 的 .* 号定时任务因出错停用"),
+            Told("ops", "treasury payment 2, is quarantined", "号定时任务（2 号付款）因出错停用"),
             Told("cy", "Standing order .* has failed", "自动转账因出错停用"),
         ],
     ),

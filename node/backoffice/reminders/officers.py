@@ -4,6 +4,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import islice
 from typing import Final
 
+from node.backoffice.jobs.stalled import NAMED_MAX, list_stalled, say_rest
 from node.backoffice.reminders.account import Owner
 from node.backoffice.reminders.reminder import OPERATORS, Reminder, SharedReminder, StateAtTime
 from node.backoffice.reminders.requests import list_recoveries, list_requests
@@ -14,7 +15,7 @@ from node.common.i18n.message import Message, _
 from node.common.journal.memo_text import format_line
 from protocol.contracts import auth, policies, sched
 from protocol.contracts.audit import records as audit
-from protocol.contracts.job_recovery import list_quarantined
+from protocol.contracts.controls.officers import Officers
 from protocol.contracts.lending.decisions import is_for_members
 from protocol.contracts.lending.outage_waiver import list_open_outages
 from protocol.contracts.lending.product_records import get_product
@@ -231,12 +232,16 @@ def _list_paid(at: StateAtTime) -> Iterator[SharedReminder]:
 
 
 def _list_jobs(at: StateAtTime) -> Iterator[SharedReminder]:
-    for contract in at.registry.by_id.values():
-        for number, job in list_quarantined(at.view, contract.address):
-            text = _("Job {n} of {contract} is quarantined", n=number, contract=contract.name)
-            command = f"coop query sched job {number}"
-            matter = Reminder("job", f"{number}.{job.runs}", "stopped", text, command, facts={"job": number})
-            yield SharedReminder(matter, at.list_holders(sched.SCHEDULER) | {OPERATORS})
+    """List stalled work for the operators and the board, which is the founders until they hand over."""
+    stalled = list_stalled(at.view, at.registry)
+    if not stalled:
+        return
+    told = at.list_holders(BOARD, sched.SCHEDULER) | {*Officers(at.view).founders, OPERATORS}
+    for one in stalled[:NAMED_MAX]:
+        command, facts = (f"coop jobs retry {one.job}", {"job": one.job}) if one.job else ("coop jobs", {})
+        yield SharedReminder(Reminder("job", one.subject, "stopped", one.text, command, facts=facts), told)
+    if rest := say_rest(stalled):
+        yield SharedReminder(Reminder("job", "rest", f"day {at.today}", rest, "coop jobs"), told)
 
 
 def _list_missing(at: StateAtTime, operators: Iterable[str]) -> Iterator[SharedReminder]:

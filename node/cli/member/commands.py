@@ -53,6 +53,7 @@ SECTIONS = {
         "network": "network:network_app",
         "controls": "controls:controls_app",
         "officers": "officers:officers_app",
+        "jobs": "jobs:jobs_app",
         "treasury": "board:treasury_app",
         "product": "product:product_app",
         "multisig": "board:multisig_app",

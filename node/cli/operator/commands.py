@@ -22,6 +22,7 @@ SECTIONS: dict[str, dict[str, str | Subcommands]] = {
         "status": "status:status",
         "health": "status:health",
         "top": "top:top",
+        "jobs": "jobs:list_jobs",
         "backup": "backup:backup_app",
         "snapshot": "snapshot:snapshot_app",
         "db": "database:db_app",

@@ -104,3 +104,4 @@ VOTE_RECORD_LOST: Final = _(
 TOO_MANY_FAULTS: Final = _(
     "too many transactions of this account have met an internal error: try again in {seconds} s"
 )
+WORK_STALLED: Final = _("{what}: coopd jobs")

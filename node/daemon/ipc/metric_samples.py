@@ -3,6 +3,7 @@
 from collections import Counter
 from collections.abc import Iterator
 
+from node.backoffice.jobs.stalled import STATES
 from node.common.ipc.messages import MICRO, Sample
 from node.daemon.monitoring.health import (
     KINDS,
@@ -61,6 +62,8 @@ def _measure_condition(parts: Parts, warnings: list[Warned]) -> Iterator[Sample]
     found = Counter(warning.kind for warning in warnings)
     for kind in KINDS:
         yield _sample("warnings", found[kind], kind=kind)
+    for state in STATES:
+        yield _sample("jobs_stalled", parts.stalled.count(state), state=state)
     if is_named_validator(parts):
         yield _sample("signing", is_signing(parts))
         yield _sample("quorum", has_quorum(parts))

@@ -164,6 +164,14 @@ groups:
           summary: "Interest, instalments or standing orders are late"
           do: "coopd status names the jobs"
 
+      - alert: CoopdJobsStalled
+        expr: coopd_jobs_stalled > 0 and on (instance) coopd_warnings{kind="jobs_stalled"} > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Scheduled work of the co-op has stalled: {{ $value }} {{ $labels.state }}"
+          do: "coopd jobs names it; tell the board, which can retry a job"
+
       - alert: CoopdSurplusList
         expr: coopd_warnings{kind="surplus_list"} > 0
         for: 1h

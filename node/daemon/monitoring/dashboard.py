@@ -64,7 +64,11 @@ PANELS: Final = (
             ("coopd_snapshot_age_seconds", "snapshot {{instance}}"),
         ),
     ),
-    Panel("Jobs that are late", "none", (("coopd_jobs_late", "{{instance}}"),)),
+    Panel(
+        "Jobs that are late or stalled",
+        "none",
+        (("coopd_jobs_late", "late {{instance}}"), ("coopd_jobs_stalled", "{{state}} {{instance}}")),
+    ),
     Panel(
         "Network",
         "Bps",

@@ -16,6 +16,7 @@ from node.daemon.monitoring.job_backlog import Backlog
 from node.daemon.monitoring.readiness_renewer import ReadinessRenewer
 from node.daemon.monitoring.scrubber import Scrubber
 from node.daemon.monitoring.signatures import Signatures
+from node.daemon.monitoring.stalled_work import StalledWork
 from node.daemon.monitoring.upcoming_changes import UpcomingChanges
 from node.daemon.net.links import Links
 from node.daemon.net.partitions import PartitionableTransport
@@ -46,6 +47,7 @@ class Parts(Protocol):
     upcoming: UpcomingChanges
     readiness: ReadinessRenewer
     backlog: Backlog
+    stalled: StalledWork
     lists: ListMaker
     scrubber: Scrubber
     signatures: Signatures

@@ -19,6 +19,7 @@ from node.gateway.methods import (
     epochs,
     evidence,
     gov,
+    jobs,
     loan,
     members,
     modules,
@@ -104,6 +105,7 @@ def build_methods(registry: Registry) -> tuple[Method[Any], ...]:
         *officers.METHODS,
         *approvals.METHODS,
         *control_reports.METHODS,
+        *jobs.METHODS,
         *oversight.METHODS,
         Method(
             "coop_getEvents",

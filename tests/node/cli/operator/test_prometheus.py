@@ -7,6 +7,7 @@ from pathlib import Path
 
 import pytest
 
+from node.backoffice.jobs.stalled import STATES
 from node.cli.operator.prometheus import make_scrape, read_rules
 from node.common.config import Config
 from node.daemon.monitoring.dashboard import GRID_WIDTH, make_dashboard
@@ -33,6 +34,7 @@ HEALTHY = {
     "coopd_last_signed_height{operator='salt'}": "0+1xN",
     "coopd_last_signed_height{operator='hill'}": "0+1xN",
     "coopd_limit_crossed_since_seconds{currency='CNY',indicator='L1'}": "_xN",
+    **{f"coopd_jobs_stalled{{state='{state}'}}": "0" for state in STATES},
     **{f"coopd_warnings{{kind='{kind}'}}": "0" for kind in KINDS},
 }
 """A node that leads, with all it serves; a number alone stays as it is."""
@@ -60,6 +62,10 @@ REASONS: dict[str, dict[str, str]] = {
     "CoopdNotPrepared": {"coopd_warnings{kind='not_prepared'}": "1"},
     "CoopdRestartUnknown": {"coopd_warnings{kind='restart_unknown'}": "1"},
     "CoopdJobsLate": {"coopd_warnings{kind='jobs_late'}": "1"},
+    "CoopdJobsStalled": {
+        "coopd_jobs_stalled{state='parked'}": "1",
+        "coopd_warnings{kind='jobs_stalled'}": "1",
+    },
     "CoopdSurplusList": {"coopd_warnings{kind='surplus_list'}": "1"},
     "CoopdBackupOld": {"coopd_warnings{kind='backup_old'}": "1"},
     "CoopdNoInternalControl": {"coopd_warnings{kind='no_controls'}": "1"},

@@ -93,6 +93,7 @@ def list_other_commands(options: argparse.Namespace) -> tuple[list[Command], lis
         f"scripts/programs --count {programs} --seed {seed}",
         f"scripts/programs --modules --count {calls} --seed {seed}",
     ]
+    beside += [f"scripts/histories --count 60 --seed {seed}"] if options.all else []
     after = [
         f"scripts/fuzz --inputs {inputs} --seed {seed}",
         "scripts/mutants" if options.all else f"scripts/mutants --changed --shard {options.shard}",

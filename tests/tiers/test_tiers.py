@@ -170,9 +170,9 @@ def test_every_mutant_is_in_one_shard_and_runs_when_its_file_changes() -> None:
 
 
 def test_random_tests_get_the_seed_of_the_commit_unless_only_pytest_is_wanted() -> None:
-    for option in ("--all", "--shard"):
+    for option, commands in (("--all", 5), ("--shard", 4)):
         beside, (fuzz, _) = run.list_other_commands(run.parse([option])[0])
-        assert [command[-2:] for command in (*beside, fuzz)] == [["--seed", str(derive_seed())]] * 4
+        assert [command[-2:] for command in (*beside, fuzz)] == [["--seed", str(derive_seed())]] * commands
         assert run.list_other_commands(run.parse([option, "--pytest-only"])[0]) == ([], [])
 
 

@@ -1,0 +1,62 @@
+"""The approvals queue, stopped officers and limits. Most requests come from `authority.py`."""
+
+from protocol.contracts.acts import DutyKind
+from protocol.contracts.controls.records import REQUESTS
+from tests.histories.declare import Moves
+from tests.histories.values import OFFICES
+from tests.protocol.contracts.controls.test_queue_histories import check_queue
+from tests.protocol.founded import DAY
+
+moves = Moves("controls")
+moves.add_drawn("mark", "accept_pair", "set_sole", weight=0.1)
+
+
+@moves.invariant
+def check_requests(world):
+    check_queue(world.coop)
+
+
+@moves.add("request", "approve", "withdraw", "reject", "execute", weight=3)
+def handle_request(history):
+    if found := history.pick_row(REQUESTS):
+        number, request = found
+        method = history.pick("approve", "withdraw", "reject", "execute")
+        involved = (
+            request.maker,
+            *request.approvals,
+            history.officer("board"),
+            history.officer("supervisors"),
+        )
+        by = history.pick(*involved)
+        history.call(f"controls.{method}", by=by, request=number, hash=request.hash)
+
+
+@moves.add("stop", "lift", weight=0.5)
+def stop_an_officer(history):
+    officer = history.officer(history.pick(*OFFICES, "board"))
+    history.call("controls.stop", officer=officer, is_permanent=history.chance(0.2))
+    yield history.pick(1, 40) * DAY
+    history.call("controls.lift", officer=officer)
+
+
+@moves.add("set_limits", "reset_limits", weight=0.2)
+def change_limits(history):
+    terms = {"duty": history.pick(DutyKind.PAYMENT, DutyKind.JOURNAL_ENTRY, DutyKind.WAIVER), "asset": 1}
+    one, two, three, board = sorted(history.amount() for _ in range(4))
+    history.call(
+        "controls.set_limits",
+        **terms,
+        one=one,
+        two=two,
+        three=three,
+        board=board,
+        wait_days=history.pick(0, 7),
+    )
+    yield 150 * DAY
+    history.call("controls.reset_limits", **terms)
+
+
+@moves.add("set_cash_ceiling", weight=0.1)
+def set_cash_ceiling(history):
+    most = history.pick(500, 100_000) * history.coop.share
+    history.call("controls.set_cash_ceiling", asset=1, held=most, daily=most)

@@ -1,0 +1,257 @@
+"""Loan products, and loans from application to repayment or charge-off."""
+
+from protocol.contracts.lending.outages import OUTAGES
+from protocol.contracts.lending.posting import open_book
+from protocol.contracts.lending.product_records import PRODUCTS, EarlyRule, get_product
+from protocol.contracts.lending.queries import query_offer
+from protocol.contracts.lending.records import LOANS, PLANS, LoanStatus, get_state
+from protocol.contracts.periods import Unit
+from protocol.finance.schedule import Method
+from tests.histories.authority import list_holders
+from tests.histories.declare import Moves
+from tests.histories.moves.savings import find_savings_book
+from tests.histories.moves.security import secure
+from tests.histories.world import Ask, Wait
+from tests.protocol.contracts.lending_world import check_sums
+from tests.protocol.founded import DAY
+
+moves = Moves("lending", weight=7)
+moves.add_drawn("close_product", "require_course", weight=0.05)
+
+
+@moves.invariant
+def check_products(world):
+    for (number,), product in world.rows(PRODUCTS).items():
+        if product.terms.asset == 1:
+            check_sums(world.coop, number)
+
+
+@moves.add("apply", "decide", "approve", "reject", "withdraw", "accept", weight=5)
+def borrow(history):
+    if not (found := history.pick_row(PRODUCTS, where=lambda product: product.is_open)):
+        return
+    (number, stored), borrower, share = found, history.member(), history.coop.share
+    product = stored.terms
+    principal = max(
+        history.pick(share, 2 * share, history.random.randint(1, 9 * share)), product.principal_min
+    )
+    rows = min(max(history.pick(1, 2, 3, 6, 12, 24), product.rows_min), product.rows_max)
+    history.fund(borrower, principal)
+    history.call("savings.open", from_=borrower, product=find_savings_book(history), amount=principal)
+    loan = history.call(
+        "lending.apply", from_=borrower, product=number, principal=principal, rows=rows, income=1 << 40
+    )
+    if not loan:
+        return
+    for _ in range(history.pick(0, 1, 3)):
+        secure(history, loan, borrower, principal)
+    history.call("lending.decide", by=borrower, loan=loan)
+    for approver in list_holders(history, "credit"):
+        if _get_status(history, loan) == LoanStatus.APPLIED:
+            history.call(
+                "lending.reject" if history.chance(0.03) else "lending.approve", by=approver, loan=loan
+            )
+    yield history.pick(0, 0, DAY, 4 * DAY)
+    if not _accept(history, loan, borrower) and history.chance(0.7):
+        history.call("lending.withdraw", from_=borrower, loan=loan)
+
+
+def _get_status(history, loan):
+    return LOANS.get(history.view, LOANS.key(loan)).status
+
+
+def _accept(history, loan, borrower):
+    question = query_offer.question(loan, history.today)
+    answer = history.take(Ask("lending", question.name, question.arguments))
+    if _get_status(history, loan) != LoanStatus.APPROVED or answer is None:
+        return None
+    offer = question.read(answer)
+    return history.call(
+        "lending.accept",
+        from_=borrower,
+        loan=loan,
+        terms_hash=offer.terms_hash,
+        annual_ppm=offer.annual_ppm or 0,
+    )
+
+
+def _pick_loan(history, *statuses):
+    """Return the number, the record and the borrower's address of a loan, or None."""
+    found = history.pick_row(LOANS, where=lambda loan: loan.status in statuses)
+    return found and (*found, history.account_of(found[-1].member))
+
+
+def _open_book(history, number, loan):
+    view, version = history.view, history.coop.running.by_name["lending"].version
+    return open_book(
+        view, number, loan, get_product(view, loan.product), get_state(view, number), history.today, version
+    )
+
+
+@moves.add("repay", "pay_due", "backdate", "reverse", weight=8)
+def repay(history):
+    if found := _pick_loan(history, LoanStatus.ACTIVE):
+        number, loan, borrower = found
+        book = _open_book(history, number, loan)
+        due, payoff = book.count_due(), book.count_payoff()
+        amounts = (
+            due,
+            due,
+            due,
+            due // 2,
+            due + 1,
+            payoff,
+            payoff - 1,
+            payoff + 500,
+            payoff // 2,
+            book.count_penalty(),
+        )
+        amount = max(history.pick(*amounts), 1)
+        history.fund(borrower, amount)
+        method = history.pick("lending.repay", "lending.repay", "lending.pay_due")
+        is_paid = history.call(method, from_=borrower, loan=number, amount=amount, at_most=amount)
+        if is_paid and history.chance(0.3):
+            event, day = get_state(history.view, number).events, history.today - history.pick(1, 3, 10)
+            history.call(
+                history.pick("lending.backdate", "lending.reverse"), loan=number, event=event, day=day
+            )
+
+
+@moves.add("waive", weight=2)
+def waive(history):
+    if found := _pick_loan(history, LoanStatus.ACTIVE):
+        number, loan, _ = found
+        book, of_interest = _open_book(history, number, loan), history.chance(0.5)
+        owed = book.count_interest() if of_interest else book.count_penalty()
+        history.call(
+            "lending.waive", loan=number, of_interest=of_interest, amount=max(owed // history.pick(1, 2), 1)
+        )
+
+
+@moves.add("reverse", "backdate", "refund", "call_in", weight=4)
+def correct(history):
+    if found := _pick_loan(history, LoanStatus.ACTIVE, history.pick(LoanStatus.ACTIVE, LoanStatus.CLOSED)):
+        number, _, borrower = found
+        event = max(get_state(history.view, number).events - history.pick(0, 0, 0, 1, 2), 1)
+        method = history.pick("reverse", "reverse", "backdate", "backdate", "refund", "call_in")
+        history.call(
+            f"lending.{method}",
+            from_=borrower,
+            loan=number,
+            event=event,
+            day=history.today - history.pick(1, 3, 10, 31),
+        )
+
+
+@moves.add("ask_plan", "reschedule")
+def reschedule(history):
+    if found := _pick_loan(history, LoanStatus.ACTIVE):
+        number, _, borrower = found
+        history.call("lending.ask_plan", from_=borrower, loan=number, rows=history.pick(1, 2, 4, 12))
+        for approver in list_holders(history, "credit"):
+            if (number,) in history.rows(PLANS, number):
+                history.call("lending.reschedule", by=approver, loan=number)
+
+
+@moves.add("collect", "recover", weight=2)
+def collect(history):
+    if found := _pick_loan(history, LoanStatus.ACTIVE, LoanStatus.CHARGED_OFF):
+        number, loan, borrower = found
+        is_recovery = loan.status == LoanStatus.CHARGED_OFF and history.chance(0.7)
+        if is_recovery:
+            history.call("lending.recover", from_=borrower, loan=number)
+        else:
+            history.call("lending.collect", by=history.officer("loan_officer"), loan=number)
+
+
+@moves.add("waive_outage", weight=0.1)
+def waive_outage(history):
+    history.take(Wait(history.pick(3, 25) * DAY, is_down=True))
+    if history.rows(OUTAGES):
+        history.call("lending.waive_outage", first_day=history.today - 100, last_day=history.today)
+
+
+@moves.add("create_product", at_first=3)
+def create_product(history):
+    history.call(
+        "lending.create_product",
+        **_draw_schedule(history),
+        **_draw_arrears(history),
+        **_draw_approval(history),
+    )
+
+
+def _draw_schedule(history):
+    pick, method = history.pick, history.pick(*Method)
+    unit, every = pick(
+        (Unit.MONTHS, 1), (Unit.MONTHS, 1), (Unit.MONTHS, 3), (Unit.WEEKS, 2), (Unit.DAYS, 1), (Unit.DAYS, 30)
+    )
+    is_custom, is_flat = method == Method.CUSTOM, method == Method.FLAT
+    return {
+        "name": f"loan {history.time}",
+        "asset": 1,
+        "principal_min": 1_000,
+        "principal_max": 1 << 40,
+        "rows_min": 4 if is_custom else 1,
+        "rows_max": 4 if is_custom else 60,
+        "custom_bp": (0, 5_000, 0, 5_000) if is_custom else (),
+        "rate_ppm": pick(0, 95_000, 120_000, 600_000, 2_400_000),
+        "method": int(method),
+        "day_count": history.random.randint(1, 6),
+        "period_unit": unit,
+        "every": every,
+        "instalment_unit": pick(1, 1, 100),
+        "grace_principal": pick(0, 0, 1, 6),
+        "grace_interest": pick(0, 0, 1, 6),
+        "interest_free": pick(0, 0, 0, 2),
+        "balloon_bp": 3_000 if method == Method.BALLOON else 0,
+        "early_rule": EarlyRule.KEPT_FOR_THE_NEXT_ROWS if is_flat else pick(*EarlyRule.words()),
+        "is_daily": history.chance(0.05 if is_flat else 0.5),
+        "fee_flat": 0,
+        "fee_bp": pick(0, 100),
+    }
+
+
+def _draw_arrears(history):
+    pick, suspend_days = history.pick, history.pick(20, 61, 91)
+    due_buckets = history.random.sample(range(8), 8) if history.chance(0.3) else range(8)
+    return {
+        "order": (*due_buckets, 8, 9, 10, 11),
+        "grace_days": pick(0, 3, 14),
+        "penalty_flat": pick(0, 500),
+        "penalty_ppm": pick(0, 500, 10_000),
+        "cap_bp": pick(0, 2_000, 5_000, 10_000),
+        "class_days": (0, 31, 61, 91, 181),
+        "class_bp": (100, 500, 2_500, 5_000, 10_000),
+        "floor_bp": pick(0, 3_500),
+        "suspend_days": suspend_days,
+        "enforce_days": pick(0, 30, 95),
+        "charge_off_days": pick(suspend_days, 120, 366),
+        "waive_max": 10**9,
+        "forgive_max": 10**9,
+        "fund": pick(0, 1),
+    }
+
+
+def _draw_approval(history):
+    unlimited = (
+        "months_min",
+        "shares_min",
+        "savings_multiple_bp",
+        "dsr_bp",
+        "exposure_bp",
+        "reserve_bp",
+        "coverage_bp",
+        "score_min",
+        "guarantors_min",
+        "decided_by",
+    )
+    return dict.fromkeys(unlimited, 0) | {
+        "loans_max": 5,
+        "auto_max": history.pick(0, 1 << 40),
+        "committee": "credit",
+        "approvals": history.pick(1, 2),
+        "guarantors_max": 5,
+        "by_score": history.chance(0.2),
+        "collateral": (),
+    }

@@ -1,0 +1,107 @@
+"""Years of business break no rule, every method has a move, and a planted bug is found and shrunk.
+
+`scripts/histories` runs many more seeds.
+"""
+
+import pytest
+
+from protocol.contracts.ledger import legs
+from protocol.errors import Code
+from protocol.vm.context import fail
+from protocol.vm.contract import System
+from tests.histories import findings
+from tests.histories.history import KINDS, choose_setup
+from tests.histories.moves import ALL_MOVES, INVARIANTS
+from tests.histories.moves.savings import find_savings_book
+from tests.histories.world import METHODS, Audit, Call, Send, Setup, Wait, World
+from tests.planted_faults import planting, replacing
+from tests.protocol.founded import DAY
+
+SEEDS = range(6)
+MOVES = 250
+"""The beginning of each history, which keeps all six under 30 seconds."""
+SACCO = Setup("sacco", 2)
+
+
+@pytest.mark.parametrize("seed", SEEDS)
+def test_years_of_business_break_no_rule(seed):
+    report = findings.report_seed(seed, MOVES)
+    assert report.findings == {}, f"scripts/histories --only {seed}"
+    assert report.days > 180 and report.count_reached(findings.BUILT_IN) > 60
+
+
+def test_the_seeds_have_every_kind_and_both_forms():
+    assert {choose_setup(seed) for seed in SEEDS} == {Setup("sacco", 1), *[Setup(kind, 2) for kind in KINDS]}
+
+
+def is_only_a_job(name):
+    _, method = METHODS[name]
+    return all(isinstance(one, System) and one.name.startswith("sched:") for one in method.capabilities)
+
+
+def test_every_built_in_method_has_a_move_or_a_reason():
+    called = {name for moves in ALL_MOVES for name in moves.methods}
+    left_out = {name for moves in ALL_MOVES for name, reason in moves.left_out.items() if reason}
+    missing = [
+        name for name in findings.BUILT_IN if name not in called | left_out and not is_only_a_job(name)
+    ]
+    assert missing == [], "add a move or `moves.leave_out` to the contract's file in tests/histories/moves/"
+    assert called | left_out <= METHODS.keys() and not called & left_out
+
+
+def test_a_seed_gives_one_history_and_its_steps_give_the_same_state():
+    (first, _), (again, _), (other, _) = (findings.run_seed(seed, 40) for seed in (0, 0, 6))
+    assert first.steps == again.steps != other.steps
+    world = World(first.setup, INVARIANTS)
+    for step in first.steps:
+        world.take(step)
+    assert world.coop.state.items() == first.coop.state.items()
+
+
+def test_a_bug_in_the_books_is_found_and_shrunk(monkeypatch):
+    world, honest = World(SACCO, INVARIANTS), legs.add_totals
+    payer, payee = world.coop.members[:2]
+
+    def lose_a_cent(view, debit, credit, pending, posted):
+        honest(view, debit, credit, pending, posted - (posted == 77))
+
+    monkeypatch.setattr(legs, "add_totals", lose_a_cent)
+    steps = [
+        Send(payer, Call("assets.transfer_many", (payer.address, 1, ((payee.address, amount),))))
+        for amount in range(73, 81)
+    ]
+    finding = findings.replay(SACCO, [*steps, Wait(DAY), Audit()])
+    assert "_check_sums" in finding
+    culprit, audit = findings.shrink(SACCO, [*steps, Wait(DAY), Audit()], finding)
+    assert audit == Audit()
+    line = findings.format_step(culprit, [payer.address, payee.address])
+    assert line == "person0: assets.transfer_many(person0, 1, ((person1, 77)))"
+
+
+@pytest.fixture
+def saver():
+    """Return a world, and the step by which a member opens savings, which starts their daily job."""
+    world = World(SACCO, INVARIANTS)
+    member = world.coop.members[0]
+    return world, Send(member, Call("savings.open", (member.address, find_savings_book(world), 50_000)))
+
+
+def get_running(world, name):
+    contract, method = METHODS[name]
+    _, running = world.coop.running.methods[contract.id, method.id]
+    return running
+
+
+@pytest.mark.parametrize("name", ["savings.open", "savings.run_day"])
+def test_a_contained_fault_is_a_finding(saver, name):
+    world, step = saver
+    assert findings.replay(SACCO, [step, Wait(40 * DAY), Audit()]) is None
+    with planting(get_running(world, name)):
+        assert findings.replay(SACCO, [step, Wait(40 * DAY)]).startswith("Planted in ")
+
+
+def test_a_quarantined_contract_job_is_a_finding(saver):
+    world, step = saver
+    with replacing(get_running(world, "savings.run_day"), lambda *_: fail(Code.LIMIT, "planted")):
+        found = findings.replay(SACCO, [step, Wait(40 * DAY)])
+    assert found == "the job savings.run_day is quarantined by planted"

@@ -291,7 +291,7 @@ def _complete_directory(config: Config, backup: BackupFolder) -> str:
 def _describe_start(config: Config, height: int, *, is_alone: bool) -> str:
     if is_alone and not config.guard_path.exists():
         return tr(
-            "This is the only validator. Once the old machine is off for good, let it sign, and start it:\n  "
+            "This is the only validator. Once the old machine is retired, let it sign, and start it:\n  "
             "coopd keys adopt --after {height}\n  coopd run",
             height=height,
         )

@@ -72,7 +72,7 @@ NO_SIGNING_RECORD: Final = _(
     "--after HEIGHT"
 )
 ONLY_KEY_UNRECORDED: Final = _(
-    "this key has no signing state; once the old machine is off for good, stop this node and run: coopd keys "
+    "this key has no signing state; once the old machine is retired, stop this node and run: coopd keys "
     "adopt --after {height}"
 )
 PEER_NEWER: Final = _("it runs {theirs} and this node runs {ours}: upgrade this node")

@@ -9,7 +9,6 @@ from pathlib import Path
 import pytest
 
 from node.backoffice import register_backup
-from node.client.profile import Connection
 from node.common.config import NODE_KEY, Config
 from node.gateway.methods import register_backup as methods
 from node.store.backup import private_files
@@ -202,7 +201,6 @@ def test_a_restore_applies_the_erasures_that_a_registrar_has_recorded(office: Of
     office.send()
     shutil.copytree(town.folder / "reg", town.folder / "coop")  # as a single founder has it
     backup = office.back_up(office.copy_node("node", "coop"))
-    town.open_home("reg").pin(Connection("http://localhost:1", "token"), town.chain.genesis)
     town.ok("reg", f"-y kyc erase {office.nia['member']}")
     (juma,) = office.vault().commitments()
     stranger = person("m4")
@@ -229,7 +227,6 @@ def test_a_successor_erases_many_records_after_the_retention_that_her_predecesso
     sent = office.send()
     town.coop.checked(town.coop.directors[-1], c("members.grant_role", person("m4"), "registrar", TERM))
     town.coop.wait(10 * DAY)
-    town.open_home("m4").pin(Connection("http://localhost:1", "token"), town.chain.genesis)
     town.ok("m4", f"kyc restore --file {sent}", office.paper)
     assert "docs.retained" in town.run("m4", f"-y kyc erase {number}").text and b"Nia" in office.names("m4")
     town.coop.wait(10 * DAY)

@@ -11,15 +11,19 @@ import pytest
 from node.cli.operator import backup
 from node.cli.operator.check_machine import check_gateway
 from node.cli.operator.finding import Level
+from node.cli.operator.target_node import find_place
 from node.cli.session import session
 from node.cli.terminal import Terminal
+from node.client.board import read_council
 from node.common.config import CONSENSUS_KEY, NODE_KEY, Config
 from node.common.errors import OperationError
 from node.common.failure import Failure
+from node.devtools.localnet.demo_genesis import demo_phrase
 from node.store.backup.last_backup import load_last_backup
 from node.store.previous_database import former_path
 from node.store.store import Store
 from node.wallet.keyring import Keyring
+from tests.node.cli.member.member_shell import type_command
 from tests.node.small_chain import SmallChain
 
 
@@ -104,6 +108,19 @@ def test_a_node_alone_gets_its_damaged_books_back(operator: Operator, home: Path
     assert store.head().height == 5
     store.close()
     assert (former_path(home / "store") / "data.mdb").read_bytes().startswith(b"nothing")
+
+
+def test_a_recovered_board_key_is_found_without_internal_control(
+    operator: Operator, home: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """Such a chain does not list its directors, so the wallet must say which key is the board's."""
+    monkeypatch.setenv("COOP_HOME", str(tmp_path / "wallet"))
+    phrase = demo_phrase("ada").reveal().encode()
+    for words in (["ada"], ["board", "--board"]):
+        assert type_command(["key", "recover", *words, "--plain"], phrase).code == 0
+    session.home = home
+    board = read_council(find_place().board)
+    assert board.is_complete and board.names == ("board",)
 
 
 def test_a_backup_with_a_gap_or_of_others_is_refused(operator: Operator, home: Path, tmp_path: Path) -> None:

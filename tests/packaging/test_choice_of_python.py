@@ -92,3 +92,17 @@ def test_the_installer_runs_again_under_a_python_that_fits(
 def test_without_one_the_installer_gives_the_command_of_the_guide(tmp_path: Path) -> None:
     command = find_block("docs/operators/install.md", "micromamba").strip()
     assert command.replace("~/", "").replace("3.13", "3.8") in run_installer({}, tmp_path)
+
+
+@pytest.mark.parametrize("minor", [10, 14])
+def test_a_release_is_built_by_the_checkouts_python_if_the_systems_does_not_fit(
+    tmp_path: Path, minor: int
+) -> None:
+    (tmp_path / "scripts").mkdir()
+    shutil.copy(ROOT / "scripts/package", tmp_path / "scripts")
+    (tmp_path / "scripts/setup").symlink_to(shutil.which("true"))
+    pretend = (
+        f"import runpy, sys; sys.version_info = (3, {minor}); runpy.run_path(sys.argv[1], None, '__main__')"
+    )
+    command = [sys.executable, "-c", pretend, tmp_path / "scripts/package"]
+    assert run_among({".venv/bin/python": "3.13 plain"}, command, tmp_path) == "chosen: .venv/bin/python\n"

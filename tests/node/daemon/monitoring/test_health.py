@@ -107,7 +107,8 @@ async def test_the_only_validator_gives_its_signing_state_as_the_only_reason(tmp
     async with cluster(tmp_path, validators_count=1) as net:
         await height_everywhere(net, 1)
         await net.kill(0)
-        net.configs[0].guard_path.unlink()
+        for file in net.configs[0].home.glob("sign_state*"):  # A restore has neither the state nor its lease.
+            file.unlink()
         await net.start(0)
         seen, height = Seen(net, 0), net.nodes[0].executor.head.height
         assert not seen.is_ready and seen.kinds == {"not_signing"}

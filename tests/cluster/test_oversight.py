@@ -146,7 +146,9 @@ def export(village, line, name):
 
 def read_balances(village, day):
     """Return the trial balance of a day, each class on its own side."""
-    with export(village, f"csv --report trial-balance --to-day {day}", "day.csv").open() as file:
+    with export(village, f"csv --report trial-balance --to-day {day}", "day.csv").open(
+        encoding="utf-8-sig"
+    ) as file:
         rows = [row for row in csv.DictReader(file) if row["class"]]
     return {
         int(row["class"]): int(Decimal(row["closing"]) * (100 if row["class"][0] in "15" else -100))

@@ -24,7 +24,6 @@ class Report:
 
     histories: int = 0
     days: int = 0
-    tried: Counter = field(default_factory=Counter)
     done: Counter = field(default_factory=Counter)
     refusals: Counter = field(default_factory=Counter)
     findings: dict = field(default_factory=dict)
@@ -32,7 +31,6 @@ class Report:
     def add(self, other):
         self.histories += other.histories
         self.days += other.days
-        self.tried += other.tried
         self.done += other.done
         self.refusals += other.refusals
         self.findings |= other.findings
@@ -64,7 +62,7 @@ def report_seed(seed, moves=MOVES):
     history, error = run_seed(seed, moves)
     days = (history.coop.time_ms - history.coop.genesis.time_ms) // (DAY * 1_000)
     findings = {} if error is None else {seed: name_finding(error)}
-    return Report(1, days, history.tried, history.done, history.refusals, findings)
+    return Report(1, days, history.done, history.refusals, findings)
 
 
 def replay(setup, steps):

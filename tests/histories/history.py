@@ -5,7 +5,6 @@ that most calls succeed. Each history has its own pace and its own favourite con
 """
 
 import heapq
-from collections import Counter
 from itertools import count
 from random import Random
 from typing import Final
@@ -48,7 +47,7 @@ class History(World):
         coop, self.random = self.coop, Random(seed)
         staff = [person(name) for name in ("till", "till2", "bank", "reg", "node")]
         self.people = {one.address: one for one in (*coop.members, *staff)}
-        self.adopting, self.tried = set(), Counter()
+        self.adopting = set()
         self._stories, self._order = [], count()
         self._edge_share, self._outage_share = self.pick(0, 0, 0.02, 0.08), self.pick(0, 0.05, 0.3)
         self._pace = self.pick(*PACES)
@@ -127,7 +126,6 @@ class History(World):
             given[field.name] if field.name in given else draw_value(self, contract, field.name, field.kind)
             for field in method.arguments
         )
-        self.tried[name] += 1
         schema = Fields(method.arguments)
         if self.chance(self._edge_share) and schema.holds(values):
             values = draw_edge(self.random, schema, values)

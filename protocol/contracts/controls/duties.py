@@ -9,13 +9,14 @@ from dataclasses import dataclass
 from typing import Final
 
 from protocol.contracts.acts import ANY, DutyKind, Limits, Step
-from protocol.contracts.assets.records import CASHIERS, Cashier
+from protocol.contracts.assets.records import CASHIERS
 from protocol.contracts.auth import REGISTRAR
 from protocol.contracts.controls.records import LIMITS
 from protocol.contracts.controls.roles import CASHIER, LOAN_OFFICER, SUPERVISORS
 from protocol.contracts.lending.product_records import PRODUCTS, get_product
 from protocol.contracts.members.records import HEIGHT_LAST
 from protocol.contracts.members.status import count_eligible
+from protocol.contracts.tills import Cashier
 from protocol.contracts.treasury.records import TIERS, TREASURER, Tiers
 from protocol.vm.view import View
 

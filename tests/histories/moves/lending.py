@@ -167,8 +167,9 @@ def collect(history):
 @moves.add("waive_outage", weight=0.1)
 def waive_outage(history):
     history.take(Wait(history.pick(3, 25) * DAY, is_down=True))
-    if history.rows(OUTAGES):
-        history.call("lending.waive_outage", first_day=history.today - 100, last_day=history.today)
+    if found := history.pick_row(OUTAGES, where=lambda outage: outage.last_day >= history.today):
+        *_, outage = found
+        history.call("lending.waive_outage", first_day=outage.first_day, last_day=outage.last_day)
 
 
 @moves.add("create_product", at_first=3)

@@ -8,7 +8,9 @@ import msgspec
 from node.client.json_values import from_hex
 from node.client.lookups import try_asking
 from node.client.profile import Profile
-from node.client.rpc import RpcClient
+from node.client.rpc import NOT_YOURS, RpcClient
+from node.common.failure import Failure, slug_of
+from node.common.i18n.message import _
 from node.common.parsing import read_json_file
 from protocol.codec import Value
 from protocol.contracts.policies import LeafTag
@@ -66,10 +68,24 @@ def fetch_signers(rpc: RpcClient, account: str) -> Signers | None:
 
 
 def fetch_board(rpc: RpcClient) -> dict[str, Any] | None:
-    """Return the answer of `controls_board`; None on a chain without internal control."""
+    """Return the answer of `controls_board`; None on a chain without internal control.
+
+    Raises:
+        Failure: board.outsider: the caller is neither a member nor an officer.
+    """
     if all(one["contract"] != CONTROLS_ID for one in rpc.call("registry_versions")["value"]):
         return None
-    return dict(rpc.call("controls_board")["value"])
+    try:
+        return dict(rpc.call("controls_board")["value"])
+    except Failure as failure:
+        if slug_of(failure) != NOT_YOURS:
+            raise
+        raise Failure(
+            _("This command is for members and officers."),
+            _("you are neither; a founder's office ends when a board is elected."),
+            _("ask a director or a member to run it"),
+            "board.outsider",
+        ) from None
 
 
 def find_founding_account(rpc: RpcClient, profile: Profile) -> str | None:

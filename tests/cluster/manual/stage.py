@@ -4,6 +4,7 @@ import os
 import re
 import shlex
 import signal
+import socket
 import subprocess
 import sys
 import time
@@ -220,6 +221,10 @@ class Stage:
         with suppress(Failure), closing(client_of(self._load(who))) as client:
             return client.call(method)
         return None
+
+    def is_listening(self, who: str) -> bool:
+        with socket.socket() as probe:
+            return probe.connect_ex(("127.0.0.1", get_ports(who)[1])) == 0
 
     def is_ready(self, who: str) -> bool:
         return bool((self.ask(who, "node_getStatus") or {}).get("ready"))

@@ -14,9 +14,8 @@ from urllib.parse import urlsplit
 
 import msgspec
 
-from node.backoffice.founding.cards import OPERATOR, Card, is_host, read_card
+from node.backoffice.founding.cards import OPERATOR, Card, is_host
 from node.backoffice.founding.genesis import Founding, make_founding
-from node.backoffice.founding.problems import FoundingRefused
 from node.client.failover import fetch_genesis
 from node.client.json_values import to_hex
 from node.client.proofs import fetch_epochs
@@ -25,9 +24,8 @@ from node.client.verify.epochs import EpochChain
 from node.common.config import Peer
 from node.common.failure import Failure, slug_of
 from node.common.fingerprint import compute_founding_number, is_same_number
-from node.common.i18n.message import Message, _
-from node.common.i18n.shared_messages import NOTHING_WRITTEN, SENTENCE
-from node.common.toml_file import read_toml_file
+from node.common.i18n.message import _
+from node.common.i18n.shared_messages import NOTHING_WRITTEN
 from protocol.chain.genesis import Genesis
 
 
@@ -107,22 +105,6 @@ def fetch_network(url: str, number: str, restarts: Sequence[str], language: str)
     return Network(genesis, tuple(peers), setup.name)
 
 
-def read_node_card(path: Path) -> Card:
-    """Read an operator's key card, and verify its signatures.
-
-    Raises:
-        Failure: it is not such a card, or was changed.
-        OperationError: the file cannot be read.
-    """
-    try:
-        card = read_card(read_toml_file(path))
-    except FoundingRefused as refused:
-        raise _bad_card(path, refused.faults[0].why, refused.faults[0].slug) from None
-    if card.purpose != OPERATOR:
-        raise _bad_card(path, _("it is the key card of a person, not of a node"), "found.card")
-    return card
-
-
 def to_peer(card: Card) -> Peer:
     """Return the entry of the settings for an operator's card."""
     return Peer(card.name, card.key, card.host, card.port)
@@ -144,13 +126,4 @@ def _no_peers(url: str) -> Failure:
         _("{url} gave no address of a validator; it may run an older release.", url=url),
         _("use another operator's gateway, or a copy of the founding directory"),
         "join.no_peers",
-    )
-
-
-def _bad_card(path: Path, why: Message, slug: str) -> Failure:
-    return Failure(
-        _("{path} cannot be used as the key card of a node.", path=path),
-        SENTENCE(text=why),
-        _("ask its operator for the file that coopd join or coopd peers card wrote"),
-        slug,
     )

@@ -43,7 +43,7 @@ SECTIONS = {
         "teller": "teller:desk_app",
         "kyc": "kyc:papers_app",
         "member": "membership:show_member",
-        "open-account": "key_cards:open_account",
+        "open-account": "open_account:open_account",
         "report-death": "officers:report_death",
         "docs": "documents:docs_app",
     },

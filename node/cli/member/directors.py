@@ -5,9 +5,9 @@ from typing import Annotated, Any
 
 from cyclopts import App, Parameter
 
+from node.cli.card_file import load_card
 from node.cli.member.actor import Actor, open_actor
 from node.cli.member.decisions import act_as
-from node.cli.member.key_cards import load_card
 from node.cli.member.keys import add_contact
 from node.cli.member.member_session import session, tr
 from node.cli.restart_output import sign_file

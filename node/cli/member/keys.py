@@ -7,10 +7,10 @@ from typing import TYPE_CHECKING, Any
 
 from cyclopts import App
 
+from node.cli.card_file import is_card_file, load_card
 from node.cli.member.actions import act, show_receipt
 from node.cli.member.actor import open_actor
 from node.cli.member.devices import list_leaves
-from node.cli.member.key_cards import is_card_file, load_card
 from node.cli.member.member_session import session, tr
 from node.client.account_keys import is_unused, not_signer, query_is_signer
 from node.client.failover import look_at

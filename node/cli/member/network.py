@@ -6,9 +6,9 @@ from typing import Annotated, Any, Final, Literal
 
 from cyclopts import App, Parameter
 
+from node.cli.card_file import is_card_file, load_card
 from node.cli.member.actor import open_actor
 from node.cli.member.decisions import decide
-from node.cli.member.key_cards import is_card_file, load_card
 from node.cli.member.member_session import session, tr
 from node.client.describe.validators import ENGINE_NAMES
 from node.client.next_epoch import (

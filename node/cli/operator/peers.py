@@ -5,8 +5,9 @@ from typing import Any
 
 from cyclopts import App
 
-from node.backoffice.founding.cards import Card
-from node.backoffice.joining import read_node_card, to_peer
+from node.backoffice.founding.cards import OPERATOR, Card
+from node.backoffice.joining import to_peer
+from node.cli.card_file import load_card
 from node.cli.operator.node_card import write_card
 from node.cli.operator.settings import describe_reload, find_node_home, reload_node
 from node.cli.session import session, tr
@@ -60,7 +61,7 @@ def add(card: Path, /) -> None:
     Args:
         card: Key card of the node, as `coopd join` or `coopd peers card` wrote it.
     """
-    config, found = load(find_node_home()), read_node_card(card)
+    config, found = load(find_node_home()), load_card(card, OPERATOR)
     if found.key == Keyring(config.keys_path).entry(NODE_KEY).public_key:
         why = _("{path} is the key card of this node.", path=card)
         raise _refuse(why, _("send it to the other operators"), "peers.own_card")

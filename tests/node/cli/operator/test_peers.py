@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from node.backoffice.founding.genesis import make_founding
-from node.backoffice.joining import read_node_card
+from node.cli.card_file import load_card
 from node.cli.operator import peers
 from node.cli.operator.init import make_node_folder
 from node.cli.operator.join import join
@@ -66,7 +66,7 @@ def refuse(command, *arguments, **options) -> str:
 
 def test_one_command_sets_up_a_node_from_the_founding_folder(home: Path, number: str) -> None:
     join("founding", name="west", host="west.example", port=9444, number=number)
-    config, card = load(home), read_node_card(Path("west.operator.toml"))
+    config, card = load(home), load_card(Path("west.operator.toml"))
     assert (config.operator, config.listen_host, config.listen_port) == ("west", "0.0.0.0", 9444)
     assert sorted(peer.operator for peer in config.peers) == sorted(folders.OPERATORS)
     assert (card.name, card.host, card.port) == ("west", "west.example", 9444)
@@ -77,7 +77,7 @@ def test_one_command_sets_up_a_node_from_the_founding_folder(home: Path, number:
     peers.add(write_card("later"))
     before = load(home)
     join("founding", host="west.example", number=number)
-    assert read_node_card(Path("west.operator.toml")).keys == card.keys and load(home) == before
+    assert load_card(Path("west.operator.toml")).keys == card.keys and load(home) == before
 
 
 def test_a_refused_join_writes_nothing(home: Path, number: str) -> None:
@@ -134,7 +134,7 @@ def test_peers_come_and_go_and_the_comments_stay(home: Path, capsys: pytest.Capt
     file.write_text(f"{head}[[peers]]\n{south}# Call Ali.\n[[peers]]\n{moved}")
     peers.add(Path("east.toml"))
     peers.remove("south")
-    card = read_node_card(Path("east.toml"))
+    card = load_card(Path("east.toml"))
     assert list_peers(home) == [("east", card.host, card.port)]
     assert file.read_text().startswith(head) and f"# Call Ali.\n[[peers]]\n{east}" in file.read_text()
     capsys.readouterr()
@@ -180,4 +180,4 @@ def test_a_card_can_be_written_after_the_first_consensus_key_is_destroyed(home: 
     second = keys.create()
     keys.destroy(keys.list()[0])
     peers.write_own_card(host="north.example")
-    assert read_node_card(Path("north.operator.toml")).consensus_key == second.public_key
+    assert load_card(Path("north.operator.toml")).consensus_key == second.public_key

@@ -1,31 +1,14 @@
-"""Key cards after the founding: read one that a command names, and open the account of its holder."""
+"""Read a key card that a command names, after the founding."""
 
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from node.cli.member.member_session import session, tr
 from node.common.failure import Exit, Failure
 from node.common.i18n.message import _, join_messages
 from node.common.i18n.shared_messages import ABOUT
-from protocol.contracts.policies import address_of_key
 
 if TYPE_CHECKING:
     from node.backoffice.founding.cards import Card
-
-
-def open_account(card: Path, /, *, dry_run: bool = False) -> None:
-    """Open the account of a new node, director or officer from their key card, as a registrar.
-
-    Args:
-        card: Key card, as written by coopd found card or coop found card.
-        dry_run: Show what would happen, without signing or sending anything.
-    """
-    from node.cli.member.actions import act_and_show
-
-    holder = load_card(card)
-    address = session.home.format_address(address_of_key(holder.key))
-    said = tr("Open the account of {name}: {address}", name=holder.name, address=address)
-    act_and_show([("auth.open", [address])], dry_run=dry_run, said=said)
 
 
 def is_card_file(text: str) -> bool:

@@ -82,11 +82,13 @@ def room_left(limit: int | str | bytes | None) -> int | str | bytes | None:
 
 
 def format_bound(rule: str, value: int | str | bytes | None, say_amount: Callable[[int], str]) -> str | None:
-    """Write the limit of a rule, or what was found instead, if it is a day, an amount or a ratio."""
+    """Write the limit of a rule, or what was found instead, if it is a date, an amount or a ratio."""
     if not isinstance(value, int):
         return None
     if rule in DAY_RULES:
         return "{:04d}-{:02d}-{:02d}".format(*date_from_days(value))
+    if rule.endswith((".year", "_year", ".year_closed")):
+        return str(value)
     if rule in MONEY_RULES:
         return say_amount(value)
     return str(write_percent(value)) if rule.endswith("_bp") else None

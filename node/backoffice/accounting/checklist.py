@@ -118,11 +118,13 @@ def _check_old_books(view: View, asset: int, year: int) -> Iterator[Missing]:
 
 
 def _check_waiting(view: View, asset: int, year: int) -> Iterator[Missing]:
-    bookings, payments = [], []
+    bookings, undated, payments = [], [], []
     for (number,) in BOOKINGS.scan_index(view, OPEN_BOOKINGS):
         booking = BOOKINGS.get(view, BOOKINGS.key(number))
         if booking is not None and (booking.entry.asset, booking.entry.year) == (asset, year):
             bookings.append(number)
+        elif booking is not None and (booking.entry.asset, booking.entry.year) == (asset, 0):
+            undated.append(number)  # The ledger does not record when an entry was requested.
     for __, number in PAYMENTS.scan_index(view, OPEN_PAYMENTS):
         payment = PAYMENTS.get(view, PAYMENTS.key(number))
         line = payment and get_line(view, payment.line)
@@ -133,6 +135,14 @@ def _check_waiting(view: View, asset: int, year: int) -> Iterator[Missing]:
             "Journal entries for the year that have not been posted: no. {numbers}", numbers=_join(bookings)
         )
         yield Missing("bookings", what, "coop treasury journal list")
+    if undated:
+        what = _(
+            "Pending journal entries that will count in the new year: no. {numbers}. Reject any that belong "
+            "to {year}, and request them again with --year {year}",
+            numbers=_join(undated),
+            year=year,
+        )
+        yield Missing("undated_bookings", what, "coop treasury journal list")
     if payments:
         what = _(
             "Unpaid bills from the year's budget, which are not yet counted as its expenses: no. {numbers}",

@@ -50,8 +50,8 @@ class TreasuryError(ContractError):
          "Use a budget line for this year, or one that carries over."),
         ("这个预算项目属于其他年度。", "请使用本年度或可结转的预算项目。"))
     YEAR_CLOSED = (2013, Retry.NEVER,
-        ("The year is already closed.", "No action is needed: its result is final."),
-        ("这个年度已结账。", "无需操作：结果已定。"))
+        ("The year is already closed.", "Its result is final. Post a late entry in the current year."),
+        ("这个年度已结账。", "结果已定。迟到的分录请记入本年度。"))
     NOTHING = (2014, Retry.LATER,
         ("There is nothing to pay.", "Wait until something has been earned."),
         ("没有可支付的金额。", "请等待产生应付款项。"))

@@ -6,9 +6,12 @@ import pytest
 
 from node.backoffice.accounting.year_end import load_standing
 from node.common.config import Config
+from node.common.error_catalog import by_code, fill
 from node.common.failure import Failure
 from node.common.i18n.message import Translator
+from node.common.rpc_errors import format_bound
 from node.store.store import Store
+from protocol.contracts.treasury.errors import TreasuryError
 from tests.node.backoffice.surplus.sample_histories import write_address
 from tests.node.backoffice.surplus.year_chain import ASSET, CLERK, SHOP, TILL, address_of
 
@@ -47,6 +50,18 @@ def test_the_list_gets_shorter_and_the_steps_follow_each_other(unclosed, load):
         "plan": {"plan": 1, "state": "paid"},
     }
     assert (load().result, load().describe_next_step(CHINESE)) == (expected, "1 号方案已发放完毕。")
+
+
+def test_a_pending_entry_without_a_year_is_listed(unclosed, load):
+    unclosed.book(5020, 2110, 5, is_approved=False)
+    assert "will count in the new year: no. 5. Reject any that belong to 2026" in load().describe(ENGLISH)
+    unclosed.do(CLERK, "treasury.reject_booking", 5)
+    assert "undated_bookings" not in [one.kind for one in load().missing]
+
+
+def test_a_late_entry_is_told_the_closed_year_and_what_to_do():
+    assert format_bound("treasury.year_closed", 2026, str) == "2026"
+    assert "in the current year" in fill(by_code(TreasuryError.YEAR_CLOSED), "en", {}).fix
 
 
 def test_only_the_next_year_is_closed(unclosed, load):

@@ -1,7 +1,8 @@
 """Fetch receipts and epochs with their proofs, verify them on this machine, and save what is verified."""
 
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
+from pathlib import Path
 from typing import Final
 
 import msgspec
@@ -10,9 +11,9 @@ from node.client.context import Context
 from node.client.profile import Profile
 from node.client.receipt import Receipt
 from node.client.rpc import RpcClient
-from node.client.verify.epochs import EpochChain, Seal
+from node.client.verify.epochs import EpochChain, Seal, parse_proof
 from node.client.verify.fork import Fork
-from node.client.verify.receipts import Bundle, Proven, make_bundle, verify_bundle
+from node.client.verify.receipts import Bundle, Proven, load_bundle, make_bundle, verify_bundle
 from node.common.failure import failure_of_rejection
 from node.common.i18n.message import _
 from protocol.errors import Code, Rejected
@@ -63,11 +64,27 @@ def verify(profile: Profile, bundle: Bundle, epochs: EpochChain, *, accept_raft:
     return proven
 
 
-def fetch_epochs(rpc: RpcClient, epochs: EpochChain) -> None:
-    """Follow the epochs that a node knows, starting with the last one that was verified before."""
-    number: int | None = max(1, len(epochs.records) - 1)
+def fetch_epochs(rpc: RpcClient, epochs: EpochChain, *, from_genesis: bool = False) -> None:
+    """Follow the epochs that a node knows, starting with the last one that was verified before.
+
+    Args:
+        from_genesis: start with the first instead, since a restart may have replaced any of them.
+    """
+    number: int | None = 1 if from_genesis else max(1, len(epochs.records) - 1)
     while number is not None:
         page = rpc.call("chain_getEpochs", first=number, limit=EPOCHS_PAGE)
         seals = msgspec.convert(page["seals"], list[Seal])
         epochs.follow(seals, number)
         number = page["next"] if seals else None
+
+
+def list_lost_receipts(profile: Profile, epochs: EpochChain) -> list[Path]:
+    """List the saved receipts whose blocks an accepted restart gave up."""
+    lost = []
+    for file in profile.list_receipts():
+        with suppress(OSError, Rejected):  # An unreadable receipt must not block the restart's acceptance.
+            bundle = load_bundle(file)
+            header = parse_proof(bundle.header, bundle.certificate).header
+            if header.genesis_hash == epochs.genesis_hash and epochs.is_lost(header):
+                lost.append(file)
+    return lost

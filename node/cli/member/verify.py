@@ -12,7 +12,7 @@ from cyclopts import App
 from node.cli.member.annual_report import verify_report
 from node.cli.member.member_session import session, tr
 from node.cli.member.served_page import verify_page
-from node.client.proofs import fetch_epochs, fetch_receipt, verify
+from node.client.proofs import fetch_epochs, fetch_receipt, list_lost_receipts, verify
 from node.client.rpc import RpcClient
 from node.client.verify.epochs import EpochChain
 from node.client.verify.receipts import Proven, load_bundle
@@ -40,7 +40,7 @@ def verify_chain(*, accept_raft: bool = False, accept_restart: str = "") -> None
     epochs = home.epochs()
     if accept_restart:
         epochs.accept_restart(accept_restart)
-    fetch_epochs(client, epochs)
+    fetch_epochs(client, epochs, from_genesis=bool(accept_restart))
     if accept_raft:
         epochs.accept_raft()
     header = client.call("chain_getHeader", block="latest")
@@ -64,6 +64,7 @@ def verify_chain(*, accept_raft: bool = False, accept_restart: str = "") -> None
         all=len(record.validators),
     ) + comma.join(signers)
     proved = tr("The chain is verified from genesis. ")
+    lost = [str(file) for file in list_lost_receipts(home, epochs)] if accept_restart else []
     session.terminal.show(
         {
             "valid": True,
@@ -75,9 +76,19 @@ def verify_chain(*, accept_raft: bool = False, accept_restart: str = "") -> None
                 {"height": one.first_height - 1, "hash": "0x" + one.compute_hash().hex()}
                 for one in epochs.restarts
             ],
+            **({"lostReceipts": lost} if accept_restart else {}),
         },
-        "\n".join([*lines, final, proved + trust[0], *trust[1:]]),
+        "\n".join([*lines, final, proved + trust[0], *trust[1:], *_describe_lost(lost)]),
     )
+
+
+def _describe_lost(receipts: list[str]) -> Iterator[str]:
+    if receipts:
+        yield tr(
+            "The restart gave up the blocks of these receipts. Show them to the co-op's staff before you pay "
+            "again:"
+        )
+        yield from (f"  {file}" for file in receipts)
 
 
 @verify_app.command(name="receipt")

@@ -87,8 +87,10 @@ class EpochChain:
             chain.accept_restart(record_hash)
         chain.follow(seen.seals)
         for header, certificate in seen.headers:
-            chain.check(parse_proof(header, certificate))
-        if seen.newest is not None:
+            proof = parse_proof(header, certificate)
+            if not chain.is_lost(proof.header):  # Earlier releases kept such headers.
+                chain.check(proof)
+        if seen.newest is not None and not chain.is_lost(parse_proof(*seen.newest).header):
             chain.see_newest(*seen.newest)
         return chain
 
@@ -147,6 +149,8 @@ class EpochChain:
     def follow(self, seals: Sequence[Seal], first: int = 1) -> None:
         """Take proofs of epochs in order; those that are known must lead to the same epochs.
 
+        An accepted restart is the exception: it replaces whatever was known beyond its block.
+
         Args:
             first: the epoch that the first proof leads to.
 
@@ -175,12 +179,54 @@ class EpochChain:
             self._check_restart(proof.header, record)
             known = replace(self._trusts[number - 1], accepted=self._restarts)
             trust = cross_epoch(known, proof.header, proof.certificate, record)
-            if number == len(self._trusts):
+            is_new = number == len(self._trusts)
+            if is_new or (is_restart(proof.header, record) and record != self._trusts[number].record):
+                self._forget_epochs(number)
                 self._trusts.append(trust)
                 self._seals.append(seal)
                 self._ends.append(proof)
+                self._forget_lost_headers()
             elif proof.header.compute_id() != self._ends[number - 1].header.compute_id():
+                self._check_not_lost(proof.header)
                 raise self._fork(self._ends[number - 1], proof)
+
+    def is_lost(self, header: Header) -> bool:
+        """Return whether a header belongs to a history that an accepted restart gave up."""
+        if (
+            header.epoch >= len(self._trusts)
+            or header.epoch_hash != self._trusts[header.epoch].record.compute_hash()
+        ):
+            return any(record.number <= header.epoch for record in self.restarts)
+        if header.epoch == len(self._ends):
+            return False
+        end = self._ends[header.epoch].header
+        is_beyond = header.height >= end.height and header != end
+        return is_beyond and is_restart(end, self._trusts[header.epoch + 1].record)
+
+    def _forget_epochs(self, first: int) -> None:
+        """Forget the epochs from a number on, and their acceptance, so that no node can lead back to them."""
+        hashes = {trust.record.compute_hash() for trust in self._trusts[first:]}
+        if hashes:
+            self._restarts = tuple(one for one in self._restarts if one not in hashes)
+            self._accepted = {number for number in self._accepted if number < first}
+            del self._trusts[first:], self._seals[first - 1 :], self._ends[first - 1 :]
+
+    def _forget_lost_headers(self) -> None:
+        self._kept = {height: one for height, one in self._kept.items() if not self.is_lost(one.header)}
+        if self._newest is not None and self.is_lost(self._newest.header):
+            self._newest = self._newest_text = None
+
+    def _check_not_lost(self, header: Header) -> None:
+        if self.is_lost(header):
+            raise Failure(
+                _("This proof is no longer valid: its block is not part of the ledger."),
+                _("a restart that you accepted gave up block {height:,}.", height=header.height),
+                _(
+                    "if it is a saved receipt, show it to the co-op's staff; if a node sent it, use another: "
+                    "coop connect URL"
+                ),
+                "member.lost_block",
+            )
 
     def check(self, proof: Proof) -> Trust:
         """Check that a header is final and in no conflict with what is known; return what it stands on.
@@ -191,7 +237,7 @@ class EpochChain:
 
         Raises:
             Rejected: BAD_PROOF.
-            Failure: a fork, or a step back that is not accepted.
+            Failure: a fork, a block that a restart gave up, or a step back that is not accepted.
         """
         header = proof.header
         if header.epoch >= len(self._trusts):
@@ -210,6 +256,7 @@ class EpochChain:
                     epoch=header.epoch,
                 ),
             )
+        self._check_not_lost(header)
         if header.epoch < len(self._ends):
             end = self._ends[header.epoch]
             is_same = header.compute_id() == end.header.compute_id()
@@ -269,7 +316,8 @@ class EpochChain:
                 Code.MALFORMED,
                 _("the hash of a record must have 64 hexadecimal digits"),
             )
-        self._restarts = (*self._restarts, Hash32(data))
+        if data not in self._restarts:
+            self._restarts = (*self._restarts, Hash32(data))
 
     def _check_restart(self, header: Header, record: EpochRecord) -> None:
         if is_restart(header, record) and record.compute_hash() not in self._restarts:

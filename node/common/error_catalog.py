@@ -906,7 +906,7 @@ OPERATION_NUMBERS: Final = {
     "upgrade.missing": 177, "localnet.load_members": 178,
     "plugin.missing": 200, "plugin.version": 201, "plugin.malformed": 202, "plugin.refused": 203,
     "plugin.clash": 204,
-    "restart.refused": 210, "restart.no_key": 211, "restart.unreadable": 212,
+    "restart.refused": 210, "restart.no_key": 211, "restart.unreadable": 212, "restart.not_accepted": 213,
     "notify.settings": 550, "notify.disk": 551, "notify.running": 552, "notify.damaged": 553,
     "found.disk": 240, "terms.file": 241, "terms.toml": 242,
     "books.disk": 280, "books.not_made": 281, "books.damaged": 282, "books.chain": 283,

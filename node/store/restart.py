@@ -1,9 +1,34 @@
-"""Begin the epoch of a manual restart of the chain in the database."""
+"""Manual restarts of the chain: require the operator's acceptance, and begin the epoch in the database."""
 
+from node.common.errors import OperationError
+from node.common.i18n.message import _
 from node.common.log import get_logger
 from node.store.store import Store
 from protocol.chain.restart import is_restart
 from protocol.chain.validators import EpochRecord
+from protocol.types import Hash32
+
+
+def check_accepted(record: EpochRecord, accepted: tuple[Hash32, ...]) -> None:
+    """Check that the operator has accepted a restart that a backup or a snapshot contains.
+
+    Raises:
+        OperationError: restart.not_accepted.
+    """
+    if record.compute_hash() not in accepted:
+        raise OperationError(
+            "restart.not_accepted",
+            _("The chain was restarted manually, and you have not accepted that restart."),
+            _(
+                "the restart follows block {height:,} and has the hash 0x{hash}.",
+                height=record.first_height - 1,
+                hash=record.compute_hash().hex(),
+            ),
+            _(
+                "only if the board published this hash, add --accept-restart HASH to the backup command, or "
+                "add the hash to the setting accepted_restarts"
+            ),
+        )
 
 
 def begin_epoch(store: Store, record: EpochRecord) -> None:

@@ -15,10 +15,12 @@ from pathlib import Path
 from node.common.errors import OperationError
 from node.common.i18n.message import _
 from node.common.i18n.translation import as_message
+from node.store.restart import check_accepted
 from node.store.snapshot_anchor import load_anchor
 from node.store.snapshot_files import SnapshotFolder, damaged
 from node.store.store import Store
 from protocol.chain.genesis import Genesis
+from protocol.chain.restart import is_restart
 from protocol.errors import Rejected
 from protocol.merkle.salts import SALTING_KEY, decode_salting
 from protocol.sync.snapshot import (
@@ -128,16 +130,20 @@ def open_snapshot(
         accepted: restarts of the chain that the operator accepted by hand.
 
     Raises:
-        OperationError: snapshot.missing, snapshot.damaged.
+        OperationError: snapshot.missing, snapshot.damaged, restart.not_accepted.
     """
     manifest, anchor = folder.load_manifest(height), folder.load_anchor(height)
+    restarts = [seal.record for seal in anchor.seals if is_restart(seal.header, seal.record)]
     try:
         if anchor.header.height != height:
             raise damaged(
                 height,
                 _("its height is {height:,}", height=anchor.header.height),
             )
-        check_anchor(genesis, anchor, accepted=accepted)
+        # Damage is ruled out first, so that nobody is asked to accept a record that is not valid.
+        check_anchor(genesis, anchor, accepted=tuple(record.compute_hash() for record in restarts))
+        for record in restarts:
+            check_accepted(record, accepted)
         return Verified(genesis, manifest, anchor, check_manifest(manifest, anchor.header))
     except Rejected as refusal:
         raise damaged(height, as_message(refusal)) from refusal

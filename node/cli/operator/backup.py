@@ -2,16 +2,28 @@
 
 import os
 import time
+from collections.abc import Iterator
 from contextlib import closing
 from pathlib import Path
 from tempfile import TemporaryDirectory
+from typing import Annotated
 
-from cyclopts import App
+from cyclopts import App, Parameter
 
 from node.cli.operator.init import make_token
 from node.cli.operator.target_node import find_place, read_passphrase
 from node.cli.session import session, tr
-from node.common.config import CONFIG_FILE, CONSENSUS_KEY, NODE_KEY, Config, load
+from node.common.config import (
+    CONFIG_FILE,
+    CONSENSUS_KEY,
+    NODE_KEY,
+    Config,
+    load,
+    merge,
+    parse_file,
+    read_file,
+)
+from node.common.config_editor import edit_settings
 from node.common.errors import disk_errors
 from node.common.failure import Exit, Failure
 from node.common.files import write_whole
@@ -43,11 +55,14 @@ from node.wallet.recovery_key import (
 )
 from node.wallet.sealed_file import check_intact
 from protocol.chain.genesis import Genesis
+from protocol.types import Hash32
 
 backup_app = App(name="backup", help="Create, verify and restore off-site backups of the ledger.")
 
 NOTE_SECONDS = 5.0
 """How often progress is told."""
+
+_Hashes = Annotated[tuple[str, ...], Parameter(negative=())]
 
 
 @backup_app.command
@@ -128,16 +143,17 @@ def install_key(file: Path | None = None, /) -> None:
 
 
 @backup_app.command
-def verify(folder: Path, /, *, books: bool = False) -> None:
+def verify(folder: Path, /, *, books: bool = False, accept_restart: _Hashes = ()) -> None:
     """Verify every block in a backup against the operators' signatures, starting from the genesis file.
 
     Args:
         folder: Backup directory.
         books: Also re-execute every block and compare the resulting state; this takes as long as a restore.
+        accept_restart: Hash of a restart of the chain, as the board published it; repeat for each restart.
     """
     config, backup = load(session.home), BackupFolder(folder.expanduser().absolute())
     genesis = _load_founding(config, backup)
-    start, height = open_backup(backup, genesis, config.restarts), 0
+    start, height = open_backup(backup, genesis, _list_accepted(config, backup, accept_restart)), 0
     if books:
         install_plugins(config.plugins)
         with TemporaryDirectory(prefix="coopd-verify-") as place:
@@ -174,7 +190,7 @@ def verify(folder: Path, /, *, books: bool = False) -> None:
 
 
 @backup_app.command
-def restore(folder: Path, /, *, keys_passphrase: Path | None = None) -> None:
+def restore(folder: Path, /, *, keys_passphrase: Path | None = None, accept_restart: _Hashes = ()) -> None:
     """Restore this node's database from a backup, using the keys in its data directory or in the backup.
 
     Any existing database is kept until the new one has overtaken it. You can interrupt the restore and run it
@@ -184,13 +200,15 @@ def restore(folder: Path, /, *, keys_passphrase: Path | None = None) -> None:
         folder: Backup directory.
         keys_passphrase: Also restore the keys from the backup, decrypting them with the passphrase in this
             file.
+        accept_restart: Hash of a restart of the chain, as the board published it; repeat for each restart.
     """
     from node.daemon.consensus.consensus_keys import read_kept_passphrase
 
     config, backup = load(session.home), BackupFolder(folder.expanduser().absolute())
     genesis = _load_founding(config, backup)
     config.home.mkdir(mode=0o700, parents=True, exist_ok=True)
-    start = open_backup(backup, genesis, config.restarts)
+    accepted = _list_accepted(config, backup, accept_restart)
+    start = open_backup(backup, genesis, accepted)
     has_keys = {NODE_KEY, CONSENSUS_KEY} <= set(Keyring(config.keys_path).names())
     if keys_passphrase is None and not has_keys:
         raise _no_keys(config)
@@ -209,6 +227,8 @@ def restore(folder: Path, /, *, keys_passphrase: Path | None = None) -> None:
     install_plugins(config.plugins)
     draft = config.store_path.with_name("store.restored")
     height = make_store(backup, genesis, start, draft, _progress(tr("executed")), config.database_limit_bytes)
+    if accept_restart:
+        edit_settings(config.home, {"accepted_restarts": ["0x" + one.hex() for one in accepted]})
     with locked(config.store_path):
         replace_store(
             config.store_path, draft, PreviousDatabase(max(own.height, height), wants_all_blocks=True)
@@ -256,6 +276,28 @@ def unseal(file: Path | None = None, /) -> None:
     )
 
 
+def _list_accepted(config: Config, backup: BackupFolder, typed: tuple[str, ...]) -> tuple[Hash32, ...]:
+    """List the restarts that the operator accepts, in the node's settings or on the command line.
+
+    A data directory without settings uses those in the backup, which a restore copies into it.
+    """
+    accepted = config.restarts
+    if not (config.home / CONFIG_FILE).exists():
+        path = backup.path / SETTINGS
+        listed = parse_file(path, read_file(path)).get("accepted_restarts", ())
+        for one in merge(config, {"accepted_restarts": listed}, str(path)).restarts:
+            session.terminal.warn(
+                tr(
+                    "The settings in the backup accept the restart 0x{hash}. Check that the board published "
+                    "this hash.",
+                    hash=one.hex(),
+                )
+            )
+            accepted += (one,)
+    accepted += merge(config, {"accepted_restarts": typed}, "--accept-restart").restarts
+    return tuple(dict.fromkeys(accepted))
+
+
 def _record_backup(
     config: Config, backup: BackupFolder, made_ms: int, height: int, sealed_to: str
 ) -> LastBackup:
@@ -268,7 +310,7 @@ def _complete_directory(config: Config, backup: BackupFolder) -> str:
     """Add what a new data directory lacks besides the database, and say what follows."""
     with closing(Store.open(config.store_path, readonly=True)) as store:
         head = store.head()
-        validators = [one.node_key for one in store.epoch_at(head.height).validators]
+        first, *others = store.epoch_at(head.height + 1).validators
     if not config.token_path.exists():
         make_token(config)
     is_new = not config.last_backup_path.exists()  # The directory that was backed up still has its files.
@@ -284,17 +326,28 @@ def _complete_directory(config: Config, backup: BackupFolder) -> str:
         steps.append(
             tr("The backup has no private files of this node, such as audit findings or a founder's keys.")
         )
-    is_alone = validators == [Keyring(config.keys_path).entry(NODE_KEY).public_key]
-    return "\n".join([*steps, _describe_start(config, head.height, is_alone=is_alone)])
+    if not others and first.node_key == Keyring(config.keys_path).entry(NODE_KEY).public_key:
+        return "\n".join([*steps, *_describe_start_alone(config, head.height, first.operator)])
+    return "\n".join([*steps, _describe_start(config)])
 
 
-def _describe_start(config: Config, height: int, *, is_alone: bool) -> str:
-    if is_alone and not config.guard_path.exists():
-        return tr(
-            "This is the only validator. Once the old machine is retired, let it sign, and start it:\n  "
-            "coopd keys adopt --after {height}\n  coopd run",
-            height=height,
-        )
+def _describe_start_alone(config: Config, height: int, operator: str) -> Iterator[str]:
+    """Tell a sole validator how to start without signing the lost heights a second time."""
+    yield tr(
+        "This is the only validator, so anything recorded after block {height:,} is lost.", height=height
+    )
+    if not config.guard_path.exists():
+        yield tr("Once the old machine is retired, let this one sign:")
+        yield f"  coopd keys adopt --after {height}"
+    yield tr(
+        "If the node ran on after the backup, do not start it yet: members would see a fork.\n"
+        "First give up the lost blocks with a restart record, which the board signs:"
+    )
+    yield f"  coopd consensus restart propose restart.bin --engine raft --keep {operator}"
+    yield tr("Then start the node: coopd run")
+
+
+def _describe_start(config: Config) -> str:
     following = tr("Next: coopd run; the node will fetch newer blocks from its peers.")
     if not config.guard_path.exists():
         following += tr(

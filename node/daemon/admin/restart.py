@@ -11,6 +11,7 @@ from pathlib import Path
 from node.client.board import read_council
 from node.client.founders import FOUNDERS_FILE
 from node.common.config import Config
+from node.common.config_editor import edit_settings
 from node.common.errors import OperationError
 from node.common.i18n.message import Message, _
 from node.common.i18n.shared_messages import SENTENCE
@@ -77,14 +78,20 @@ def _read_first_policy(board: Path) -> Value:
 def apply_restart(config: Config, restart: Restart, accept: str) -> None:
     """Restart the chain on a stopped node, if the record has the hash that its operator accepted.
 
+    The hash is saved in `accepted_restarts`, which the node's backups and snapshots need from then on.
+
     Raises:
         OperationError: `restart.refused`, or the node is running.
     """
-    if accept.strip().lower().removeprefix("0x") != restart.record.compute_hash().hex():
+    record_hash = restart.record.compute_hash()
+    if accept.strip().lower().removeprefix("0x") != record_hash.hex():
         raise _refused(_("its hash differs from the one that you accepted."))
     store = open_store(config)
     try:
         check_fits(restart, store)
+        if record_hash not in config.restarts:
+            accepted = [*config.accepted_restarts, "0x" + record_hash.hex()]
+            edit_settings(config.home, {"accepted_restarts": accepted})
         store.restart(restart.record)
     finally:
         store.close()

@@ -19,14 +19,14 @@ from node.store.backup.create import OnHeight
 from node.store.backup.folder import BackupFolder, StoredBlock, damaged, missing
 from node.store.bootstrap import found_store
 from node.store.executor import Ahead, Executor
-from node.store.restart import begin_epoch
+from node.store.restart import begin_epoch, check_accepted
 from node.store.snapshots import check_rows, open_snapshot, restore_store
 from node.store.store import Store
 from protocol import codec
 from protocol.chain.block import Block, Header, decode_block
 from protocol.chain.certificate import Certificate, decode_certificate
 from protocol.chain.genesis import Genesis
-from protocol.chain.restart import is_restart
+from protocol.chain.restart import check_restart, is_restart
 from protocol.chain.transaction import decode_signed
 from protocol.chain.validators import EPOCH_BYTES_MAX, EpochRecord, read_epoch
 from protocol.errors import Rejected
@@ -66,7 +66,7 @@ def open_backup(folder: BackupFolder, genesis: Genesis, accepted: tuple[Hash32, 
         accepted: restarts of the chain that the operator accepted by hand.
 
     Raises:
-        OperationError: backup.missing, snapshot.damaged.
+        OperationError: backup.missing, snapshot.damaged, restart.not_accepted.
     """
     height = max(folder.snapshots.heights(), default=Height(0))
     if not height:
@@ -87,7 +87,7 @@ def walk_blocks(folder: BackupFolder, start: Start, above: int = 0) -> Iterator[
         above: blocks up to this height are proved, but not yielded.
 
     Raises:
-        OperationError: backup.damaged.
+        OperationError: backup.damaged, restart.not_accepted.
     """
     trust, height = start.trust, start.height
     header, certificate = start.header, start.certificate
@@ -121,7 +121,11 @@ def _cross(
     record = read_epoch(codec.decode(stored.record, EPOCH_BYTES_MAX))
     if record.number == trust.record.number:
         return trust, None  # a snapshot of a seal knows it already
-    return cross_epoch(trust, header, certificate, record), record if is_restart(header, record) else None
+    restart = record if is_restart(header, record) else None
+    if restart is not None:
+        check_restart(header, trust.record, restart)
+        check_accepted(restart, trust.accepted)
+    return cross_epoch(trust, header, certificate, record), restart
 
 
 def make_store(
@@ -138,7 +142,7 @@ def make_store(
         limit_bytes: as for `Store.open`.
 
     Raises:
-        OperationError: backup.damaged, store.*, upgrade.missing.
+        OperationError: backup.damaged, restart.not_accepted, store.*, upgrade.missing.
     """
     if not path.exists():
         if start.height:

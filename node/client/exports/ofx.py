@@ -52,9 +52,7 @@ def format_account(export: AccountExport, place: ExportContext) -> str:
     add(balance, "BALAMT", format_amount(export.closing, asset.decimals))
     add(balance, "DTASOF", _format_time(end, place))
     ET.indent(document)
-    # Other characters become numeric references, because some readers decode every OFX file as ASCII.
-    body: bytes = ET.tostring(document, encoding="us-ascii")
-    return _HEAD + body.decode("ascii") + "\n"
+    return _HEAD + ET.tostring(document, encoding="unicode") + "\n"
 
 
 def _add_success(parent: ET.Element) -> None:

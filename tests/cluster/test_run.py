@@ -130,7 +130,7 @@ def test_prometheus_reads_the_node_and_calls_when_it_is_gone(tmp_path: Path) -> 
         coopd("params", "ls", home=node.home)
         served = set(re.findall(r"^coopd_\w+", fetch(f"http://127.0.0.1:{port + 90}/metrics"), re.MULTILINE))
         asked = set(re.findall(r"coopd_\w+", read_rules() + json.dumps(make_dashboard())))
-        assert asked - served <= ONCE_MADE
+        assert asked - served <= SERVED_LATER
         node.end()
         wait_until(lambda: "CoopdUnreachable" in fetch(f"{url}/api/v1/alerts"), "an alert that waits")
     finally:
@@ -139,8 +139,8 @@ def test_prometheus_reads_the_node_and_calls_when_it_is_gone(tmp_path: Path) -> 
         prometheus.wait(60)
 
 
-ONCE_MADE = {"coopd_backup_age_seconds", "coopd_snapshot_age_seconds"}
-"""What a node serves as soon as it has made one."""
+SERVED_LATER = {"coopd_backup_age_seconds", "coopd_snapshot_age_seconds", "coopd_limit_crossed_since_seconds"}
+"""What a node serves only once it has made a backup or a snapshot, or its co-op is 90 days old."""
 
 
 def fetch(url: str) -> str:

@@ -45,7 +45,7 @@ def test_an_export_for_accounting_software_warns_of_changed_references(town: Tow
     assert "twice" not in town.ok("m4", "export ofx --out statement.ofx")
 
 
-def test_an_ofx_file_is_ascii_in_every_language(town: Town) -> None:
+def test_an_ofx_file_has_its_text_in_utf_8(town: Town) -> None:
     town.ok("m4", f"-y pay {town.address('m6')} 1 --memo 种子")
     town.ok("m4", "export ofx --out statement.ofx")
     assert "种子" in (town.folder / "statement.ofx").read_text(encoding="utf-8")

@@ -122,11 +122,8 @@ class IpcServer:
         try:
             with suppress(FileNotFoundError):
                 os.unlink(self._path)
-            previous = os.umask(0o177)
-            try:
-                await sock.bind(os.fspath(self._path))
-            finally:
-                os.umask(previous)
+            await sock.bind(os.fspath(self._path))
+            os.chmod(self._path, 0o600)  # Nobody can connect before `listen`.
             sock.listen(CLIENTS_MAX)
         except OSError as failure:
             sock.close()

@@ -168,8 +168,9 @@ def test_another_look_reads_only_the_loans_that_changed(village, monkeypatch):
     assert read == [numbers["mei"]]
 
 
-def test_one_unit_crosses_the_members_limit_and_only_a_vote_mutes_it(village):
+def test_one_unit_crosses_the_members_limit_and_only_a_vote_mutes_it(village, monkeypatch):
     """A fifth of the capital, 59,000.00, is 11,800.00; the loan's fee is what is set aside for it."""
+    monkeypatch.setattr("node.backoffice.risk.limits.YOUNG_DAYS", 0)
     village.vote("audit", "A fifth for one", audit.set_limit("TOP", None, 2_000))
     village.borrow("lin", 11_800, 12)
     opened = open_gateway(village)

@@ -107,6 +107,13 @@ class LoopDisk:
             if time.monotonic() - began > _BUSY_SECONDS:
                 raise OSError(f"{self._folder} is still in use")
             time.sleep(0.01)
+        if subprocess.run(
+            ["losetup", "--associated", str(self._image)], capture_output=True, check=True
+        ).stdout:
+            # Another test's mount namespace still holds the dead file system, and `mount` would reuse it.
+            copy = self._image.with_suffix(".copy")
+            _run("cp", "--sparse=always", str(self._image), str(copy))
+            copy.replace(self._image)
         self._attach()
 
     def _attach(self) -> None:

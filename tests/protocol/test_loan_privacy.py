@@ -5,7 +5,7 @@ import pytest
 from protocol.contracts.lending.errors import LendingError, PrivacyError
 from protocol.contracts.lending.events import PaidByOutsider, Repaid
 from protocol.contracts.lending.privacy import OUTSIDER_PAYMENT_GAS
-from protocol.contracts.security import errors as security_errors
+from protocol.contracts.security.errors import PrivacyError as SecurityPrivacyError
 from tests.protocol.founded import DAY, DOC, c, staffed
 from tests.protocol.test_member_privacy import observe
 
@@ -64,7 +64,7 @@ def test_no_second_call_shows_whether_a_payment_has_closed_the_loan():
         coop, _, payer = lend(2, shares)
         seen.append(observe(coop, payer, {"loan": LOAN}, c("lending.repay", payer, LOAN, 6 * coop.share)))
     assert seen[0] == seen[1]
-    assert seen[0]["security.offer_guarantee"][0][0] == security_errors.PrivacyError.AFTER_PAYMENT
+    assert seen[0]["security.offer_guarantee"][0][0] == SecurityPrivacyError.AFTER_PAYMENT
 
 
 def test_a_payer_can_offer_a_guarantee_in_the_next_transaction():

@@ -2,6 +2,7 @@
 
 import traceback
 from collections import Counter
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Final
@@ -9,7 +10,7 @@ from typing import Final
 from protocol.builtins import LATEST
 from tests.histories.history import MOVES, History
 from tests.histories.moves import INVARIANTS
-from tests.histories.world import METHODS, Ask, Finding, Send, Wait, World
+from tests.histories.world import METHODS, Ask, Finding, Send, Setup, Wait, World
 from tests.protocol.founded import DAY
 
 BUILT_IN: Final = tuple(name for name, (contract, _) in METHODS.items() if contract.name in LATEST.by_name)
@@ -28,19 +29,19 @@ class Report:
     refusals: Counter = field(default_factory=Counter)
     findings: dict = field(default_factory=dict)
 
-    def add(self, other):
+    def add(self, other: "Report") -> None:
         self.histories += other.histories
         self.days += other.days
         self.done += other.done
         self.refusals += other.refusals
         self.findings |= other.findings
 
-    def count_reached(self, names):
+    def count_reached(self, names: Sequence[str]) -> int:
         """Count the methods among these that have succeeded."""
         return sum(self.done[name] > 0 for name in names)
 
 
-def name_finding(error):
+def name_finding(error: Exception) -> str:
     """Describe an exception by what stays the same when a history is shrunk."""
     if isinstance(error, Finding):
         return error.args[0]
@@ -48,7 +49,7 @@ def name_finding(error):
     return f"{type(error).__name__} in {frame.name} ({Path(frame.filename).name}:{frame.lineno})"
 
 
-def run_seed(seed, moves=MOVES):
+def run_seed(seed: int, moves=MOVES) -> tuple[History, Exception | None]:
     """Run the history of a seed; returns it, and the exception that ended it or None."""
     history = History(seed)
     try:
@@ -65,7 +66,7 @@ def report_seed(seed, moves=MOVES):
     return Report(1, days, history.done, history.refusals, findings)
 
 
-def replay(setup, steps):
+def replay(setup: Setup, steps: list) -> str | None:
     """Run steps on a new co-op; returns what they find, or None."""
     world = World(setup, INVARIANTS)
     try:
@@ -76,7 +77,7 @@ def replay(setup, steps):
     return None
 
 
-def shrink(setup, steps, finding):
+def shrink(setup: Setup, steps: list, finding: str) -> list:
     """Return as few of the steps as still give the finding.
 
     Whole contracts and methods are left out first, because that keeps the numbers of the other objects. Then
@@ -106,7 +107,7 @@ def _name_step(step):
     return step.call.name if isinstance(step, Send) else type(step).__name__
 
 
-def format_step(step, people):
+def format_step(step: Send | Wait | Ask, people: Iterable[bytes]) -> str:
     """Write a step on one line, with people by their place in `people`."""
     names = {address: f"person{place}" for place, address in enumerate(people)}
 

@@ -71,7 +71,7 @@ def test_members_read_what_newer_rules_change(phone, tmp_path, monkeypatch):
     try:
         village.coop("bo", "upgrades", "propose")
         village.let_in(ada, "ada").go("decide")
-        ada.see("Savings: version 2 of the rules", "A term deposit keeps its rate until maturity")
+        ada.see("Savings: version 3 of the rules", "A term deposit keeps its rate until maturity")
         ada.go("settings")
         ada.click("中文")
         ada.go("decide")

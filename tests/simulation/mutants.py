@@ -29,7 +29,7 @@ COPIED = (
     "tests/simulation",
     "tests/vectors/consensus",
 )
-SINGLE_FILES = ("tests/demo_versions.py", "tests/conftest.py", "pyproject.toml")
+SINGLE_FILES = ("tests/demo_versions.py", "tests/planted_faults.py", "tests/conftest.py", "pyproject.toml")
 CHECK_SECONDS_MAX = 120
 PLANTED = (*MUTANTS, *AHEAD, *AROUND, *CONTROLS)
 SHARDS = 10

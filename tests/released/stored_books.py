@@ -47,7 +47,8 @@ def list_nodes(home: Path) -> list[Path]:
 def unpack(archive: Path, home: Path, base_port: int) -> None:
     """Unpack a co-op into a new folder, and move it to the first free ports from `base_port` on."""
     with tarfile.open(archive) as packed:
-        packed.extractall(home.parent, filter="data")
+        packed.extraction_filter = getattr(tarfile, "data_filter", None)  # Python 3.11.2 has no filters.
+        packed.extractall(home.parent)
     (home.parent / name_of(archive)).rename(home)
     for name in _FILES_WITH_PATHS:
         for file in home.rglob(name):

@@ -32,7 +32,8 @@ from protocol.vm.view import MemoryState
 @pytest.fixture
 def recorded(tmp_path, monkeypatch):
     with tarfile.open(Path(__file__).with_name("v1_chain.tar.xz")) as archive:
-        archive.extractall(tmp_path, filter="data")
+        archive.extraction_filter = getattr(tarfile, "data_filter", None)  # Python 3.11.2 has no filters.
+        archive.extractall(tmp_path)
     for name, value in (("newer", REGISTRY.newer), ("_at", {}), ("_fingerprints", {})):
         monkeypatch.setattr(REGISTRY, name, value)
     for folder in sorted((tmp_path / "plugins").iterdir()):

@@ -186,12 +186,17 @@ class Stage:
         return any(int(job["due"]) <= moment for job in self.ask(who, "sched_due")["value"])
 
     def go_to(self, moment: float) -> None:
-        """Let time pass while the nodes are stopped."""
+        """Let time pass while the nodes are stopped, and wait for a block of the new time."""
         assert moment > self.now, "the clock cannot go back"
         names = list(self.nodes)
         self.stop(*names)
         self.set_clock(moment)
         self.start_all(names)
+        wait_until(lambda: all(self._has_reached(who, moment) for who in names), "a new block", 0.2)
+
+    def _has_reached(self, who: str, moment: float) -> bool:
+        header = self.ask(who, "chain_getHeader")
+        return header is not None and header["time"] >= int(moment) * 1_000
 
     def stop(self, *names: str) -> None:
         stopped = [self.nodes.pop(who) for who in names if who in self.nodes]

@@ -74,6 +74,7 @@ LATER_VERSIONS: Final[tuple[Contract, ...]] = (
     treasury.VERSION_3,
     savings.VERSION_3,
     shares.VERSION_3,
+    assets.VERSION_3,
 )
 """Oldest first; also the first version of a contract that the first release lacked. A chain runs one when its
 founding document pins it, or once it has decided it."""

@@ -29,8 +29,10 @@ from protocol.contracts.voting import records as voting
 from protocol.money import compute_day, date_from_days
 from protocol.vm.view import View
 
-CHART: Final = tuple(class_ for class_ in Chart.words() if class_ < Chart.GUARANTEES)
-"""Classes that are always looked up, so that no report can leave one out."""
+_LATER_CLASSES: Final = (Chart.OWED_BY_MEMBERS, Chart.CLEARING, Chart.UNIDENTIFIED_RECEIPTS)
+CHART: Final = tuple(one for one in Chart.words() if one < Chart.GUARANTEES and one not in _LATER_CLASSES)
+"""Classes that are always looked up, so that no report can leave one out. Issued reports hold proofs of
+exactly these, so a report names a later class only when it is in use."""
 _DEBATE_DAYS: Final = 366
 """A proposal that was made longer before a year is not looked for among its decisions."""
 

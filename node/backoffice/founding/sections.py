@@ -66,6 +66,7 @@ _FORM_2: Final = {
     "treasury": 3,
     "savings": 3,
     "shares": 3,
+    "assets": 3,
 }
 VERSIONS_BY_FORM: Final[dict[int, Versions]] = {
     form: tuple(sorted([(LATEST.by_name[name].id, version) for name, version in versions.items()]))

@@ -195,6 +195,7 @@ CHANGES: Final[dict[tuple[str, int], tuple[Message, ...]]] = {
     ("shares", 3): (
         _("A redemption that cannot be processed is reported and tried again; those behind it go on."),
     ),
+    ("assets", 3): (_("One signature pays a list of up to 1,024 accounts."),),
     ("security", 3): (_("A refused call on another member's loan no longer shows who the borrower is."),),
     ("members", 3): (
         _("A refused call no longer shows another member's status."),

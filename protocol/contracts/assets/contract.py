@@ -82,3 +82,9 @@ VERSION_2: Final = replace(
     doc="An opening book brings in the cash and the free balances of an old system.",
     methods=(*CONTRACT.methods, take_over.take_over_cash, take_over.take_over_balance),
 )
+
+VERSION_3: Final = replace(
+    VERSION_2,
+    version=3,
+    doc="Payment lists and counter work.",
+)

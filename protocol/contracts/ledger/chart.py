@@ -20,6 +20,8 @@ class Chart(Choice):
     INVESTMENTS: Final = 1410
     EQUIPMENT: Final = 1510
     OTHER_CLAIMS: Final = 1610
+    OWED_BY_MEMBERS: Final = 1630
+    """Reversed payments that the member had already spent."""
 
     FREE_BALANCE: Final = 2010
     SAVINGS: Final = 2020
@@ -32,6 +34,10 @@ class Chart(Choice):
     TAX_PAYABLE: Final = 2090
     PAYABLES: Final = 2110
     BORROWINGS: Final = 2120
+    CLEARING: Final = 2170
+    """Between the one debit and the many credits of a list; zero after every call."""
+    UNIDENTIFIED_RECEIPTS: Final = 2180
+    """Money that has been received and is not yet credited to anybody."""
     SUSPENSE: Final = 2190
 
     SHARE_CAPITAL: Final = 3010

@@ -27,6 +27,7 @@ from protocol.contracts.ledger.accounts import (
     get_account,
 )
 from protocol.contracts.ledger.chart import Chart
+from protocol.contracts.ledger.liens import compute_spendable
 from protocol.contracts.tills import Cashier
 from protocol.params import UINT32_MAX
 from protocol.types import Address
@@ -102,13 +103,13 @@ def query_assets(
 def query_balance(ctx: QueryContext, address: Address, asset: AssetId) -> FreeBalance:
     """Return the current account balance of an account in one asset."""
     row = get_account(ctx.view, account_key(address, Chart.FREE_BALANCE, asset))
-    return FreeBalance() if row is None else _show_balance(row)
+    return FreeBalance() if row is None else _show_balance(ctx, address, asset, row)
 
 
-def _show_balance(row: Account) -> FreeBalance:
+def _show_balance(ctx: QueryContext, address: Address, asset: int, row: Account) -> FreeBalance:
     return FreeBalance(
         posted=row.credit_balance,
-        available=row.available,
+        available=compute_spendable(ctx.view, account_key(address, Chart.FREE_BALANCE, asset), row),
         outgoing=row.debits_pending,
         incoming=row.credits_pending,
     )
@@ -119,7 +120,9 @@ def query_balances(ctx: QueryContext, address: Address, after: After[AssetId]) -
     """List the current account balances of an account."""
     behind = () if after is None else (after, UINT32_MAX)
     rows = ACCOUNT.page_rows(ctx.view, address, Chart.FREE_BALANCE, after=behind)
-    return tuple([AssetBalance(asset, _show_balance(row)) for (_, _, asset, _), row in rows])
+    return tuple(
+        [AssetBalance(asset, _show_balance(ctx, address, asset, row)) for (_, _, asset, _), row in rows]
+    )
 
 
 @query(ID)

@@ -28,6 +28,7 @@ from protocol.contracts.ledger.legs import (
     limit_amount,
     post,
 )
+from protocol.contracts.ledger.liens import check_lien_discreetly
 from protocol.errors import Code
 from protocol.params import HOLD_SECONDS_MAX
 from protocol.types import Address
@@ -88,7 +89,9 @@ def hold(
     dr, cr = find_pair(view, debit, credit)
     if at_most:
         amount = limit_amount(dr, cr, amount, at_most)
-    check_debit(dr, amount)
+    if ctx.grant:
+        check_lien_discreetly(view, debit, amount)
+    check_debit(view, debit, dr, amount)
     check_credit(cr, amount)
     if ctx.grant or ctx.takes:
         ctx.spend(debit[:20], int.from_bytes(debit[22:26], "big"), amount, credit[:20])
@@ -119,7 +122,8 @@ def capture(ctx: Context, hold: HoldId, amount: Annotated[Amount | None, "nil: a
     find_pair(view, row.debit, row.credit)  # a closed account takes no posting
     _release_pending(view, row)
     # What the hold had reserved is free again, so the leg cannot lack funds; a freeze in between stops it.
-    post(view, environment, row.debit, row.credit, amount, row.code, row.ref)
+    # A lien does not, since it never covered money that was already on hold.
+    post(view, environment, row.debit, row.credit, amount, row.code, row.ref, past_lien=True)
     _resolve(ctx.view, hold, row, HoldState.CAPTURED)
     ctx.emit(Resolved(hold, state=HoldState.CAPTURED, amount=amount))
     return amount

@@ -4,6 +4,7 @@ import dataclasses
 from typing import Final
 
 from protocol.contracts import deferrals
+from protocol.contracts.ledger.liens import LIENS, LienError
 from protocol.contracts.lending import (
     applications,
     collection,
@@ -181,9 +182,10 @@ VERSION_3: Final = dataclasses.replace(
         outages.LAST_RUNS,
         outages.OUTAGES,
         outages.HELD_PENALTIES,
+        LIENS,
     ),
     methods=(*VERSION_2.methods, outage_waiver.waive_outage),
     queries=(*VERSION_2.queries, outage_waiver.query_outages),
     events=(*VERSION_2.events, *event_types(events.PaidByOutsider, events.OutageEnded, events.OutageWaived)),
-    errors=(*VERSION_2.errors, *PrivacyError.types(), *OutageError.types()),
+    errors=(*VERSION_2.errors, *PrivacyError.types(), *OutageError.types(), *LienError.types()),
 )

@@ -21,6 +21,7 @@ from protocol.contracts.ledger.accounts import (
 )
 from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.ledger.legs import leg
+from protocol.contracts.ledger.liens import compute_spendable
 from protocol.contracts.periods import Period, Unit
 from protocol.contracts.treasury import records as treasury
 from protocol.contracts.treasury.errors import TreasuryError
@@ -282,11 +283,10 @@ class Ctx(QueryCtx):
         row = self._find_mandate(mandate)
         if row is None:
             return 0
-        cap, free = (
-            row.terms.caps[0],
-            get_account(self._view, account_key(row.terms.grantor, Chart.FREE_BALANCE, asset)),
-        )
-        part = min(amount, cap.per_call, cap.per_period - row.spent[0], 0 if free is None else free.available)
+        cap, source = row.terms.caps[0], account_key(row.terms.grantor, Chart.FREE_BALANCE, asset)
+        free = get_account(self._view, source)
+        spendable = 0 if free is None else compute_spendable(self._view, source, free)
+        part = min(amount, cap.per_call, cap.per_period - row.spent[0], spendable)
         return part if part > 0 and self.try_collect(mandate, asset, part, purse, why) else 0
 
     def end_mandate(self, mandate: int) -> None:

@@ -1,0 +1,130 @@
+"""The co-op's lien on the current account of a member who is in arrears or owes a charged-off claim.
+
+Whatever a member holds leaves the co-op through the current account, so one check there covers every way out.
+Only an account with the flag `UNDER_LIEN` reads its lien, and reading or following one counts no gas. Other
+accounts therefore cost what they always did, and a payer cannot tell from the gas that the payee is in debt.
+
+The table belongs to `lending` (version 3), which keeps the amounts up to date. It is declared here because
+the ledger enforces it. A payment that must get through, such as one to the co-op itself, is posted with
+`past_lien=True`.
+
+*Source*: docs/internals/ledger.md#liens.
+"""
+
+from typing import Annotated, Final
+
+from protocol.contracts.ledger.accounts import ACCOUNT, UNDER_LIEN, Account, account_key, open_account
+from protocol.contracts.ledger.chart import Chart
+from protocol.errors import Code
+from protocol.types import Address, ContractId
+from protocol.vm.context import fail
+from protocol.vm.errors import ContractError, Retry
+from protocol.vm.keys import data_key, uint_key
+from protocol.vm.records import Record, replace
+from protocol.vm.tables import Table
+from protocol.vm.values import Amount
+from protocol.vm.view import View
+
+LENDING_ID: Final = ContractId(31)
+_HOLDINGS: Final = (Chart.SAVINGS, Chart.TERM_DEPOSITS, Chart.SHARE_CAPITAL, Chart.DUE_TO_MEMBERS)
+"""The classes from which savings, share redemptions and surplus are paid into a current account."""
+
+
+class LienError(ContractError):
+    """Why money cannot leave a current account (lending, version 3)."""
+
+    # fmt: off
+    UNDER_LIEN = (3150, Retry.CHANGE,
+        ("This money is held for a loan that is overdue or was charged off.",
+         "{limit} is held for what you owe, and only {actual} is available.",
+         "Repay what you owe, which you can do with the money that is held. See coop due, or the home "
+         "screen."),
+        ("这笔钱已留作偿还逾期或已核销的贷款。", "因欠款须留存 {limit}，现在只能动用 {actual}。",
+         "请先还清欠款，留存的钱可以用来还款。欠款见 coop due 或首页。"))
+    # fmt: on
+
+
+class Lien(Record):
+    """What members owe in arrears and charged-off claims. A member who owes neither has no record."""
+
+    owed: Annotated[Amount, "on all loans, when each was last updated"] = 0
+    granted: Annotated[Amount, "of it, on loans whose lien covers the whole current account"] = 0
+    proceeds: Annotated[
+        Amount, "of savings, shares and surplus, paid into the current account and held for the other loans"
+    ] = 0
+
+    @property
+    def held(self) -> int:
+        """Return how much must stay in the current account, as far as it is there."""
+        return self.granted + self.proceeds
+
+
+LIENS: Final = Table(LENDING_ID, 50, "lien", (data_key("owner", 20), uint_key("asset", 32)), Lien)
+
+
+def get_lien(view: View, account: bytes) -> Lien:
+    """Return the lien on a current account, which is empty if there is none."""
+    return LIENS.peek(view, _key(account)) or Lien()
+
+
+def count_owed(view: View, owner: Address, asset: int) -> int:
+    """Return a member's arrears and charged-off claims in an asset, as `lending` last recorded them."""
+    return get_lien(view, account_key(owner, Chart.FREE_BALANCE, asset)).owed
+
+
+def compute_spendable(view: View, account: bytes, row: Account) -> int:
+    """Compute what can leave an account: its balance, less pending debits and what a lien holds."""
+    if not row.flags & UNDER_LIEN:
+        return row.available
+    return max(row.available - get_lien(view, account).held, 0)
+
+
+def check_lien(view: View, account: bytes, row: Account, amount: int, released: int = 0) -> None:
+    """Check that a debit leaves what a lien holds: UNDER_LIEN.
+
+    Args:
+        released: by how much the debit itself reduces the lien.
+    """
+    held = get_lien(view, account).held
+    spendable = max(row.available - max(held - released, 0), 0)
+    if spendable < amount <= row.available:
+        fail(LienError.UNDER_LIEN, "lending.lien", held, spendable)
+
+
+def check_lien_discreetly(view: View, account: bytes, amount: int) -> None:
+    """Refuse a debit under a grant as a plain lack of funds, so that the grantee learns of no debt: FUNDS."""
+    row = ACCOUNT.peek(view, ACCOUNT.prefix + account)
+    if row is not None and row.flags & UNDER_LIEN:
+        spendable = compute_spendable(view, account, row)
+        if amount > spendable:
+            fail(Code.FUNDS, "ledger.nonneg_credit", spendable, amount)
+
+
+def follow_proceeds(view: View, source: bytes, account: bytes, amount: int) -> None:
+    """Keep savings, share redemptions and surplus under the lien when they reach the current account.
+
+    This matters for loans whose terms leave the rest of the current account to the borrower.
+    """
+    if int.from_bytes(source[20:22], "big") in _HOLDINGS:
+        lien = get_lien(view, account)
+        proceeds = min(lien.proceeds + amount, lien.owed - lien.granted)
+        if proceeds != lien.proceeds:
+            view.put(_key(account), LIENS.write(replace(lien, proceeds=proceeds)))
+
+
+def put_lien(view: View, account: bytes, lien: Lien) -> None:
+    """Place, change or lift the lien on a current account."""
+    open_account(view, account)
+    row = ACCOUNT.peek(view, ACCOUNT.prefix + account)
+    assert row is not None, "it was opened above"
+    if lien.owed:
+        LIENS.put(view, _key(account), lien)
+    else:
+        LIENS.delete(view, _key(account))
+    flags = row.flags | UNDER_LIEN if lien.owed else row.flags & ~UNDER_LIEN
+    if flags != row.flags:
+        ACCOUNT.put(view, ACCOUNT.prefix + account, replace(row, flags=flags))
+
+
+def _key(account: bytes) -> bytes:
+    return LIENS.prefix + account[:20] + account[22:26]

@@ -156,12 +156,14 @@ class Executor:
         evidence: tuple[Evidence, ...],
         txs_max: int,
         parent: Prepared | None = None,
+        admits: Callable[[SignedTransaction, int], bool] | None = None,
     ) -> tuple[Block, tuple[tuple[TxId, Rejected], ...]]:
         """Build and execute the next block from candidates in their order.
 
         Args:
             last_certificate: of the head.
             parent: a proposal on the head to build upon, not yet decided and no seal; None for the head.
+            admits: as for `build_block`.
 
         Returns: the block, and the candidates that are not admissible, with the reason.
         """
@@ -181,6 +183,7 @@ class Executor:
                 txs_max,
                 BLOCK_BYTES_MAX - BLOCK_OVERHEAD_BYTES,
                 BLOCK_GAS_MAX,
+                admits,
             )
         delta = self.tree.preview(execution.writes, below)
         following = execution.next_record or self.record

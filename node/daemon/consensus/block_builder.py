@@ -2,7 +2,8 @@
 
 A leader that is asked for a block waits for the first transaction, then one batch window for more. When idle
 it proposes an empty block only as a heartbeat, so consensus may wait minutes for the answer. The measured
-cost of the last blocks keeps execution within a time budget, so that the leader does not miss its heartbeat.
+cost of the last blocks, for a transaction and for a unit of gas, keeps execution within a time budget, so
+that the leader does not miss its heartbeat.
 """
 
 import math
@@ -13,8 +14,10 @@ import trio
 
 from node.common.clock import Clock
 from node.daemon.consensus.evidence_pool import EvidencePool
+from node.daemon.consensus.gas_budget import GasBudget
 from node.daemon.mempool.fault_screen import FaultScreen
 from node.daemon.mempool.mempool import Mempool
+from node.daemon.mempool.starvation import SMALL_BLOCK_GAS
 from node.store.executor import BLOCK_OVERHEAD_BYTES, Executor, Prepared
 from protocol.chain.block import Block
 from protocol.chain.certificate import Certificate
@@ -28,6 +31,10 @@ EXECUTION_BUDGET_SECONDS: Final = 0.1
 
 TXS_MIN: Final = 50
 """A block is never held below this by the budget, however slow the machine."""
+
+GAS_BUDGET_MAX: Final = 2_000_000
+"""The time budget on the reference core. A faster machine gets no more: its followers may be slower, and the
+next transactions may cost more time for their gas than the last ones did."""
 
 RETRY_SECONDS: Final = 1.0
 """When nothing that waits could run, only time or a new transaction changes that: then it is tried again."""
@@ -78,6 +85,7 @@ class Builder:
         self._idle = trio.CancelScope()
         self._is_clock_moved = False
         self._cost_seconds = _COST_START_SECONDS
+        self._gas_seconds = EXECUTION_BUDGET_SECONDS / GAS_BUDGET_MAX
         self._is_barren = False
         self._last_built = -math.inf
         # A wait that is begun anew, as its parent was decided meanwhile, is not begun from nothing.
@@ -152,8 +160,9 @@ class Builder:
         txs_max = self._affordable_txs()
         candidates = self._take(txs_max, taken)
         evidence = self._evidence.take() if parent is None or not parent.block.evidence else ()
+        budget = GasBudget(self._affordable_gas(), candidates, self._mempool.favoured)
         block, dropped = self._executor.build(
-            view, self._me, time_ms, last_certificate, candidates, evidence, txs_max, parent
+            view, self._me, time_ms, last_certificate, candidates, evidence, txs_max, parent, budget.admits
         )
         for tx_id, refusal in dropped:
             if refusal.code == Code.FAULT and (signed := self._mempool.get(tx_id)):
@@ -162,7 +171,7 @@ class Builder:
             elif not refusal.retry:
                 self._mempool.drop(tx_id)
         self.last_build_seconds = trio.current_time() - started
-        self._learn_cost(len(block.transactions), self.last_build_seconds)
+        self._learn_cost(block, self.last_build_seconds)
         has_waiting = len(candidates) > 0 if parent is not None else len(self._mempool) > 0
         self._is_barren = has_waiting and not block.transactions
         is_due = even_empty or (parent is None and block.height <= self._expected_height)
@@ -209,6 +218,16 @@ class Builder:
         affordable = int(EXECUTION_BUDGET_SECONDS / self._cost_seconds)
         return max(TXS_MIN, min(self._pace.txs_max, affordable))
 
-    def _learn_cost(self, count: int, seconds: float) -> None:
+    def _affordable_gas(self) -> int:
+        affordable = round(EXECUTION_BUDGET_SECONDS / self._gas_seconds)
+        return max(SMALL_BLOCK_GAS, min(GAS_BUDGET_MAX, affordable))
+
+    def _learn_cost(self, block: Block, seconds: float) -> None:
+        """Learn from a block that is large enough for its fixed cost to matter little."""
+        count, built = len(block.transactions), self._executor.prepared(block.id)
+        assert built is not None, "it was built just now"
+        gas = built.execution.gas + sum([run.gas for run in built.execution.job_receipts])
+        if gas >= SMALL_BLOCK_GAS:
+            self._gas_seconds += _COST_MEMORY * (seconds / gas - self._gas_seconds)
         if count >= TXS_MIN:
             self._cost_seconds += _COST_MEMORY * (seconds / count - self._cost_seconds)

@@ -535,7 +535,7 @@ class Driver:
         own = None if following is None else self._take_key(following)
         if len(fresh) == 1 and self._machine.is_validating:
             me = self._keys.signer(self._executor.record.number).public_key
-            self.fairness.on_commit(last.block, self._executor.record.index_of(me))
+            self.fairness.on_commit(last.block, self._executor.record.index_of(me), last.execution.gas)
         self.last_commit_ms = round((trio.current_time() - self._proposed_at) * 1_000)
         head = self._executor.head
         self.feed(BlockCommitted(head.height, head.block_id, head.time_ms, certificate, following, own))

@@ -62,15 +62,16 @@ class Fairness:
         self.unwelcome_total = 0
         self._log = get_logger("fairness")
 
-    def on_commit(self, block: Block, own_index: int | None) -> None:
+    def on_commit(self, block: Block, own_index: int | None, gas: int = 0) -> None:
         """Count a block that is the head now, and say what starves.
 
         Args:
             own_index: our place among the validators of the next height; None when we only follow.
+            gas: that its transactions used.
         """
         self._follow_epoch()
         self._attestations.forget([signed.id for signed in block.transactions])
-        starving = self._suspicion.on_block(block, self._mempool.next_of_payers(), trio.current_time())
+        starving = self._suspicion.on_block(block, self._mempool.next_of_payers(), trio.current_time(), gas)
         if own_index is not None and (starving or self._is_heard):
             self._say(list(islice(filter(self._can_run, starving), OPEN_MAX)), own_index)
         self._mempool.favour(self._attestations.list_attested())

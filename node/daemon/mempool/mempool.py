@@ -158,6 +158,11 @@ class Mempool:
         """Let these leave first from now on, and only these."""
         self._favoured = tuple(ids)
 
+    @property
+    def favoured(self) -> tuple[TxId, ...]:
+        """Return the ids that leave first."""
+        return self._favoured
+
     def next_of_payers(self) -> Iterator[SignedTransaction]:
         """Walk over the next transaction of each payer, of who waits longest for a turn first."""
         for queue in self._queues.values():

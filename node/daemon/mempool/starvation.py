@@ -43,6 +43,9 @@ SUSPECTS_MAX: Final = 256
 SMALL_BLOCK_TXS: Final = 50
 """However slow its machine, a proposer can put so many into a block (`block_builder.TXS_MIN`)."""
 
+SMALL_BLOCK_GAS: Final = 250_000
+"""Or transactions that use so much gas: the least budget of `block_builder`."""
+
 RAFT_ATTESTATIONS: Final = 2
 """Raft assumes no liars, but one validator may have heard what the others have not."""
 
@@ -59,7 +62,7 @@ class Suspicion:
         self._suspects: dict[TxId, tuple[float, int]] = {}
 
     def on_block(
-        self, block: Block, first: Iterable[SignedTransaction], now: float
+        self, block: Block, first: Iterable[SignedTransaction], now: float, gas: int = 0
     ) -> list[SignedTransaction]:
         """Count a committed block; return what starves by rule 2, if it can run.
 
@@ -67,10 +70,11 @@ class Suspicion:
             first: the transaction of each payer that is next, of who waits longest for a turn first; the
                 first `SUSPECTS_MAX` count.
             now: seconds of a clock that never goes back.
+            gas: that the transactions of the block used.
         """
         served = Counter(payer_of(signed) for signed in block.transactions)
         room = Room(block)
-        is_small = len(block.transactions) < SMALL_BLOCK_TXS
+        is_small = len(block.transactions) < SMALL_BLOCK_TXS and gas < SMALL_BLOCK_GAS
         is_greedy = max(served.values(), default=0) > 1
         suspects: dict[TxId, tuple[float, int]] = {}
         starving: list[SignedTransaction] = []

@@ -7,8 +7,10 @@ import pytest
 import trio
 from trio.testing import MockClock
 
+from node.client.transactions import build_transaction, sign_transaction
 from node.daemon.consensus.block_builder import (
     EXECUTION_BUDGET_SECONDS,
+    GAS_BUDGET_MAX,
     RETRY_SECONDS,
     TXS_MIN,
     Builder,
@@ -17,13 +19,20 @@ from node.daemon.consensus.block_builder import (
 from node.daemon.consensus.evidence_pool import EvidencePool
 from node.daemon.mempool.fault_screen import FaultScreen
 from node.daemon.mempool.mempool import Mempool
+from node.daemon.mempool.starvation import SMALL_BLOCK_GAS
+from node.devtools.localnet.demo_genesis import CURRENCY_NUMBER, demo_address, load_key
+from protocol.chain.order import order_transactions
 from protocol.chain.transaction import SignedTransaction
+from protocol.contracts.assets.payments import Payment, transfer_many
+from protocol.contracts.policies import address_of_key
+from protocol.crypto import public_key_of
 from protocol.params import BLOCK_INTERVAL_MS_MIN
 from protocol.types import Address, View
 from tests.node.fake_clock import FakeClock
 from tests.node.small_chain import SmallChain
 
 PACE = Pace(window_ms=50, interval_ms_min=BLOCK_INTERVAL_MS_MIN, txs_max=1_000, idle_seconds=300)
+LOAD_MEMBERS = 4
 PAYER = Address(bytes(20))
 
 
@@ -32,7 +41,7 @@ class Stage:
 
     def __init__(self, folder: Path, blocks: int = 1) -> None:
         now_ms = int(time.time() * 1_000)
-        self.chain = SmallChain(folder / "store", now_ms - 60_000)
+        self.chain = SmallChain(folder / "store", now_ms - 60_000, load_members=LOAD_MEMBERS)
         for _ in range(blocks):
             self.chain.commit()
         self.clock = FakeClock(max(now_ms, self.chain.executor.head.time_ms))
@@ -193,6 +202,48 @@ async def test_a_slow_machine_makes_smaller_blocks_and_never_tiny_ones(
     monkeypatch.setattr(stage.chain.executor, "build", slow)
     assert stage.build().header.tx_count == TXS_MIN + 1
     assert stage.build().header.tx_count == TXS_MIN
+
+
+def add_lists(stage: Stage) -> list[SignedTransaction]:
+    """Let four lists wait, each of which uses a little more than a third of the largest budget."""
+    genesis, lists = stage.chain.genesis, []
+    for key in map(load_key, range(LOAD_MEMBERS)):
+        payer, payments = address_of_key(public_key_of(key)), (Payment(demo_address("bo"), 1),) * 1_000
+        call = transfer_many.instruction(payer, CURRENCY_NUMBER, payments)
+        lists.append(sign_transaction(genesis, build_transaction(genesis, payer, (call,), 900_000), key))
+        stage.pool.add(lists[-1], payer, 900_000)
+    return order_transactions(stage.chain.executor.head.block_id, lists)
+
+
+async def test_a_burst_of_lists_is_cut_at_the_gas_budget_but_a_favoured_one_is_not_displaced(
+    tmp_path: Path, autojump_clock: MockClock
+) -> None:
+    stage = Stage(tmp_path)
+    lists = add_lists(stage)
+    block = stage.build()
+    assert list(block.transactions) == lists[:3], "no time passes, and yet the budget does not grow"
+    *before, last = stage.chain.executor.prepared(block.id).execution.receipts
+    assert last.is_ok and sum(one.gas for one in before) < GAS_BUDGET_MAX <= 3 * last.gas
+    stage.pool.favour([lists[-1].id])
+    assert list(stage.build().transactions) == lists
+
+
+async def test_a_slow_machine_learns_what_gas_costs_from_a_few_lists(
+    tmp_path: Path, autojump_clock: MockClock, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    stage = Stage(tmp_path)
+    add_lists(stage)
+    real = stage.chain.executor.build
+
+    def slow(*arguments):  # type: ignore[no-untyped-def]
+        autojump_clock.jump(EXECUTION_BUDGET_SECONDS * 1_000)
+        return real(*arguments)
+
+    monkeypatch.setattr(stage.chain.executor, "build", slow)
+    assert stage.build().header.tx_count == 3
+    block = stage.build()
+    assert block.header.tx_count == 1
+    assert stage.chain.executor.prepared(block.id).execution.gas >= SMALL_BLOCK_GAS
 
 
 # --- on a parent that is not decided

@@ -7,6 +7,7 @@ import pytest
 
 from node.daemon.mempool import starvation
 from node.daemon.mempool.starvation import (
+    SMALL_BLOCK_GAS,
     SMALL_BLOCK_TXS,
     STARVE_BLOCKS,
     STARVE_HEIGHTS,
@@ -98,6 +99,13 @@ def test_a_small_machine_is_no_censor() -> None:
     assert passed_over(Suspicion(), greedy, 9) == [VICTIM.id]
     serving = block_of(pay(1, 5), *(pay(2, n) for n in range(SMALL_BLOCK_TXS)))
     assert passed_over(Suspicion(), serving, 9) == []
+
+
+@pytest.mark.parametrize(("gas", "starves"), [(SMALL_BLOCK_GAS - 1, True), (SMALL_BLOCK_GAS, False)])
+def test_a_few_heavy_transactions_are_no_small_block(gas: int, starves: bool) -> None:
+    suspicion = Suspicion()
+    found = [suspicion.on_block(SMALL, [VICTIM], float(second), gas) for second in range(9)]
+    assert found[-1] == ([VICTIM] if starves else [])
 
 
 def test_a_full_block_passes_over_nobody() -> None:

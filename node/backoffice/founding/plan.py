@@ -122,7 +122,11 @@ def read_plan(file: TomlFile, faults: list[Fault]) -> Plan:
         return read_keys(file, faults, coop, table, section.keys, section.name)
 
     money = read(sections.CURRENCY)
-    coop = replace(_make_coop(file, faults, values["kind"], money), has_controls=sections.has_controls(form))
+    coop = replace(
+        _make_coop(file, faults, values["kind"], money),
+        has_controls=sections.has_controls(form),
+        versions=sections.VERSIONS_BY_FORM[form],
+    )
     offices = find_table(file, faults, sections.OFFICES)
     holders = [Key(name, (), Names(), "") for name in offices]
     plan = Plan(

@@ -4,6 +4,7 @@ So a reader of the file sees all that will count, and making the chain needs no 
 """
 
 import tomllib
+from dataclasses import replace
 from datetime import date, datetime
 from functools import cache
 from pathlib import Path
@@ -65,6 +66,7 @@ def format_founding(said: dict[str, Any]) -> str:
         price,
         find_address=lambda name: Address(bytes(20)),
         has_controls=sections.has_controls(version),
+        versions=sections.VERSIONS_BY_FORM[version],
     )
     parts = [HEADER, _format_own(sections.TOP, said, coop)]
     parts += [
@@ -78,6 +80,9 @@ def format_founding(said: dict[str, Any]) -> str:
     for name, form in sections.LISTS.items():
         tables = said.get(name) or [{LIKE: template} for template in list_usual(form.name, kind)]
         parts += [_format_terms(form, table, coop, f"[[{name}]]") for table in tables]
+        if name == "savings":
+            titles = [read_terms(form, table, coop).title for table in tables]
+            coop = replace(coop, savings={title: number for number, title in enumerate(sorted(titles), 1)})
     return "\n".join(parts)
 
 

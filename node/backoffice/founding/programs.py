@@ -125,7 +125,7 @@ class _Tables:
                 yield terms
 
     def read_lists(self) -> Iterator[Program]:
-        """Return a program for each fund and product, in order of name; loans can name the funds."""
+        """Return a program for each fund and product, in order of name; loans can name the others."""
         for name, form in sections.LISTS.items():
             found = []
             for at, table in enumerate(self._plan.file.table.get(name, [])):
@@ -137,9 +137,11 @@ class _Tables:
                     )
             found.sort(key=lambda program: program.name)
             yield from found
+            numbers = {p.terms.title: n for n, p in enumerate(found, 1) if p.terms is not None}
             if name == "funds":
-                numbers = {p.terms.title: n for n, p in enumerate(found, 1) if p.terms is not None}
                 self._coop = replace(self._coop, funds=numbers)
+            elif name == "savings":
+                self._coop = replace(self._coop, savings=numbers)
 
     def _read(self, form: Form, table: Any, *path: str | int) -> Terms | None:
         locate = partial(self._plan.file.locate, *path)

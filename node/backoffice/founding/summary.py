@@ -202,7 +202,7 @@ def _describe_powers(founding: Founding) -> list[Message]:
 
 def _describe_loan(plan: Plan, terms: Terms) -> Message:
     """Say what a borrower pays, by the schedule that the contract itself will make."""
-    product = from_value(Product, terms.arguments)
+    product = from_value(Product, terms.arguments[: len(LOAN.find_method(plan.coop)[1].arguments)])
     principal = min(max(EXAMPLE_SHARES * plan.coop.share_price, product.principal_min), product.principal_max)
     count = min(max(EXAMPLE_ROWS, product.rows_min), product.rows_max)
     day = compute_day(Seconds(int(plan.begins.timestamp())), plan.utc_offset_seconds)

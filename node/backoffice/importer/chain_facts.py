@@ -13,6 +13,7 @@ from protocol.contracts.savings.records import ProductKind
 from protocol.contracts.treasury.years import Calendar
 from protocol.params import QUERY_ITEMS_MAX
 from protocol.types import Address
+from protocol.vm.contract import Versions
 
 
 class SavingsProduct(NamedTuple):
@@ -43,10 +44,14 @@ class CoopFacts:
     cashiers: tuple[Address, ...]
     newest: opening.Newest
     calendar: Calendar
+    versions: Versions = ()
 
     def make_coop(self) -> Coop:
         """Return what the table of a new product can name."""
-        return Coop(KINDS[1], (self.currency,), self.share_par, self.funds)
+        savings = {name: product.number for name, product in self.savings.items()}
+        return Coop(
+            KINDS[1], (self.currency,), self.share_par, self.funds, savings=savings, versions=self.versions
+        )
 
 
 def fetch_facts(chain: Chain, symbol: str | None = None) -> CoopFacts:
@@ -55,9 +60,8 @@ def fetch_facts(chain: Chain, symbol: str | None = None) -> CoopFacts:
     Raises:
         OperationError: books.chain, or no gateway answers.
     """
-    if not any(
-        int(one["contract"]) == opening.CONTRACT.id for one in chain.call("registry_versions")["value"]
-    ):
+    versions = {int(one["contract"]): int(one["version"]) for one in chain.call("registry_versions")["value"]}
+    if opening.CONTRACT.id not in versions:
         raise refuse_chain(
             _("it does not run the contract opening."),
             _("adopt the contract upgrades first: coopd contract upgrades"),
@@ -89,6 +93,7 @@ def fetch_facts(chain: Chain, symbol: str | None = None) -> CoopFacts:
         tuple([parse_address(one)[1] for one in cashiers]),
         opening.Newest(**chain.call("opening_newest")["value"]),
         Calendar(int(chain.call("treasury_years", asset=currency.number)["value"]["firstMonth"])),
+        tuple(sorted(versions.items())),
     )
 
 

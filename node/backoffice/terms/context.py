@@ -6,10 +6,10 @@ from typing import Final, NamedTuple
 
 from node.backoffice.terms.templates import number_votes
 from node.common.i18n.message import _
-from protocol.builtins import LATEST
+from protocol.builtins import LATEST, REGISTRY
 from protocol.codec import Value
 from protocol.types import Address
-from protocol.vm.contract import Registry
+from protocol.vm.contract import Registry, Versions
 
 KINDS: Final = ("village", "sacco", "credit-union", "mutual", "producers")
 """Kinds of co-operatives, each with templates of its own."""
@@ -58,6 +58,7 @@ class Coop:
         share_price: minor units; templates say amounts in shares.
         funds: number of each fund by its name.
         share_classes: number of each share class by its name; a co-op begins with one.
+        savings: number of each savings product by its name.
         votes: number of each type of votes by its name; a co-op begins with those of the templates.
         find_address: returns whom a name means; raises ValueError when it means nobody.
         name_of: returns the name of an address.
@@ -65,6 +66,7 @@ class Coop:
         list_existing: returns the names of what there is of a form.
         registry: the contracts of the chain.
         has_controls: the chain runs internal control, for which some templates differ.
+        versions: of the contracts that the chain runs in another version than their first.
     """
 
     kind: str
@@ -79,6 +81,15 @@ class Coop:
     list_existing: Callable[[str], tuple[str, ...]] = _list_nothing
     registry: Registry = LATEST
     has_controls: bool = False
+    savings: Mapping[str, int] = field(default_factory=dict)
+    versions: Versions = ()
+
+    def runs(self, method: str) -> bool:
+        """Return whether the chain runs a version of a builtin that has a method, such as `lending.repay`."""
+        name, __, wanted = method.partition(".")
+        number = LATEST.by_name[name].id
+        running = REGISTRY.find(number, dict(self.versions).get(number, 1))
+        return running is not None and any(one.name == wanted for one in running.methods)
 
     @property
     def currency(self) -> Currency:

@@ -13,6 +13,8 @@ from node.client.queries import query_all, run_query
 from node.common.failure import Failure
 from node.common.i18n.message import _
 from protocol.addresses import format_address
+from protocol.contracts.lending.product_options import OPTIONS_VERSION
+from protocol.contracts.lending.records import ID as LENDING
 from protocol.contracts.restrictions import CONTROLS_ID
 from protocol.contracts.voting.secret_records import BallotKind
 from protocol.types import Address
@@ -57,6 +59,7 @@ def open_coop(words: CallParser) -> Coop:
         return {str(row["name"]): int(row[LISTS[form].key]) for row in list_rows(form)}
 
     assets, classes = query_all(words.client, "assets_assets", "asset", 0), list_rows("shares")
+    versions = words.contracts.fetch_versions()
     return Coop(
         KIND,
         tuple([Currency(int(row["asset"]), str(row["symbol"]), int(row["decimals"])) for row in assets]),
@@ -69,7 +72,9 @@ def open_coop(words: CallParser) -> Coop:
         find_existing=lambda form, name: _find_existing(form, name, list_rows(form), words),
         list_existing=lambda form: tuple(number(form)),
         registry=words.contracts.load_registry(),
-        has_controls=CONTROLS_ID in words.contracts.fetch_versions(),
+        has_controls=CONTROLS_ID in versions,
+        savings=number("savings"),
+        versions=tuple(sorted(versions.items())),
     )
 
 
@@ -103,6 +108,9 @@ def _find_rest(form: str, row: Row, words: CallParser) -> Row:
     """Return what the list of a form does not say."""
     if form == "savings":
         return {"rates": run_query(words.client, "savings_rates", product=row["product"])[0]["rates"]}
+    if form == "loan" and words.contracts.fetch_versions().get(LENDING, 1) >= OPTIONS_VERSION:
+        options: Row = run_query(words.client, "lending_options", product=row["product"])
+        return options
     if form == "vote":
         rest: Row = run_query(words.client, "voting_policy", type=row["type"])
         return rest
@@ -111,7 +119,9 @@ def _find_rest(form: str, row: Row, words: CallParser) -> Row:
 
 def _read(form: str, number: int, name: str, row: Row, words: CallParser) -> Existing:
     """Return a row of the chain as the arguments that would make it."""
-    method, hrp = find_method(FORMS[form].method, words.contracts).method, words.home.chain().hrp
+    is_extended = any(key.off is not None and camel(key.fields[0]) in row for key in FORMS[form].keys)
+    called = FORMS[form].extended_by if is_extended else FORMS[form].method
+    method, hrp = find_method(called, words.contracts).method, words.home.chain().hrp
     values = [kind_value(f.kind, row[camel(f.name)], hrp, f.name) for f in method.arguments]
     return Existing(number, name, tuple(values))
 

@@ -156,8 +156,8 @@ def _compare(terms: Terms, before: Mapping[str, Any], coop: Coop) -> tuple[Diffe
     written = write_terms(terms.form, terms.arguments, coop)
     coop = coop.using(coop.symbols.get(written.get(CURRENCY, ""), 0))
     found = []
-    for key in terms.form.keys:
-        usual = before.get(key.name)
+    for key in terms.form.list_keys(coop):
+        usual = before.get(key.name, key.off)
         if usual is not None:
             try:
                 usual = key.notation.write(key.notation.read(usual, coop), coop)

@@ -34,12 +34,14 @@ class Key(NamedTuple):
     Args:
         fields: of the method, in the order of the notation's values.
         doc: the comment beside the value.
+        off: of a key that only the form's extended method takes, the value that changes nothing.
     """
 
     name: str
     fields: tuple[str, ...]
     notation: Notation
     doc: str
+    off: Any = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -54,6 +56,8 @@ class Form:
         closed_by: method that closes what there is, when a new one takes its place.
         known_by: key by whose value the method sets anew what there is; empty: there is one of it; None: the
             method makes a new one each time.
+        extended_by: method of a later version that takes the same arguments, and then those of the keys that
+            have `off`. It is called only if one of these keys has another value.
     """
 
     name: str
@@ -63,6 +67,12 @@ class Form:
     set_by: str = ""
     closed_by: str = ""
     known_by: str | None = None
+    extended_by: str = ""
+
+    def list_keys(self, coop: Coop) -> tuple[Key, ...]:
+        """List the keys that a co-op's chain knows."""
+        is_extended = self.extended_by and coop.runs(self.extended_by)
+        return tuple([key for key in self.keys if key.off is None or is_extended])
 
     def find_key(self, name: str) -> Key | None:
         """Return a key by its name, or by that of its only field in the contract."""
@@ -71,6 +81,10 @@ class Form:
     def find_method(self, coop: Coop) -> tuple[Contract, Method]:
         """Return contract and method."""
         return find_method(self.method, coop)
+
+    def find_widest(self, coop: Coop) -> tuple[Contract, Method]:
+        """Return the contract and the method that takes the values of all keys."""
+        return find_method(self.extended_by or self.method, coop)
 
 
 def find_method(name: str, coop: Coop) -> tuple[Contract, Method]:
@@ -190,24 +204,18 @@ def read_terms(
         if found is None:
             refuse("terms.template", LIKE, like, ONE_OF(names=", ".join(list_templates(form.name))))
             raise BadTerms(tuple(problems))
-        template |= found
+        template |= {name: found[name] for name in found if _is_known(form, name, coop)}
     for name, written in table.items():
         key = form.find_key(name)
         if key is not None:
             given[key.name] = (name, written)
         elif name != LIKE:
-            close = get_close_matches(name, [key.name for key in form.keys], 1)
-            refuse(
-                "terms.unknown_key",
-                name,
-                None,
-                _("no such key; {close}", close=_suggest(close, form)),
-            )
+            refuse("terms.unknown_key", name, None, _("no such key; {close}", close=_suggest(name, form)))
     values: dict[str, Value] = {}
-    contract, method = form.find_method(coop)
-    fields = {field.name: field for field in method.arguments}
+    is_extended = False
+    fields = {field.name: field for field in form.find_widest(coop)[1].arguments}
     for key in sorted(form.keys, key=lambda key: key.name != CURRENCY):
-        name, written = given.get(key.name, (key.name, template.get(key.name)))
+        name, written = given.get(key.name, (key.name, template.get(key.name, key.off)))
         if written is None:
             right = _("it is missing: {doc}", doc=key.doc)
             refuse("terms.missing", name, None, right)
@@ -215,6 +223,7 @@ def read_terms(
         try:
             read = key.notation.read(written, coop)
             _check(key, [fields[field] for field in key.fields], read, coop)
+            is_extended |= _is_extending(form, key, read, coop)
         except Unreadable as bad:
             refuse("terms.value", name, written, as_message(bad))
             continue
@@ -223,7 +232,25 @@ def read_terms(
             coop = coop.using(int(str(read[0])))
     if problems:
         raise BadTerms(tuple(problems))
+    contract, method = form.find_widest(coop) if is_extended else form.find_method(coop)
     return Terms(form, contract, method, tuple([values[field.name] for field in method.arguments]))
+
+
+def _is_known(form: Form, name: str, coop: Coop) -> bool:
+    """Return whether a value of a template counts: on a chain of older versions, later keys do not."""
+    key = form.find_key(name)
+    return key is None or key.off is None or coop.runs(form.extended_by)
+
+
+def _is_extending(form: Form, key: Key, values: Values, coop: Coop) -> bool:
+    """Return whether the values of a key need the extended method; raise Unreadable if the chain lacks it."""
+    if key.off is None or values == key.notation.read(key.off, coop):
+        return False
+    if not coop.runs(form.extended_by):
+        raise Unreadable(
+            _("{off}, until the co-op has adopted the newer rules: coop rules", off=_show(key.off))
+        )
+    return True
 
 
 def choose_like(form: Form, table: Mapping[str, Any], coop: Coop) -> str:
@@ -246,13 +273,17 @@ def find_like(form: Form, name: str, coop: Coop) -> dict[str, Any] | None:
 def write_terms(form: Form, arguments: Values, coop: Coop) -> dict[str, Any]:
     """Return the whole table of a method's arguments, every key in the order of the form."""
     method = form.find_method(coop)[1]
+    if len(arguments) > len(method.arguments):
+        method = form.find_widest(coop)[1]
     values = {field.name: value for field, value in zip(method.arguments, arguments, strict=True)}
     for key in form.keys:
         if key.name == CURRENCY:
             coop = coop.using(int(str(values[key.fields[0]])))
     return {
         key.name: key.notation.write(tuple([values[field] for field in key.fields]), coop)
-        for key in form.keys
+        if key.fields[0] in values
+        else key.off
+        for key in form.list_keys(coop)
     }
 
 
@@ -274,7 +305,8 @@ def _check(key: Key, fields: list[Field], values: Values, coop: Coop) -> None:
         raise Unreadable(field.kind.name)
 
 
-def _suggest(close: list[str], form: Form) -> str:
+def _suggest(name: str, form: Form) -> str:
+    close = get_close_matches(name, [key.name for key in form.keys], 1)
     return (
         _("did you mean {close}?", close=close[0])
         if close

@@ -266,6 +266,40 @@ class Choice:
 
 
 @dataclass(frozen=True, slots=True)
+class DayOfMonth:
+    """A day that every month has, or one of several words, each with its number."""
+
+    most: int
+    words: Mapping[str, int]
+
+    def read(self, written: Any, coop: Coop) -> Values:
+        text = read_text(written).lower()
+        if text in self.words:
+            return (self.words[text],)
+        if not (re.fullmatch(r"[0-9]{1,2}", text) and 1 <= int(text) <= self.most):
+            names = ", ".join(self.words)
+            raise Unreadable(_("1 to {most}, or one of: {names}", most=self.most, names=names))
+        return (int(text),)
+
+    def write(self, values: Values, coop: Coop) -> Any:
+        return next((word for word, number in self.words.items() if number == values[0]), values[0])
+
+
+@dataclass(frozen=True, slots=True)
+class Switch:
+    """One of two words, for no and for yes."""
+
+    no: str
+    yes: str
+
+    def read(self, written: Any, coop: Coop) -> Values:
+        return (bool(Choice({self.no: 0, self.yes: 1}).read(written, coop)[0]),)
+
+    def write(self, values: Values, coop: Coop) -> Any:
+        return self.yes if values[0] else self.no
+
+
+@dataclass(frozen=True, slots=True)
 class Range:
     """The least and the most of something, as in [1, 48]; one number is both."""
 

@@ -8,6 +8,7 @@ from node.backoffice.terms.notation import (
     MONTHS,
     Choice,
     Count,
+    DayOfMonth,
     Each,
     Money,
     Named,
@@ -16,11 +17,13 @@ from node.backoffice.terms.notation import (
     Range,
     Span,
     Steps,
+    Switch,
     Words,
     YesNo,
 )
 from node.common.i18n.message import _
 from node.common.i18n.percent import BP, PPM
+from protocol.contracts.lending.product_options import DUE_DAY_MAX, FIRST_AFTER_DAYS, LAST_DAY, PAYOUT_DAY
 from protocol.contracts.lending.product_records import DecidedBy
 from protocol.contracts.savings.records import Basis, ProductKind
 from protocol.finance.allocation import Bucket, FutureRule
@@ -486,7 +489,57 @@ LOAN: Final = Form(
             Named("funds", ""),
             _("treasury fund that bears losses first; empty: none"),
         ),
+        Key(
+            "due_day",
+            ("due_day",),
+            DayOfMonth(DUE_DAY_MAX, {"last": LAST_DAY, "disbursement": PAYOUT_DAY}),
+            _("day of the month on which instalments fall due: 1 to 28, last or disbursement"),
+            off="disbursement",
+        ),
+        Key(
+            "first_after",
+            ("first_after_days",),
+            Span(DAYS),
+            _("with a fixed due day, minimum time from disbursement to the first instalment"),
+            off=f"{FIRST_AFTER_DAYS} days",
+        ),
+        Key(
+            "rest_days",
+            ("skips_rest_days",),
+            Switch("same", "next"),
+            _("next: an instalment due on a day of rest is in time on the next working day; or same"),
+            off="same",
+        ),
+        Key(
+            "top_up_after",
+            ("top_up_after_bp",),
+            Percent(BP),
+            _("part of a loan that must be repaid before a top-up replaces it; 100 %: no top-ups"),
+            off="100 %",
+        ),
+        Key(
+            "top_up_fee",
+            ("top_up_fee_bp",),
+            Percent(BP),
+            _("fee for a top-up, as part of the payoff of the replaced loans"),
+            off="0 %",
+        ),
+        Key(
+            "multiple_of",
+            ("multiple_of",),
+            Each(Named("savings")),
+            _("savings products that count for savings_multiple; none: all"),
+            off=[],
+        ),
+        Key(
+            "lock_savings",
+            ("lock_savings",),
+            YesNo(),
+            _("the principal outstanding, divided by the multiple, stays locked in those savings"),
+            off=False,
+        ),
     ),
     title=_("loan product"),
     closed_by="lending.close_product",
+    extended_by="lending.create_product_with_options",
 )

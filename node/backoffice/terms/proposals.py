@@ -246,7 +246,9 @@ def find_vote(words: CallParser, decisions: list[Decision]) -> str:
         Failure: none can.
     """
     steps = [step for found in decisions for step in found.steps]
-    return find_vote_for(words, {(step.contract.id, step.method.id): step.name for step in steps})
+    return find_vote_for(
+        words, {step.method.voted_like or (step.contract.id, step.method.id): step.name for step in steps}
+    )
 
 
 def find_vote_for(words: CallParser, needed: Mapping[tuple[int, int], str]) -> str:

@@ -90,7 +90,7 @@ def show(form: str, name: str = "", /, *, toml: bool = False) -> None:
         _print(found, {CHANGES: existing.name or found.name}, table)
         return
     lines = []
-    for key in found.keys:
+    for key in found.list_keys(coop):
         first, *more = wrap(describe_value(table[key.name]) or tr("none"), VALUE_COLUMNS)
         lines.append(f"  {key.name:<18} {pad(first, VALUE_COLUMNS)} {session.terminal.translate(key.doc)}")
         lines += [f"{'':<21}{line}" for line in more]

@@ -22,6 +22,7 @@ from protocol.contracts.lending import (
 )
 from protocol.contracts.lending.errors import LendingError, OutageError, PrivacyError
 from protocol.contracts.lending.privacy import PRIVATE_VERSION
+from protocol.contracts.lending.product_options import OPTIONS
 from protocol.contracts.lending.product_records import PRODUCTS
 from protocol.contracts.lending.records import (
     APPROVALS,
@@ -183,9 +184,10 @@ VERSION_3: Final = dataclasses.replace(
         outages.OUTAGES,
         outages.HELD_PENALTIES,
         LIENS,
+        OPTIONS,
     ),
-    methods=(*VERSION_2.methods, outage_waiver.waive_outage),
-    queries=(*VERSION_2.queries, outage_waiver.query_outages),
+    methods=(*VERSION_2.methods, outage_waiver.waive_outage, products.create_product_with_options),
+    queries=(*VERSION_2.queries, outage_waiver.query_outages, queries.query_options),
     events=(*VERSION_2.events, *event_types(events.PaidByOutsider, events.OutageEnded, events.OutageWaived)),
     errors=(*VERSION_2.errors, *PrivacyError.types(), *OutageError.types(), *LienError.types()),
 )

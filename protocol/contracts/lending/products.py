@@ -7,6 +7,7 @@ from protocol.contracts.lending.book import ENFORCE_DAYS_MIN
 from protocol.contracts.lending.errors import LendingError
 from protocol.contracts.lending.events import ProductMade
 from protocol.contracts.lending.posting import open_books
+from protocol.contracts.lending.product_options import OPTIONS, ProductOptions, check_options
 from protocol.contracts.lending.product_records import (
     PRODUCTS,
     DecidedBy,
@@ -34,6 +35,28 @@ from protocol.vm.view import View
 )
 def create_product(ctx: Context, product: Inline[Product]) -> ProductId:
     """Create a product; returns its number."""
+    return _create(ctx, product)
+
+
+@method(
+    ID,
+    41,
+    *DECIDERS,
+    gas=300,
+    voted_like=create_product,
+    zh="开办贷款{name}，每笔{principal_min}至{principal_max}，年利率{rate_ppm}",
+)
+def create_product_with_options(
+    ctx: Context, product: Inline[Product], options: Inline[ProductOptions]
+) -> ProductId:
+    """Create a product with terms for due days, top-ups or deposits; returns its number."""
+    check_options(ctx.view, product, options)
+    number = _create(ctx, product)
+    OPTIONS.put(ctx.view, OPTIONS.key(number), options)
+    return number
+
+
+def _create(ctx: Context, product: Product) -> int:
     view = ctx.view
     _check_product(view, product)
     number = COUNTER.count_up(view, "products")

@@ -4,6 +4,7 @@ from typing import Annotated, TypeAlias
 
 from protocol.contracts.lending.applications import check_range
 from protocol.contracts.lending.posting import open_book
+from protocol.contracts.lending.product_options import ProductOptions, get_options
 from protocol.contracts.lending.product_records import PRODUCTS, StoredProduct, get_product, get_terms
 from protocol.contracts.lending.records import (
     BY_MEMBER,
@@ -117,6 +118,13 @@ def query_product(ctx: QueryContext, product: ProductId) -> StoredProduct | None
 def query_products(ctx: QueryContext) -> Page[ProductAnswer]:
     """List the products."""
     return tuple([ProductAnswer(number, record) for (number,), record in PRODUCTS.page_rows(ctx.view)])
+
+
+@query(ID)
+def query_options(ctx: QueryContext, product: ProductId) -> ProductOptions:
+    """Return a product's terms for due days, top-ups and deposits."""
+    get_product(ctx.view, product)
+    return get_options(ctx.view, product)
 
 
 @query(ID)

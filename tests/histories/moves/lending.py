@@ -182,6 +182,24 @@ def create_product(history):
     )
 
 
+@moves.add("create_product_with_options", at_first=2)
+def create_product_with_options(history):
+    pick, schedule = history.pick, _draw_schedule(history)
+    history.call(
+        "lending.create_product_with_options",
+        **schedule,
+        **_draw_arrears(history),
+        **_draw_approval(history),
+        due_day=pick(0, 1, 15, 28, 31) if schedule["period_unit"] == Unit.MONTHS else 0,
+        first_after_days=pick(1, 15, 45),
+        skips_rest_days=history.chance(0.5),
+        top_up_after_bp=pick(0, 0, 2_500),
+        top_up_fee_bp=pick(0, 200),
+        multiple_of=(),
+        lock_savings=False,
+    )
+
+
 def _draw_schedule(history):
     pick, method = history.pick, history.pick(*Method)
     unit, every = pick(

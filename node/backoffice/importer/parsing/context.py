@@ -91,7 +91,7 @@ def read_genesis(genesis: Genesis) -> Known:
     made: dict[str, list[dict[str, Any]]] = {}
     for name, arguments in _list_calls(genesis):
         if arguments.get("asset", 1) == 1:
-            made.setdefault(name, []).append(arguments)
+            made.setdefault(name.removesuffix("_with_options"), []).append(arguments)
 
     def names(method: str) -> tuple[str, ...]:
         return tuple(one["name"] for one in made.get(method, ()))

@@ -39,7 +39,7 @@ def test_a_table_is_written_whole_and_read_back(form: Form) -> None:
 
 @pytest.mark.parametrize("form", FORMS.values(), ids=FORMS)
 def test_every_argument_of_the_method_has_one_key(form: Form) -> None:
-    arguments = [field.name for field in form.find_method(SACCO)[1].arguments]
+    arguments = [field.name for field in form.find_widest(SACCO)[1].arguments]
     assert sorted(field for key in form.keys for field in key.fields) == sorted(arguments)
 
 

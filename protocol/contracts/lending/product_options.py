@@ -1,0 +1,80 @@
+"""The terms that a loan product can have from version 3 on: due days, days of rest, top-ups and deposits.
+
+They are decided in the same call as the product and never change. A product without them has the defaults,
+which are the rules of the earlier versions.
+"""
+
+from typing import Annotated, Final
+
+from protocol.contracts.lending.errors import LendingError
+from protocol.contracts.lending.product_records import BasisPoints, Product
+from protocol.contracts.lending.records import ID
+from protocol.contracts.savings import records as savings
+from protocol.elections.decision import WHOLE_BP
+from protocol.finance.schedule import PeriodUnit
+from protocol.vm.context import fail
+from protocol.vm.keys import uint_key
+from protocol.vm.kinds import Integer
+from protocol.vm.records import AtMost, Record
+from protocol.vm.tables import Table
+from protocol.vm.view import View
+
+OPTIONS_VERSION: Final = 3
+PAYOUT_DAY: Final = 0
+"""As a due day: instalments fall due on the day of the month on which the loan was paid out."""
+DUE_DAY_MAX: Final = 28
+"""The highest day that every month has."""
+LAST_DAY: Final = 31
+"""As a due day: the last day of each month. Higher numbers are kept for days that depend on the borrower."""
+FIRST_AFTER_DAYS: Final = 15
+FIRST_AFTER_DAYS_MAX: Final = 366
+MULTIPLE_OF_MAX: Final = 8
+"""Savings products that one loan product can name."""
+
+
+class ProductOptions(Record):
+    """The further terms of a loan product. They never change."""
+
+    due_day: Annotated[
+        int, Integer("day of the month", 0, 255), "1 to 28; 31: the last; 0: that of the disbursement"
+    ] = PAYOUT_DAY
+    first_after_days: Annotated[
+        int, Integer("days", 1, FIRST_AFTER_DAYS_MAX), "from the disbursement to the first due day, at least"
+    ] = FIRST_AFTER_DAYS
+    skips_rest_days: Annotated[bool, "what is due on a day of rest is in time on the next working day"] = (
+        False
+    )
+    top_up_after_bp: Annotated[
+        BasisPoints, "of a loan's principal, repaid before a loan of this product can replace it"
+    ] = WHOLE_BP
+    top_up_fee_bp: Annotated[BasisPoints, "of the payoff of the loans that are replaced"] = 0
+    multiple_of: Annotated[
+        tuple[savings.ProductId, ...], AtMost(MULTIPLE_OF_MAX), "that count for the multiple; none: all"
+    ] = ()
+    lock_savings: Annotated[bool, "the principal outstanding, divided by the multiple, stays locked"] = False
+
+
+NO_OPTIONS: Final = ProductOptions()
+OPTIONS: Final = Table(ID, 40, "options", (uint_key("product", 16),), ProductOptions)
+
+
+def get_options(view: View, product: int) -> ProductOptions:
+    """Return the further terms of a product. Reading them costs no gas, so every version may ask."""
+    return OPTIONS.peek(view, OPTIONS.key(product)) or NO_OPTIONS
+
+
+def check_options(view: View, product: Product, options: ProductOptions) -> None:
+    """Check that further terms fit their product.
+
+    Raises:
+        CallFailed: TERMS; savings' NO_PRODUCT.
+    """
+    if options.due_day > DUE_DAY_MAX and options.due_day != LAST_DAY:
+        fail(LendingError.TERMS, "lending.day_of_month", DUE_DAY_MAX, options.due_day)
+    if options.due_day != PAYOUT_DAY and product.period_unit != PeriodUnit.MONTHS:
+        fail(LendingError.TERMS, "lending.due_day_needs_months")
+    if options.lock_savings and not product.savings_multiple_bp:
+        fail(LendingError.TERMS, "lending.lock_needs_multiple")
+    for at, number in enumerate(options.multiple_of):
+        if number in options.multiple_of[:at] or savings.get_product(view, number).asset != product.asset:
+            fail(LendingError.TERMS, "lending.multiple_of", None, number)

@@ -27,6 +27,9 @@ CODES: Final = {
     PostingCode.CASH_TO_BANK: _("cash taken to the bank", "posting"),
     PostingCode.CASH_FROM_BANK: _("cash drawn from the bank", "posting"),
     PostingCode.ESCROW_PAID: _("payment from escrow", "posting"),
+    PostingCode.CASH_PENDING: _("cash received, awaiting a second count", "posting"),
+    PostingCode.CASH_REFUNDED: _("pending cash refunded", "posting"),
+    PostingCode.CLAIM_REPAID: _("reversed deposit repaid", "posting"),
     PostingCode.ENTRY_FEE: _("entry fee", "posting"),
     PostingCode.ENTRY_FEE_BACK: _("entry fee given back", "posting"),
     PostingCode.FUND_APPROPRIATED: _("surplus put into a fund", "posting"),
@@ -82,6 +85,9 @@ CODES: Final = {
     PostingCode.COLLATERAL_REST: _("collateral sold: rest for its owner", "posting"),
     PostingCode.COLLATERAL_COLLECTED: _("proceeds of collateral collected", "posting"),
     PostingCode.GUARANTOR_REPAID: _("loan {loan}: guarantor paid back", "posting"),
+    PostingCode.CASH_REVERSED: _("cash deposit reversed", "posting"),
+    PostingCode.SAVINGS_REVERSED: _("deposit to savings account {savings} reversed", "posting"),
+    PostingCode.CLAIM_WRITTEN_OFF: _("claim on a member written off", "posting"),
     PostingCode.BROUGHT_IN: _("balance of the old books", "posting"),
 }
 _TAKEN_BACK: Final = {

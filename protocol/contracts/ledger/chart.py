@@ -74,6 +74,9 @@ class PostingCode(Choice):
     CASH_TO_BANK: Final = 1608
     CASH_FROM_BANK: Final = 1610
     ESCROW_PAID: Final = 1612
+    CASH_PENDING: Final = 1640
+    CASH_REFUNDED: Final = 1642
+    CLAIM_REPAID: Final = 1644
 
     ENTRY_FEE: Final = 1702
     ENTRY_FEE_BACK: Final = 1704
@@ -137,5 +140,9 @@ class PostingCode(Choice):
     COLLATERAL_REST: Final = 3322
     COLLATERAL_COLLECTED: Final = 3324
     GUARANTOR_REPAID: Final = 3326
+
+    CASH_REVERSED: Final = 3402
+    SAVINGS_REVERSED: Final = 3404
+    CLAIM_WRITTEN_OFF: Final = 3406
 
     BROUGHT_IN: Final = 4902

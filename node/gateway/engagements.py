@@ -150,7 +150,7 @@ def _of_transaction(call: Call, parties: Parties, params: Any) -> Need:
             for one in program_form(tx.program, [call.name(one) for one in tx.actors], call.facts)
         )
         whose.update(tx.actors)
-    legs = list_legs(call.store.journal_rows(receipt.height), receipt.index)
+    legs = list_legs(call.store, receipt.height, receipt.index)
     whose.update(*map(parties.of_leg, legs), *map(parties.of_event, receipt.events))
     scope = Scope.ACCOUNTS if legs else 0  # a leg is shown with the balances that it left
     for name in contracts:

@@ -7,10 +7,11 @@ his: an ordinary payment keeps its receipt. Otherwise he sees id, time, code, ow
 """
 
 from bisect import bisect_left
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 from dataclasses import replace
+from functools import cache
 from itertools import takewhile
-from typing import NamedTuple
+from typing import Final, NamedTuple
 
 from msgspec.structs import asdict
 
@@ -18,6 +19,7 @@ from node.common.journal.model import ExportContext, format_ref
 from node.common.journal.postings import Posting, asset_of, decode_posting
 from node.gateway.schemas import Form, ReceiptForm, event_form, find_job, receipt_form
 from node.gateway.service import Call
+from node.store.store import Store
 from protocol.chain.receipt import Event, Receipt
 from protocol.chain.transaction import decode_signed
 from protocol.codec import Value
@@ -31,6 +33,8 @@ from protocol.params import JOB_INDEX_FIRST
 from protocol.types import Address
 from protocol.vm import kinds
 from protocol.vm.view import View
+
+_UNNAMED: Final = bytes(ACCOUNT_BYTES)
 
 
 class LegForm(Form):
@@ -59,10 +63,11 @@ class Leg(NamedTuple):
     credited: Posting | None
 
     @property
-    def accounts(self) -> tuple[bytes | None, bytes | None]:
+    def accounts(self) -> tuple[bytes, bytes]:
         """Return the debited and the credited account: each row names the other's."""
-        debit, credit = (None if row is None else row.contra for row in (self.credited, self.debited))
-        return debit, credit
+        if self.debited and self.credited:
+            return self.credited.contra, self.debited.contra
+        return self.row.debit, self.row.credit
 
     @property
     def row(self) -> Posting:
@@ -74,42 +79,48 @@ class Leg(NamedTuple):
     def write(self, place: ExportContext, *, with_balances: bool) -> LegForm:
         """Write it."""
         row = self.row
-        debit, credit = ("?" if one is None else place.account(one) for one in self.accounts)
+        debit, credit = map(place.account, self.accounts)
         left = [str(one.balance) if one and with_balances else None for one in self]
         return LegForm(
             debit, credit, asset_of(row.contra), str(row.amount), row.code, format_ref(row.ref), *left
         )
 
 
-def list_legs(raws: Sequence[bytes], index: int) -> list[Leg]:
+def list_legs(store: Store, height: int, index: int) -> list[Leg]:
     """List the movements of one transaction or job out of the journal rows of its block, in order.
 
-    A movement has a row in the journal of each of its accounts, the debited one first.
+    A movement has a row in the journal of each of its accounts, the debited one first. A row names only the
+    other account. So where that keeps no journal, as in a list of payments, the index tells whose row it is.
     """
+    raws = store.journal_rows(height)
 
     def read(raw: bytes) -> Posting:
-        return decode_posting(bytes(ACCOUNT_BYTES), 0, raw)
+        return decode_posting(_UNNAMED, 0, raw)
 
     def rank(at: int) -> tuple[bool, int]:
         return at < JOB_INDEX_FIRST, at  # jobs run first
 
     first = bisect_left(raws, rank(index), key=lambda raw: rank(read(raw).index))
-    legs: list[Leg] = []
-    for row in takewhile(lambda row: row.index == index, map(read, raws[first:])):
-        if legs and _completes(legs[-1], row):
-            legs[-1] = Leg(legs[-1].debited, row)
+    rows = list(takewhile(lambda row: row.index == index, map(read, raws[first:])))
+    find_accounts, legs, at = cache(store.journal_accounts), list[Leg](), 0
+    while at < len(rows):
+        row = rows[at]
+        if at + 1 < len(rows) and _are_pair(row, rows[at + 1]):
+            legs.append(Leg(row, rows[at + 1]))
+            at += 2
         else:
+            row = replace(row, account=find_accounts(height)[first + at])
             legs.append(Leg(None, row) if row.is_credit else Leg(row, None))
+            at += 1
     return legs
 
 
-def _completes(leg: Leg, row: Posting) -> bool:
-    one = leg.row
-    same = (one.amount, one.code, one.ref, asset_of(one.contra))
+def _are_pair(one: Posting, other: Posting) -> bool:
     return (
-        leg.credited is None
-        and row.is_credit
-        and same == (row.amount, row.code, row.ref, asset_of(row.contra))
+        (one.is_credit, other.is_credit) == (False, True)
+        and one.contra != other.contra
+        and (one.amount, one.code, one.ref) == (other.amount, other.code, other.ref)
+        and asset_of(one.contra) == asset_of(other.contra)
     )
 
 
@@ -133,7 +144,7 @@ class Parties:
     def of_leg(self, leg: Leg) -> set[Address]:
         """Return whose money moved."""
         found = self.of_posting(leg.row)
-        return found.union(*[self.of_account(account) for account in leg.accounts if account])
+        return found.union(*[self.of_account(account) for account in leg.accounts])
 
     def of_posting(self, row: Posting) -> set[Address]:
         """Return whom a journal row names: by the other account, or by a loan."""
@@ -190,7 +201,7 @@ def find_own_part(call: Call, viewer: Address | None, receipt: Receipt) -> OwnRe
     signers = _list_signers(call, receipt)
     if viewer in signers:
         return None
-    legs = list_legs(call.store.journal_rows(receipt.height), receipt.index)
+    legs = list_legs(call.store, receipt.height, receipt.index)
     with call.view() as view:
         parties = Parties(call, view)
         moved = [(leg, parties.of_leg(leg)) for leg in legs]

@@ -7,6 +7,7 @@ needed to go on with the chain: it can be made again by executing the blocks.
 from collections.abc import Iterator, Sequence
 from itertools import islice
 from struct import error as StructError
+from struct import iter_unpack
 from typing import Final
 
 from node.store.blocks import height_key
@@ -14,7 +15,7 @@ from node.store.environment import Peek, Txn
 from node.store.jobs import peek_run_id, peek_run_receipt, save_runs
 from node.store.packing import pack_list, unpack_item, unpack_list
 from node.store.records import BlockCommit, JournalRow, TxPlace
-from node.store.runs import append_run, find_entries
+from node.store.runs import append_run, find_entries, find_runs
 from node.store.tables import ACCOUNT_RUNS, JOURNAL, JOURNAL_RUNS, RECEIPTS, TX_IDS, TX_RUNS
 from protocol.crypto import sha256
 from protocol.params import JOB_INDEX_FIRST
@@ -178,6 +179,13 @@ def load_journal_rows(txn: Txn, height: int) -> tuple[bytes, ...]:
     """Read all journal rows of a block."""
     packed = txn.get(JOURNAL, height_key(height))
     return () if packed is None else unpack_list(packed)[:-1]
+
+
+def find_journal_accounts(peek: Peek, height: int) -> dict[int, bytes]:
+    """Find the account of each journal row of a block, by its position. Cost: a pass over one run."""
+    where, form = height.to_bytes(6, "big"), f">{JOURNAL_ACCOUNT_BYTES}s6x6sI"
+    runs = find_runs(peek, JOURNAL_RUNS, range(height, height + 1))
+    return {at: account for run in runs for account, of, at in iter_unpack(form, run) if of == where}
 
 
 def load_tx_ids(txn: Txn, height: int) -> tuple[TxId, ...]:

@@ -367,6 +367,11 @@ class Store:
         with self._environment.read() as txn:
             return history.load_journal_rows(txn, height)
 
+    def journal_accounts(self, height: int) -> dict[int, bytes]:
+        """Return the account of each journal row of a block, by its position in `journal_rows`."""
+        with self.peek() as peek:
+            return history.find_journal_accounts(peek, height)
+
     # --- the state
 
     @contextmanager

@@ -7,6 +7,7 @@ from protocol.chain.receipt import Event
 from protocol.contracts import auth, recovery
 from protocol.contracts.acts import DutyKind
 from protocol.contracts.assets import cash, freezes, issue, payments
+from protocol.contracts.assets.pay_list import ListPaid
 from protocol.contracts.controls import events as controls
 from protocol.contracts.lending import events as lending
 from protocol.contracts.lending.records import ID as LENDING
@@ -62,14 +63,20 @@ def list_customers(event: Event, list_named: Callable[[Event], Set[Address]]) ->
     """List on whose own accounts an event has moved money. A teller who serves somebody is not among them.
 
     Args:
-        list_named: returns everybody whom an event names, also by a loan or a savings account.
+        list_named: returns everybody whom an event names, also by a loan or a savings account, and the payees
+            of a list.
     """
-    if event.contract in (LENDING, SAVINGS, SHARES):
+    if event.contract in (LENDING, SAVINGS, SHARES) or is_list(event):
         return list_named(event)
     found = [one.member for one in cash.CashedIn.find_all([event])]
     found += [one.member for one in cash.CashedOut.find_all([event])]
     found += [one.payee for one in spending.Requested.find_all([event])]
     return {*found, *[side for one in payments.Transferred.find_all([event]) for side in (one.from_, one.to)]}
+
+
+def is_list(event: Event) -> bool:
+    """Return whether an event is that of a list of payments, whose payees only the journal names."""
+    return (event.contract, event.event) == (ListPaid.TYPE.contract, ListPaid.TYPE.id)
 
 
 def list_former_officers(event: Event) -> Iterator[Address]:

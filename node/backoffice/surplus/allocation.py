@@ -6,10 +6,12 @@ from pathlib import Path
 
 from node.backoffice.surplus.balances import Year
 from node.backoffice.surplus.fetched_rows import is_whole_journal, rows_path, walk_joined
-from node.backoffice.surplus.measures import Journal, Measures, list_prefixes
+from node.backoffice.surplus.measures import ALL_ACCOUNTS, Journal, Measures, list_prefixes
 from node.backoffice.surplus.stored_journal import JoinedJournal, OwnJournal, find_height_before
 from node.store.environment import Peek
 from node.store.store import Store
+from protocol.contracts.ledger.accounts import account_key, get_account
+from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.members.records import MemberStatus
 from protocol.contracts.members.status import find_standing
 from protocol.contracts.surplus.records import Terms
@@ -41,9 +43,13 @@ class Fetched:
     last_height: int | None = None
 
 
-def list_needed(terms: Terms) -> list[bytes]:
+def list_needed(terms: Terms, state: StateReader) -> list[bytes]:
     """List the prefixes of the accounts whose rows a plan reads."""
-    return sorted({prefix for line in terms.lines for prefix in list_prefixes(line.points, terms.asset)})
+    prefixes = {prefix for line in terms.lines for prefix in list_prefixes(line.points, terms.asset)}
+    for payer in filter(None, [line.points.account for line in terms.lines]):
+        if get_account(View(state), account_key(payer, Chart.CLEARING, terms.asset)) is not None:
+            prefixes.add(ALL_ACCOUNTS)
+    return sorted(prefixes)
 
 
 def compute_list(store: Store, terms: Terms, year: Year, fetched: Fetched | None = None) -> Payout:
@@ -63,7 +69,7 @@ def compute_list(store: Store, terms: Terms, year: Year, fetched: Fetched | None
             assert before is not None and last is not None, "a store with all blocks of the year"
             journal = OwnJournal(peek, state, before, last)
         else:
-            _check_fetched(peek, state, fetched, list_needed(terms))
+            _check_fetched(peek, state, fetched, list_needed(terms, state))
             journal = JoinedJournal(peek, fetched.folder, fetched.height)
             last = fetched.last_height if last is None else last
         measures = Measures(journal, state, year, terms.asset)

@@ -13,6 +13,7 @@ from itertools import chain
 from typing import Final, NamedTuple, Protocol, TypeAlias
 
 from node.backoffice.surplus.balances import Change, Year, sum_days, sum_month_ends, sum_month_lows
+from node.common.journal.postings import class_of
 from protocol import codec
 from protocol.contracts.ledger.accounts import AccountName, Side, account_key
 from protocol.contracts.ledger.chart import Chart, PostingCode
@@ -82,6 +83,12 @@ _CLASSES: Final[dict[int, tuple[bytes, tuple[int, ...]]]] = {
     Source.LOAN_INTEREST: (lending.ADDRESS_OF, (Chart.INTEREST_RECEIVABLE,)),
 }
 """Owner and classes of the accounts that a source reads."""
+
+PAYERS: Final = (Chart.FREE_BALANCE, Chart.CLEARING)
+"""The classes from which one account pays another: directly, or in a list."""
+ALL_ACCOUNTS: Final = b""
+"""The prefix to walk when the measured account has paid lists, since only the payees' rows say who got what.
+"""
 
 
 def list_prefixes(measure: Measure, asset: int) -> tuple[bytes, ...]:
@@ -196,11 +203,19 @@ class Measures:
     def _sum_paid_to(self, measure: Measure) -> Points:
         """Sum what went from each member's free balance to that of an address, less what came back."""
         points: Points = defaultdict(int)
+        own_list = b""
         for _, rows in self._walk(measure):
             for row in rows:
-                is_counted = row.time in self._times and row.contra_class == Chart.FREE_BALANCE
-                if is_counted and (member := self._members.get(row.contra[:20])):
+                if row.time not in self._times or row.contra_class not in PAYERS:
+                    continue
+                if row.contra_class == Chart.CLEARING and row.side == Side.DEBIT:
+                    own_list = row.contra
+                elif member := self._members.get(row.contra[:20]):
                     points[member] += row.credited
+        for account, rows in self._journal.walk(ALL_ACCOUNTS) if own_list else ():
+            if class_of(account) == Chart.FREE_BALANCE and (member := self._members.get(account[:20])):
+                listed = [row for row in rows if row.contra == own_list and row.time in self._times]
+                points[member] -= sum(row.amount for row in listed if row.side == Side.CREDIT)
         return points
 
     def _walk(self, measure: Measure) -> Iterator[tuple[bytes, Iterable[Row]]]:

@@ -132,7 +132,8 @@ def _is_of(measure: Measure, posting: Posting) -> bool:
         return (
             posting.code == PostingCode.LOAN_MOVED and class_of(posting.contra) == Chart.INTEREST_RECEIVABLE
         )
-    return (owner_of(posting.contra), class_of(posting.contra)) == (measure.account, Chart.FREE_BALANCE)
+    is_payment = class_of(posting.contra) in measures.PAYERS and not posting.is_list_total
+    return is_payment and owner_of(posting.contra) == measure.account
 
 
 def _make_row(one: Posting) -> measures.Row:
@@ -204,8 +205,13 @@ def _check_line(
     if expected == listed:
         return True
     # Interest may have come from an advance or a guarantor; who had left, or was no member yet, has no row.
+    # The statement of a member who has paid a list does not say to whom.
     if (
         line.points.source == Source.LOAN_INTEREST
+        or (
+            line.points.account
+            and any(one.is_list_total for one in books.list_own() if one.time in year.times)
+        )
         or (line.stay and not listed)
         or (len(points) > 1 and listed)
     ):

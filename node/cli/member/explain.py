@@ -178,8 +178,10 @@ def _describe_code(code: int) -> str:
 
 
 def _name_account(account: str) -> str:
-    """Write address/class/sub with the name of its owner; `?` is one that keeps no journal."""
+    """Write address/class/sub with the name of its owner."""
     address, _, rest = account.partition("/")
     if not rest or rest == f"{Chart.FREE_BALANCE}/0":
         return _name(address) if rest else account
+    if rest == f"{Chart.CLEARING}/0":
+        return tr("the payment list of {who}", who=_name(address))
     return tr("{who}, account {rest}", who=_name(address), rest=rest)

@@ -15,7 +15,7 @@ from node.cli.export_options import list_cautions, parse_days, parse_format, sav
 from node.cli.member.actor import open_words
 from node.cli.member.formatting import name_of
 from node.cli.member.member_session import session, tr
-from node.client.exports.descriptions import describe, describe_memo, is_personal, name_party
+from node.client.exports.descriptions import describe, describe_memo, is_personal, name_other_party
 from node.client.transactions import find_asset
 from node.client.verify.epochs import parse_hex
 from node.client.verify.statements import (
@@ -277,9 +277,9 @@ def _format_rows(postings: list[Posting], place: ExportContext) -> str:
 
 def _describe_what(posting: Posting, place: ExportContext) -> str:
     what = describe(posting, place)
-    if not is_personal(posting.contra) or not posting.height:
+    if not is_personal(posting.contra) or not posting.height or posting.is_list_total:
         return what
-    party = name_party(posting.contra, place)
+    party = name_other_party(posting, place)
     if not is_personal(posting.account):
         return tr("your account") if _is_own(posting.contra) else party
     return party if posting.code == PostingCode.PAYMENT else tr("{what}: {party}", what=what, party=party)
@@ -308,7 +308,7 @@ def _row_json(posting: Posting, place: ExportContext) -> dict[str, Any]:
         "code": posting.code,
         "ref": "0x" + posting.ref.hex(),
         "balance": str(posting.balance),
-        "party": name_party(posting.contra, place),
+        "party": name_other_party(posting, place),
         "description": describe(posting, place),
         "memo": describe_memo(posting, place),
     }

@@ -7,7 +7,7 @@ they are balanced among themselves. Debits are positive, as beancount writes the
 from collections.abc import Iterable, Mapping
 from typing import Final
 
-from node.client.exports.descriptions import describe_purpose, name_party
+from node.client.exports.descriptions import describe_purpose, name_other_party
 from node.common.journal.model import ALL_DAYS, AccountExport, Days, ExportContext, format_amount, format_ref
 from node.common.journal.postings import Posting, asset_of, format_day
 from protocol.addresses import format_address
@@ -48,7 +48,7 @@ def format_journal(
             lines += [f"{start} * {words}", _leg(names[account], minor, account, place)]
             lines += [_leg("Equity:Opening", -minor, account, place), ""]
     for move in moves:
-        party, purpose = name_party(move.contra, place), describe_purpose(move, place)
+        party, purpose = name_other_party(move, place), describe_purpose(move, place)
         lines += [
             f"{place.day(move.time)} * {quote(party)} {quote(purpose)}",
             f"  height: {move.height}",

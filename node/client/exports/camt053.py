@@ -14,7 +14,7 @@ import xml.etree.ElementTree as ET
 from typing import Final
 
 from node.client.exports.bank_xml import ISO_DECIMALS, add, clean_text, compute_identity, name_currency
-from node.client.exports.descriptions import describe, describe_purpose, name_party
+from node.client.exports.descriptions import describe, describe_purpose, name_other_party
 from node.common.i18n.message import _
 from node.common.journal.model import AccountExport, Asset, ExportContext, format_amount, format_ref
 from node.common.journal.postings import Posting, asset_of, owner_of
@@ -95,7 +95,7 @@ def _add_entry(parent: ET.Element, posting: Posting, asset: Asset, place: Export
     if posting.ref:
         add(details, "Refs/EndToEndId", clean_text(format_ref(posting.ref), 35))
     parties, role = add(details, "RltdPties"), "Dbtr" if posting.signed >= 0 else "Cdtr"
-    add(parties, f"{role}/Pty/Nm", clean_text(name_party(posting.contra, place), _TEXT_CHARACTERS))
+    add(parties, f"{role}/Pty/Nm", clean_text(name_other_party(posting, place), _TEXT_CHARACTERS))
     other = add(parties, f"{role}Acct")
     add(other, "Id/Othr/Id", _identify(posting.contra, place))
     add(other, "Nm", clean_text(place.account(posting.contra), 70))

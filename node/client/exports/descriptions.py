@@ -113,7 +113,7 @@ _PARTS_OF_BOOKS: Final = {
 }
 _BUILTIN_KEEPERS: Final = tuple(map(compute_contract_address, ("lending", "security", "shares", "voting")))
 """Who else sets money aside is a plugin, which posts under its number: that may equal a code."""
-_OF_PERSONS: Final = (Chart.FREE_BALANCE, Chart.CASH, Chart.BANK)
+_OF_PERSONS: Final = (Chart.FREE_BALANCE, Chart.CASH, Chart.BANK, Chart.CLEARING)
 
 
 def find_movement(code: int, ref: bytes) -> tuple[Message, int] | None:
@@ -147,6 +147,8 @@ def _choose_description(posting: Posting) -> Message:
     debit, credit = class_of(posting.debit), class_of(posting.credit)
     if not posting.height and credit == Chart.FREE_BALANCE and debit in (Chart.CASH, Chart.BANK):
         return _("balance at the founding", "posting")
+    if posting.is_list_total and posting.code == PostingCode.PAYMENT:
+        return _("list of payments", "posting")
     keeper = posting.debit if debit == Chart.ESCROW else posting.credit
     if Chart.ESCROW in (debit, credit) and owner_of(keeper) not in _BUILTIN_KEEPERS:
         if credit == Chart.FREE_BALANCE:
@@ -166,7 +168,7 @@ def _choose_description(posting: Posting) -> Message:
 
 
 def is_personal(account: bytes) -> bool:
-    """Return whether an account is known by its owner: a member's balance, a cashier's cash, a bank."""
+    """Return whether an account is known by its owner: a member's balance, a till, a bank, a payer's list."""
     return class_of(account) in _OF_PERSONS
 
 
@@ -176,6 +178,13 @@ def name_party(account: bytes, place: ExportContext) -> str:
         return place.owner(owner_of(account))
     parts = (words for classes, words in _PARTS_OF_BOOKS.items() if class_of(account) in classes)
     return place.tr(next(parts, _("the co-op", "party")))
+
+
+def name_other_party(posting: Posting, place: ExportContext) -> str:
+    """Say whose the other account of a posting is."""
+    if posting.is_list_total and not posting.is_credit:
+        return place.tr(_("the payees of a list", "party"))
+    return name_party(posting.contra, place)
 
 
 def describe_memo(posting: Posting, place: ExportContext) -> str:

@@ -8,7 +8,7 @@ import xml.etree.ElementTree as ET
 from typing import Final
 
 from node.client.exports.bank_xml import add, clean_text, compute_identity, name_currency
-from node.client.exports.descriptions import SAVINGS_CLASSES, describe_purpose, name_party
+from node.client.exports.descriptions import SAVINGS_CLASSES, describe_purpose, name_other_party
 from node.common.journal.model import AccountExport, ExportContext, format_amount
 from node.common.journal.postings import asset_of, class_of
 
@@ -46,7 +46,7 @@ def format_account(export: AccountExport, place: ExportContext) -> str:
         add(entry, "DTPOSTED", _format_time(posting.time, place))
         add(entry, "TRNAMT", format_amount(posting.signed, asset.decimals))
         add(entry, "FITID", str(posting.sequence))
-        add(entry, "NAME", clean_text(name_party(posting.contra, place), 32))
+        add(entry, "NAME", clean_text(name_other_party(posting, place), 32))
         add(entry, "MEMO", clean_text(describe_purpose(posting, place), 255))
     balance = add(statement, "LEDGERBAL")
     add(balance, "BALAMT", format_amount(export.closing, asset.decimals))

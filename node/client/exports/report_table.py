@@ -8,7 +8,7 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from typing import Final, NamedTuple, TypeAlias
 
-from node.client.exports.descriptions import describe, describe_memo, name_party
+from node.client.exports.descriptions import describe, describe_memo, name_other_party, name_party
 from node.common.i18n.message import Message, _
 from node.common.journal.model import AccountExport, ExportContext, format_amount, format_ref
 from node.common.journal.postings import Posting, asset_of
@@ -114,7 +114,7 @@ def tabulate_account(export: AccountExport, place: ExportContext) -> Table:
             p.code,
             format_ref(p.ref),
             Figure(p.signed, asset.decimals),
-            name_party(p.contra, place),
+            name_other_party(p, place),
             *_explain(p, place),
         )
         for p in export.postings

@@ -17,6 +17,7 @@ from protocol.contracts.ledger.accounts import (
     Side,
     compute_balance,
 )
+from protocol.contracts.ledger.chart import Chart
 from protocol.crypto import Domain
 from protocol.errors import Code, Rejected
 from protocol.money import date_from_days
@@ -63,6 +64,11 @@ class Posting:
     def credit(self) -> bytes:
         """Return the account that was credited."""
         return self.account if self.is_credit else self.contra
+
+    @property
+    def is_list_total(self) -> bool:
+        """Return whether this is the payer's one debit for a list of payments."""
+        return class_of(self.credit) == Chart.CLEARING
 
     @property
     def signed(self) -> int:

@@ -129,7 +129,7 @@ class PeerJournal:
             OSError: the disk refuses.
         """
         allowed = await trio.to_thread.run_sync(_count_rows, self._store, prefix)
-        draft, start = path.with_suffix(".part"), prefix
+        draft, start = path.with_suffix(".part"), prefix or b"\0"  # An empty start says that the rows end.
         async with await trio.open_file(draft, "wb", opener=_open_private) as file:
             while start:
                 fields = await self._query(peer, (int(Kind.GET_ROWS), prefix, start, height))

@@ -143,7 +143,9 @@ class ListMaker:
         lacks_end = (
             any(line.stay for line in plan.terms.lines) and find_height_before(self._store, end) is None
         )
-        paths = {prefix: rows_path(self._folder, prefix, height) for prefix in list_needed(plan.terms)}
+        with self._store.view() as state:
+            prefixes = list_needed(plan.terms, state)
+        paths = {prefix: rows_path(self._folder, prefix, height) for prefix in prefixes}
         missing = {prefix: path for prefix, path in paths.items() if not path.exists()}
         if not missing and not lacks_end:
             return None

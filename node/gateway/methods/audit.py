@@ -138,7 +138,7 @@ async def explain(call: Call, params: ExplainParams) -> Explanation:
         calls = [_explain_call(call, before, form, at, receipt) for at, form in enumerate(forms)]
     place = ExportContext(call.facts.genesis.name, call.facts.hrp, 0, {}, height, header.time_ms // 1_000)
     # Who pays somebody must not learn what the other one has; a job may have served many at once.
-    moved = list_legs(call.store.journal_rows(height), index) if signed or viewer is None else []
+    moved = list_legs(call.store, height, index) if signed or viewer is None else []
     legs = [leg.write(place, with_balances=viewer is None) for leg in moved]
     told = Explanation(
         to_hex(run_id),

@@ -13,7 +13,7 @@ from node.common.amounts import format_amount
 from node.common.i18n.message import Translator
 from node.gateway.dispatch import Method
 from node.gateway.methods.param_types import Number, Params
-from node.gateway.redaction import Parties
+from node.gateway.redaction import Parties, list_legs
 from node.gateway.schemas import EventForm, Form, event_form
 from node.gateway.service import Call
 from protocol import codec
@@ -157,15 +157,23 @@ def _list_items(
 ) -> Iterator[ExceptionItem]:
     """List the exceptions of a receipt. What jobs post to officers, such as interest, is left out."""
     is_job, parties = receipt.index >= JOB_INDEX_FIRST, Parties(call, view)
+
+    def list_named(event: Event) -> set[Address]:
+        named = parties.of_event(event)
+        if exceptions.is_list(event):  # The report names the officers among the payees, and no others.
+            legs = list_legs(call.store, receipt.height, receipt.index)
+            named.update(*[officers & parties.of_leg(leg) for leg in legs])
+        return named
+
     for event in receipt.events:
         heading = exceptions.classify(event)
-        if heading is None and not is_job and officers & exceptions.list_customers(event, parties.of_event):
+        if heading is None and not is_job and officers & exceptions.list_customers(event, list_named):
             heading = exceptions.OWN_ACCOUNTS
         if heading is not None:
             found = None if is_job else call.store.transaction(receipt.tx_id)
             actors = () if found is None else decode_signed(found[2], call.facts.genesis_hash).tx.actors
             ref, signers = format_tx_id(receipt.tx_id), list(map(call.name, actors))
-            members = sorted(filter(None, [find_by_account(view, one) for one in parties.of_event(event)]))
+            members = sorted(filter(None, [find_by_account(view, one) for one in list_named(event)]))
             form, entry = event_form(event, call.facts), _find_entry(view, event)
             yield ExceptionItem(heading, time, ref, signers, members, form, entry)
 

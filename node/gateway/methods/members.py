@@ -98,8 +98,8 @@ class ActivityParams(Params):
 class Movement(Form):
     """A change of the free balance; `id` is of its transaction or job, null for the founding.
 
-    `kind` is payment, cash, savings, loan, interest, shares, fee or coop. `amount` is negative for what went
-    out. `with` and `member` are address and number of the other side of a payment.
+    `kind` is payment, list, cash, savings, loan, interest, shares, fee or coop. `amount` is negative for what
+    went out. `with` and `member` are address and number of the other side of a payment.
     """
 
     id: str | None
@@ -220,13 +220,15 @@ def _show(call: Call, view: View, row: StatementEntry, receipt: Receipt | None, 
     kind = _KIND_BY_CLASS.get(row.contra_class) or _KIND_BY_CONTRACT.get(
         contract.name if contract else "", "coop"
     )
-    moved = find_movement(row.code, row.ref)
+    moved, words = find_movement(row.code, row.ref), read_words(memo)
+    if row.contra_class == Chart.CLEARING:  # A list has no memo, but one reference for all its payments.
+        kind, words = "payment" if row.side == Side.CREDIT else "list", read_words(row.ref)
     return Movement.of(
         row,
         id=to_hex(receipt.tx_id) if receipt else None,
         kind=kind,
         amount=row.amount if row.side == Side.CREDIT else -row.amount,
-        words=Translator(call.language)(moved[0], number=moved[1]) if moved else read_words(memo) or None,
+        words=Translator(call.language)(moved[0], number=moved[1]) if moved else words or None,
         member=find_by_account(view, other) if kind == "payment" else None,
         with_=call.name(other) if kind == "payment" else None,
     )

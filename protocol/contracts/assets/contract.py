@@ -5,6 +5,7 @@ from typing import Final
 
 from protocol.contracts.assets import cash, custody, escrow, freezes, issue, payments, queries, take_over
 from protocol.contracts.assets.errors import AssetsError
+from protocol.contracts.assets.pay_list import ListPaid, pay_list
 from protocol.contracts.assets.records import (
     ASSETS,
     CASH_REFS,
@@ -87,4 +88,6 @@ VERSION_3: Final = replace(
     VERSION_2,
     version=3,
     doc="Payment lists and counter work.",
+    methods=(*VERSION_2.methods, pay_list),
+    events=(*VERSION_2.events, *event_types(ListPaid)),
 )

@@ -14,5 +14,5 @@ A resolved hold keeps its record, so a second capture gets another error than th
 *Source*: docs/internals/ledger.md#books; TigerBeetle, docs/concepts/debit-credit.md and
 docs/coding/two-phase-transfers.md.
 
-Read `accounts.py` (the records), `legs.py`, `holds.py`, `liens.py`, `methods.py`, `queries.py`.
+Read `accounts.py` (the records), `legs.py`, `lists.py`, `holds.py`, `liens.py`, `methods.py`, `queries.py`.
 """

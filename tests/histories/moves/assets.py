@@ -6,7 +6,7 @@ from tests.protocol.founded import DAY, DOC
 from tests.protocol.ledger_world import person
 
 moves = Moves("assets", weight=3)
-moves.add_drawn("transfer", "transfer_many", weight=3)
+moves.add_drawn("transfer", "transfer_many", "pay_list", weight=3)
 
 
 @moves.add("cash_in", "settle", weight=4)

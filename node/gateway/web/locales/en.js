@@ -119,6 +119,7 @@ export const TEXTS = {
   'kind.shares': 'Shares',
   'kind.interest': 'Interest',
   'kind.fee': 'Fee',
+  'kind.list': 'Payment list',
   'kind.coop': 'Our co-op',
   join: 'Become a member',
   showPapers: 'Show your ID documents at the counter.',

@@ -114,6 +114,7 @@ export const TEXTS = {
   'kind.shares': '股金',
   'kind.interest': '利息',
   'kind.fee': '费用',
+  'kind.list': '付款名单',
   'kind.coop': '本社',
   join: '办理入社',
   showPapers: '请到柜台出示证件。',

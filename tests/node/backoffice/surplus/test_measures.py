@@ -121,6 +121,18 @@ def test_paid_by_counts_deliveries_less_what_went_back(chain: YearChain) -> None
     assert count(chain, Measure(Source.PAID_TO, account=address_of(SHOP))) == {2: 50}
 
 
+def test_payments_in_lists_count_as_single_payments_do(chain: YearChain) -> None:
+    chain.transfer(4, SHOP, 2_000)
+    chain.pay_list(SHOP, {1: 11})
+    chain.go_to("2040-05-05")
+    chain.pay_list(SHOP, {1: 900, CLERK: 70, 3: 40})
+    chain.pay_list(1, {SHOP: 200, 3: 5})
+    chain.pay_list(2, {SHOP: 50})
+    chain.go_to("2041-01-01")
+    assert count(chain, Measure(Source.PAID_BY, account=address_of(SHOP))) == {1: 700, 3: 40}
+    assert count(chain, Measure(Source.PAID_TO, account=address_of(SHOP))) == {2: 50}
+
+
 def test_classes_of_shares_are_counted_apart(chain: YearChain) -> None:
     chain.own(1, "shares.buy", 1, 500)
     chain.own(1, "shares.buy", 2, 3)

@@ -169,6 +169,10 @@ class YearChain(SmallChain):
     def transfer(self, payer: int | str, payee: int | str, amount: int) -> None:
         self.own(payer, "assets.transfer", address_of(payee), ASSET, amount, None)
 
+    def pay_list(self, payer: int | str, amounts: dict[int | str, int]) -> None:
+        payments = tuple((address_of(payee), amount) for payee, amount in amounts.items())
+        self.own(payer, "assets.pay_list", ASSET, payments, b"")
+
     def sell_shares(self, member: int, count: int) -> None:
         self.own(member, "shares.request", 1, count)
         self.do(CLERK, "shares.redeem", 1, 10)

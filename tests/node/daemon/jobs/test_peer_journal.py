@@ -36,7 +36,7 @@ from protocol.chain.transaction import decode_signed
 from protocol.contracts.surplus.records import Line, Measure, Sample, Source, Terms
 from protocol.errors import Code, Rejected
 from protocol.params import JOURNAL_ROW_BYTES_MAX
-from tests.node.backoffice.surplus.year_chain import ASSET, YearChain, year_from
+from tests.node.backoffice.surplus.year_chain import ASSET, YearChain, address_of, year_from
 
 YEAR, PEER = year_from("2040-01-01"), bytes(33)
 TERMS = Terms(ASSET, 2040, (Line("savings", Measure(Source.SAVINGS, 0, Sample.DAILY), 10_000, stay=True),))
@@ -67,11 +67,18 @@ def stores(tmp_path_factory: pytest.TempPathFactory) -> Iterator[tuple[Store, St
     folder = tmp_path_factory.mktemp("stores")
     chain = YearChain(folder / "whole", "2039-12-01")
     accounts = [chain.own(member, "savings.open", 1, 100_000 * member) for member in (1, 2, 3)]
+    chain.go_to("2040-02-01")
+    chain.pay_list(4, {1: 30, 2: 40})
     for day in ("2040-03-01", "2040-12-31", "2041-01-02"):
         chain.go_to(day)
         chain.own(2, "savings.deposit", accounts[1], 50_000)
     with closing(chain.store), closing(restore(chain, folder / "late")) as late:
         yield chain.store, late
+
+
+def find_prefixes(store: Store, terms: Terms) -> list[bytes]:
+    with store.view() as state:
+        return list_needed(terms, state)
 
 
 @asynccontextmanager
@@ -90,7 +97,7 @@ async def test_fetched_rows_give_the_same_list_and_no_other_rows_are_taken(
 ) -> None:
     monkeypatch.setattr(peer_journal, "PAGE_ROWS_MAX", page_rows)
     whole, late = stores
-    paths = {prefix: rows_path(tmp_path, prefix, late.base()) for prefix in list_needed(TERMS)}
+    paths = {prefix: rows_path(tmp_path, prefix, late.base()) for prefix in find_prefixes(late, TERMS)}
     async with connect(whole, late) as asking:
         for prefix, path in paths.items():
             await asking.fetch_rows(PEER, prefix, late.base(), path)
@@ -134,9 +141,19 @@ def follow(store: Store, chain: YearChain) -> None:
         executor.advance(prepared)
 
 
+async def test_the_payees_of_lists_below_the_snapshot_are_fetched_too(stores, tmp_path) -> None:
+    whole, late = stores
+    terms = Terms(ASSET, 2040, (Line("milk", Measure(Source.PAID_BY, account=address_of(4)), 1_000_000),))
+    async with connect(whole, late) as asking:
+        for prefix in find_prefixes(late, terms):
+            await asking.fetch_rows(PEER, prefix, late.base(), rows_path(tmp_path, prefix, late.base()))
+    rows = compute_list(late, terms, YEAR, Fetched(tmp_path, late.base())).rows
+    assert {row.member: row.points for row in rows} == {1: 30, 2: 40}
+
+
 async def test_a_peer_that_lacks_rows_or_names_other_blocks_is_left(stores, tmp_path, monkeypatch) -> None:
     whole, late = stores
-    prefix, turn = list_needed(TERMS)[0], peer_journal.find_turn(whole, YEAR.times.stop)
+    prefix, turn = find_prefixes(late, TERMS)[0], peer_journal.find_turn(whole, YEAR.times.stop)
     async with connect(late, late) as asking:
         with pytest.raises(NotFetched, match="does not have"):
             await asking.fetch_rows(PEER, prefix, late.base(), tmp_path / "a.rows")

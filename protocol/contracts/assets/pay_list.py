@@ -1,0 +1,49 @@
+"""A list of payments under one signature, such as wages or the proceeds of a harvest (version 3)."""
+
+from typing import Annotated
+
+from protocol.contracts.assets.payments import Payment, find_claim
+from protocol.contracts.assets.records import ID, get_moving
+from protocol.contracts.ledger.accounts import Ref, account_key
+from protocol.contracts.ledger.chart import Chart, PostingCode
+from protocol.contracts.ledger.lists import post_list
+from protocol.params import ARGUMENT_LIST_ITEMS_MAX
+from protocol.types import Address
+from protocol.vm.context import Context
+from protocol.vm.contract import Owner
+from protocol.vm.declare import method
+from protocol.vm.events import EventRecord, event
+from protocol.vm.records import AtMost
+from protocol.vm.values import Amount, AssetId, Uint16
+
+
+@event(ID, 14, zh="{from}已按名单付出{count}笔，共{amount}")
+class ListPaid(EventRecord):
+    """An account paid a list of payees."""
+
+    from_: Address
+    asset: AssetId
+    amount: Amount
+    count: Annotated[Uint16, "of payments"]
+
+
+@method(ID, 21, Owner("from"), gas=20, zh="按名单付款：{payments}")
+def pay_list(
+    ctx: Context,
+    from_: Address,
+    asset: AssetId,
+    payments: Annotated[tuple[Payment, ...], AtMost(ARGUMENT_LIST_ITEMS_MAX, low=1)],
+    ref: Annotated[Ref, "shown in the statements of the payer and of every payee"],
+) -> Amount:
+    """Pay a list of accounts, either all or none, with one debit; returns the total."""
+    get_moving(ctx.view, asset)
+    total = post_list(
+        ctx,
+        account_key(from_, Chart.FREE_BALANCE, asset),
+        [(one.to, one.amount) for one in payments],
+        PostingCode.PAYMENT,
+        ref,
+        lambda payee: find_claim(ctx, payee, asset),
+    )
+    ctx.emit(ListPaid(from_, asset, total, len(payments)))
+    return total

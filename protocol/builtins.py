@@ -8,6 +8,7 @@ from typing import Final
 from protocol.contracts import auth, documents, grants, job_recovery, opening, privacy, recovery, sched
 from protocol.contracts.assets import contract as assets
 from protocol.contracts.audit import contract as audit
+from protocol.contracts.charges import contract as charges
 from protocol.contracts.controls import contract as controls
 from protocol.contracts.credit import contract as credit
 from protocol.contracts.ledger import contract as ledger
@@ -75,6 +76,7 @@ LATER_VERSIONS: Final[tuple[Contract, ...]] = (
     savings.VERSION_3,
     shares.VERSION_3,
     assets.VERSION_3,
+    charges.CONTRACT,
 )
 """Oldest first; also the first version of a contract that the first release lacked. A chain runs one when its
 founding document pins it, or once it has decided it."""

@@ -17,6 +17,7 @@ if TYPE_CHECKING:
 BUILTIN_NAMES: Final = {
     1: "ledger", 2: "auth", 3: "sched", 4: "registry", 6: "grants", 16: "assets", 17: "members",
     20: "treasury", 21: "multisig", 22: "voting", 23: "shares", 24: "surplus", 25: "recovery",
+    26: "charges",
     30: "savings", 31: "lending", 32: "credit", 33: "security", 49: "opening", 50: "audit", 51: "docs",
     52: "controls", 53: "privacy",
 }  # fmt: skip

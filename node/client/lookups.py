@@ -16,6 +16,7 @@ LIST_ROWS_MAX: Final = 100 * QUERY_ITEMS_MAX
 """Rows of one list that are fetched: a node that never ends it fills no memory."""
 
 _RECORDS: Final = {
+    "charge": ("charges_charge", "charge"),
     "fund": ("treasury_fund", "fund"),
     "line": ("treasury_line", "line"),
     "loan": ("lending_loan", "loan"),

@@ -18,6 +18,7 @@ MONEY_RULES: Final = frozenset(
         *("ledger.close_empty", "ledger.exceeds_hold", "ledger.nonneg_credit", "ledger.nonneg_debit"),
         *("lending.auto_max", "lending.coverage_bp", "lending.fee", "lending.liquid", "lending.principal"),
         *("lending.cap", "lending.cover_seen", "lending.forgive_max", "lending.score_limit"),
+        *("charges.accepted", "charges.minimum", "charges.owed", "lending.charges"),
         *("lending.lien", "lending.shares", "lending.waive_max", "security.savings"),
         *("schedule.instalment_unit", "schedule.last_instalment"),
         *("ledger.overflow", "members.entry_fee", "members.shares", "savings.free", "savings.liquidity"),

@@ -74,6 +74,7 @@ docs_viewKey gov_get gov_getTally gov_list ledger_period ledger_totals lending_p
 lending_options
 lending_quote lending_total loan_getRisk members_eligibleAt members_role members_roleDelay members_rules
 mempool_getStatus module_describe node_getInfo node_getLimits node_getStatus opening_state
+charges_charge charges_inForce charges_quote
 lending_outages net_getEndpoints privacy_status
 registry_convictions registry_modules registry_parameters registry_paused registry_pending registry_ready
 registry_takenOver registry_upgrades registry_versions rpc.discover
@@ -124,7 +125,7 @@ FOR_OFFICERS: Final = frozenset({"docs_find"})
 """Who registered a document whose hash the officer holds, and how long it must be kept."""
 FOR_ROLE: Final = {
     **dict.fromkeys(("members_byAccount", "members_member", "members_offices", "shares_holdings"), REGISTRAR),
-    **dict.fromkeys(("lending_loans", "member_getCredit"), LOAN_OFFICER),
+    **dict.fromkeys(("charges_owed", "lending_loans", "member_getCredit"), LOAN_OFFICER),
     "recovery_recovery": BOARD,
 }
 """Records of any member that one role needs for its work."""
@@ -257,6 +258,7 @@ OWN: Final[dict[str, tuple[str, _Owns]]] = {
         surplus_claims""",
     ),
     **_all_of("address", _is_address, "approvals_list member_getDue"),
+    **_all_of("address", _is_address, "charges_owed"),
     **_all_of("account", _is_address, "controls_mark controls_requestsAbout"),
     **_all_of("officer", _is_address, "controls_stop"),
     **_all_of("request", _handles_request, "controls_needs controls_program controls_request"),

@@ -113,11 +113,13 @@ class World:
 
     Attributes:
         done: how often each method has succeeded, in a transaction, a job, a request or a proposal.
+        receipts: of all transactions and jobs so far.
     """
 
     def __init__(self, setup, invariants):
         self.setup, self.coop = setup, staffed(setup.kind, setup.form)
         self.steps, self.done, self.refusals = [], Counter(), Counter()
+        self.receipts = []
         self._invariants, self._books = invariants, Books(self.coop.state)
         self._writes, self._journal, self._carried = {}, [], {}
 
@@ -213,6 +215,7 @@ class World:
         for raw in execution.job_receipt_bytes:
             receipt = decode_receipt(raw)
             self._check_job(receipt, *jobs[receipt.tx_id])
+        self.receipts += (*execution.job_receipts, *execution.receipts)
         self._check_rows(execution.writes)
         self._writes |= execution.writes
         self._journal += execution.journal

@@ -54,6 +54,7 @@ _FORM_2: Final = {
     **_FORM_1,
     "controls": 1,
     "privacy": 1,
+    "charges": 1,
     "auth": 3,
     "multisig": 2,
     "opening": 2,

@@ -46,7 +46,8 @@ _BY_NUMBER: Final = {
     "voting.countback": _("countback of election {n}"),
     "voting.execute": _("execution of proposal {n}"),
 }
-_OF_AN_ACCOUNT: Final = {
+_UNNUMBERED: Final = {
+    "charges.run_day": _("daily run of periodic charges"),
     "assets.lift_freeze": _("end of an account freeze"),
     "controls.lift": _("end of an officer's stop"),
     "recovery.finish": _("completion of a key recovery"),
@@ -65,6 +66,7 @@ _DEFERRED: Final = {
     deferrals.INTEREST.name: _("The interest of savings account {n}"),
     deferrals.WITHDRAWAL.name: _("The queued withdrawal from savings account {n}"),
     deferrals.REDEMPTION.name: _("Share redemption request {n}"),
+    deferrals.CHARGE.name: _("The collection of a member's charges"),
 }
 
 
@@ -85,7 +87,7 @@ def name_job(view: View, registry: Registry, number: int) -> Message:
         return words(name=format_line(find_name(view, first)))
     if call in _BY_NUMBER and isinstance(first, int):
         return _BY_NUMBER[call](n=first)
-    return _OF_AN_ACCOUNT.get(call) or _("call of {method}", method=call)
+    return _UNNUMBERED.get(call) or _("call of {method}", method=call)
 
 
 def name_parked(registry: Registry, item: Item) -> Message:

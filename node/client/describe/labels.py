@@ -36,6 +36,7 @@ _ROLES: Final = (
 
 NUMBERED: Final = {
     "candidate": _("{n}", "number of a candidate"),
+    "charge": _("{n}", "number of a charge"),
     "engagement": _("{n}", "number of an engagement"),
     "finding": _("{n}", "number of a finding"),
     "fund": _("{n}", "number of a fund"),

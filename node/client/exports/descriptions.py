@@ -17,6 +17,8 @@ _LOAN_REF_BYTES: Final = 5
 _LOAN_CODES: Final = range(3100, 3400)
 """Of lending and security, whose reference is the number of a loan."""
 _SURPLUS_CODES: Final = range(2400, 2500)
+_CHARGE_CODES: Final = (PostingCode.CHARGE, PostingCode.CHARGE_TAX)
+"""Their reference is the number of a charge."""
 SAVINGS_CLASSES: Final = (Chart.SAVINGS, Chart.TERM_DEPOSITS)
 
 CODES: Final = {
@@ -57,6 +59,8 @@ CODES: Final = {
     PostingCode.SURPLUS_PAID: _("surplus paid", "posting"),
     PostingCode.SURPLUS_CLAIMED: _("surplus claimed", "posting"),
     PostingCode.SURPLUS_LAPSED: _("unclaimed surplus handed on", "posting"),
+    PostingCode.CHARGE: _("charge {charge}", "posting"),
+    PostingCode.CHARGE_TAX: _("tax on charge {charge}", "posting"),
     PostingCode.SAVINGS_ACCRUED: _("interest on savings accrued", "posting"),
     PostingCode.SAVINGS_ACCRUED_BACK: _("accrued interest on savings taken back", "posting"),
     PostingCode.SAVINGS_INTEREST: _("interest", "posting"),
@@ -139,6 +143,7 @@ def describe(posting: Posting, place: ExportContext) -> str:
         _choose_description(posting),
         code=posting.code,
         loan=int.from_bytes(posting.ref, "big"),
+        charge=int.from_bytes(posting.ref, "big"),
         savings=AccountName.from_key(savings).sub,
     )
 
@@ -195,6 +200,11 @@ def describe_memo(posting: Posting, place: ExportContext) -> str:
 def describe_purpose(posting: Posting, place: ExportContext) -> str:
     """Return the one text for a form that has room for one: the memo, else what it was with its slip."""
     is_loan = posting.code in _LOAN_CODES and len(posting.ref) == _LOAN_REF_BYTES
-    is_said = is_loan or posting.code in _SURPLUS_CODES or find_movement(posting.code, posting.ref)
+    is_said = (
+        is_loan
+        or posting.code in _SURPLUS_CODES
+        or posting.code in _CHARGE_CODES
+        or find_movement(posting.code, posting.ref)
+    )
     slip = f" ({format_ref(posting.ref)})" if posting.ref and not is_said else ""
     return describe_memo(posting, place).strip() or describe(posting, place) + slip

@@ -30,6 +30,7 @@ SUBJECTS: Final = {
     "audit": _("Audit"),
     "controls": _("Internal control"),
     "privacy": _("Private proofs"),
+    "charges": _("Charges"),
     "multisig": _("Joint signatures"),
     "sched": _("Scheduled jobs"),
 }
@@ -144,6 +145,11 @@ CHANGES: Final[dict[tuple[str, int], tuple[Message, ...]]] = {
         ),
         _("Findings by auditors and members remain on the ledger until they are answered and closed."),
         _("Members set the limits at which the board is warned."),
+    ),
+    ("charges", 1): (
+        _("The co-op can decide charges as it decides products. This version itself introduces none."),
+        _("You see a charge on a withdrawal, a loan or your exit before you sign."),
+        _("A monthly or yearly charge begins 30 days after its decision and never overdraws your account."),
     ),
     ("privacy", 1): (
         _("The proof of one record no longer reveals other members' ballots, loans or balances."),

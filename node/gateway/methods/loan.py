@@ -24,6 +24,7 @@ from protocol.contracts.credit.api import get_table, limit
 from protocol.contracts.lending.applications import apply as apply_for
 from protocol.contracts.lending.applications import check_range
 from protocol.contracts.lending.decisions import decide, is_secured
+from protocol.contracts.lending.disbursement_charges import include_charges
 from protocol.contracts.lending.errors import LendingError
 from protocol.contracts.lending.expired_offers import is_lapsed
 from protocol.contracts.lending.posting import open_book
@@ -232,7 +233,7 @@ async def quote(call: Call, params: QuoteParams) -> QuoteForm:
         check_range(product, min(principal, AMOUNT_MAX), params.rows)
         decision = None if params.address is None else _try(call, view, Height(height), params, product)
         low, high = _find_rates(view, product) if decision is None else (decision.rate_ppm,) * 2
-        product = replace(product, rate_ppm=low)
+        product = include_charges(view, replace(product, rate_ppm=low), principal)
         rows = make_rows(product, principal, params.rows, today, get_next_version(view))
         rate, fee = compute_rate(product, principal, rows), compute_fee(product, principal)
     interest, listed = sum([row.interest for row in rows]), _show_rows(list(rows), today)

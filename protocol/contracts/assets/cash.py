@@ -16,6 +16,14 @@ from protocol.contracts.assets.records import (
     get_cashier,
     get_issuing,
 )
+from protocol.contracts.charging.actions import (
+    check_accepted,
+    quote_charges,
+    release_charges,
+    reserve_charges,
+    take_charges,
+)
+from protocol.contracts.charging.records import Occasion
 from protocol.contracts.ledger import holds
 from protocol.contracts.ledger.accounts import (
     AccountName,
@@ -149,13 +157,43 @@ def cash_out(
     ctx: Context, member: Address, cashier: Address, asset: AssetId, amount: Positive, ref: CashRef
 ) -> HoldId:
     """Request a cash withdrawal; the amount is on hold until it is confirmed. Returns the hold."""
+    return _request_cash(ctx, member, cashier, asset, amount, ref, charges=0)
+
+
+@method(
+    ID,
+    26,
+    Owner("member"),
+    gas=20,
+    pause_seconds_max=PAUSE_EXIT_SECONDS_MAX,
+    zh="向出纳{cashier}取现金{amount}，另付收费{charges}，单据号{ref}",
+)
+def cash_out_with_charges(
+    ctx: Context,
+    member: Address,
+    cashier: Address,
+    asset: AssetId,
+    amount: Positive,
+    ref: CashRef,
+    charges: Annotated[Amount, "tax included, as `charges.quote` says"],
+) -> HoldId:
+    """Request a cash withdrawal and accept its charges, which `cash_out` does not. Returns the hold."""
+    return _request_cash(ctx, member, cashier, asset, amount, ref, charges)
+
+
+def _request_cash(
+    ctx: Context, member: Address, cashier: Address, asset: int, amount: int, ref: bytes, charges: int
+) -> int:
     view = ctx.view
+    items = quote_charges(view, Occasion.CASH_OUT, asset, amount)
+    check_accepted(items, charges)
     get_asset(view, asset)
     get_cashier(view, cashier, asset)
     claim = account_key(member, Chart.FREE_BALANCE, asset)
     floating = account_key(cashier, Chart.CASH, asset)
     expires = ctx.environment.time + CASH_CONFIRM_SECONDS
     number = holds.hold(ctx, claim, floating, amount, expires, PostingCode.CASH_OUT, ref)
+    reserve_charges(ctx, number, items)
     ctx.emit(CashWaits(number, cashier, member, asset, amount))
     return number
 
@@ -190,6 +228,7 @@ def confirm_cash(ctx: Context, hold: HoldId) -> Amount:
     _add_issued(view, asset, get_asset(view, asset), -amount)
     holds.capture(ctx, hold, None)
     ctx.emit(CashedOut(cashier=creditor, member=debtor, asset=asset, amount=amount))
+    take_charges(ctx, debtor, release_charges(ctx, hold))
     return amount
 
 

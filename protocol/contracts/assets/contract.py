@@ -88,6 +88,6 @@ VERSION_3: Final = replace(
     VERSION_2,
     version=3,
     doc="Payment lists and counter work.",
-    methods=(*VERSION_2.methods, pay_list),
+    methods=(*VERSION_2.methods, cash.cash_out_with_charges, pay_list),
     events=(*VERSION_2.events, *event_types(ListPaid)),
 )

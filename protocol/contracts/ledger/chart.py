@@ -110,6 +110,9 @@ class PostingCode(Choice):
     SURPLUS_CLAIMED: Final = 2410
     SURPLUS_LAPSED: Final = 2412
 
+    CHARGE: Final = 2602
+    CHARGE_TAX: Final = 2604
+
     SAVINGS_ACCRUED: Final = 3002
     SAVINGS_ACCRUED_BACK: Final = 3004
     SAVINGS_INTEREST: Final = 3006

@@ -5,11 +5,13 @@
 
 from typing import Annotated
 
+from protocol.contracts.charging.actions import take_charges
 from protocol.contracts.ledger.accounts import account_key, open_account
 from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.ledger.legs import leg
 from protocol.contracts.lending.daily_job import start_daily_job
 from protocol.contracts.lending.decisions import check_decision, check_eligible, price
+from protocol.contracts.lending.disbursement_charges import include_charges, list_charges
 from protocol.contracts.lending.errors import LendingError
 from protocol.contracts.lending.events import Asked, Disbursed
 from protocol.contracts.lending.expired_offers import end_application, is_lapsed
@@ -165,9 +167,10 @@ def accept(
     found = check_eligible(ctx, loan, product, record, get_member(view, record.member))
     check_decision(ctx, loan, product, record, found)
     rows = make_rows_for_gas(ctx, product, record.principal, record.rows, today)
-    if compute_terms_hash(loan, product, record.principal, today, rows) != terms_hash:
+    charged = include_charges(view, product, record.principal)
+    if compute_terms_hash(loan, charged, record.principal, today, rows) != terms_hash:
         fail(LendingError.TERMS_CHANGED, "lending.terms_hash", None, terms_hash)
-    check_rate(view, product, record.principal, rows, annual_ppm)
+    check_rate(view, charged, record.principal, rows, annual_ppm)
     _check_funds(ctx, product, record.principal)
     interest = check_amount(sum([row.interest for row in rows]))
     record = replace(
@@ -181,7 +184,8 @@ def accept(
     put_loan(view, loan, record)
     bind(view, record.member, ID)
     security.bind(ctx, loan)
-    return _disburse(ctx, loan, product, record, rows, from_)
+    net = _disburse(ctx, loan, product, record, rows, from_)
+    return net - take_charges(ctx, from_, list_charges(view, product, record.principal))
 
 
 def _check_funds(ctx: Context, product: Product, amount: int) -> None:

@@ -3,6 +3,7 @@
 from typing import Annotated, TypeAlias
 
 from protocol.contracts.lending.applications import check_range
+from protocol.contracts.lending.disbursement_charges import include_charges
 from protocol.contracts.lending.posting import open_book
 from protocol.contracts.lending.product_options import ProductOptions, get_options
 from protocol.contracts.lending.product_records import PRODUCTS, StoredProduct, get_product, get_terms
@@ -134,6 +135,7 @@ def query_quote(
     """Return a quote of what a loan would cost."""
     terms = get_product(ctx.view, product)
     check_range(terms, principal, rows)
+    terms = include_charges(ctx.view, terms, principal)
     made = make_rows(terms, principal, rows, day, get_next_version(ctx.view))
     return Quote(
         interest=sum([row.interest for row in made]),
@@ -148,7 +150,7 @@ def query_quote(
 def query_offer(ctx: QueryContext, loan: LoanId, day: PayoutDay) -> Offer:
     """Return the exact terms of an application, and the hash that accepts them on that day."""
     record = get_loan(ctx.view, loan)
-    terms = get_terms(ctx.view, record)
+    terms = include_charges(ctx.view, get_terms(ctx.view, record), record.principal)
     made = make_rows(terms, record.principal, record.rows, day, get_next_version(ctx.view))
     return Offer(
         terms_hash=compute_terms_hash(loan, terms, record.principal, day, made),

@@ -3,11 +3,13 @@
 from functools import cache, partial
 from types import SimpleNamespace
 
+from protocol.contracts.charging.records import Price
 from protocol.contracts.lending.queries import query_product
 from protocol.contracts.policies import single_key_policy
 from protocol.contracts.security.records import PAPER
 from protocol.vm.records import replace as replace_record
 from protocol.vm.records import to_value
+from tests.protocol.contracts.charges.charging import decide, set_balance
 from tests.protocol.contracts.controls.jobs import apply_for_loan, book, deposit, make_overdue, repay
 from tests.protocol.founded import DAY, DOC, c, staffed
 from tests.protocol.ledger_world import person
@@ -28,6 +30,8 @@ def prepare_examples():
         *coop.members[22:24],
     )
     teller, share = person("till2"), coop.share
+    set_balance(coop, reader, 0)
+    charge = decide(coop, price=Price(amount=1))
     loan = make_overdue(coop, borrower)
     event = repay(coop, borrower, loan)
     coop.do(borrower, c("lending.ask_plan", borrower, loan, 1))
@@ -67,6 +71,7 @@ def prepare_examples():
         engagement=engagement,
         request=request,
         lost=lost,
+        owed=(reader, charge),
     )
     return coop, partial(list_examples, coop, made)
 
@@ -85,6 +90,7 @@ def list_examples(coop, made, who):
         "audit.end": (made.engagement,),
         "audit.engage": (puppet, 1, 1, 1, 2, coop.time + DAY),
         "auth.open": (person("new"),),
+        "charges.waive": (*made.owed, 1),
         "controls.reject": (made.request,),
         "controls.stop": (teller, False),
         "lending.approve": (made.application,),

@@ -60,7 +60,7 @@ ALONE = {
     },
     "supervisors": {"audit.engage", "audit.end", "controls.reject", "controls.stop"},
     "credit": {"lending.approve", "lending.reject"},
-    "loan_officer": {"lending.waive"},
+    "loan_officer": {"charges.waive", "lending.waive"},
     "valuer": set(),
     "recorder": set(),
 }
@@ -82,6 +82,7 @@ WITHOUT_EXAMPLE = {
 
 READ_ROLES_OF_OTHERS = {
     "assets.cash_out": "the member names a teller",
+    "assets.cash_out_with_charges": "as assets.cash_out",
     "auth.become_adviser": "an adviser holds no role",
     "lending.apply": "an insider's loan is not automatic",
 }

@@ -37,7 +37,7 @@ class GasBudget:
         self._gas, self._favoured = gas, favoured
         firsts = {payer_of(signed): signed for signed in reversed(candidates)}
         self._firsts = {signed.id for signed in firsts.values()}
-        self._reserved = sum([signed.tx.gas_limit for signed in firsts.values()])
+        self._reserved: int = sum([signed.tx.gas_limit for signed in firsts.values()])
         self._are_firsts_assured = False
 
     def admits(self, signed: SignedTransaction, used: int) -> bool:

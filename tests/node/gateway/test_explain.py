@@ -31,7 +31,7 @@ def test_a_payment_is_explained(gateway: Caller) -> None:
     told = gateway.call("audit_explain", id="0x" + signed.id.hex())
     assert (told["kind"], told["ok"], told["height"], told["failure"]) == ("transaction", True, 7, None)
     (call,) = told["calls"]
-    assert (call["contract"], call["method"], call["version"]) == ("assets", "transfer", 2)
+    assert (call["contract"], call["method"], call["version"]) == ("assets", "transfer", 3)
     assert call["authority"] == "owner of from" and call["actor"] == BO and "owner of from" in call["needs"]
     assert told["signers"] == [{"actor": BO, "publicKey": "0x" + signed.signatures[0].public_key.hex()}]
     (leg,) = told["legs"]

@@ -12,8 +12,8 @@ from pathlib import Path
 from xml.sax.saxutils import escape
 
 from node.backoffice.importer.parsing.dates import add_months
-from node.backoffice.importer.parsing.sheets import name_cell
 from node.backoffice.importer.source_data import ImportOptions
+from node.common.spreadsheets.sheets import name_cell
 
 SHARE_PRICE = 500
 SYLLABLES = ["ba", "ra", "ka", "mi", "lo", "tu", "ne", "zu", "wa", "di", "sho", "ke", "ru", "pe", "ya", "go"]

@@ -7,11 +7,11 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Final
 
-from node.backoffice.importer.parsing.findings import printable
 from node.backoffice.importer.parsing.input_files import list_input
 from node.common.errors import OperationError, disk_errors
 from node.common.files import wipe, write_new
 from node.common.i18n.message import _
+from node.common.spreadsheets.cell_refs import printable
 from node.wallet import paper_key
 from protocol.crypto import sha256
 

@@ -4,11 +4,11 @@ from pathlib import Path
 from typing import Final, NamedTuple
 
 from node.backoffice.importer.parsing.answers_file import ANSWERS_FILE
-from node.backoffice.importer.parsing.findings import printable
 from node.backoffice.importer.parsing.input_files import is_input
 from node.common.errors import OperationError, disk_errors
 from node.common.files import write_whole
 from node.common.i18n.message import _
+from node.common.spreadsheets.cell_refs import printable
 
 FILES_MAX: Final = 200
 NAME_BYTES_MAX: Final = 230

@@ -11,9 +11,6 @@ from pathlib import Path
 from typing import Final, NamedTuple
 
 from node.backoffice.importer.numbering import parse_digits
-from node.backoffice.importer.parsing import input_files, numbers, sheets, text_files
-from node.backoffice.importer.parsing.findings import list_some
-from node.backoffice.importer.parsing.sheets import Cell, Row, Sheet, get_cell, show
 from node.backoffice.terms.notation import Unreadable
 from node.backoffice.terms.surplus_files import name_measure
 from node.common.failure import Exit, Failure
@@ -21,6 +18,9 @@ from node.common.i18n.message import Message, _, join_messages
 from node.common.i18n.shared_messages import NOTHING_SIGNED, SENTENCE_ABOUT
 from node.common.i18n.translation import as_message
 from node.common.parsing import fold_name, read_file
+from node.common.spreadsheets import numbers, sheets, text_files, workbook_files
+from node.common.spreadsheets.cell_refs import list_some
+from node.common.spreadsheets.sheets import Cell, Row, Sheet, get_cell, show
 from protocol.params import AMOUNT_MAX, UINT32_MAX
 
 PROBLEMS_SHOWN: Final = 20
@@ -186,8 +186,8 @@ def _is_heading(measure: str, text: str) -> bool:
 def _load(path: Path, measure: str) -> Sheet:
     data = read_file(path)
     try:
-        if input_files.is_workbook(data):
-            filled = [sheet for sheet in input_files.open_workbook(path.name, data) if not sheet.is_hidden]
+        if workbook_files.is_workbook(data):
+            filled = [sheet for sheet in workbook_files.open_workbook(path.name, data) if not sheet.is_hidden]
             if len(filled) != 1:
                 raise sheets.Unreadable(
                     "file.kind",

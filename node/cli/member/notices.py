@@ -104,7 +104,7 @@ def hand_over(file: Path, /) -> None:
 
 def _read_contacts(file: Path) -> dict[int, Contact]:
     """Read a table as spreadsheets save it; titles may stand above its headings."""
-    from node.backoffice.importer.parsing import sheets, text_files
+    from node.common.spreadsheets import sheets, text_files
 
     data = read_file(file)
     encoding = next(iter(text_files.list_encodings(data)), "utf-8")

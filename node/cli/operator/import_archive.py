@@ -14,13 +14,13 @@ from node.backoffice.importer.archive import (
     write_files,
 )
 from node.backoffice.importer.archive_record import collect_files, erase_copies, find_record, record_archive
-from node.backoffice.importer.parsing.findings import list_some, printable
 from node.cli.operator.import_options import RegistrarOptions, open_chain, open_registrar
 from node.cli.operator.target_node import TargetNode, find_place
 from node.cli.session import session
 from node.common.failure import Exit, Failure
 from node.common.i18n.message import Message, _
 from node.common.parsing import read_file
+from node.common.spreadsheets.cell_refs import list_some, printable
 from node.wallet.paper_key import parse_paper_key
 from protocol.crypto import sha256
 

@@ -10,12 +10,13 @@ from datetime import date
 from pathlib import Path
 from typing import Any, Final
 
-from node.backoffice.importer.parsing.findings import Answer, Question, list_some, printable
+from node.backoffice.importer.parsing.findings import Answer, Question
 from node.backoffice.terms.toml_writer import format_value
 from node.common.errors import disk_errors
 from node.common.files import write_whole
 from node.common.i18n.message import _
 from node.common.parsing import BadInput, fold_name, parse_amount, parse_date, read_text_file
+from node.common.spreadsheets.cell_refs import list_some, printable
 from node.common.toml_file import TomlFile
 from protocol.params import AMOUNT_MAX
 

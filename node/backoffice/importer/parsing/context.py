@@ -9,11 +9,11 @@ from typing import Annotated, Any, Final, Literal
 import msgspec
 
 from node.backoffice.importer.parsing.answers_file import load_answers
-from node.backoffice.importer.parsing.findings import list_some
 from node.backoffice.importer.parsing.reader import list_named_days
 from node.backoffice.importer.source_data import ProductTerms, RepaymentMethod
 from node.common.i18n.message import Message, _
 from node.common.parsing import BadInput, read_json_file
+from node.common.spreadsheets.cell_refs import list_some
 from protocol.builtins import REGISTRY
 from protocol.chain.genesis import Genesis
 from protocol.finance.schedule import Method

@@ -5,7 +5,7 @@ from collections import Counter
 from collections.abc import Callable, Mapping, Sequence
 from typing import Final, NamedTuple
 
-from node.backoffice.importer.parsing.findings import CellRef, Choice, Finding, list_some, printable
+from node.backoffice.importer.parsing.findings import Choice, Finding
 from node.backoffice.importer.parsing.loans import Loan
 from node.backoffice.importer.parsing.member_list import Person
 from node.backoffice.importer.parsing.questions import Findings
@@ -14,6 +14,7 @@ from node.backoffice.importer.parsing.trial_balance import UNCLASSED
 from node.backoffice.importer.parsing.typed_table import Table
 from node.backoffice.importer.source_data import OldAccount
 from node.common.i18n.message import Message, _, join_messages
+from node.common.spreadsheets.cell_refs import CellRef, list_some, printable
 from protocol.contracts.ledger.chart import Chart
 from protocol.params import AMOUNT_MAX
 

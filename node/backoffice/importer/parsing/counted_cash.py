@@ -7,15 +7,16 @@ from typing import Final
 from node.backoffice.importer.parsing.account_classes import AccountClasses
 from node.backoffice.importer.parsing.answers_file import CONFIRM
 from node.backoffice.importer.parsing.controls import TOTALS, Amounts
-from node.backoffice.importer.parsing.findings import CellRef, Choice, Finding
+from node.backoffice.importer.parsing.findings import Choice, Finding
 from node.backoffice.importer.parsing.product_names import match_name
 from node.backoffice.importer.parsing.questions import Findings
-from node.backoffice.importer.parsing.sheets import name_cell
 from node.backoffice.importer.parsing.table_rows import SortedRows
 from node.backoffice.importer.parsing.trial_balance import name_class
 from node.backoffice.importer.parsing.typed_table import Table
 from node.backoffice.importer.source_data import OldAccount
 from node.common.i18n.message import _
+from node.common.spreadsheets.cell_refs import CellRef
+from node.common.spreadsheets.sheets import name_cell
 from protocol.contracts.ledger.chart import Chart
 
 _MONEY: Final = {"cash": Chart.CASH, "bank": Chart.BANK}

@@ -3,13 +3,13 @@
 import re
 from calendar import monthrange
 from collections.abc import Iterator
-from datetime import date, timedelta
+from datetime import date
 from typing import Final
 
-from node.backoffice.importer.parsing.numbers import unwrap
-from node.backoffice.importer.parsing.sheets import Cell
 from node.backoffice.importer.parsing.synonyms import fold
 from node.common.parsing import normalise
+from node.common.spreadsheets.numbers import unwrap
+from node.common.spreadsheets.sheets import SERIAL_END, Cell, from_serial
 
 DAY_FIRST: Final = "dmy"
 MONTH_FIRST: Final = "mdy"
@@ -17,7 +17,7 @@ CERTAIN: Final = ""
 
 _YEARS_BACK: Final = 80
 _YEARS: Final = range(1900, 2200)
-_SERIALS: Final = range(7_000, 100_000)
+_SERIALS: Final = range(7_000, SERIAL_END)
 """Plain numbers that are days, from 1919 on; a lower one is rather a year or a count."""
 _MONTHS: Final = (
     "january janvier januar enero", "february fevrier februar febrero", "march mars marz mrz marzo",
@@ -75,13 +75,6 @@ def find_days(text: str, this_year: int) -> Iterator[tuple[str, set[date]]]:
         if one.start() >= end and (days := set(_list_days(one, this_year).values())):
             yield plain[end : one.start()], days
             end = one.end()
-
-
-def from_serial(number: float, is_1904: bool) -> date | None:
-    """Return the day that a spreadsheet counts from 1900 or 1904."""
-    if not 1 <= number < _SERIALS.stop:
-        return None
-    return (date(1904, 1, 1) if is_1904 else date(1899, 12, 30)) + timedelta(int(number))
 
 
 def add_months(day: date, months: int) -> date:

@@ -3,36 +3,15 @@
 A `text` holds no name and no content of a cell. Those stand in `shown`, which private output leaves out.
 """
 
-import unicodedata
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Collection, Mapping
 from dataclasses import dataclass, field, replace
-from typing import Final, NamedTuple
+from typing import NamedTuple
 
 from node.common.i18n.message import Message, _, join_messages, verbatim
+from node.common.spreadsheets.cell_refs import CellRef, printable
 
 Answer = str | int | dict[str, int]
 """A choice, or amounts in minor units by name."""
-
-_LISTED: Final = 8
-"""Cells or rows that a line for people names."""
-
-
-class CellRef(NamedTuple):
-    """A location in a source file; rows count from 1, and only a workbook has sheets."""
-
-    file: str = ""
-    sheet: str = ""
-    cells: tuple[str, ...] = ()
-    rows: tuple[int, ...] = ()
-
-    def describe(self) -> Message:
-        """Return the place for people."""
-        parts: list[str] = [printable(part) for part in (self.file, self.sheet) if part]
-        if self.cells:
-            parts.append(list_some(self.cells))
-        elif self.rows:
-            parts.append(_("row {rows}", rows=list_some(self.rows)))
-        return join_messages(parts, _(", ", "between clauses"))
 
 
 @dataclass(frozen=True, slots=True)
@@ -89,18 +68,3 @@ class Question(Finding):
     def with_answer(self, answer: Answer) -> "Question":
         """Return the question as settled."""
         return replace(self, answer=answer)
-
-
-def list_some(items: Sequence[object]) -> Message:
-    """Join the first few items, and count the others."""
-    first = join_messages(printable(str(item)) for item in items[:_LISTED])
-    if len(items) <= _LISTED:
-        return first
-    return _("{first} and {more:,} more", first=first, more=len(items) - _LISTED)
-
-
-def printable(text: str) -> str:
-    """Return a text of a file without the signs that would steer a terminal."""
-    if text.isprintable():
-        return text
-    return "".join(" " if unicodedata.category(sign)[0] in "CZ" else sign for sign in text)

@@ -5,15 +5,17 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Final
 
-from node.backoffice.importer.parsing.findings import CellRef, Choice, Finding, printable
+from node.backoffice.importer.parsing.findings import Choice, Finding
 from node.backoffice.importer.parsing.questions import Findings
-from node.backoffice.importer.parsing.sheets import Sheet, Unreadable
-from node.backoffice.importer.parsing.text_files import list_encodings, read_text
 from node.backoffice.importer.parsing.workbook_checks import check_formulas, drop_lookup_sheets
 from node.common.i18n.message import _
 from node.common.i18n.shared_messages import SENTENCE_ABOUT
 from node.common.i18n.translation import as_message
 from node.common.parsing import BadInput
+from node.common.spreadsheets.cell_refs import CellRef, printable
+from node.common.spreadsheets.sheets import Sheet, Unreadable
+from node.common.spreadsheets.text_files import list_encodings, read_text
+from node.common.spreadsheets.workbook_files import is_workbook, open_workbook
 
 FILE_BYTES_MAX: Final = 64_000_000
 
@@ -24,8 +26,6 @@ _NOT_INPUT: Final = re.compile(
     re.DOTALL,
 )
 """What we write into the folder ourselves, and what systems and office programs leave there."""
-_OLD_OFFICE: Final = b"\xd0\xcf\x11\xe0"
-_ZIP: Final = b"PK\x03\x04"
 _START_BYTES: Final = 4_096
 
 
@@ -71,26 +71,6 @@ def load_sheets(folder: Path, inquiry: Findings, head: int | None = None) -> Ite
         except Unreadable as refusal:
             inquiry.refuse(refusal.code, CellRef(name), refusal.text)
             inquiry.has_gaps = True
-
-
-def is_workbook(data: bytes) -> bool:
-    """Return whether a file begins as an xlsx or xls workbook does."""
-    return data.startswith((_ZIP, _OLD_OFFICE))
-
-
-def open_workbook(name: str, data: bytes, head: int | None = None) -> list[Sheet]:
-    """Return the sheets of an xlsx or xls workbook; the content tells which it is, and not the name.
-
-    Raises:
-        Unreadable: it is damaged, encrypted or too large.
-    """
-    if data.startswith(_OLD_OFFICE):
-        from node.backoffice.importer.parsing.old_workbooks import read_old_workbook
-
-        return read_old_workbook(name, data, head)
-    from node.backoffice.importer.parsing.workbooks import read_workbook
-
-    return read_workbook(name, data, head)
 
 
 def _load(path: Path, name: str, inquiry: Findings, head: int | None) -> list[Sheet]:

@@ -7,9 +7,9 @@ from datetime import date
 from typing import Final
 
 from node.backoffice.importer.parsing.dates import find_days, read_day
-from node.backoffice.importer.parsing.numbers import is_number
-from node.backoffice.importer.parsing.sheets import Row, Sheet, get_cell, show
 from node.backoffice.importer.parsing.synonyms import Vocabulary
+from node.common.spreadsheets.numbers import is_number
+from node.common.spreadsheets.sheets import Row, Sheet, get_cell, show
 
 HEAD_ROWS: Final = 30
 """The headings stand among so many first rows."""

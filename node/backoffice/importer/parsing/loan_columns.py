@@ -13,8 +13,6 @@ from node.backoffice.importer.parsing.field_labels import FIELD_LABELS
 from node.backoffice.importer.parsing.findings import Choice, Finding
 from node.backoffice.importer.parsing.instalments import Period
 from node.backoffice.importer.parsing.layout import find_scale
-from node.backoffice.importer.parsing.numbers import fits_currency, split_number
-from node.backoffice.importer.parsing.sheets import get_cell, show
 from node.backoffice.importer.parsing.synonyms import fold, list_brackets
 from node.backoffice.importer.parsing.time_units import (
     DAY,
@@ -29,6 +27,8 @@ from node.backoffice.importer.parsing.typed_table import Table
 from node.backoffice.importer.source_data import RepaymentMethod
 from node.common.i18n.message import _
 from node.common.parsing import normalise
+from node.common.spreadsheets.numbers import fits_currency, split_number
+from node.common.spreadsheets.sheets import get_cell, show
 
 SHORT_TERM_MAX: Final = 5
 """If no term without a unit is longer, the terms may be years as well as months."""

@@ -7,7 +7,6 @@ from datetime import date, timedelta
 from typing import Any, Final
 
 from node.backoffice.importer.parsing.column_fields import Column
-from node.backoffice.importer.parsing.findings import CellRef
 from node.backoffice.importer.parsing.instalments import Period, is_open
 from node.backoffice.importer.parsing.loan_columns import (
     check_brackets,
@@ -20,6 +19,7 @@ from node.backoffice.importer.parsing.table_rows import list_ageing
 from node.backoffice.importer.parsing.typed_table import Table
 from node.backoffice.importer.source_data import OldRow, RepaymentMethod
 from node.common.i18n.message import _
+from node.common.spreadsheets.cell_refs import CellRef
 
 _AMOUNTS: Final = (
     "granted",

@@ -5,10 +5,10 @@ from datetime import date
 from statistics import median_low
 from typing import Final, NamedTuple
 
-from node.backoffice.importer.parsing.findings import printable
 from node.backoffice.importer.source_data import ImportOptions, OldLoan, OldRow
 from node.common.amounts import format_amount
 from node.common.i18n.message import Message, _, join_messages
+from node.common.spreadsheets.cell_refs import printable
 
 RATE_FACTOR: Final = 2
 """A rate is unusual if it is this many times more, or less, than its product's."""

@@ -12,13 +12,14 @@ from typing import Final
 
 from node.backoffice.importer.parsing.column_fields import OPEN, Column, Kind
 from node.backoffice.importer.parsing.dates import read_day
-from node.backoffice.importer.parsing.findings import CellRef, Choice, Finding, printable
-from node.backoffice.importer.parsing.numbers import is_damaged
+from node.backoffice.importer.parsing.findings import Choice, Finding
 from node.backoffice.importer.parsing.questions import Findings
 from node.backoffice.importer.parsing.statuses import read_flags
 from node.backoffice.importer.parsing.typed_table import Table
 from node.backoffice.importer.source_data import OldDeposit, OldMember, OldStanding
 from node.common.i18n.message import _
+from node.common.spreadsheets.cell_refs import CellRef, printable
+from node.common.spreadsheets.numbers import is_damaged
 
 NAME_FIELDS: Final = ("member.first", "member.middle", "member.name", "member.last")
 

@@ -6,12 +6,13 @@ from collections.abc import Collection, Mapping, Sequence
 from typing import Final
 
 from node.backoffice.importer.parsing.answers_file import Answers, get_topic, read_answer
-from node.backoffice.importer.parsing.findings import Answer, CellRef, Choice, Finding, Question
+from node.backoffice.importer.parsing.findings import Answer, Choice, Finding, Question
 from node.backoffice.importer.parsing.synonyms import Vocabulary
 from node.backoffice.importer.source_data import ImportOptions
 from node.common.amounts import format_amount
 from node.common.i18n.message import Message, _
 from node.common.parsing import BadInput
+from node.common.spreadsheets.cell_refs import CellRef
 
 _IN_ID: Final = 20
 """Cells or rows that the id of a question lists."""

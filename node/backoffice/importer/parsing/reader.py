@@ -19,7 +19,6 @@ from node.backoffice.importer.parsing.controls import (
     move_owed,
 )
 from node.backoffice.importer.parsing.counted_cash import make_trial_balance
-from node.backoffice.importer.parsing.findings import CellRef
 from node.backoffice.importer.parsing.holdings import add_holdings
 from node.backoffice.importer.parsing.input_files import load_sheets
 from node.backoffice.importer.parsing.layout import HEAD_ROWS, find_layouts
@@ -41,6 +40,7 @@ from node.backoffice.importer.parsing.trial_balance import (
 from node.backoffice.importer.parsing.typed_table import Table
 from node.backoffice.importer.source_data import ImportOptions, OldAccount
 from node.common.i18n.message import _
+from node.common.spreadsheets.cell_refs import CellRef
 
 MEMBERS_MAX: Final = 100_000
 LOANS_MAX: Final = 100_000

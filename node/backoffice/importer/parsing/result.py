@@ -5,7 +5,7 @@ from dataclasses import dataclass, field
 from enum import StrEnum
 from typing import NamedTuple
 
-from node.backoffice.importer.parsing.findings import CellRef, Finding, Question
+from node.backoffice.importer.parsing.findings import Finding, Question
 from node.backoffice.importer.source_data import (
     ImportOptions,
     OldAccount,
@@ -14,6 +14,7 @@ from node.backoffice.importer.source_data import (
     OldMember,
     SourceData,
 )
+from node.common.spreadsheets.cell_refs import CellRef
 
 
 class Outcome(StrEnum):

@@ -6,7 +6,7 @@ from textwrap import indent
 from typing import Final, NamedTuple
 
 from node.backoffice.importer.parsing.controls import TOTALS
-from node.backoffice.importer.parsing.findings import Choice, Finding, Question, printable
+from node.backoffice.importer.parsing.findings import Choice, Finding, Question
 from node.backoffice.importer.parsing.loan_lines import spell_loan
 from node.backoffice.importer.parsing.loan_preview import (
     FUTURE_INTEREST,
@@ -21,6 +21,7 @@ from node.common.amounts import format_amount
 from node.common.i18n.columns import line_up
 from node.common.i18n.message import Message, _, join_messages, verbatim
 from node.common.i18n.translation import translate
+from node.common.spreadsheets.cell_refs import printable
 
 _SHOWN: Final = 20
 """Findings of one code that are listed; `--json` has all."""

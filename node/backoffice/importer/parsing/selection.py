@@ -7,18 +7,19 @@ from pathlib import Path
 from typing import Final
 
 from node.backoffice.importer.parsing.column_fields import AMOUNTS, IGNORE, OPEN, Column, Kind, assign_columns
-from node.backoffice.importer.parsing.findings import CellRef, Choice, Finding
+from node.backoffice.importer.parsing.findings import Choice, Finding
 from node.backoffice.importer.parsing.input_files import load_sheets
 from node.backoffice.importer.parsing.layout import Layout, find_layouts
 from node.backoffice.importer.parsing.member_list import read_names
-from node.backoffice.importer.parsing.numbers import fits_currency, is_number
 from node.backoffice.importer.parsing.product_names import name_in_title
 from node.backoffice.importer.parsing.questions import Findings
-from node.backoffice.importer.parsing.sheets import Sheet, get_cell, show
 from node.backoffice.importer.parsing.synonyms import fold
 from node.backoffice.importer.parsing.table_rows import SortedRows, sort_rows
 from node.backoffice.importer.parsing.typed_table import Table
 from node.common.i18n.message import _
+from node.common.spreadsheets.cell_refs import CellRef
+from node.common.spreadsheets.numbers import fits_currency, is_number
+from node.common.spreadsheets.sheets import Sheet, get_cell, show
 
 _ALL: Final = "all"
 _OWNED: Final = ("shares.count", "shares.value", "savings.balance", "entry.amount", "member.balance")

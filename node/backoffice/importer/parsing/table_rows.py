@@ -9,11 +9,11 @@ from typing import Final
 from node.backoffice.importer.parsing.account_classes import AccountClasses
 from node.backoffice.importer.parsing.column_fields import AMOUNTS, IGNORE, MONEY, OPEN, Column, Kind
 from node.backoffice.importer.parsing.findings import Choice, Finding
-from node.backoffice.importer.parsing.numbers import compute_units, is_damaged, is_number, split_number
-from node.backoffice.importer.parsing.sheets import UNCALCULATED, Row, format_row, get_cell, name_cell, show
 from node.backoffice.importer.parsing.synonyms import fold
 from node.backoffice.importer.parsing.typed_table import Table
 from node.common.i18n.message import _
+from node.common.spreadsheets.numbers import compute_units, is_damaged, is_number, split_number
+from node.common.spreadsheets.sheets import UNCALCULATED, Row, format_row, get_cell, name_cell, show
 
 _NUMBERS: Final = ("member.number", "loan.number", "account.code")
 _LABELS: Final = (

@@ -8,14 +8,14 @@ from typing import Final
 
 from node.backoffice.importer.parsing.account_classes import AccountClasses
 from node.backoffice.importer.parsing.findings import Choice, Finding
-from node.backoffice.importer.parsing.numbers import split_number
 from node.backoffice.importer.parsing.product_names import choose_product, read_products
-from node.backoffice.importer.parsing.sheets import get_cell
 from node.backoffice.importer.parsing.table_rows import SortedRows, compare_totals
 from node.backoffice.importer.parsing.typed_table import Table
 from node.backoffice.importer.source_data import OldAccount, OldBudgetLine
 from node.client.exports.class_names import CLASS_NAMES
 from node.common.i18n.message import Message, _
+from node.common.spreadsheets.numbers import split_number
+from node.common.spreadsheets.sheets import get_cell
 from protocol.contracts.ledger.chart import Chart
 
 UNCLASSED: Final = 0

@@ -10,20 +10,10 @@ from typing import Final
 
 from node.backoffice.importer.parsing.column_fields import Column, Kind
 from node.backoffice.importer.parsing.dates import CERTAIN, DAY_FIRST, MONTH_FIRST, read_day
-from node.backoffice.importer.parsing.findings import CellRef, Choice, Finding
+from node.backoffice.importer.parsing.findings import Choice, Finding
 from node.backoffice.importer.parsing.instalments import Period
 from node.backoffice.importer.parsing.layout import Layout, find_scale
-from node.backoffice.importer.parsing.numbers import (
-    Written,
-    compute_units,
-    convert_float,
-    fits_currency,
-    is_damaged,
-    split_number,
-    unwrap,
-)
 from node.backoffice.importer.parsing.questions import Findings
-from node.backoffice.importer.parsing.sheets import Cell, Row, get_cell, name_cell, show
 from node.backoffice.importer.parsing.synonyms import fold
 from node.backoffice.importer.parsing.time_units import (
     MONTH,
@@ -37,6 +27,17 @@ from node.backoffice.importer.parsing.time_units import (
 from node.common.i18n.dates import say_long_date
 from node.common.i18n.message import Message, _
 from node.common.parsing import normalise
+from node.common.spreadsheets.cell_refs import CellRef
+from node.common.spreadsheets.numbers import (
+    Written,
+    compute_units,
+    convert_float,
+    fits_currency,
+    is_damaged,
+    split_number,
+    unwrap,
+)
+from node.common.spreadsheets.sheets import Cell, Row, get_cell, name_cell, show
 from protocol.params import AMOUNT_MAX
 
 _MIXED_MARKS: Final = _(

@@ -2,11 +2,12 @@
 
 from typing import Final
 
-from node.backoffice.importer.parsing.findings import CellRef, Choice, Finding
+from node.backoffice.importer.parsing.findings import Choice, Finding
 from node.backoffice.importer.parsing.layout import HEAD_ROWS
 from node.backoffice.importer.parsing.questions import Findings
-from node.backoffice.importer.parsing.sheets import Sheet, show
 from node.common.i18n.message import _
+from node.common.spreadsheets.cell_refs import CellRef
+from node.common.spreadsheets.sheets import Sheet, show
 
 BLANK_FORMULAS_MIN: Final = 2
 """So many formulas, none of which has a result other than 0, are asked about; a single one may be a check."""

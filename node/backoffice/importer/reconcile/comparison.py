@@ -5,7 +5,6 @@ from pathlib import Path
 from typing import NamedTuple
 
 from node.backoffice.importer.opening_balances import OpeningBook, find_opening_folder
-from node.backoffice.importer.parsing.findings import printable
 from node.backoffice.importer.parsing.result import ParseResult
 from node.backoffice.importer.reconcile.balances import (
     Balances,
@@ -28,6 +27,7 @@ from node.backoffice.importer.reconcile.run_log import RunLog
 from node.common.errors import OperationError
 from node.common.i18n.message import Message, _
 from node.common.parsing import BadInput, fold_name, normalise, parse_amount
+from node.common.spreadsheets.cell_refs import printable
 from node.store.store import Store
 from protocol.contracts import opening
 from protocol.vm.view import View

@@ -7,7 +7,7 @@ from typing import Any, Final, NamedTuple
 
 import msgspec
 
-from node.backoffice.importer.parsing.findings import Finding, Question, list_some, printable
+from node.backoffice.importer.parsing.findings import Finding, Question
 from node.backoffice.importer.reconcile.balances import Item
 from node.backoffice.importer.reconcile.differences import Difference, Holder, Total
 from node.backoffice.importer.reconcile.exit_criteria import (
@@ -20,6 +20,7 @@ from node.backoffice.importer.reconcile.exit_criteria import (
 from node.common.amounts import format_amount
 from node.common.i18n.message import Message, _, join_messages, verbatim
 from node.common.i18n.translation import translate
+from node.common.spreadsheets.cell_refs import list_some, printable
 
 SHOWN_LINES_MAX: Final = 200
 """Of differences, and of faults, in the text; JSON has all."""

@@ -5,7 +5,6 @@ from pathlib import Path
 from typing import Final
 
 from node.backoffice.importer.parsing.answers_file import ANSWERS_FILE
-from node.backoffice.importer.parsing.findings import list_some
 from node.backoffice.importer.parsing.reader import list_named_days
 from node.backoffice.importer.parsing.synonyms import ACCOUNTS_FILE, HEADINGS_FILE
 from node.backoffice.importer.reconcile.day_end import NOT_COMPARED
@@ -13,6 +12,7 @@ from node.common.errors import disk_errors
 from node.common.files import write_new
 from node.common.i18n.message import _
 from node.common.parsing import BadInput, parse_date
+from node.common.spreadsheets.cell_refs import list_some
 
 ANSWER_FILES: Final = (ANSWERS_FILE, HEADINGS_FILE, ACCOUNTS_FILE)
 """What people have said of their files."""

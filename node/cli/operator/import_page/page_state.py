@@ -10,7 +10,7 @@ from node.backoffice.importer.opening_summary import describe_notes, name_book
 from node.backoffice.importer.parsing import loan_preview
 from node.backoffice.importer.parsing.answers_file import ANSWERS_FILE
 from node.backoffice.importer.parsing.counted_cash import name_amount
-from node.backoffice.importer.parsing.findings import Finding, Question, printable
+from node.backoffice.importer.parsing.findings import Finding, Question
 from node.backoffice.importer.parsing.result_summary import (
     TITLES,
     TOTAL_HEADS,
@@ -27,6 +27,7 @@ from node.client.json_values import to_hex
 from node.common.errors import OperationError
 from node.common.failure import Failure, failure_of_error
 from node.common.i18n.message import Message, join_messages
+from node.common.spreadsheets.cell_refs import printable
 
 FINDINGS_SHOWN_MAX: Final = 25
 """Of each list at once; the page turns to the others."""

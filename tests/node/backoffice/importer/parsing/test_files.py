@@ -5,10 +5,11 @@ import zipfile
 
 import pytest
 
-from node.backoffice.importer.parsing import input_files, reader, sheets, workbooks
+from node.backoffice.importer.parsing import input_files, reader
 from node.backoffice.importer.parsing.reader import read_books
 from node.backoffice.importer.parsing.result_summary import describe_reading
 from node.common.errors import OperationError
+from node.common.spreadsheets import sheets, workbooks
 from tests.bench.old_books_folder import write_workbook
 from tests.node.backoffice.importer.parsing.folders import GIVEN, MEMBERS, found, is_open, rewrite, write_xlsx
 

@@ -10,7 +10,7 @@ import pytest
 from node.backoffice.importer.parsing.json_form import to_json
 from node.backoffice.importer.parsing.result import Outcome
 from node.backoffice.importer.parsing.result_summary import describe_reading
-from node.backoffice.importer.parsing.sheets import name_cell
+from node.common.spreadsheets.sheets import name_cell
 from tests.node.backoffice.importer.parsing.folders import CASES, Sample, write_csv, write_xlsx
 
 PLACES = ("code", "why", "file", "sheet", "sheets", "cell", "cells", "row", "rows", "loan", "of", "id")

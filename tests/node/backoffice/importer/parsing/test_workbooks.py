@@ -7,15 +7,15 @@ from datetime import date
 import pytest
 import xlwt
 
-from node.backoffice.importer.parsing import workbooks
-from node.backoffice.importer.parsing.cell_formats import (
+from node.backoffice.importer.parsing.workbook_checks import BLANK_FORMULAS_MIN
+from node.common.spreadsheets import workbooks
+from node.common.spreadsheets.cell_formats import (
     _INDENT_MAX,
     convert_number,
     convert_text,
     read_style,
 )
-from node.backoffice.importer.parsing.input_files import open_workbook
-from node.backoffice.importer.parsing.workbook_checks import BLANK_FORMULAS_MIN
+from node.common.spreadsheets.workbook_files import open_workbook
 from tests.bench.old_books_folder import write_workbook
 from tests.node.backoffice.importer.parsing.folders import (
     MEMBERS,

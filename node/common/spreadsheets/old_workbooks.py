@@ -8,7 +8,8 @@ from typing import Any, Final
 import xlrd
 from xlrd.compdoc import CompDoc
 
-from node.backoffice.importer.parsing.cell_formats import (
+from node.common.i18n.message import _
+from node.common.spreadsheets.cell_formats import (
     STANDARD_FORMATS,
     Style,
     clean_text,
@@ -16,8 +17,7 @@ from node.backoffice.importer.parsing.cell_formats import (
     convert_text,
     read_style,
 )
-from node.backoffice.importer.parsing.sheets import Cell, Formulas, Sheet, Unreadable, list_filled
-from node.common.i18n.message import _
+from node.common.spreadsheets.sheets import Cell, Formulas, Sheet, Unreadable, list_filled
 
 # Records of the format, by their names in its specification [MS-XLS].
 _FORMULA: Final = 0x0006

@@ -9,8 +9,8 @@ from contextlib import suppress
 from itertools import islice
 from typing import Final
 
-from node.backoffice.importer.parsing.sheets import Row, Sheet, Unreadable
 from node.common.i18n.message import _
+from node.common.spreadsheets.sheets import Row, Sheet, Unreadable
 
 SEPARATORS: Final = ",;\t|"
 

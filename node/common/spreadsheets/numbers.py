@@ -4,8 +4,8 @@ import re
 from decimal import Decimal
 from typing import Final, NamedTuple
 
-from node.backoffice.importer.parsing.sheets import Cell
 from node.common.parsing import normalise
+from node.common.spreadsheets.sheets import Cell
 
 _CURRENCY: Final = (
     r"(?:US|[ACR])?\$|[¥€£₹₦₵₱]|[A-Z]{3}|(?i:[KTU]?shs?|rs|kes|rmb|f ?cfa|frw|birr)\.?|元|人民币|GH[¢₵]"

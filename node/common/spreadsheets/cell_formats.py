@@ -8,8 +8,7 @@ from typing import Final, NamedTuple
 
 from openpyxl.styles.numbers import BUILTIN_FORMATS, is_date_format
 
-from node.backoffice.importer.parsing.dates import from_serial
-from node.backoffice.importer.parsing.sheets import Cell
+from node.common.spreadsheets.sheets import Cell, from_serial
 
 _ASIAN_DATE_FORMATS: Final = (*range(27, 32), 36, *range(50, 55), 57, 58)
 STANDARD_FORMATS: Final[dict[int, str]] = {

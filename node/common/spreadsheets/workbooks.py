@@ -13,7 +13,8 @@ from contextlib import suppress
 from typing import Final
 from xml.parsers import expat
 
-from node.backoffice.importer.parsing.cell_formats import (
+from node.common.i18n.message import _
+from node.common.spreadsheets.cell_formats import (
     STANDARD_FORMATS,
     Style,
     clean_text,
@@ -21,7 +22,7 @@ from node.backoffice.importer.parsing.cell_formats import (
     convert_text,
     read_style,
 )
-from node.backoffice.importer.parsing.sheets import (
+from node.common.spreadsheets.sheets import (
     COLUMNS_MAX,
     UNCALCULATED,
     Cell,
@@ -31,7 +32,6 @@ from node.backoffice.importer.parsing.sheets import (
     list_filled,
     name_cell,
 )
-from node.common.i18n.message import _
 
 UNPACKED_BYTES_MAX: Final = 400_000_000
 INDEX_BYTES_MAX: Final = 4_000_000

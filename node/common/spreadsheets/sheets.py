@@ -3,11 +3,11 @@
 import re
 import unicodedata
 from dataclasses import dataclass, field
-from datetime import date
+from datetime import date, timedelta
 from typing import Final
 
-from node.backoffice.importer.parsing.findings import CellRef, printable
 from node.common.i18n.message import Message, _
+from node.common.spreadsheets.cell_refs import CellRef, printable
 
 Cell = str | int | float | date | None
 """None is empty. Text keeps the spaces before it, which can be an indent."""
@@ -16,6 +16,8 @@ Row = list[Cell]
 ROWS_MAX: Final = 300_000
 """Rows of a sheet that hold something."""
 COLUMNS_MAX: Final = 256
+SERIAL_END: Final = 100_000
+"""From this number on, no number is taken for a day."""
 UNCALCULATED: Final = "="
 """Stands for a formula whose result is missing or cannot be trusted."""
 
@@ -120,6 +122,13 @@ def name_cell(column: int, row: int | str = "") -> str:
         column, rest = divmod(column, 26)
         letters, column = chr(ord("A") + rest) + letters, column - 1
     return f"{letters}{row}"
+
+
+def from_serial(number: float, is_1904: bool) -> date | None:
+    """Return the day that a spreadsheet counts from 1900 or 1904."""
+    if not 1 <= number < SERIAL_END:
+        return None
+    return (date(1904, 1, 1) if is_1904 else date(1899, 12, 30)) + timedelta(int(number))
 
 
 def get_cell(row: Row, column: int) -> Cell:

@@ -49,12 +49,29 @@ class Undecided:
 
 
 @dataclass(slots=True)
+class LoansByMember:
+    """The numbers of all loans of each member. The state's index has only the open ones."""
+
+    newest: int = 0
+    numbers: dict[int, list[int]] = field(default_factory=dict)
+
+    def catch_up(self, view: View) -> bool:
+        """Read the next loans that are new to this index; returns whether it has read all."""
+        rows = list(islice(LOANS.scan(view, start=LOANS.key(self.newest + 1)), NEW_RECORDS_MAX))
+        for key, loan in rows:
+            self.newest = int(LOANS.parts(key)[0])
+            self.numbers.setdefault(loan.member, []).append(self.newest)
+        return len(rows) < NEW_RECORDS_MAX
+
+
+@dataclass(slots=True)
 class PendingItems:
     """Pending activations by account, applicants, loan applications, and shared reminders."""
 
     offers: dict[Address, Offer] = field(default_factory=dict)
     applicants: Undecided = field(default_factory=Undecided)
     loans: Undecided = field(default_factory=Undecided)
+    loans_by_member: LoansByMember = field(default_factory=LoansByMember)
     shared: list[SharedReminder] = field(default_factory=list)
     shared_read_at: object = None
 

@@ -257,7 +257,7 @@ OWN: Final[dict[str, tuple[str, _Owns]]] = {
         assets_waiting member_getActivity member_getCredit member_getStatement savings_get tx_list
         surplus_claims""",
     ),
-    **_all_of("address", _is_address, "approvals_list member_getDue"),
+    **_all_of("address", _is_address, "approvals_list loan_listClosed member_getDue"),
     **_all_of("address", _is_address, "charges_owed"),
     **_all_of("account", _is_address, "controls_mark controls_requestsAbout"),
     **_all_of("officer", _is_address, "controls_stop"),

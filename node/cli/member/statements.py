@@ -31,7 +31,7 @@ from node.common.i18n.columns import line_up
 from node.common.i18n.message import Translator, _
 from node.common.i18n.shared_messages import SENTENCE
 from node.common.i18n.translation import as_message
-from node.common.journal.memo_text import SEALED_PREFIX
+from node.common.journal.memo_text import SEALED_PREFIX, format_line
 from node.common.journal.model import AccountExport, Asset, Days, ExportContext
 from node.common.journal.postings import Posting, asset_of, decode_posting, format_day, owner_of
 from node.common.parsing import normalise, read_number
@@ -71,10 +71,10 @@ def show_statement(
     if verify:
         _show_proven(*_prove(account, place, days))
         return
-    postings, older = _fetch_newest(account, place, days, limit)
+    postings, labels, older = _fetch_newest(account, place, days, limit)
     session.terminal.show(
         [_row_json(posting, place) for posting in postings],
-        lambda: _format_rows(postings, place) or tr("nothing yet"),
+        lambda: _format_rows(postings, place, labels) or tr("nothing yet"),
     )
     if older and (from_day or limit == PAGE_ROWS):
         session.terminal.note(tr("{count:,} earlier entries; to see them all, add --verify", count=older))
@@ -180,8 +180,13 @@ def _name_ends(days: Days) -> dict[str, str]:
     return {end: format_day(day) for end, day in ends.items() if day is not None}
 
 
-def _fetch_newest(account: bytes, place: ExportContext, days: Days, limit: int) -> tuple[list[Posting], int]:
-    """Return the newest postings of some days on the node's word, and how many it has before them."""
+def _fetch_newest(
+    account: bytes, place: ExportContext, days: Days, limit: int
+) -> tuple[list[Posting], dict[int, str], int]:
+    """Return the newest postings of some days on the node's word.
+
+    Also returns the labels that say more than a description, by sequence, and how many postings are older.
+    """
     ask_page = open_pages(session.client(), account, place.hrp)
     stretch = ask_page(first=_BEHIND_ALL_ROWS, **_name_ends(days))
     oldest, last = stretch["firstRow"], stretch["lastRow"]
@@ -196,7 +201,12 @@ def _fetch_newest(account: bytes, place: ExportContext, days: Days, limit: int) 
         )
         for row in reversed(rows)
     ]
-    return postings, first - oldest
+    labels = {
+        row["sequence"]: format_line(row["label"])
+        for row in rows
+        if row.get("label") not in (None, row["description"])
+    }
+    return postings, labels, first - oldest
 
 
 def _prove(
@@ -225,7 +235,7 @@ def _show_proven(statement: ProvenStatement, export: AccountExport, place: Expor
     ]
     lines = [
         tr("opening balance {amount} on {day}", amount=opening, day=first),
-        _format_rows(list(export.postings), place),
+        _format_rows(list(export.postings), place, {}),
         tr("closing balance {amount} on {day}", amount=closing, day=last),
         tr(
             "All {rows:,} entries of the account are verified against its record at height {height:,} on "
@@ -260,7 +270,7 @@ def _show_proven(statement: ProvenStatement, export: AccountExport, place: Expor
     )
 
 
-def _format_rows(postings: list[Posting], place: ExportContext) -> str:
+def _format_rows(postings: list[Posting], place: ExportContext, labels: dict[int, str]) -> str:
     """Write postings as a table; the memo stands last, so that it moves no figure."""
     rows = []
     for posting in postings:
@@ -269,9 +279,8 @@ def _format_rows(postings: list[Posting], place: ExportContext) -> str:
             memo += f" coop memo read {format_tx_id(TxId(posting.receipt_id))}"
         when = f"{place.day(posting.time)} {place.clock(posting.time)[:5]}"
         amount = ("+" if posting.signed >= 0 else "") + format_amount(posting.signed, decimals)
-        rows.append(
-            (when, amount, _describe_what(posting, place), format_amount(posting.balance, decimals), memo)
-        )
+        what = labels.get(posting.sequence) or _describe_what(posting, place)
+        rows.append((when, amount, what, format_amount(posting.balance, decimals), memo))
     return line_up(rows, right=(1, 3))
 
 

@@ -23,6 +23,7 @@ from node.common.journal.model import AccountExport, Asset, Days, ExportContext,
 from node.common.journal.postings import AccountRecord, Posting, decode_posting, format_day, read_record
 from node.common.rpc_errors import RpcFailure
 from node.gateway.dispatch import Method
+from node.gateway.labels import label_posting
 from node.gateway.methods.chain import find_header
 from node.gateway.methods.epochs import seal_form
 from node.gateway.methods.param_types import AddressParam, At, Limit, Params
@@ -81,7 +82,8 @@ class RowForm(Form):
     """A posting with the balance after it; `raw` is the row as the account's hash covers it.
 
     `memo` is `memoRaw` as text. They and `isReversal` are read from a receipt, which alone proves them;
-    `receipt` is its id, nil for a row without either.
+    `receipt` is its id, nil for a row without either. `label` is the description with details that this node
+    has looked up.
     """
 
     sequence: int
@@ -101,6 +103,7 @@ class RowForm(Form):
     memo_raw: str
     is_reversal: bool
     receipt: str | None
+    label: str = ""
 
 
 class RecordProof(Form):
@@ -166,7 +169,7 @@ async def get_statement(call: Call, params: StatementParams) -> StatementForm:
         str(opening),
         str(rows[-1][0].balance if rows else opening),
         [
-            _row_form(posting, raw, place)
+            _row_form(posting, raw, place, label_posting(call, posting, place))
             for posting, (_, raw) in zip(_filter_provable(call, _add_remarks(call, rows)), rows, strict=True)
         ],
         following if following <= high else None,
@@ -331,7 +334,7 @@ def _balance_before(call: Call, account: bytes, record: AccountRecord, sequence:
     return rows[0][0].balance - rows[0][0].signed
 
 
-def _row_form(posting: Posting, raw: bytes, place: ExportContext) -> RowForm:
+def _row_form(posting: Posting, raw: bytes, place: ExportContext, label: str) -> RowForm:
     return RowForm(
         posting.sequence,
         place.day(posting.time),
@@ -350,6 +353,7 @@ def _row_form(posting: Posting, raw: bytes, place: ExportContext) -> RowForm:
         to_hex(posting.memo),
         posting.is_reversal,
         to_hex(posting.receipt_id) if posting.receipt_id else None,
+        label,
     )
 
 

@@ -20,6 +20,7 @@ from node.common.rpc_errors import RpcFailure
 from node.gateway.dispatch import Method
 from node.gateway.methods.param_types import AddressParam, HeightParam, Params
 from node.gateway.schemas import Form
+from node.gateway.seizure_notices import list_seizures
 from node.gateway.service import Call
 from node.wallet.subscription import LanguageName
 from protocol import crypto
@@ -198,6 +199,7 @@ def _make_list(
     with open_moment(call) as at:
         owner = Owner(account, find_by_account(at.view, account), params.key_version)
         matters = [*list_own(at, owner), *select_shared(at.view, _get_shared(call, at, missing), owner)]
+        matters += list_seizures(call, at, owner)
         if holds_role(at.view, account, BOARD):
             matters += [one.matter for one in list_limits(at, watches)]
         version = get_key_version(at.view, account)

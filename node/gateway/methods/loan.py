@@ -87,6 +87,14 @@ class LoansParams(Params):
     at: At = None
 
 
+class ClosedLoansParams(Params):
+    """A member, and `next` of the page before."""
+
+    address: AddressParam
+    before: _Number | None = None
+    limit: Annotated[int, msgspec.Meta(ge=1, le=PAGE_MAX)] = 30
+
+
 class QuoteParams(Params):
     """A loan that somebody could ask for; `principal` and `income`, of a year, in minor units. With an
     address the answer says what would be decided if its member asked."""
@@ -213,6 +221,25 @@ async def list_loans(call: Call, params: LoansParams) -> LoanPage:
     """List loans by number."""
     with _open(call, params.at) as (view, height, today):
         numbers = _list_numbers(call, view, params)
+        found = [_show(call, view, number, today) for number in numbers[: params.limit]]
+    return LoanPage(height, today, found, found[-1].loan if len(numbers) > params.limit else None)
+
+
+async def list_closed(call: Call, params: ClosedLoansParams) -> LoanPage:
+    """List the loans that a member has repaid, newest first."""
+    index, is_current = call.service.waiting.loans_by_member, False
+    while not is_current:
+        with call.store.view() as state:
+            is_current = index.catch_up(View(state))
+        await call.work.turn()
+    with _open(call, None) as (view, height, today):
+        numbers = [
+            number
+            for number in reversed(index.numbers.get(call.member_of(view, params.address), []))
+            if (params.before is None or number < params.before)
+            and (loan := LOANS.get(view, LOANS.key(number)))
+            and loan.status in (LoanStatus.CLOSED, LoanStatus.RECOVERED)
+        ]
         found = [_show(call, view, number, today) for number in numbers[: params.limit]]
     return LoanPage(height, today, found, found[-1].loan if len(numbers) > params.limit else None)
 
@@ -435,6 +462,14 @@ METHODS: tuple[Method[Any], ...] = (
         "Loans by number, or those of a member that are open.",
         list_loans,
         ("members.unknown_member", "chain.pruned"),
+    ),
+    Method(
+        "loan_listClosed",
+        ClosedLoansParams,
+        LoanPage,
+        "The loans that a member has repaid, newest first.",
+        list_closed,
+        ("members.unknown_member",),
     ),
     Method(
         "loan_getSchedule",

@@ -16,6 +16,8 @@ from node.common.amounts import format_amount
 from node.common.control_refusals import explain_refusal
 from node.common.i18n.message import Translator
 from node.common.ipc.messages import AskStatus, Status
+from node.common.journal.model import ExportContext
+from node.common.journal.postings import Posting
 from node.common.rpc_errors import (
     RpcFailure,
     encode_params,
@@ -25,6 +27,7 @@ from node.common.rpc_errors import (
     room_left,
 )
 from node.gateway.dispatch import Method, NoParams
+from node.gateway.labels import label_posting
 from node.gateway.methods.books import load_postings
 from node.gateway.methods.contracts import read_query
 from node.gateway.methods.modules import GatewayBooks, list_running
@@ -99,7 +102,8 @@ class Movement(Form):
     """A change of the free balance; `id` is of its transaction or job, null for the founding.
 
     `kind` is payment, list, cash, savings, loan, interest, shares, fee or coop. `amount` is negative for what
-    went out. `with` and `member` are address and number of the other side of a payment.
+    went out. `with` and `member` are address and number of the other side of a payment. `label` says what it
+    was.
     """
 
     id: str | None
@@ -112,6 +116,7 @@ class Movement(Form):
     words: str | None
     member: int | None
     with_: str | None = msgspec.field(name="with")
+    label: str = ""
 
 
 class Activity(Form):
@@ -199,7 +204,7 @@ async def get_activity(call: Call, params: ActivityParams) -> Activity:
         )
     first, last = (rows[-1].sequence, rows[0].sequence) if rows else (1, 0)
     postings = await load_postings(call, account_key(own, Chart.FREE_BALANCE, params.asset), first, last)
-    memos = {posting.sequence: posting.memo for posting in postings}
+    by_sequence = {posting.sequence: posting for posting in postings}
 
     def show(row: StatementEntry) -> Movement:
         of_jobs, place = divmod(row.index, JOB_INDEX_FIRST)
@@ -207,28 +212,33 @@ async def get_activity(call: Call, params: ActivityParams) -> Activity:
             header = chain.header(row.height) if row.height else None
             raws = () if header is None else chain.runs(header) if of_jobs else chain.receipts(header)
             receipt = decode_receipt(raws[place]) if place < len(raws) else None
-            return _show(call, view, row, receipt, memos[row.sequence])
+            return _show(call, view, row, receipt, by_sequence[row.sequence])
 
     items = await call.work.collect(map(show, rows))
     has_older = len(rows) == params.limit and rows[-1].sequence > 1
     return Activity(items, rows[-1].sequence if has_older else None)
 
 
-def _show(call: Call, view: View, row: StatementEntry, receipt: Receipt | None, memo: bytes) -> Movement:
+def _show(call: Call, view: View, row: StatementEntry, receipt: Receipt | None, posting: Posting) -> Movement:
     other = row.contra_owner
     contract = call.facts.registry.by_id.get(row.code // _CODES_A_CONTRACT)
     kind = _KIND_BY_CLASS.get(row.contra_class) or _KIND_BY_CONTRACT.get(
         contract.name if contract else "", "coop"
     )
-    moved, words = find_movement(row.code, row.ref), read_words(memo)
+    moved, words = find_movement(row.code, row.ref), read_words(posting.memo)
     if row.contra_class == Chart.CLEARING:  # A list has no memo, but one reference for all its payments.
         kind, words = "payment" if row.side == Side.CREDIT else "list", read_words(row.ref)
+    genesis, tr = call.facts.genesis, Translator(call.language)
+    place = ExportContext(
+        genesis.name, call.facts.hrp, genesis.utc_offset_seconds, {}, call.height, row.time, tr=tr
+    )
     return Movement.of(
         row,
         id=to_hex(receipt.tx_id) if receipt else None,
         kind=kind,
         amount=row.amount if row.side == Side.CREDIT else -row.amount,
-        words=Translator(call.language)(moved[0], number=moved[1]) if moved else words or None,
+        words=tr(moved[0], number=moved[1]) if moved else words or None,
+        label=label_posting(call, posting, place),
         member=find_by_account(view, other) if kind == "payment" else None,
         with_=call.name(other) if kind == "payment" else None,
     )

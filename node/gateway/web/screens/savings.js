@@ -6,7 +6,7 @@ import { h } from '../dom.js';
 import { date, dateOfDay, percent, t } from '../i18n.js';
 import { inCurrency, me } from '../me.js';
 import { price } from '../money.js';
-import { card, change, columns, facts, figure, heading, hint, icon, row, rows, sum } from '../parts.js';
+import { capitalised, card, change, columns, facts, figure, heading, hint, icon, row, rows, sum } from '../parts.js';
 import { ask, call } from '../rpc.js';
 import { exportButton } from './activity.js';
 
@@ -82,15 +82,11 @@ function holding(
 }
 
 function lines({ account }, statement) {
-  const line = ({ contra, side, time, amount, balance }) => {
-    const [sign, title] = contra.includes(INTEREST_OWED)
-      ? ['%', t('interest')]
-      : side === 'credit'
-        ? ['↓', t('came')]
-        : ['↑', t('went')];
+  const line = ({ contra, side, time, amount, balance, label }) => {
+    const sign = contra.includes(INTEREST_OWED) ? '%' : side === 'credit' ? '↓' : '↑';
     return row({
       sign,
-      title,
+      title: capitalised(label),
       note: date(time),
       end: [change(side === 'credit' ? amount : `-${amount}`), h('small', sum(balance))],
     });

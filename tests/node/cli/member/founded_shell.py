@@ -9,6 +9,7 @@ import pytest
 
 from node.client.profile import Connection, Profile
 from node.client.rpc import RpcClient
+from node.client.signers import sign_proof
 from node.daemon.admin.readiness import make_declaration
 from node.devtools.localnet.demo_genesis import Operator
 from node.store.bootstrap import found_store
@@ -132,6 +133,13 @@ class Town(Village):
         code, text = self.run(name, f"--json --yes {line}")
         assert code == 5 and json.loads(text).get("status") == "pending", text
         return json.loads(text)["request"]
+
+    def sign_in(self, name: str) -> RpcClient:
+        """Return a client that is signed in as a person, as their members' page is."""
+        key, address = key_of(name), person(name).address
+        return RpcClient(
+            "http://localhost:1", sign_in=lambda host: sign_proof(key, self.chain.genesis_hash, host, address)
+        )
 
     def address(self, name: str) -> str:
         return self.open_home(name).format_address(person(name).address)

@@ -34,8 +34,8 @@ class ClassRow(NamedTuple):
         return self.opening + self.debits - self.credits
 
 
-def load_trial_balance(source: Source) -> list[ClassRow]:
-    """Load each class that has a balance or has moved.
+def sum_journal(source: Source) -> list[ClassRow]:
+    """Add up each class that has a balance or has moved, by the day of posting.
 
     Raises:
         OperationError: export.differs when the journal is not what the state says; books.no_journal.
@@ -61,11 +61,11 @@ def load_trial_balance(source: Source) -> list[ClassRow]:
     return [row for row in rows if row.opening or row.debits or row.credits]
 
 
-def tabulate_trial_balance(source: Source) -> Table:
+def tabulate_trial_balance(source: Source, classes: list[ClassRow]) -> Table:
     """Return the trial balance with its sums, which are 0 for both balances."""
     tr, rows = source.place.tr, list[tuple[Cell, ...]]()
     totals = [0] * 4
-    for row in load_trial_balance(source):
+    for row in classes:
         amounts = (row.opening, row.debits, row.credits, row.closing)
         totals = [total + amount for total, amount in zip(totals, amounts, strict=True)]
         rows.append((row.class_, name_class(row.class_, tr), *map(source.figure, amounts)))
@@ -73,9 +73,9 @@ def tabulate_trial_balance(source: Source) -> Table:
     return Table(tr("Trial balance"), _COLUMNS, rows)
 
 
-def format_beancount(source: Source) -> str:
+def format_beancount(source: Source, rows: list[ClassRow]) -> str:
     """Write the trial balance as two transactions, and a `balance` of each class that the reader checks."""
-    place, rows = source.place, load_trial_balance(source)
+    place = source.place
     first, last = format_day(min(source.first_day, source.last_day)), format_day(source.last_day)
     symbol, end = name_asset(source.asset, place), format_day(source.last_day + 1)
     names = {row.class_: name_class_account(row.class_) for row in rows}

@@ -6,6 +6,8 @@ from functools import partial
 from typing import Final, NamedTuple, TypeAlias
 
 from node.backoffice.accounting import class_sums, journals, member_lists, saft, year_results
+from node.backoffice.accounting.business_years import load_trial_balance
+from node.backoffice.accounting.class_sums import ClassRow
 from node.backoffice.accounting.source import Source, date_of
 from node.client.exports import beancount, csv, formats
 from node.client.exports.report_table import Cell, Table, tabulate_account, tabulate_journal
@@ -64,21 +66,27 @@ def _write_statement(form: str, source: Source) -> Written:
     return Written(formats.FORMS[form](export, journals.name_owners(source)), len(export.postings))
 
 
-def _write_trial_balance(write: Callable[[Source], str], source: Source) -> Written:
-    return Written(write(source), len(class_sums.load_trial_balance(source)))
+def _write_trial_balance(write: Callable[[Source, list[ClassRow]], str], source: Source) -> Written:
+    classes = load_trial_balance(source)
+    return Written(write(source, classes), len(classes))
+
+
+def _write_saft(source: Source) -> Written:
+    """Write all postings with balances by the day of posting, so that the two agree."""
+    return Written(*saft.format_saft(source, class_sums.sum_journal(source), journals.load_moves(source)))
 
 
 _OF_ALL_POSTINGS: Final[dict[str, Writer]] = {
     "beancount": _write_beancount,
-    "saft": lambda source: Written(*saft.format_saft(source, journals.load_moves(source))),
+    "saft": _write_saft,
 }
 REPORTS: Final[dict[str, dict[str, Writer]]] = {
     "journal": _as_tables(_tabulate_journal) | _OF_ALL_POSTINGS,
     "ledger": _as_tables(journals.tabulate_ledger) | _OF_ALL_POSTINGS,
     "trial-balance": {
-        **_as_tables(class_sums.tabulate_trial_balance),
+        **_as_tables(lambda source: class_sums.tabulate_trial_balance(source, load_trial_balance(source))),
         "beancount": partial(_write_trial_balance, class_sums.format_beancount),
-        "saft": partial(_write_trial_balance, lambda source: saft.format_saft(source)[0]),
+        "saft": partial(_write_trial_balance, lambda source, classes: saft.format_saft(source, classes)[0]),
     },
     "results": _as_tables(year_results.tabulate_results),
     "balance-sheet": _as_tables(year_results.tabulate_balance_sheet),

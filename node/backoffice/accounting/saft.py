@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Final
 
-from node.backoffice.accounting.class_sums import ClassRow, load_trial_balance
+from node.backoffice.accounting.class_sums import ClassRow
 from node.backoffice.accounting.source import Source, refuse
 from node.client.exports.bank_xml import add, clean_text, name_currency
 from node.client.exports.class_names import name_class
@@ -86,8 +86,8 @@ def _wrong(file: TomlFile, wanted: Message, *path: str) -> OperationError:
     return refuse("export.settings", why, CORRECT_THE_LINE)
 
 
-def format_saft(source: Source, moves: Sequence[Posting] = ()) -> tuple[str, int]:
-    """Write the trial balance of the days and these movements; returns the file and its transactions.
+def format_saft(source: Source, classes: list[ClassRow], moves: Sequence[Posting] = ()) -> tuple[str, int]:
+    """Write a trial balance and these movements; returns the file and its transactions.
 
     Raises:
         OperationError: export.form for amounts that SAF-T cannot hold; export.settings.
@@ -100,7 +100,7 @@ def format_saft(source: Source, moves: Sequence[Posting] = ()) -> tuple[str, int
     ]
     accounts = ET.Element("MasterFiles")
     ledger = add(accounts, "GeneralLedgerAccounts")
-    for row in load_trial_balance(source):
+    for row in classes:
         if row.class_ < 9_000:
             _add_account(source, ledger, row, settings)
     parts = [_HEAD, _write(_make_header(source, settings)), _write(accounts) if len(ledger) else ""]

@@ -20,6 +20,7 @@ from protocol.addresses import choose_hrp
 from protocol.contracts.assets.records import ASSETS
 from protocol.contracts.ledger.accounts import ACCOUNT
 from protocol.contracts.members.records import MEMBERS, Member
+from protocol.contracts.treasury.years import get_calendar
 from protocol.types import Address
 
 
@@ -36,6 +37,8 @@ class Options:
         home: of the node, where the secrets of the years' numbers are.
         find_name: of a member by the commitment to their papers; None: lists have no names.
         plan: 0: the newest.
+        year: a business year, in place of the days; 0: none.
+        post_closing: the trial balance includes the closing entries of that year.
     """
 
     home: Path = Path()
@@ -45,6 +48,8 @@ class Options:
     plan: int = 0
     budget: Path | None = None
     settings: Path | None = None
+    year: int = 0
+    post_closing: bool = False
 
 
 @dataclass(frozen=True)
@@ -144,7 +149,20 @@ def open_source(
             genesis.compute_hash(),
             tr,
         )
-        yield Source(books, peek, place, read_days(place.day(place.time)), options)
+        days = _find_year(books, options.year) if options.year else read_days(place.day(place.time))
+        yield Source(books, peek, place, days, options)
+
+
+def _find_year(books: Books, year: int) -> Days:
+    calendar = get_calendar(books.view)
+    first, last = (calendar.compute_year(day) for day in (books.find_day(0), books.last_day))
+    if not first <= year <= last:
+        raise refuse(
+            "export.period",
+            _("the books have no business year {year}.", year=year),
+            _("specify a year from {first} to {last}", first=first, last=last),
+        )
+    return Days(calendar.compute_first_day(year), calendar.compute_last_day(year))
 
 
 def date_of(day: int) -> datetime.date:

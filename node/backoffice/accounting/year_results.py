@@ -1,6 +1,6 @@
 """Results and balance sheet, beside the same days of last year and the budget.
 
-Unlike journal and trial balance they count what was booked late in the year that it belongs to, and no
+Unlike the journal they count what was booked late in the year that it belongs to, and no
 closing changes them.
 """
 
@@ -55,8 +55,8 @@ def tabulate_results(source: Source) -> Table:
                 last=format_day(last),
             ),
         )
-    now = _sum_results(source, first - 1, last)
-    before = _sum_results(source, _year_before(first - 1), _year_before(last))
+    now = sum_results(source, first - 1, last)
+    before = sum_results(source, _year_before(first - 1), _year_before(last))
     lines = _list_lines(source, year)
     planned = _load_planned_income(source, year)
     if lines:
@@ -123,7 +123,7 @@ def _load_sheet(source: Source, day: int) -> tuple[Counter[int], int]:
     """Return the balances of a day, with all earlier results in the surplus, and the result of its year."""
     calendar, balances = get_calendar(source.books.view), _load_balances(source, day)
     result = _compute_result(
-        _sum_results(source, calendar.compute_first_day(calendar.compute_year(day)) - 1, day)
+        sum_results(source, calendar.compute_first_day(calendar.compute_year(day)) - 1, day)
     )
     balances[Chart.SURPLUS] += _compute_result(balances) - result
     return balances, result
@@ -135,19 +135,22 @@ def _compute_result(balances: Mapping[int, int]) -> int:
 
 def _load_balances(source: Source, day: int) -> Counter[int]:
     """Return the balances at the end of a day, with what was booked afterwards for a year that had ended."""
-    books, asset = source.books, source.asset
-    found, ended = (
-        Counter(books.list_balances(asset, day)),
-        get_calendar(books.view).compute_year(day + 1) - 1,
-    )
-    for key, late in LATE_DAYS.scan(books.view, asset, ended):
-        _, _, booked, class_ = LATE_DAYS.parts(key)
-        if booked > day:
-            found[class_] += compute_balance(account_key(ADDRESS_OF, class_, asset), late.balance, 0)
+    found = Counter(source.books.list_balances(source.asset, day))
+    for class_, balance in list_late(source, day):
+        found[class_] += compute_balance(account_key(ADDRESS_OF, class_, source.asset), balance, 0)
     return found
 
 
-def _sum_results(source: Source, before: int, last: int) -> Counter[int]:
+def list_late(source: Source, day: int) -> Iterator[tuple[int, int]]:
+    """Yield what was posted after a day for a year that had ended by then: class, and debits less credits."""
+    view = source.books.view
+    for key, late in LATE_DAYS.scan(view, source.asset, get_calendar(view).compute_year(day + 1) - 1):
+        __, __, booked, class_ = LATE_DAYS.parts(key)
+        if booked > day:
+            yield class_, late.balance
+
+
+def sum_results(source: Source, before: int, last: int) -> Counter[int]:
     """Return income and cost by class after one day up to another, without closings of version 1."""
     old, found = _load_balances(source, before), Counter[int]()
     for class_, balance in _load_balances(source, last).items():

@@ -4,7 +4,14 @@ from itertools import takewhile
 
 from msgspec import UNSET
 
-from node.backoffice.annual_report.figures import CHART, Basis, Stated, check_year, read_figures
+from node.backoffice.annual_report.figures import (
+    CHART,
+    Basis,
+    Stated,
+    brings_results,
+    check_year,
+    read_figures,
+)
 from node.backoffice.annual_report.proofs import ProvenRecord
 from node.backoffice.controls.powers import read_powers
 from node.backoffice.disclosure import GROUP_MEMBERS_MIN, is_few
@@ -13,6 +20,7 @@ from node.backoffice.risk.day_balances import Books, NoJournal
 from node.backoffice.risk.history import count_members
 from node.backoffice.risk.portfolio import PastLoans, Portfolio
 from node.store.state import build_tree
+from protocol.contracts import opening
 from protocol.contracts.ledger.accounts import ACCOUNT
 from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.members.records import ELIGIBLE, HEIGHT_LAST
@@ -69,7 +77,13 @@ def make_basis(
         for one in (Chart.SAVINGS, Chart.TERM_DEPOSITS)
         for day in days
     )
-    return Basis(asset, year, classes, stated, has_few, budget, read_powers(view, asset) or UNSET)
+    imports = (
+        opening.BOOKS.parts(key)[0]
+        for key, book in opening.BOOKS.scan(view)
+        if brings_results(book, asset, calendar, year)
+    )
+    powers = read_powers(view, asset) or UNSET
+    return Basis(asset, year, classes, stated, has_few, budget, powers, next(imports, UNSET))
 
 
 def _are_savers_few(books: Books, asset: int, account_class: int, day: int) -> bool:

@@ -15,6 +15,7 @@ from node.backoffice.risk.budget import BudgetFile, PlannedIncome, read_planned_
 from node.common.errors import OperationError
 from node.common.i18n.message import _
 from protocol.chain.genesis import Genesis
+from protocol.contracts import opening
 from protocol.contracts.assets.records import ASSETS
 from protocol.contracts.audit import records as audit
 from protocol.contracts.ledger.accounts import TOTAL
@@ -64,6 +65,8 @@ class Basis(Struct, frozen=True, forbid_unknown_fields=True):
         budget: the file with the planned income.
         controls: what each office can do alone. It is stated, since no proof shows that a list is complete.
             The proofs of a chain that does not run `controls` lack the field, as in earlier releases.
+        opening_book: the import that brought in this year's income and expenses up to its cut-over. Other
+            reports, and all of earlier releases, lack the field.
     """
 
     asset: _Number
@@ -73,6 +76,7 @@ class Basis(Struct, frozen=True, forbid_unknown_fields=True):
     has_few_savers: bool
     budget: BudgetFile | None = None
     controls: Powers | UnsetType = UNSET
+    opening_book: Annotated[int, Meta(ge=1, lt=1 << 16)] | UnsetType = UNSET
 
 
 @dataclass(frozen=True, slots=True)
@@ -112,6 +116,7 @@ class Figures:
 
     Args:
         time: of the block whose state was read.
+        cut_over: the day up to which income and expenses come from the previous system; None: none do.
         years: the year and the one before, if the co-op was there.
         decisions: the votes that ended in the year, oldest first.
         findings: of readers, by number: those of the year and since, and older ones that are not settled.
@@ -125,6 +130,7 @@ class Figures:
     decimals: int
     first_day: int
     last_day: int
+    cut_over: int | None
     years: tuple[Year, Year | None]
     decisions: list[tuple[voting.Proposal, voting.CastWeights]]
     findings: dict[int, audit.Finding]
@@ -181,14 +187,21 @@ def read_figures(get: Callable[[bytes], bytes | None], basis: Basis, genesis: Ge
     before = (
         _read_year(view, basis, basis.year - 1, basis.stated[1], founded) if basis.year - 1 in ended else None
     )
+    book = (
+        None
+        if basis.opening_book is UNSET
+        else opening.BOOKS.get(view, opening.BOOKS.key(basis.opening_book))
+    )
+    cut_over = book.day if book and brings_results(book, basis.asset, calendar, basis.year) else None
     return Figures(
         basis,
         genesis,
         time,
         asset.symbol,
         asset.decimals,
-        max(first_day, founded),
+        max(first_day, founded) if cut_over is None else first_day,
         last_day,
+        cut_over,
         (_read_year(view, basis, basis.year, basis.stated[0], founded), before),
         _list_decisions(view, days),
         *_list_findings(view, days),
@@ -196,6 +209,13 @@ def read_figures(get: Callable[[bytes], bytes | None], basis: Basis, genesis: Ge
         if basis.budget
         else None,
     )
+
+
+def brings_results(book: opening.Book, asset: int, calendar: years.Calendar, year: int) -> bool:
+    """Return whether an import brought in income or expenses that the previous system had for a year."""
+    is_of_year = book.asset == asset and calendar.compute_year(book.day) == year
+    has_results = any(years.is_income_or_cost(total.class_) for total in book.totals)
+    return is_of_year and has_results and book.state == opening.BookState.FINISHED
 
 
 def check_year(year: int, ended: range) -> None:

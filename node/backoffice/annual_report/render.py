@@ -131,6 +131,12 @@ def make_sheet(figures: Figures, height: int, language: str) -> Sheet:
         last=say_day(figures.last_day),
         currency=_CURRENCY_NAMES.get(figures.currency, figures.currency),
     )
+    if figures.cut_over is not None:
+        period = tr(
+            "{period} Income and expenses up to {day} come from the previous system.",
+            period=period,
+            day=say_day(figures.cut_over),
+        )
     draft = tr("A draft: the year is not closed, and its figures may change.")
     title = tr("Annual report {year}", year=year.number)
     is_any_stated = any(row.label.endswith(STATED) for section in sections for row in section.rows)

@@ -24,7 +24,12 @@ from node.wallet.member_register import ENTRY_FILE, read_entry
 
 JOURNAL: Final = "journal"
 _NO_OPTIONS: Final = Options()
-_OPTIONS_OF_ONE: Final = {"account": "statement", "plan": "plan", "budget": "results"}
+_OPTIONS_OF_ONE: Final = {
+    "account": "statement",
+    "plan": "plan",
+    "budget": "results",
+    "post_closing": "trial-balance",
+}
 """Options that one report alone reads."""
 
 
@@ -36,6 +41,8 @@ def export(
     report: str = "",
     from_day: str = "",
     to_day: str = "",
+    year: int = 0,
+    post_closing: bool = False,
     currency: str = "",
     account: str = "",
     plan: int = 0,
@@ -55,6 +62,8 @@ def export(
             statement. Default: journal.
         from_day: First day, such as 2026-07-01.
         to_day: Last day.
+        year: Business year, instead of the first and the last day.
+        post_closing: Include the closing entries of --year in the trial balance.
         currency: Currency symbol. Default: the first currency, or all currencies for the journal.
         account: Account for a statement: an address, or ADDRESS/CLASS/SUB as in the journal.
         plan: Number of the distribution plan. Default: the declared plan, or else the latest.
@@ -68,7 +77,7 @@ def export(
     config = place.configs[0]
     choose_vocabulary(config.chinese_words)
     find_name = open_names(open_registrar(place, RegistrarOptions(wallet, key)).vault) if names else None
-    options = Options(config.home, currency, find_name, account, plan, budget, settings)
+    options = Options(config.home, currency, find_name, account, plan, budget, settings, year, post_closing)
     export_books(config.store_path, form, out, from_day, to_day, report, options)
 
 
@@ -119,9 +128,23 @@ def write_books(
     options: Options = _NO_OPTIONS,
 ) -> Written:
     """Write a report in a form; without a name the journal."""
+    _check_year(options, has_days=bool(from_day or to_day))
     write, days = _find_writer(form, _parse_report(report), options), partial(parse_days, from_day, to_day)
     with open_source(store, Translator(session.terminal.language), days, options) as source:
         return write(source)
+
+
+def _check_year(options: Options, *, has_days: bool) -> None:
+    if options.year and has_days:
+        raise _misused(
+            _("--year already sets the first and the last day."),
+            _("omit --from-day and --to-day, or omit --year"),
+        )
+    if options.post_closing and not options.year:
+        raise _misused(
+            _("--post-closing needs a business year."),
+            _("add --year, as in --year 2026"),
+        )
 
 
 def _parse_report(text: str) -> str:
@@ -140,7 +163,7 @@ def _find_writer(typed: str, report: str, options: Options) -> Writer:
     for name, what in (needed if form == "saft" else needed | {"settings": "saf-t"}).items():
         if getattr(options, name):
             raise _misused(
-                _("--{name} applies only to {what}.", name=name, what=what),
+                _("--{name} applies only to {what}.", name=name.replace("_", "-"), what=what),
                 _("omit it, or export {what}", what=what),
             )
     return REPORTS[report][form]

@@ -4,8 +4,8 @@ from pathlib import Path
 from typing import Final
 
 from node.backoffice.annual_report.publish import write_annual_report
+from node.cli.operator.target_node import find_place
 from node.cli.session import session, tr
-from node.common.config import load
 from node.common.i18n.message import _
 from node.common.parsing import read_number
 
@@ -33,7 +33,7 @@ def report(
     """
     number = read_number(year, 1970, 9_999)
     sheet, beside, height, has_few_savers = write_annual_report(
-        load(session.home),
+        find_place().configs[0],
         number,
         out,
         currency,

@@ -15,6 +15,7 @@ import pytest
 from beancount import loader
 
 from node.backoffice.accounting import saft
+from node.backoffice.accounting.class_sums import sum_journal
 from node.backoffice.accounting.formats import REPORTS
 from node.backoffice.accounting.source import Options, open_source
 from node.client.exports import xlsx
@@ -93,7 +94,8 @@ def test_beancount_finds_every_balance_right(chain, report, days):
     text = chain.export("beancount", report, *days)
     assert loader.load_string(text)[1] == []
     if days == DAYS[1]:
-        wrong = text.replace("  -1800.00 ~", "  -1800.01 ~")
+        income = {"ledger": "-1800.0", "trial-balance": "-1000.0"}[report]
+        wrong = text.replace(f"  {income}0 ~", f"  {income}1 ~")
         assert len(loader.load_string(wrong)[1]) == 1
 
 
@@ -145,12 +147,12 @@ def test_saft_refuses_what_it_has_no_digits_for(chain, monkeypatch):
     with open_source(chain.store, IN_ENGLISH, lambda _: ALL_DAYS, Options()) as source:
         finer = replace(source.place, assets={1: Asset("KWD", saft.DECIMALS_MAX + 1)})
         with pytest.raises(OperationError, match="has more"):
-            saft.format_saft(replace(source, place=finer))
+            saft.format_saft(replace(source, place=finer), sum_journal(source))
         monkeypatch.setattr(saft, "DIGITS_MAX", 12)
-        saft.format_saft(source)
+        saft.format_saft(source, sum_journal(source))
         monkeypatch.setattr(saft, "DIGITS_MAX", 11)
         with pytest.raises(OperationError, match="has more"):
-            saft.format_saft(source)
+            saft.format_saft(source, sum_journal(source))
 
 
 def test_the_library_of_gnucash_reads_a_statement(chain, tmp_path):

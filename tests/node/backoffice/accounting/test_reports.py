@@ -32,9 +32,7 @@ def name_all(commitment):
     return "Ada"
 
 
-@pytest.mark.parametrize(
-    "days", [("", ""), YEAR, ("2026-06-01", "2026-06-01"), ("", "2027-01-14"), ("2030-01-01", "")]
-)
+@pytest.mark.parametrize("days", [("", ""), ("2025-02-01", "2025-06-01"), ("", "2027-01-14")])
 def test_a_trial_balance_balances_and_is_the_sum_of_the_ledger(chain, days):
     *rows, total = chain.table("trial-balance", *days)
     assert total["debits"] == total["credits"] and total["opening"] == total["closing"] == "0.00"
@@ -53,9 +51,21 @@ def test_a_trial_balance_balances_and_is_the_sum_of_the_ledger(chain, days):
     assert {class_: sums for class_, sums in found.items() if any(sums)} == expected
 
 
+@pytest.mark.parametrize("days", [YEAR, ("2026-06-01", "2026-06-01"), ("2027-01-01", ""), ("2030-01-01", "")])
+def test_a_trial_balance_of_a_later_period_balances_and_ends_with_the_statements(chain, days):
+    *rows, total = chain.table("trial-balance", *days)
+    assert total["debits"] == total["credits"] and total["opening"] == total["closing"] == "0.00"
+    statements = [*chain.table("results", "", days[1]), *chain.table("balance-sheet", "", days[1])]
+    assert {row["class"]: Decimal(row["closing"]) for row in rows if Decimal(row["closing"])} == {
+        row["class"]: Decimal(row["amount"]) * (1 if row["class"][0] in "15" else -1)
+        for row in statements
+        if row["class"] and Decimal(row["amount"])
+    }
+
+
 def test_a_trial_balance_has_the_figures_of_its_days(chain):
     rows = by_name(chain.table("trial-balance", *YEAR), "opening", "debits", "credits", "closing")
-    assert rows["other income"] == ("-800.00", "0.00", "1000.00", "-1800.00")
+    assert rows["other income"] == ("0.00", "0.00", "1000.00", "-1000.00")
     assert rows["funds"] == ("0.00", "150.00", "300.00", "-150.00")
     assert chain.table("trial-balance", "", "2020-01-01")[0]["name"] == "total"
 

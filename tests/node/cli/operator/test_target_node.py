@@ -6,10 +6,13 @@ import pytest
 
 from node.cli.operator.board_signing import load_council
 from node.cli.operator.target_node import default_localnet_home, find_place
+from node.cli.operator.year_report import report
 from node.cli.session import session
-from node.common.config import find_home
+from node.common.config import find_home, load
+from node.common.errors import OperationError
 from node.common.failure import Exit, Failure
 from node.devtools.localnet.cluster import LocalNet
+from node.store.bootstrap import open_store
 
 
 @pytest.fixture
@@ -45,3 +48,15 @@ def test_the_demo_and_a_later_node_both_follow_xdg_data_home(
     monkeypatch.setenv("XDG_DATA_HOME", str(tmp_path / "data"))
     default_localnet_home().mkdir(parents=True)
     assert default_localnet_home().parent == find_home("coopd") == tmp_path / "data/coopd"
+
+
+def test_the_annual_report_is_read_from_the_local_cluster(
+    net: LocalNet, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    open_store(load(Path(net.state.nodes[0].home), environ={})).close()
+    monkeypatch.setattr(session, "home", None)
+    monkeypatch.setenv("COOPD_HOME", str(tmp_path / "no-node"))
+    monkeypatch.setenv("COOPD_LOCALNET", str(net.home))
+    with pytest.raises(OperationError) as refused:
+        report("2046", out=tmp_path / "report.html")
+    assert refused.value.slug == "report.no_year"

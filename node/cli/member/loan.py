@@ -29,6 +29,7 @@ from node.common.parsing import parse_amount, parse_date, read_number
 from protocol.codec import Value
 from protocol.contracts.grants import Cap
 from protocol.contracts.lending import repayments
+from protocol.contracts.lending.early_payments import WAITING_VERSION
 from protocol.contracts.lending.records import DEFERRING_VERSION, ID, LOAN, PRODUCT, LoanStatus
 from protocol.contracts.periods import Unit
 from protocol.money import compute_midnight
@@ -277,16 +278,19 @@ def schedule(
 
 
 @loan_app.command
-def repay(loan: int, amount: str, /, *, dry_run: bool = False) -> None:
+def repay(loan: int, amount: str, /, *, prepay: bool = False, dry_run: bool = False) -> None:
     """Make a repayment of any amount on your own or another member's loan.
 
     Args:
         loan: Loan number; see coop loan show.
-        amount: Amount, such as 100 or 100.50. Any excess over the amount due follows the product's early
-            repayment rule.
+        amount: Amount, such as 100 or 100.50. What is not due yet waits for the next instalments.
+        prepay: Repay principal of your own loan with what is not due. This shortens the loan or lowers its
+            instalments, as the product says; the next instalment still falls due on its day.
         dry_run: Show what would happen, without signing or sending anything.
     """
-    act_and_show([("lending.repay", [str(loan), amount])], dry_run=dry_run)
+    is_explicit = prepay and dict(session.fetch_versions()).get(ID, 1) >= WAITING_VERSION
+    method = "lending.prepay" if is_explicit else "lending.repay"  # which is a prepayment in earlier versions
+    act_and_show([(method, [str(loan), amount])], dry_run=dry_run)
 
 
 @loan_app.command(name="autopay")

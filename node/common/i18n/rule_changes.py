@@ -193,6 +193,8 @@ CHANGES: Final[dict[tuple[str, int], tuple[Message, ...]]] = {
         _("A loan that the daily run cannot process is reported and tried again; the others go on."),
         _("After an outage of three days or more, penalties, notices and collection wait for a week."),
         _("In that week the board can waive all penalties of the outage by one resolution."),
+        _("An instalment that is paid early waits for its due day; a prepayment has to be asked for."),
+        _("A new loan product can set a due day, respect days of rest, and allow top-ups."),
     ),
     ("savings", 3): (
         _("The executor of an estate, and an expelled member, can withdraw and close savings."),

@@ -6,7 +6,7 @@ ledger, so a payment, a row that falls due and a reversal are posted by one rule
 product earn is one entry a day from the sum of their slopes, and agrees with every loan to the last part.
 
 A product never changes; a new one replaces it. A new schedule carries unpaid interest and does not capitalise
-it. A payment beyond what is due follows the early rule at once.
+it. What a payment brings beyond what is due is the subject of `early_payments.py`.
 
 *Source*: docs/internals/ledger.md#rounding, #lending, #d3, #d4, #d5, #d11, #d19, #d20.
 

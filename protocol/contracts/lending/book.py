@@ -15,6 +15,7 @@ These are the rules of version 1; `book_2.py` and `book_3.py` have what later ve
 from collections.abc import Callable
 from typing import Final
 
+from protocol.contracts.lending.early_payments import Excess
 from protocol.contracts.lending.product_records import Product, list_bands
 from protocol.contracts.lending.records import DAY_NEVER, Instalment, Loan, State
 from protocol.elections.decision import WHOLE_BP
@@ -251,17 +252,17 @@ class Book:
 
     # --- payments
 
-    def pay(self, amount: int) -> None:
-        """Take a payment of today: what is due first, the rest by the early rule; what is left is kept."""
+    def pay(self, amount: int, excess: Excess = Excess.BY_PRODUCT) -> None:
+        """Take a payment of today: what is due first, then the excess; what is left is kept."""
         state = self.state
         rest = amount - self._allocate(amount)
         at_hand = rest + state.advance
         if at_hand >= state.principal_out + self._round_undue() and not self.count_due():
             state.advance = at_hand - self._pay_off()
-        elif self.product.early_rule == FutureRule.NEXT or not rest:
+        elif excess is Excess.WAITS or self.product.early_rule == FutureRule.NEXT or not rest:
             state.advance += rest
         else:
-            early = min(at_hand, state.principal_out)
+            early = min(rest if excess is Excess.PREPAYS else at_hand, state.principal_out)
             state.principal_out -= early
             state.advance = at_hand - early
             self._remake()

@@ -13,6 +13,7 @@ from collections.abc import Callable, Iterable
 from typing import Final
 
 from protocol.contracts.lending.book import PENALTY_UNIT, Book, is_held_back
+from protocol.contracts.lending.early_payments import Excess
 from protocol.contracts.lending.product_records import Product
 from protocol.contracts.lending.records import HELD_DAYS, Instalment, Loan, State
 from protocol.contracts.lending.terms import find_due_day, shorten_grace
@@ -177,10 +178,10 @@ class Book2(Book):
 
     # --- payments
 
-    def pay(self, amount: int) -> None:
+    def pay(self, amount: int, excess: Excess = Excess.BY_PRODUCT) -> None:
         """Take a payment of today, and note what of it went to older debts."""
         state, arrears = self.state, self._count_arrears()
-        super().pay(amount)
+        super().pay(amount, excess)
         if state.late_n < state.due_n == state.unpaid_n and not self.count_penalty():
             self.diverted = 0
         elif self.product.penalty_flat:

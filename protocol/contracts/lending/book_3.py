@@ -8,6 +8,7 @@ owes it. Interest, arrears and provisions go on as usual.
 from collections.abc import Sequence
 
 from protocol.contracts.lending.book_2 import Book2
+from protocol.contracts.lending.early_payments import Excess
 from protocol.contracts.lending.outages import Outage
 
 
@@ -52,4 +53,4 @@ class Book3(Book2):
         self._charge()
         if state.advance:  # it would have paid the penalty first, had that been owed when it came
             amount, state.advance = state.advance, 0
-            self.pay(amount)
+            self.pay(amount, Excess.WAITS)

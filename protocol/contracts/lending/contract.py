@@ -20,7 +20,8 @@ from protocol.contracts.lending import (
     rescheduling,
     take_over,
 )
-from protocol.contracts.lending.errors import LendingError, OutageError, PrivacyError
+from protocol.contracts.lending.early_payments import INTENTS
+from protocol.contracts.lending.errors import LendingError, OutageError, PrivacyError, RepaymentError
 from protocol.contracts.lending.privacy import PRIVATE_VERSION
 from protocol.contracts.lending.product_options import OPTIONS
 from protocol.contracts.lending.product_records import PRODUCTS
@@ -176,7 +177,9 @@ VERSION_3: Final = dataclasses.replace(
     doc="Only the borrower, loan officers and the committee call the methods of a loan. Anybody can still "
     "repay a fixed amount, and learns neither the borrower nor the balance. A loan that the daily run "
     "cannot process is deferred, and the others go on. After an outage, penalties and collection wait, "
-    "and the board can waive the penalties of those days.",
+    "and the board can waive the penalties of those days. Money that is not due yet waits for the next "
+    "instalments, unless the borrower asks for a prepayment. A new product can set a due day, respect days "
+    "of rest, and allow top-ups.",
     tables=(
         *VERSION_2.tables,
         deferrals.LOAN.table,
@@ -185,9 +188,21 @@ VERSION_3: Final = dataclasses.replace(
         outages.HELD_PENALTIES,
         LIENS,
         OPTIONS,
+        INTENTS,
     ),
-    methods=(*VERSION_2.methods, outage_waiver.waive_outage, products.create_product_with_options),
+    methods=(
+        *VERSION_2.methods,
+        outage_waiver.waive_outage,
+        products.create_product_with_options,
+        repayments.prepay,
+    ),
     queries=(*VERSION_2.queries, outage_waiver.query_outages, queries.query_options),
     events=(*VERSION_2.events, *event_types(events.PaidByOutsider, events.OutageEnded, events.OutageWaived)),
-    errors=(*VERSION_2.errors, *PrivacyError.types(), *OutageError.types(), *LienError.types()),
+    errors=(
+        *VERSION_2.errors,
+        *PrivacyError.types(),
+        *OutageError.types(),
+        *RepaymentError.types(),
+        *LienError.types(),
+    ),
 )

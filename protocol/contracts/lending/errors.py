@@ -76,6 +76,17 @@ class PrivacyError(ContractError):
     # fmt: on
 
 
+class RepaymentError(ContractError):
+    """Why a loan cannot be repaid ahead of its schedule (version 3)."""
+
+    # fmt: off
+    NO_PREPAYMENT = (3160, Retry.CHANGE,
+        ("This loan's product has no prepayment of a part of the principal.",
+         "Make an ordinary repayment, which waits for the next instalments, or pay the loan off in full."),
+        ("这种贷款不能提前归还部分本金。", "请按普通方式还款（多还的钱留作以后各期），或一次结清。"))
+    # fmt: on
+
+
 class OutageError(ContractError):
     """Why the penalties of an outage cannot be waived (version 3)."""
 

@@ -13,7 +13,8 @@ from protocol.contracts.lending.book import Book
 from protocol.contracts.lending.book_2 import Book2
 from protocol.contracts.lending.book_3 import Book3
 from protocol.contracts.lending.daily_job import start_daily_job
-from protocol.contracts.lending.errors import LendingError
+from protocol.contracts.lending.early_payments import WAITING_VERSION, Excess, get_excess, put_excess
+from protocol.contracts.lending.errors import LendingError, RepaymentError
 from protocol.contracts.lending.events import Backdated, Forgave, GaveBack, PaidByOutsider, Repaid, Reversed
 from protocol.contracts.lending.notify import report_change
 from protocol.contracts.lending.outages import list_outages
@@ -57,6 +58,7 @@ from protocol.contracts.members.records import get_member
 from protocol.contracts.members.status import bind
 from protocol.contracts.security import api as security
 from protocol.contracts.security.privacy import note_hidden_payment
+from protocol.finance.allocation import FutureRule
 from protocol.money import check_amount
 from protocol.types import Address
 from protocol.vm.context import Context, fail
@@ -71,13 +73,30 @@ from protocol.vm.view import View
 def repay(ctx: Context, from_: Address, loan: LoanId, amount: Positive) -> Amount:
     """Make a repayment on any member's loan; returns the remaining payoff amount.
 
-    *Rule*: from version 3 on, it returns 0 to a payer whom the loan does not concern.
+    Rules: 1. from version 3 on, it returns 0 to a payer whom the loan does not concern. 2. from version 3 on,
+        what is not due yet waits for the next instalments, unless it pays the loan off.
     """
     if is_outsider(ctx, loan):
         _pay_as_outsider(ctx, from_, loan, amount)
         return 0
     record = get_loan(ctx.view, loan, LoanStatus.ACTIVE)
-    return check_amount(_pay(ctx, from_, loan, record, amount))
+    return check_amount(pay_loan(ctx, from_, loan, record, amount))
+
+
+@method(ID, 42, Owner("from"), gas=300, pause_seconds_max=0, zh="从可用余额提前归还{loan}的本金{amount}")
+def prepay(ctx: Context, from_: Address, loan: LoanId, amount: Positive) -> Amount:
+    """Repay principal of one's own loan ahead of its schedule; returns the remaining payoff amount.
+
+    *Rule*: what is due is paid first. The rest shortens the loan or lowers its instalments, as the product
+    says, and the next instalment still falls due on its day.
+
+    Raises:
+        CallFailed: NO_PREPAYMENT when the product keeps all early money for the next instalments.
+    """
+    record = get_own(ctx, from_, loan, LoanStatus.ACTIVE)
+    if get_terms(ctx.view, record).early_rule == FutureRule.NEXT:
+        fail(RepaymentError.NO_PREPAYMENT, "lending.prepayment", None, loan)
+    return check_amount(pay_loan(ctx, from_, loan, record, amount, Excess.PREPAYS))
 
 
 def _pay_as_outsider(ctx: Context, payer: Address, number: int, amount: int) -> None:
@@ -91,7 +110,7 @@ def _pay_as_outsider(ctx: Context, payer: Address, number: int, amount: int) -> 
         is_closed_today = is_closed and get_state(ctx.view, number).as_of == ctx.environment.day
         if record.status != LoanStatus.ACTIVE and not is_closed_today:
             fail(LendingError.STATUS, "lending.status")
-        _pay(ctx, payer, number, record, amount)
+        pay_loan(ctx, payer, number, record, amount)
         note_hidden_payment(ctx)
     ctx.emit(PaidByOutsider(number, amount))
 
@@ -111,14 +130,24 @@ def pay_due(ctx: Context, from_: Address, loan: LoanId, at_most: Positive) -> Am
     free = 0 if row is None else max(row.available, 0)
     amount = min(book.count_due(), at_most, free)
     if amount:
-        _pay(ctx, from_, loan, record, amount)
+        pay_loan(ctx, from_, loan, record, amount)
     return amount
 
 
-def _pay(ctx: Context, payer: Address, number: int, loan: Loan, amount: int) -> int:
+def pay_loan(
+    ctx: Context, payer: Address, number: int, loan: Loan, amount: int, excess: Excess = Excess.WAITS
+) -> int:
+    """Pay on a running loan from a current account that the context may debit; returns the payoff left.
+
+    What is not due yet waits for the next instalments, unless it pays the loan off. The payment is the newest
+    entry of the loan afterwards.
+    """
+    if get_version(ctx) < WAITING_VERSION:
+        excess = Excess.BY_PRODUCT
     book, before = load_book(ctx, number, loan)
-    book.pay(amount)
+    book.pay(amount, excess)
     event = add_event(ctx, number, book.state, EntryKind.PAID, amount, payer)
+    put_excess(ctx.view, book.product, number, event, excess)
     source = account_key(payer, Chart.FREE_BALANCE, book.product.asset)
     save_book(ctx, number, book, before, source, amount)
     left = book.count_payoff()
@@ -292,14 +321,16 @@ def _replay(ctx: Context, number: int, product: Product, loan: Loan, stored: Sta
         # Each version does over the days that were its own.
         by_day = sorted([(entry.day, event, entry) for event, entry in events])
         old_until = (sequel.day, sequel.events)
-        _replay_events(book, [(n, entry) for day, n, entry in by_day if (day, n) <= old_until], sequel.day)
+        _replay_events(
+            view, number, book, [(n, entry) for day, n, entry in by_day if (day, n) <= old_until], sequel.day
+        )
         events = [(n, entry) for day, n, entry in by_day if (day, n) > old_until]
         # Nothing is diverted when rows are made or version 1 hands over; the events bring it back.
         rules = Book3 if get_version(ctx) >= DEFERRING_VERSION else Book2
         book = rules(product, loan, state, book.row, sequel.has_old_rows, taken_from=sequel.taken_from)
     if isinstance(book, Book3):
         book.observe(list_outages(view, loan.product, state.as_of, ctx.environment.day))
-    _replay_events(book, events, ctx.environment.day)
+    _replay_events(view, number, book, events, ctx.environment.day)
     state.events, state.sealed, state.notices = stored.events, stored.sealed, stored.notices
     return book
 
@@ -313,11 +344,13 @@ def _read_events(view: View, number: int, stored: State) -> Iterable[tuple[int, 
             yield event, entry
 
 
-def _replay_events(book: Book, events: Iterable[tuple[int, Entry]], last_day: int) -> None:
+def _replay_events(
+    view: View, number: int, book: Book, events: Iterable[tuple[int, Entry]], last_day: int
+) -> None:
     for event, entry in events:
         book.settle(entry.day)
         if entry.kind in (EntryKind.PAID, EntryKind.TAKEN_FROM_SECURITY):
-            book.pay(entry.amount)
+            book.pay(entry.amount, get_excess(view, number, event))
         else:
             _replay_refund_or_waiver(book, event, entry.kind, entry.amount)
     book.settle(last_day)

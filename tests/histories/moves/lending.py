@@ -88,7 +88,7 @@ def _open_book(history, number, loan):
     )
 
 
-@moves.add("repay", "pay_due", "backdate", "reverse", weight=8)
+@moves.add("repay", "prepay", "pay_due", "backdate", "reverse", weight=8)
 def repay(history):
     if found := _pick_loan(history, LoanStatus.ACTIVE):
         number, loan, borrower = found
@@ -108,7 +108,7 @@ def repay(history):
         )
         amount = max(history.pick(*amounts), 1)
         history.fund(borrower, amount)
-        method = history.pick("lending.repay", "lending.repay", "lending.pay_due")
+        method = history.pick("lending.repay", "lending.repay", "lending.prepay", "lending.pay_due")
         is_paid = history.call(method, from_=borrower, loan=number, amount=amount, at_most=amount)
         if is_paid and history.chance(0.3):
             event, day = get_state(history.view, number).events, history.today - history.pick(1, 3, 10)

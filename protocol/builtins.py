@@ -20,6 +20,7 @@ from protocol.contracts.registry.pauses import paused_until
 from protocol.contracts.retirement import find_holding
 from protocol.contracts.savings import contract as savings
 from protocol.contracts.security import contract as security
+from protocol.contracts.settlement import contract as settlement
 from protocol.contracts.shares import contract as shares
 from protocol.contracts.surplus import contract as surplus
 from protocol.contracts.treasury import contract as treasury
@@ -75,6 +76,7 @@ LATER_VERSIONS: Final[tuple[Contract, ...]] = (
     treasury.VERSION_3,
     savings.VERSION_3,
     shares.VERSION_3,
+    settlement.CONTRACT,
     assets.VERSION_3,
     charges.CONTRACT,
 )

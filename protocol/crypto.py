@@ -86,6 +86,8 @@ class Domain(Enum):
     NOTICE_BOX = "coopd/notice_box/1"
     FOUNDING_CARD = "coopd/founding_card/1"
     FOUNDING_SLIP = "coopd/founding_slip/1"
+    NOMINEES = "coopd/nominees/1"
+    NOMINEE = "coopd/nominee/1"
 
     def __init__(self, text: str) -> None:
         self.prefix = bytes([len(text)]) + text.encode("ascii")

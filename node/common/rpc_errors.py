@@ -20,6 +20,7 @@ MONEY_RULES: Final = frozenset(
         *("lending.cap", "lending.cover_seen", "lending.forgive_max", "lending.score_limit"),
         *("charges.accepted", "charges.minimum", "charges.owed", "lending.charges"),
         *("lending.lien", "lending.shares", "lending.waive_max", "security.savings"),
+        *("lending.own_savings", "settlement.shortfall"),
         *("schedule.instalment_unit", "schedule.last_instalment"),
         *("ledger.overflow", "members.entry_fee", "members.shares", "savings.free", "savings.liquidity"),
         *("savings.lock", "savings.locked", "savings.minimum", "savings.notice", "treasury.allotted"),

@@ -44,7 +44,7 @@ from protocol.contracts.grants import GRANTS
 from protocol.contracts.ledger.accounts import ACCOUNT
 from protocol.contracts.lending.product_records import get_product
 from protocol.contracts.lending.records import LOAN_OFFICER, LOANS, Loan
-from protocol.contracts.members.records import BOARD, MemberStatus, find_by_account, get_member
+from protocol.contracts.members.records import BOARD, MemberStatus, find_by_account, find_member, get_member
 from protocol.contracts.multisig.records import PENDING, PENDINGS
 from protocol.contracts.multisig.signers import is_signer_of
 from protocol.contracts.parameters import BOOKS_PUBLIC, get_value
@@ -130,6 +130,7 @@ FOR_ROLE: Final = {
 }
 """Records of any member that one role needs for its work."""
 
+_ESTATE_CLOSED: Final = (MemberStatus.EXITED, MemberStatus.DECEASED)
 _Owns: TypeAlias = Callable[[Call, Address, Any], bool]
 
 
@@ -165,6 +166,16 @@ def _handles_loan(call: Call, own: Address, value: Any) -> bool:
         loan = LOANS.get(view, LOANS.key(value)) if U32.holds(value) else None
         roles = () if loan is None else (LOAN_OFFICER, get_product(view, loan.product).committee)
         return any(has_role(view, own, role) for role in roles)
+
+
+def _handles_exit(call: Call, own: Address, value: Any) -> bool:
+    """Return whether an account is the member's own, or a director's and the member has died."""
+    with call.view() as view:
+        row = find_member(view, value) if U32.holds(value) else None
+        if row is None or row.account == own:
+            return row is not None
+        has_died = row.status == MemberStatus.DECEASED or (row.status, row.before) == _ESTATE_CLOSED
+        return has_died and has_role(view, own, BOARD)
 
 
 def _is_named_in(table: Table[R], list_parties: Callable[[R], tuple[Address, ...]]) -> _Owns:
@@ -289,9 +300,11 @@ OWN: Final[dict[str, tuple[str, _Owns]]] = {
         "loan",
         _handles_loan,
         """lending_claim lending_decision lending_events lending_loan lending_offer lending_rows
+        lending_ownSavings
         lending_state loan_get loan_getSchedule security_case security_collateral security_cover
         security_guarantees""",
     ),
+    **_all_of("member", _handles_exit, "settlement_held settlement_nomination settlement_plan"),
     **_all_of("account", _is_row_of(ACCOUNTS), "savings_account savings_export savings_getStatement"),
     **_all_of("job", _is_named_in(JOBS, lambda job: (job.owner,)), "sched_job sched_program"),
     **_all_of(

@@ -78,7 +78,9 @@ def format_founding(said: dict[str, Any]) -> str:
         table = shares if name == "shares" else said.get(name, {})
         parts.append(_format_terms(form, table, coop, f"[{name}]"))
     for name, form in sections.LISTS.items():
-        tables = said.get(name) or [{LIKE: template} for template in list_usual(form.name, kind)]
+        tables = said.get(name) or [
+            {LIKE: template} for template in list_usual(form.name, kind, coop.has_controls)
+        ]
         parts += [_format_terms(form, table, coop, f"[[{name}]]") for table in tables]
         if name == "savings":
             titles = [read_terms(form, table, coop).title for table in tables]

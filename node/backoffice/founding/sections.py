@@ -66,6 +66,7 @@ _FORM_2: Final = {
     "sched": 2,
     "treasury": 3,
     "savings": 3,
+    "settlement": 1,
     "shares": 3,
     "assets": 3,
 }

@@ -112,11 +112,12 @@ SAVINGS: Final = Form(
                     "term": ProductKind.FOR_A_TERM,
                     "monthly": ProductKind.REGULAR,
                     "group": ProductKind.OF_A_GROUP,
+                    "deposits": ProductKind.DEPOSITS,
                 }
             ),
             _(
                 "book: instant access; notice; term; monthly: fixed monthly deposit; group: shared by "
-                "several members"
+                "several members; deposits: paid out only on exit"
             ),
         ),
         Key(
@@ -136,7 +137,7 @@ SAVINGS: Final = Form(
             "notice",
             ("notice_days",),
             Span(DAYS),
-            _("notice period for withdrawals (kind notice)"),
+            _("notice period for withdrawals (kind notice) or for leaving (kind deposits)"),
         ),
         Key(
             "term",
@@ -179,7 +180,7 @@ SAVINGS: Final = Form(
             "monthly",
             ("monthly",),
             Money(),
-            _("amount to deposit every month (kind monthly)"),
+            _("amount to deposit every month (kinds monthly and deposits)"),
         ),
     ),
     title=_("savings product"),

@@ -1,6 +1,7 @@
 """Templates: default values for tables of terms, by name or by the kind of co-op."""
 
 import tomllib
+from collections.abc import Container
 from functools import cache
 from pathlib import Path
 from typing import Any, Final
@@ -18,10 +19,11 @@ def list_templates(form: str) -> tuple[str, ...]:
     return tuple(_load()[form])
 
 
-def list_usual(form: str, kind: str) -> tuple[str, ...]:
+def list_usual(form: str, kind: str, has_controls: bool = False) -> tuple[str, ...]:
     """Return the templates that a kind of co-op has of a form; the first counts where none is named."""
     usual = _load()["usual"]
-    return tuple(usual[kind].get(form) or usual.get(form) or (kind,))
+    own = usual[kind] | (_load()["with_controls"]["usual"].get(kind, {}) if has_controls else {})
+    return tuple(own.get(form) or usual.get(form) or (kind,))
 
 
 def number_votes() -> dict[str, int]:
@@ -42,3 +44,9 @@ def find_template(form: str, name: str, has_controls: bool = False) -> dict[str,
     found = {**_load()[form][name], **changed}
     parent = found.pop("like", None)
     return found if parent is None else {**find_template(form, parent, has_controls), **found}
+
+
+def find_savings_terms(form: str, name: str, savings: Container[str]) -> dict[str, Any]:
+    """Return the values of a template that name savings products, if a co-op has all of those."""
+    found: dict[str, Any] = _load()["with_savings"].get(form, {}).get(name, {})
+    return found if all(product in savings for product in found.get("multiple_of", ())) else {}

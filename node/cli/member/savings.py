@@ -32,6 +32,9 @@ KINDS = {
         "for months in which {monthly} is deposited, from the day that amount is reached", "savings product"
     ),
     ProductKind.OF_A_GROUP: _("on demand, for groups", "savings product"),
+    ProductKind.DEPOSITS: _(
+        "{monthly} a month, paid out {noticeDays} days after you resign", "savings product"
+    ),
 }
 LOWEST = _("on the lowest balance of the period")
 MARKS = {

@@ -42,6 +42,7 @@ _RULES_OF_STATES: Final = {
     LoanStatus: "lending.status",
     MemberStatus: "lending.standing members.attest_kyc members.estate_open members.open_estate "
     "members.pay_fee savings.deposit savings.open savings.owner security.guarantor shares.buy shares.refund "
+    "settlement.estate settlement.leaving settlement.nominate "
     "shares.request voting.candidate voting.delegate voting.proposer voting.sponsor "
     + " ".join(f"members.{step}" for step in STEPS),
     PaymentState: "treasury.approve treasury.pay treasury.reject",

@@ -92,6 +92,8 @@ CODES: Final = {
     PostingCode.CASH_REVERSED: _("cash deposit reversed", "posting"),
     PostingCode.SAVINGS_REVERSED: _("deposit to savings account {savings} reversed", "posting"),
     PostingCode.CLAIM_WRITTEN_OFF: _("claim on a member written off", "posting"),
+    PostingCode.NOMINEE_PAID: _("share of an estate paid to a nominee", "posting"),
+    PostingCode.NOMINEE_HELD: _("share of an estate held for a nominee", "posting"),
     PostingCode.BROUGHT_IN: _("balance of the old books", "posting"),
 }
 _TAKEN_BACK: Final = {

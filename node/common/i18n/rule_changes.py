@@ -33,6 +33,7 @@ SUBJECTS: Final = {
     "charges": _("Charges"),
     "multisig": _("Joint signatures"),
     "sched": _("Scheduled jobs"),
+    "settlement": _("Leaving and nominees"),
 }
 CHANGES: Final[dict[tuple[str, int], tuple[Message, ...]]] = {
     ("controls", 1): (
@@ -182,6 +183,7 @@ CHANGES: Final[dict[tuple[str, int], tuple[Message, ...]]] = {
         _("Large votes are counted faster, and a passed proposal waits for a paused service to resume."),
     ),
     ("lending", 3): (
+        _("A new loan product can lock the savings that qualified a loan, and own savings count as cover."),
         _(
             "Somebody who pays on another member's loan no longer learns who the borrower is or how much is "
             "owed."
@@ -196,7 +198,12 @@ CHANGES: Final[dict[tuple[str, int], tuple[Message, ...]]] = {
         _("An instalment that is paid early waits for its due day; a prepayment has to be asked for."),
         _("A new loan product can set a due day, respect days of rest, and allow top-ups."),
     ),
+    ("settlement", 1): (
+        _("A member who leaves is settled in one step: savings repay the debts, and the rest is paid out."),
+        _("A member can name up to 8 nominees. After a death, two directors pay the estate by that list."),
+    ),
     ("savings", 3): (
+        _("The co-op can offer member deposits, which are paid out only on leaving, after notice."),
         _("The executor of an estate, and an expelled member, can withdraw and close savings."),
         _("An account whose interest cannot be credited is reported and tried again; the others go on."),
     ),
@@ -206,6 +213,7 @@ CHANGES: Final[dict[tuple[str, int], tuple[Message, ...]]] = {
     ("assets", 3): (_("One signature pays a list of up to 1,024 accounts."),),
     ("security", 3): (_("A refused call on another member's loan no longer shows who the borrower is."),),
     ("members", 3): (
+        _("The day of a resignation or expulsion is recorded, and notice periods count from it."),
         _("A refused call no longer shows another member's status."),
         _("Only the member, a registrar or a director can complete a member's exit."),
     ),

@@ -42,6 +42,7 @@ NOTICE_DAYS: Final = 30
 _TAKEN_BY: Final[dict[int, tuple[str, int]]] = {
     Occasion.CASH_OUT: ("assets", 3),
     Occasion.DISBURSEMENT: ("lending", 3),
+    Occasion.EXIT: ("settlement", 1),
 }
 """For each action, the contract and its first version that shows and takes the charges on it."""
 

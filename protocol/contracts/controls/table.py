@@ -264,12 +264,15 @@ def _revoke_role(ctx: Context, holder: Address, role: str) -> Act | None:
 
 
 def _recover(ctx: Context, account: Address, *_: Value) -> Act:
-    """Leave an ordinary member's account to the two directors whom `recovery` asks for."""
-    return (
-        Act(DutyKind.RESOLUTION, (account,))
-        if Officers(ctx.view).is_officer(account)
-        else Act(DutyKind.ROUTINE)
-    )
+    """Leave an ordinary member's account to the two directors whom `recovery` asks for.
+
+    New keys for the account of a deceased member could refute the death, so they need what an executor needs.
+    """
+    number = members.find_by_account(ctx.view, account)
+    is_deceased = number is not None and get_member(ctx.view, number).status == MemberStatus.DECEASED
+    if is_deceased or Officers(ctx.view).is_officer(account):
+        return Act(DutyKind.RESOLUTION, (account,))
+    return Act(DutyKind.ROUTINE)
 
 
 def _stop(ctx: Context, officer: Address, is_permanent: bool) -> Act:

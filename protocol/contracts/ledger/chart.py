@@ -148,4 +148,7 @@ class PostingCode(Choice):
     SAVINGS_REVERSED: Final = 3404
     CLAIM_WRITTEN_OFF: Final = 3406
 
+    NOMINEE_PAID: Final = 3502
+    NOMINEE_HELD: Final = 3504
+
     BROUGHT_IN: Final = 4902

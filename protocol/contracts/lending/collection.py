@@ -24,6 +24,7 @@ from protocol.contracts.lending.events import (
     PaidBack,
 )
 from protocol.contracts.lending.notify import count_term
+from protocol.contracts.lending.own_savings import release_lock, take_locked
 from protocol.contracts.lending.posting import add_event, count_loan, load_book, post_change, save_book
 from protocol.contracts.lending.privacy import check_concerned
 from protocol.contracts.lending.product_records import Product, clearing_key, get_product, ledger_key
@@ -137,9 +138,9 @@ def _use_own(ctx: Context, number: int, target: bytes) -> None:
     """Let the borrower's own savings pay what is due, then what was sold of the collateral."""
     loan = get_loan(ctx.view, number, LoanStatus.ACTIVE)
     book, _ = load_book(ctx, number, loan)
-    _take(
-        ctx, number, CollectionStep.OWN_SAVINGS, _set_off(ctx, loan, book.product, book.count_due(), target)
-    )
+    taken = _set_off(ctx, loan, book.product, book.count_due(), target)
+    taken += take_locked(ctx, number, book.count_due() - taken, target)
+    _take(ctx, number, CollectionStep.OWN_SAVINGS, taken)
     # Version 1 goes on with a loan that is closed, which fails and undoes the set-off.
     if get_version(ctx) == 1 or get_loan(ctx.view, number).status == LoanStatus.ACTIVE:
         _take(ctx, number, CollectionStep.COLLATERAL, security.collect(ctx, number, target))
@@ -214,6 +215,7 @@ def charge_off(ctx: Context, number: int) -> None:
         ctx, loan.member, number, asset, loan.principal, lost, term, overdue=lost, due_day=oldest
     )
     security.mark_late(ctx, number, True)
+    release_lock(ctx, number)
     ctx.emit(ChargedOff(number, loan.member, owed))
 
 

@@ -14,6 +14,7 @@ from protocol.contracts.lending import (
     events,
     outage_waiver,
     outages,
+    own_savings,
     products,
     queries,
     repayments,
@@ -179,7 +180,7 @@ VERSION_3: Final = dataclasses.replace(
     "cannot process is deferred, and the others go on. After an outage, penalties and collection wait, "
     "and the board can waive the penalties of those days. Money that is not due yet waits for the next "
     "instalments, unless the borrower asks for a prepayment. A new product can set a due day, respect days "
-    "of rest, and allow top-ups.",
+    "of rest, and allow top-ups. The borrower's own savings can be locked for a loan, and count as cover.",
     tables=(
         *VERSION_2.tables,
         deferrals.LOAN.table,
@@ -187,17 +188,28 @@ VERSION_3: Final = dataclasses.replace(
         outages.OUTAGES,
         outages.HELD_PENALTIES,
         LIENS,
+        own_savings.OWN_SAVINGS,
         OPTIONS,
         INTENTS,
     ),
     methods=(
         *VERSION_2.methods,
         outage_waiver.waive_outage,
+        own_savings.pledge_savings,
         products.create_product_with_options,
         repayments.prepay,
     ),
-    queries=(*VERSION_2.queries, outage_waiver.query_outages, queries.query_options),
-    events=(*VERSION_2.events, *event_types(events.PaidByOutsider, events.OutageEnded, events.OutageWaived)),
+    queries=(
+        *VERSION_2.queries,
+        outage_waiver.query_outages,
+        queries.query_options,
+        own_savings.query_own_savings,
+    ),
+    events=(
+        *VERSION_2.events,
+        own_savings.SavingsLocked.TYPE,
+        *event_types(events.PaidByOutsider, events.OutageEnded, events.OutageWaived),
+    ),
     errors=(
         *VERSION_2.errors,
         *PrivacyError.types(),

@@ -16,6 +16,7 @@ from protocol.contracts.lending.daily_job import start_daily_job
 from protocol.contracts.lending.errors import LendingError
 from protocol.contracts.lending.events import Decided
 from protocol.contracts.lending.expired_offers import end_application
+from protocol.contracts.lending.own_savings import count_for_decision
 from protocol.contracts.lending.privacy import check_concerned
 from protocol.contracts.lending.product_records import DecidedBy, Product, get_product
 from protocol.contracts.lending.records import (
@@ -38,7 +39,6 @@ from protocol.contracts.lending.records import (
 )
 from protocol.contracts.lending.terms import compute_service, make_rows_for_gas
 from protocol.contracts.members.records import BOARD, Member, MemberStatus, get_member
-from protocol.contracts.savings import records as savings
 from protocol.contracts.security import api as security
 from protocol.elections.decision import WHOLE_BP
 from protocol.errors import Reason
@@ -103,17 +103,18 @@ def find_facts(ctx: Context, number: int, product: Product, loan: Loan, borrower
         carried, score = offer.amount, offer.score
     else:
         score = credit.score(ctx, loan.member).score
+    own = count_for_decision(view, number, loan, product, debt)
     return Findings(
         day=today,
         months=_count_months(borrower.joined_day, today),
         shares=borrower.shares_paid,
         loans=count,
         debt=check_amount(debt),
-        savings=_sum_savings(view, loan.member, product.asset),
+        savings=own.savings,
         service=check_amount(service),
         income=loan.income,
         equity=check_amount(max(compute_equity(list_balances(view, product.asset)), 0)),
-        cover=min(security.cover(ctx, number), INT_MAX) if number else 0,  # version 1 sums without a bound
+        cover=min(security.cover(ctx, number) + own.cover, INT_MAX) if number else 0,  # sums have no bound
         guarantors=len(security.guarantors(ctx, number)),
         score=score,
         carried=carried,
@@ -131,15 +132,6 @@ def is_insider(view: View, product: Product, borrower: Member) -> bool:
 def _count_months(first_day: int, day: int) -> int:
     (year, month, of_month), (first_year, first_month, first) = date_from_days(day), date_from_days(first_day)
     return max((year - first_year) * 12 + month - first_month - (of_month < first), 0)
-
-
-def _sum_savings(view: View, member: int, asset: int) -> int:
-    found = 0
-    for _, number in savings.ACCOUNTS.scan_index(view, savings.BY_MEMBER, member):
-        product = savings.get_product(view, savings.get_savings(view, number).product)
-        if product.asset == asset:
-            found += savings.find_balance(view, number, product)
-    return check_amount(found)
 
 
 def find_refusal(product: Product, found: Findings) -> Reason | None:

@@ -5,6 +5,7 @@
 
 from protocol.contracts.credit import api as credit
 from protocol.contracts.lending.book import NOTICE_DAYS, Book
+from protocol.contracts.lending.own_savings import adjust_lock, count_used_up
 from protocol.contracts.lending.records import LoanStatus, State, get_version
 from protocol.contracts.security import api as security
 from protocol.contracts.security.records import GuaranteeState
@@ -19,9 +20,11 @@ def report_change(ctx: Context, number: int, book: Book, before: State, has_ende
     loan, state = book.loan, book.state
     if loan.status not in (LoanStatus.ACTIVE, LoanStatus.CLOSED):
         return
+    adjust_lock(ctx, number, loan, book.product, state.principal_out)
     if loan.status == LoanStatus.ACTIVE:
         if state.principal_out < before.principal_out:
-            security.shrink(ctx, number, state.principal_out, loan.principal)
+            used_up = count_used_up(ctx.view, number, loan, book.product, state.principal_out)
+            security.shrink(ctx, number, state.principal_out, loan.principal, used_up)
         late = book.days_late()
         security.mark_late(ctx, number, late > LATE_DAYS)
         if get_version(ctx) > 1 and before.due_n:

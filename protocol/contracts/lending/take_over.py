@@ -15,7 +15,9 @@ from protocol.contracts.lending.book import NOTICE_DAYS, PENALTY_UNIT
 from protocol.contracts.lending.book_2 import Book2
 from protocol.contracts.lending.daily_job import start_daily_job
 from protocol.contracts.lending.old_schedule import OldRow, OldSchedule
+from protocol.contracts.lending.own_savings import giving_way
 from protocol.contracts.lending.posting import FALL_GAS, save_book, settle_floor, settle_total
+from protocol.contracts.lending.product_options import OPTIONS_VERSION
 from protocol.contracts.lending.product_records import PRODUCTS, Product, get_product, ledger_key
 from protocol.contracts.lending.records import (
     ADDRESS_OF,
@@ -35,6 +37,7 @@ from protocol.contracts.lending.records import (
     Rate,
     Sequel,
     State,
+    get_version,
     put_instalment,
     put_loan,
     put_origin,
@@ -114,7 +117,10 @@ def take_over(
         put_instalment(view, loan, n, row)
     bind(view, member, ID)
     security.register(ctx, loan, member, terms.asset, terms.guarantors_max, terms.collateral)
-    take_over_security(ctx, loan, guarantees, collateral, principal_out=principal, principal=granted)
+    # An old guarantee comes before its guarantor's own lock, whichever of the two loans is imported first.
+    has_locks = get_version(ctx) >= OPTIONS_VERSION
+    with giving_way(ctx, [one.guarantor for one in guarantees] if has_locks else ()):
+        take_over_security(ctx, loan, guarantees, collateral, principal_out=principal, principal=granted)
     if is_charged_off:
         _keep_claim(ctx, loan, record, kept, penalties)
         return loan

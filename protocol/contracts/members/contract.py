@@ -4,6 +4,7 @@ from dataclasses import replace
 from typing import Final
 
 from protocol.contracts.members import certificates, headcounts, methods, queries, roles, status, take_over
+from protocol.contracts.members.departures import DEPARTURES
 from protocol.contracts.members.errors import MembersError
 from protocol.contracts.members.privacy import PRIVATE_VERSION
 from protocol.contracts.members.records import (
@@ -95,5 +96,9 @@ VERSION_2: Final = replace(
 )
 
 VERSION_3: Final = replace(
-    VERSION_2, version=PRIVATE_VERSION, doc="A refusal does not show the status of another member."
+    VERSION_2,
+    version=PRIVATE_VERSION,
+    doc="A refusal does not show the status of another member. The day of a resignation or an expulsion is "
+    "recorded.",
+    tables=(*VERSION_2.tables, DEPARTURES),
 )

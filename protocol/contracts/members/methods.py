@@ -9,6 +9,7 @@ from protocol.contracts import auth
 from protocol.contracts.ledger.accounts import account_key, open_account
 from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.ledger.legs import leg
+from protocol.contracts.members.departures import check_no_exit_charge
 from protocol.contracts.members.errors import MembersError
 from protocol.contracts.members.privacy import check_concerned, is_private
 from protocol.contracts.members.records import (
@@ -257,7 +258,7 @@ def confirm_suspension(ctx: Context, member: MemberId, document: DecisionHash) -
     """Confirm a suspension so that it continues, as a second board member."""
     row = get_member(ctx.view, member)
     check_step(row, "confirm")
-    _check_second(ctx, row)
+    check_second(ctx, row)
     put_member(ctx.view, member, replace(row, until=0))
     ctx.emit(DocumentEvent(member, document))
     return True
@@ -315,6 +316,8 @@ def leave(ctx: Context, member: MemberId) -> Status:
         check_concerned(ctx, row, REGISTRAR, BOARD)
     after = check_step(row, "leave")
     check_free(ctx.view, member)
+    if ctx.actor == row.account:
+        check_no_exit_charge(ctx)
     if row.status == MemberStatus.DECEASED and row.until:
         fail(MembersError.TOO_EARLY, "members.estate", row.estate_from, int(ctx.environment.time))
     return change(ctx, member, row, after).status
@@ -356,7 +359,7 @@ def open_estate(ctx: Context, member: MemberId, executor: Address, document: Dec
     row = get_member(view, member)
     if row.status != MemberStatus.DECEASED or not row.until:
         fail(MembersError.STANDING, "members.open_estate", None, row.status)
-    _check_second(ctx, row)
+    check_second(ctx, row)
     if now < row.estate_from:
         fail(MembersError.TOO_EARLY, "members.estate", row.estate_from, now)
     if executor == row.account or not auth.is_open(view, executor):
@@ -391,7 +394,7 @@ def _check_board(ctx: Context) -> None:
         fail(Code.ROLE, "members.board", BOARD, actor)
 
 
-def _check_second(ctx: Context, member: Member) -> None:
+def check_second(ctx: Context, member: Member) -> None:
     """Check that a second person decides, not the one who began nor the one it is about."""
     if ctx.environment.system != GOV.name and ctx.actor in (member.by, member.account):
         fail(MembersError.SECOND_PERSON, "members.second_person", None, ctx.actor)

@@ -8,6 +8,7 @@ from typing import Final
 from protocol.contracts.ledger.accounts import ACCOUNT as LEDGER_ACCOUNT
 from protocol.contracts.ledger.accounts import FROZEN_OUT
 from protocol.contracts.ledger.chart import Chart
+from protocol.contracts.members.departures import note_departure
 from protocol.contracts.members.errors import MembersError
 from protocol.contracts.members.records import (
     DUE_PER_BLOCK_MAX,
@@ -87,6 +88,7 @@ def change(ctx: Context, number: int, member: Member, status: int, until: int = 
     changed = _change(ctx.view, ctx.environment.height, number, member, status, until, by)
     if changed.status == MemberStatus.EXITED or changed.status == MemberStatus.DECLINED:
         _free_tag(ctx.view, changed)
+    note_departure(ctx, number, status)
     ctx.emit(Changed(number, from_=member.status, to=status))
     return changed
 

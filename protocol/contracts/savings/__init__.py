@@ -18,5 +18,6 @@ day; from version 2 on it keeps its rates up to that day.
 
 *Source*: docs/internals/ledger.md#rounding, #savings, #d4, #d5, #d12.
 
-Read `records.py`, `rates.py`, `interest.py`, `methods.py`, `exits.py`, `queries.py`, `contract.py`.
+Read `records.py`, `rates.py`, `interest.py`, `methods.py`, `exits.py`, `deposits.py`, `leaving.py`,
+`queries.py`, `contract.py`.
 """

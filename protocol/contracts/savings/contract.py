@@ -4,8 +4,8 @@ from dataclasses import replace
 from typing import Final
 
 from protocol.contracts import deferrals
-from protocol.contracts.savings import exits, interest, methods, queries, take_over
-from protocol.contracts.savings.errors import SavingsError
+from protocol.contracts.savings import deposits, exits, interest, methods, queries, take_over
+from protocol.contracts.savings.errors import DepositsError, SavingsError
 from protocol.contracts.savings.records import (
     ACCOUNTS,
     CLOSED,
@@ -21,6 +21,7 @@ from protocol.contracts.savings.records import (
     MATURING,
     OWN_RATES,
     PRODUCTS,
+    PRODUCTS_3,
     RATE_HISTORY,
     TOTALS,
 )
@@ -76,7 +77,10 @@ VERSION_3: Final = replace(
     VERSION_2,
     version=DEFERRING_VERSION,
     doc="An estate and an expelled member can withdraw and close their savings. An account that a job "
-    "cannot process is deferred, and the others go on.",
-    tables=(*VERSION_2.tables, deferrals.INTEREST.table, deferrals.WITHDRAWAL.table),
-    methods=(*VERSION_2.methods, methods.credit_deferred),
+    "cannot process is deferred, and the others go on. Member deposits are paid out only on exit.",
+    # The first table, method and two queries are those of products, which have one more kind.
+    tables=(PRODUCTS_3, *VERSION_2.tables[1:], deferrals.INTEREST.table, deferrals.WITHDRAWAL.table),
+    methods=(deposits.create_product, *VERSION_2.methods[1:], methods.credit_deferred),
+    queries=(deposits.query_product, deposits.query_products, *VERSION_2.queries[2:]),
+    errors=(*VERSION_2.errors, *DepositsError.types()),
 )

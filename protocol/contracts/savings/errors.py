@@ -42,3 +42,18 @@ class SavingsError(ContractError):
         ("This account has no queued withdrawal.", "No action is needed: there is nothing to cancel."),
         ("这个账户没有排队的取款。", "无需操作：没有可撤回的。"))
     # fmt: on
+
+
+class DepositsError(ContractError):
+    """Why a call on member deposits fails (version 3)."""
+
+    # fmt: off
+    ONLY_ON_EXIT = (3020, Retry.NEVER,
+        ("Member deposits are paid out only when you leave the co-op.",
+         "You can borrow against them instead. To see what leaving would pay you, run: coop exit"),
+        ("社员长期存款只在退社时退还。", "您可以凭这笔存款申请贷款。想知道退社能拿回多少，请运行：coop exit"))
+    NO_SETTLEMENT = (3021, Retry.CHANGE,
+        ("The rules that the co-op runs could never pay such deposits out.",
+         "Adopt the newer rules first: coop upgrades"),
+        ("按本社现行的规则，这种存款无法退还。", "请先采用更新的规则：coop upgrades"))
+    # fmt: on

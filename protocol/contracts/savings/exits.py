@@ -18,7 +18,7 @@ from protocol.contracts.ledger.books import list_balances
 from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.ledger.legs import leg
 from protocol.contracts.members.records import get_by_account, get_member
-from protocol.contracts.savings.errors import SavingsError
+from protocol.contracts.savings.errors import DepositsError, SavingsError
 from protocol.contracts.savings.interest import change_balance, settle
 from protocol.contracts.savings.records import (
     DEFERRING_VERSION,
@@ -79,18 +79,32 @@ def check_liquid(ctx: Context, member: int, product: Product, amount: int) -> No
     Raises:
         CallFailed: LIQUIDITY, with what may still leave today.
     """
+    left = claim_liquidity(ctx, member, product, amount)
+    if left is not None:
+        fail(SavingsError.LIQUIDITY, "savings.liquidity", left, amount)
+
+
+def claim_liquidity(ctx: Context, member: int, product: Product, amount: int) -> int | None:
+    """Let an amount leave a member's savings now and return None, or else return what may leave today."""
     view, today = ctx.view, ctx.environment.day
     is_waited = any(True for _ in EXITS.scan(view, product.asset))
     if not product.reserve_bp or (
         not is_waited and amount <= compute_budget(view, product.asset, product.reserve_bp)
     ):
-        return
+        return None
     key = FREE_USED.key(product.asset, member)
     row = FREE_USED.get(view, key)
     used = row.amount if row is not None and row.day == today else 0
     if used + amount > product.daily_free:
-        fail(SavingsError.LIQUIDITY, "savings.liquidity", product.daily_free - used, amount)
+        return product.daily_free - used
     FREE_USED.put(view, key, FreeUsed(today, used + amount))
+    return None
+
+
+def check_not_deposits(product: Product) -> None:
+    """Refuse to pay out member deposits, which only the exit settlement does: ONLY_ON_EXIT."""
+    if product.kind == ProductKind.DEPOSITS:
+        fail(DepositsError.ONLY_ON_EXIT, "savings.deposits")
 
 
 def count_waiting(view: View, asset: int, number: int) -> int:
@@ -123,6 +137,7 @@ def queue_exit(
     member, _ = get_by_account(view, from_)
     if saved.member != member:
         fail(SavingsError.NO_ACCOUNT, "savings.account_of_member", None, account)
+    check_not_deposits(product)
     if product.kind == ProductKind.FOR_A_TERM and ctx.environment.day < saved.matures:
         fail(SavingsError.KIND, "savings.term", saved.matures, ctx.environment.day)
     free = find_balance(view, account, product) - saved.locked

@@ -25,7 +25,13 @@ from protocol.contracts.members.status import bind, unbind
 from protocol.contracts.periods import Unit
 from protocol.contracts.registry.records import DECIDERS
 from protocol.contracts.savings.errors import SavingsError
-from protocol.contracts.savings.exits import check_liquid, count_waiting, pay_exits, use_notice
+from protocol.contracts.savings.exits import (
+    check_liquid,
+    check_not_deposits,
+    count_waiting,
+    pay_exits,
+    use_notice,
+)
 from protocol.contracts.savings.interest import change_balance, credit, find_posting, settle, settle_total
 from protocol.contracts.savings.rates import fix_rates, take_change
 from protocol.contracts.savings.records import (
@@ -117,20 +123,7 @@ def create_product(
     """Create a product; returns its number."""
     view, environment = ctx.view, ctx.environment
     floors = product.floors
-    if floors[0] != 0 or list(floors) != sorted(set(floors)):
-        fail(SavingsError.TERMS, "savings.floors", 0, floors[0])
-    if (product.kind == ProductKind.FOR_A_TERM) != (product.term_days > 0) or (
-        product.kind == ProductKind.WITH_NOTICE
-    ) != (product.notice_days > 0):
-        fail(SavingsError.TERMS, "savings.kind", product.kind, product.term_days or product.notice_days)
-    if (product.kind == ProductKind.REGULAR) != (product.monthly > 0):
-        fail(SavingsError.TERMS, "savings.monthly", product.kind, product.monthly)
-    if (product.basis != Basis.DAILY and product.kind in (ProductKind.FOR_A_TERM, ProductKind.REGULAR)) or (
-        product.basis == Basis.AVERAGE and len(floors) > 1
-    ):
-        fail(SavingsError.TERMS, "savings.basis", Basis.DAILY, product.basis)
-    if product.reserve_bp >= WHOLE_BP:
-        fail(SavingsError.TERMS, "savings.reserve_bp", WHOLE_BP - 1, product.reserve_bp)
+    _check_terms(product)
     number = COUNTER.count_up(view, "products")
     PRODUCTS.put(view, PRODUCTS.key(number), product)
     none, today = (0,) * len(floors), environment.day
@@ -147,6 +140,26 @@ def create_product(
     _put_rates(ctx, number, get_product(view, number), rates)
     ctx.emit(ProductMade(number))
     return number
+
+
+def _check_terms(product: Product) -> None:
+    """Check that the terms fit the kind. Member deposits may have a notice period and a monthly amount."""
+    floors, kind = product.floors, product.kind
+    if floors[0] != 0 or list(floors) != sorted(set(floors)):
+        fail(SavingsError.TERMS, "savings.floors", 0, floors[0])
+    is_deposits = kind == ProductKind.DEPOSITS
+    fits_notice = is_deposits or (kind == ProductKind.WITH_NOTICE) == (product.notice_days > 0)
+    if (kind == ProductKind.FOR_A_TERM) != (product.term_days > 0) or not fits_notice:
+        fail(SavingsError.TERMS, "savings.kind", kind, product.term_days or product.notice_days)
+    if not is_deposits and (kind == ProductKind.REGULAR) != (product.monthly > 0):
+        fail(SavingsError.TERMS, "savings.monthly", kind, product.monthly)
+    is_daily_only = is_deposits or kind in (ProductKind.FOR_A_TERM, ProductKind.REGULAR)
+    if (product.basis != Basis.DAILY and is_daily_only) or (
+        product.basis == Basis.AVERAGE and len(floors) > 1
+    ):
+        fail(SavingsError.TERMS, "savings.basis", Basis.DAILY, product.basis)
+    if product.reserve_bp >= WHOLE_BP:
+        fail(SavingsError.TERMS, "savings.reserve_bp", WHOLE_BP - 1, product.reserve_bp)
 
 
 @method(ID, 2, *DECIDERS, gas=40, zh="把{product}的年利率改为{rates}")
@@ -252,12 +265,13 @@ def withdraw(ctx: Context, from_: Address, account: AccountId, amount: Positive)
     saved, product = _find(ctx, from_, account)
     if product.kind == ProductKind.FOR_A_TERM:
         fail(SavingsError.KIND, "savings.term", saved.matures, ctx.environment.day)
+    check_not_deposits(product)
     saved = settle(ctx, account, saved, product)
     balance = find_balance(view, account, product)
     _check_free(ctx, account, saved, product, balance, amount)
     saved = use_notice(ctx, saved, product, amount)
     check_liquid(ctx, saved.member, product, amount)
-    _pay_out(ctx, account, saved, product, from_, amount)
+    pay_out(ctx, account, saved, product, from_, amount)
     return balance - amount
 
 
@@ -265,6 +279,7 @@ def withdraw(ctx: Context, from_: Address, account: AccountId, amount: Positive)
 def give_notice(ctx: Context, from_: Address, account: AccountId, amount: Positive) -> Uint32:
     """Give notice of a withdrawal; returns the first day on which it can be made."""
     saved, product = _find(ctx, from_, account)
+    check_not_deposits(product)
     if product.kind != ProductKind.WITH_NOTICE:
         fail(SavingsError.KIND, "savings.notice", ProductKind.WITH_NOTICE, product.kind)
     day = ctx.environment.day + product.notice_days
@@ -301,8 +316,8 @@ def end_term(ctx: Context, from_: Address, account: AccountId) -> Amount:
     saved = credit(ctx, account, saved, product)
     balance = find_balance(view, account, product)
     check_liquid(ctx, saved.member, product, balance)
-    _pay_out(ctx, account, saved, product, from_, balance)
-    _end(ctx, account)
+    pay_out(ctx, account, saved, product, from_, balance)
+    end_account(ctx, account)
     return balance
 
 
@@ -320,15 +335,16 @@ def close(ctx: Context, from_: Address, account: AccountId) -> Amount:
     saved = credit(ctx, account, saved, product)
     balance = find_balance(view, account, product)
     if balance:
+        check_not_deposits(product)
         _check_free(ctx, account, saved, product, balance, balance)
         saved = use_notice(ctx, saved, product, balance)
         check_liquid(ctx, saved.member, product, balance)
-        _pay_out(ctx, account, saved, product, from_, balance)
-    _end(ctx, account)
+        pay_out(ctx, account, saved, product, from_, balance)
+    end_account(ctx, account)
     return balance
 
 
-def _end(ctx: Context, number: int) -> None:
+def end_account(ctx: Context, number: int) -> None:
     """Forget an account that is empty, with the part of a unit that it has earned."""
     account = get_savings(ctx.view, number)
     _forget_earned(ctx, account.product, account.earned)
@@ -390,9 +406,10 @@ def _pay_in(
     ctx.emit(Moved(number, account.member, paid_in=amount, paid_out=0))
 
 
-def _pay_out(
+def pay_out(
     ctx: Context, number: int, account: Account, product: Product, owner: Address, amount: int
 ) -> None:
+    """Move an amount from a settled account to its owner's free balance, without any check."""
     view = ctx.view
     before = find_balance(view, number, product)
     put_savings(view, number, change_balance(ctx, number, account, product, before, before - amount, -amount))

@@ -87,7 +87,7 @@ def query_rates(ctx: QueryContext, product: ProductId) -> Page[RatesFrom]:
 @query(ID)
 def query_account(ctx: QueryContext, account: AccountId) -> AccountAnswer | None:
     """Return an account."""
-    return None if ACCOUNTS.get(ctx.view, ACCOUNTS.key(account)) is None else _describe(ctx, account)
+    return None if ACCOUNTS.get(ctx.view, ACCOUNTS.key(account)) is None else describe_account(ctx, account)
 
 
 @query(ID)
@@ -95,10 +95,13 @@ def query_accounts(
     ctx: QueryContext, member: MemberId
 ) -> Annotated[tuple[AccountAnswer, ...], AtMost(ACCOUNTS_MAX)]:
     """List the accounts of a member."""
-    return tuple([_describe(ctx, account) for (account,), _ in ACCOUNTS.page(ctx.view, BY_MEMBER, member)])
+    return tuple(
+        [describe_account(ctx, account) for (account,), _ in ACCOUNTS.page(ctx.view, BY_MEMBER, member)]
+    )
 
 
-def _describe(ctx: QueryContext, number: int) -> AccountAnswer:
+def describe_account(ctx: QueryContext, number: int) -> AccountAnswer:
+    """Return an account as it stands today."""
     account = get_savings(ctx.view, number)
     product = get_product(ctx.view, account.product)
     balance = find_balance(ctx.view, number, product)

@@ -57,6 +57,7 @@ class ProductKind(Choice):
     FOR_A_TERM: Final = 3
     REGULAR: Final = 4
     OF_A_GROUP: Final = 5
+    DEPOSITS: Final = 6
 
 
 class Basis(Choice):
@@ -102,10 +103,20 @@ class Product(Record):
     reserve_bp: Annotated[BasisPoints, "liquid assets for deposits, below which withdrawals wait"]
     daily_free: Annotated[Amount, "that a member may always withdraw in a day"]
     basis: Annotated[int, Integer("balance basis", Basis.DAILY, Basis.AVERAGE), Basis, "what earns"]
-    monthly: Annotated[Amount, "that a regular saver puts aside; a month earns once it is there"]
+    monthly: Annotated[Amount, "expected each month; regular savings earn once it is there"]
 
 
 PRODUCTS: Final = Table(ID, 1, "product", (uint_key("product", 16),), Product)
+
+
+class Product3(Product):
+    """What members can save in."""
+
+    # The schemas of the released versions keep their range of kinds. The rows are the same.
+    kind: Annotated[int, Integer("product kind", ProductKind.ON_DEMAND, ProductKind.DEPOSITS), ProductKind]
+
+
+PRODUCTS_3: Final = Table(ID, 1, "product", (uint_key("product", 16),), Product3)
 
 
 class RateChange(Record):
@@ -148,13 +159,13 @@ class Account(Record):
     product: ProductId
     earned: Annotated[Exact, "since interest was last credited, in ppm * parts of a year"]
     as_of: Annotated[Uint32, "day up to which it has earned"]
-    locked: Annotated[Amount, "held by guarantees"]
+    locked: Annotated[Amount, "held by guarantees and for the member's own loans"]
     notice: Annotated[Amount, "that may be withdrawn from the day of notice on"]
     notice_day: Uint32
     opened: Uint32
     matures: Annotated[Uint32, "of a term deposit; 0: none"]
     base: Annotated[Amount, "that earns"]
-    put_in: Annotated[Amount, "in the month up to which it has earned, less what was taken"]
+    put_in: Annotated[Amount, "in the month up to which it has earned, less withdrawals; deposits: in all"]
 
 
 ACCOUNTS: Final = Table(ID, 4, "account", (uint_key("account", 32),), Account, (BY_MEMBER, BY_PRODUCT))

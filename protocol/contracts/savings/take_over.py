@@ -36,11 +36,13 @@ from protocol.contracts.savings.records import (
     ProductId,
     ProductKind,
     Rate,
+    count_months,
     get_product,
     ledger_key,
     put_savings,
 )
 from protocol.finance.day_count import ACCRUAL_UNIT
+from protocol.params import AMOUNT_MAX
 from protocol.vm.context import Context, fail
 from protocol.vm.values import Amount
 
@@ -77,6 +79,8 @@ def take_over(
     is_paid = not is_term and not interest and find_posting(terms, book.day, 1) == book.day + 1
     since = min(book.day + is_paid, ctx.environment.day)
     is_new_month = since > book.day and terms.kind == ProductKind.REGULAR
+    # What was expected up to the running month counts as deposited.
+    months = count_months(book.day) - count_months(opened) + 1 if terms.kind == ProductKind.DEPOSITS else 1
     old = Account(
         member,
         product,
@@ -89,7 +93,7 @@ def take_over(
         opened=since if terms.basis == Basis.MINIMUM else opened,
         matures=matures,
         base=0 if is_new_month else balance,
-        put_in=0 if is_new_month else terms.monthly,  # the deposit of the running month counts as made
+        put_in=0 if is_new_month else min(terms.monthly * months, AMOUNT_MAX),
     )
     rates = extend_rates(view, product, book.day)
     if is_term:

@@ -91,17 +91,20 @@ def drop(ctx: Context, loan: int) -> None:
     release(ctx, loan)
 
 
-def shrink(ctx: Context, loan: int, principal_out: int, principal: int) -> int:
+def shrink(ctx: Context, loan: int, principal_out: int, principal: int, kept: int = 0) -> int:
     """Free what guarantees hold beyond their part of the principal that is out; returns the sum.
 
     Rules: 1. what is needed falls in the same way, rounded up, and stays covered.
+
+    Args:
+        kept: so much more than that stays covered, in place of other security that is gone.
     """
     assert 0 <= principal_out <= principal and principal > 0
     case = get_case(ctx.view, loan)
     needed = mul_div(case.required_first, principal_out, principal, Rounding.CEIL)
     case = replace(case, required=needed)
     put_case(ctx.view, loan, case)
-    spare = max(cover(ctx, loan) - needed, 0)
+    spare = max(cover(ctx, loan) - needed - kept, 0)
     return shrink_guarantees(ctx, loan, case, principal_out, principal, spare)
 
 

@@ -39,6 +39,7 @@ from protocol.contracts.shares.records import (
     REQUESTS,
     YEARS,
     ClassId,
+    Holding,
     QueueJob,
     Request,
     ShareClass,
@@ -128,6 +129,12 @@ def request(ctx: Context, from_: Address, class_: ClassId, shares: SomeShares) -
                 holding.since_day + row.terms.redeem_after_days,
                 day,
             )
+    return enqueue(ctx, member, class_, holding, shares)
+
+
+def enqueue(ctx: Context, member: int, class_: int, holding: Holding, shares: int) -> int:
+    """Put free shares of a holding in the redemption queue; returns the request number."""
+    view, day = ctx.view, ctx.environment.day
     newest = COUNTER.count_up(view, "requests")
     REQUESTS.put(view, REQUESTS.key(class_, newest), Request(member, shares, day))
     put_holding(ctx, member, class_, holding, replace(holding, queued=holding.queued + shares))

@@ -100,7 +100,8 @@ class Founded(World):
 
     def borrow(self, who: Person, number: int, guarantor: Person, savings: int) -> None:
         """Lend the price of a share by a product: guaranteed, decided by whom it names, accepted."""
-        product = Product(*[t for t in self.founding.products if t.form is LOAN][number - 1].arguments)
+        terms = [t for t in self.founding.products if t.form is LOAN][number - 1]
+        product = Product(*terms.arguments[: len(Product.__struct_fields__)])
         price = self.founding.plan.coop.share_price
         asked = (who.address, number, price, product.rows_min, 1_000 * price, "Seeds")
         loan = self.do(who, "lending.apply", *asked)

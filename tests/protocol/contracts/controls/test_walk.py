@@ -75,6 +75,7 @@ WITHOUT_EXAMPLE = {
     "members.admit": "a director confirms an applicant who meets the rules, which only producers ask for",
     "sched.retry": "the scheduler runs a job as its owner wrote it",
     "bridge.settle": "the module asks for two treasurers",
+    "settlement.settle_estate": "it takes two directors, which the tests of nominees show",
     "lending.accept": "it is the borrower's; the row only refuses",
     "lending.decide": "it is open to all; the row only refuses",
 }
@@ -84,6 +85,7 @@ READ_ROLES_OF_OTHERS = {
     "assets.cash_out": "the member names a teller",
     "assets.cash_out_with_charges": "as assets.cash_out",
     "auth.become_adviser": "an adviser holds no role",
+    "settlement.settle": "it repays the member's own loans, by methods that only guard their privacy",
     "lending.apply": "an insider's loan is not automatic",
 }
 """Methods that look at a role without giving its holder any power."""

@@ -12,6 +12,8 @@ if TYPE_CHECKING:
     from node.client.account import Account, Prepared
     from node.client.client import Client
     from node.client.errors import Duplicate, OutcomeUnknown, Refused
+    from node.client.lists.lines import BadRows
+    from node.client.lists.prepared_list import PreparedList
     from node.client.receipt import Receipt
     from node.client.signers import Signer
     from node.client.verify.fork import Fork
@@ -20,12 +22,14 @@ if TYPE_CHECKING:
 
 __all__ = [
     "Account",
+    "BadRows",
     "Client",
     "Duplicate",
     "Failure",
     "Fork",
     "OutcomeUnknown",
     "Prepared",
+    "PreparedList",
     "ProvenStatement",
     "Receipt",
     "Refused",
@@ -34,12 +38,14 @@ __all__ = [
 
 _MODULES: Final = {
     "Account": "node.client.account",
+    "BadRows": "node.client.lists.lines",
     "Client": "node.client.client",
     "Duplicate": "node.client.errors",
     "Failure": "node.common.failure",
     "Fork": "node.client.verify.fork",
     "OutcomeUnknown": "node.client.errors",
     "Prepared": "node.client.account",
+    "PreparedList": "node.client.lists.prepared_list",
     "ProvenStatement": "node.client.verify.statements",
     "Receipt": "node.client.receipt",
     "Refused": "node.client.errors",

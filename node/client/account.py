@@ -1,7 +1,8 @@
 """An account with its signers, and a transaction that is prepared but not yet signed."""
 
-from collections.abc import Sequence
-from typing import Any, Literal, NamedTuple
+from collections.abc import Iterable, Sequence
+from pathlib import Path
+from typing import TYPE_CHECKING, Any, Literal, NamedTuple
 
 from node.client.account_keys import is_signer, not_signer, record_new_keys
 from node.client.context import Context
@@ -35,6 +36,9 @@ from protocol.chain.transaction import (
 from protocol.codec import Value
 from protocol.contracts.policies import list_keys, read_policy
 from protocol.types import Address, PublicKey, Signature, TxId
+
+if TYPE_CHECKING:
+    from node.client.lists.prepared_list import PreparedList
 
 
 class AuthorisedCall(NamedTuple):
@@ -97,6 +101,34 @@ class Account(Reader):
         """
         receipt = simulate(self.context, self._compose(calls)[0], self.fetch_gas_terms(sponsor), gas_limit)
         return check_simulation(self.context, receipt, self.address)
+
+    def prepare_list(
+        self,
+        payments: Path | Iterable[tuple[Address, int]],
+        *,
+        reference: str = "",
+        currency: str | None = None,
+        sponsor: Address | None = None,
+    ) -> "PreparedList":
+        """Check a list of payments of any length, and work out what is left to pay. Nothing is signed.
+
+        The profile records what was paid under each reference, so the same call after an interruption
+        prepares only the rest. To pay the same list again, give another reference.
+
+        Args:
+            payments: A CSV file or a workbook, or each payee with an amount in minor units.
+            reference: Up to 16 bytes, shown in the statements of the payer and of every payee.
+            currency: The symbol of the currency. Default: the chain's first.
+            sponsor: An account that has granted gas to this one, and pays for it.
+
+        Raises:
+            BadRows: some rows cannot be paid; it names them all.
+            Refused: the list as a whole would fail, as for a lack of funds.
+            Failure: the list has been paid, or contradicts what was paid under its reference.
+        """
+        from node.client.lists.prepared_list import prepare_list
+
+        return prepare_list(self, payments, reference, currency, sponsor)
 
     def prepare_request(self, *calls: Value, as_founding_board: bool = False) -> "Prepared":
         """Prepare to file calls that were refused with `controls.signatures` or `controls.wait`.

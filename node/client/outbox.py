@@ -104,12 +104,16 @@ class Unanswered(msgspec.Struct, frozen=True):
 
 
 class Outbox:
-    """Open the outbox of a member's folder, for the chain that is pinned."""
+    """Open the outbox of a member's folder, for the chain that is pinned.
 
-    def __init__(self, home: Profile) -> None:
+    Args:
+        folder: keeps the transactions in its place, one level below a folder of the profile.
+    """
+
+    def __init__(self, home: Profile, folder: Path | None = None) -> None:
         self._home = home
         self._genesis_hash = home.chain().genesis.compute_hash()
-        self._folder = home.path / FOLDER / self._genesis_hash.hex()[:16]
+        self._folder = folder or home.path / FOLDER / self._genesis_hash.hex()[:16]
 
     def load(self, account: bytes | None = None) -> list[Unanswered]:
         """List what has no answer, the newest first: all, or what was signed for one account.

@@ -1,7 +1,11 @@
 """`coop pay` and `coop request`: a payment, and the line of text that asks for one."""
 
 import time
+from pathlib import Path
+from typing import Annotated
 from urllib.parse import quote, urlencode
+
+from cyclopts import Parameter
 
 from node.cli.member.actor import Actor, confirm_and_sign, open_actor, warn_of_equal
 from node.cli.member.member_session import session, tr
@@ -21,27 +25,36 @@ from protocol.types import Address
 
 
 def pay(
-    who: str,
+    who: str | None = None,
     amount: str | None = None,
     /,
     *,
+    list_: Annotated[Path | None, Parameter(name="--list")] = None,
     memo: str = "",
     private: bool = False,
     auditor: str = "",
     currency: str | None = None,
     dry_run: bool = False,
 ) -> None:
-    """Make a payment to a contact or an address, or pay a payment request.
+    """Make a payment to a contact or an address, pay a payment request, or pay a list.
 
     Args:
         who: Contact, address, or coop:... payment request.
         amount: Amount, such as 25, 25.50 or 25CNY.
+        list_: CSV file or workbook with the columns payee and amount. After an interruption, the same command
+            pays the rest; to pay a list again, give another memo, of up to 16 bytes.
         memo: Memo for the payee; anyone can read it unless it is private.
         private: Encrypt the memo so that only the payer and payee can read it, with coop memo read.
         auditor: Contact or address of a third party who may also read the private memo.
         currency: Currency, if there are several.
         dry_run: Show what would happen, without signing or sending anything.
     """
+    if list_ is not None or who is None:
+        from node.cli.member.pay_list import pay_list
+
+        return pay_list(
+            list_, memo, currency, has_single_options=bool(who or private or auditor), dry_run=dry_run
+        )
     expires = None
     if who.strip().lower().startswith("coop:"):  # What is typed counts where the request leaves it open.
         asked = _parse_request(who.strip())

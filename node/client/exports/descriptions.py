@@ -195,7 +195,9 @@ def name_other_party(posting: Posting, place: ExportContext) -> str:
 
 
 def describe_memo(posting: Posting, place: ExportContext) -> str:
-    """Return the memo of a payment as text; empty when it has none."""
+    """Return the memo of a payment as text; empty when it has none. That of a list is its reference."""
+    if class_of(posting.contra) == Chart.CLEARING and posting.code == PostingCode.PAYMENT:
+        return format_memo(posting.ref, format_ref(posting.ref))
     return format_memo(posting.memo, place.tr("(private memo)"))
 
 

@@ -60,7 +60,7 @@ def test_the_payer_has_one_line_and_finds_every_payee_in_the_transaction(town: T
 
 def test_verified_statements_and_exports_name_the_other_party(town: Town) -> None:
     pay(town, m5=7_001, m6=8_002)
-    assert re.search(r"-150.03 +list of payments", town.ok("m4", "statement --verify"))
+    assert re.search(r"-150.03 +list of payments .* wages 3", town.ok("m4", "statement --verify"))
     (row,) = town.json("m5", "statement --limit 1")
     assert (row["description"], row["party"][:10]) == ("payment", town.address("m4")[:10])
     assert "+70.01" in town.ok("m5", "statement --verify")

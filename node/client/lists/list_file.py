@@ -1,0 +1,206 @@
+"""Read a payment list from a CSV file or a workbook: a payee and an amount in each row.
+
+A row that is not a payment, a heading, a title above the headings or a correct total is a problem. None is
+skipped, since somebody would go unpaid.
+"""
+
+import re
+from collections.abc import Iterator
+from functools import cache
+from pathlib import Path
+from typing import Final, NamedTuple
+
+from node.client.lists.amounts import Amounts
+from node.client.lists.lines import Line
+from node.client.profile import Profile, is_address
+from node.client.transactions import Asset
+from node.common.amounts import format_amount
+from node.common.errors import OperationError
+from node.common.failure import Exit, Failure
+from node.common.i18n.message import Message, _
+from node.common.i18n.shared_messages import NOTHING_SIGNED, SENTENCE_ABOUT
+from node.common.parsing import fold_name, read_file
+from node.common.spreadsheets import numbers, text_files, workbook_files
+from node.common.spreadsheets.cell_refs import printable
+from node.common.spreadsheets.sheets import Row, Sheet, Unreadable, get_cell, show
+from protocol.addresses import parse_address
+from protocol.types import Address
+
+LIST_BYTES_MAX: Final = 64_000_000
+HEAD_ROWS: Final = 30
+"""The headings must be among so many rows."""
+
+_PAYEE: Final = (
+    ("address", "accountaddress", "payeeaddress", "地址", "账户地址", "收款地址"),
+    ("account", "payeeaccount", "账户", "账号", "收款账户", "收款账号"),
+    ("payee", "to", "recipient", "beneficiary", "contact", "收款人", "联系人"),
+    ("name", "member", "employee", "姓名", "社员"),
+)
+_AMOUNT: Final = (("amount", "netpay", "netamount", "金额", "付款金额", "实发金额", "实发工资"),)
+_CURRENCY: Final = (("currency", "币种", "货币"),)
+"""The headings of a column, the most telling ones first."""
+_TOTAL: Final = ("", "total", "totals", "grandtotal", "sum", "合计", "总计")
+_HEADING: Final = re.compile(r"([^(\[]*)(?:[(\[]([^)\]]*)[)\]])?[:*]?")
+
+
+class _Layout(NamedTuple):
+    """Where the payments of a sheet are: the place of the first among the rows, and the columns."""
+
+    first: int
+    payee: int
+    amount: int
+    currency: int | None = None
+
+
+def read_list(path: Path, asset: Asset, profile: Profile) -> tuple[list[Line], list[tuple[int, Message]]]:
+    """Return the payments of a file, and the rows that are none, each with the reason.
+
+    Raises:
+        Failure: list.bad_file: the file as a whole cannot be read as a list.
+        BadInput: it cannot be opened.
+    """
+    try:
+        sheet, layout = _find_list(_load(path), asset)
+    except Unreadable as bad:
+        why = SENTENCE_ABOUT(subject=printable(path.name), text=bad.text)
+        do = _("correct it, then run the command again")
+        raise Failure(NOTHING_SIGNED, why, do, "list.bad_file", Exit.USAGE) from None
+    rows = _Rows(sheet, layout, asset, profile)
+    return list(rows.read()), rows.problems
+
+
+def _load(path: Path) -> list[Sheet]:
+    data = read_file(path, LIST_BYTES_MAX)
+    if workbook_files.is_workbook(data):
+        return [sheet for sheet in workbook_files.open_workbook(path.name, data) if not sheet.is_hidden]
+    # Addresses and amounts are the same in all likely encodings, and a misread name matches no contact.
+    encoding = next(iter(text_files.list_encodings(data)), "utf-8")
+    known = {heading for rank in (*_PAYEE, *_AMOUNT) for heading in rank}
+    return [text_files.read_text(path.name, data, encoding, lambda text: _split(text)[0] in known, None)]
+
+
+def _split(heading: str) -> tuple[str, str]:
+    """Return a heading without case, spaces and punctuation, and what it has in brackets."""
+    found = _HEADING.fullmatch(fold_name(heading[:100]))
+    return (re.sub(r"[\s_.:*-]", "", found[1]), (found[2] or "").strip()) if found else (heading, "")
+
+
+def _find_list(sheets: list[Sheet], asset: Asset) -> tuple[Sheet, _Layout]:
+    found = [(sheet, layout) for sheet in sheets if (layout := _find_layout(sheet, asset))]
+    if len(found) > 1:
+        text = _("several sheets have payments; save each in a file of its own")
+        raise Unreadable("file.kind", text)
+    if not found:
+        text = _("it needs a row of headings with `payee` and `amount`")
+        raise Unreadable("file.kind", text)
+    return found[0]
+
+
+def _find_layout(sheet: Sheet, asset: Asset) -> _Layout | None:
+    for at, row in enumerate(sheet.rows[:HEAD_ROWS]):
+        headings = [_split(show(cell)) for cell in row]
+        names = [name for name, __ in headings]
+        payee, amount = _find_column(names, _PAYEE), _find_column(names, _AMOUNT)
+        if payee is None or amount is None:
+            continue
+        if not _names_currency(headings[amount][1], asset):
+            text = _(
+                "its amounts are headed {heading}, but they must be in {currency}",
+                heading=repr(printable(show(row[amount]))),
+                currency=asset.symbol,
+            )
+            raise Unreadable("file.kind", text)
+        return _Layout(at + 1, payee, amount, _find_column(names, _CURRENCY))
+    is_bare = sheet.rows and len(sheet.rows[0]) == 2 and numbers.is_number(sheet.rows[0][1])
+    return _Layout(0, 0, 1) if is_bare and is_address(show(sheet.rows[0][0])) else None
+
+
+def _names_currency(unit: str, asset: Asset) -> bool:
+    """Return whether a unit is empty or stands for a currency itself, and not for thousands of it."""
+    unit = unit.upper()
+    if unit in ("", asset.symbol):
+        return True
+    written = numbers.split_number(f"1 {unit}")
+    return bool(written and written.currency == unit and numbers.fits_currency(unit, asset.symbol))
+
+
+def _find_column(names: list[str], ranks: tuple[tuple[str, ...], ...]) -> int | None:
+    for rank in ranks:
+        columns = [at for at, name in enumerate(names) if name in rank]
+        if len(columns) > 1:
+            text = _(
+                "the columns {one} and {other} mean the same; rename the one that is not meant",
+                one=repr(names[columns[0]]),
+                other=repr(names[columns[1]]),
+            )
+            raise Unreadable("file.kind", text)
+        if columns:
+            return columns[0]
+    return None
+
+
+class _Rows:
+    """Reads the rows of one sheet, and collects their problems."""
+
+    def __init__(self, sheet: Sheet, layout: _Layout, asset: Asset, profile: Profile) -> None:
+        self._sheet, self._layout, self._asset, self._profile = sheet, layout, asset, profile
+        cells = [get_cell(row, layout.amount) for row in sheet.rows[layout.first :]]
+        self._amounts = Amounts(cells, asset, sheet.separator)
+        self._contacts = profile.contacts()
+        self._hrp = profile.chain().hrp
+        self._find_payee = cache(self._look_up)
+        self.problems: list[tuple[int, Message]] = []
+
+    def read(self) -> Iterator[Line]:
+        """Yield the payments."""
+        sheet, layout, total = self._sheet, self._layout, 0
+        head = sheet.rows[max(layout.first - 1, 0)]
+        for at, (number, row) in enumerate(zip(sheet.numbers, sheet.rows, strict=True)):
+            name = numbers.unwrap(show(get_cell(row, layout.payee)))
+            amount = self._amounts.read(get_cell(row, layout.amount))
+            if at < layout.first or (layout.first and row == head):
+                if is_address(name) and isinstance(amount, int):
+                    self.problems.append((number, _("this payment is above the headings")))
+            elif 0 < at == len(sheet.rows) - 1 and isinstance(amount, int) and self._is_total(name):
+                self._check_total(number, amount, total)
+            else:
+                payee = self._find_payee(name)
+                found = [
+                    one for one in (payee, amount, self._check_cells(row, head)) if isinstance(one, Message)
+                ]
+                self.problems += [(number, one) for one in found]
+                total += amount if isinstance(amount, int) else 0
+                if not found:
+                    assert isinstance(payee, bytes) and isinstance(amount, int), "neither is a message"
+                    yield Line(number, payee, amount)
+
+    def _is_total(self, name: str) -> bool:
+        return _split(name)[0] in _TOTAL and name not in self._contacts
+
+    def _check_total(self, number: int, amount: int, total: int) -> None:
+        if amount != total:
+            text = _(
+                "it has no payee, and is not the total of the rows above, which is {total}",
+                total=format_amount(total, self._asset.decimals, self._asset.symbol),
+            )
+            self.problems.append((number, text))
+
+    def _check_cells(self, row: Row, head: Row) -> Message | None:
+        if self._sheet.separator and len(row) > len(head):
+            return _("it has more cells than the headings; put an amount with a comma in quotation marks")
+        currency = "" if self._layout.currency is None else show(get_cell(row, self._layout.currency))
+        if not _names_currency(currency, self._asset):
+            text = repr(printable(currency[:40]))
+            return _("{text} is not in {currency}", text=text, currency=self._asset.symbol)
+        return None
+
+    def _look_up(self, name: str) -> Address | Message:
+        if not name:
+            return _("the payee is missing")
+        plain = fold_name(name if is_address(name) else self._contacts.get(name, "")).replace(" ", "")
+        if is_address(plain) and (parsed := parse_address(plain))[0] == self._hrp:
+            return parsed[1]  # The usual case, without reading the profile again.
+        try:
+            return self._profile.find_address(printable(name))
+        except (Failure, OperationError) as failure:
+            return _("{what} {why}", what=failure.what, why=failure.why)

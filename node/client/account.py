@@ -169,6 +169,31 @@ class Account(Reader):
         ]
         return self.prepare(make_call(self, item))
 
+    def prepare_loan_decision(self, loan: int, *, approve: bool, reason: str = "") -> "Prepared":
+        """Prepare to approve or reject a loan application, as a member of its committee.
+
+        Args:
+            reason: Required to override a rule, as `loan_getAppraisal` shows. The ledger keeps only its hash.
+
+        Raises:
+            Refused: this account may not decide, or a reason is missing.
+        """
+        from node.client.loan_decisions import make_decision
+
+        return self.prepare(*make_decision(loan, approve=approve, reason=reason))
+
+    def prepare_write_off(self, loan: int, reason: str) -> "Prepared":
+        """Prepare to ask the board to write a loan off early, as a member of its committee.
+
+        The first result of the receipt is the number of the request.
+
+        Raises:
+            Refused: this account may not ask, or it is too early.
+        """
+        from node.client.loan_decisions import make_write_off
+
+        return self.prepare_request(make_write_off(loan, reason))
+
     def fetch_gas_terms(self, sponsor: Address | None = None) -> GasTerms:
         """Return how much gas is free now, and the price of more."""
         return self._fetch_terms(fetch_account(self.context, self.address), sponsor)

@@ -178,7 +178,7 @@ SCOPED: Final[dict[str, _Rule]] = {
     **_all_of("lending_loans security_given", _of_state(Scope.LOANS, "member", MEMBER)),
     **_all_of(
         """lending_claim lending_decision lending_loan lending_rows lending_state loan_get loan_getSchedule
-        security_case security_collateral security_cover security_guarantees""",
+        lending_reasons security_case security_collateral security_cover security_guarantees""",
         _of_state(Scope.LOANS, "loan", lending.LOAN),
     ),
     **_all_of("voting_ballot voting_delegate voting_mayVote", _of_state(Scope.VOTES, "member", MEMBER)),

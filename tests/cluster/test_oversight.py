@@ -96,6 +96,7 @@ class Overseen(Village):
     def borrow(self, who, yuan, *approvers):
         loan = self.do(who, "lending.apply", ..., 1, yuan * 100, 12, 48_000_000, "Seeds")
         for approver in approvers:
+            self.do(approver, "lending.give_reason", loan, bytes(32))
             self.do(approver, "lending.approve", loan)
         if not approvers:
             self.do(who, "lending.decide", loan)

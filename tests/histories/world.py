@@ -16,6 +16,7 @@ from protocol.chain.receipt import decode_receipt
 from protocol.contracts import auth, sched
 from protocol.contracts.controls.events import Executed
 from protocol.contracts.lending.events import PutOff
+from protocol.contracts.lending.records import LIEN_VERSION
 from protocol.contracts.open_book import OpeningError
 from protocol.contracts.voting.records import PROPOSALS, ProposalState
 from protocol.errors import CallFailed, Code, Rejected
@@ -26,6 +27,7 @@ from protocol.transition import answer_query, build_block, next_due_time
 from protocol.vm.faults import Faulted
 from protocol.vm.program import literal
 from protocol.vm.view import View
+from tests.histories.guarantors import list_charged, list_within_reach
 from tests.histories.known_faults import is_known
 from tests.protocol.founded import staffed
 from tests.protocol.ledger_world import Person
@@ -211,7 +213,12 @@ class World:
         execution, taken, dropped = build_block(coop.state, coop.rules, context, transactions, (), *limits)
         for fault in (*execution.faults, *[why.fault for _, why in dropped if isinstance(why, Faulted)]):
             raise fault.error
+        charged = list_charged(execution) if coop.running.by_name["lending"].version >= LIEN_VERSION else ()
+        within_reach = {loan: list_within_reach(self.view, loan) for loan in charged}
         coop.keep(context, taken, execution)
+        for loan, before in within_reach.items():
+            if before & list_within_reach(self.view, loan):
+                raise Finding("a guarantor is charged while the debtor holds money", loan)
         for raw in execution.job_receipt_bytes:
             receipt = decode_receipt(raw)
             self._check_job(receipt, *jobs[receipt.tx_id])

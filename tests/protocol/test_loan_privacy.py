@@ -6,6 +6,7 @@ from protocol.contracts.lending.errors import LendingError, PrivacyError
 from protocol.contracts.lending.events import PaidByOutsider, Repaid
 from protocol.contracts.lending.privacy import OUTSIDER_PAYMENT_GAS
 from protocol.contracts.security.errors import PrivacyError as SecurityPrivacyError
+from tests.protocol.contracts.controls.jobs import give_reason
 from tests.protocol.founded import DAY, DOC, c, staffed
 from tests.protocol.test_member_privacy import observe
 
@@ -19,6 +20,7 @@ def lend(form, shares=5):
     coop.do(borrower, c("savings.open", borrower, 1, 5 * coop.share))
     coop.wait(190 * DAY)
     coop.do(borrower, c("lending.apply", borrower, 1, shares * coop.share, ROWS, 100 * coop.share, "seeds"))
+    give_reason(coop, coop.committee[0], LOAN)
     for one in coop.committee:
         if coop.ask("lending", "decision", LOAN) is None:
             coop.do(one, c("lending.approve", LOAN))

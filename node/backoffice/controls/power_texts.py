@@ -83,6 +83,7 @@ WORDINGS: Final = {
         is_money=True,
     ),
     "lending.call_in": Wording(_("call in a loan after an unmet margin call")),
+    "lending.give_reason": Wording(_("record the reason for a loan decision")),
     "lending.reject": Wording(_("reject loan applications")),
     "lending.waive": Wording(
         _("waive small amounts"),

@@ -3,6 +3,7 @@
 from collections.abc import Iterable, Iterator
 from typing import Final, NamedTuple
 
+from node.backoffice.reminders.debts import list_debts
 from node.backoffice.reminders.reminder import Reminder, StateAtTime
 from node.common.i18n.dates import say_day
 from node.common.i18n.message import _
@@ -167,6 +168,10 @@ def _name_loan(number: int, minor: int, day: int) -> dict[str, int | str]:
     return {"loan": number, "amount": str(minor), "day": str(say_day(day))}
 
 
+def _list_debts(at: StateAtTime, owner: Owner) -> Iterator[Reminder]:
+    return list_debts(at, owner.account, owner.member)
+
+
 def _list_guarantees(at: StateAtTime, owner: Owner) -> Iterator[Reminder]:
     for number, guarantee in () if owner.member is None else list_given(at.view, owner.member):
         stored = lending.STATES.get(at.view, lending.STATES.key(number))
@@ -227,6 +232,7 @@ _SOURCES: Final = (
     _list_key_changes,
     _list_restrictions,
     _list_instalments,
+    _list_debts,
     _list_guarantees,
     _list_savings,
     _list_orders,

@@ -20,6 +20,8 @@ from node.cli.member.member_session import session, tr
 from node.cli.terminal import in_language
 from node.client.arguments import CallParser, NoMember, find_method
 from node.client.exports.schedule import Schedule, format_csv, format_icalendar, parse_rows
+from node.client.json_values import to_hex
+from node.client.loan_decisions import hash_reason
 from node.client.queries import call_unredacted, query_all, run_query
 from node.client.rpc import RpcClient
 from node.common.failure import Exit, Failure
@@ -140,25 +142,59 @@ def apply_for(
 
 
 @loan_app.command
-def approve(loan: int, /, *, dry_run: bool = False) -> None:
+def appraise(loan: int, /) -> None:
+    """Show every rule of an application with its result, and the applicant's loans, savings and score.
+
+    Args:
+        loan: Number of the loan.
+    """
+    client, words = _open()
+    found = client.call("loan_getAppraisal", loan=read_number(loan, LOAN.low, LOAN.high, "LOAN"))
+    lines = told.format_appraisal(found, _money(words, found["application"]["asset"]))
+    session.terminal.show(found, "\n".join(lines))
+
+
+@loan_app.command
+def approve(loan: int, /, *, reason: str = "", dry_run: bool = False) -> None:
     """Approve a loan application, as a committee member.
 
     Args:
         loan: Number of the loan.
+        reason: Why you decide so; required to override a rule. The ledger keeps only its hash.
         dry_run: Show what would happen, without signing or sending anything.
     """
-    act_and_show([("lending.approve", [str(loan)])], dry_run=dry_run)
+    _decide("lending.approve", loan, reason, dry_run)
 
 
 @loan_app.command
-def reject(loan: int, /, *, dry_run: bool = False) -> None:
+def reject(loan: int, /, *, reason: str = "", dry_run: bool = False) -> None:
     """Reject a loan application, as a committee member.
 
     Args:
         loan: Number of the loan.
+        reason: Why you decide so. The ledger keeps only its hash.
         dry_run: Show what would happen, without signing or sending anything.
     """
-    act_and_show([("lending.reject", [str(loan)])], dry_run=dry_run)
+    _decide("lending.reject", loan, reason, dry_run)
+
+
+def _decide(method: str, loan: int, reason: str, dry_run: bool) -> None:
+    given = [("lending.give_reason", [str(loan), to_hex(hash_reason(reason))])] if reason else []
+    act_and_show([*given, (method, [str(loan)])], dry_run=dry_run)
+
+
+@loan_app.command
+def write_off(loan: int, /, *, reason: str, dry_run: bool = False) -> None:
+    """Write off an overdue loan early, as a committee member; it needs a resolution of the board.
+
+    The borrower's own money and the loan's security are used first, and the rest stays owed.
+
+    Args:
+        loan: Number of the loan.
+        reason: Why you decide so. The ledger keeps only its hash.
+        dry_run: Show what would happen, without signing or sending anything.
+    """
+    act_and_show([("lending.write_off", [str(loan), to_hex(hash_reason(reason))])], dry_run=dry_run)
 
 
 @loan_app.command
@@ -206,6 +242,10 @@ def accept(loan: int, /, *, dry_run: bool = False) -> None:
         *told.format_instalments(offer["rows"], money),
         *told.format_cost(offer, offer["annualPpm"], money),
     ]
+    if client.call("loan_get", loan=loan)["loan"].get("hasLien"):
+        lines.append(
+            tr("  If you fall behind, the co-op can hold your balances and use them to pay what is overdue.")
+        )
     terms = [str(loan), offer["termsHash"], str(offer["annualPpm"] or 0)]
     act_and_show([("lending.accept", terms)], dry_run=dry_run, said="\n".join(lines))
 

@@ -53,6 +53,12 @@ _PAYMENTS: Final = {
     EntryKind.TAKEN_FROM_SECURITY: _("recovered from security", "loan payment"),
     EntryKind.INTEREST_FORGIVEN: _("interest waived", "loan payment"),
 }
+_EFFECTS: Final = {
+    "refusal": _("REFUSED", "result of a rule"),
+    "referral": _("referred", "result of a rule"),
+    "exception": _("EXCEPTION", "result of a rule"),
+}
+_MET: Final = _("met", "result of a rule")
 OUTCOMES: Final = {
     "approved": _("you would be approved at once"),
     "committee": _("the committee would decide"),
@@ -139,6 +145,44 @@ def format_row(number: int, row: ScheduleRow, money: Money) -> str:
     if row.paid == whole:
         return line + tr("   paid")
     return line + (tr("   {left} left", left=money(whole - row.paid)) if row.paid else "")
+
+
+def format_appraisal(found: dict[str, Any], money: Money) -> list[str]:
+    """Write an application, the applicant's other loans, and every rule with its result."""
+    application = found["application"]
+    lines = format_loan(application, money, names_borrower=True)
+    lines.append(
+        tr(
+            "  {product}; income {income}, savings {savings}, score {score}",
+            product=format_line(application["productName"]),
+            income=money(found["income"]),
+            savings=money(found["savings"]),
+            score=found["score"],
+        )
+    )
+    for one in found["criteria"]:
+        lines.append(
+            f"  {pad(tr(_MET if one['isMet'] else _EFFECTS[one['effect']]), 11)}{format_line(one['text'])}"
+        )
+    for one in found["reasons"]:
+        lines.append(
+            tr(
+                "  reason given by {who}: {hash}",
+                who=name_of(parse_address(one["by"])[1]),
+                hash=one["reason"],
+            )
+        )
+    if found["needsReason"]:
+        lines.append(
+            tr(
+                "  To approve it all the same: coop loan approve {loan} --reason TEXT",
+                loan=application["loan"],
+            )
+        )
+    for one in found["loans"]:
+        if one["asset"] == application["asset"]:
+            lines += format_loan(one, money, names_borrower=False)
+    return lines
 
 
 def format_loan(one: dict[str, Any], money: Money, *, names_borrower: bool) -> list[str]:

@@ -197,6 +197,14 @@ CHANGES: Final[dict[tuple[str, int], tuple[Message, ...]]] = {
         _("In that week the board can waive all penalties of the outage by one resolution."),
         _("An instalment that is paid early waits for its due day; a prepayment has to be asked for."),
         _("A new loan product can set a due day, respect days of rest, and allow top-ups."),
+        _("A member who is in arrears or owes a charged-off loan cannot take out money up to that amount."),
+        _(
+            "The borrower's own money is used before any guarantee. Earlier loans keep their terms for the "
+            "current account."
+        ),
+        _("No penalties are charged while the account of a deceased borrower is frozen."),
+        _("Arrears send a new application to the committee, which must give a reason to override a rule."),
+        _("The committee, with the board, can write a loan off early."),
     ),
     ("settlement", 1): (
         _("A member who leaves is settled in one step: savings repay the debts, and the rest is paid out."),
@@ -216,6 +224,7 @@ CHANGES: Final[dict[tuple[str, int], tuple[Message, ...]]] = {
         _("The day of a resignation or expulsion is recorded, and notice periods count from it."),
         _("A refused call no longer shows another member's status."),
         _("Only the member, a registrar or a director can complete a member's exit."),
+        _("The days on which an estate is frozen are recorded, so that they cost no loan penalties."),
     ),
     ("surplus", 2): (
         _("Only the member, a treasurer or a director can forfeit surplus that was not collected in time."),

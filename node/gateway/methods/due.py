@@ -170,17 +170,21 @@ async def _find_watches(call: Call) -> dict[int, Watch]:
 def open_moment(call: Call) -> Iterator[StateAtTime]:
     """Open the newest state, whatever the height of the body: the waiting room only goes forward."""
     with call.store.view() as state:
-        view = View(state)
+        yield make_moment(call, View(state))
 
-        def format_money(minor: int, number: int) -> str:
-            asset = get_asset(view, number)
-            amount = format_amount(minor, asset.decimals)
-            return _("{amount} CNY", amount=amount) if asset.symbol == "CNY" else f"{amount} {asset.symbol}"
 
-        registry = call.facts.registry.at(get_versions(view)) or call.facts.registry
-        yield StateAtTime(
-            view, registry, call.now(), call.facts.genesis.utc_offset_seconds, format_money, call.name
-        )
+def make_moment(call: Call, view: View) -> StateAtTime:
+    """Return a state at the time of a call."""
+
+    def format_money(minor: int, number: int) -> str:
+        asset = get_asset(view, number)
+        amount = format_amount(minor, asset.decimals)
+        return _("{amount} CNY", amount=amount) if asset.symbol == "CNY" else f"{amount} {asset.symbol}"
+
+    registry = call.facts.registry.at(get_versions(view)) or call.facts.registry
+    return StateAtTime(
+        view, registry, call.now(), call.facts.genesis.utc_offset_seconds, format_money, call.name
+    )
 
 
 def _get_shared(call: Call, at: StateAtTime, missing: tuple[str, ...]) -> list[SharedReminder]:

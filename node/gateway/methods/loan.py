@@ -23,6 +23,7 @@ from protocol.builtins import REGISTRY
 from protocol.contracts.credit.api import get_table, limit
 from protocol.contracts.lending.applications import apply as apply_for
 from protocol.contracts.lending.applications import check_range
+from protocol.contracts.lending.debts import is_lien_granted
 from protocol.contracts.lending.decisions import decide, is_secured
 from protocol.contracts.lending.disbursement_charges import include_charges
 from protocol.contracts.lending.errors import LendingError
@@ -33,6 +34,7 @@ from protocol.contracts.lending.records import (
     BY_MEMBER,
     CLAIMS,
     INSTALMENTS,
+    LIEN_VERSION,
     LOANS,
     RATE_MAX_PPM,
     STATES,
@@ -111,7 +113,8 @@ class LoanForm(Form):
     """A loan; `due` and `payoff` are those of the day, `owed` is what is left of one that was charged off.
 
     An application for which all stands that its product asks for is `secured`, an approval that was not
-    accepted in time `lapsed`; `cover` is what guarantors and collateral count for.
+    accepted in time `lapsed`; `cover` is what guarantors and collateral count for. `hasLien` says that
+    accepting the loan has granted, or will grant, the co-op a lien on the current account.
     """
 
     loan: int
@@ -139,6 +142,7 @@ class LoanForm(Form):
     owed: str | None
     cover: str
     guarantors: int
+    has_lien: bool
 
 
 class LoanRead(Form):
@@ -214,14 +218,14 @@ class QuoteForm(Form):
 async def get_one(call: Call, params: LoanParams) -> LoanRead:
     """Show a loan and how it stands."""
     with _open(call, params.at) as (view, height, today):
-        return LoanRead(height, today, _show(call, view, params.loan, today))
+        return LoanRead(height, today, show_loan(call, view, params.loan, today))
 
 
 async def list_loans(call: Call, params: LoansParams) -> LoanPage:
     """List loans by number."""
     with _open(call, params.at) as (view, height, today):
         numbers = _list_numbers(call, view, params)
-        found = [_show(call, view, number, today) for number in numbers[: params.limit]]
+        found = [show_loan(call, view, number, today) for number in numbers[: params.limit]]
     return LoanPage(height, today, found, found[-1].loan if len(numbers) > params.limit else None)
 
 
@@ -240,7 +244,7 @@ async def list_closed(call: Call, params: ClosedLoansParams) -> LoanPage:
             and (loan := LOANS.get(view, LOANS.key(number)))
             and loan.status in (LoanStatus.CLOSED, LoanStatus.RECOVERED)
         ]
-        found = [_show(call, view, number, today) for number in numbers[: params.limit]]
+        found = [show_loan(call, view, number, today) for number in numbers[: params.limit]]
     return LoanPage(height, today, found, found[-1].loan if len(numbers) > params.limit else None)
 
 
@@ -331,7 +335,8 @@ def _list_numbers(call: Call, view: View, params: LoansParams) -> list[int]:
     return [number for number in found if number > params.after]
 
 
-def _show(call: Call, view: View, number: int, today: int) -> LoanForm:
+def show_loan(call: Call, view: View, number: int, today: int) -> LoanForm:
+    """Return a loan as it stands on a day."""
     loan = get_loan(view, number)
     product = get_product(view, loan.product)
     book = None
@@ -360,6 +365,7 @@ def _show(call: Call, view: View, number: int, today: int) -> LoanForm:
         owed=None if claim is None else claim.left,
         cover=cover,
         guarantors=guarantors,
+        has_lien=is_lien_granted(view, number) if loan.start else get_next_version(view) >= LIEN_VERSION,
     )
 
 

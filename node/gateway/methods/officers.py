@@ -13,7 +13,9 @@ from node.client.json_values import parse_network_address, record_json, to_hex
 from node.common.rpc_errors import RpcFailure
 from node.gateway.dispatch import Method
 from node.gateway.methods.contracts import read_query
+from node.gateway.methods.due import make_moment
 from node.gateway.methods.loan import find_security
+from node.gateway.methods.loan_appraisal import AppraisalForm, show_appraisal
 from node.gateway.methods.param_types import AddressParam, HeightParam, Number, Params
 from node.gateway.schemas import Form
 from node.gateway.service import Call
@@ -38,6 +40,7 @@ from protocol.contracts.members.records import (
 )
 from protocol.contracts.treasury.queries import query_waiting
 from protocol.contracts.treasury.records import PaymentState, get_fund, get_line
+from protocol.errors import CallFailed
 from protocol.money import compute_day
 from protocol.types import Address
 from protocol.vm.view import StateReader, View
@@ -147,7 +150,10 @@ class Applicant(Person):
 
 
 class Application(Person):
-    """A loan that waits for its committee; `service` is what a year's instalments take."""
+    """A loan that waits for its committee; `service` is what a year's instalments take.
+
+    It has no `appraisal` if the product cannot make a schedule for it today.
+    """
 
     loan: int
     principal: str
@@ -160,6 +166,7 @@ class Application(Person):
     approvals: int
     needed: int
     has_approved: bool
+    appraisal: AppraisalForm | None = None
 
 
 class Payment(Person):
@@ -341,7 +348,15 @@ def _list_applications(call: Call, view: View, officer: Address, asset: int) -> 
                 guarantors=guarantors,
                 needed=product.approvals,
                 has_approved=APPROVALS.get(view, APPROVALS.key(number, officer)) is not None,
+                appraisal=_appraise(call, view, number),
             )
+
+
+def _appraise(call: Call, view: View, number: int) -> AppraisalForm | None:
+    try:
+        return show_appraisal(call, make_moment(call, view), number)
+    except CallFailed:
+        return None
 
 
 def _list_payments(call: Call, state: StateReader, officer: Address, asset: int) -> Iterator[Payment]:

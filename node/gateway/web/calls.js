@@ -46,6 +46,7 @@ export const METHODS = {
   'lending.withdraw': [31, 7, 'from loan'],
   'lending.accept': [31, 8, 'from loan termsHash annualPpm'],
   'lending.repay': [31, 10, 'from loan amount'],
+  'lending.give_reason': [31, 50, 'loan reason'],
   'security.offer_guarantee': [33, 3, 'owner loan account amount'],
 };
 // Leaves of a key policy.

@@ -4,8 +4,8 @@ Whatever a member holds leaves the co-op through the current account, so one che
 Only an account with the flag `UNDER_LIEN` reads its lien, and reading or following one counts no gas. Other
 accounts therefore cost what they always did, and a payer cannot tell from the gas that the payee is in debt.
 
-The table belongs to `lending` (version 3), which keeps the amounts up to date. It is declared here because
-the ledger enforces it. A payment that must get through, such as one to the co-op itself, is posted with
+The tables belong to `lending` (version 3), which keeps the amounts up to date. They are declared here because
+the ledger enforces them. A payment that must get through, such as one to the co-op itself, is posted with
 `past_lien=True`.
 
 *Source*: docs/internals/ledger.md#liens.
@@ -52,6 +52,7 @@ class Lien(Record):
     proceeds: Annotated[
         Amount, "of savings, shares and surplus, paid into the current account and held for the other loans"
     ] = 0
+    has_claims: Annotated[bool, "one of the loans was charged off"] = False
 
     @property
     def held(self) -> int:
@@ -59,7 +60,14 @@ class Lien(Record):
         return self.granted + self.proceeds
 
 
+class Credited(Record):
+    """Current accounts that received money on a day while their members owed a charged-off claim."""
+
+
 LIENS: Final = Table(LENDING_ID, 50, "lien", (data_key("owner", 20), uint_key("asset", 32)), Lien)
+CREDITED: Final = Table(
+    LENDING_ID, 51, "credited", (uint_key("day", 32), data_key("owner", 20), uint_key("asset", 32)), Credited
+)
 
 
 def get_lien(view: View, account: bytes) -> Lien:
@@ -100,16 +108,20 @@ def check_lien_discreetly(view: View, account: bytes, amount: int) -> None:
             fail(Code.FUNDS, "ledger.nonneg_credit", spendable, amount)
 
 
-def follow_proceeds(view: View, source: bytes, account: bytes, amount: int) -> None:
-    """Keep savings, share redemptions and surplus under the lien when they reach the current account.
+def note_credit(view: View, day: int, source: bytes, account: bytes, amount: int) -> None:
+    """Follow money into an account that is under a lien.
 
-    This matters for loans whose terms leave the rest of the current account to the borrower.
+    Rules: 1. savings, share redemptions and surplus stay under the lien, also for loans whose terms leave the
+        rest of the current account to the borrower. 2. the next daily run sets off a charged-off claim.
     """
+    lien = get_lien(view, account)
     if int.from_bytes(source[20:22], "big") in _HOLDINGS:
-        lien = get_lien(view, account)
         proceeds = min(lien.proceeds + amount, lien.owed - lien.granted)
         if proceeds != lien.proceeds:
             view.put(_key(account), LIENS.write(replace(lien, proceeds=proceeds)))
+    if lien.has_claims:
+        key = CREDITED.key(day, account[:20], int.from_bytes(account[22:26], "big"))
+        view.put(key, CREDITED.write(Credited()))
 
 
 def put_lien(view: View, account: bytes, lien: Lien) -> None:

@@ -26,7 +26,7 @@ from protocol.contracts.ledger.accounts import (
 )
 from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.ledger.legs import LEG_GAS, add_totals, post
-from protocol.contracts.ledger.liens import check_lien_discreetly, follow_proceeds
+from protocol.contracts.ledger.liens import check_lien_discreetly, note_credit
 from protocol.crypto import Domain
 from protocol.errors import Code
 from protocol.money import check_amount
@@ -130,5 +130,5 @@ def _credit_payees(
         touched[payee] = None
         moved += amount
         if flags & UNDER_LIEN:
-            follow_proceeds(view, debit, account, amount)
+            note_credit(view, environment.day, debit, account, amount)
     return moved

@@ -17,6 +17,7 @@ within 30 days, counts nothing for the score. A loan that fails in the daily job
 and holds up no other.
 
 Read `records.py`, `product_records.py`, `terms.py`, `book.py`, `book_2.py`, `posting.py`, `products.py`,
-`applications.py`, `decisions.py`, `expired_offers.py`, `repayments.py`, `daily_job.py`, `collection.py`,
-`rescheduling.py`, `notify.py`, `events.py`, `queries.py`, `contract.py`.
+`applications.py`, `criteria.py`, `decisions.py`, `overrides.py`, `expired_offers.py`, `repayments.py`,
+`daily_job.py`, `collection.py`, `debts.py`, `set_off.py`, `claims.py`, `write_off.py`, `rescheduling.py`,
+`notify.py`, `events.py`, `queries.py`, `contract.py`.
 """

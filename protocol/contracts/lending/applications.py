@@ -10,6 +10,7 @@ from protocol.contracts.ledger.accounts import account_key, open_account
 from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.ledger.legs import leg
 from protocol.contracts.lending.daily_job import start_daily_job
+from protocol.contracts.lending.debts import grant_lien
 from protocol.contracts.lending.decisions import check_decision, check_eligible, price
 from protocol.contracts.lending.disbursement_charges import include_charges, list_charges
 from protocol.contracts.lending.errors import LendingError
@@ -184,6 +185,7 @@ def accept(
     put_loan(view, loan, record)
     bind(view, record.member, ID)
     security.bind(ctx, loan)
+    grant_lien(ctx, loan)
     net = _disburse(ctx, loan, product, record, rows, from_)
     return net - take_charges(ctx, from_, list_charges(view, product, record.principal))
 
@@ -216,7 +218,7 @@ def _disburse(
     if fee:
         income = ledger_key(Chart.FEE_INCOME, product, loan.product)
         open_account(view, income)
-        leg(ctx, free, income, fee, PostingCode.LOAN_FEE, number.to_bytes(5, "big"))
+        leg(ctx, free, income, fee, PostingCode.LOAN_FEE, number.to_bytes(5, "big"), past_lien=True)
     report_change(ctx, number, book, nothing)
     ctx.emit(Disbursed(number, loan.member, loan.principal, fee, loan.terms_hash))
     return loan.principal - fee

@@ -15,25 +15,34 @@ from protocol.contracts.lending.outages import Outage
 class Book3(Book2):
     """A loan as it stands on a day. `observe` must be called before it is settled."""
 
-    __slots__ = ("_outages", "held_penalties")
+    __slots__ = ("_outages", "_pauses", "held_penalties")
 
-    def observe(self, outages: Sequence[Outage], held_penalties: int = 0) -> None:
-        """Learn of the outages from the day of the state on, and of the penalties held back so far."""
-        self._outages, self.held_penalties = outages, held_penalties
+    def observe(
+        self, outages: Sequence[Outage], held_penalties: int = 0, pauses: Sequence[Outage] = ()
+    ) -> None:
+        """Learn of the outages from the day of the state on, and of the penalties held back so far.
+
+        Args:
+            pauses: periods in which the borrower's estate could not pay. They cost no penalties at all.
+        """
+        self._outages, self.held_penalties, self._pauses = outages, held_penalties, pauses
 
     def is_collection_waiting(self) -> bool:
-        """Return whether an outage covers the day of the state."""
-        return any(outage.covers(self.state.as_of) for outage in self._outages)
+        """Return whether an outage or a pause covers the day of the state."""
+        return any(period.covers(self.state.as_of) for period in (*self._outages, *self._pauses))
 
     def _find_next(self) -> int:
         """Stop also where a period begins or ends, so the daily run comes back to a late loan at its end."""
         state, found = self.state, super()._find_next()
         if state.unpaid_n == state.due_n and not self.held_penalties:
             return found
-        edges = [day for outage in self._outages for day in (outage.first_day, outage.last_day + 1)]
+        periods = (*self._outages, *self._pauses)
+        edges = [day for period in periods for day in (period.first_day, period.last_day + 1)]
         return min([found, *[day for day in edges if day > state.as_of]])
 
     def _add_penalty(self, exact: int, for_day: int) -> None:
+        if any(pause.covers(for_day) for pause in self._pauses):
+            return
         if any(outage.covers(for_day) for outage in self._outages):
             self.held_penalties += exact
         else:

@@ -1,19 +1,21 @@
 """Debt collection: set-off, sale of collateral, calls on guarantors, charge-off and recovery.
 
-The daily job uses, in this order: own savings that are free, then collateral, sold from a falling price,
-then the guarantors in equal parts of what they hold. It does so for what is due, and one last time for all
-that is owed, before a loan is charged off. What is charged off leaves the books against what was set aside
-for it, and stays owed beside them.
+The daily job uses, in this order: the borrower's own money (`set_off.py`), then collateral, sold from a
+falling price, then the guarantors in equal parts of what they hold. It does so for what is due, and one last
+time for all that is owed, before a loan is charged off. What is charged off leaves the books against what was
+set aside for it, and stays owed beside them.
 
 *Source*: docs/internals/ledger.md#lending, #d11.
 """
 
 from typing import Final
 
+from protocol.contracts import deferrals
 from protocol.contracts.credit import api as credit
 from protocol.contracts.ledger.accounts import account_key, open_account
 from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.ledger.legs import leg
+from protocol.contracts.lending.debts import admit_payment, count_claim, note_claim
 from protocol.contracts.lending.errors import LendingError
 from protocol.contracts.lending.events import (
     CalledIn,
@@ -22,6 +24,7 @@ from protocol.contracts.lending.events import (
     CollectionStep,
     Enforced,
     PaidBack,
+    SetOff,
 )
 from protocol.contracts.lending.notify import count_term
 from protocol.contracts.lending.own_savings import release_lock, take_locked
@@ -34,6 +37,7 @@ from protocol.contracts.lending.records import (
     CLAIMS,
     DAY_NEVER,
     ID,
+    LIEN_VERSION,
     SEQUELS,
     Claim,
     EntryKind,
@@ -49,12 +53,9 @@ from protocol.contracts.lending.records import (
     put_loan,
     put_state,
 )
+from protocol.contracts.lending.set_off import take_from_account, take_from_savings
 from protocol.contracts.members.records import get_member
 from protocol.contracts.members.status import unbind
-from protocol.contracts.savings import records as savings
-from protocol.contracts.savings.exits import count_waiting
-from protocol.contracts.savings.methods import lock, seize
-from protocol.contracts.savings.records import ProductKind
 from protocol.contracts.security import api as security
 from protocol.contracts.treasury.funds import bear_loss, restore_loss
 from protocol.money import check_amount
@@ -100,6 +101,20 @@ def enforce_all(ctx: Context, number: int) -> None:
     _use_guarantees(ctx, number, book.count_due(), target)
 
 
+def end_collection(ctx: Context, number: int, product: Product) -> None:
+    """Collect all that can be collected of a loan, and charge off the rest.
+
+    *Rule*: from version 3 on, the borrower's own money is set off even if the product never uses security.
+    """
+    if product.enforce_days:
+        enforce_all(ctx, number)
+    elif get_version(ctx) >= LIEN_VERSION:
+        _call_in(ctx, number, get_loan(ctx.view, number, LoanStatus.ACTIVE))
+        _use_own(ctx, number, _begin(ctx, number))
+    if get_loan(ctx.view, number).status == LoanStatus.ACTIVE:
+        charge_off(ctx, number)
+
+
 @method(ID, 19, *BY_OFFICER, gas=300, zh="提前收回{loan}，并出售担保物")
 def call_in(ctx: Context, loan: LoanId) -> Amount:
     """Call in a loan after an unmet margin call and sell its collateral; returns the amount due.
@@ -135,12 +150,17 @@ def _begin(ctx: Context, number: int) -> bytes:
 
 
 def _use_own(ctx: Context, number: int, target: bytes) -> None:
-    """Let the borrower's own savings pay what is due, then what was sold of the collateral."""
+    """Let the borrower's own money pay what is due, then what was sold of the collateral."""
     loan = get_loan(ctx.view, number, LoanStatus.ACTIVE)
     book, _ = load_book(ctx, number, loan)
-    taken = _set_off(ctx, loan, book.product, book.count_due(), target)
-    taken += take_locked(ctx, number, book.count_due() - taken, target)
-    _take(ctx, number, CollectionStep.OWN_SAVINGS, taken)
+    due = book.count_due()
+    taken = take_from_account(ctx, number, loan, due, target) if get_version(ctx) >= LIEN_VERSION else 0
+    if taken:
+        _apply(ctx, number, taken)
+        ctx.emit(SetOff(number, loan.member, taken))
+    saved = take_from_savings(ctx, loan, due - taken, target)
+    saved += take_locked(ctx, number, due - taken - saved, target)
+    _take(ctx, number, CollectionStep.OWN_SAVINGS, saved)
     # Version 1 goes on with a loan that is closed, which fails and undoes the set-off.
     if get_version(ctx) == 1 or get_loan(ctx.view, number).status == LoanStatus.ACTIVE:
         _take(ctx, number, CollectionStep.COLLATERAL, security.collect(ctx, number, target))
@@ -153,35 +173,21 @@ def _use_guarantees(ctx: Context, number: int, due: int, target: bytes) -> None:
     _take(ctx, number, CollectionStep.GUARANTORS, security.call(ctx, number, due - pledged, target))
 
 
-def _set_off(ctx: Context, loan: Loan, product: Product, amount: int, target: bytes) -> int:
-    """Take what is due from the borrower's own savings that are free and not for a term; returns it."""
-    view, taken = ctx.view, 0
-    numbers = [number for _, number in savings.ACCOUNTS.scan_index(view, savings.BY_MEMBER, loan.member)]
-    for number in numbers:
-        account = savings.get_savings(view, number)
-        kept = savings.get_product(view, account.product)
-        if kept.asset != product.asset or kept.kind == ProductKind.FOR_A_TERM:
-            continue
-        waiting = count_waiting(view, kept.asset, number)
-        free = savings.find_balance(view, number, kept) - account.locked - waiting
-        part = min(amount - taken, max(free, 0))
-        if part:
-            lock(ctx, number, part)
-            seize(ctx, number, part, target, PostingCode.LOAN_SET_OFF)
-            taken += part
-    return taken
-
-
 def _take(ctx: Context, number: int, step: int, amount: int) -> None:
     """Let what has come in from security pay on a loan."""
-    if not amount:
-        return
+    if amount:
+        loan = _apply(ctx, number, amount)
+        ctx.emit(Enforced(number, loan.member, step, amount))
+
+
+def _apply(ctx: Context, number: int, amount: int) -> Loan:
+    """Pay on a loan from the clearing account; returns the loan as it was."""
     loan = get_loan(ctx.view, number, LoanStatus.ACTIVE)
     book, before = load_book(ctx, number, loan)
     book.pay(amount)
     add_event(ctx, number, book.state, EntryKind.TAKEN_FROM_SECURITY, amount, ADDRESS_OF)
     save_book(ctx, number, book, before, clearing_key(book.product), amount)
-    ctx.emit(Enforced(number, loan.member, step, amount))
+    return loan
 
 
 def charge_off(ctx: Context, number: int) -> None:
@@ -216,6 +222,7 @@ def charge_off(ctx: Context, number: int) -> None:
     )
     security.mark_late(ctx, number, True)
     release_lock(ctx, number)
+    note_claim(ctx, number)
     ctx.emit(ChargedOff(number, loan.member, owed))
 
 
@@ -230,7 +237,30 @@ def recover(ctx: Context, from_: Address, loan: LoanId, amount: Positive) -> Amo
     check_concerned(ctx, loan)
     record = get_loan(ctx.view, loan, LoanStatus.CHARGED_OFF)
     product = get_product(ctx.view, record.product)
-    return _recover(ctx, loan, record, product, account_key(from_, Chart.FREE_BALANCE, product.asset), amount)
+    source = account_key(from_, Chart.FREE_BALANCE, product.asset)
+    if get_version(ctx) >= LIEN_VERSION:
+        owed = count_claim(ctx.view, loan)
+        admit_payment(ctx, source, loan, record, min(amount, owed), lambda: owed)
+    return _recover(ctx, loan, record, product, source, amount)
+
+
+def set_off_claim(ctx: Context, number: int) -> None:
+    """Set the borrower's own money off against a charged-off loan."""
+    loan, target = get_loan(ctx.view, number, LoanStatus.CHARGED_OFF), _begin(ctx, number)
+    owed = count_claim(ctx.view, number)
+    from_account = take_from_account(ctx, number, loan, owed, target)
+    if from_account:
+        ctx.emit(SetOff(number, loan.member, from_account))
+    from_savings = take_from_savings(ctx, loan, owed - from_account, target)
+    if from_savings:
+        ctx.emit(Enforced(number, loan.member, CollectionStep.OWN_SAVINGS, from_savings))
+    if from_account or from_savings:
+        touched, ctx.view.touched = (
+            ctx.view.touched,
+            {},
+        )  # guarantors who are repaid may not read the daily run
+        _recover(ctx, number, loan, get_product(ctx.view, loan.product), target, from_account + from_savings)
+        ctx.view.touched = touched
 
 
 @method(ID, 16, Signed(), gas=300, zh="用出售担保物的钱归还{loan}")
@@ -273,7 +303,7 @@ def _recover(ctx: Context, number: int, loan: Loan, product: Product, source: by
     if own:
         income = ledger_key(Chart.RECOVERIES, product, loan.product)
         open_account(ctx.view, income)
-        leg(ctx, source, income, own, PostingCode.LOAN_RECOVERED, number.to_bytes(5, "big"))
+        leg(ctx, source, income, own, PostingCode.LOAN_RECOVERED, number.to_bytes(5, "big"), past_lien=True)
         CLAIMS.put(ctx.view, key, replace(claim, recovered=claim.recovered + own))
         restored = min(claim.recovered + own, claim.borne) - min(claim.recovered, claim.borne)
         if restored:
@@ -284,8 +314,10 @@ def _recover(ctx: Context, number: int, loan: Loan, product: Product, source: by
     if own == claim.left and not any(g.called for _, g in security.guarantors(ctx, number)):
         put_loan(ctx.view, number, replace(loan, status=LoanStatus.RECOVERED))
         unbind(ctx.view, loan.member, ID)
+        deferrals.LOAN.forget(ctx.view, loan.product, number)
         _note_recovered(ctx, number, loan, product)
         security.release(ctx, number)
+    note_claim(ctx, number)
     ctx.emit(CameBack(number, loan.member, amount=own + passed_on))
     return own + passed_on
 

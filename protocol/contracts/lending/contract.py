@@ -4,25 +4,34 @@ import dataclasses
 from typing import Final
 
 from protocol.contracts import deferrals
-from protocol.contracts.ledger.liens import LIENS, LienError
+from protocol.contracts.ledger.liens import CREDITED, LIENS, LienError
 from protocol.contracts.lending import (
     applications,
     collection,
     courses,
     daily_job,
+    debts,
     decisions,
     events,
     outage_waiver,
     outages,
+    overrides,
     own_savings,
     products,
     queries,
     repayments,
     rescheduling,
     take_over,
+    write_off,
 )
 from protocol.contracts.lending.early_payments import INTENTS
-from protocol.contracts.lending.errors import LendingError, OutageError, PrivacyError, RepaymentError
+from protocol.contracts.lending.errors import (
+    DecisionError,
+    LendingError,
+    OutageError,
+    PrivacyError,
+    RepaymentError,
+)
 from protocol.contracts.lending.privacy import PRIVATE_VERSION
 from protocol.contracts.lending.product_options import OPTIONS
 from protocol.contracts.lending.product_records import PRODUCTS
@@ -180,7 +189,11 @@ VERSION_3: Final = dataclasses.replace(
     "cannot process is deferred, and the others go on. After an outage, penalties and collection wait, "
     "and the board can waive the penalties of those days. Money that is not due yet waits for the next "
     "instalments, unless the borrower asks for a prepayment. A new product can set a due day, respect days "
-    "of rest, and allow top-ups. The borrower's own savings can be locked for a loan, and count as cover.",
+    "of rest, and allow top-ups. The borrower's own savings can be locked for a loan, and count as cover. "
+    "The co-op has a lien on the money of a member who is in arrears or owes a charged-off loan, and sets it "
+    "off before any guarantee. A frozen estate pays no penalties. Arrears refer an application, and an "
+    "approval that overrides a rule needs a reason. The committee, with the board, can write a loan off "
+    "early.",
     tables=(
         *VERSION_2.tables,
         deferrals.LOAN.table,
@@ -189,6 +202,12 @@ VERSION_3: Final = dataclasses.replace(
         outages.HELD_PENALTIES,
         LIENS,
         own_savings.OWN_SAVINGS,
+        CREDITED,
+        debts.LIENS_GRANTED,
+        debts.DEBTS,
+        debts.OLD_CLAIMS,
+        overrides.REASONS,
+        overrides.OVERRIDDEN,
         OPTIONS,
         INTENTS,
     ),
@@ -198,10 +217,13 @@ VERSION_3: Final = dataclasses.replace(
         own_savings.pledge_savings,
         products.create_product_with_options,
         repayments.prepay,
+        decisions.give_reason,
+        write_off.write_off,
     ),
     queries=(
         *VERSION_2.queries,
         outage_waiver.query_outages,
+        overrides.query_reasons,
         queries.query_options,
         own_savings.query_own_savings,
     ),
@@ -209,6 +231,7 @@ VERSION_3: Final = dataclasses.replace(
         *VERSION_2.events,
         own_savings.SavingsLocked.TYPE,
         *event_types(events.PaidByOutsider, events.OutageEnded, events.OutageWaived),
+        *event_types(events.ReasonGiven, events.SetOff),
     ),
     errors=(
         *VERSION_2.errors,
@@ -216,5 +239,6 @@ VERSION_3: Final = dataclasses.replace(
         *OutageError.types(),
         *RepaymentError.types(),
         *LienError.types(),
+        *DecisionError.types(),
     ),
 )

@@ -13,7 +13,9 @@ from typing import Final
 from protocol.codec import Value
 from protocol.contracts import deferrals, sched
 from protocol.contracts.lending.book import NOTICE_DAYS, Book
-from protocol.contracts.lending.collection import charge_off, enforce, enforce_all
+from protocol.contracts.lending.claims import collect_claims, list_credited
+from protocol.contracts.lending.collection import end_collection, enforce
+from protocol.contracts.lending.debts import has_claims, note_old_claims
 from protocol.contracts.lending.events import Classed, FellDue, Noticed, PutOff
 from protocol.contracts.lending.expired_offers import has_offers, lapse, list_lapsed
 from protocol.contracts.lending.outages import LAST_RUNS, note_run
@@ -23,6 +25,7 @@ from protocol.contracts.lending.records import (
     BY_DAY,
     DEFERRING_VERSION,
     ID,
+    LIEN_VERSION,
     STATES,
     TOTALS,
     LoanStatus,
@@ -57,19 +60,21 @@ def run_day(ctx: Context, product: ProductId) -> bool:
     settle_total(ctx, product, terms)
     if get_version(ctx) >= DEFERRING_VERSION:
         note_run(ctx, product)
-    found: list[tuple[Callable[[Context, int], None], int]] = []
-    found += [(lapse, loan) for loan in list_lapsed(view, product, today, RUN_LOANS_MAX + 1)]
+    found: list[Callable[[], None]] = []
+    found += [partial(lapse, ctx, loan) for loan in list_lapsed(view, product, today, RUN_LOANS_MAX + 1)]
     for _, day, loan in STATES.scan_index(view, BY_DAY, product):
         if day > today or len(found) > RUN_LOANS_MAX:
             break
-        found.append((partial(_look_at, product=product), loan))
-    begun, done = view.gas_used, 0
+        found.append(partial(_look_at, ctx, loan, product))
+    begun, done, are_claims_noted = view.gas_used, 0, True
+    if get_version(ctx) >= LIEN_VERSION:
+        are_claims_noted = note_old_claims(ctx)
+        found += [partial(collect_claims, ctx, key) for key in list_credited(view, today, RUN_LOANS_MAX + 1)]
     while done < len(found) and done < RUN_LOANS_MAX and view.gas_used - begun < RUN_GAS:
-        step, loan = found[done]
-        step(ctx, loan)
+        found[done]()
         done += 1
     settle_floor(ctx, product, terms)
-    if done == len(found):
+    if done == len(found) and are_claims_noted:
         _stop_if_idle(ctx, product)
     elif get_version(ctx) >= DEFERRING_VERSION:
         sched.schedule_continuation(ctx, _make_daily(product))
@@ -95,9 +100,11 @@ def start_daily_job(ctx: Context, number: int) -> None:
 
 
 def _stop_if_idle(ctx: Context, number: int) -> None:
-    """Cancel the daily job when no loan is left, nothing is set aside, and no approval waits."""
+    """Cancel the daily job when no loan is left, nothing is set aside, and no approval or claim waits."""
     total = read_total(ctx, number)
     if total.job and not (total.loans or total.floor_allowance or has_offers(ctx.view, number)):
+        if get_version(ctx) >= LIEN_VERSION and has_claims(ctx.view, number):
+            return
         sched.unschedule(ctx, total.job)
         TOTALS.put(ctx.view, TOTALS.key(number), replace(total, job=0))
         if get_version(ctx) >= DEFERRING_VERSION:
@@ -141,10 +148,7 @@ def _follow(ctx: Context, number: int) -> None:
         return
     late, product = book.days_late(), book.product
     if late >= product.charge_off_days:
-        if product.enforce_days:
-            enforce_all(ctx, number)
-        if get_loan(ctx.view, number).status == LoanStatus.ACTIVE:
-            charge_off(ctx, number)
+        end_collection(ctx, number, product)
     elif product.enforce_days and late >= product.enforce_days:
         enforce(ctx, number)
 

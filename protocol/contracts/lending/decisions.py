@@ -1,22 +1,44 @@
 """Loan decisions: eligibility, automatic approval, and approval by a committee or a vote.
 
-A decision is made from a few numbers that are kept with it (`Findings`), by two pure functions: what refuses
-an application (`find_refusal`), and what needs people (`find_referral`). Anybody can do them again. People
+A decision is made from a few numbers that are kept with it (`Findings`), by the criteria of `criteria.py`:
+what refuses an application (`find_refusal`), and what needs people (`find_referral`). People
 are a committee, or the members by a vote, as the product says; a vote reaches every application.
 
 *Source*: docs/internals/ledger.md#lending.
 """
 
+from typing import Annotated
+
 from protocol.codec import INT_MAX
 from protocol.contracts import auth
+from protocol.contracts.acts import Control, DutyKind
 from protocol.contracts.credit import api as credit
 from protocol.contracts.ledger.books import compute_equity, list_balances
 from protocol.contracts.lending.courses import check_course
+from protocol.contracts.lending.criteria import (
+    GOOD_CONDUCT,
+    Conduct,
+    Criterion,
+    find_unmet,
+    list_conduct,
+    list_eligibility,
+    list_referrals,
+    list_security,
+)
 from protocol.contracts.lending.daily_job import start_daily_job
 from protocol.contracts.lending.errors import LendingError
-from protocol.contracts.lending.events import Decided
+from protocol.contracts.lending.events import Decided, ReasonGiven
 from protocol.contracts.lending.expired_offers import end_application
+from protocol.contracts.lending.overrides import (
+    REASONS,
+    GivenReason,
+    check_explained,
+    get_overridden,
+    list_exceptions,
+    put_overridden,
+)
 from protocol.contracts.lending.own_savings import count_for_decision
+from protocol.contracts.lending.posting import load_book
 from protocol.contracts.lending.privacy import check_concerned
 from protocol.contracts.lending.product_records import DecidedBy, Product, get_product
 from protocol.contracts.lending.records import (
@@ -24,6 +46,7 @@ from protocol.contracts.lending.records import (
     BY_MEMBER,
     DECISIONS,
     ID,
+    LIEN_VERSION,
     LOANS,
     RATE_MAX_PPM,
     Approval,
@@ -35,20 +58,21 @@ from protocol.contracts.lending.records import (
     Status,
     get_loan,
     get_state,
+    get_version,
     put_loan,
 )
 from protocol.contracts.lending.terms import compute_service, make_rows_for_gas
 from protocol.contracts.members.records import BOARD, Member, MemberStatus, get_member
 from protocol.contracts.security import api as security
-from protocol.elections.decision import WHOLE_BP
 from protocol.errors import Reason
-from protocol.money import Rounding, check_amount, date_from_days, is_within_ratio, mul_div
+from protocol.money import check_amount, date_from_days
 from protocol.params import AMOUNT_MAX
 from protocol.types import Address
 from protocol.vm.context import Context, fail
 from protocol.vm.contract import GOV, Signed
 from protocol.vm.declare import method
 from protocol.vm.records import replace
+from protocol.vm.values import Hash
 from protocol.vm.view import View
 
 
@@ -134,60 +158,52 @@ def _count_months(first_day: int, day: int) -> int:
     return max((year - first_year) * 12 + month - first_month - (of_month < first), 0)
 
 
+def find_conduct(ctx: Context, member: int) -> Conduct:
+    """Look up whether a member is in arrears or owes a charged-off loan; versions before 3 do not ask."""
+    return _look_up_conduct(ctx, member) if get_version(ctx) >= LIEN_VERSION else GOOD_CONDUCT
+
+
+def _look_up_conduct(ctx: Context, member: int) -> Conduct:
+    days_late = charged_off = 0
+    for _, number in LOANS.scan_index(ctx.view, BY_MEMBER, member):
+        loan = get_loan(ctx.view, number)
+        if loan.status == LoanStatus.CHARGED_OFF:
+            charged_off += 1
+        elif loan.status == LoanStatus.ACTIVE:
+            days_late = max(days_late, load_book(ctx, number, loan)[0].days_late())
+    return Conduct(days_late, charged_off)
+
+
+def appraise(ctx: Context, number: int) -> tuple[Findings, list[Criterion]]:
+    """Apply every criterion to an application as it stands today; returns the facts and the results."""
+    loan = get_loan(ctx.view, number, LoanStatus.APPLIED, LoanStatus.APPROVED)
+    product = get_product(ctx.view, loan.product)
+    found = find_facts(ctx, number, product, price(ctx, product, loan), get_member(ctx.view, loan.member))
+    referrals = list_referrals(product, loan.principal, found, _look_up_conduct(ctx, loan.member))
+    return found, [*list_eligibility(product, found), *referrals]
+
+
 def find_refusal(product: Product, found: Findings) -> Reason | None:
     """Return why an application cannot be approved by anybody; None: it can."""
-    if found.months < product.months_min:
-        return Reason("lending.months", product.months_min, found.months)
-    if found.shares < product.shares_min:
-        return Reason("lending.shares", product.shares_min, found.shares)
-    if found.loans >= product.loans_max:
-        return Reason("lending.loans", product.loans_max, found.loans + 1)
-    if product.dsr_bp and not is_within_ratio(found.service, found.income, product.dsr_bp, WHOLE_BP):
-        return Reason("lending.dsr_bp", product.dsr_bp, _show_ratio(found.service, found.income))
-    if product.exposure_bp and not is_within_ratio(found.debt, found.equity, product.exposure_bp, WHOLE_BP):
-        return Reason("lending.exposure_bp", product.exposure_bp, _show_ratio(found.debt, found.equity))
-    return None
+    return find_unmet(list_eligibility(product, found))
 
 
-def find_referral(product: Product, principal: int, found: Findings) -> Reason | None:
+def find_referral(
+    product: Product, principal: int, found: Findings, conduct: Conduct = GOOD_CONDUCT
+) -> Reason | None:
     """Return why people have to decide; None: the policy decides by itself."""
-    if found.is_insider:
-        return Reason("lending.insider", None, None)
-    if found.debt > product.auto_max:
-        return Reason("lending.auto_max", product.auto_max, found.debt)
-    if found.score < product.score_min:
-        return Reason("lending.score_min", product.score_min, found.score)
-    if found.debt > found.carried:
-        return Reason("lending.score_limit", found.carried, found.debt)
-    missing = find_missing(product, principal, found.cover, found.guarantors)
-    if missing is not None:
-        return missing
-    multiple = product.savings_multiple_bp
-    if multiple and not is_within_ratio(found.debt, found.savings, multiple, WHOLE_BP):
-        return Reason("lending.savings_multiple_bp", multiple, _show_ratio(found.debt, found.savings))
-    return None
+    return find_unmet(list_referrals(product, principal, found, conduct))
 
 
 def find_missing(product: Product, principal: int, cover: int, guarantors: int) -> Reason | None:
     """Return what a product asks to stand for a loan and is not there; None: all of it is."""
-    if guarantors < product.guarantors_min:
-        return Reason("lending.guarantors_min", product.guarantors_min, guarantors)
-    if not is_within_ratio(product.coverage_bp, WHOLE_BP, cover, principal):
-        needed = mul_div(principal, product.coverage_bp, WHOLE_BP, Rounding.CEIL)
-        return Reason("lending.coverage_bp", needed, cover)
-    return None
+    return find_unmet(list_security(product, principal, cover, guarantors))
 
 
 def is_secured(product: Product, principal: int, cover: int, guarantors: int) -> bool:
     """Return whether a product asks for security and all that it asks for stands for a loan."""
     asks = product.guarantors_min or product.coverage_bp
     return bool(asks) and find_missing(product, principal, cover, guarantors) is None
-
-
-def _show_ratio(part: int, whole: int) -> int | None:
-    """Return a ratio in basis points, rounded up; None: of nothing, or more than a receipt says."""
-    ratio = -(-part * WHOLE_BP // whole) if whole else None
-    return ratio if ratio is not None and ratio < 1 << 32 else None
 
 
 # --- decisions
@@ -205,7 +221,7 @@ def decide(ctx: Context, loan: LoanId) -> Status:
     product = get_product(ctx.view, record.product)
     record = price(ctx, product, record)
     found = check_eligible(ctx, loan, product, record, get_member(ctx.view, record.member))
-    referral = find_referral(product, record.principal, found)
+    referral = find_referral(product, record.principal, found, find_conduct(ctx, record.member))
     if referral is not None:
         fail(LendingError.COMMITTEE, referral.rule, referral.limit, referral.actual)
     return _approve(ctx, loan, record, found, is_automatic=True)
@@ -218,10 +234,11 @@ def approve(ctx: Context, loan: LoanId) -> Status:
     The status changes with the last approval that is needed.
 
     Rules: 1. a vote of the members is enough. 2. what the policy has approved and would not any more,
-        people can approve.
+        people can approve. 3. from version 3 on, the committee overrides a rule only with a reason.
 
     Raises:
-        CallFailed: COMMITTEE when the actor does not belong to it, it is his own loan, or members vote on it.
+        CallFailed: COMMITTEE when the actor does not belong to it, it is his own loan, or members vote on it;
+            NO_REASON.
     """
     check_concerned(ctx, loan)
     record = get_loan(ctx.view, loan, LoanStatus.APPLIED, LoanStatus.APPROVED)
@@ -229,17 +246,44 @@ def approve(ctx: Context, loan: LoanId) -> Status:
     actor = _get_decider(ctx, product, borrower)
     record = price(ctx, product, record)
     found = check_eligible(ctx, loan, product, record, borrower)
+    exceptions = _find_exceptions(ctx, product, record, found)
     if actor is None:
-        return _approve(ctx, loan, record, found, is_automatic=False)
+        return _approve(ctx, loan, record, found, is_automatic=False, exceptions=exceptions)
+    check_explained(ctx.view, loan, exceptions)
     key = APPROVALS.key(loan, actor)
     if APPROVALS.get(ctx.view, key) is not None:
         fail(LendingError.COMMITTEE, "lending.approved_already", 1, 2)
     APPROVALS.put(ctx.view, key, Approval(ctx.environment.day))
     record = replace(record, approvals=record.approvals + 1)
     if record.approvals >= product.approvals:
-        return _approve(ctx, loan, record, found, is_automatic=False)
+        return _approve(ctx, loan, record, found, is_automatic=False, exceptions=exceptions)
     put_loan(ctx.view, loan, record)
     return record.status
+
+
+@method(
+    ID, 50, Signed(), gas=100, control=Control(DutyKind.ROUTINE, roles=("credit",)), zh="记录审批{loan}的理由"
+)
+def give_reason(ctx: Context, loan: LoanId, reason: Annotated[Hash, "of its text"]) -> bool:
+    """Record the reason for approving or rejecting an application, as a committee member.
+
+    *Rule*: it covers the rules that the application does not meet today, and replaces the caller's last one.
+    """
+    check_concerned(ctx, loan)
+    record = get_loan(ctx.view, loan, LoanStatus.APPLIED, LoanStatus.APPROVED)
+    actor = _get_decider(ctx, get_product(ctx.view, record.product), get_member(ctx.view, record.member))
+    assert actor is not None, "the capability asks for an actor"
+    _, criteria = appraise(ctx, loan)
+    given = GivenReason(reason, ctx.environment.day, list_exceptions(criteria))
+    REASONS.put(ctx.view, REASONS.key(loan, actor), given)
+    ctx.emit(ReasonGiven(loan, record.member, reason))
+    return True
+
+
+def _find_exceptions(ctx: Context, product: Product, loan: Loan, found: Findings) -> tuple[str, ...]:
+    if get_version(ctx) < LIEN_VERSION:
+        return ()
+    return list_exceptions(list_referrals(product, loan.principal, found, find_conduct(ctx, loan.member)))
 
 
 @method(ID, 6, Signed(), GOV, gas=60, zh="对{loan}表示不同意")
@@ -286,7 +330,15 @@ def get_committee_actor(ctx: Context, product: Product, borrower: Member) -> Add
     return actor
 
 
-def _approve(ctx: Context, number: int, loan: Loan, found: Findings, is_automatic: bool) -> int:
+def _approve(
+    ctx: Context,
+    number: int,
+    loan: Loan,
+    found: Findings,
+    is_automatic: bool,
+    exceptions: tuple[str, ...] = (),
+) -> int:
+    put_overridden(ctx.view, number, exceptions)
     put_loan(ctx.view, number, replace(loan, status=LoanStatus.APPROVED, decided=ctx.environment.day))
     DECISIONS.put(ctx.view, DECISIONS.key(number), Decision(found, is_automatic))
     start_daily_job(ctx, loan.product)
@@ -305,15 +357,20 @@ def check_decision(ctx: Context, number: int, product: Product, loan: Loan, foun
 
     Rules: 1. what the policy has approved, it would approve today: no guarantor has left, and nothing else
         was borrowed meanwhile. 2. what people have approved has no less behind it than they have seen.
+        3. from version 3 on, arrears or a charged-off loan that they have not seen stop it too.
 
     Raises:
         CallFailed: COMMITTEE with the reason why the policy would not; NOT_ELIGIBLE.
     """
-    decision = _get_decision(ctx.view, number)
+    decision, conduct = _get_decision(ctx.view, number), find_conduct(ctx, loan.member)
     if decision.is_automatic:
-        referral = find_referral(product, loan.principal, found)
-        if referral is not None:
-            fail(LendingError.COMMITTEE, referral.rule, referral.limit, referral.actual)
+        referral = find_referral(product, loan.principal, found, conduct)
+    else:
+        seen = get_overridden(ctx.view, number)
+        referral = find_unmet([one for one in list_conduct(conduct) if one.rule not in seen])
+    if referral is not None:
+        fail(LendingError.COMMITTEE, referral.rule, referral.limit, referral.actual)
+    if decision.is_automatic:
         return
     for rule, least, actual in (
         ("lending.cover_seen", decision.findings.cover, found.cover),

@@ -87,6 +87,25 @@ class RepaymentError(ContractError):
     # fmt: on
 
 
+class DecisionError(ContractError):
+    """Why a decision of the committee fails (version 3)."""
+
+    # fmt: off
+    NO_REASON = (3151, Retry.CHANGE,
+        ("This approval would override a rule of the product, so it needs a reason.",
+         "the application does not meet the rule {actual}.",
+         "See the rules with coop loan appraise, then use coop loan approve with --reason."),
+        ("批准这笔贷款属于破例，须说明理由。", "这份申请不符合规则 {actual}。",
+         "请用 coop loan appraise 查看各项规则，再用 coop loan approve 加上 --reason 批准。"))
+    TOO_EARLY = (3152, Retry.LATER,
+        ("This loan cannot be written off yet.",
+         "it is less than 30 days overdue, or collection waits for an estate or after an outage.",
+         "Wait until the borrower has had the notices and the chance to pay. Open an estate first."),
+        ("这笔贷款还不能核销。", "逾期不满 30 天，或者因遗产未开始处理、停机而暂缓催收。",
+         "请等借款人收到通知并有机会还款之后再办。借款人已故的，请先指定遗产管理人。"))
+    # fmt: on
+
+
 class OutageError(ContractError):
     """Why the penalties of an outage cannot be waived (version 3)."""
 

@@ -199,3 +199,17 @@ class OutageWaived(EventRecord):
     product: ProductId
     first_day: Uint32
     last_day: Uint32
+
+
+@event(ID, 50, zh="已记录审批{loan}的理由")
+class ReasonGiven(LoanEvent):
+    """A member of the committee has given a reason for a decision."""
+
+    reason: Annotated[Hash, "of its text"]
+
+
+@event(ID, 51, zh="已从借款人的活期账户扣{amount}，归还{loan}")
+class SetOff(LoanEvent):
+    """Money in the borrower's current account was set off against a loan."""
+
+    amount: Amount

@@ -1,10 +1,11 @@
-"""Reports each change of a loan to `security` and `credit`.
+"""Reports each change of a loan to `security`, to `credit` and to the lien.
 
 *Source*: docs/internals/ledger.md#lending, #credit, #security.
 """
 
 from protocol.contracts.credit import api as credit
 from protocol.contracts.lending.book import NOTICE_DAYS, Book
+from protocol.contracts.lending.debts import note_debt
 from protocol.contracts.lending.own_savings import adjust_lock, count_used_up
 from protocol.contracts.lending.records import LoanStatus, State, get_version
 from protocol.contracts.security import api as security
@@ -16,11 +17,14 @@ LATE_DAYS = 30
 
 
 def report_change(ctx: Context, number: int, book: Book, before: State, has_ended: bool = False) -> None:
-    """Release security for what is repaid, and update the credit record, of a loan that was written."""
+    """Release security for what is repaid, and update the lien and the credit record, of a loan that was
+    written.
+    """
     loan, state = book.loan, book.state
     if loan.status not in (LoanStatus.ACTIVE, LoanStatus.CLOSED):
         return
     adjust_lock(ctx, number, loan, book.product, state.principal_out)
+    note_debt(ctx, number, loan, book.product.asset, book.count_due() if book.days_late() else 0)
     if loan.status == LoanStatus.ACTIVE:
         if state.principal_out < before.principal_out:
             used_up = count_used_up(ctx.view, number, loan, book.product, state.principal_out)

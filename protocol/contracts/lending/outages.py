@@ -12,6 +12,7 @@ from typing import Annotated, Final
 
 from protocol.contracts.lending.events import OutageEnded
 from protocol.contracts.lending.records import ID, Exact
+from protocol.contracts.members.estates import list_frozen_periods
 from protocol.vm.context import Context
 from protocol.vm.keys import uint_key
 from protocol.vm.records import Record, replace
@@ -73,6 +74,14 @@ def list_outages(view: View, product: int, since: int, today: int) -> list[Outag
         # It began in the waiting days of another. That one is extended, unless the board has decided on it.
         new = replace(new, first_day=found[-1].last_day + 1 if found[-1].is_waived else found.pop().first_day)
     return [*found, new]
+
+
+def list_pauses(view: View, member: int, today: int) -> list[Outage]:
+    """List the periods in which a borrower's estate was frozen, each with the waiting days after it."""
+    return [
+        Outage(period.first_day, (period.last_day or today) + WAITING_DAYS - 1, is_waived=True)
+        for period in list_frozen_periods(view, member)
+    ]
 
 
 def note_run(ctx: Context, product: int) -> None:

@@ -29,7 +29,12 @@ from protocol.contracts.lending.book import Book
 from protocol.contracts.lending.book_2 import Book2
 from protocol.contracts.lending.book_3 import Book3
 from protocol.contracts.lending.notify import count_term, report_change
-from protocol.contracts.lending.outages import get_held_penalties, list_outages, put_held_penalties
+from protocol.contracts.lending.outages import (
+    get_held_penalties,
+    list_outages,
+    list_pauses,
+    put_held_penalties,
+)
 from protocol.contracts.lending.product_records import Product, get_product, ledger_key, list_bands
 from protocol.contracts.lending.records import (
     DEFERRING_VERSION,
@@ -122,7 +127,8 @@ def open_book(
         rules = Book3 if version >= DEFERRING_VERSION else Book2
         book = rules(product, loan, state, load, sequel.has_old_rows, sequel.diverted, sequel.taken_from)
     if isinstance(book, Book3):
-        book.observe(list_outages(view, loan.product, state.as_of, day), get_held_penalties(view, number))
+        outages = list_outages(view, loan.product, state.as_of, day)
+        book.observe(outages, get_held_penalties(view, number), list_pauses(view, loan.member, day))
     book.settle(day)
     return book
 
@@ -316,13 +322,16 @@ def check_books(ctx: Context, number: int, product: Product) -> None:
 
 
 def _match(ctx: Context, moves: tuple[tuple[bytes, int], ...], ref: bytes) -> None:
-    """Post debits (above 0) against credits (below 0) in their order; they sum to nothing."""
+    """Post debits (above 0) against credits (below 0) in their order; they sum to nothing.
+
+    *Rule*: no lien stops them; `debts.admit_payment` has checked what a member pays.
+    """
     credits = [(account, -amount) for account, amount in moves if amount < 0]
     for debit, amount in moves:
         while amount > 0:
             credit, open_amount = credits.pop(0)
             part = min(amount, open_amount)
-            leg(ctx, debit, credit, part, PostingCode.LOAN_MOVED, ref)
+            leg(ctx, debit, credit, part, PostingCode.LOAN_MOVED, ref, past_lien=True)
             amount -= part
             if part < open_amount:
                 credits.insert(0, (credit, open_amount - part))

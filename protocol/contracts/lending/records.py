@@ -43,6 +43,8 @@ DAY_NEVER: Final = (1 << 32) - 1
 EXACT_BYTES: Final = 24
 DEFERRING_VERSION: Final = 3
 """From it on, the daily run records the loans that it defers, and collection waits after an outage."""
+LIEN_VERSION: Final = 3
+"""From it on, the co-op has a lien on a debtor's money, and arrears count in the decision on a new loan."""
 
 PRODUCT: Final = Integer("loan product", 1, (1 << 16) - 1)
 LOAN: Final = Integer("loan", 1, (1 << 32) - 1)

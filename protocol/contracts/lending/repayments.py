@@ -13,11 +13,12 @@ from protocol.contracts.lending.book import Book
 from protocol.contracts.lending.book_2 import Book2
 from protocol.contracts.lending.book_3 import Book3
 from protocol.contracts.lending.daily_job import start_daily_job
+from protocol.contracts.lending.debts import admit_payment
 from protocol.contracts.lending.early_payments import WAITING_VERSION, Excess, get_excess, put_excess
 from protocol.contracts.lending.errors import LendingError, RepaymentError
 from protocol.contracts.lending.events import Backdated, Forgave, GaveBack, PaidByOutsider, Repaid, Reversed
 from protocol.contracts.lending.notify import report_change
-from protocol.contracts.lending.outages import list_outages
+from protocol.contracts.lending.outages import list_outages, list_pauses
 from protocol.contracts.lending.posting import (
     add_event,
     count_loan,
@@ -145,10 +146,11 @@ def pay_loan(
     if get_version(ctx) < WAITING_VERSION:
         excess = Excess.BY_PRODUCT
     book, before = load_book(ctx, number, loan)
+    source = account_key(payer, Chart.FREE_BALANCE, book.product.asset)
+    admit_payment(ctx, source, number, loan, amount, book.count_due)
     book.pay(amount, excess)
     event = add_event(ctx, number, book.state, EntryKind.PAID, amount, payer)
     put_excess(ctx.view, book.product, number, event, excess)
-    source = account_key(payer, Chart.FREE_BALANCE, book.product.asset)
     save_book(ctx, number, book, before, source, amount)
     left = book.count_payoff()
     ctx.emit(Repaid(number, loan.member, event, amount, left))
@@ -329,7 +331,9 @@ def _replay(ctx: Context, number: int, product: Product, loan: Loan, stored: Sta
         rules = Book3 if get_version(ctx) >= DEFERRING_VERSION else Book2
         book = rules(product, loan, state, book.row, sequel.has_old_rows, taken_from=sequel.taken_from)
     if isinstance(book, Book3):
-        book.observe(list_outages(view, loan.product, state.as_of, ctx.environment.day))
+        today = ctx.environment.day
+        outages = list_outages(view, loan.product, state.as_of, today)
+        book.observe(outages, pauses=list_pauses(view, loan.member, today))
     _replay_events(view, number, book, events, ctx.environment.day)
     state.events, state.sealed, state.notices = stored.events, stored.sealed, stored.notices
     return book

@@ -14,6 +14,7 @@ from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.lending.book import NOTICE_DAYS, PENALTY_UNIT
 from protocol.contracts.lending.book_2 import Book2
 from protocol.contracts.lending.daily_job import start_daily_job
+from protocol.contracts.lending.debts import note_claim
 from protocol.contracts.lending.old_schedule import OldRow, OldSchedule
 from protocol.contracts.lending.own_savings import giving_way
 from protocol.contracts.lending.posting import FALL_GAS, save_book, settle_floor, settle_total
@@ -24,6 +25,7 @@ from protocol.contracts.lending.records import (
     BY_MEMBER,
     CLAIMS,
     ID,
+    LIEN_VERSION,
     LOANS,
     LOANS_OPEN_MAX,
     SEQUELS,
@@ -158,6 +160,9 @@ def _keep_claim(ctx: Context, number: int, loan: Loan, rows: tuple[Instalment, .
     term, oldest = rows[-1].due_day - loan.start, rows[0].due_day
     credit.note_loan(ctx, loan.member, number, book.asset, loan.principal, lost, term, lost, oldest)
     security.mark_late(ctx, number, True)
+    if get_version(ctx) >= LIEN_VERSION:
+        note_claim(ctx, number)
+        start_daily_job(ctx, loan.product)
 
 
 def _add_to_books(ctx: Context, number: int, product: Product, old: State) -> None:

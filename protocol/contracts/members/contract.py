@@ -6,6 +6,7 @@ from typing import Final
 from protocol.contracts.members import certificates, headcounts, methods, queries, roles, status, take_over
 from protocol.contracts.members.departures import DEPARTURES
 from protocol.contracts.members.errors import MembersError
+from protocol.contracts.members.estates import FROZEN_PERIODS
 from protocol.contracts.members.privacy import PRIVATE_VERSION
 from protocol.contracts.members.records import (
     COUNTER,
@@ -99,6 +100,7 @@ VERSION_3: Final = replace(
     VERSION_2,
     version=PRIVATE_VERSION,
     doc="A refusal does not show the status of another member. The day of a resignation or an expulsion is "
-    "recorded.",
-    tables=(*VERSION_2.tables, DEPARTURES),
+    "recorded. "
+    "The days on which an estate is frozen are recorded, so that its loans cost no penalties for them.",
+    tables=(*VERSION_2.tables, DEPARTURES, FROZEN_PERIODS),
 )

@@ -11,6 +11,7 @@ from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.ledger.legs import leg
 from protocol.contracts.members.departures import check_no_exit_charge
 from protocol.contracts.members.errors import MembersError
+from protocol.contracts.members.estates import begin_frozen_period, end_frozen_period
 from protocol.contracts.members.privacy import check_concerned, is_private
 from protocol.contracts.members.records import (
     BOARD,
@@ -330,6 +331,7 @@ def report_death(ctx: Context, member: MemberId, document: DecisionHash) -> bool
     after = check_step(row, "report_death")
     change(ctx, member, row, after, int(ctx.environment.time), ctx.actor or b"")
     freeze_free_balance(ctx.view, row.account, True)
+    begin_frozen_period(ctx, member)
     ctx.emit(DocumentEvent(member, document))
     return True
 
@@ -343,6 +345,7 @@ def refute_death(ctx: Context, account: Address) -> Status:
         fail(MembersError.STANDING, "members.estate_open", None, member.status)
     now = int(ctx.environment.time)
     freeze_free_balance(ctx.view, account, False)
+    end_frozen_period(ctx, number)
     if member.before == MemberStatus.SUSPENDED:
         return change(ctx, number, member, MemberStatus.SUSPENDED, now + SUSPENSION_SECONDS).status
     if member.before == MemberStatus.PROBATION:
@@ -366,6 +369,7 @@ def open_estate(ctx: Context, member: MemberId, executor: Address, document: Dec
         fail(Code.NO_ACCOUNT, "members.executor", None, executor)
     auth.replace_policy(view, row.account, (1, ((1, executor, 1),)))  # whatever the executor signs
     freeze_free_balance(view, row.account, False)
+    end_frozen_period(ctx, member)
     put_member(view, member, replace(row, until=0))
     ctx.emit(EstateEvent(member, executor))
     ctx.emit(DocumentEvent(member, document))

@@ -113,6 +113,19 @@ def count_waiting(view: View, asset: int, number: int) -> int:
     return 0 if row is None else row.amount
 
 
+def limit_waiting(ctx: Context, asset: int, number: int, most: int) -> None:
+    """Shorten what of an account waits in the queue, because set-off leaves no more than so much."""
+    view, key = ctx.view, EXITS.key(asset, number)
+    if count_waiting(view, asset, number) <= most:
+        return
+    if most:
+        EXITS.put(view, key, Exit(most))
+    else:
+        EXITS.delete(view, key)
+        deferrals.WITHDRAWAL.forget(view, asset, number)
+    ctx.emit(Waits(number, most))
+
+
 def use_notice(ctx: Context, account: Account, product: Product, amount: int) -> Account:
     """Use up the notice that a withdrawal needs.
 

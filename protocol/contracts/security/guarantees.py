@@ -9,6 +9,7 @@ from typing import Annotated
 from protocol.contracts.ledger.accounts import account_key, open_account
 from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.ledger.legs import leg
+from protocol.contracts.ledger.liens import LienError, count_owed
 from protocol.contracts.members.records import (
     MemberId,
     MemberStatus,
@@ -62,7 +63,7 @@ def offer_guarantee(
 
     Rules: 1. an active member, not the borrower, once for a loan. 2. as many as the loan takes, and as the
         co-op lets a member give. 3. all that a member promises is at most its part of what he saves. 4. no
-        loan of his own is long overdue. 5. it closes no ring.
+        loan of his own is long overdue, and he is under no lien. 5. it closes no ring.
     """
     view = ctx.view
     case = get_case(view, loan)
@@ -75,6 +76,8 @@ def offer_guarantee(
         fail(SecurityError.STATE, "security.once", 1, 2)
     _check_count(view, loan, case, guarantor)
     _check_own_loans(view, guarantor)
+    if owed := count_owed(view, owner, case.asset):  # a guarantee would put savings beyond set-off
+        fail(LienError.UNDER_LIEN, "lending.lien", owed, 0)
     savings = get_savings(view, account)
     if savings.member != guarantor:
         fail(SavingsError.NO_ACCOUNT, "security.account_of_member", None, account)
@@ -271,7 +274,15 @@ def pay_back_guarantors(ctx: Context, loan: int, case: Case, source: bytes, amou
         if part:
             target = account_key(get_member(ctx.view, guarantor).account, Chart.FREE_BALANCE, case.asset)
             open_account(ctx.view, target)
-            leg(ctx, source, target, part, PostingCode.GUARANTOR_REPAID, loan.to_bytes(5, "big"))
+            leg(
+                ctx,
+                source,
+                target,
+                part,
+                PostingCode.GUARANTOR_REPAID,
+                loan.to_bytes(5, "big"),
+                past_lien=True,
+            )
             put_guarantee(ctx.view, loan, guarantor, replace(guarantee, called=guarantee.called - part))
     return amount
 

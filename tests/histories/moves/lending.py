@@ -26,7 +26,7 @@ def check_products(world):
             check_sums(world.coop, number)
 
 
-@moves.add("apply", "decide", "approve", "reject", "withdraw", "accept", weight=5)
+@moves.add("apply", "decide", "give_reason", "approve", "reject", "withdraw", "accept", weight=5)
 def borrow(history):
     if not (found := history.pick_row(PRODUCTS, where=lambda product: product.is_open)):
         return
@@ -48,6 +48,8 @@ def borrow(history):
     history.call("lending.decide", by=borrower, loan=loan)
     for approver in list_holders(history, "credit"):
         if _get_status(history, loan) == LoanStatus.APPLIED:
+            if history.chance(0.6):
+                history.call("lending.give_reason", by=approver, loan=loan)
             history.call(
                 "lending.reject" if history.chance(0.03) else "lending.approve", by=approver, loan=loan
             )
@@ -162,6 +164,14 @@ def collect(history):
             history.call("lending.recover", from_=borrower, loan=number)
         else:
             history.call("lending.collect", by=history.officer("loan_officer"), loan=number)
+
+
+@moves.add("write_off", weight=0.5)
+def write_off(history):
+    if found := _pick_loan(history, LoanStatus.ACTIVE):
+        number, loan, _ = found
+        if _open_book(history, number, loan).days_late():
+            history.call("lending.write_off", by=history.officer("credit"), loan=number)
 
 
 @moves.add("waive_outage", weight=0.1)

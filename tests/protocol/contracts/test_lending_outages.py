@@ -9,7 +9,7 @@ from protocol.contracts.lending.outages import HELD_PENALTIES, MISSED_DAYS_MIN, 
 from protocol.contracts.lending.records import LoanStatus
 from protocol.vm.view import View
 from tests.bench.gas_cases import gov, keep_gas_case
-from tests.protocol.calls import lending, registry, savings
+from tests.protocol.calls import assets, lending, registry, savings
 from tests.protocol.contracts.controls.jobs import make_overdue
 from tests.protocol.contracts.coop_world import DAY
 from tests.protocol.contracts.lending_world import OFFICER, Lender, check_lending
@@ -17,7 +17,7 @@ from tests.protocol.contracts.savings_world import product as savings_product
 from tests.protocol.contracts.test_deferrals import pass_night
 from tests.protocol.contracts.test_lending_daily import multiply
 from tests.protocol.founded import HELD_BACK, c, staffed
-from tests.protocol.ledger_world import ALICE
+from tests.protocol.ledger_world import ALICE, BOB, COOP
 
 FLAT, PPM = 500, 1_000
 
@@ -110,6 +110,10 @@ def test_set_off_and_charge_off_wait_and_then_take_place():
     bank = lend(enforce_days=30, charge_off_days=90, suspend_days=61)
     bank.gov(savings_product())
     bank.do(ALICE, savings.open(ALICE, 1, 1_000))
+    bank.do(
+        ALICE,
+        assets.transfer(ALICE, BOB, COOP, bank.ask("assets", "balance", ALICE.address, COOP).posted, None),
+    )
     told = stop_for(bank, 100) + serve(bank, WAITING_DAYS - 1)
     assert not Enforced.find_all(told) and bank.loan(1).status == LoanStatus.ACTIVE
     assert bank.stored(1).allowance > 0, "provisions do not wait"

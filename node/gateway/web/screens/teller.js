@@ -11,10 +11,12 @@ import { me } from '../me.js';
 import { price } from '../money.js';
 import { card, facts, hint, sum } from '../parts.js';
 import { Refused, ask, call } from '../rpc.js';
+import { sha256 } from '../sha256.js';
 
 const PERSON = 1;
 const KYC_VALID_DAYS = 3 * 366;
 const SLIP_BYTES_MAX = 16;
+const REASON_BYTES_MAX = 1000;
 
 export async function load() {
   const officer = me.address;
@@ -166,8 +168,16 @@ function cash({ hold, member, memberNumber, amount, isIn, ref }) {
 }
 
 function decision(contract, one, title, ...file) {
+  const sign = (method, ...before) => act([...before, [`${contract}.${method}`, one]], { more: () => h('p', title) });
+  const explain = ({ reason }) => ['lending.give_reason', { loan: one.loan, reason: sha256(utf8(reason)) }];
   const say = (text, method, kind) =>
-    signButton(text, () => act([[`${contract}.${method}`, one]], { more: () => h('p', title) }), kind);
+    method === 'approve' && one.appraisal?.needsReason
+      ? askButton(
+          text,
+          () => [textField('reason', t('decisionReason'), REASON_BYTES_MAX, true)],
+          (values) => sign(method, explain(values)),
+        )
+      : signButton(text, () => sign(method), kind);
   return task(
     title,
     file,
@@ -177,6 +187,19 @@ function decision(contract, one, title, ...file) {
       : h('div.pair', say(t('approve'), 'approve'), say(t('reject'), 'reject', 'second')),
   );
 }
+
+const otherLoan = ({ productName, daysLate, principalOut, owed }) => [
+  `${productName} · ${owed ? t('loan.charged_off') : daysLate ? t('late', { n: daysLate }) : t('stillOwe')}`,
+  sum(owed ?? principalOut),
+];
+
+const criterion = ({ isMet, effect, text }) =>
+  isMet || effect === 'referral' ? hint(`${isMet ? '✓' : '·'} ${text}`) : h('p.wrong', `✗ ${text}`);
+
+const appraisal = ({ application, savings, loans, criteria }) => [
+  facts([t('kindOfLoan'), application.productName], [t('savings'), sum(savings)], ...loans.map(otherLoan)),
+  criteria.map(criterion),
+];
 
 const loan = (one) =>
   decision(
@@ -190,6 +213,7 @@ const loan = (one) =>
       [t('cover'), sum(one.cover)],
       [t('instalments'), one.rows],
     ),
+    one.appraisal && appraisal(one.appraisal),
   );
 
 const payment = (one) =>

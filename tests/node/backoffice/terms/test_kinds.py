@@ -83,6 +83,7 @@ def test_members_of_each_kind_join_save_borrow_and_vote(kind: str) -> None:
     for who in others:
         coop.gov(call("members.grant_role", who.address, "credit", 0, actor=NO_ACTOR))
     loan = coop.ask_for(wema, PRICE, 1)
+    coop.do(others[0], call("lending.give_reason", loan, bytes(32)))
     while coop.loan(loan).status != LoanStatus.APPROVED:
         coop.do(others.pop(), call("lending.approve", loan))
     coop.accept(wema, loan)

@@ -13,7 +13,7 @@ from node.gateway.methods import approvals
 from protocol.contracts import controls
 from protocol.contracts.controls.duties import DUTIES
 from tests.node.cli.member.founded_shell import Town
-from tests.protocol.founded import DAY, c
+from tests.protocol.founded import DAY, DOC, c
 from tests.protocol.ledger_world import person
 
 
@@ -223,6 +223,7 @@ def test_a_loan_application_waits_for_its_committee_in_the_same_list(town: Town)
     coop.wait(8 * DAY)
     town.ok("m1", f"-y loan apply 1 {shares(town, 5)} 6 900000 seed")  # An officer gets no automatic loan.
     assert list_names(town, "m5") == ["loan-1"] and not list_names(town, "m4")
+    coop.do(person("m5"), c("lending.give_reason", 1, DOC))  # The applicant has no savings.
     assert "lending.apply" in town.ok("m5", "-y approvals approve loan-1")
     assert town.json("m6", "approvals show loan-1")["approvals"] == [town.address("m5")]
     town.ok("m6", "-y approvals reject loan-1")

@@ -22,7 +22,7 @@ from tests.protocol.contracts.charges.charging import (
     set_balance,
     total_of,
 )
-from tests.protocol.contracts.controls.jobs import accept, apply_for_loan, deposit
+from tests.protocol.contracts.controls.jobs import accept, apply_for_loan, deposit, give_reason
 from tests.protocol.founded import c, staffed
 
 AMOUNT, CHARGES = 4_250_00, 48_88
@@ -94,6 +94,7 @@ def test_a_member_never_pays_a_charge_that_was_decided_after_the_signature(coop)
 
 def approve_loan(coop, borrower):
     loan = apply_for_loan(coop, borrower)
+    give_reason(coop, coop.committee[0], loan)
     for approver in coop.committee[:2]:
         coop.do(approver, c("lending.approve", loan))
     return loan

@@ -38,6 +38,7 @@ def prepare_examples():
     coop.wait(40 * DAY)
     recent = coop.do(borrower, c("lending.repay", borrower, loan, 1)) and event + 1
     application = apply_for_loan(coop, member)
+    coop.do(coop.committee[0], c("lending.give_reason", application, DOC))
     product = coop.read(query_product.question(1)).terms
     secured = to_value(replace_record(product, name="Secured", collateral=(PAPER,)))
     coop.checked(
@@ -95,10 +96,12 @@ def list_examples(coop, made, who):
         "controls.stop": (teller, False),
         "lending.approve": (made.application,),
         "lending.backdate": (made.loan, made.recent, coop.today - 5),
+        "lending.give_reason": (made.application, DOC),
         "lending.reject": (made.application,),
         "lending.reschedule": (made.loan,),
         "lending.reverse": (made.loan, made.recent),
         "lending.waive": (made.loan, False, 1),
+        "lending.write_off": (made.loan, DOC),
         "members.apply": (1, puppet, DOC, None),
         "members.attest_kyc": (number[member], 1, 1 << 30, DOC, DOC),
         "members.certify": (number[member], DOC, coop.time + DAY),

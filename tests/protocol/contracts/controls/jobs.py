@@ -1,5 +1,6 @@
 """Everyday jobs in a staffed co-op, as its members and officers do them."""
 
+from protocol.contracts.lending.records import LIEN_VERSION
 from protocol.contracts.sched import JobState
 from tests.protocol.founded import DAY, DOC, c
 
@@ -22,6 +23,12 @@ def apply_for_loan(coop, borrower, shares=5):
     )
 
 
+def give_reason(coop, approver, loan):
+    """Record why the committee lends without the savings or security that the product asks for."""
+    if coop.running.by_name["lending"].version >= LIEN_VERSION:
+        coop.do(approver, c("lending.give_reason", loan, DOC))
+
+
 def accept(coop, borrower, loan):
     offer = coop.ask("lending", "offer", loan, coop.today)
     return coop.send(borrower, c("lending.accept", borrower, loan, offer.terms_hash, offer.annual_ppm))
@@ -29,6 +36,7 @@ def accept(coop, borrower, loan):
 
 def lend(coop, borrower, shares=5):
     loan = apply_for_loan(coop, borrower, shares)
+    give_reason(coop, coop.committee[0], loan)
     for approver in coop.committee[: coop.ask("lending", "product", 1).approvals]:
         coop.do(approver, c("lending.approve", loan))
     assert accept(coop, borrower, loan).code == 0

@@ -12,6 +12,7 @@ from tests.protocol.contracts.controls.jobs import (
     apply_for_loan,
     book,
     deposit,
+    give_reason,
     lend,
     make_overdue,
     repay,
@@ -205,6 +206,7 @@ def test_g16_rescheduling_takes_two(coop):
 def test_the_last_approval_of_an_officers_loan_takes_the_board(coop):
     officer = coop.treasurers[0]
     loan = apply_for_loan(coop, officer)
+    give_reason(coop, coop.committee[0], loan)
     *first, last = coop.committee[: coop.ask("lending", "product", 1).approvals]
     for approver in first:
         coop.do(approver, c("lending.approve", loan))

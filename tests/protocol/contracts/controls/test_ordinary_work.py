@@ -5,7 +5,7 @@ from random import Random
 
 import pytest
 
-from tests.protocol.contracts.controls.jobs import accept, apply_for_loan, deposit
+from tests.protocol.contracts.controls.jobs import accept, apply_for_loan, deposit, give_reason
 from tests.protocol.founded import DAY, DOC, TERM, Founded, c, staffed
 from tests.protocol.ledger_world import person
 
@@ -46,6 +46,7 @@ def test_a_month_of_a_sacco_of_2000_members():
             added["admission", coop.checked(coop.registrar, attest)] += 1
         for _ in range(3):
             loan = apply_for_loan(coop, borrower := next(borrowers))
+            give_reason(coop, coop.committee[0], loan)
             coop.do(coop.committee[0], c("lending.approve", loan))
             added["loan", coop.checked(coop.committee[1], c("lending.approve", loan))] += 1
             assert accept(coop, borrower, loan).code == 0
@@ -101,6 +102,7 @@ def test_a_village_of_twelve_without_staff_runs_a_year():
         ] += 1
         borrower = coop.members[3 + month % 9]
         loan = apply_for_loan(coop, borrower, shares=2)
+        give_reason(coop, directors[0], loan)
         for director in directors:
             added["loan", False, coop.checked(director, c("lending.approve", loan))] += 1
         assert accept(coop, borrower, loan).code == 0

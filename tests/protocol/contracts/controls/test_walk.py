@@ -59,7 +59,7 @@ ALONE = {
         "treasury.stop_stream",
     },
     "supervisors": {"audit.engage", "audit.end", "controls.reject", "controls.stop"},
-    "credit": {"lending.approve", "lending.reject"},
+    "credit": {"lending.approve", "lending.give_reason", "lending.reject"},
     "loan_officer": {"charges.waive", "lending.waive"},
     "valuer": set(),
     "recorder": set(),

@@ -138,12 +138,12 @@ def test_a_charged_off_loan_and_unpaid_charges_are_paid():
     coop, ada, *_ = open_sacco()
     keys = {"rate": "0 %", "penalty_rate": "0 %", "savings_multiple": "0 %", "lock_savings": False}
     product = offer_loan(coop, **keys, enforced_after="0 days", written_off_after="366 days")
-    save(coop, ada, 9_000_00, TERM_DEPOSIT)
     loan = borrow(coop, ada, 1_000_00, product)
     set_balance(coop, ada, 0)
     decide(coop, Occasion.MONTH, Price(amount=50_00))
     coop.wait(70 * DAY)
     resign(coop, ada, days=330)
+    set_balance(coop, ada, 9_000_00)  # had she held it earlier, set-off would have taken it
     shown = plan(coop, ada)
     assert coop.ask("lending", "loan", loan).status == LoanStatus.CHARGED_OFF
     assert shown.loans == 1_000_00 and shown.owed_charges > 0

@@ -1,0 +1,82 @@
+"""Set-off: taking a borrower's own money for a loan, from the current account and from savings.
+
+*Source*: docs/internals/ledger.md#liens.
+"""
+
+from protocol.contracts.ledger.accounts import CLOSED, FROZEN_BY_ORDER, FROZEN_OUT, account_key, get_account
+from protocol.contracts.ledger.chart import Chart, PostingCode
+from protocol.contracts.ledger.legs import post
+from protocol.contracts.ledger.liens import get_lien
+from protocol.contracts.lending.debts import is_lien_granted, release_proceeds
+from protocol.contracts.lending.records import LIEN_VERSION, Loan, get_version
+from protocol.contracts.members.records import get_member
+from protocol.contracts.savings import records as savings
+from protocol.contracts.savings.exits import count_waiting, limit_waiting
+from protocol.contracts.savings.methods import lock, seize
+from protocol.contracts.savings.records import ProductKind
+from protocol.vm.context import Context
+from protocol.vm.view import View
+
+
+def is_frozen(view: View, account: bytes) -> bool:
+    """Return whether nothing can be debited from an account, not even by set-off."""
+    row = get_account(view, account)
+    return row is not None and bool(row.flags & (FROZEN_OUT | FROZEN_BY_ORDER | CLOSED))
+
+
+def take_from_account(ctx: Context, number: int, loan: Loan, amount: int, target: bytes) -> int:
+    """Take up to an amount from the borrower's current account, as far as the lien reaches; returns it."""
+    view, asset = ctx.view, int.from_bytes(target[22:26], "big")
+    source = account_key(get_member(view, loan.member).account, Chart.FREE_BALANCE, asset)
+    row = get_account(view, source)
+    if row is None or is_frozen(view, source):
+        return 0
+    reach = amount if is_lien_granted(view, number) else get_lien(view, source).proceeds
+    taken = min(amount, reach, row.available)
+    if taken:
+        release_proceeds(view, source, number, taken)
+        # Whom a program has touched may read all of it, and a daily run holds the loans of many.
+        touched, view.touched = view.touched, {}
+        ref = number.to_bytes(5, "big")
+        post(view, ctx.environment, source, target, taken, PostingCode.LOAN_SET_OFF, ref, past_lien=True)
+        view.touched = touched
+    return taken
+
+
+def take_from_savings(ctx: Context, loan: Loan, amount: int, target: bytes) -> int:
+    """Take up to an amount from the borrower's savings that are not locked; returns it.
+
+    *Rule*: term deposits and withdrawals that wait in the queue are taken last, and only from version 3 on.
+    """
+    view, asset, taken = ctx.view, int.from_bytes(target[22:26], "big"), 0
+    numbers = [number for _, number in savings.ACCOUNTS.scan_index(view, savings.BY_MEMBER, loan.member)]
+    for number in numbers:
+        account = savings.get_savings(view, number)
+        product = savings.get_product(view, account.product)
+        if product.asset == asset and product.kind != ProductKind.FOR_A_TERM:
+            waiting = count_waiting(view, asset, number)
+            free = savings.find_balance(view, number, product) - account.locked - waiting
+            taken += _seize(ctx, number, min(amount - taken, max(free, 0)), target)
+    if get_version(ctx) >= LIEN_VERSION:
+        for number in numbers:
+            if taken < amount:
+                taken += _take_committed(ctx, number, asset, amount - taken, target)
+    return taken
+
+
+def _take_committed(ctx: Context, number: int, asset: int, amount: int, target: bytes) -> int:
+    """Take from a savings account whatever its term, and shorten its place in the queue to what is left."""
+    account = savings.get_savings(ctx.view, number)
+    product = savings.get_product(ctx.view, account.product)
+    free = savings.find_balance(ctx.view, number, product) - account.locked
+    if product.asset != asset or free <= 0:
+        return 0
+    limit_waiting(ctx, asset, number, max(free - amount, 0))
+    return _seize(ctx, number, min(amount, free), target)
+
+
+def _seize(ctx: Context, number: int, amount: int, target: bytes) -> int:
+    if amount:
+        lock(ctx, number, amount)
+        seize(ctx, number, amount, target, PostingCode.LOAN_SET_OFF)
+    return amount

@@ -50,6 +50,7 @@ class Code(IntEnum):
     EXPIRY_TOO_FAR = 39
     TOO_LARGE = 40
     FULL = 41
+    DORMANT = 42
 
     NO_ACCOUNT = 50
     FUNDS = 51

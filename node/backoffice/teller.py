@@ -20,6 +20,7 @@ from protocol.chain.transaction import SignedTransaction, Transaction, decode_si
 from protocol.codec import Value
 from protocol.contracts import auth
 from protocol.contracts.assets.cash import confirm_cash
+from protocol.contracts.members import dormancy
 from protocol.contracts.members.records import MemberKind
 from protocol.vm.program import TAG_RESULT, acted_by
 
@@ -149,6 +150,15 @@ def prepare_group_activation(
         return *[acted_by(1 - own, call) for call in opening], acted_by(own, set_policy)
 
     return _build(teller, letter, make_calls)
+
+
+def reactivate(sender: Sender, letter: ActivationLetter) -> None:
+    """Reactivate the dormant account of a member at the counter.
+
+    Raises:
+        RequestFiled: it waits for a second officer, and the sender files requests.
+    """
+    sender.send(dormancy.reactivate.instruction(letter.account))
 
 
 def list_single_teller_members(officer: Account) -> Iterator[dict[str, Any]]:

@@ -573,6 +573,14 @@ _TX: Final = (
         _("It needs a role or authority that the signers do not have: {detail}."),
         _("Ask a person who has it."),
     ),
+    Entry(
+        1133,
+        "auth.dormant",
+        Retry.LATER,
+        _("The account is dormant."),
+        _("{detail}."),
+        _("Sign with the member's own device, or have two officers reactivate it: coop teller reactivate"),
+    ),
 )
 
 _MONEY: Final = (
@@ -956,6 +964,7 @@ _SLUG_OF_CODE: Final[dict[int, str]] = {
     Code.ROLE: "auth.role",
     Code.EXPIRY_TOO_FAR: "tx.expiry_too_far",
     Code.TOO_LARGE: "tx.too_large",
+    Code.DORMANT: "auth.dormant",
     Code.FULL: "tx.mempool_full",
     Code.NO_ACCOUNT: "ledger.no_account",
     Code.FUNDS: "ledger.funds",

@@ -89,6 +89,7 @@ notify_getAnswer notify_getNotifier notify_handOver
 report_get
 util_decodeAddress util_formatAmount util_parseUri
 voting_byState voting_candidates voting_count voting_election voting_hearing voting_policies
+members_dormancyRule voting_leftOut
 voting_policy voting_program voting_proposal voting_ranking voting_tally
 voting_poll voting_secrecy voting_secretBallots voting_token voting_unsigned gov_castSecret gov_proveToken
 """
@@ -126,6 +127,7 @@ FOR_OFFICERS: Final = frozenset({"docs_find"})
 FOR_ROLE: Final = {
     **dict.fromkeys(("members_byAccount", "members_member", "members_offices", "shares_holdings"), REGISTRAR),
     **dict.fromkeys(("charges_owed", "lending_loans", "member_getCredit"), LOAN_OFFICER),
+    "members_dormancy": REGISTRAR,
     "recovery_recovery": BOARD,
 }
 """Records of any member that one role needs for its work."""
@@ -284,7 +286,9 @@ OWN: Final[dict[str, tuple[str, _Owns]]] = {
     **_all_of("holder", _is_address, "members_offices"),
     **_all_of("payee", _is_address, "treasury_streams"),
     **_all_of("payment", _handles_payment, "treasury_payment"),
-    **_all_of("account", _is_address, "members_byAccount recovery_guardian recovery_recovery"),
+    **_all_of(
+        "account", _is_address, "members_byAccount members_dormancy recovery_guardian recovery_recovery"
+    ),
     **_all_of("address", _signs_for, "auth_account auth_roles"),
     **_all_of("account", _signs_for, "multisig_open multisig_rules multisig_settings"),
     **_all_of("pending", _waits_for, "multisig_pending multisig_program"),

@@ -12,12 +12,12 @@ from protocol import crypto
 from protocol.chain.transaction import SignedTransaction
 from protocol.codec import Value
 from protocol.contracts import auth
+from protocol.contracts.members.records import DESK as DESK
 from protocol.contracts.policies import KeyLeaf, LeafTag, Policy, RoleLeaf
 from protocol.crypto import SecretKey
 from protocol.types import Address, PublicKey
 from protocol.vm.program import acted_by
 
-DESK: Final = "desk"
 CLAIM_LANE: Final = 0
 """Ordered, so that a claim can wait for a day, and one alone runs of those for several officers."""
 

@@ -45,6 +45,11 @@ class Activity(Record):
         """Return whether a notice was given and no activity has followed it."""
         return self.active_at < self.noticed_at
 
+    @property
+    def is_imported_dormant(self) -> bool:
+        """Return whether an import, which gives no notice, has made the account dormant."""
+        return self.has_notice and self.noticed_at == self.dormant_from
+
     def is_dormant(self, time: int) -> bool:
         """Return whether the period of a notice has passed without activity."""
         return self.has_notice and self.dormant_from <= time

@@ -1,8 +1,8 @@
 """Deferred items: a loan, account or request that a job could not process while the others went on.
 
 Each record stays until its item has been processed or has ended, so that a node can name what is stuck. The
-tables belong to `charges`, and from version 3 of each to `savings`, `shares` and `lending`. Their daily jobs
-try every deferred item again. The tables are declared here so that one walk finds all of them.
+tables belong to `charges`, and from version 3 of each to `savings`, `shares`, `lending` and `members`. Their
+daily jobs try every deferred item again. The tables are declared here so that one walk finds all of them.
 """
 
 from collections.abc import Callable, Container, Iterator
@@ -83,11 +83,12 @@ INTEREST: Final = _declare("interest", 30, 21, "product", "account")
 WITHDRAWAL: Final = _declare("withdrawal", 30, 22, "asset", "account")
 LOAN: Final = _declare("loan", 31, 19, "product", "loan")
 CHARGE: Final = _declare("charge", 26, 9, "asset", "member")
-KINDS: Final = (LOAN, INTEREST, WITHDRAWAL, REDEMPTION, CHARGE)
+DORMANCY: Final = _declare("dormancy", 17, 27, "group", "member")
+KINDS: Final = (LOAN, INTEREST, WITHDRAWAL, REDEMPTION, CHARGE, DORMANCY)
 
 
 class DeferredItem(NamedTuple):
-    """A deferred item with its place: `number` is that of the loan, the savings account or the request."""
+    """A deferred item with its place: `number` is that of the loan, savings account, request or member."""
 
     kind: ItemKind
     group: int

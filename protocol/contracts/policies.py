@@ -155,6 +155,13 @@ def list_keys(policy: Policy) -> tuple[PublicKey, ...]:
     return tuple(keys)
 
 
+def drop_roles(policy: Policy) -> Policy:
+    """Return a policy without the leaves that name a role, which only the owner's own signers can meet."""
+    kept = [leaf for leaf in policy.leaves if not isinstance(leaf, RoleLeaf)]
+    leaves = tuple([drop_roles(leaf) if isinstance(leaf, Policy) else leaf for leaf in kept])
+    return Policy(policy.threshold, leaves, policy.weight)
+
+
 def is_met(policy: Policy, keys: Set[bytes], accounts: Set[Address], has_role: Callable[[str], bool]) -> bool:
     """Return whether a policy is met.
 

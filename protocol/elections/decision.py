@@ -48,16 +48,30 @@ class Threshold:
         least_yes_bp: least part of the electorate that says yes.
         is_exact: version 2 of voting: basis points next to a fraction are that fraction, and abstentions
             stand in for no yes.
+        left_out: weight of the electorate that counts for neither the quorum nor the least yes unless it
+            takes part.
     """
 
     quorum_bp: int
     approval_bp: int
     least_yes_bp: int = 0
     is_exact: bool = False
+    left_out: int = 0
 
-    def count_quorum(self, electorate: int) -> int:
-        """Count the least weight that has to take part."""
-        return count_least(read_part(self.quorum_bp, is_exact=self.is_exact), electorate)
+    def count_quorum(self, electorate: int, cast: int = 0) -> int:
+        """Count the least weight that has to take part.
+
+        Args:
+            cast: weight that is assumed to take part, and so counts even if some of it is left out now.
+        """
+        return self._count_part(self.quorum_bp, electorate, cast)
+
+    def count_least_yes(self, electorate: int, cast: int = 0) -> int:
+        """Count the least weight that has to say yes; the arguments are those of `count_quorum`."""
+        return self._count_part(self.least_yes_bp, electorate, cast)
+
+    def _count_part(self, bp: int, electorate: int, cast: int) -> int:
+        return count_least(read_part(bp, is_exact=self.is_exact), max(electorate - self.left_out, cast))
 
 
 @dataclass(frozen=True, slots=True)
@@ -129,14 +143,12 @@ def count_missing_yes(tally: Tally, electorate: int, threshold: Threshold) -> in
 
 
 def _has_quorum(tally: Tally, electorate: int, threshold: Threshold) -> bool:
-    return tally.cast >= threshold.count_quorum(electorate) and tally.cast > 0
+    return tally.cast >= threshold.count_quorum(electorate, tally.cast) and tally.cast > 0
 
 
 def _is_approved(tally: Tally, electorate: int, threshold: Threshold) -> bool:
     bp, yes, decided = threshold.approval_bp, tally.yes, tally.yes + tally.no
-    if not yes or yes < count_least(
-        read_part(threshold.least_yes_bp, is_exact=threshold.is_exact), electorate
-    ):
+    if not yes or yes < threshold.count_least_yes(electorate, tally.cast):
         return False
     if not threshold.is_exact:
         return yes * WHOLE_BP > bp * decided
@@ -144,4 +156,4 @@ def _is_approved(tally: Tally, electorate: int, threshold: Threshold) -> bool:
     numerator, denominator = part
     lead = yes * denominator - numerator * decided
     is_majority = lead >= 0 if bp in AT_LEAST else lead > 0
-    return is_majority and yes >= count_least(part, threshold.count_quorum(electorate))
+    return is_majority and yes >= count_least(part, threshold.count_quorum(electorate, tally.cast))

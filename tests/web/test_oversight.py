@@ -10,7 +10,7 @@ from node.gateway.app import configure_server
 from protocol.contracts.policies import LeafTag
 from tests.cluster.real_cluster import wait_until
 from tests.node.cli.member.founded_shell import found, open_town
-from tests.protocol.founded import DOC, c
+from tests.protocol.founded import DAY, DOC, c
 from tests.protocol.ledger_world import person
 from tests.web.looking import look_at, need_axe
 
@@ -81,3 +81,13 @@ def test_a_teller_files_a_deposit_beyond_the_limit_of_one_officer(town, laptop):
     (filed,) = coop.ask("controls", "requests", None)
     assert coop.free(member) == before
     assert coop.approve(person("till2"), filed.request).code == 0 and coop.free(member) == before + 40
+
+
+def test_a_dormant_member_sees_it_and_reactivates_the_account(town, laptop):
+    coop, member = town.coop, let_in(town, laptop(), "m4")
+    coop.wait(367 * DAY)
+    member.reload()
+    member.see("Your account has been dormant since")
+    member.click("Keep my account active")
+    member.sign("Keep your account active")
+    assert not coop.ask("members", "dormancy", person("m4").address).is_dormant

@@ -4,12 +4,14 @@ from typing import NamedTuple
 
 from node.store.store import Store
 from protocol.contracts import auth
+from protocol.contracts.activity import find_activity
 from protocol.contracts.assets.records import ASSETS
 from protocol.contracts.ledger.accounts import ACCOUNT
 from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.members.records import MEMBERS
 from protocol.contracts.surplus.records import CLAIMS
 from protocol.money import add_months, compute_day
+from protocol.types import Address
 from protocol.vm.view import View
 
 
@@ -43,6 +45,16 @@ def report_dormant(store: Store, years: int) -> DormantReport:
         return DormantReport(list_dormant(view, last_day, offset), assets)
 
 
+def find_last_activity(view: View, address: Address) -> int:
+    """Return the time of an account's last activity that the state knows; 0: none.
+
+    Without a dormancy rule that is the last use of its free gas, which misses deposits and sponsored calls.
+    """
+    if (row := find_activity(view, address)) is not None:
+        return row.active_at
+    return (auth.ACCOUNT.get(view, auth.ACCOUNT.key(address)) or auth.Account()).debt_time
+
+
 def list_dormant(view: View, last_day: int, utc_offset_seconds: int) -> list[DormantAccount]:
     """List the members who hold money and were last active on or before a day."""
     newest = {
@@ -50,8 +62,7 @@ def list_dormant(view: View, last_day: int, utc_offset_seconds: int) -> list[Dor
     }
     found = []
     for address, (number, member) in newest.items():
-        account = auth.ACCOUNT.get(view, auth.ACCOUNT.key(address)) or auth.Account()
-        since = max(compute_day(account.debt_time, utc_offset_seconds), member.joined_day)
+        since = max(compute_day(find_last_activity(view, address), utc_offset_seconds), member.joined_day)
         if since > last_day:
             continue
         free = {

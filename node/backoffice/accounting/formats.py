@@ -5,7 +5,7 @@ from dataclasses import replace
 from functools import partial
 from typing import Final, NamedTuple, TypeAlias
 
-from node.backoffice.accounting import class_sums, journals, member_lists, saft, year_results
+from node.backoffice.accounting import class_sums, dormant_list, journals, member_lists, saft, year_results
 from node.backoffice.accounting.business_years import load_trial_balance
 from node.backoffice.accounting.class_sums import ClassRow
 from node.backoffice.accounting.source import Source, date_of
@@ -91,6 +91,7 @@ REPORTS: Final[dict[str, dict[str, Writer]]] = {
     "results": _as_tables(year_results.tabulate_results),
     "balance-sheet": _as_tables(year_results.tabulate_balance_sheet),
     "balances": _as_tables(member_lists.tabulate_balances),
+    "dormant": _as_tables(dormant_list.tabulate_dormant),
     "late-loans": _as_tables(member_lists.tabulate_late_loans),
     "tax": _as_tables(member_lists.tabulate_tax),
     "plan": _as_tables(member_lists.tabulate_plan),

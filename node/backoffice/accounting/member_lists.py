@@ -34,7 +34,7 @@ _WHO: Final = make_columns(
     member=_("member", "column of a member list"),
     name=_("name", "column of a member list"),
 )
-_BALANCES: Final = make_columns(
+BALANCES: Final = make_columns(
     free_balance=_("free balance", "column of a member list"),
     savings=_("savings", "column of a member list"),
     term_deposits=_("term deposits", "column of a member list"),
@@ -56,6 +56,11 @@ _Row: TypeAlias = tuple[int, Sequence[Cell]]
 
 def tabulate_balances(source: Source) -> Table:
     """Return what each member has and owes at the end of the last day; the sums are those of the classes."""
+    return _tabulate_sums(source, source.place.tr("Balances of members"), BALANCES, sum_balances(source))
+
+
+def sum_balances(source: Source) -> dict[int, Counter[int]]:
+    """Return each member's amounts at the end of the last day, by their places in `BALANCES`."""
     day, saver_of = source.last_day, _make_saver_finder(source)
     held: dict[int, Counter[int]] = defaultdict(Counter)
     for key, __ in source.books.state.scan(ACCOUNT.prefix):
@@ -71,7 +76,7 @@ def tabulate_balances(source: Source) -> Table:
                 held[member][1 + _HELD.index((name.owner, name.class_))] += balance
     for member, owed in (+_load_portfolio(source).owed).items():
         held[member][1 + len(_HELD)] += owed
-    return _tabulate_sums(source, source.place.tr("Balances of members"), _BALANCES, held)
+    return held
 
 
 def tabulate_late_loans(source: Source) -> Table:
@@ -90,7 +95,7 @@ def tabulate_late_loans(source: Source) -> Table:
         days_late=_("days late", "column of a member list"),
         principal=_("principal", "column of a member list"),
     )
-    return _tabulate(source, source.place.tr("Late loans"), columns, rows, day)
+    return tabulate_members(source, source.place.tr("Late loans"), columns, rows, day)
 
 
 def tabulate_tax(source: Source) -> Table:
@@ -164,7 +169,7 @@ def tabulate_plan(source: Source) -> Table:
         paid=_("paid", "column of a member list"),
     )
     title = source.place.tr("Plan {plan}", plan=number)
-    return _tabulate(source, title, columns, rows, plan.last_day)
+    return tabulate_members(source, title, columns, rows, plan.last_day)
 
 
 def _find_plan(source: Source) -> tuple[int, surplus.Plan]:
@@ -220,12 +225,14 @@ def _tabulate_sums(
     """Return amounts by member and column, with a last row of totals."""
     places = range(len(columns))
     rows = [(member, [source.figure(amounts[at]) for at in places]) for member, amounts in sums.items()]
-    table = _tabulate(source, title, columns, rows, source.last_day)
+    table = tabulate_members(source, title, columns, rows, source.last_day)
     totals = [source.figure(sum(amounts[at] for amounts in sums.values())) for at in places]
     return Table(title, table.columns, [*table.rows, (None, source.place.tr("total"), *totals)])
 
 
-def _tabulate(source: Source, title: str, columns: Sequence[Column], rows: Iterable[_Row], day: int) -> Table:
+def tabulate_members(
+    source: Source, title: str, columns: Sequence[Column], rows: Iterable[_Row], day: int
+) -> Table:
     """Put number and name before each row; the numbers are those of the calendar year of a day."""
     members, find_name = source.members, source.options.find_name
     numbers: dict[int, int] | dict[int, str] = {member: member for member in members}

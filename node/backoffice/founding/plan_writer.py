@@ -74,7 +74,7 @@ def format_founding(said: dict[str, Any]) -> str:
     ]
     offices = said.get(sections.OFFICES, {})
     parts.append("\n".join([f"[{sections.OFFICES}]", *[f"{n} = {_format(offices[n])}" for n in offices], ""]))
-    for name, form in sections.TABLES.items():
+    for name, form in sections.list_tables(version).items():
         table = shares if name == "shares" else said.get(name, {})
         parts.append(_format_terms(form, table, coop, f"[{name}]"))
     for name, form in sections.LISTS.items():

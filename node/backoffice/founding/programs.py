@@ -91,7 +91,7 @@ def make_programs(plan: Plan, people: People, bylaws: Hash32 | None, faults: lis
         *_split("accounts", plan.file.locate("board"), _open_accounts(plan, people)),
         Program("currency", plan.file.locate("currency"), _program(create)),
     ]
-    for name in sections.TABLES:
+    for name in sections.list_tables(plan.form):
         calls = [terms.make_call() for terms in reader.read_table(name)]
         programs += _split(name, plan.file.locate(name), calls)
     return [

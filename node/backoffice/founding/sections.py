@@ -17,7 +17,7 @@ from node.backoffice.founding.value_formats import (
 )
 from node.backoffice.terms.context import KINDS
 from node.backoffice.terms.form import Form, Key
-from node.backoffice.terms.governance import ADMISSION, CASHIER, FUND, SECURITY, TIERS
+from node.backoffice.terms.governance import ADMISSION, CASHIER, DORMANCY, FUND, SECURITY, TIERS
 from node.backoffice.terms.notation import Money, Notation, Words, YesNo
 from node.backoffice.terms.products import LOAN, SAVINGS, SHARES
 from node.common.i18n.message import _
@@ -171,6 +171,7 @@ OFFICES: Final = "offices"
 TABLES: Final = {
     "shares": SHARES,
     "admission": ADMISSION,
+    "dormancy": DORMANCY,
     "cashiers": CASHIER,
     "payments": TIERS,
     "security": SECURITY,
@@ -178,3 +179,8 @@ TABLES: Final = {
 """Sections that are one table of `node/backoffice/terms`; that of cashiers counts for each of them."""
 LISTS: Final = {"funds": FUND, "savings": SAVINGS, "loans": LOAN}
 """Lists of such tables, in the order in which they need each other."""
+
+
+def list_tables(form: int) -> dict[str, Form]:
+    """Return those of `TABLES` that a file of a form has."""
+    return {name: table for name, table in TABLES.items() if table is not DORMANCY or form > 1}

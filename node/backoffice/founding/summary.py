@@ -82,7 +82,7 @@ def list_unusual(plan: Plan) -> list[tuple[str, str, str]]:
     usual_file = TomlFile(
         "", format_founding({**_select_asked(plan), "shares": {"price": plan.file.table["shares"]["price"]}})
     )
-    for section in (*[one.name for one in sections.list_own(plan.form)], *sections.TABLES):
+    for section in (*[one.name for one in sections.list_own(plan.form)], *sections.list_tables(plan.form)):
         usual = usual_file.table[section]
         for key, value in plan.file.table[section].items():
             if key in usual and str(usual[key]) != str(value):

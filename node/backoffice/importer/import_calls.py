@@ -233,6 +233,8 @@ class Conversion:
             number, MemberKind.PERSON, address, joined, status, record.compute_commitment(), tag
         )
         yield TakeOver(call, CALL_GAS)
+        if old.standing is OldStanding.DORMANT:
+            yield from self._keep_dormant(old, number)
         if old.shares or old.share_instalment:
             call = shares.take_over.instruction(
                 number, facts.share_class, old.shares, old.share_instalment, joined
@@ -265,9 +267,14 @@ class Conversion:
             tuple(deposits),
         )
 
+    def _keep_dormant(self, old: OldMember, number: int) -> Iterator[TakeOver]:
+        """Keep a member dormant if the chain knows dormancy. The records do not say since when."""
+        is_known = self._facts.make_coop().runs("members.take_over_dormant")
+        self._notes[Note.STILL_DORMANT if is_known else Note.DORMANT].append(old.number)
+        if is_known:
+            yield TakeOver(members.take_over_dormant.instruction(number, count_days(self._day)), CALL_GAS)
+
     def _choose_status(self, old: OldMember, *, is_bound: bool) -> int:
-        if old.standing is OldStanding.DORMANT:
-            self._notes[Note.DORMANT].append(old.number)
         owns = old.shares or old.share_instalment or old.free_balance or old.deposits
         if old.standing is OldStanding.CLOSED and (owns or is_bound):
             self._notes[Note.CLOSED_WITH_BALANCE].append(old.number)

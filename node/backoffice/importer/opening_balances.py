@@ -89,6 +89,7 @@ class Note(StrEnum):
     RENUMBERED = "renumbered"
     EARLY = "early"
     DORMANT = "dormant"
+    STILL_DORMANT = "still_dormant"
     CLOSED_WITH_BALANCE = "closed_with_balance"
     NUMBER_TWICE = "number_twice"
     OWED = "owed"

@@ -13,6 +13,9 @@ _NOTES: Final = {
     Note.RENUMBERED: _("Members who get a new number because theirs is not available: {who}"),
     Note.EARLY: _("Members who joined before 1970 and are recorded as joining in that year: {who}"),
     Note.DORMANT: _("Dormant members, who are imported as active: {who}"),
+    Note.STILL_DORMANT: _(
+        "Dormant members, who stay dormant and count as inactive since the cut-over: {who}"
+    ),
     Note.CLOSED_WITH_BALANCE: _(
         "Closed members who still have a balance or a debt, and are imported as leaving: {who}"
     ),

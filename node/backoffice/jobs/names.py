@@ -50,6 +50,7 @@ _UNNUMBERED: Final = {
     "charges.run_day": _("daily run of periodic charges"),
     "assets.lift_freeze": _("end of an account freeze"),
     "controls.lift": _("end of an officer's stop"),
+    "members.review_dormancy": _("review of inactive accounts"),
     "recovery.finish": _("completion of a key recovery"),
 }
 _HOOKS: Final = {
@@ -65,6 +66,7 @@ _DEFERRED: Final = {
     deferrals.LOAN.name: _("Loan {n}", "deferred"),
     deferrals.INTEREST.name: _("The interest of savings account {n}"),
     deferrals.WITHDRAWAL.name: _("The queued withdrawal from savings account {n}"),
+    deferrals.DORMANCY.name: _("The dormancy review of a member"),
     deferrals.REDEMPTION.name: _("Share redemption request {n}"),
     deferrals.CHARGE.name: _("The collection of a member's charges"),
 }

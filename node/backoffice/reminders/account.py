@@ -8,6 +8,7 @@ from node.backoffice.reminders.reminder import Reminder, StateAtTime
 from node.common.i18n.dates import say_day
 from node.common.i18n.message import _
 from protocol.contracts import auth, recovery, sched
+from protocol.contracts.activity import ACTIVITY, find_activity
 from protocol.contracts.job_recovery import list_quarantined
 from protocol.contracts.lending import records as lending
 from protocol.contracts.lending.posting import open_book
@@ -61,6 +62,9 @@ def list_owners(view: View, changed: Iterable[bytes]) -> Iterator[Address]:
             row = MEMBERS.get(view, key)
             if row is not None and row.status in (MemberStatus.DECEASED, MemberStatus.SUSPENDED):
                 yield row.account
+        elif key.startswith(ACTIVITY.prefix):
+            if (activity := ACTIVITY.get(view, key)) and activity.has_notice:
+                yield ACTIVITY.parts(key)[0]
         elif key.startswith(ASKERS.prefix):
             yield get_member(view, ASKERS.parts(key)[1]).account
         elif key.startswith(surplus.CLAIMS.prefix):
@@ -112,6 +116,28 @@ def _list_restrictions(at: StateAtTime, owner: Owner) -> Iterator[Reminder]:
     if (stop := STOPS.get(at.view, STOPS.key(owner.account))) and stop.until:
         text = _("You are suspended from duty until {time}", time=at.format_time(stop.until))
         yield Reminder("stop", str(stop.since), "begun", text, time=stop.until, is_urgent=True)
+
+
+def _list_dormancy(at: StateAtTime, owner: Owner) -> Iterator[Reminder]:
+    """Give the notice of dormancy, and then say that the account is dormant."""
+    row = find_activity(at.view, owner.account)
+    if row is None or not row.has_notice:
+        return
+    day = at.format_day_of(row.dormant_from)
+    if row.is_dormant(at.now):
+        stage, time = "dormant", 0
+        text = _(
+            "Your account has been dormant since {day}. Your money is safe; signing anything reactivates it",
+            day=day,
+        )
+    else:
+        stage, time = "notice", row.dormant_from
+        text = _(
+            "Your account becomes dormant on {day} unless you sign something or pay money in before then",
+            day=day,
+        )
+    facts = {"status": stage, "day": str(day)}
+    yield Reminder("dormancy", str(row.noticed_at), stage, text, "coop stay-active", time, facts=facts)
 
 
 def _list_instalments(at: StateAtTime, owner: Owner) -> Iterator[Reminder]:
@@ -231,6 +257,7 @@ def _list_deposits(at: StateAtTime, owner: Owner) -> Iterator[Reminder]:
 _SOURCES: Final = (
     _list_key_changes,
     _list_restrictions,
+    _list_dormancy,
     _list_instalments,
     _list_debts,
     _list_guarantees,

@@ -50,7 +50,7 @@ def _list_calls_to_vote(
     yield SharedReminder(
         Reminder("vote", str(number), stage, text, command, until, facts=facts), concerns=has_to_vote
     )
-    quorum = v.get_threshold(at.view, policy, proposal).count_quorum(proposal.electorate)
+    quorum = v.get_threshold(at.view, number, policy, proposal).count_quorum(proposal.electorate)
     missing = quorum - v.get_tally(at.view, number).total.cast
     if missing > 0 and until - at.now <= QUORUM_SECONDS:
         text = _('Quorum not reached for "{title}": {missing:,} more must vote', title=title, missing=missing)

@@ -8,6 +8,7 @@ from node.backoffice.terms.governance import (
     APPROPRIATION,
     BALLOT,
     CASHIER,
+    DORMANCY,
     FUND,
     LEAVING,
     OFFICE,
@@ -22,6 +23,7 @@ SECTIONS: Final[dict[str, Form]] = {
     "savings": SAVINGS,
     "loans": LOAN,
     "admission": ADMISSION,
+    "dormancy": DORMANCY,
     "offices": OFFICE,
     "votes": VOTE,
     "leaving": LEAVING,
@@ -34,5 +36,5 @@ SECTIONS: Final[dict[str, Form]] = {
 }
 """Forms by the name of their section."""
 FORMS: Final = {form.name: form for form in SECTIONS.values()}
-SINGLE: Final = (ADMISSION, TIERS, SECURITY)
+SINGLE: Final = (ADMISSION, DORMANCY, TIERS, SECURITY)
 """Forms of which a co-op has one table; of the others a section holds a list."""

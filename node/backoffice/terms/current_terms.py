@@ -15,6 +15,8 @@ from node.common.i18n.message import _
 from protocol.addresses import format_address
 from protocol.contracts.lending.product_options import OPTIONS_VERSION
 from protocol.contracts.lending.records import ID as LENDING
+from protocol.contracts.members.records import ID as MEMBERS
+from protocol.contracts.members.watching import DORMANCY_VERSION
 from protocol.contracts.restrictions import CONTROLS_ID
 from protocol.contracts.voting.secret_records import BallotKind
 from protocol.types import Address
@@ -153,12 +155,20 @@ def _fetch_ballot(words: CallParser, name: str) -> Row | None:
     return {"type": found.number, "ballot": int(kind), "clerks": row["clerks"] if row else ""}
 
 
+def _fetch_dormancy(words: CallParser, _: str) -> Row | None:
+    if words.contracts.fetch_versions().get(MEMBERS, 1) < DORMANCY_VERSION:
+        return None
+    rule: Row = run_query(words.client, "members_dormancyRule")
+    return rule
+
+
 _SINGLE: Final[dict[str, Callable[[CallParser, str], Row | None]]] = {
     "office": _fetch_office,
     "ballot": _fetch_ballot,
     "cashier": _fetch_cashier,
     "payments": _fetch_payments,
     "admission": lambda words, _: words.client.call("members_rules")["value"],
+    "dormancy": _fetch_dormancy,
     "security": lambda words, _: words.client.call("security_limits")["value"],
 }
 """Queries of what a co-op has once, or for each name."""

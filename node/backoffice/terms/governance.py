@@ -5,6 +5,7 @@ from typing import Final
 from node.backoffice.terms.form import Form, Key
 from node.backoffice.terms.notation import (
     DAYS,
+    MONTHS,
     SECONDS,
     Choice,
     Count,
@@ -61,6 +62,26 @@ ADMISSION: Final = Form(
         ),
     ),
     title=_("admission rules"),
+    known_by="",
+)
+DORMANCY: Final = Form(
+    "dormancy",
+    "members.set_dormancy",
+    (
+        Key(
+            "dormant_after",
+            ("months",),
+            Span(MONTHS),
+            _("time without activity, at least 3 months; 0 months: never"),
+        ),
+        Key(
+            "out_of_quorum",
+            ("is_out_of_quorum",),
+            YesNo(),
+            _("a dormant member counts in a quorum only by voting"),
+        ),
+    ),
+    title=_("dormancy rule"),
     known_by="",
 )
 OFFICE: Final = Form(

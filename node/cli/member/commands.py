@@ -26,6 +26,7 @@ SECTIONS = {
         "activate": "activate:claim_account",
         "apply": "membership:apply_for_membership",
         "join": "membership:join_co_op",
+        "stay-active": "membership:stay_active",
         "export-data": "own_data:export_data",
     },
     "Voting": {

@@ -80,6 +80,15 @@ def join_co_op(shares: int = 0, /, *, share_class: int = 1, dry_run: bool = Fals
     act_and_show(calls, dry_run=dry_run)
 
 
+def stay_active(*, dry_run: bool = False) -> None:
+    """Keep your account from becoming dormant, or reactivate it. Any other transaction does the same.
+
+    Args:
+        dry_run: Show what would happen, without signing or sending anything.
+    """
+    act_and_show([("members.stay_active", [])], dry_run=dry_run)
+
+
 def show_member(who: str = "", /) -> None:
     """Show a member's status, shares and roles.
 

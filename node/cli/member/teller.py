@@ -255,6 +255,19 @@ def call_for(first: str, /, *further: str, member: int | None = None, dry_run: b
 
 
 @desk_app.command
+def reactivate(*, member: int | None = None, dry_run: bool = False) -> None:
+    """Reactivate the dormant account of a member who enters the activation code; a second officer approves.
+
+    Args:
+        member: Member number, if the activation letter replaces a lost one.
+        dry_run: Show what would happen, without signing or sending anything.
+    """
+    sender = TerminalSender(dry_run=dry_run)
+    teller.reactivate(sender, _prompt_letter(sender, member))
+    sender.show_receipt()
+
+
+@desk_app.command
 def audit() -> None:
     """List members who use only one teller, so that an auditor or the board can check with them."""
     rows = list(teller.list_single_teller_members(open_actor().signer))
@@ -290,7 +303,10 @@ def _describe_request(request: dict[str, Any]) -> str:
     waiting = tr(
         "Member {member} ({who}) is waiting with an activation letter.", member=request["member"], who=who
     )
-    return f"{waiting}\n  {_describe_entry(request['name'], request['papers'])}"
+    lines = [waiting, _describe_entry(request["name"], request["papers"])]
+    if request.get("isDormant"):  # An older gateway does not say.
+        lines.append(tr("The account is dormant. First run: coop teller reactivate"))
+    return "\n  ".join(lines)
 
 
 def _parse_holder(actor: Actor, text: str) -> Holder:

@@ -175,6 +175,7 @@ CHANGES: Final[dict[tuple[str, int], tuple[Message, ...]]] = {
     ),
     ("voting", 3): (
         _("A secret vote needs at least two clerks."),
+        _("A bylaw can leave dormant members out of the quorum until they vote."),
         _("A secret vote fails unless the clerks have signed every requested token 6 hours before it ends."),
         _(
             "A deposit that a frozen account cannot receive waits to be claimed, and no longer blocks the "
@@ -225,6 +226,10 @@ CHANGES: Final[dict[tuple[str, int], tuple[Message, ...]]] = {
         _("A refused call no longer shows another member's status."),
         _("Only the member, a registrar or a director can complete a member's exit."),
         _("The days on which an estate is frozen are recorded, so that they cost no loan penalties."),
+        _(
+            "A bylaw can make accounts dormant after months without activity, 30 days after a notice. The "
+            "member's own device reactivates one at once; at the counter it takes two officers."
+        ),
     ),
     ("surplus", 2): (
         _("Only the member, a treasurer or a director can forfeit surplus that was not collected in time."),

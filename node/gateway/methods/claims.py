@@ -22,6 +22,7 @@ from node.wallet.activation import (
 )
 from protocol.chain.transaction import decode_signed
 from protocol.contracts import auth
+from protocol.contracts.activity import is_dormant
 from protocol.contracts.members.records import MemberStatus, find_by_account, find_member, get_member
 from protocol.contracts.policies import compute_address
 from protocol.types import Address, PublicKey
@@ -71,13 +72,17 @@ class Offered(Form):
 
 
 class ClaimItem(Offered):
-    """A claim that waits. While its account is not open, a registrar takes the application first."""
+    """A claim that waits. While its account is not open, a registrar takes the application first.
+
+    A dormant account must be reactivated before the claim can run.
+    """
 
     member: int | None
     is_open: bool
     is_first: bool
     tx: str | None
     kyc_commit: str | None
+    is_dormant: bool
 
 
 class ClaimList(Form):
@@ -164,6 +169,7 @@ async def list_claims(call: Call, params: OfficerParams) -> ClaimList:
                         one.sequence == 1,
                         to_hex(raw) if raw else None,
                         None if member is None else to_hex(get_member(view, member).kyc_commit),
+                        is_dormant(view, account, call.now()),
                     )
                 )
     return ClaimList(items)

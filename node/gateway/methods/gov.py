@@ -421,7 +421,7 @@ def _tally(
     proof: RecordProof | None = None,
 ) -> TallyForm:
     row = v.get_tally(view, number)
-    threshold = v.get_threshold(view, policy, proposal)
+    threshold = v.get_threshold(view, number, policy, proposal)
     missing = count_missing_yes(row.total, proposal.electorate, threshold)
     quorum = threshold.count_quorum(proposal.electorate)
     return TallyForm.of(

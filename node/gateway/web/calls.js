@@ -19,6 +19,8 @@ export const METHODS = {
   'members.attest_kyc': [17, 3, 'member level until evidence tag'],
   'members.pay_fee': [17, 5, 'account'],
   'members.admit': [17, 6, 'member'],
+  'members.reactivate': [17, 42, 'account'],
+  'members.stay_active': [17, 45, 'account'],
   'treasury.approve': [20, 9, 'payment'],
   'treasury.reject': [20, 10, 'payment'],
   'voting.sponsor': [22, 3, 'account proposal'],

@@ -2,7 +2,7 @@
 
 from typing import Annotated
 
-from protocol.contracts import auth
+from protocol.contracts import activity, auth
 from protocol.contracts.assets.errors import AssetsError
 from protocol.contracts.assets.records import (
     ASSETS,
@@ -97,6 +97,7 @@ def cash_in(
     auth.open_account(view, member)
     claim = account_key(member, Chart.FREE_BALANCE, asset)
     open_account(view, claim)
+    activity.note_payment_in(view, ctx.environment, member)
     if amount > limits.four_eyes_limit:
         expires = ctx.environment.time + CASH_CONFIRM_SECONDS
         number = holds.hold(ctx, floating, claim, amount, expires, PostingCode.CASH_IN, ref)

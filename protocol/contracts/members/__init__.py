@@ -15,5 +15,5 @@ that did not become a membership.
 
 *Source*: docs/internals/ledger.md#members.
 
-Read `records.py`, `status.py`, `roles.py`, `methods.py`, `queries.py`, `contract.py`.
+Read `records.py`, `status.py`, `roles.py`, `methods.py`, `dormancy.py`, `queries.py`, `contract.py`.
 """

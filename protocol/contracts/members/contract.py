@@ -3,7 +3,18 @@
 from dataclasses import replace
 from typing import Final
 
-from protocol.contracts.members import certificates, headcounts, methods, queries, roles, status, take_over
+from protocol.contracts import activity, deferrals
+from protocol.contracts.members import (
+    certificates,
+    dormancy,
+    headcounts,
+    methods,
+    queries,
+    roles,
+    status,
+    take_over,
+    watching,
+)
 from protocol.contracts.members.departures import DEPARTURES
 from protocol.contracts.members.errors import MembersError
 from protocol.contracts.members.estates import FROZEN_PERIODS
@@ -100,7 +111,27 @@ VERSION_3: Final = replace(
     VERSION_2,
     version=PRIVATE_VERSION,
     doc="A refusal does not show the status of another member. The day of a resignation or an expulsion is "
-    "recorded. "
-    "The days on which an estate is frozen are recorded, so that its loans cost no penalties for them.",
-    tables=(*VERSION_2.tables, DEPARTURES, FROZEN_PERIODS),
+    "recorded. The days on which an estate is frozen are recorded, so that its loans cost no penalties for "
+    "them. A bylaw can make members dormant after "
+    "months without activity; a teller cannot sign for them until a second officer agrees.",
+    tables=(
+        *VERSION_2.tables,
+        DEPARTURES,
+        FROZEN_PERIODS,
+        activity.ACTIVITY,
+        watching.DORMANCY_RULE,
+        dormancy.PROGRESS,
+        deferrals.DORMANCY.table,
+    ),
+    methods=(
+        *VERSION_2.methods,
+        dormancy.set_dormancy,
+        dormancy.reactivate,
+        dormancy.review_dormancy,
+        take_over.take_over_dormant,
+        dormancy.stay_active,
+    ),
+    queries=(*VERSION_2.queries, dormancy.query_dormancy, dormancy.query_dormancy_rule),
+    events=(*VERSION_2.events, *event_types(dormancy.DormancyNotice, dormancy.Reactivated)),
+    errors=(*VERSION_2.errors, *dormancy.DormancyError.types()),
 )

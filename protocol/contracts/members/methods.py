@@ -48,6 +48,7 @@ from protocol.contracts.members.status import (
     freeze_free_balance,
     settle_due,
 )
+from protocol.contracts.members.watching import watch_newcomer
 from protocol.contracts.open_book import check_no_open_book
 from protocol.errors import Code
 from protocol.types import Address
@@ -151,6 +152,7 @@ def apply(
     )
     put_member(view, number, new)
     begin_history(view, int(ctx.environment.height), number)
+    watch_newcomer(ctx, number, account)
     ctx.emit(Applied(number, account, kind))
     return number
 

@@ -19,6 +19,8 @@ ID: Final = ContractId(17)
 
 BOARD: Final = "board"
 REGISTRAR: Final = auth.REGISTRAR
+DESK: Final = "desk"
+"""The role of the tellers who countersign activation letters."""
 
 
 class MemberKind(Choice):

@@ -3,6 +3,7 @@
 from typing import Annotated, Final
 
 from protocol.contracts import auth
+from protocol.contracts.activity import ACTIVITY, Activity, find_activity
 from protocol.contracts.ledger.accounts import account_key, open_account
 from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.members.errors import MembersError
@@ -26,6 +27,7 @@ from protocol.contracts.members.records import (
 )
 from protocol.contracts.members.roles import give_office
 from protocol.contracts.members.status import freeze_free_balance, note_standing
+from protocol.contracts.members.watching import watch_newcomer
 from protocol.contracts.open_book import (
     Day,
     OpeningError,
@@ -34,9 +36,11 @@ from protocol.contracts.open_book import (
     get_open_book,
     take_over_method,
 )
+from protocol.money import compute_midnight
 from protocol.types import Address
 from protocol.vm.context import Context, fail
 from protocol.vm.kinds import Data
+from protocol.vm.records import replace
 from protocol.vm.values import Time
 from protocol.vm.view import View
 
@@ -91,6 +95,7 @@ def take_over(
     auth.open_account(view, account)
     put_member(view, member, new)
     note_standing(view, environment.height, member, 0, status)
+    watch_newcomer(ctx, member, account)
     if is_dead:
         open_account(view, account_key(account, Chart.FREE_BALANCE, book.asset))
         freeze_free_balance(view, account, True)
@@ -116,6 +121,19 @@ def take_office(
     if held is not None:
         return held.effective_at
     return give_office(ctx, holder, role, term_seconds, is_old=True)
+
+
+@take_over_method(ID, 44, gas=100, zh="按旧账把{member}记为休眠，最后一笔业务在{last_active}")
+def take_over_dormant(ctx: Context, member: MemberId, last_active: Day) -> bool:
+    """Keep an imported member dormant, as the old system had them, without a new notice (version 3)."""
+    view, environment = ctx.view, ctx.environment
+    account = get_old_member(view, member).account
+    check_past(get_open_book(view), last_active)
+    now, active_at = environment.time, compute_midnight(last_active, environment.utc_offset_seconds)
+    row = find_activity(view, account) or Activity(member)
+    dormant = replace(row, active_at=max(1, min(active_at, now - 1)), noticed_at=now, dormant_from=now)
+    ACTIVITY.put(view, ACTIVITY.key(account), dormant)
+    return True
 
 
 def get_old_member(view: View, number: int) -> Member:

@@ -3,7 +3,7 @@
 from typing import Annotated
 
 from protocol import codec, crypto
-from protocol.contracts import auth, policies
+from protocol.contracts import activity, auth, policies
 from protocol.contracts.members.roles import guards_delayed
 from protocol.contracts.multisig.errors import MultisigError
 from protocol.contracts.multisig.records import (
@@ -306,6 +306,8 @@ def _is_enough(ctx: Context, row: Pending, policy: Policy) -> bool:
     settings = get_settings(ctx.view, row.account)
     if settings.needs_another and all(a == row.proposer for a in row.approvals):
         return False
+    if activity.is_dormant(ctx.view, row.account, ctx.environment.time):
+        policy = policies.drop_roles(policy)  # as in a transaction, where no teller signs for it either
     return is_met(ctx.registry, ctx.view, policy, row.approvals)
 
 
@@ -334,6 +336,7 @@ def _run(ctx: Context, number: int, row: Pending) -> Outcome:
     raw = load_program(view, PROGRAMS, number)
     assert crypto.sha256(raw) == row.hash, "the program is the one that was approved"
     PENDINGS.put(view, PENDINGS.key(number), replace(row, state=PendingState.EXECUTED))
+    activity.note_activity(view, outer, account)
     run_id = crypto.sha256(codec.encode(("pending", number)))
     inner = outer.enter(run_id, (account,), waited=int(outer.time) - row.created)
     outcome = _run_within_limit(ctx, number, account, inner, raw)

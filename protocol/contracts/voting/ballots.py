@@ -9,6 +9,7 @@ from typing import Annotated
 from protocol import codec, crypto
 from protocol.contracts.members.records import get_by_account
 from protocol.contracts.voting.deadlines import call_later, find_end
+from protocol.contracts.voting.dormant_voters import count_in
 from protocol.contracts.voting.errors import VotingError
 from protocol.contracts.voting.proposals import close
 from protocol.contracts.voting.records import (
@@ -128,11 +129,13 @@ def _cast(ctx: Context, number: int, proposal: Proposal, policy: Policy, member:
     else:
         own = find_weight(view, policy, proposal, member)
         _take_back(ctx, number, proposal, member, own)
+        count_in(view, number, member)
         carried = 0
         for other in list_delegators(view, member, proposal.type, proposal.snapshot):
             has_voted = BALLOTS.get(view, BALLOTS.key(number, other)) is not None
             if not has_voted and is_eligible(view, policy, proposal, other):
                 carried += find_weight(view, policy, proposal, other)
+                count_in(view, number, other)
     BALLOTS.put(view, key, Ballot(choice, own, carried))
     add_to_tally(ctx, number, choice, own, carried)
     ctx.emit(Cast(number, member, choice, weight=own + carried))
@@ -154,7 +157,7 @@ def _watch_end(ctx: Context, number: int, proposal: Proposal, policy: Policy, ea
     """End a vote that is decided for good; give it more time, once, when it turns close to its end."""
     view, now = ctx.view, int(ctx.environment.time)
     row = get_tally(view, number)
-    tally, threshold = row.total, get_threshold(view, policy, proposal)
+    tally, threshold = row.total, get_threshold(view, number, policy, proposal)
     if policy.early:
         certain = row.own
         undecided = proposal.electorate - certain.cast

@@ -9,6 +9,7 @@ from protocol.contracts.voting import (
     deadlines,
     deposits,
     dissent,
+    dormant_voters,
     elections,
     hearings,
     issued_tokens,
@@ -29,6 +30,8 @@ from protocol.contracts.voting.records import (
     COUNTER,
     DELEGATIONS,
     DEPOSITS,
+    DORMANT_LISTS,
+    DORMANT_VOTERS,
     EXACT_VERSION,
     FROZEN,
     ID,
@@ -205,9 +208,11 @@ VERSION_3: Final = replace(
     version=issued_tokens.ISSUED_VERSION,
     doc="A secret vote needs at least two clerks, and fails unless every requested token was signed by all "
     "of them at least 6 hours before its end. A deposit that cannot be returned waits as a claim. A long "
-    "count continues in the next block, and a passed proposal that meets a pause uses up no try.",
-    tables=(*VERSION_2.tables, issued_tokens.ISSUED, deposits.DEPOSIT_CLAIMS),
+    "count continues in the next block, and a passed proposal that meets a pause uses up no try. A bylaw can "
+    "leave dormant members out of the quorum until they vote.",
+    tables=(*VERSION_2.tables, issued_tokens.ISSUED, deposits.DEPOSIT_CLAIMS, DORMANT_LISTS, DORMANT_VOTERS),
     methods=(*VERSION_2.methods, deposits.claim_deposit),
+    queries=(*VERSION_2.queries, dormant_voters.query_left_out),
     events=(*VERSION_2.events, deposits.DepositWaits.TYPE),
     errors=(*VERSION_2.errors, *issued_tokens.IssueError.types(), *deposits.DepositError.types()),
 )

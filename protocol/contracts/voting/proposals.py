@@ -13,7 +13,7 @@ from protocol.contracts.members.records import MemberId, MemberStatus, find_by_a
 from protocol.contracts.members.roles import grant_role
 from protocol.contracts.shares.records import CLASS
 from protocol.contracts.stored import PROGRAM, delete_program, load_program, read_template, save_program
-from protocol.contracts.voting import rolls
+from protocol.contracts.voting import dormant_voters, rolls
 from protocol.contracts.voting.counting import is_counting, make_result, make_successor
 from protocol.contracts.voting.deadlines import call_later, find_end
 from protocol.contracts.voting.deposits import settle_deposit, take_deposit
@@ -88,6 +88,7 @@ from protocol.vm.kinds import Data
 from protocol.vm.program import Call
 from protocol.vm.records import AtMost, Inline, replace
 from protocol.vm.values import Hash, Time, Uint8, Uint32
+from protocol.vm.view import View
 
 RETRY_SECONDS: Final = 3_600
 AFTERWARDS_GAS: Final = 20_000
@@ -389,11 +390,17 @@ def _open(ctx: Context, number: int, proposal: Proposal, policy: Policy) -> None
     if ctx.contract.version >= EXACT_VERSION:
         opened = rolls.begin_roll(ctx.view, policy, opened)
     put_proposal(ctx.view, number, opened)
-    if rolls.is_roll_unfinished(ctx.view, policy, opened):
+    dormant_voters.begin_list(ctx, number)
+    if _is_preparing(ctx.view, number, policy, opened):
         _count_later(ctx, close.instruction(number), is_begun=False)
     else:
         call_later(ctx, close.instruction(number), closing_time(opened, policy))
     ctx.emit(Changed(number, ProposalState.OPEN, time=starts))
+
+
+def _is_preparing(view: View, number: int, policy: Policy, proposal: Proposal) -> bool:
+    """Return whether the roll of a vote, or its list of dormant members, needs another run."""
+    return rolls.is_roll_unfinished(view, policy, proposal) or dormant_voters.is_list_unfinished(view, number)
 
 
 @method(ID, 4, Owner("account"), gas=40, pause_seconds_max=0, zh="撤回{proposal}")
@@ -416,13 +423,19 @@ def withdraw(ctx: Context, account: Address, proposal: ProposalId) -> bool:
 def close(ctx: Context, proposal: ProposalId) -> State:
     """Determine the outcome of a vote that has ended; returns the state. Open to all.
 
-    Rules: 1. a roll is finished first, a run at a time. 2. a draft whose time is over lapses.
+    Rules: 1. a roll and a list of dormant members are finished first, a run at a time. 2. a draft whose time
+    is over lapses.
     """
     view, now = ctx.view, int(ctx.environment.time)
     row, policy = get_proposal(view, proposal), get_frozen(view, proposal)
     if row.state == ProposalState.OPEN:
-        counted = rolls.count_roll(view, policy, row, rolls.RUN_MEMBERS)
-        if rolls.is_roll_unfinished(view, policy, row):
+        if dormant_voters.is_list_unfinished(view, proposal):
+            dormant_voters.continue_list(view, proposal, policy, row)
+            members = 0  # one run does one of the two
+        else:
+            members = rolls.RUN_MEMBERS
+        counted = rolls.count_roll(view, policy, row, members)
+        if _is_preparing(view, proposal, policy, row):
             _count_later(ctx, close.instruction(proposal), is_begun=True)
             return ProposalState.OPEN
         if counted != row:
@@ -434,7 +447,7 @@ def close(ctx: Context, proposal: ProposalId) -> State:
     if row.state == ProposalState.DRAFT:
         return _end(ctx, proposal, row, ProposalState.LAPSED)
     tally = get_tally(view, proposal).total
-    state = _DECISIONS[decide(tally, row.electorate, get_threshold(view, policy, row))]
+    state = _DECISIONS[decide(tally, row.electorate, get_threshold(view, proposal, policy, row))]
     if (poll := find_poll(view, proposal)) and have_clerks_failed(view, proposal, poll):
         state = ProposalState.REJECTED
     if state != ProposalState.PASSED:

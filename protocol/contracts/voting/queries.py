@@ -142,7 +142,7 @@ def query_tally(ctx: QueryContext, proposal: ProposalId) -> TallyAnswer | None:
     if row is None:
         return None
     tally = get_tally(ctx.view, proposal)
-    threshold = get_threshold(ctx.view, get_frozen(ctx.view, proposal), row)
+    threshold = get_threshold(ctx.view, proposal, get_frozen(ctx.view, proposal), row)
     missing = count_missing_yes(tally.total, row.electorate, threshold)
     return TallyAnswer(tally, row.electorate, missing_yes=missing)
 

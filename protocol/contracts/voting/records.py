@@ -322,10 +322,37 @@ def find_roll(view: View, policy: Policy, proposal: Proposal) -> Roll | None:
     return ROLLS.peek(view, roll_key(policy, proposal))
 
 
-def get_threshold(view: View, policy: Policy, proposal: Proposal) -> Threshold:
-    """Return what passing takes, by the version under which the vote was opened."""
-    is_exact = find_roll(view, policy, proposal) is not None
-    return Threshold(policy.quorum_bp, policy.approval_bp, policy.least_yes_bp, is_exact)
+class DormantList(Record):
+    """Votes whose quorum leaves dormant members out."""
+
+    opened_at: Annotated[Time, "who is dormant then is left out"]
+    last_member: Annotated[MemberId, "at whom the list has looked"] = 0
+    is_finished: bool = False
+    weight: Annotated[Uint63, "of those who are left out and have not voted"] = 0
+
+
+class DormantVoter(Record):
+    """Dormant members whom the quorum of a vote leaves out."""
+
+    weight: Annotated[Uint63, "0: the member has taken part"]
+
+
+DORMANT_LISTS: Final = Table(ID, 43, "dormant_list", (uint_key("proposal", 32),), DormantList)
+DORMANT_VOTERS: Final = Table(
+    ID, 44, "dormant_voter", (uint_key("proposal", 32), uint_key("member", 32)), DormantVoter
+)
+
+
+def find_dormant_list(view: View, number: int) -> DormantList | None:
+    """Return the list of a vote's dormant members, or None. Without gas, so that a vote costs what it did."""
+    return DORMANT_LISTS.peek(view, DORMANT_LISTS.key(number))
+
+
+def get_threshold(view: View, number: int, policy: Policy, proposal: Proposal) -> Threshold:
+    """Return what passing takes, by the version and the bylaws under which the vote was opened."""
+    is_exact, dormant = find_roll(view, policy, proposal) is not None, find_dormant_list(view, number)
+    left_out = 0 if dormant is None else dormant.weight
+    return Threshold(policy.quorum_bp, policy.approval_bp, policy.least_yes_bp, is_exact, left_out)
 
 
 def get_policy(view: View, proposal_type: int) -> Policy:

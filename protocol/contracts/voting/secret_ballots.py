@@ -16,6 +16,7 @@ from typing import Annotated, Final
 from protocol.contracts import auth
 from protocol.contracts.members.records import MemberId, get_by_account
 from protocol.contracts.voting import secret_records as s
+from protocol.contracts.voting.dormant_voters import count_in
 from protocol.contracts.voting.elections import add_papers, find_election, read_paper
 from protocol.contracts.voting.errors import VotingError
 from protocol.contracts.voting.issued_tokens import add_issued, check_enough_clerks
@@ -120,6 +121,7 @@ def ask_token(
         s.UNSIGNED.put(view, s.UNSIGNED.key(proposal, place, member), s.Blinded(number))
     s.ASKERS.put(view, s.ASKERS.key(proposal, member), s.Asker())
     s.POLLS.put(view, s.POLLS.key(proposal), replace(poll, askers=poll.askers + 1))
+    count_in(view, proposal, member)  # the ballot itself will not say whose it is
     ctx.emit(TokenAsked(proposal, member))
     return poll.askers + 1
 

@@ -3,6 +3,7 @@
 from typing import Annotated
 
 from protocol.contracts.members.records import MemberId
+from protocol.contracts.voting.dormant_voters import count_in
 from protocol.contracts.voting.errors import VotingError
 from protocol.contracts.voting.records import (
     ID,
@@ -70,6 +71,7 @@ def take_part(
     """
     find_weight(ctx.view, policy, proposal, member)
     if is_first:
+        count_in(ctx.view, number, member)
         add_to_tally(ctx, number, Vote.YES, own=1, carried=0)
     elif not policy.replace:
         fail(VotingError.VOTED, "voting.replace", None, member)

@@ -1,7 +1,10 @@
 """Joining, standing, death and leaving, and the offices."""
 
+from protocol.contracts.activity import ACTIVITY
 from protocol.contracts.members.records import MEMBERS, ROLES, MemberKind, MemberStatus
 from protocol.contracts.shares.records import HOLDINGS
+from protocol.contracts.voting.records import DORMANT_LISTS, DORMANT_VOTERS
+from protocol.vm.view import View
 from tests.histories.authority import BY_VOTE, list_holders
 from tests.histories.declare import Moves
 from tests.histories.values import OFFICES
@@ -9,7 +12,7 @@ from tests.protocol.contracts.test_members import check_members
 from tests.protocol.founded import DAY
 
 moves = Moves("members", weight=2)
-moves.add_drawn("update_kyc", "pay_fee", "settle", "certify", weight=0.5)
+moves.add_drawn("update_kyc", "pay_fee", "settle", "certify", "stay_active", weight=0.5)
 
 
 @moves.invariant
@@ -134,3 +137,26 @@ def change_admission(history):
         kyc_level=1,
         probation_days=history.pick(0, 30),
     )
+
+
+@moves.add("set_dormancy", weight=0.3, at_first=1)
+def change_dormancy(history):
+    months = history.pick(3, 3, 12, 0)
+    history.call("members.set_dormancy", months=months, is_out_of_quorum=bool(months) and history.chance(0.7))
+
+
+@moves.add("reactivate", weight=0.5)
+def reactivate(history):
+    if found := history.pick_row(ACTIVITY, where=lambda row: row.is_dormant(history.time)):
+        history.call("members.reactivate", by=history.officer("desk"), account=found[0])
+
+
+@moves.invariant
+def check_dormancy(world):
+    """Nobody is dormant without a notice of 30 days, and the quorum leaves out what its list holds."""
+    view = View(world.coop.state)
+    for _, row in ACTIVITY.scan(view):
+        assert row.is_imported_dormant or not row.has_notice or row.dormant_from - row.noticed_at > 29 * DAY
+    for key, listed in DORMANT_LISTS.scan(view):
+        voters = DORMANT_VOTERS.scan(view, *DORMANT_LISTS.parts(key))
+        assert listed.weight == sum(voter.weight for _, voter in voters)

@@ -27,6 +27,7 @@ TAKE_OVERS = (
     "assets.take_over_balance",
     "members.take_over",
     "members.take_office",
+    "members.take_over_dormant",
     "shares.take_over",
     "savings.take_over",
     "lending.take_over",
@@ -69,6 +70,8 @@ class OldBooks:
         joined, share = self.day - 900, self.history.coop.share
         terms = {"member": member, "account": address, "joined": joined, "since": joined}
         self._add("members.take_over", **terms, kind=MemberKind.PERSON, status=status, tag=None)
+        if self.history.has_method("members.take_over_dormant") and self.history.chance(0.3):
+            self._add("members.take_over_dormant", member=member, last_active=joined)
         self._add("shares.take_over", **terms, class_=1, shares=5, instalment=0)
         self._add("assets.take_over_balance", **terms, amount=share)
         self.totals.subtract({Chart.SHARE_CAPITAL: 5 * share, Chart.FREE_BALANCE: share})

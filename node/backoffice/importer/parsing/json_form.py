@@ -128,7 +128,7 @@ def _write_member(member: OldMember, private: bool) -> dict[str, Any]:
     savings: Counter[str] = Counter()
     for deposit in member.deposits:
         savings[deposit.product] += deposit.balance
-    is_dormant = member.standing is OldStanding.DORMANT  # A chain knows no such standing.
+    is_dormant = member.standing is OldStanding.DORMANT  # On a chain it is no standing.
     more = {
         "share_instalment": member.share_instalment,
         "savings_interest": sum(deposit.interest for deposit in member.deposits),

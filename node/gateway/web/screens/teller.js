@@ -60,6 +60,10 @@ function letter(claim, { roles }) {
       t('newcomer', claim),
       roles.includes('registrar') ? signButton(t('enrol'), enrol) : hint(t('forRegistrar')),
     );
+  const reactivate = () =>
+    act([['members.reactivate', { account: parseAddress(claim.address) }]], { names: { account: () => called(claim) } });
+  if (claim.isDormant)
+    return task(t('standsHere', { who: called(claim) }), hint(t('isDormant')), signButton(t('reactivate'), reactivate));
   return task(
     t('standsHere', { who: called(claim) }),
     hint(claim.isFirst ? t('firstClaim') : t('laterClaim')),

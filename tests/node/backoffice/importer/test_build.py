@@ -191,7 +191,7 @@ def test_everything_that_books_can_hold_comes_in_and_departures_are_told(chain, 
 
     book = chain.book
     assert book.notes == {
-        Note.DORMANT: ["M-0002"],
+        Note.STILL_DORMANT: ["M-0002"],
         Note.NUMBER_TWICE: ["M-0002"],
         Note.CLOSED_WITH_BALANCE: ["M-0004"],
         Note.EARLY: ["M-0004"],
@@ -207,6 +207,8 @@ def test_everything_that_books_can_hold_comes_in_and_departures_are_told(chain, 
     rows = chain.call("members_members", after=0)["value"]
     active, exited, exiting = MemberStatus.ACTIVE, MemberStatus.EXITED, MemberStatus.EXITING
     assert [row["status"] for row in rows] == [active, active, exited, exiting, active]
+    dormant = [chain.call("members_dormancy", account=row["account"])["value"]["isDormant"] for row in rows]
+    assert dormant == [False, True, False, False, False]
     assert parse_address(rows[0]["account"])[1] == chain.registrar.address
     term = chain.call("savings_account", account=1)["value"]
     assert date(1970, 1, 1) + timedelta(term["matures"]) == date(2027, 3, 1)

@@ -73,6 +73,7 @@ WITHOUT_EXAMPLE = {
     "credit.attest": "as credit.answer",
     "lending.call_in": "the loan officer acts on a margin call that the contract has found",
     "members.admit": "a director confirms an applicant who meets the rules, which only producers ask for",
+    "members.reactivate": "it needs a dormant account; test_dormancy.py tries it with one teller",
     "sched.retry": "the scheduler runs a job as its owner wrote it",
     "bridge.settle": "the module asks for two treasurers",
     "settlement.settle_estate": "it takes two directors, which the tests of nominees show",

@@ -306,6 +306,7 @@ OWN: Final[dict[str, tuple[str, _Owns]]] = {
         """lending_claim lending_decision lending_events lending_loan lending_offer lending_rows
         lending_ownSavings
         lending_reasons loan_getAppraisal
+        lending_topUp
         lending_state loan_get loan_getSchedule security_case security_collateral security_cover
         security_guarantees""",
     ),

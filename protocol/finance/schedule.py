@@ -74,6 +74,7 @@ class Terms:
         every: length of a period in `period_unit`.
         start_day: of the disbursement, days since 1970-01-01.
         first_due_day: of row 1; the others follow from it. None: one period after `start_day`.
+        due_days: of all rows, where they follow neither day; the first period may then have any length.
         instalment_unit: an instalment is a multiple of it, except the last.
         grace_principal: first rows that repay no principal.
         grace_interest: first rows that pay no interest; it falls due with the row after them.
@@ -103,6 +104,7 @@ class Terms:
     is_smooth: bool = False
     free_until_day: int = 0
     version: int = 1
+    due_days: tuple[int, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -153,6 +155,8 @@ def build_with_deferred(terms: Terms) -> list[tuple[Row, int]]:
 
 def list_due_days(terms: Terms) -> list[int]:
     """List the due days; of months always counted from the anchor, so 31 Jan, 29 Feb, 31 Mar."""
+    if terms.due_days:
+        return list(terms.due_days)
     if terms.first_due_day is None:
         return [_step(terms.start_day, terms, n) for n in range(1, terms.rows + 1)]
     return [_step(terms.first_due_day, terms, n) for n in range(terms.rows)]
@@ -289,9 +293,11 @@ def _list_flat_interests(terms: Terms, parts: list[int]) -> list[tuple[int, int]
     """List (due, deferred) of every row."""
     total = compute_interest(terms.principal, terms.rate_ppm, sum(parts))
     bearing, held = terms.rows - terms.interest_free, terms.grace_interest
-    each = total // bearing if bearing else 0
-    arisen = [0] * terms.interest_free + [each] * bearing
-    arisen[-1] += total - each * bearing
+    arisen = [0] * terms.interest_free
+    if terms.due_days and not arisen:  # a broken first period bears its own interest
+        arisen, bearing = [compute_interest(terms.principal, terms.rate_ppm, parts[0])], bearing - 1
+    arisen += [(total - sum(arisen)) // max(bearing, 1)] * bearing
+    arisen[-1] += total - sum(arisen)
     *deferred, first = accumulate(arisen[: held + 1])
     if terms.version == 1:
         deferred = [first * (n + 1) // (held + 1) for n in range(held)]

@@ -16,6 +16,7 @@ from node.backoffice.risk.day_balances import Books, NoJournal
 from node.common.i18n.message import _
 from node.common.journal.postings import Posting, format_day
 from protocol.contracts.ledger.chart import Chart, PostingCode
+from protocol.contracts.lending.due_days import find_due_day
 from protocol.contracts.lending.product_records import PRODUCTS, Product, ledger_key
 from protocol.contracts.lending.records import (
     ARCHIVE,
@@ -27,7 +28,6 @@ from protocol.contracts.lending.records import (
     StoredState,
     get_loan,
 )
-from protocol.contracts.lending.terms import find_due_day
 from protocol.vm.view import View
 
 

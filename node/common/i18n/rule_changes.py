@@ -220,7 +220,10 @@ CHANGES: Final[dict[tuple[str, int], tuple[Message, ...]]] = {
         _("A redemption that cannot be processed is reported and tried again; those behind it go on."),
     ),
     ("assets", 3): (_("One signature pays a list of up to 1,024 accounts."),),
-    ("security", 3): (_("A refused call on another member's loan no longer shows who the borrower is."),),
+    ("security", 3): (
+        _("A refused call on another member's loan no longer shows who the borrower is."),
+        _("A guarantor of a top-up can promise the savings that the replaced loan locks."),
+    ),
     ("members", 3): (
         _("The day of a resignation or expulsion is recorded, and notice periods count from it."),
         _("A refused call no longer shows another member's status."),

@@ -266,7 +266,7 @@ async def quote(call: Call, params: QuoteParams) -> QuoteForm:
         low, high = _find_rates(view, product) if decision is None else (decision.rate_ppm,) * 2
         product = include_charges(view, replace(product, rate_ppm=low), principal)
         rows = make_rows(product, principal, params.rows, today, get_next_version(view))
-        rate, fee = compute_rate(product, principal, rows), compute_fee(product, principal)
+        rate, fee = compute_rate(product, principal, rows, today), compute_fee(product, principal)
     interest, listed = sum([row.interest for row in rows]), _show_rows(list(rows), today)
     return QuoteForm(height, today, str(interest), str(fee), rate, listed, low, high, decision)
 

@@ -19,7 +19,8 @@ from protocol.contracts.lending.expired_offers import end_application, is_lapsed
 from protocol.contracts.lending.notify import report_change
 from protocol.contracts.lending.posting import begin_book, count_loan, post_change
 from protocol.contracts.lending.privacy import check_concerned
-from protocol.contracts.lending.product_records import PRODUCTS, Product, get_terms, ledger_key
+from protocol.contracts.lending.product_options import get_options
+from protocol.contracts.lending.product_records import PRODUCTS, Product, add_options, get_terms, ledger_key
 from protocol.contracts.lending.records import (
     BY_MEMBER,
     COUNTER,
@@ -45,11 +46,13 @@ from protocol.contracts.lending.records import (
     put_state,
 )
 from protocol.contracts.lending.terms import check_rate, compute_fee, compute_terms_hash, make_rows_for_gas
+from protocol.contracts.lending.top_ups import check_replaceable, check_top_up, pay_off_replaced, put_top_up
 from protocol.contracts.members.records import get_by_account, get_member
 from protocol.contracts.members.status import bind
 from protocol.contracts.savings import records as savings
 from protocol.contracts.savings.exits import compute_budget
 from protocol.contracts.security import api as security
+from protocol.contracts.security.replaced_loans import Replaced
 from protocol.money import check_amount
 from protocol.types import Address
 from protocol.vm.context import Context, fail
@@ -76,11 +79,49 @@ def apply(
     Raises:
         CallFailed: NOT_ELIGIBLE, with the rule, its limit and what was found; TERMS outside the product.
     """
+    return _apply(ctx, from_, product, principal, rows, income, purpose)
+
+
+@method(
+    ID,
+    43,
+    Owner("from"),
+    gas=2_000,
+    zh="申请{product}{principal}，用于结清{replaces}，分{rows}期归还。申报年收入{income}",
+)
+def apply_for_top_up(
+    ctx: Context,
+    from_: Address,
+    product: ProductId,
+    principal: Positive,
+    rows: Rows,
+    income: Annotated[Amount, "of a year"],
+    purpose: Purpose,
+    replaces: Replaced,
+) -> LoanId:
+    """Apply for a loan that pays off running loans and pays out the rest; returns its number.
+
+    Raises:
+        CallFailed: what `apply` raises; NO_TOP_UPS, OVERDUE, TOO_EARLY, TOO_SMALL or BEING_REPLACED.
+    """
+    return _apply(ctx, from_, product, principal, rows, income, purpose, replaces)
+
+
+def _apply(
+    ctx: Context,
+    from_: Address,
+    product: int,
+    principal: int,
+    rows: int,
+    income: int,
+    purpose: str,
+    replaces: tuple[int, ...] = (),
+) -> int:
     view, today = ctx.view, ctx.environment.day
     found = PRODUCTS.get(view, PRODUCTS.key(product))
     if found is None or not found.is_open:
         fail(LendingError.NO_PRODUCT, "lending.open_product", None, product)
-    terms = found.terms
+    terms = add_options(found.terms, get_options(view, product))
     check_range(terms, principal, rows)
     member, borrower = get_by_account(view, from_)
     loan = Loan(
@@ -96,12 +137,18 @@ def apply(
         applied=today,
     )
     loan = price(ctx, terms, loan)
-    check_eligible(ctx, 0, terms, loan, borrower)
+    if replaces:
+        check_replaceable(view, member, terms, replaces)
+    else:
+        check_eligible(ctx, 0, terms, loan, borrower)
     if sum([1 for _ in LOANS.scan_index(view, BY_MEMBER, member)]) >= LOANS_OPEN_MAX:
         fail(LendingError.NOT_ELIGIBLE, "lending.open", LOANS_OPEN_MAX, LOANS_OPEN_MAX + 1)
     number = COUNTER.count_up(view, "loans")
     put_loan(view, number, loan)
     security.register(ctx, number, member, terms.asset, terms.guarantors_max, terms.collateral)
+    if replaces:
+        put_top_up(view, number, replaces)
+        check_eligible(ctx, number, terms, loan, borrower)
     ctx.emit(Asked(number, member, principal))
     return number
 
@@ -168,11 +215,13 @@ def accept(
     found = check_eligible(ctx, loan, product, record, get_member(view, record.member))
     check_decision(ctx, loan, product, record, found)
     rows = make_rows_for_gas(ctx, product, record.principal, record.rows, today)
+    top_up = check_top_up(ctx, loan, product, record.principal)
+    product = top_up.include_fee(product)
     charged = include_charges(view, product, record.principal)
-    if compute_terms_hash(loan, charged, record.principal, today, rows) != terms_hash:
+    if compute_terms_hash(loan, charged, record.principal, today, rows, top_up.payoff) != terms_hash:
         fail(LendingError.TERMS_CHANGED, "lending.terms_hash", None, terms_hash)
-    check_rate(view, charged, record.principal, rows, annual_ppm)
-    _check_funds(ctx, product, record.principal)
+    check_rate(view, charged, record.principal, rows, today, annual_ppm)
+    _check_funds(ctx, product, record.principal - top_up.payoff)
     interest = check_amount(sum([row.interest for row in rows]))
     record = replace(
         record,
@@ -186,7 +235,8 @@ def accept(
     bind(view, record.member, ID)
     security.bind(ctx, loan)
     grant_lien(ctx, loan)
-    net = _disburse(ctx, loan, product, record, rows, from_)
+    net = _disburse(ctx, loan, product, record, rows, from_) - top_up.payoff
+    pay_off_replaced(ctx, loan, record, from_, top_up)
     return net - take_charges(ctx, from_, list_charges(view, product, record.principal))
 
 

@@ -18,6 +18,7 @@ from typing import Final
 from protocol.contracts.lending.early_payments import Excess
 from protocol.contracts.lending.product_records import Product, list_bands
 from protocol.contracts.lending.records import DAY_NEVER, Instalment, Loan, State
+from protocol.contracts.lending.rest_days import Deadline, RestDays, make_plain_deadline
 from protocol.elections.decision import WHOLE_BP
 from protocol.finance.allocation import Bucket, FutureRule, Kind, Owed, allocate
 from protocol.finance.day_count import ACCRUAL_UNIT, DayCount, count_parts, position
@@ -41,13 +42,24 @@ class Book:
         load: returns a row of the schedule; each is asked for once.
     """
 
-    __slots__ = ("_bands", "_convention", "_load", "_rows", "changed", "loan", "product", "state")
+    __slots__ = (
+        "_bands",
+        "_convention",
+        "_load",
+        "_rows",
+        "changed",
+        "loan",
+        "product",
+        "rest_days",
+        "state",
+    )
 
     def __init__(self, product: Product, loan: Loan, state: State, load: Callable[[int], Instalment]) -> None:
         self.product = product
         self.loan = loan
         self.state = state
         self.changed: dict[int, Instalment] = {}
+        self.rest_days: RestDays | None = None
         self._load = load
         self._rows: dict[int, Instalment] = {}
         self._convention = DayCount(product.day_count)
@@ -61,6 +73,16 @@ class Book:
 
     def _set(self, n: int, row: Instalment) -> None:
         self._rows[n] = self.changed[n] = row
+
+    def find_deadline(self, due_day: int) -> Deadline:
+        """Return until when the row of a day, which has fallen due, can be paid in time and within grace."""
+        if self.rest_days is None:
+            return make_plain_deadline(due_day, self.product.grace_days)
+        return self.rest_days.find(due_day)
+
+    def _find_late_day(self, n: int) -> int:
+        """Return the first day on which a row that has fallen due is late."""
+        return self.find_deadline(self.row(n).due_day).last_day + 1
 
     # --- time
 
@@ -88,9 +110,10 @@ class Book:
         if state.due_n < self.loan.rows:
             found = self.row(state.due_n).due_day
         if state.late_n < state.due_n:
-            found = min(found, self.row(state.late_n).due_day + product.grace_days + 1)
+            found = min(found, self._find_late_day(state.late_n))
         if not state.is_suspended and state.unpaid_n < state.due_n:
-            found = min(found, self.row(state.unpaid_n).due_day + product.suspend_days)
+            suspended = self.row(state.unpaid_n).due_day + product.suspend_days
+            found = min(found, max(suspended, self._find_late_day(state.unpaid_n)))
         if state.is_suspended and self.loan.restructured > state.as_of:
             found = min(found, self.loan.restructured)
         return found
@@ -112,7 +135,7 @@ class Book:
         state = self.state
         while state.due_n < self.loan.rows and self.row(state.due_n).due_day <= day:
             self._fall_due()
-        while state.late_n < state.due_n and self.row(state.late_n).due_day + self.product.grace_days < day:
+        while state.late_n < state.due_n and self._find_late_day(state.late_n) <= day:
             if self._judge_late(state.late_n):
                 self._add_penalty(self.product.penalty_flat * PENALTY_UNIT, day - 1)
             state.late_n += 1
@@ -133,6 +156,7 @@ class Book:
 
     def _fall_due(self) -> None:
         state, row = self.state, self.row(self.state.due_n)
+        self.find_deadline(row.due_day)  # so that today's calendar decides it
         if self.product.is_daily:
             row = self._meet(state.due_n, row)
         rest = (row.deferred + row.interest) * ACCRUAL_UNIT - state.undue
@@ -208,15 +232,17 @@ class Book:
         if state.unpaid_n < state.due_n:
             oldest = self.row(state.unpaid_n).due_day
             steps = (*product.class_days, product.enforce_days, product.charge_off_days, *NOTICE_DAYS)
-            days += [oldest + step for step in (*steps, product.grace_days + 1)]
+            days += [self._find_late_day(state.unpaid_n), *[oldest + step for step in steps]]
         days.append(self.loan.restructured)
         return min([day for day in days if day > state.as_of], default=DAY_NEVER)
 
     def days_late(self) -> int:
         """Return the days since the oldest row fell due that is not paid; 0 within grace."""
         state = self.state
-        oldest = self.row(state.unpaid_n).due_day if state.unpaid_n < state.due_n else None
-        return count_days_past_due(oldest, state.as_of, self.product.grace_days)
+        if state.unpaid_n >= state.due_n:
+            return 0
+        oldest = self.row(state.unpaid_n).due_day
+        return count_days_past_due(oldest, state.as_of, self.find_deadline(oldest).last_day - oldest)
 
     # --- what is owed
 

@@ -13,10 +13,11 @@ from collections.abc import Callable, Iterable
 from typing import Final
 
 from protocol.contracts.lending.book import PENALTY_UNIT, Book, is_held_back
+from protocol.contracts.lending.due_days import find_due_day
 from protocol.contracts.lending.early_payments import Excess
 from protocol.contracts.lending.product_records import Product
 from protocol.contracts.lending.records import HELD_DAYS, Instalment, Loan, State
-from protocol.contracts.lending.terms import find_due_day, shorten_grace
+from protocol.contracts.lending.terms import shorten_grace
 from protocol.finance.allocation import FutureRule
 from protocol.finance.day_count import ACCRUAL_UNIT, YEAR_PARTS, count_parts
 from protocol.finance.schedule import LEVEL_METHODS, Method, round_interest

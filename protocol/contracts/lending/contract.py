@@ -31,6 +31,7 @@ from protocol.contracts.lending.errors import (
     OutageError,
     PrivacyError,
     RepaymentError,
+    TopUpError,
 )
 from protocol.contracts.lending.privacy import PRIVATE_VERSION
 from protocol.contracts.lending.product_options import OPTIONS
@@ -54,6 +55,8 @@ from protocol.contracts.lending.records import (
     Instalment,
     Total,
 )
+from protocol.contracts.lending.rest_days import DEADLINES
+from protocol.contracts.security.replaced_loans import TOP_UPS
 from protocol.vm.contract import Change, Contract, Invariant
 from protocol.vm.events import event_types
 
@@ -210,6 +213,8 @@ VERSION_3: Final = dataclasses.replace(
         overrides.OVERRIDDEN,
         OPTIONS,
         INTENTS,
+        DEADLINES,
+        TOP_UPS,
     ),
     methods=(
         *VERSION_2.methods,
@@ -219,25 +224,28 @@ VERSION_3: Final = dataclasses.replace(
         repayments.prepay,
         decisions.give_reason,
         write_off.write_off,
+        applications.apply_for_top_up,
     ),
     queries=(
         *VERSION_2.queries,
         outage_waiver.query_outages,
         overrides.query_reasons,
         queries.query_options,
+        queries.query_top_up,
         own_savings.query_own_savings,
     ),
     events=(
         *VERSION_2.events,
         own_savings.SavingsLocked.TYPE,
         *event_types(events.PaidByOutsider, events.OutageEnded, events.OutageWaived),
-        *event_types(events.ReasonGiven, events.SetOff),
+        *event_types(events.ReasonGiven, events.SetOff, events.ToppedUp),
     ),
     errors=(
         *VERSION_2.errors,
         *PrivacyError.types(),
         *OutageError.types(),
         *RepaymentError.types(),
+        *TopUpError.types(),
         *LienError.types(),
         *DecisionError.types(),
     ),

@@ -62,8 +62,10 @@ from protocol.contracts.lending.records import (
     put_loan,
 )
 from protocol.contracts.lending.terms import compute_service, make_rows_for_gas
+from protocol.contracts.lending.top_ups import check_top_up
 from protocol.contracts.members.records import BOARD, Member, MemberStatus, get_member
 from protocol.contracts.security import api as security
+from protocol.contracts.security.replaced_loans import list_replaced
 from protocol.errors import Reason
 from protocol.money import check_amount, date_from_days
 from protocol.params import AMOUNT_MAX
@@ -102,6 +104,7 @@ def check_eligible(ctx: Context, number: int, product: Product, loan: Loan, borr
     if borrower.status != MemberStatus.ACTIVE:
         fail(LendingError.NOT_ELIGIBLE, "lending.standing", MemberStatus.ACTIVE, borrower.status)
     check_course(ctx, product.name, loan.member)
+    check_top_up(ctx, number, product, loan.principal)
     findings = find_facts(ctx, number, product, loan, borrower)
     refusal = find_refusal(product, findings)
     if refusal is not None:
@@ -115,7 +118,7 @@ def find_facts(ctx: Context, number: int, product: Product, loan: Loan, borrower
     count, debt, service = 0, loan.principal, loan.service
     for _, other in LOANS.scan_index(view, BY_MEMBER, loan.member):
         known = get_loan(view, other)
-        if known.status in (LoanStatus.APPLIED, LoanStatus.APPROVED):
+        if known.status in (LoanStatus.APPLIED, LoanStatus.APPROVED) or other in list_replaced(view, number):
             continue
         count += 1
         if get_product(view, known.product).asset == product.asset:

@@ -106,6 +106,33 @@ class DecisionError(ContractError):
     # fmt: on
 
 
+class TopUpError(ContractError):
+    """Why a loan cannot replace others (version 3)."""
+
+    # fmt: off
+    NO_TOP_UPS = (3161, Retry.CHANGE,
+        ("This loan product does not offer top-ups.",
+         "Choose another product, or apply for a separate loan."),
+        ("这种贷款不办理续贷。", "请选择其他产品，或另外申请一笔贷款。"))
+    OVERDUE = (3162, Retry.CHANGE,
+        ("An overdue loan cannot be topped up.", "loan {actual} is overdue.",
+         "Pay the arrears first, or ask for the loan to be rescheduled."),
+        ("逾期的贷款不能续贷。", "贷款 {actual} 已逾期。", "请先还清逾期款，或申请调整还款计划。"))
+    TOO_EARLY = (3163, Retry.LATER,
+        ("Too little of the old loan has been repaid for a top-up.",
+         "Repay more of it first, or apply for a separate loan."),
+        ("原贷款已还的本金太少，还不能续贷。", "请先多还一些，或另外申请一笔贷款。"))
+    TOO_SMALL = (3164, Retry.CHANGE,
+        ("The new loan does not cover the payoff of the old loans and its own fees.",
+         "Apply for a larger amount."),
+        ("新贷款不够结清原贷款并支付手续费。", "请申请更高的金额。"))
+    BEING_REPLACED = (3165, Retry.CHANGE,
+        ("Another application already replaces this loan.", "application {limit} replaces loan {actual}.",
+         "Accept or withdraw that application first."),
+        ("已有另一份申请要结清这笔贷款。", "申请 {limit} 要结清贷款 {actual}。", "请先接受或撤回那份申请。"))
+    # fmt: on
+
+
 class OutageError(ContractError):
     """Why the penalties of an outage cannot be waived (version 3)."""
 

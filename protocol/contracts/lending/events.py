@@ -213,3 +213,10 @@ class SetOff(LoanEvent):
     """Money in the borrower's current account was set off against a loan."""
 
     amount: Amount
+
+
+@event(ID, 40, zh="{loan}已由续贷{by}结清")
+class ToppedUp(LoanEvent):
+    """A loan was paid off by the top-up that replaces it."""
+
+    by: LoanId

@@ -8,9 +8,9 @@ from functools import partial
 from itertools import dropwhile, pairwise
 from typing import Final
 
+from protocol.contracts.lending.due_days import find_due_day
 from protocol.contracts.lending.product_records import Product
 from protocol.contracts.lending.records import Instalment
-from protocol.contracts.lending.terms import find_due_day
 from protocol.contracts.open_book import Day, OpeningError
 from protocol.finance.day_count import ACCRUAL_UNIT, DayCount, count_parts
 from protocol.finance.schedule import ROWS_MAX, Method, round_interest

@@ -31,6 +31,7 @@ from protocol.contracts.members.records import MemberId, get_member
 from protocol.contracts.savings import records as savings
 from protocol.contracts.savings.exits import count_waiting
 from protocol.contracts.savings.methods import lock, seize, unlock
+from protocol.contracts.security.replaced_loans import list_replaced
 from protocol.elections.decision import WHOLE_BP
 from protocol.money import Rounding, check_amount, mul_div
 from protocol.types import Address
@@ -162,7 +163,10 @@ def _list_free(view: View, loan: Loan, product: Product) -> list[tuple[int, int]
 
 
 def _sum_free(view: View, number: int, loan: Loan, product: Product) -> int:
-    return sum([free for _, free in _list_free(view, loan, product)])
+    """Sum what can be locked for an application, including what the loans that it replaces will release."""
+    accounts = _list_free(view, loan, product)
+    released = [part for old in list_replaced(view, number) for part in get_own_savings(view, old).parts]
+    return sum([free + sum([one.amount for one in released if one.account == n]) for n, free in accounts])
 
 
 def _divide(principal: int, product: Product) -> int:

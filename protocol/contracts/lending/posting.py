@@ -60,6 +60,7 @@ from protocol.contracts.lending.records import (
     put_loan,
     put_state,
 )
+from protocol.contracts.lending.rest_days import open_rest_days
 from protocol.contracts.members.status import unbind
 from protocol.contracts.security import api as security
 from protocol.contracts.treasury.years import find_new_year, note_late
@@ -129,6 +130,7 @@ def open_book(
     if isinstance(book, Book3):
         outages = list_outages(view, loan.product, state.as_of, day)
         book.observe(outages, get_held_penalties(view, number), list_pauses(view, loan.member, day))
+    book.rest_days = open_rest_days(view, number, product, state.as_of)
     book.settle(day)
     return book
 
@@ -173,6 +175,8 @@ def save_state(
             book.state.next_day = before.next_day
     put_state(ctx.view, number, book.loan.product, book.state)
     post_change(ctx, book.loan.product, book.product, before, book.state, outside, amount, number)
+    if book.rest_days is not None:
+        book.rest_days.save()
     has_ended = book.is_settled() and book.loan.status == LoanStatus.ACTIVE
     if has_ended:
         close_loan(ctx, number, book)
@@ -196,6 +200,8 @@ def write_rows(ctx: Context, number: int, book: Book, numbers: Iterable[int]) ->
             for row, note in ((old, undo_row), (new, note_row)):
                 if row.paid_day:
                     late = row.paid_day - row.due_day
+                    if late > 0:
+                        late = max(row.paid_day - book.find_deadline(row.due_day).working_day, 0)
                     note(ctx, member, row.due_day, row.principal, late, term, row.is_fresh)
         if old != new:
             put_instalment(ctx.view, number, n, new)

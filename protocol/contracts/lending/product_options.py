@@ -6,13 +6,9 @@ which are the rules of the earlier versions.
 
 from typing import Annotated, Final
 
-from protocol.contracts.lending.errors import LendingError
-from protocol.contracts.lending.product_records import BasisPoints, Product
-from protocol.contracts.lending.records import ID
+from protocol.contracts.lending.records import ID, BasisPoints
 from protocol.contracts.savings import records as savings
 from protocol.elections.decision import WHOLE_BP
-from protocol.finance.schedule import PeriodUnit
-from protocol.vm.context import fail
 from protocol.vm.keys import uint_key
 from protocol.vm.kinds import Integer
 from protocol.vm.records import AtMost, Record
@@ -61,20 +57,3 @@ OPTIONS: Final = Table(ID, 40, "options", (uint_key("product", 16),), ProductOpt
 def get_options(view: View, product: int) -> ProductOptions:
     """Return the further terms of a product. Reading them costs no gas, so every version may ask."""
     return OPTIONS.peek(view, OPTIONS.key(product)) or NO_OPTIONS
-
-
-def check_options(view: View, product: Product, options: ProductOptions) -> None:
-    """Check that further terms fit their product.
-
-    Raises:
-        CallFailed: TERMS; savings' NO_PRODUCT.
-    """
-    if options.due_day > DUE_DAY_MAX and options.due_day != LAST_DAY:
-        fail(LendingError.TERMS, "lending.day_of_month", DUE_DAY_MAX, options.due_day)
-    if options.due_day != PAYOUT_DAY and product.period_unit != PeriodUnit.MONTHS:
-        fail(LendingError.TERMS, "lending.due_day_needs_months")
-    if options.lock_savings and not product.savings_multiple_bp:
-        fail(LendingError.TERMS, "lending.lock_needs_multiple")
-    for at, number in enumerate(options.multiple_of):
-        if number in options.multiple_of[:at] or savings.get_product(view, number).asset != product.asset:
-            fail(LendingError.TERMS, "lending.multiple_of", None, number)

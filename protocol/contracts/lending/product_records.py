@@ -6,10 +6,12 @@ from typing import Annotated, Final, TypeAlias
 from protocol.contracts.ledger.accounts import account_key
 from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.lending.errors import LendingError
+from protocol.contracts.lending.product_options import NO_OPTIONS, ProductOptions, get_options
 from protocol.contracts.lending.records import (
     ADDRESS_OF,
     ID,
     LOANS_OPEN_MAX,
+    BasisPoints,
     Loan,
     Rate,
     RowCount,
@@ -26,7 +28,7 @@ from protocol.finance.provisioning import CLASSES_MAX, Band
 from protocol.finance.schedule import EVERY_MAX, ROWS_MAX, Method, PeriodUnit
 from protocol.vm.keys import uint_key
 from protocol.vm.kinds import Choice, Integer, Text
-from protocol.vm.records import AtMost, Inline, Record, replace
+from protocol.vm.records import AtMost, Inline, Record, from_value, replace, to_value
 from protocol.vm.tables import Table
 from protocol.vm.values import Amount, AssetId, Positive
 from protocol.vm.view import View
@@ -38,7 +40,6 @@ APPROVALS_MAX: Final = 7
 
 
 RowNumber: TypeAlias = Annotated[int, Integer("row", 0, ROWS_MAX - 1)]
-BasisPoints: TypeAlias = Annotated[int, Integer("basis points", 0, WHOLE_BP)]
 Multiple: TypeAlias = Annotated[int, Integer("basis points", 0, 1000 * WHOLE_BP)]
 Days: TypeAlias = Annotated[int, Integer("days", 0, DAYS_MAX)]
 Guarantors: TypeAlias = Annotated[int, Integer("guarantors", 0, GUARANTEES_MAX)]
@@ -151,6 +152,12 @@ class Product(Record):
     ] = 0
 
 
+class ProductWithOptions(Product):
+    """A product as `get_product` returns it if it has options. It is never stored in this form."""
+
+    options: ProductOptions = NO_OPTIONS
+
+
 class StoredProduct(Record):
     """What members can borrow."""
 
@@ -166,13 +173,34 @@ def list_bands(product: Product) -> tuple[Band, ...]:
     return tuple([Band(*pair) for pair in zip(product.class_days, product.class_bp, strict=True)])
 
 
+def options_of(product: Product) -> ProductOptions:
+    """Return the options of a product that `get_product` has returned."""
+    return product.options if isinstance(product, ProductWithOptions) else NO_OPTIONS
+
+
+def add_options(product: Product, options: ProductOptions) -> Product:
+    """Return a stored product together with its options."""
+    if options == NO_OPTIONS:
+        return product
+    return from_value(ProductWithOptions, (*to_value(product), to_value(options)))
+
+
 def get_product(view: View, number: int) -> Product:
-    """Return a product.
+    """Return a product with its options.
 
     Raises:
         CallFailed: NO_PRODUCT.
     """
-    return PRODUCTS.need(view, PRODUCTS.key(number), LendingError.NO_PRODUCT, "lending.product", number).terms
+    return add_options(get_stored(view, number).terms, get_options(view, number))
+
+
+def get_stored(view: View, number: int) -> StoredProduct:
+    """Return the stored record of a product.
+
+    Raises:
+        CallFailed: NO_PRODUCT.
+    """
+    return PRODUCTS.need(view, PRODUCTS.key(number), LendingError.NO_PRODUCT, "lending.product", number)
 
 
 def get_terms(view: View, loan: Loan) -> Product:

@@ -7,23 +7,30 @@ from protocol.contracts.lending.book import ENFORCE_DAYS_MIN
 from protocol.contracts.lending.errors import LendingError
 from protocol.contracts.lending.events import ProductMade
 from protocol.contracts.lending.posting import open_books
-from protocol.contracts.lending.product_options import OPTIONS, ProductOptions, check_options
+from protocol.contracts.lending.product_options import (
+    DUE_DAY_MAX,
+    LAST_DAY,
+    OPTIONS,
+    PAYOUT_DAY,
+    ProductOptions,
+)
 from protocol.contracts.lending.product_records import (
     PRODUCTS,
     DecidedBy,
     Product,
     StoredProduct,
-    get_product,
+    get_stored,
     list_bands,
 )
 from protocol.contracts.lending.records import COUNTER, ID, ProductId
 from protocol.contracts.lending.terms import compute_fee
 from protocol.contracts.registry.records import DECIDERS
+from protocol.contracts.savings import records as savings
 from protocol.contracts.treasury.records import get_fund
 from protocol.elections.decision import WHOLE_BP
 from protocol.finance.allocation import FutureRule, check_order
 from protocol.finance.provisioning import check_table
-from protocol.finance.schedule import Method
+from protocol.finance.schedule import Method, PeriodUnit
 from protocol.vm.context import Context, fail
 from protocol.vm.declare import method
 from protocol.vm.records import Inline
@@ -50,7 +57,7 @@ def create_product_with_options(
     ctx: Context, product: Inline[Product], options: Inline[ProductOptions]
 ) -> ProductId:
     """Create a product with terms for due days, top-ups or deposits; returns its number."""
-    check_options(ctx.view, product, options)
+    _check_options(ctx.view, product, options)
     number = _create(ctx, product)
     OPTIONS.put(ctx.view, OPTIONS.key(number), options)
     return number
@@ -105,9 +112,26 @@ def _check_product(view: View, product: Product) -> None:
     check_table(list_bands(product))
 
 
+def _check_options(view: View, product: Product, options: ProductOptions) -> None:
+    """Check that further terms fit their product.
+
+    Raises:
+        CallFailed: TERMS; savings' NO_PRODUCT.
+    """
+    if options.due_day > DUE_DAY_MAX and options.due_day != LAST_DAY:
+        fail(LendingError.TERMS, "lending.day_of_month", DUE_DAY_MAX, options.due_day)
+    if options.due_day != PAYOUT_DAY and product.period_unit != PeriodUnit.MONTHS:
+        fail(LendingError.TERMS, "lending.due_day_needs_months")
+    if options.lock_savings and not product.savings_multiple_bp:
+        fail(LendingError.TERMS, "lending.lock_needs_multiple")
+    for at, number in enumerate(options.multiple_of):
+        if number in options.multiple_of[:at] or savings.get_product(view, number).asset != product.asset:
+            fail(LendingError.TERMS, "lending.multiple_of", None, number)
+
+
 @method(ID, 2, *DECIDERS, gas=40, zh="停办{product}")
 def close_product(ctx: Context, product: ProductId) -> bool:
     """Close a product to new applications; its existing loans continue."""
-    closed = StoredProduct(get_product(ctx.view, product), is_open=False)
+    closed = StoredProduct(get_stored(ctx.view, product).terms, is_open=False)
     PRODUCTS.put(ctx.view, PRODUCTS.key(product), closed)
     return True

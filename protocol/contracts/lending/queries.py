@@ -40,7 +40,9 @@ from protocol.contracts.lending.terms import (
     compute_terms_hash,
     make_rows,
 )
+from protocol.contracts.lending.top_ups import TopUpTerms, quote_top_up
 from protocol.contracts.members.records import MemberId
+from protocol.contracts.security.replaced_loans import list_replaced
 from protocol.errors import Code
 from protocol.finance.schedule import ROWS_MAX
 from protocol.money import check_amount
@@ -141,7 +143,7 @@ def query_quote(
         interest=sum([row.interest for row in made]),
         fee=compute_fee(terms, principal),
         service=compute_service(made, day),
-        rate_ppm=compute_rate(terms, principal, made),
+        rate_ppm=compute_rate(terms, principal, made, day),
         rows=_list_planned(made),
     )
 
@@ -150,14 +152,23 @@ def query_quote(
 def query_offer(ctx: QueryContext, loan: LoanId, day: PayoutDay) -> Offer:
     """Return the exact terms of an application, and the hash that accepts them on that day."""
     record = get_loan(ctx.view, loan)
-    terms = include_charges(ctx.view, get_terms(ctx.view, record), record.principal)
+    terms = get_terms(ctx.view, record)
+    top_up = quote_top_up(ctx.view, terms, list_replaced(ctx.view, loan), day, get_next_version(ctx.view))
+    terms = include_charges(ctx.view, top_up.include_fee(terms), record.principal)
     made = make_rows(terms, record.principal, record.rows, day, get_next_version(ctx.view))
     return Offer(
-        terms_hash=compute_terms_hash(loan, terms, record.principal, day, made),
+        terms_hash=compute_terms_hash(loan, terms, record.principal, day, made, top_up.payoff),
         fee=compute_fee(terms, record.principal),
-        annual_ppm=compute_rate(terms, record.principal, made),
+        annual_ppm=compute_rate(terms, record.principal, made, day),
         rows=_list_planned(made),
     )
+
+
+@query(ID)
+def query_top_up(ctx: QueryContext, loan: LoanId, day: PayoutDay) -> TopUpTerms:
+    """Return what an application would pay off on a day, and its top-up fee."""
+    terms = get_terms(ctx.view, get_loan(ctx.view, loan))
+    return quote_top_up(ctx.view, terms, list_replaced(ctx.view, loan), day, get_next_version(ctx.view))
 
 
 @query(ID)

@@ -5,6 +5,7 @@ from typing import Annotated, Final, Self, TypeAlias
 from protocol.contracts.lending.errors import LendingError
 from protocol.contracts.members.records import MemberId, get_member
 from protocol.contracts.registry.upgrades import get_versions
+from protocol.elections.decision import WHOLE_BP
 from protocol.finance.day_count import RATE_UNIT
 from protocol.finance.provisioning import CLASSES_MAX
 from protocol.finance.schedule import ROWS_MAX
@@ -51,6 +52,7 @@ LOAN: Final = Integer("loan", 1, (1 << 32) - 1)
 RATE_MAX_PPM: Final = 10 * RATE_UNIT
 
 Rate: TypeAlias = Annotated[int, Integer("rate in ppm a year", 0, RATE_MAX_PPM)]
+BasisPoints: TypeAlias = Annotated[int, Integer("basis points", 0, WHOLE_BP)]
 LoanId: TypeAlias = Annotated[int, LOAN]
 ProductId: TypeAlias = Annotated[int, PRODUCT]
 Rows: TypeAlias = Annotated[int, Integer("rows", 1, ROWS_MAX)]

@@ -14,6 +14,7 @@ from protocol.contracts.lending.book_2 import Book2
 from protocol.contracts.lending.book_3 import Book3
 from protocol.contracts.lending.daily_job import start_daily_job
 from protocol.contracts.lending.debts import admit_payment
+from protocol.contracts.lending.due_days import find_due_day
 from protocol.contracts.lending.early_payments import WAITING_VERSION, Excess, get_excess, put_excess
 from protocol.contracts.lending.errors import LendingError, RepaymentError
 from protocol.contracts.lending.events import Backdated, Forgave, GaveBack, PaidByOutsider, Repaid, Reversed
@@ -54,7 +55,7 @@ from protocol.contracts.lending.records import (
     put_loan,
     put_state,
 )
-from protocol.contracts.lending.terms import find_due_day
+from protocol.contracts.lending.rest_days import open_rest_days
 from protocol.contracts.members.records import get_member
 from protocol.contracts.members.status import bind
 from protocol.contracts.security import api as security
@@ -334,6 +335,7 @@ def _replay(ctx: Context, number: int, product: Product, loan: Loan, stored: Sta
         today = ctx.environment.day
         outages = list_outages(view, loan.product, state.as_of, today)
         book.observe(outages, pauses=list_pauses(view, loan.member, today))
+    book.rest_days = open_rest_days(view, number, product, stored.as_of)
     _replay_events(view, number, book, events, ctx.environment.day)
     state.events, state.sealed, state.notices = stored.events, stored.sealed, stored.notices
     return book

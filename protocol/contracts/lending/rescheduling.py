@@ -11,6 +11,7 @@ from protocol.contracts.lending.applications import get_own
 from protocol.contracts.lending.book import Book, is_held_back
 from protocol.contracts.lending.book_2 import Book2, cut_interest
 from protocol.contracts.lending.decisions import get_committee_actor
+from protocol.contracts.lending.due_days import find_due_day
 from protocol.contracts.lending.errors import LendingError
 from protocol.contracts.lending.events import Rescheduled
 from protocol.contracts.lending.notify import report_change
@@ -36,7 +37,7 @@ from protocol.contracts.lending.records import (
     put_origin,
     put_state,
 )
-from protocol.contracts.lending.terms import find_due_day, make_rows_for_gas, shorten_grace
+from protocol.contracts.lending.terms import make_rows_for_gas, shorten_grace
 from protocol.contracts.members.records import get_member
 from protocol.finance.day_count import ACCRUAL_UNIT
 from protocol.finance.schedule import round_interest

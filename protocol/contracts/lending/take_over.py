@@ -45,6 +45,7 @@ from protocol.contracts.lending.records import (
     put_origin,
     put_state,
 )
+from protocol.contracts.lending.rest_days import open_rest_days
 from protocol.contracts.lending.terms import compute_service
 from protocol.contracts.members.records import MemberId
 from protocol.contracts.members.status import bind
@@ -195,7 +196,8 @@ def _go_on(ctx: Context, number: int, book: Book2, old: State, schedule: OldSche
     view, today, state = ctx.view, ctx.environment.day, book.state
     due = [book.row(n) for n in range(schedule.due_n)]
     state.due_n = len(due)
-    state.late_n = len([row for row in due if row.due_day + book.product.grace_days < state.as_of])
+    book.rest_days = open_rest_days(view, number, book.product, stored_until=0)
+    state.late_n = len([row for row in due if book.find_deadline(row.due_day).last_day < state.as_of])
     state.interest_charged = sum([row.interest for row in due])
     state.undue = max(schedule.compute_undue(), old.accrued - state.interest_charged * ACCRUAL_UNIT)
     state.penalty_charged, state.penalty_exact = old.penalty_booked, old.penalty_booked * PENALTY_UNIT

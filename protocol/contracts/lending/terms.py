@@ -6,13 +6,14 @@
 from typing import Final
 
 from protocol import codec, crypto
+from protocol.contracts.lending.due_days import find_due_day, has_due_day, list_terms_in_years
 from protocol.contracts.lending.errors import LendingError
 from protocol.contracts.lending.product_records import Product
 from protocol.contracts.lending.records import Instalment, get_version
 from protocol.elections.decision import WHOLE_BP
 from protocol.finance.annual_rate import Flow, find_effective_rate, is_effective_rate
 from protocol.finance.day_count import DayCount
-from protocol.finance.schedule import Method, PeriodUnit, Terms, add_periods, build_with_deferred
+from protocol.finance.schedule import Method, PeriodUnit, Terms, build_with_deferred
 from protocol.money import Rounding, mul_div, split_by_weight
 from protocol.vm.context import Context, fail
 from protocol.vm.records import replace, to_value
@@ -25,7 +26,6 @@ FLOW_GAS: Final = 40
 FRACTION_GAS: Final = 300
 """Of each flow, and of each part of a year that flows are away from a whole one, in a check of a rate."""
 _UNROUNDED: Final = (Method.BULLET, Method.CUSTOM)
-_PERIODS_A_YEAR: Final = {PeriodUnit.DAYS: 365, PeriodUnit.WEEKS: 52, PeriodUnit.MONTHS: 12}
 
 
 def make_rows_for_gas(
@@ -63,6 +63,9 @@ def make_rows(
         is_smooth=product.is_smooth,
         free_until_day=free_until_day,
         version=version,
+        due_days=tuple(
+            [find_due_day(product, start_day, n + 1) for n in range(rows) if has_due_day(product)]
+        ),
     )
     made = build_with_deferred(terms)
     if product.cap_bp:
@@ -73,11 +76,6 @@ def make_rows(
     return tuple(
         [Instalment.agreed(row.due_day, row.principal, row.interest, deferred) for row, deferred in made]
     )
-
-
-def find_due_day(product: Product, start_day: int, row: int) -> int:
-    """Return the day on which a row, counted from 1, of a schedule that begins on a day falls due."""
-    return add_periods(start_day, PeriodUnit(product.period_unit), row * product.every)
 
 
 def shorten_grace(product: Product, start_day: int, day: int) -> Product:
@@ -108,40 +106,46 @@ def compute_service(rows: tuple[Instalment, ...], start_day: int) -> int:
     return sum([r.principal + r.interest for r in rows if r.due_day <= start_day + YEAR_DAYS])
 
 
-def compute_rate(product: Product, principal: int, rows: tuple[Instalment, ...]) -> int | None:
+def compute_rate(
+    product: Product, principal: int, rows: tuple[Instalment, ...], start_day: int
+) -> int | None:
     """Compute what a loan costs a year, fee included, by the formula of the European Union, ppm."""
-    return find_effective_rate(_list_flows(product, principal, rows))
+    return find_effective_rate(_list_flows(product, principal, rows, start_day))
 
 
 def check_rate(
-    view: View, product: Product, principal: int, rows: tuple[Instalment, ...], annual_ppm: int
+    view: View,
+    product: Product,
+    principal: int,
+    rows: tuple[Instalment, ...],
+    start_day: int,
+    annual_ppm: int,
 ) -> None:
     """Check what a loan is said to cost a year, without finding it; charges gas for the sums.
 
     Raises:
         CallFailed: TERMS when it is off by more than the tolerance.
     """
-    flows = _list_flows(product, principal, rows)
+    flows = _list_flows(product, principal, rows, start_day)
     fractions = len(dict.fromkeys([flow.part for flow in flows]))
     view.charge(FLOW_GAS * len(flows) + FRACTION_GAS * fractions)
     if not is_effective_rate(flows, annual_ppm):
         fail(LendingError.TERMS, "lending.annual_rate", None, annual_ppm)
 
 
-def _list_flows(product: Product, principal: int, rows: tuple[Instalment, ...]) -> list[Flow]:
-    a_year = _PERIODS_A_YEAR[PeriodUnit(product.period_unit)]
+def _list_flows(product: Product, principal: int, rows: tuple[Instalment, ...], start_day: int) -> list[Flow]:
     flows = [Flow(principal - compute_fee(product, principal), 0)]
-    for n, row in enumerate(rows):
-        whole, part = divmod((n + 1) * product.every, a_year)
+    for row, (parts, a_year) in zip(rows, list_terms_in_years(product, start_day, len(rows)), strict=True):
+        whole, part = divmod(parts, a_year)
         flows.append(Flow(-row.principal - row.interest, whole, (part, a_year)))
     return flows
 
 
 def compute_terms_hash(
-    loan: int, product: Product, principal: int, start_day: int, rows: tuple[Instalment, ...]
+    loan: int, product: Product, principal: int, start_day: int, rows: tuple[Instalment, ...], payoff: int = 0
 ) -> bytes:
-    """Compute the hash of exact terms: the loan, its product, the day, the fee and every row."""
+    """Compute the hash of exact terms: the loan, its product, the day, the fee, every row and any payoff."""
     agreed = tuple([(row.due_day, row.principal, row.interest) for row in rows])
     fee = compute_fee(product, principal)
     value = ("lending terms", loan, to_value(product), principal, start_day, fee, agreed)
-    return crypto.sha256(codec.encode(value))
+    return crypto.sha256(codec.encode((*value, payoff) if payoff else value))

@@ -16,6 +16,7 @@ from protocol.contracts.security.guarantees import (
     call_guarantees,
     end_guarantee,
     find_ring,
+    lock_rest,
     pay_back_guarantors,
     shrink_guarantees,
 )
@@ -84,6 +85,17 @@ def bind(ctx: Context, loan: int, required: int | None = None) -> None:
     case = replace(case, is_bound=True, required=needed, required_first=needed)
     put_case(ctx.view, loan, case)
     begin(ctx, loan, case)
+
+
+def lock_promised(ctx: Context, loan: int) -> None:
+    """Lock all that was promised for a top-up, once the guarantees of the replaced loans have ended."""
+    lock_rest(ctx, loan, get_case(ctx.view, loan))
+
+
+def end_guarantees(ctx: Context, loan: int) -> None:
+    """End all guarantees of a loan, and free their savings."""
+    for guarantor, guarantee in list_guarantees(ctx.view, loan):
+        end_guarantee(ctx, loan, guarantor, guarantee)
 
 
 def drop(ctx: Context, loan: int) -> None:
@@ -169,8 +181,7 @@ def release(ctx: Context, loan: int) -> None:
     """Give back all that stands for a loan, and forget it: the loan is over."""
     view = ctx.view
     case = get_case(view, loan)
-    for guarantor, guarantee in list_guarantees(view, loan):
-        end_guarantee(ctx, loan, guarantor, guarantee)
+    end_guarantees(ctx, loan)
     end_sales(ctx, loan)
     for number, piece in list_collateral(view, loan):
         if piece.asset != PAPER:

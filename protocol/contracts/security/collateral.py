@@ -190,7 +190,7 @@ def count_for(piece: Collateral, case: Case, today: int) -> int:
 
 def compute_cover(view: View, loan: int, case: Case, today: int, version: int) -> int:
     """Compute what stands for a loan in its asset: what guarantors hold, and what collateral counts for."""
-    held = sum([g.held for _, g in list_guarantees(view, loan) if g.is_active or not case.is_bound])
+    held = sum([g.promised for _, g in list_guarantees(view, loan) if g.is_active or not case.is_bound])
     pieces = [piece for _, piece in list_collateral(view, loan)]
     if version == 1:
         return held + sum([count_for(piece, case, today) for piece in pieces])

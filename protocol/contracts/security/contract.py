@@ -103,7 +103,8 @@ VERSION_2: Final = replace(
 VERSION_3: Final = replace(
     VERSION_2,
     version=PRIVATE_VERSION,
-    doc="A refusal shows neither the borrower of a loan nor whether a payment has paid it off.",
+    doc="A refusal shows neither the borrower of a loan nor whether a payment has paid it off. "
+    "A guarantor of a top-up can promise the savings that the replaced loan locks.",
     tables=(*VERSION_2.tables, HIDDEN_PAYMENT),
     methods=tuple([refuse_after_hidden_payment(method) for method in VERSION_2.methods]),
     errors=(*VERSION_2.errors, *PrivacyError.types()),

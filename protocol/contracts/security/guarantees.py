@@ -27,6 +27,7 @@ from protocol.contracts.security.records import (
     GUARANTEE,
     GUARANTEES_MAX,
     ID,
+    LOANS_MAX,
     SUB_MAX,
     Case,
     Guarantee,
@@ -42,7 +43,9 @@ from protocol.contracts.security.records import (
     list_guarantees,
     put_guarantee,
 )
+from protocol.contracts.security.replaced_loans import TOP_UP_VERSION, list_replaced
 from protocol.elections.decision import WHOLE_BP
+from protocol.errors import CallFailed
 from protocol.money import Rounding, mul_div, split_by_weight
 from protocol.types import Address
 from protocol.vm.context import Context, fail
@@ -63,7 +66,9 @@ def offer_guarantee(
 
     Rules: 1. an active member, not the borrower, once for a loan. 2. as many as the loan takes, and as the
         co-op lets a member give. 3. all that a member promises is at most its part of what he saves. 4. no
-        loan of his own is long overdue, and he is under no lien. 5. it closes no ring.
+        loan of his own is long overdue, and he is under no lien. 5. it closes no ring. 6. from version 3 on,
+        for a top-up, the guarantees that it will end count towards no limit, and what they lock in the same
+        account is not locked twice.
     """
     view = ctx.view
     case = get_case(view, loan)
@@ -74,7 +79,8 @@ def offer_guarantee(
         fail(SecurityError.TERMS, "security.other_member", None, guarantor)
     if GUARANTEE.get(view, GUARANTEE.key(loan, guarantor)) is not None:
         fail(SecurityError.STATE, "security.once", 1, 2)
-    _check_count(view, loan, case, guarantor)
+    ending = _list_ending(ctx, loan, case, guarantor)
+    _check_count(view, loan, case, guarantor, len(ending))
     _check_own_loans(view, guarantor)
     if owed := count_owed(view, owner, case.asset):  # a guarantee would put savings beyond set-off
         fail(LienError.UNDER_LIEN, "lending.lien", owed, 0)
@@ -83,10 +89,11 @@ def offer_guarantee(
         fail(SavingsError.NO_ACCOUNT, "security.account_of_member", None, account)
     if get_product(view, savings.product).asset != case.asset:
         fail(SecurityError.TERMS, "security.asset", case.asset, get_product(view, savings.product).asset)
-    _check_sum(view, guarantor, case.asset, amount)
+    _check_sum(view, guarantor, case.asset, amount, sum([old.held for old in ending]))
     check_ring(view, guarantor, case.borrower)
-    lock(ctx, account, amount)
-    put_guarantee(view, loan, guarantor, Guarantee(case.borrower, account, amount, held=amount))
+    held = max(amount - sum([old.held for old in ending if old.account == account]), 0)
+    lock(ctx, account, held)
+    put_guarantee(view, loan, guarantor, Guarantee(case.borrower, account, amount, held))
     bind(view, guarantor, ID)
     ctx.emit(Stood(loan, guarantor, amount))
     return amount
@@ -153,13 +160,21 @@ def substitute(
 # --- limits
 
 
-def _check_count(view: View, loan: int, case: Case, guarantor: int) -> None:
+def _list_ending(ctx: Context, loan: int, case: Case, guarantor: int) -> list[Guarantee]:
+    """List a member's guarantees that end when an application is disbursed, because it is a top-up."""
+    if get_version(ctx) < TOP_UP_VERSION or case.is_bound:
+        return []
+    found = [GUARANTEE.get(ctx.view, GUARANTEE.key(old, guarantor)) for old in list_replaced(ctx.view, loan)]
+    return [guarantee for guarantee in found if guarantee is not None]
+
+
+def _check_count(view: View, loan: int, case: Case, guarantor: int, ending: int) -> None:
     others = list_guarantees(view, loan)
     most = GUARANTEES_MAX if case.is_bound else min(case.guarantors_max, GUARANTEES_MAX)
     if len(others) >= most:
         fail(SecurityError.TOO_MANY, "security.guarantors", most, len(others) + 1)
     given, limit = len(list_given(view, guarantor)), get_limits(view).guarantees_max
-    if given >= limit:
+    if given - ending >= limit or (ending and given >= LOANS_MAX):
         fail(SecurityError.TOO_MANY, "security.guarantees", limit, given + 1)
 
 
@@ -169,9 +184,10 @@ def _check_own_loans(view: View, guarantor: int) -> None:
             fail(SecurityError.LATE, "security.own_loan", None, loan)
 
 
-def _check_sum(view: View, guarantor: int, asset: int, more: int) -> None:
+def _check_sum(view: View, guarantor: int, asset: int, more: int, ending: int) -> None:
     """Check that all that a member promises in an asset is at most its part of what he saves in it."""
     promised = sum([g.held for loan, g in list_given(view, guarantor) if get_case(view, loan).asset == asset])
+    promised -= ending
     most = sum_savings(view, guarantor, asset) * get_limits(view).factor_bp // WHOLE_BP
     if promised + more > most:
         fail(SecurityError.TOO_MUCH, "security.savings", max(most - promised, 0), more)
@@ -217,6 +233,25 @@ def begin(ctx: Context, loan: int, case: Case) -> None:
     for guarantor, guarantee in list_guarantees(ctx.view, loan):
         put_guarantee(ctx.view, loan, guarantor, replace(guarantee, state=GuaranteeState.ACTIVE))
         _note(ctx, case, loan, guarantee.held)
+
+
+def lock_rest(ctx: Context, loan: int, case: Case) -> None:
+    """Lock what the guarantors of a top-up have promised out of savings that the replaced loans held.
+
+    Raises:
+        CallFailed: STATE when a guarantor has used that money since. The borrower does not learn the balance.
+    """
+    view = ctx.view
+    for guarantor, guarantee in list_guarantees(view, loan):
+        if rest := guarantee.amount - guarantee.held:
+            try:
+                lock(ctx, guarantee.account, rest)
+            except CallFailed as failed:
+                if failed.code not in (SavingsError.NOT_FREE, SavingsError.NO_ACCOUNT):
+                    raise
+                fail(SecurityError.STATE, "security.savings_withdrawn", None, guarantor)
+            put_guarantee(view, loan, guarantor, replace(guarantee, held=guarantee.amount))
+            _note(ctx, case, loan, rest)
 
 
 def shrink_guarantees(ctx: Context, loan: int, case: Case, out: int, whole: int, spare: int) -> int:

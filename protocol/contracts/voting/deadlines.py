@@ -21,6 +21,7 @@ from protocol.vm.kinds import Integer
 from protocol.vm.records import AtMost, Inline, Record
 from protocol.vm.tables import Table
 from protocol.vm.values import Uint32
+from protocol.vm.view import View
 
 HOLIDAYS_MAX: Final = 64
 """Days that a calendar names beside weekdays; those that are over are left out of the next one."""
@@ -52,14 +53,16 @@ def set_calendar(ctx: Context, calendar: Inline[Calendar]) -> bool:
 
 def find_end(ctx: Context, end: int) -> int:
     """Return an end, Unix seconds, or the same time of the next day that is not one of rest."""
-    row = CALENDAR.get(ctx.view, CALENDAR.key())
-    if row is None:
-        return end
     day = compute_day(end, ctx.environment.utc_offset_seconds)
-    moved = day
-    while (moved + 3) % 7 in row.weekdays or moved in row.holidays:
-        moved += 1
-    return end + (moved - day) * SECONDS_PER_DAY
+    return end + (find_working_day(ctx.view, day) - day) * SECONDS_PER_DAY
+
+
+def find_working_day(view: View, day: int) -> int:
+    """Return a day, or the next one that is not a day of rest."""
+    row = CALENDAR.get(view, CALENDAR.key())
+    while row is not None and ((day + 3) % 7 in row.weekdays or day in row.holidays):
+        day += 1
+    return day
 
 
 def call_later(ctx: Context, instruction: Value, due: int) -> None:

@@ -2,10 +2,12 @@
 
 from protocol.contracts.lending.outages import OUTAGES
 from protocol.contracts.lending.posting import open_book
+from protocol.contracts.lending.product_options import OPTIONS
 from protocol.contracts.lending.product_records import PRODUCTS, EarlyRule, get_product
 from protocol.contracts.lending.queries import query_offer
 from protocol.contracts.lending.records import LOANS, PLANS, LoanStatus, get_state
 from protocol.contracts.periods import Unit
+from protocol.contracts.security.records import list_guarantees
 from protocol.finance.schedule import Method
 from tests.histories.authority import list_holders
 from tests.histories.declare import Moves
@@ -45,6 +47,10 @@ def borrow(history):
         return
     for _ in range(history.pick(0, 1, 3)):
         secure(history, loan, borrower, principal)
+    yield from _conclude(history, loan, borrower)
+
+
+def _conclude(history, loan, borrower):
     history.call("lending.decide", by=borrower, loan=loan)
     for approver in list_holders(history, "credit"):
         if _get_status(history, loan) == LoanStatus.APPLIED:
@@ -56,6 +62,24 @@ def borrow(history):
     yield history.pick(0, 0, DAY, 4 * DAY)
     if not _accept(history, loan, borrower) and history.chance(0.7):
         history.call("lending.withdraw", from_=borrower, loan=loan)
+
+
+@moves.add("apply_for_top_up", weight=2)
+def top_up(history):
+    if not (found := _pick_loan(history, LoanStatus.ACTIVE)):
+        return
+    old, loan, borrower = found
+    *product, _ = history.pick_row(OPTIONS) or (loan.product, None)
+    principal = loan.principal + history.pick(0, history.coop.share)
+    terms = {"product": product[0], "principal": principal, "rows": loan.rows, "income": 1 << 40}
+    if not (new := history.call("lending.apply_for_top_up", from_=borrower, replaces=(old,), **terms)):
+        return
+    for member, guarantee in list_guarantees(history.view, old):
+        owner, amount = history.account_of(member), guarantee.amount
+        history.call(
+            "security.offer_guarantee", owner=owner, loan=new, account=guarantee.account, amount=amount
+        )
+    yield from _conclude(history, new, borrower)
 
 
 def _get_status(history, loan):

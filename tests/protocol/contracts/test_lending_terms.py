@@ -65,17 +65,17 @@ def check_cost(product: Product, principal: int, rows: tuple[Instalment, ...]) -
     view = View(MemoryState())
     fee, total = compute_fee(product, principal), sum(row.principal + row.interest for row in rows)
     assert total >= principal > fee >= 0
-    rate = compute_rate(product, principal, rows)
+    rate = compute_rate(product, principal, rows, 0)
     if rate is None:
         wrong = [0, product.rate_ppm, ANNUAL_MAX_PPM]
     else:
         assert rate == 0 or total > principal or fee
         for right in (max(rate - TOLERANCE_PPM + 1, 0), rate, rate + TOLERANCE_PPM - 1):
-            check_rate(view, product, principal, rows, right)
+            check_rate(view, product, principal, rows, 0, right)
         wrong = [rate + TOLERANCE_PPM + 1, rate - TOLERANCE_PPM - 1]
     for annual_ppm in [ppm for ppm in wrong if ppm >= 0]:
         with pytest.raises(CallFailed) as refused:
-            check_rate(view, product, principal, rows, annual_ppm)
+            check_rate(view, product, principal, rows, 0, annual_ppm)
         assert refused.value.code == LendingError.TERMS
     return rate is not None
 

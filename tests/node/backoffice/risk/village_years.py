@@ -109,7 +109,9 @@ class Village(SmallChain):
                 self.do(approver, lending.approve(loan))
         made = make_rows(terms, record.principal, rows, self.today, 2)
         terms_hash = compute_terms_hash(loan, terms, record.principal, self.today, made)
-        self.do(who, lending.accept(address, loan, terms_hash, compute_rate(terms, record.principal, made)))
+        self.do(
+            who, lending.accept(address, loan, terms_hash, compute_rate(terms, record.principal, made, 0))
+        )
         return loan
 
     def pay_due(self, loans):

@@ -122,12 +122,14 @@ class YearChain(SmallChain):
         more: calls of the founding.
     """
 
+    versions = WITHOUT_CONTROLS
+
     def __init__(self, path: Path, founded: str, members: int = 4, cap_ppm: int = 1_000_000, more=()) -> None:
         self.operators = make_operators(3)
         programs = (*_found(members, cap_ppm, more), *operator_programs(self.operators))
         time_ms = compute_midnight(day_of(founded), UTC_OFFSET_SECONDS) * 1_000
         self.genesis = assemble_genesis(
-            self.operators, time_ms, "year-1", EngineKind.RAFT, programs, WITHOUT_CONTROLS
+            self.operators, time_ms, "year-1", EngineKind.RAFT, programs, self.versions
         )
         self.genesis_hash = self.genesis.compute_hash()
         self.found(path)

@@ -34,6 +34,7 @@ from protocol.chain.certificate import Certificate, check_certificate
 from protocol.chain.evidence import Evidence
 from protocol.chain.transaction import SignedTransaction
 from protocol.chain.validators import EngineKind, EpochRecord
+from protocol.contracts.versions import VERSIONS
 from protocol.errors import Code, Rejected
 from protocol.merkle.salted_tree import SaltedDelta
 from protocol.params import BLOCK_BYTES_MAX, BLOCK_GAS_MAX
@@ -133,6 +134,7 @@ class Executor:
         self._store = store
         self.on_fault = on_fault
         self._prepared: dict[BlockId, Prepared] = {}
+        self._checked_versions: bytes | None = None
         with store.view() as view:
             self.tree = build_tree(view, genesis.tree_bits)
         if self.tree.root != self.head.state_root:
@@ -140,7 +142,8 @@ class Executor:
                 self.head.height,
                 _("its root does not match the root in the block"),
             )
-        self._require_versions()
+        with self._store.view() as state:
+            self._require_versions(state)
 
     def compute_now(self, wall_ms: int) -> Seconds:
         """Return the time of the next block: that of the clock, unless the head is ahead of it."""
@@ -173,7 +176,7 @@ class Executor:
             head, below = _head_after(parent), parent.delta
         context = self._context(head, time_ms, proposer)
         with self._store.view() as state:
-            require_versions(state)
+            self._require_versions(state)
             execution, included, dropped = build_block(
                 state if parent is None else StateAhead(state, parent.execution.writes),
                 self.rules,
@@ -214,6 +217,8 @@ class Executor:
         header = parent.block.header
         if header.parent_id != self.head.block_id or header.is_seal:
             return False
+        if VERSIONS.prefix not in parent.execution.writes:
+            return True
         with self._store.view() as state:
             return not list_missing_versions(StateAhead(state, parent.execution.writes))
 
@@ -261,7 +266,7 @@ class Executor:
         context = self._context(parent, block.header.time_ms, block.header.proposer)
         with self._store.view() as state:
             before = state if ahead is None else StateAhead(state, ahead.writes)
-            require_versions(before)
+            self._require_versions(before)
             try:
                 return execute_block(before, self.rules, context, block.transactions, block.evidence)
             except Faulted as faulted:
@@ -386,11 +391,15 @@ class Executor:
         for child in early:
             # What it changes was computed above this block, so it holds these changes too.
             self._keep(replace(child, delta=child.delta.rebase(self.tree.root)))
-        self._require_versions()
-
-    def _require_versions(self) -> None:
         with self._store.view() as state:
+            self._require_versions(state)
+
+    def _require_versions(self, state: StateReader) -> None:
+        """Check as `require_versions` does, but only when the versions differ from those checked last."""
+        versions = state.get(VERSIONS.prefix)
+        if versions != self._checked_versions:
             require_versions(state)
+            self._checked_versions = versions
 
     def _tip(self, ahead: Ahead | None) -> _Tip:
         if ahead is None or not ahead.blocks:

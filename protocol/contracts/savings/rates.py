@@ -30,6 +30,8 @@ from protocol.vm.view import View
 
 def list_bands(floors: tuple[int, ...], balance: int) -> list[int]:
     """List what of a balance lies in each band."""
+    if len(floors) == 1:
+        return [max(balance - floors[0], 0)]
     tops = (*floors[1:], max(balance, floors[-1]))
     return [min(max(balance - floor, 0), top - floor) for floor, top in zip(floors, tops, strict=True)]
 

@@ -1,5 +1,6 @@
 """Open a node's store, or create it from the genesis document on the first start."""
 
+from contextlib import suppress
 from pathlib import Path
 
 from node.common.config import Config
@@ -9,7 +10,7 @@ from node.common.i18n.message import _
 from node.common.i18n.shared_messages import MISSING_FILE, SENTENCE_ABOUT
 from node.common.i18n.translation import as_message
 from node.common.log import get_logger
-from node.store.history import list_journal_rows
+from node.store.history import add_missing_filters, list_journal_rows
 from node.store.migrations import convert_store
 from node.store.store import Store
 from protocol.chain.genesis import Genesis, decode_genesis
@@ -44,6 +45,8 @@ def open_store(config: Config) -> Store:
             ),
             _("use a separate data directory for each chain"),
         )
+    with suppress(OperationError):  # if the disk is full, the next finished run makes up for it
+        store.environment.write(add_missing_filters)
     return store
 
 

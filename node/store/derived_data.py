@@ -16,26 +16,27 @@ from node.store import blocks
 from node.store.environment import Txn
 from node.store.history import is_journal_sound
 from node.store.packing import pack_changes
+from node.store.run_filters import is_filter_sound
 from node.store.runs import is_run_sound
 from node.store.state import StateView
-from node.store.tables import ACCOUNT_RUNS, JOURNAL, JOURNAL_RUNS, SCHEMA, TX_RUNS, UNDO
+from node.store.tables import FILTERS, JOURNAL, SCHEMA, UNDO
 from protocol.errors import Rejected
 from protocol.merkle.salted_tree import SaltedTree
 
-CHECKED: Final = (TX_RUNS, ACCOUNT_RUNS, JOURNAL_RUNS, JOURNAL)
+CHECKED: Final = (*FILTERS, *FILTERS.values(), JOURNAL)
 """Tables whose rows carry a digest."""
 
 
 def find_table_faults(txn: Txn) -> Iterator[str]:
     """Yield each table that has not as many rows as the database has counted."""
-    for table in SCHEMA.tables:
+    for table in filter(txn.has, (*SCHEMA.tables, *SCHEMA.optional)):
         if sum(1 for _ in txn.descend_keys(table)) != txn.count(table):
             yield f"{table}: rows are missing"
 
 
 def find_row_faults(txn: Txn) -> Iterator[str]:
     """Yield each row of `CHECKED` that its digest does not cover."""
-    for table in CHECKED:
+    for table in filter(txn.has, CHECKED):
         for key, row in txn.ascend(table):
             if not _is_sound(table, key, row):
                 yield _tell(table, key)
@@ -50,7 +51,9 @@ def find_next_fault(txn: Txn, table: str, after: bytes) -> tuple[bytes | None, s
 
 
 def _is_sound(table: str, key: bytes, row: bytes) -> bool:
-    return is_journal_sound(key, row) if table == JOURNAL else is_run_sound(key, row)
+    if table == JOURNAL:
+        return is_journal_sound(key, row)
+    return is_run_sound(key, row) if table in FILTERS else is_filter_sound(key, row)
 
 
 def _tell(table: str, key: bytes) -> str:

@@ -98,6 +98,10 @@ class Txn:
         """Return the number of rows."""
         return self._raw.stat(self._handles[table])["entries"]
 
+    def has(self, table: str) -> bool:
+        """Return whether the database has an optional table."""
+        return table in self._handles
+
     def ascend(self, table: str, start: bytes = b"") -> Iterator[tuple[bytes, bytes]]:
         """Walk the rows from the first key >= start."""
         with self._raw.cursor(self._handles[table]) as cursor:
@@ -168,6 +172,10 @@ class Peek:
         """Let go of the transaction, as `Txn.release`."""
         del self._raw
 
+    def has(self, table: str) -> bool:
+        """Return whether the database has an optional table."""
+        return table in self._handles
+
     def descend(self, table: str) -> Iterator[tuple[memoryview, memoryview]]:
         """Walk the rows from the last key down."""
         with self._raw.cursor(self._handles[table]) as cursor:
@@ -225,7 +233,9 @@ class Environment:
             raw = _open_lmdb(draft, readonly=False)
             try:
                 with _translated(path):
-                    handles = {name: raw.open_db(name.encode()) for name in schema.tables}
+                    handles = {
+                        name: raw.open_db(name.encode()) for name in (*schema.tables, *schema.optional)
+                    }
                     with raw.begin(write=True) as txn:
                         txn.put(_SCHEMA_KEY, schema.version.to_bytes(4, "big"), db=handles[META])
                         fill(Txn(txn, handles))
@@ -276,6 +286,9 @@ class Environment:
                 with _translated(path):
                     _check_schema(raw, schema, path)
                     handles = {name: raw.open_db(name.encode(), create=False) for name in schema.tables}
+                    for name in schema.optional:
+                        with suppress(lmdb.NotFoundError):
+                            handles[name] = raw.open_db(name.encode(), create=not readonly)
                     raw.reader_check()
             except BaseException:
                 raw.close()
@@ -318,7 +331,7 @@ class Environment:
                 handles = {name: raw.open_db(name.encode()) for name in (*old, *schema.tables)}
                 work(cls(path, raw, handles, lock, free_disk_bytes))
                 with raw.begin(write=True) as txn:
-                    for name in set(old) - set(schema.tables):
+                    for name in set(old) - {*schema.tables, *schema.optional}:
                         txn.drop(handles[name])
                     txn.put(_SCHEMA_KEY, schema.version.to_bytes(4, "big"), db=handles[META])
         finally:

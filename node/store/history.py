@@ -15,7 +15,7 @@ from node.store.environment import Peek, Txn
 from node.store.jobs import peek_run_id, peek_run_receipt, save_runs
 from node.store.packing import pack_list, unpack_item, unpack_list
 from node.store.records import BlockCommit, JournalRow, TxPlace
-from node.store.runs import append_run, find_entries, find_runs
+from node.store.runs import RunIndex, add_filters, append_run, find_entries, find_runs
 from node.store.tables import ACCOUNT_RUNS, JOURNAL, JOURNAL_RUNS, RECEIPTS, TX_IDS, TX_RUNS
 from protocol.crypto import sha256
 from protocol.params import JOB_INDEX_FIRST
@@ -43,6 +43,16 @@ TX_ENTRY_BYTES: Final = ID_PREFIX_BYTES + PLACE_BYTES
 ACCOUNT_ENTRY_BYTES: Final = ADDRESS_BYTES + PLACE_BYTES
 JOURNAL_ENTRY_BYTES: Final = JOURNAL_KEY_BYTES + 6 + 4
 
+TX_INDEX: Final = RunIndex(TX_RUNS, ID_PREFIX_BYTES, TX_ENTRY_BYTES)
+ACCOUNT_INDEX: Final = RunIndex(ACCOUNT_RUNS, ADDRESS_BYTES, ACCOUNT_ENTRY_BYTES)
+JOURNAL_INDEX: Final = RunIndex(JOURNAL_RUNS, JOURNAL_ACCOUNT_BYTES, JOURNAL_ENTRY_BYTES)
+
+
+def add_missing_filters(txn: Txn) -> None:
+    """Build the filters that a database lacks because an older program wrote to it."""
+    for index in (TX_INDEX, ACCOUNT_INDEX, JOURNAL_INDEX):
+        add_filters(txn, index)
+
 
 def save_history(txn: Txn, commit: BlockCommit) -> None:
     """Write receipts, journal rows and indexes of a block."""
@@ -57,10 +67,10 @@ def save_history(txn: Txn, commit: BlockCommit) -> None:
     else:
         ids = []
     runs = _save_runs(txn, commit)
-    append_run(txn, TX_RUNS, TX_ENTRY_BYTES, height, list_tx_entries(height, ids, runs))
+    append_run(txn, TX_INDEX, height, list_tx_entries(height, ids, runs))
     touched = [*enumerate(commit.touched), *enumerate(commit.job_touched, JOB_INDEX_FIRST)]
     entries = [address + _place(height, index) for index, accounts in touched for address in accounts]
-    append_run(txn, ACCOUNT_RUNS, ACCOUNT_ENTRY_BYTES, height, entries)
+    append_run(txn, ACCOUNT_INDEX, height, entries)
     save_journal(txn, height, commit.journal)
 
 
@@ -79,7 +89,7 @@ def save_journal(txn: Txn, height: Height, journal: Sequence[tuple[bytes, bytes]
     txn.append(JOURNAL, key, pack_list([*rows, _digest_journal(key, rows)]))
     where = height.to_bytes(6, "big")
     entries = [row_key + where + index.to_bytes(4, "big") for index, (row_key, _) in enumerate(journal)]
-    append_run(txn, JOURNAL_RUNS, JOURNAL_ENTRY_BYTES, height, entries)
+    append_run(txn, JOURNAL_INDEX, height, entries)
 
 
 def list_journal_rows(execution: Execution) -> tuple[tuple[bytes, bytes], ...]:
@@ -119,7 +129,7 @@ def _place(height: int, index: int) -> bytes:
 
 def find_transaction(peek: Peek, tx_id: bytes) -> TxPlace | None:
     """Find the place of a committed transaction, or of the run of a job."""
-    for entry in find_entries(peek, TX_RUNS, TX_ENTRY_BYTES, tx_id[:ID_PREFIX_BYTES]):
+    for entry in find_entries(peek, TX_INDEX, tx_id[:ID_PREFIX_BYTES]):
         place = read_place(peek, entry[ID_PREFIX_BYTES:])
         if place.tx_id == tx_id:
             return place
@@ -137,7 +147,7 @@ def find_account_transactions(
     """
     assert len(address) == ADDRESS_BYTES
     below = None if before is None else address + _place(*before)
-    entries = find_entries(peek, ACCOUNT_RUNS, ACCOUNT_ENTRY_BYTES, address, below)
+    entries = find_entries(peek, ACCOUNT_INDEX, address, below)
     return [read_place(peek, entry[ADDRESS_BYTES:]) for entry in islice(entries, limit)]
 
 
@@ -149,7 +159,7 @@ def find_journal(peek: Peek, account: bytes, before: int | None, limit: int) -> 
     """
     assert len(account) == JOURNAL_ACCOUNT_BYTES
     below = None if before is None else account + before.to_bytes(6, "big")
-    found = find_entries(peek, JOURNAL_RUNS, JOURNAL_ENTRY_BYTES, account, below)
+    found = find_entries(peek, JOURNAL_INDEX, account, below)
     rows = []
     for entry in islice(found, limit):
         sequence, height, at = entry[30:36], entry[36:42], entry[42:]
@@ -157,6 +167,8 @@ def find_journal(peek: Peek, account: bytes, before: int | None, limit: int) -> 
         assert packed is not None, "an index entry without its row"
         row = unpack_item(packed, int.from_bytes(at, "big"))
         rows.append(JournalRow(int.from_bytes(sequence, "big"), row))
+        if rows[-1].sequence == 1:
+            break  # the account has no older row, so older runs need not be asked
     return rows
 
 

@@ -161,7 +161,7 @@ class Store:
 
         def work(txn: Txn) -> None:
             assert anchor.header.height > blocks.load_head(txn).height, "the chain here is longer"
-            for table in SCHEMA.tables:
+            for table in (*SCHEMA.tables, *SCHEMA.optional):
                 if table != META:
                     txn.clear(table)
             blocks.save_anchor(txn, genesis, anchor)

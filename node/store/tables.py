@@ -59,13 +59,22 @@ job touched."""
 JOURNAL_RUNS: Final = "journal_runs"
 """Runs of: ledger account, 30 bytes | sequence u48 | height u48 | position u32 in the packed rows."""
 
+FILTERS: Final = {index: f"{index}_filters" for index in (TX_RUNS, ACCOUNT_RUNS, JOURNAL_RUNS)}
+"""For each index: key of a finished run -> what it may contain (`run_filters.py`)."""
+
 
 @dataclass(frozen=True, slots=True)
 class Schema:
-    """Fix the tables of a database and the version of their rows."""
+    """Fix the tables of a database and the version of their rows.
+
+    Args:
+        optional: tables that only make reads faster, so they need no new version. A writer creates those that
+            are missing, a reader does without them, and an older program ignores them.
+    """
 
     version: int
     tables: tuple[str, ...]
+    optional: tuple[str, ...] = ()
 
 
 SCHEMA: Final = Schema(
@@ -87,4 +96,5 @@ SCHEMA: Final = Schema(
         ACCOUNT_RUNS,
         JOURNAL_RUNS,
     ),
+    tuple(FILTERS.values()),
 )

@@ -264,7 +264,7 @@ class VerifiedReader:
         """Find a committed transaction or the run of a job; None when there is none."""
         doubted = list[int]()
         prefix = tx_id[: history.ID_PREFIX_BYTES]
-        for entry in find_entries(self._peek, TX_RUNS, history.TX_ENTRY_BYTES, prefix):
+        for entry in find_entries(self._peek, history.TX_INDEX, prefix):
             where = entry[history.ID_PREFIX_BYTES :]
             try:
                 place = history.read_place(self._peek, where)

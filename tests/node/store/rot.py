@@ -43,7 +43,7 @@ Rows = dict[str, dict[bytes, bytes]]
 def read_rows(store: Store) -> Rows:
     """Read every row of every table."""
     with store.environment.read() as txn:
-        return {table: dict(txn.ascend(table)) for table in SCHEMA.tables}
+        return {table: dict(txn.ascend(table)) for table in (*SCHEMA.tables, *SCHEMA.optional)}
 
 
 def answer_members(store: Store, ids: list[TxId], height: int) -> list[Any]:
@@ -87,7 +87,7 @@ def judge(
         return FOUND if failure.slug == "store.state_damaged" else ENDED
     except Exception:
         return ENDED
-    changed = {table for table in SCHEMA.tables if rows[table] != sound[table]}
+    changed = {table for table in rows if rows[table] != sound[table]}
     if not changed:
         return HARMLESS
     print(f"missed in {sorted(changed)}", file=sys.stderr)

@@ -9,13 +9,13 @@ from protocol.params import QUERY_ITEMS_MAX, STATE_KEY_BYTES_MAX, STATE_VALUE_BY
 from protocol.vm import gas
 from protocol.vm.keys import (
     KeyPart,
+    Layout,
     check_layout,
     data_key,
     pack_key,
     table_prefix,
     text_key,
     uint_key,
-    unpack_key,
 )
 from protocol.vm.kinds import U32, Anything, Field
 from protocol.vm.records import Record
@@ -33,7 +33,8 @@ LAYOUT = (uint_key("day", 32), data_key("who", 4), text_key("name", 8))
 def test_keys_round_trip(parts: tuple[int, bytes, str]) -> None:
     prefix = table_prefix(258, 3)
     key = pack_key(prefix, LAYOUT, parts)
-    assert key.startswith(b"\x01\x02\x03") and unpack_key(key, LAYOUT) == parts
+    assert key.startswith(b"\x01\x02\x03") and Layout(prefix, LAYOUT).unpack(key) == parts
+    assert Layout(prefix, LAYOUT).pack(parts) == key
     assert key.startswith(pack_key(prefix, LAYOUT, parts[:2]))
 
 

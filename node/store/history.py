@@ -206,6 +206,11 @@ def load_tx_ids(txn: Txn, height: int) -> tuple[TxId, ...]:
     return tuple(TxId(ids[at : at + 32]) for at in range(0, len(ids), 32))
 
 
+def find_place(peek: Peek, height: int, index: int) -> TxPlace:
+    """Find the transaction, or the run of a job, that a journal row names."""
+    return read_place(peek, _place(height, index))
+
+
 def read_place(peek: Peek, place: bytes) -> TxPlace:
     """Read what an entry of an index leads to."""
     number = int.from_bytes(place, "big")

@@ -30,7 +30,6 @@ from node.store.records import TxPlace
 from node.store.runs import find_runs
 from node.store.store import Store
 from node.store.tables import JOURNAL_RUNS
-from protocol.chain.receipt import Receipt, decode_receipt
 from protocol.contracts.ledger.accounts import ACCOUNT, NO_HISTORY, TOTAL
 from protocol.errors import Rejected
 from protocol.money import compute_day
@@ -72,9 +71,9 @@ def walk_moves(peek: Peek, state: StateReader, heights: range = ALL_HEIGHTS) -> 
             yield posting
 
 
-def read_receipt(peek: Peek, height: int, index: int) -> Receipt:
+def read_receipt(peek: Peek, height: int, index: int) -> bytes:
     """Read the receipt of the transaction, or of the run of a job, that a row names."""
-    return decode_receipt(load_receipt(peek, TxPlace(Height(height), index, TxId(b""))))
+    return load_receipt(peek, TxPlace(Height(height), index, TxId(b"")))
 
 
 def load_record(state: StateReader, account: bytes) -> AccountRecord:

@@ -10,7 +10,7 @@ Nothing is repaired: that is `block_sync.py` for blocks. What a whole store must
 
 from collections import OrderedDict
 from collections.abc import Iterator, Sequence
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from struct import error as StructError
 from typing import Final
@@ -32,7 +32,7 @@ from node.store.runs import find_entries, is_run_sound
 from node.store.tables import BLOCKS, CERTIFICATES, HEADERS, JOB_RUNS, RECEIPTS, STATE, TX_IDS, TX_RUNS
 from protocol.chain.block import Header, compute_block_id, decode_header
 from protocol.chain.certificate import Certificate, check_certificate, decode_certificate
-from protocol.chain.receipt import decode_receipt
+from protocol.chain.receipt import peek_receipt_id
 from protocol.chain.restart import check_restart
 from protocol.chain.transaction import peek_id
 from protocol.chain.validators import EpochRecord
@@ -278,6 +278,20 @@ class VerifiedReader:
             self._check_ids(height)
         return None
 
+    def id_at(self, height: int, index: int) -> TxId | None:
+        """Return the id of the transaction, or of the run of a job, at a place; None when there is none.
+
+        The id is stored twice. If both copies agree, the other receipts of the block need not be read.
+        """
+        with suppress(*_FAULTS):
+            place = history.find_place(self._peek, height, index)
+            if peek_receipt_id(history.load_receipt(self._peek, place)) == place.tx_id:
+                return place.tx_id
+        header = self.header(height) if height else None
+        is_job, at = divmod(index, JOB_INDEX_FIRST)
+        receipts = () if header is None else self.runs(header) if is_job else self.receipts(header)
+        return peek_receipt_id(receipts[at]) if at < len(receipts) else None
+
     def _read_found(self, tx_id: bytes, height: int, index: int) -> Found:
         header = self.header(height)
         if header is None:
@@ -286,7 +300,7 @@ class VerifiedReader:
             receipts, at = self.runs(header), index - JOB_INDEX_FIRST
         else:
             receipts, at = self.receipts(header), index
-        if at >= len(receipts) or decode_receipt(receipts[at]).tx_id != tx_id:
+        if at >= len(receipts) or peek_receipt_id(receipts[at]) != tx_id:
             raise RowDamaged(height, "index of transactions: another one stands there")
         return Found(header, index, receipts[at])
 

@@ -5,6 +5,7 @@ from dataclasses import replace
 from node.backoffice.founding.genesis import choose_tree_bits
 from node.backoffice.founding.programs import call
 from node.backoffice.founding.sections import FORM
+from node.store.history import list_journal_rows
 from node.store.store import Store
 from protocol import codec
 from protocol.builtins import NEWEST
@@ -40,10 +41,12 @@ class LargeCoop(YearChain):
         self.genesis = replace(self.genesis, tree_bits=choose_tree_bits(len(self.members), FORM))
         self.genesis_hash = self.genesis.compute_hash()
         programs = (*self.genesis.programs, *map(_admit, self.members))
-        rows = dict(apply_genesis(replace(self.genesis, programs=programs)).writes)
+        founding = apply_genesis(replace(self.genesis, programs=programs))
+        rows = dict(founding.writes)
         salting = Salting(bytes(range(32)), AFTER_ALL_KEYS)
         rows[SALTING_KEY] = codec.encode(salting.to_value())
-        Store.create(path, self.genesis, rows, SaltedTree(self.genesis.tree_bits, rows.items(), salting).root)
+        root = SaltedTree(self.genesis.tree_bits, rows.items(), salting).root
+        Store.create(path, self.genesis, rows, root, list_journal_rows(founding))
 
     def run_all(self, transactions):
         """Commit transactions that must all succeed, and return the last result of each."""

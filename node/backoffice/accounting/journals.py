@@ -10,13 +10,13 @@ import re
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
-from functools import cache, partial
+from functools import cache
 from typing import Final
 
 from node.backoffice.accounting.source import Source, date_of, refuse
 from node.client.exports.class_names import name_class
 from node.client.exports.descriptions import describe, describe_memo, name_party
-from node.client.exports.remarks import add_remarks
+from node.client.exports.remarks import add_remarks, shorten_receipt
 from node.client.exports.report_table import Cell, Table, make_columns
 from node.common.errors import OperationError
 from node.common.i18n.message import _
@@ -111,7 +111,7 @@ def _take_back(balances: dict[bytes, int], moves: Iterable[Posting]) -> dict[byt
 
 
 def _add_remarks(source: Source, postings: Iterable[Posting]) -> list[Posting]:
-    return list(add_remarks(postings, partial(read_receipt, source.peek)))
+    return list(add_remarks(postings, lambda *place: shorten_receipt(read_receipt(source.peek, *place))))
 
 
 def name_owners(source: Source) -> ExportContext:

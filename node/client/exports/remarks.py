@@ -3,15 +3,34 @@
 from collections import defaultdict, deque
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import replace
+from functools import lru_cache
 from itertools import groupby
 from operator import attrgetter
+from typing import Final
 
 from node.common.journal.postings import Posting, asset_of, owner_of
-from protocol.chain.receipt import Receipt
+from protocol.chain.receipt import Receipt, decode_receipt
 from protocol.codec import Value
 from protocol.contracts.assets.payments import Transferred
 from protocol.contracts.ledger.chart import PostingCode
 from protocol.contracts.lending.events import Reversed
+
+SHORTENED_RECEIPTS_KEPT: Final = 32
+
+
+@lru_cache(SHORTENED_RECEIPTS_KEPT)
+def shorten_receipt(raw: bytes) -> Receipt:
+    """Decode a receipt, and keep only the events that can add to a posting.
+
+    All payees of one transaction ask for the same large receipt, so the last few are remembered.
+    """
+    receipt = decode_receipt(raw)
+    has_memo = any(paid.memo for paid in Transferred.find_all(receipt.events))
+    types = (Reversed.TYPE, Transferred.TYPE) if has_memo else (Reversed.TYPE,)
+    kept = [(one.contract, one.id) for one in types]
+    return replace(
+        receipt, events=tuple([one for one in receipt.events if (one.contract, one.event) in kept])
+    )
 
 
 def add_remarks(

@@ -9,14 +9,14 @@ from bisect import bisect_left
 from collections.abc import Iterator
 from contextlib import suppress
 from dataclasses import replace
-from functools import cache, partial
+from functools import cache
 from typing import Annotated, Any, Final
 
 import msgspec
 
 from node.client.exports.descriptions import describe, describe_memo
 from node.client.exports.formats import FORMS
-from node.client.exports.remarks import add_remarks
+from node.client.exports.remarks import add_remarks, shorten_receipt
 from node.client.json_values import parse_network_address, to_hex
 from node.common.i18n.message import Translator, _
 from node.common.journal.model import AccountExport, Asset, Days, ExportContext, format_ref
@@ -288,7 +288,9 @@ def _add_remarks(call: Call, rows: list[tuple[Posting, bytes]]) -> list[Posting]
         postings[:0] = [posting for posting, _ in earlier]
         step *= 2
     with call.store.peek() as peek:
-        return list(add_remarks(postings, partial(read_receipt, peek)))[-len(rows) :]
+        return list(add_remarks(postings, lambda *place: shorten_receipt(read_receipt(peek, *place))))[
+            -len(rows) :
+        ]
 
 
 def _filter_provable(call: Call, postings: list[Posting]) -> Iterator[Posting]:

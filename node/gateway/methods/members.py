@@ -36,7 +36,7 @@ from node.gateway.page_files import load_page
 from node.gateway.schemas import Form, read_words
 from node.gateway.service import Call
 from protocol import crypto
-from protocol.chain.receipt import Receipt, decode_receipt
+from protocol.chain.receipt import decode_receipt
 from protocol.contracts import auth
 from protocol.contracts.assets.queries import query_asset, query_assets, query_statement
 from protocol.contracts.ledger.accounts import Side, account_key
@@ -45,7 +45,6 @@ from protocol.contracts.ledger.queries import StatementEntry
 from protocol.contracts.members.records import find_by_account
 from protocol.contracts.policies import list_keys
 from protocol.contracts.registry.upgrades import get_versions
-from protocol.params import JOB_INDEX_FIRST
 from protocol.types import Address
 from protocol.vm.kinds import ADDRESS
 from protocol.vm.view import View
@@ -207,19 +206,15 @@ async def get_activity(call: Call, params: ActivityParams) -> Activity:
     by_sequence = {posting.sequence: posting for posting in postings}
 
     def show(row: StatementEntry) -> Movement:
-        of_jobs, place = divmod(row.index, JOB_INDEX_FIRST)
         with call.view() as view, call.sound() as chain:
-            header = chain.header(row.height) if row.height else None
-            raws = () if header is None else chain.runs(header) if of_jobs else chain.receipts(header)
-            receipt = decode_receipt(raws[place]) if place < len(raws) else None
-            return _show(call, view, row, receipt, by_sequence[row.sequence])
+            return _show(call, view, row, chain.id_at(row.height, row.index), by_sequence[row.sequence])
 
     items = await call.work.collect(map(show, rows))
     has_older = len(rows) == params.limit and rows[-1].sequence > 1
     return Activity(items, rows[-1].sequence if has_older else None)
 
 
-def _show(call: Call, view: View, row: StatementEntry, receipt: Receipt | None, posting: Posting) -> Movement:
+def _show(call: Call, view: View, row: StatementEntry, tx_id: bytes | None, posting: Posting) -> Movement:
     other = row.contra_owner
     contract = call.facts.registry.by_id.get(row.code // _CODES_A_CONTRACT)
     kind = _KIND_BY_CLASS.get(row.contra_class) or _KIND_BY_CONTRACT.get(
@@ -234,7 +229,7 @@ def _show(call: Call, view: View, row: StatementEntry, receipt: Receipt | None, 
     )
     return Movement.of(
         row,
-        id=to_hex(receipt.tx_id) if receipt else None,
+        id=to_hex(tx_id) if tx_id else None,
         kind=kind,
         amount=row.amount if row.side == Side.CREDIT else -row.amount,
         words=tr(moved[0], number=moved[1]) if moved else words or None,

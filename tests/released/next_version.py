@@ -12,7 +12,7 @@ from node.store.migrations import Step
 from node.store.tables import HEADERS, SCHEMA, Schema
 
 MARKS = "marks"
-NEXT = Schema(SCHEMA.version + 1, (*SCHEMA.tables, MARKS))
+NEXT = Schema(SCHEMA.version + 1, (*SCHEMA.tables, MARKS), SCHEMA.optional)
 
 
 def mark_headers(env: Environment) -> None:

@@ -287,6 +287,7 @@ def _add_remarks(call: Call, rows: list[tuple[Posting, bytes]]) -> list[Posting]
     ):
         postings[:0] = [posting for posting, _ in earlier]
         step *= 2
+    postings = [posting for posting in postings if posting.height >= first.height]
     with call.store.peek() as peek:
         return list(add_remarks(postings, lambda *place: shorten_receipt(read_receipt(peek, *place))))[
             -len(rows) :

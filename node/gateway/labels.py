@@ -13,6 +13,7 @@ from node.common.journal.model import ExportContext
 from node.common.journal.postings import Posting, class_of
 from node.gateway.service import Call
 from node.store.journal import read_receipt
+from protocol.chain.receipt import decode_receipt
 from protocol.contracts.ledger.accounts import AccountName
 from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.lending.events import Enforced
@@ -56,7 +57,7 @@ def find_seizing_loan(call: Call, posting: Posting) -> int | None:
     if posting.ref:
         return int.from_bytes(posting.ref, "big")
     with call.store.peek() as peek:
-        events = read_receipt(peek, posting.height, posting.index).events
+        events = decode_receipt(read_receipt(peek, posting.height, posting.index)).events
     withdrawal = (AccountName.from_key(posting.debit).sub, posting.amount)
     for position, event in enumerate(events):
         if any((moved.account, moved.paid_out) == withdrawal for moved in Moved.find_all((event,))):

@@ -23,7 +23,6 @@ from pathlib import Path
 
 from node.backoffice.surplus.allocation_file import ListFile
 from node.common.journal.postings import roll
-from node.daemon.jobs.surplus_payout import PARTS_UNDER_WAY, PAUSE_SECONDS
 from node.store.executor import Executor
 from node.store.store import Store
 from protocol import codec
@@ -32,12 +31,13 @@ from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.members.records import HEIGHT_LAST, MEMBERS, get_member
 from protocol.contracts.savings import records as savings
 from protocol.contracts.shares import records as shares
-from protocol.contracts.surplus.records import PLANS, PlanState
+from protocol.contracts.surplus.records import PLANS
 from protocol.merkle.tree import StateTree
 from protocol.transition import apply_genesis
 from protocol.vm import records
 from protocol.vm.view import MemoryState, View
 from tests.bench.measure import read_cpu_seconds
+from tests.bench.virtual_payout import pay_on_virtual_clock
 from tests.cluster.real_cluster import wait_until
 from tests.cluster.year_cluster import NODES, hand_over
 from tests.node.backoffice.surplus.sample_histories import read_terms, write_address
@@ -46,7 +46,6 @@ from tests.node.backoffice.surplus.year_chain import (
     SHOP,
     YearChain,
     address_of,
-    pay,
     send_confirmations,
     vote_for,
 )
@@ -208,16 +207,16 @@ def measure_nodes(chain, file, number):
 
 
 def measure_payment(chain, file, number):
-    """Each part is read, signed, executed and stored in a block of its own."""
+    """The parts are read, signed, executed and stored in the blocks that a leader would build."""
     send_confirmations(chain, file, number)
     chain.commit_later(vote_for(chain, number) - chain.now)
     began = time.process_time()
-    gas = pay(chain, file, number)
-    seconds = time.process_time() - began
-    assert chain.read(PLANS, number).state == PlanState.PAID
+    paid = pay_on_virtual_clock(chain, file.path.parent, number)
+    seconds, gas = time.process_time() - began, [one.gas for block in paid.blocks for one in block]
     print(
-        f"payment of {len(gas):,} parts: {seconds:,.1f} s of CPU a node, at most {max(gas):,} gas a part; "
-        f"a node that sends them all pauses for {len(gas) * PAUSE_SECONDS / PARTS_UNDER_WAY:,.0f} s"
+        f"payment of {len(gas):,} parts in {len(paid.blocks):,} blocks: {seconds:,.1f} s of CPU a node, at "
+        f"most {max(gas):,} gas a part; {paid.seconds:,.1f} s on a virtual clock, which is "
+        f"{paid.seconds / paid.execution_seconds:.2f} times the execution"
     )
 
 

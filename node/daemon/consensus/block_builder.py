@@ -87,6 +87,7 @@ class Builder:
         self._cost_seconds = _COST_START_SECONDS
         self._gas_seconds = EXECUTION_BUDGET_SECONDS / GAS_BUDGET_MAX
         self._is_barren = False
+        self._has_left_some = False
         self._last_built = -math.inf
         # A wait that is begun anew, as its parent was decided meanwhile, is not begun from nothing.
         self._window_began = math.inf
@@ -132,7 +133,7 @@ class Builder:
             since_last = now - self._last_built
             window_ms = self._pace.window_ms - (now - self._window_began) * 1_000
             wait_ms = max(window_ms, self._pace.interval_ms_min - since_last * 1_000)
-            is_full = len(self._mempool) - taken >= self._affordable_txs()
+            is_full = self._has_left_some or len(self._mempool) - taken >= self._affordable_txs()
             if len(self._evidence) or is_full or (parent is None and self._has_rested()):
                 wait_ms = self._pace.interval_ms_min - since_last * 1_000
             await trio.sleep(max(wait_ms, 0) / 1_000)
@@ -172,6 +173,7 @@ class Builder:
                 self._mempool.drop(tx_id)
         self.last_build_seconds = trio.current_time() - started
         self._learn_cost(block, self.last_build_seconds)
+        self._has_left_some = 0 < len(block.transactions) < len(candidates) - len(dropped)
         has_waiting = len(candidates) > 0 if parent is not None else len(self._mempool) > 0
         self._is_barren = has_waiting and not block.transactions
         is_due = even_empty or (parent is None and block.height <= self._expected_height)

@@ -32,13 +32,15 @@ from protocol.params import TX_GAS_MAX
 from protocol.vm.view import View
 
 PAUSE_SECONDS: Final = 0.5
-"""Between two looks, however fast blocks come."""
+"""Between two looks, however fast blocks come; but while its parts are under way, a validator follows each
+block.
+"""
 RESEND_SECONDS: Final = 15.0
 """What no block has taken by then is sent again."""
 HELP_SECONDS: Final = 5.0
 """After so long without a paid part, a validator sends those of the others."""
-PARTS_UNDER_WAY: Final = 4
-"""Of one validator: members' own transactions find room beside them."""
+PARTS_UNDER_WAY: Final = 32
+"""Of all validators together: about two blocks. The mempool serves payers in turn, so members find room."""
 CONFIRM_GAS: Final = 50_000
 _CONFIRMATION: Final = -1
 """Stands for a part."""
@@ -51,11 +53,15 @@ class _Progress:
     Args:
         sent: when each part, or the confirmation, was last sent.
         ahead: the parts that this validator has taken on and not seen paid, the next one last.
+        tried: the parts that were ever sent.
+        has_resent: a part had to be sent again, perhaps for lack of gas.
         moved_at: when another number of parts was last seen paid.
     """
 
     sent: dict[int, float] = field(default_factory=dict)
     ahead: list[int] | None = None
+    tried: set[int] = field(default_factory=set)
+    has_resent: bool = False
     parts_paid: int = -1
     moved_at: float = 0.0
 
@@ -69,16 +75,18 @@ class _Progress:
             first = parts * place // validators  # Each begins elsewhere, so that few parts are sent twice.
             self.ahead = [*range(first, parts), *range(first)][::-1]
 
-    def take_due(self, view: View, plan: int, now: float) -> list[int]:
+    def take_due(self, view: View, plan: int, now: float, count: int) -> list[int]:
         """Return the parts to send now. Cost: a look-up for each that is under way, or was paid since."""
         ahead, unpaid = self.ahead or [], list[int]()
-        while ahead and len(unpaid) < PARTS_UNDER_WAY:
+        while ahead and len(unpaid) < count:
             part = ahead.pop()
             if PAID_PARTS.get(view, PAID_PARTS.key(plan, part)) is None:
                 unpaid.append(part)
         ahead += reversed(unpaid)
         due = [part for part in unpaid if part not in self.sent]
         self.sent |= dict.fromkeys(due, now)
+        self.has_resent |= not self.tried.isdisjoint(due)
+        self.tried.update(due)
         return due
 
 
@@ -114,7 +122,8 @@ class ListSender:
                 (outcome,) = await self._intake.submit([signed.raw])
                 if outcome.refusal is not None:
                     self._log.warning("list.not_sent", why=str(outcome.refusal))
-            await trio.sleep(PAUSE_SECONDS)
+            if not any(one.ahead and one.sent for one in self._progress.values()):
+                await trio.sleep(PAUSE_SECONDS)
             is_waiting = any(one.sent or one.ahead is not None for one in self._progress.values())
             with trio.move_on_after(HELP_SECONDS if is_waiting else math.inf):
                 await woken.wait()
@@ -141,8 +150,9 @@ class ListSender:
                 calls += self._confirm(view, number, summary, now)
                 if plan.state == PlanState.DECLARED and summary == plan.summary:
                     progress.share_out(plan.parts_paid, summary.parts, place, len(keys), now)
+                    due = progress.take_due(view, number, now, -(-PARTS_UNDER_WAY // len(keys)))
                     try:
-                        calls += _pay(view, number, file, summary, progress.take_due(view, number, now))
+                        calls += _pay(view, number, file, summary, due, may_be_heavy=progress.has_resent)
                     except ListMissing:
                         file.path.unlink(missing_ok=True)  # It is damaged, and is made again.
                         trio.from_thread.run_sync(wakeup.wake)
@@ -157,8 +167,9 @@ class ListSender:
 
 
 def _pay(
-    view: View, number: int, file: ListFile, summary: Summary, parts: list[int]
+    view: View, number: int, file: ListFile, summary: Summary, parts: list[int], *, may_be_heavy: bool
 ) -> list[tuple[Value, int]]:
+    """List the calls that pay parts. A high gas limit lets a block take fewer, so it is the second try."""
     fee = auth.FEE.get(view, auth.FEE.key())
-    gas = TX_GAS_MAX if fee is not None and not fee.price else PART_GAS
+    gas = TX_GAS_MAX if may_be_heavy and fee is not None and not fee.price else PART_GAS
     return [(pay.instruction(number, *file.load_part(summary, part)), gas) for part in parts]

@@ -34,6 +34,7 @@ from protocol.contracts.surplus.records import (
 )
 from protocol.contracts.surplus.rows import Payout
 from protocol.vm.view import View
+from tests.bench.virtual_payout import pay_on_virtual_clock
 from tests.cluster.real_cluster import own_port
 from tests.node.backoffice.surplus.year_chain import (
     ASSET,
@@ -194,6 +195,29 @@ async def test_no_plan_is_looked_at_between_blocks(planned: Planned, monkeypatch
             monkeypatch.setattr(module, "list_plans", partial(count_look, module=at))
         await trio.sleep(40 * surplus_allocation.PAUSE_SECONDS)
     assert max(looks.values(), default=0) <= 5 * len(net.configs), "a node that polls looks forty times"
+
+
+def test_parts_are_sent_as_fast_as_blocks_take_them(planned: Planned, monkeypatch, tmp_path) -> None:
+    chain = planned.chain
+    monkeypatch.setattr(surplus_payout, "PAUSE_SECONDS", 10.0)
+    monkeypatch.setattr(surplus_payout, "PARTS_UNDER_WAY", 3)
+    confirm(chain, tmp_path / "lists", PLAN)
+    chain.commit_later(vote_for(chain, PLAN) - chain.now)
+    paid = pay_on_virtual_clock(chain, tmp_path / "lists", PLAN)
+    assert sum(map(len, paid.blocks)) == 9, "eight parts, each once, and the third confirmation"
+    assert all(receipt.is_ok for block in paid.blocks for receipt in block) and paid.seconds < 1
+
+
+def test_a_part_that_needs_more_than_the_usual_gas_is_sent_again_with_more(
+    planned, monkeypatch, tmp_path
+) -> None:
+    chain = planned.chain
+    monkeypatch.setattr(surplus_payout, "PART_GAS", 10_000)
+    confirm(chain, tmp_path / "lists", PLAN)
+    chain.commit_later(vote_for(chain, PLAN) - chain.now)
+    paid = pay_on_virtual_clock(chain, tmp_path / "lists", PLAN)
+    assert not all(receipt.is_ok for block in paid.blocks for receipt in block)
+    assert surplus_payout.RESEND_SECONDS < paid.seconds < 2 * surplus_payout.RESEND_SECONDS
 
 
 @pytest.mark.slow

@@ -224,6 +224,8 @@ async def test_a_burst_of_lists_is_cut_at_the_gas_budget_but_a_favoured_one_is_n
     assert list(block.transactions) == lists[:3], "no time passes, and yet the budget does not grow"
     *before, last = stage.chain.executor.prepared(block.id).execution.receipts
     assert last.is_ok and sum(one.gas for one in before) < GAS_BUDGET_MAX <= 3 * last.gas
+    await trio.sleep(1)
+    assert await seconds_of(stage.builder.wait_for_work) == (False, 0.0), "what is left waits for no company"
     stage.pool.favour([lists[-1].id])
     assert list(stage.build().transactions) == lists
 

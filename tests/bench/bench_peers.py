@@ -1,59 +1,76 @@
-"""Signed transfers on Raft and BFT beside puts of etcd and inserts of PostgreSQL, in turns.
+"""The same work on coopd, etcd and PostgreSQL, in turns: single writes, and payments in lists.
 
-./scripts/bench peers
+./scripts/bench peers [ROUNDS [SECONDS]]
+
+A payment in a list is a balance and a journal row. etcd writes them unchecked, 100 puts a transaction.
+PostgreSQL adds to 1,000 balances in one statement, and coopd executes signed lists of 1,024 on every node.
+Then come a burst of the largest lists on each engine, and the cost of a single daemon in signature checks.
 """
 
-from functools import partial
+import sys
 from statistics import median
 
-from node.devtools.localnet.load.run import run_load
-from tests.bench import peer_etcd, peer_postgres
-from tests.bench.measure import LOW_RATE, SECONDS, Result, local_cluster
+from tests.bench import peer_coopd, peer_etcd, peer_postgres
+from tests.bench.measure import ACCOUNTS, Result, local_cluster
 
-ROUNDS = 3
-OUTSTANDING = 4_000
-BATCH = 100
+WORKS = ("singly", "in lists")
+RAFT, BFT, ETCD, POSTGRES = "Raft 3", "BFT 4", "etcd 3", "PostgreSQL 3"
 
 
-def measure(engine):
-    with local_cluster(engine) as net:
-        low = run_load(net, SECONDS / 2, LOW_RATE, 1, 1, lambda _: None)
-        full = run_load(net, SECONDS, 0, OUTSTANDING, BATCH, lambda _: None)
-    assert not full.lost and not full.refused, full.to_text()
-    return Result(full.tps, sum(node.daemon_us + node.gateway_us for node in full.nodes), low.p50_ms)
+def measure_coopd(engine, seconds, bursts):
+    with local_cluster(engine, members=ACCOUNTS) as net:
+        results = peer_coopd.measure(net, seconds)
+        bursts.setdefault(engine, []).append(peer_coopd.measure_burst(net))
+    return results
 
 
-CLUSTERS = {
-    "etcd 3": peer_etcd.measure,
-    "Raft 3": partial(measure, "--raft"),
-    "PostgreSQL 3": peer_postgres.measure,
-    "BFT 4": partial(measure, "--bft"),
-}
+def show(name, work, result, more=""):
+    latency = f"{result.latency_ms:.1f}" if result.latency_ms else ""
+    print(f"{name:<14}{work:<10}{result.rate:>10,.0f}{result.cpu_us:>20,.0f}{latency:>14}{more}", flush=True)
 
 
-def show(name, result, more=""):
-    print(
-        f"{name:<14}{result.rate:>10,.0f}{result.cpu_us:>20,.0f}{result.latency_ms:>14.1f}{more}", flush=True
-    )
+def compare(own, other):
+    return f"rate {own.rate / other.rate:.2f}, CPU {own.cpu_us / other.cpu_us:.2f}"
 
 
-def main():
-    print(f"{'':<14}{'a second':>10}{'CPU us, all nodes':>20}{'ms, low load':>14}")
-    results = {name: [] for name in CLUSTERS}
-    for _ in range(ROUNDS):
-        for name, run in CLUSTERS.items():
-            results[name].append(run())
-            show(name, results[name][-1])
-    medians = {name: Result(*map(median, zip(*runs, strict=True))) for name, runs in results.items()}
+def main(rounds=3, seconds=6):
+    bursts, results = {}, {}
+    clusters = {
+        ETCD: lambda: peer_etcd.measure(seconds),
+        RAFT: lambda: measure_coopd("--raft", seconds, bursts),
+        POSTGRES: lambda: peer_postgres.measure(seconds),
+        BFT: lambda: measure_coopd("--bft", seconds, bursts),
+    }
+    print(f"{'':<24}{'a second':>10}{'CPU us, all nodes':>20}{'ms, low load':>14}")
+    for name in [ETCD, RAFT, POSTGRES] * rounds + [BFT]:
+        for work, result in zip(WORKS, clusters[name](), strict=True):
+            results.setdefault((name, work), []).append(result)
+            show(name, work, result)
+    medians = {key: Result(*map(median, zip(*runs, strict=True))) for key, runs in results.items()}
     print("medians")
-    for name, own in medians.items():
-        ratios = [
-            f"   to {peer}: rate {own.rate / other.rate:.2f}, CPU {own.cpu_us / other.cpu_us:.2f}"
-            for peer, other in medians.items()
-            if peer in ("etcd 3", "PostgreSQL 3")
-        ]
-        show(name, own, "".join(ratios))
+    for (name, work), own in medians.items():
+        show(
+            name,
+            work,
+            own,
+            "".join(f"   to {peer}: {compare(own, medians[peer, work])}" for peer in (ETCD, POSTGRES)),
+        )
+    print(
+        f"{RAFT} in lists to {POSTGRES} singly: "
+        f"{compare(medians[RAFT, WORKS[1]], medians[POSTGRES, WORKS[0]])}"
+    )
+    for engine, runs in bursts.items():
+        print(
+            f"bursts of {peer_coopd.BURST} largest lists, {engine}: largest block "
+            f"{max(one.gas for one in runs):,} "
+            f"gas; elections or round changes: {sum(one.changes for one in runs)}",
+            flush=True,
+        )
+    with local_cluster("--nodes", "1", members=ACCOUNTS) as net:
+        check_us, checks = peer_coopd.measure_checks(net, seconds)
+    for work, count in checks.items():
+        print(f"one daemon, {work}: {count:.2f} checks of {check_us:.0f} us")
 
 
 if __name__ == "__main__":
-    main()
+    main(*map(int, sys.argv[1:]))

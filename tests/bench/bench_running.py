@@ -13,8 +13,8 @@ from statistics import median
 from node.devtools.localnet.cluster import LocalNet
 from node.devtools.localnet.load.run import run_load
 from node.devtools.localnet.processes import cpu_seconds, resident_bytes
-from tests.bench.bench_peers import BATCH, OUTSTANDING
 from tests.bench.measure import LOW_RATE, SECONDS, local_cluster
+from tests.bench.peer_coopd import BATCH, OUTSTANDING
 from tests.cluster.real_cluster import coop, coopd, leader_of, wait_served
 
 REST_SECONDS = 20

@@ -16,14 +16,16 @@ VALUE_BYTES = 250
 LOW_RATE = 5
 """Operations a second while latency is measured: each finds its cluster idle."""
 LOAD_MEMBERS = 200
+ACCOUNTS = 2_000
+"""Among which payments are made where systems are compared."""
 
 
 class Result(NamedTuple):
-    """Operations a second and CPU of all servers for one, at full load; median latency at a low one."""
+    """Operations a second and CPU of all servers for one, at full load; median latency at a low one, or 0."""
 
     rate: float
     cpu_us: float
-    latency_ms: float
+    latency_ms: float = 0.0
 
 
 def find_free_ports(count):

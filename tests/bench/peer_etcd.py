@@ -1,9 +1,10 @@
-"""etcd with three nodes: single puts of new keys over gRPC.
+"""etcd with three nodes: single puts of new keys over gRPC, and the writes of payments in lists.
 
 The client shares the cores with the servers, so it writes HTTP/2 frames itself and reads only their heads.
 """
 
 import asyncio
+import hashlib
 import itertools
 import signal
 import struct
@@ -16,8 +17,8 @@ import httpx
 import uvloop
 
 from tests.bench.measure import (
+    ACCOUNTS,
     LOW_RATE,
-    SECONDS,
     VALUE_BYTES,
     Result,
     find_free_ports,
@@ -32,18 +33,11 @@ CONNECTIONS = 8
 DATA, HEADERS, SETTINGS, PING, WINDOW_UPDATE = 0, 1, 4, 6, 8
 END_STREAM, END_HEADERS, ACK = 1, 4, 1
 HEAD = struct.Struct(">BHBBI")
-FIELDS = {
-    b":method": b"POST",
-    b":scheme": b"http",
-    b":path": b"/etcdserverpb.KV/Put",
-    b":authority": b"localhost",
-    b"content-type": b"application/grpc",
-    b"te": b"trailers",
-}
-# HPACK: the first request enters the fields into the table, and later ones name their places.
-SPELLED = b"".join(b"\x40%c%s%c%s" % (len(name), name, len(value), value) for name, value in FIELDS.items())
-INDEXED = bytes(0x80 | place for place in range(61 + len(FIELDS), 61, -1))
-VALUE = bytes([0x12, VALUE_BYTES & 0x7F | 0x80, VALUE_BYTES >> 7]) + bytes(VALUE_BYTES)
+PAYEES = 50
+"""Of one transaction, each with a balance and a journal row: etcd allows 128 operations."""
+LIST_CLIENTS = 32
+BALANCE, JOURNAL_ROW = bytes(50), bytes(60)
+"""As large as the rows of coopd."""
 KEYS = itertools.count()
 
 
@@ -51,13 +45,62 @@ def frame(kind, flags, stream, payload=b""):
     return HEAD.pack(0, len(payload), kind, flags, stream) + payload
 
 
-def encode_put(stream):
-    message = b"\x0a\x08" + next(KEYS).to_bytes(8) + VALUE
-    head = frame(HEADERS, END_HEADERS, stream, SPELLED if stream == 1 else INDEXED)
-    return head + frame(DATA, END_STREAM, stream, len(message).to_bytes(5) + message)
+def field(number, content):
+    """Encode a field of a protocol buffer, of less than 16 KiB."""
+    size = len(content)
+    return bytes((number << 3 | 2, *((size,) if size < 0x80 else (size & 0x7F | 0x80, size >> 7)))) + content
 
 
-async def keep_putting(port, clients, seconds, pause=0):
+def encode_put():
+    return b"\x0a\x08" + next(KEYS).to_bytes(8) + VALUE
+
+
+def encode_list():
+    """Encode a transaction that overwrites the balances of payees, and adds a journal row for each."""
+    numbers = itertools.islice(KEYS, PAYEES)
+    return b"".join([PAYMENTS[number % ACCOUNTS] % number.to_bytes(6) for number in numbers])
+
+
+def _make_payment(account):
+    """Return the two puts of a payment, with `%s` for the sequence of its row."""
+    key, mark = hashlib.sha256(b"%d" % account).digest()[:30], b"######"
+    puts = ((b"a" + key, BALANCE), (b"j" + key + mark, JOURNAL_ROW))
+    operations = b"".join(field(2, field(2, field(1, name) + field(2, value))) for name, value in puts)
+    return operations.replace(b"%", b"%%").replace(mark, b"%s")
+
+
+VALUE = field(2, bytes(VALUE_BYTES))
+PAYMENTS = [_make_payment(account) for account in range(ACCOUNTS)]
+
+
+class Requests:
+    """The requests of one method. HPACK: the first enters the fields into the table, and later ones name
+    their places.
+    """
+
+    def __init__(self, method, encode):
+        fields = {
+            b":method": b"POST",
+            b":scheme": b"http",
+            b":path": b"/etcdserverpb.KV/" + method,
+            b":authority": b"localhost",
+            b"content-type": b"application/grpc",
+            b"te": b"trailers",
+        }
+        self._spelled = b"".join(b"\x40%c%s%c%s" % (len(k), k, len(v), v) for k, v in fields.items())
+        self._indexed = bytes(0x80 | place for place in range(61 + len(fields), 61, -1))
+        self._encode = encode
+
+    def __call__(self, stream):
+        message = self._encode()
+        head = frame(HEADERS, END_HEADERS, stream, self._spelled if stream == 1 else self._indexed)
+        return head + frame(DATA, END_STREAM, stream, len(message).to_bytes(5) + message)
+
+
+PUTS, LISTS = Requests(b"Put", encode_put), Requests(b"Txn", encode_list)
+
+
+async def keep_putting(port, requests, clients, seconds, pause=0):
     """Let clients put on one connection, each again when it is answered; return how long each took."""
     reader, writer = await asyncio.open_connection("127.0.0.1", port)
     writer.write(b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n" + frame(SETTINGS, 0, 0))
@@ -68,7 +111,7 @@ async def keep_putting(port, clients, seconds, pause=0):
             await asyncio.sleep(pause)
         fresh = dict.fromkeys(itertools.islice(streams, clients - len(waiting)), time.perf_counter())
         waiting |= fresh
-        writer.write(b"".join(map(encode_put, fresh)))
+        writer.write(b"".join(map(requests, fresh)))
         unread += await reader.read(1 << 16)
         assert not reader.at_eof(), "etcd has closed the connection"
         while len(unread) >= HEAD.size + int.from_bytes(unread[:3]):
@@ -89,18 +132,24 @@ def is_healthy(port):
         return httpx.get(f"http://127.0.0.1:{port}/health", trust_env=False).is_success
 
 
-async def load(servers, ports):
-    latency = median(await keep_putting(ports[0], 1, SECONDS / 2, 1 / LOW_RATE))
-    before = sum(read_cpu_seconds(server.pid) for server in servers)
-    runs = [
-        keep_putting(ports[at % len(ports)], CLIENTS // CONNECTIONS, SECONDS) for at in range(CONNECTIONS)
-    ]
-    count = sum(map(len, await asyncio.gather(*runs)))
-    spent = sum(read_cpu_seconds(server.pid) for server in servers) - before
-    return Result(count / SECONDS, spent / count * 1e6, latency * 1e3)
+async def load(servers, ports, seconds):
+    async def saturate(requests, clients, operations):
+        before = sum(read_cpu_seconds(server.pid) for server in servers)
+        runs = [
+            keep_putting(ports[at % len(ports)], requests, clients // CONNECTIONS, seconds)
+            for at in range(CONNECTIONS)
+        ]
+        count = operations * sum(map(len, await asyncio.gather(*runs)))
+        spent = sum(read_cpu_seconds(server.pid) for server in servers) - before
+        return Result(count / seconds, spent / count * 1e6)
+
+    latency = median(await keep_putting(ports[0], PUTS, 1, seconds / 2, 1 / LOW_RATE))
+    singly = await saturate(PUTS, CLIENTS, 1)
+    return singly._replace(latency_ms=latency * 1e3), await saturate(LISTS, LIST_CLIENTS, PAYEES)
 
 
-def measure():
+def measure(seconds):
+    """Return the results of single puts, and of payments in lists."""
     ports = find_free_ports(6)
     urls = [f"http://127.0.0.1:{port}" for port in ports]
     members = ",".join(f"n{at}={urls[3 + at]}" for at in range(3))
@@ -112,4 +161,4 @@ def measure():
             command += [f"--{name}-peer-urls={urls[3 + at]}" for name in ("listen", "initial-advertise")]
             servers.append(running.enter_context(serving(command, signal.SIGKILL, cwd=folder)))
         wait_until(lambda: all(map(is_healthy, ports[:3])), "etcd has a leader")
-        return uvloop.run(load(servers, ports[:3]))
+        return uvloop.run(load(servers, ports[:3], seconds))

@@ -136,6 +136,17 @@ def run_load(
     now = compute_now_ms(net) // 1_000
     transfers = Transfers(net.genesis, now, members, count, secrets.token_bytes(16), lambda done: None)
     note(_("sending"))
+    return send_load(net, transfers, seconds, tps, outstanding, batch)
+
+
+def send_load(
+    net: LocalNet, transfers: Transfers, seconds: float, tps: int, outstanding: int, batch: int
+) -> LoadReport:
+    """Send signed transactions until all are sent or the time is over, and report.
+
+    Raises:
+        OperationError: load.no_gateway.
+    """
     with asyncio.Runner(loop_factory=uvloop.new_event_loop) as runner:
         return runner.run(_Load(net, transfers, seconds, tps, outstanding, batch).run())
 

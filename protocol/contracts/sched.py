@@ -245,14 +245,19 @@ def schedule(
     return _add_own(ctx, program, parameters, due, recurrence, catches_up, gas)
 
 
-def schedule_continuation(ctx: Context, program: Value, gas: int = JOB_GAS_MAX) -> int:
+def schedule_continuation(
+    ctx: Context, program: Value, gas: int = JOB_GAS_MAX, *, from_version: int = 1
+) -> int:
     """Schedule the rest of a long task for the next block, which need not wait a second; returns the job.
 
     A block lists its due jobs as it begins, so the job never runs in the block that schedules it. The rules
     are otherwise those of `schedule`.
+
+    Args:
+        from_version: earlier versions of the calling contract were released with a wait of one second.
     """
-    now = ctx.environment.time
-    return _add_own(ctx, program, (), now, (Unit.ONCE, 1), True, gas, may_be_due=True)
+    due = ctx.environment.time + (0 if ctx.contract.version >= from_version else 1)
+    return _add_own(ctx, program, (), due, (Unit.ONCE, 1), True, gas, may_be_due=True)
 
 
 def _add_own(

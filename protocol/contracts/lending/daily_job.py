@@ -76,10 +76,8 @@ def run_day(ctx: Context, product: ProductId) -> bool:
     settle_floor(ctx, product, terms)
     if done == len(found) and are_claims_noted:
         _stop_if_idle(ctx, product)
-    elif get_version(ctx) >= DEFERRING_VERSION:
-        sched.schedule_continuation(ctx, _make_daily(product))
     else:
-        sched.schedule(ctx, _make_daily(product), (), int(ctx.environment.time) + 1)
+        sched.schedule_continuation(ctx, _make_daily(product), from_version=DEFERRING_VERSION)
     return True
 
 

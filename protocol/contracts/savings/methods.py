@@ -529,10 +529,7 @@ def _credit_account(ctx: Context, number: int, product: Product) -> None:
 
 def _credit_later(ctx: Context, number: int, after: int) -> None:
     program = ((), (credit_some.instruction(number, after),))
-    if ctx.contract.version >= DEFERRING_VERSION:
-        sched.schedule_continuation(ctx, program)
-    else:
-        sched.schedule(ctx, program, (), int(ctx.environment.time) + 1)
+    sched.schedule_continuation(ctx, program, from_version=DEFERRING_VERSION)
 
 
 # --- called by higher contracts

@@ -584,12 +584,8 @@ def _count_on(ctx: Context, number: int, proposal: Proposal) -> int:
 
 def _count_later(ctx: Context, instruction: Value, *, is_begun: bool) -> None:
     """Schedule the next run of a count, unless a member calls and it has its job already."""
-    if ctx.environment.job is None and is_begun:
-        return
-    if ctx.contract.version >= JOBS_VERSION:
-        sched.schedule_continuation(ctx, ((), (instruction,)))
-    else:
-        call_later(ctx, instruction, int(ctx.environment.time) + 1)
+    if ctx.environment.job is not None or not is_begun:
+        sched.schedule_continuation(ctx, ((), (instruction,)), from_version=JOBS_VERSION)
 
 
 def _run_as_coop(ctx: Context, number: int, raw: bytes) -> Outcome:

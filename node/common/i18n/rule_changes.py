@@ -228,6 +228,7 @@ CHANGES: Final[dict[tuple[str, int], tuple[Message, ...]]] = {
         _("The day of a resignation or expulsion is recorded, and notice periods count from it."),
         _("A refused call no longer shows another member's status."),
         _("Only the member, a registrar or a director can complete a member's exit."),
+        _("A sitting director or supervisor can be elected again, which extends their term."),
         _("The days on which an estate is frozen are recorded, so that they cost no loan penalties."),
         _(
             "A bylaw can make accounts dormant after months without activity, 30 days after a notice. The "

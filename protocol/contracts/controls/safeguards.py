@@ -13,7 +13,6 @@ from protocol.contracts.controls.records import CASH_CEILINGS, CashCeiling
 from protocol.contracts.controls.roles import CASHIER, ELECTED, list_incompatible
 from protocol.contracts.controls.stops import put_mark, put_stop
 from protocol.contracts.members.records import BOARD, OFFICES, get_member
-from protocol.contracts.members.roles import revoke_role
 from protocol.contracts.recovery import RECOVERIES, RecoveryError
 from protocol.contracts.registry.authority import is_by_members
 from protocol.contracts.restrictions import STOPS
@@ -36,17 +35,8 @@ def _check_compatible(ctx: Context, holder: Address, role: str) -> None:
             fail(ControlsError.INCOMPATIBLE, "controls.incompatible", *pair)
 
 
-def _prepare_grant(ctx: Context, holder: Address, role: str, term_seconds: int) -> None:
-    """End the running term of a director or supervisor whom the members elect for longer.
-
-    A role cannot be granted to its holder, and that refusal would void the election for all its winners.
-    """
+def _check_grant(ctx: Context, holder: Address, role: str, _term: int) -> None:
     _check_compatible(ctx, holder, role)
-    office = (
-        OFFICES.peek(ctx.view, OFFICES.key(holder, role)) if role in ELECTED and is_by_members(ctx) else None
-    )
-    if office is not None and 0 < office.term_end < ctx.environment.time + term_seconds:
-        revoke_role(ctx.enter(OFFICES.contract), holder, role)
 
 
 def _check_teller(ctx: Context, cashier: Address, asset: int, held: int, daily: int, _four_eyes: int) -> None:
@@ -114,9 +104,9 @@ def _note_recovery(ctx: Context, is_recovered: Value, account: Address) -> None:
 
 BEFORE: Final[dict[str, Callable[..., None]]] = {
     "assets.set_cashier": _check_teller,
-    "members.grant_role": _prepare_grant,
+    "members.grant_role": _check_grant,
 }
-"""Checks and preparations that are given the context and the arguments."""
+"""Checks that are given the context and the arguments."""
 
 AFTER: Final[dict[str, Callable[..., None]]] = {
     "members.grant_role": _note_election,

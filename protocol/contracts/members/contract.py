@@ -113,7 +113,8 @@ VERSION_3: Final = replace(
     doc="A refusal does not show the status of another member. The day of a resignation or an expulsion is "
     "recorded. The days on which an estate is frozen are recorded, so that its loans cost no penalties for "
     "them. A bylaw can make members dormant after "
-    "months without activity; a teller cannot sign for them until a second officer agrees.",
+    "months without activity; a teller cannot sign for them until a second officer agrees. A vote that "
+    "gives a role to its holder extends the term.",
     tables=(
         *VERSION_2.tables,
         DEPARTURES,
@@ -132,6 +133,9 @@ VERSION_3: Final = replace(
         dormancy.stay_active,
     ),
     queries=(*VERSION_2.queries, dormancy.query_dormancy, dormancy.query_dormancy_rule),
-    events=(*VERSION_2.events, *event_types(dormancy.DormancyNotice, dormancy.Reactivated)),
+    events=(
+        *VERSION_2.events,
+        *event_types(dormancy.DormancyNotice, dormancy.Reactivated, roles.TermExtended),
+    ),
     errors=(*VERSION_2.errors, *dormancy.DormancyError.types()),
 )

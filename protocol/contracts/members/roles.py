@@ -9,7 +9,7 @@ away when its term is. Some offices are lost with the active standing (`status.p
 """
 
 from collections.abc import Callable
-from typing import Annotated
+from typing import Annotated, Final
 
 from protocol.contracts import auth
 from protocol.contracts.advisers import check_may_act
@@ -41,6 +41,8 @@ from protocol.vm.records import Inline, replace
 from protocol.vm.values import Time
 from protocol.vm.view import View
 
+EXTENDING_VERSION: Final = 3
+
 
 @event(ID, 4, zh="已设定职务{role}")
 class RoleDefined(EventRecord):
@@ -65,6 +67,15 @@ class RoleTurned(EventRecord):
     holder: Address
     role: RoleName
     holds: bool
+
+
+@event(ID, 23, zh="{holder}连任{role}，任期至{term_end}")
+class TermExtended(EventRecord):
+    """The members have given an office to its holder again."""
+
+    holder: Address
+    role: RoleName
+    term_end: Annotated[Time, "0: none"]
 
 
 @method(ID, 18, GOV, gas=20, zh="设定职务{role}：由{admin}任命，{guardian}可以叫停")
@@ -104,7 +115,11 @@ def guards_delayed(view: View, guardian: Address, holder: Address) -> bool:
 def grant_role(
     ctx: Context, holder: Address, role: RoleName, term_seconds: Annotated[TermSeconds, "0: no end"]
 ) -> Time:
-    """Grant a role, as its admin; returns the time at which it takes effect."""
+    """Grant a role, as its admin; returns the time at which it takes effect.
+
+    *Rule*: from version 3 on, a vote that grants a role to its holder extends the term, and never shortens
+    it.
+    """
     return give_office(ctx, holder, role, term_seconds, is_old=False)
 
 
@@ -118,7 +133,11 @@ def give_office(ctx: Context, holder: Address, role: str, term_seconds: int, *, 
     check_may_act(view, holder, "members.role_holder")
     if terms.term_seconds_max and not 0 < term_seconds <= terms.term_seconds_max:
         fail(MembersError.ROLE_TERM, "members.role_term", terms.term_seconds_max, term_seconds)
-    if OFFICES.get(view, OFFICES.key(holder, role)) is not None:
+    effective_at = now + terms.delay_seconds
+    term_end = effective_at + term_seconds if term_seconds else 0
+    if (held := OFFICES.get(view, OFFICES.key(holder, role))) is not None:
+        if ctx.environment.system == GOV.name and ctx.contract.version >= EXTENDING_VERSION:
+            return _extend(ctx, holder, role, held, term_end)
         fail(MembersError.ROLE_HELD, "members.role_held", role, holder)
     if row.holders >= terms.holders_max and not is_old:
         fail(MembersError.ROLE_FULL, "members.role_holders", terms.holders_max, row.holders + 1)
@@ -126,8 +145,6 @@ def give_office(ctx: Context, holder: Address, role: str, term_seconds: int, *, 
         fail(MembersError.NOT_ACTIVE, "members.role_members_only", role, holder)
     if not auth.is_open(view, holder):
         fail(Code.NO_ACCOUNT, "members.role_holder", role, holder)
-    effective_at = now + terms.delay_seconds
-    term_end = effective_at + term_seconds if term_seconds else 0
     office = Office(granted_at=now, effective_at=effective_at, term_end=term_end, in_effect=False)
     OFFICES.put(view, OFFICES.key(holder, role), office)
     ROLES.put(view, ROLES.key(role), replace(row, holders=row.holders + 1))
@@ -136,6 +153,14 @@ def give_office(ctx: Context, holder: Address, role: str, term_seconds: int, *, 
         _begin(view, holder, role, office)
         ctx.emit(RoleTurned(holder, role, holds=True))
     return effective_at
+
+
+def _extend(ctx: Context, holder: Address, role: str, held: Office, term_end: int) -> int:
+    """Let an office last until the later of two ends. A refusal would void a whole election."""
+    later = max(held.term_end, term_end) if held.term_end and term_end else 0
+    OFFICES.put(ctx.view, OFFICES.key(holder, role), replace(held, term_end=later))
+    ctx.emit(TermExtended(holder, role, later))
+    return held.effective_at
 
 
 @method(ID, 20, Signed(), GOV, gas=20, pause_seconds_max=0, zh="撤回{holder}还没生效的{role}任命")

@@ -5,6 +5,7 @@ import pytest
 from protocol.codec import Value, encode
 from protocol.contracts import auth
 from protocol.contracts.members import records as m
+from protocol.contracts.members.contract import VERSION_3
 from protocol.contracts.members.errors import MembersError
 from protocol.contracts.members.queries import query_role
 from protocol.contracts.members.records import DefinedRole, RoleTerms
@@ -266,3 +267,17 @@ def test_delay_of_an_office_at_the_limit_and_one_beyond(coop: Coop) -> None:
         coop.gov(members.delay_role("clerk", seconds=PENDING_DELAY_SECONDS_MAX + 1))
     with pytest.raises(AssertionError):
         coop.gov(members.delay_role("nothing", seconds=1))
+
+
+@pytest.mark.parametrize(("term", "later"), [(2 * TERM, 2 * TERM), (DAY, TERM), (0, 0)])
+def test_from_version_3_a_vote_extends_a_term_without_a_free_seat_and_the_admin_does_not(term, later):
+    coop = Coop()
+    coop.gov(define("clerk", holders=1), grant(ALICE, "clerk", TERM))
+    (before,) = coop.ask("members", "offices", ALICE.address, None)
+    assert coop.gov_outcome(grant(ALICE, "clerk", term)).code == MembersError.ROLE_HELD
+    coop.take(VERSION_3)
+    assert coop.code(BOARD1, grant(ALICE, "clerk", term)) == MembersError.ROLE_HELD
+    end = {0: 0, TERM: before.term_end}.get(later, coop.time + later)
+    coop.gov(grant(ALICE, "clerk", term))
+    (office,) = coop.ask("members", "offices", ALICE.address, None)
+    assert (office.term_end, office.in_effect, coop.ask("members", "role", "clerk").holders) == (end, True, 1)

@@ -1,5 +1,6 @@
 """What members and officers do on the page, clicked in a real browser against three real nodes."""
 
+import hashlib
 import hmac
 
 import pytest
@@ -296,6 +297,15 @@ def test_guarantors_the_committee_and_treasurers(village, phone, laptop):
     ivo.click("Back office")
     ivo.click("Reject", near="a tractor")
     ivo.sign("applied for 9,000.00 CNY for a tractor")
+    plough = village.do("rosa", "lending.apply", ..., 1, 900_000, 12, 48_000_000, "a plough")
+    ivo.see("✗ Debt to savings", "✓ Days in arrears on another loan: 0")
+    ivo.click("Approve", near="a plough")
+    ivo.fill("Reason, also for the minutes", "She has always paid.")
+    ivo.click("Continue")
+    ivo.sign("Record the hash of your reason")
+    (given,) = village.ask("lending_reasons", loan=int(plough))
+    assert given["reason"] == "0x" + hashlib.sha256(b"She has always paid.").hexdigest()
+    village.do("rosa", "lending.withdraw", ..., int(plough))
     ask_for_a_loan(rosa, "1000", "a cart", "loan with guarantors")
     rosa.sign("loan with guarantors")
     (loan,) = village.ask("loan_list", address=at("rosa"))["items"]
@@ -305,10 +315,7 @@ def test_guarantors_the_committee_and_treasurers(village, phone, laptop):
     sol.click("Continue")
     sol.sign("You lose this money")
     ivo.see("Guarantees and collateral 500.00")
-    ivo.see("✗ Security: 500.00 CNY, at least 1,000.00 CNY", "✓ Days in arrears on another loan: 0")
     ivo.click("Approve", near="a cart")
-    ivo.fill("Reason, also for the minutes", "She has always paid.")
-    ivo.click("Continue")
     ivo.sign()
     ivo.see("1 of 2 approvals", "You have approved")
     rosa.click("Request a decision")

@@ -4,7 +4,7 @@ from functools import cache
 
 from protocol.contracts.ledger.accounts import account_key
 from protocol.contracts.ledger.chart import Chart
-from protocol.contracts.ledger.liens import get_lien
+from protocol.contracts.ledger.liens import get_lien, put_lien
 from protocol.contracts.savings import records as savings
 from protocol.vm.view import View
 from tests.protocol.contracts import savings_world
@@ -87,3 +87,10 @@ def saved(coop, who):
 
 def lien_of(coop, who):
     return get_lien(View(coop.state), account_key(who.address, Chart.FREE_BALANCE, 1))
+
+
+def plant_lien(state, address, lien):
+    """Put a lien on a current account past every rule, in a world that has no loans."""
+    view = View(state)
+    put_lien(view, account_key(address, Chart.FREE_BALANCE, 1), lien)
+    state.apply(view.collect_writes())

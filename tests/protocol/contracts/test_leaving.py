@@ -3,6 +3,7 @@
 import pytest
 
 from protocol.codec import Value
+from protocol.contracts.ledger.liens import Lien
 from protocol.contracts.members.errors import MembersError
 from protocol.contracts.members.records import MemberStatus
 from protocol.contracts.voting.dissent import LEFT_SHARES, Leaving, LeftShares
@@ -13,6 +14,7 @@ from protocol.errors import Code
 from protocol.vm.view import View
 from tests.protocol.calls import shares, voting
 from tests.protocol.contracts.coop_world import check_books
+from tests.protocol.contracts.lien_world import plant_lien
 from tests.protocol.contracts.test_shares import PAR, create
 from tests.protocol.contracts.voting_world import ABSTAIN, NO, PEOPLE, TYPE, YES, Hall, set_policy, stored
 from tests.protocol.ledger_world import ALICE, BOB, CAROL, Person
@@ -59,6 +61,14 @@ def test_who_voted_against_leaves_at_once_ahead_of_the_queue_and_its_cap() -> No
     hall.run(seconds=100)
     assert hall.state_of(number) == ProposalState.EXECUTED
     check_books(hall)
+
+
+def test_a_debtor_who_leaves_over_a_vote_gets_only_what_exceeds_the_debt() -> None:
+    hall = Split()
+    number = hall.pass_against((ALICE, NO))
+    plant_lien(hall.state, ALICE.address, Lien(owed=60))
+    hall.do(ALICE, leave(ALICE, number))
+    assert hall.ask("assets", "balance", ALICE.address, 1).available == hall.free(ALICE) - 60
 
 
 def test_one_more_than_the_terms_allow_ends_the_proposal() -> None:

@@ -4,6 +4,7 @@ from protocol.contracts.controls.errors import ControlsError
 from protocol.contracts.lending.errors import DecisionError, LendingError, PrivacyError
 from protocol.contracts.lending.records import LoanStatus
 from protocol.errors import Code
+from tests.bench.gas_cases import by, gov, keep_gas_case
 from tests.protocol.calls import assets, lending
 from tests.protocol.contracts.controls.jobs import accept
 from tests.protocol.contracts.lending_world import COMMITTEE1, Lender
@@ -18,7 +19,7 @@ from tests.protocol.contracts.lien_world import (
     wait_until_late,
 )
 from tests.protocol.founded import DOC, c
-from tests.protocol.ledger_world import ALICE, BOB, COOP, LATER_RULES
+from tests.protocol.ledger_world import ALICE, BOB, COOP, LATER_RULES, NONE
 
 
 def refusal(receipt):
@@ -58,6 +59,7 @@ def test_the_committee_overrides_a_rule_only_with_a_reason():
     assert refusal(coop.send(first, approve)) == expected
     assert coop.send(coop.lin, give_reason).code == LendingError.COMMITTEE
     assert coop.send(coop.bo, give_reason).code == PrivacyError.NOT_CONCERNED
+    keep_gas_case(coop, by(first, lending.give_reason(loan, DOC)))
     coop.do(first, give_reason, approve)
     assert status(coop, loan) == LoanStatus.APPLIED, "a reason is no second approval"
     assert coop.do(second, approve) == LoanStatus.APPROVED
@@ -121,4 +123,5 @@ def test_without_controls_only_a_vote_writes_a_loan_off():
     )
     bank.days(62, step=2)
     assert bank.code(COMMITTEE1, lending.write_off(loan, DOC)) == Code.ROLE
+    keep_gas_case(bank, gov(lending.write_off(loan, DOC, actor=NONE)))
     assert bank.gov(lending.write_off(loan, DOC)) == (LoanStatus.CHARGED_OFF,)

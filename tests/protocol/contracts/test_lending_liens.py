@@ -4,13 +4,16 @@ from functools import cache
 
 import pytest
 
+from protocol import codec
 from protocol.contracts.ledger.liens import CREDITED, Lien, LienError
 from protocol.contracts.lending import contract
 from protocol.contracts.lending.debts import OLD_CLAIMS_PER_RUN
 from protocol.contracts.lending.events import SetOff
 from protocol.contracts.lending.records import LoanStatus
 from protocol.contracts.members.estates import FROZEN_PERIODS_KEPT, list_frozen_periods
+from protocol.contracts.periods import Unit
 from protocol.contracts.savings.records import ProductKind
+from protocol.contracts.surplus.plans import declare
 from protocol.errors import Code
 from protocol.vm.view import View
 from tests.protocol import calls
@@ -27,10 +30,12 @@ from tests.protocol.contracts.lien_world import (
     keep_only,
     lien_of,
     pay,
+    plant_lien,
     save,
     saved,
     wait_until_late,
 )
+from tests.protocol.contracts.surplus_world import Sharing
 from tests.protocol.founded import DAY, DOC, c
 from tests.protocol.ledger_world import ALICE, BOB, CAROL, COOP, LATER_RULES
 
@@ -292,3 +297,42 @@ def test_a_grantee_meets_the_lien_as_a_plain_lack_of_funds(coop):
     grant = coop.do(lin, c("grants.create", lin, friend, *terms))
     receipt = coop.send(friend, (*transfer[:2], (0, grant), transfer[3]))
     assert (receipt.code, receipt.reason.limit) == (Code.FUNDS, SPARE)
+
+
+def test_a_standing_order_cannot_pay_others_from_what_is_held_but_pays_the_arrears(coop):
+    lin, before = coop.lin, balance(coop, coop.friend).posted
+    for hours, call in enumerate(
+        (pay(lin, coop.friend, SPARE + 1), c("lending.pay_due", lin, coop.loan, LOAN)), 1
+    ):
+        terms = ((call[:2],), ((1, LOAN, LOAN),), (), 9, coop.time + DAY, (1, 1, 0), 0)
+        grant = coop.do(lin, c("grants.create", lin, lin, *terms))
+        program = coop.stored((*call[:2], (0, grant), call[3]))
+        coop.do(
+            lin,
+            c(
+                "sched.create",
+                lin,
+                program,
+                codec.encode(()),
+                coop.time + hours * 3_600,
+                Unit.ONCE,
+                1,
+                0,
+                False,
+                50_000,
+            ),
+        )
+    coop.wait(3 * 3_600)
+    assert (balance(coop, coop.friend).posted, balance(coop, lin).posted) == (before, SPARE)
+    assert lien_of(coop, lin) == Lien()
+
+
+def test_surplus_stays_under_the_lien_of_an_older_loan():
+    world = Sharing()
+    debtor = world.give(1, 40)
+    world.close(result=100)
+    plan, payout = world.prepare_by_hours({1: 100})
+    plant_lien(world.state, debtor.address, Lien(owed=70))
+    world.gov(declare.instruction(plan, 0))
+    world.pay_part(plan, payout)
+    assert (balance(world, debtor).posted, balance(world, debtor).available) == (140, 70)

@@ -7,6 +7,7 @@ import pytest
 from node.devtools.testkit.kit import CNY, Coop, Refused, ScenarioFailed
 from protocol.builtins import REGISTRY
 from protocol.contracts import grants, sched
+from protocol.contracts.ledger.liens import Lien
 from protocol.contracts.periods import Period, Unit
 from protocol.contracts.registry.errors import RegistryError
 from protocol.contracts.registry.upgrades import upgrade
@@ -17,6 +18,7 @@ from protocol.plugin.v2 import Address, Ctx, Lookup, Owner, Record, Signed, Tabl
 from protocol.plugin.v2.tables import NUMBER_MAX
 from protocol.plugin.v2.writing import RENEWED_A_RUN
 from protocol.vm.program import acted_by
+from tests.protocol.contracts.lien_world import plant_lien
 
 ID, ABOVE = 3_100, 3_101
 WORDS = v2.Words(("Jars", "罐子"), ("Jars.", "罐子。"))
@@ -228,6 +230,13 @@ def test_a_mandate_is_a_grant_with_its_limits_that_its_giver_can_take_back(coop)
     coop.give(ana, 9)
     coop.call(ana, grants.revoke, ana, wide)
     assert [coop.call(bo, draw, number, 1, False) for number in (wide, 0)] == [0, 0]
+
+
+def test_a_mandate_does_not_reach_what_a_lien_holds(coop):
+    ana, bo = coop.member("ana", money=100), coop.member("bo")
+    mandate = coop.call(ana, allow, ana, 500, 500)
+    plant_lien(coop.state, ana, Lien(owed=70, granted=70))
+    assert [coop.call(bo, draw, mandate, 31, partly) for partly in (False, True)] == [0, 30]
 
 
 def test_a_grant_to_somebody_else_is_no_mandate_and_gives_none(coop):

@@ -2,10 +2,17 @@
 
 import hashlib
 
+import pytest
+
+from node.client import Client, Refused
+from protocol.contracts.charging.owed import sum_owed
+from protocol.contracts.charging.records import Occasion, Price
 from protocol.contracts.lending.records import LoanStatus
-from tests.node.cli.member.founded_shell import Town
+from protocol.vm.view import View
+from tests.node.cli.member.founded_shell import Town, key_of
+from tests.protocol.contracts.charges.charging import decide
 from tests.protocol.contracts.lien_world import TERMS, apply, borrow, create, keep_only, wait_until_late
-from tests.protocol.founded import c
+from tests.protocol.founded import DAY, c
 from tests.protocol.ledger_world import person
 
 
@@ -59,3 +66,30 @@ def test_the_committee_sees_every_rule_and_gives_a_reason_to_override_one(town: 
     town.ok("m6", f"-y loan approve {loan}")
     assert town.coop.ask("lending", "loan", loan).status == LoanStatus.APPROVED
     assert "If you fall behind" in town.ok("m4", f"-y loan accept {loan}")
+
+
+def test_a_program_decides_with_a_reason_and_asks_for_a_write_off(town: Town) -> None:
+    fall_behind(town, 30)
+    loan = apply(town.coop, person("m4"), 50_000)
+    with Client.connect("http://localhost:1", genesis=town.chain.genesis) as client:
+        account = client.account(key_of("m5"))
+        (waiting,) = account.call("desk_getWork", officer=account.address)["loans"]
+        assert waiting["appraisal"]["needsReason"] and waiting["appraisal"]["loans"][0]["daysLate"] == 30
+        with pytest.raises(Refused, match="needs a reason"):
+            account.prepare_loan_decision(loan, approve=True)
+        account.prepare_loan_decision(loan, approve=False, reason="She is a month behind.").submit()
+        (request,) = account.prepare_write_off(1, "She has left the country.").submit().results
+    assert town.coop.ask("lending", "loan", loan).status == LoanStatus.REJECTED
+    assert len(town.coop.ask("lending", "reasons", loan)) == 1
+    assert "lending.write_off" in town.ok("d0", f"approvals show {request}")
+
+
+def test_unpaid_charges_are_listed_as_debts(town: Town) -> None:
+    coop, member = town.coop, person("m4")
+    coop.friend = person("m3")
+    decide(coop, Occasion.MONTH, Price(amount=5_000))
+    keep_only(coop, member)
+    coop.wait(62 * DAY)
+    (owed,) = [one for one in town.json("m4", "due") if one["kind"] == "charges"]
+    assert int(owed["facts"]["amount"]) == sum_owed(View(coop.state), member.address, 1, coop.today) > 0
+    assert "KES in charges" in town.ok("m4", "me")

@@ -23,6 +23,7 @@ from protocol.contracts.security import contract as security
 from protocol.contracts.settlement import contract as settlement
 from protocol.contracts.shares import contract as shares
 from protocol.contracts.surplus import contract as surplus
+from protocol.contracts.teller import contract as teller
 from protocol.contracts.treasury import contract as treasury
 from protocol.contracts.voting import contract as voting
 from protocol.modules import MODULES
@@ -79,6 +80,7 @@ LATER_VERSIONS: Final[tuple[Contract, ...]] = (
     settlement.CONTRACT,
     assets.VERSION_3,
     charges.CONTRACT,
+    teller.CONTRACT,
 )
 """Oldest first; also the first version of a contract that the first release lacked. A chain runs one when its
 founding document pins it, or once it has decided it."""

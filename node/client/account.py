@@ -1,6 +1,6 @@
 """An account with its signers, and a transaction that is prepared but not yet signed."""
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Literal, NamedTuple
 
@@ -193,6 +193,51 @@ class Account(Reader):
         from node.client.loan_decisions import make_write_off
 
         return self.prepare_request(make_write_off(loan, reason))
+
+    def prepare_deposit(
+        self,
+        member: Address,
+        amount: int,
+        *,
+        asset: int = 1,
+        slip: bytes = b"",
+        loans: Mapping[int, int] | None = None,
+        savings: Mapping[int, int] | None = None,
+        shares: Mapping[int, int] | None = None,
+        current: int = 0,
+    ) -> "Prepared":
+        """Prepare a member's cash deposit, as a teller. The result is 0, or its hold if it is pending.
+
+        What the parts leave of the amount pays what is due on loans, and then stays in the current account.
+
+        Args:
+            slip: The number of the paper slip, if there is one.
+            loans: The parts for loans, by loan number.
+            savings: The parts for savings, by account number.
+            shares: The parts for shares, by the number of their class.
+            current: The part that stays in the current account even if a loan is due.
+
+        Raises:
+            Refused: the member or a target is unknown, or the parts exceed the amount.
+        """
+        from node.client.deposits import make_deposit
+
+        named = {"loans": loans or {}, "savings": savings or {}, "shares": shares or {}}
+        return self.prepare(make_deposit(self.address, member, asset, amount, slip, current=current, **named))
+
+    def prepare_reversal(self, teller: Address, receipt: int, reason: str, *, asset: int = 1) -> "Prepared":
+        """Prepare to file the reversal of a cash deposit for approval, as `prepare_request` does.
+
+        Args:
+            teller: Whose till issued the receipt.
+            receipt: The number of the receipt, as `teller_listReceipts` lists it.
+
+        Raises:
+            Refused: there is no such deposit, it is reversed already, or it is older than 7 days.
+        """
+        from protocol.contracts.teller.reversals import reverse
+
+        return self.prepare_request(reverse.instruction(teller, asset, receipt, reason))
 
     def fetch_gas_terms(self, sponsor: Address | None = None) -> GasTerms:
         """Return how much gas is free now, and the price of more."""

@@ -18,9 +18,8 @@ BUILTIN_NAMES: Final = {
     1: "ledger", 2: "auth", 3: "sched", 4: "registry", 6: "grants", 16: "assets", 17: "members",
     20: "treasury", 21: "multisig", 22: "voting", 23: "shares", 24: "surplus", 25: "recovery",
     26: "charges",
-    30: "savings", 31: "lending", 32: "credit", 33: "security", 49: "opening", 50: "audit", 51: "docs",
-    35: "settlement",
-    52: "controls", 53: "privacy",
+    30: "savings", 31: "lending", 32: "credit", 33: "security", 34: "teller", 35: "settlement",
+    49: "opening", 50: "audit", 51: "docs", 52: "controls", 53: "privacy",
 }  # fmt: skip
 """By number; a test holds it to `protocol/builtins.py`."""
 _MODULE_NAMES: Final = {"docs": "documents", "sched": "job_recovery"}

@@ -24,7 +24,14 @@ MEDIA_TYPES: Final = {
     ".svg": "image/svg+xml",
 }
 _IMPORTER: Final = "importer/"
-_FETCHED_LATER: Final = ("modules/", "oversight/", "secret/", "screens/report.js", "screens/teller.js")
+_FETCHED_LATER: Final = (
+    "counter/",
+    "modules/",
+    "oversight/",
+    "secret/",
+    "screens/report.js",
+    "screens/teller.js",
+)
 _NOSCRIPT: Final = re.compile(r"'language\.noscript':\s+'(.*)'")
 
 

@@ -283,6 +283,7 @@ OWN: Final[dict[str, tuple[str, _Owns]]] = {
     **_all_of("owner", _is_address, "docs_byOwner ledger_accounts sched_byOwner"),
     **_all_of("officer", _is_address, "claim_list desk_findMember desk_getWork desk_listServed"),
     **_all_of("officer", _is_address, _BACKUP_NAMES),
+    **_all_of("officer", _is_address, "teller_getCustomer teller_listClaims teller_listReceipts"),
     **_all_of("holder", _is_address, "members_offices"),
     **_all_of("payee", _is_address, "treasury_streams"),
     **_all_of("payment", _handles_payment, "treasury_payment"),

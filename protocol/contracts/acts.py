@@ -10,6 +10,7 @@ from typing import Annotated, Final, TypeAlias
 
 from protocol.params import AMOUNT_MAX
 from protocol.types import Address
+from protocol.vm.contract import Registry
 from protocol.vm.kinds import Choice, Integer
 from protocol.vm.records import Record
 from protocol.vm.values import Amount
@@ -79,6 +80,8 @@ class Act:
         has_waited: the method's own contract imposes a waiting period, so the queue adds none.
         may_object: the first party may reject a request for this call.
         voucher: the hash of the document against which it pays.
+        instead: what runs in place of the method when signatures are missing, so that the call neither fails
+            nor waits in the queue. It returns the result of the call.
     """
 
     duty: int
@@ -93,6 +96,7 @@ class Act:
     has_waited: bool = False
     may_object: bool = False
     voucher: bytes | None = None
+    instead: Callable[[], int] | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -110,3 +114,8 @@ class Control:
     duty: int
     describe: Callable[..., Act | None] | None = None
     roles: tuple[str, ...] = ()
+
+
+def is_gated(registry: Registry) -> bool:
+    """Return whether `controls` runs, and so asks for the second signatures that the rows declare."""
+    return any(contract.guard is not None for contract in registry.contracts)

@@ -217,5 +217,7 @@ class History(World):
         """Have somebody bring cash to the till, which banks it."""
         till = self.pick(self.coop.till.address, person("till2").address)
         terms = {"cashier": till, "asset": asset, "amount": amount}
-        if self.call("assets.cash_in", member=account, **terms):
+        if hold := self.call("assets.cash_in", member=account, **terms):
+            if hold is not True:
+                self.call("assets.confirm_cash", by=till, hold=hold)
             self.call("assets.settle", custodian=self.coop.bank.address, **terms)

@@ -192,6 +192,11 @@ class Founded(World):
 
     # --- members
 
+    def bring_cash(self, teller, one, amount):
+        """Deposit cash, and have it confirmed if it is pending; returns as `checked` does for that."""
+        hold = self.do(teller, c("assets.cash_in", teller, one, 1, amount, self.ref()))
+        return self.checked(teller, c("assets.confirm_cash", hold)) if hold else (0, 0)
+
     def join(self, one, cash_shares=25):
         """Admit a member, who brings cash worth so many shares and buys five."""
         self.number[one] = number = self.do(self.registrar, c("members.apply", 1, one, DOC, None))
@@ -203,7 +208,7 @@ class Founded(World):
         if number % 8 == 0:
             self.wait(DAY)
         cash = cash_shares * self.share
-        self.checked(self.till, c("assets.cash_in", self.till, one, 1, cash, self.ref()))
+        self.bring_cash(self.till, one, cash)
         self.checked(self.bank, c("assets.settle", self.bank, self.till, 1, cash, self.ref()))
         self.do(one, c("shares.buy", one, 1, 5))
         if self.kind == "producers":

@@ -217,13 +217,13 @@ class Device(Line):
         for kind in ("keyDown", "keyUp"):
             self.send("Input.dispatchKeyEvent", type=kind, key=key, windowsVirtualKeyCode=code, text=text)
 
-    def sign(self, *said, button="Confirm", receipt=""):
+    def sign(self, *said, button="Confirm", receipt="", title="Done"):
         """Read the confirmation, sign it, and close the receipt; a slow answer is asked for again."""
         self.see("Review and confirm", *said)
         self.click(button)
         while "Awaiting confirmation" in self.text():
             self.click("Check status")
-        assert self.text("dialog h2") == "Done", self.text()
+        assert self.text("dialog h2") == title, self.text()
         assert receipt in self.text()
         self.click("OK")
 

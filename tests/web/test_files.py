@@ -29,7 +29,7 @@ def read_table(part, language):
     return dict(re.findall(r"^  '?([\w.]+)'?:\s+'(.*)',$", text, re.M | re.A))
 
 
-PARTS = (".", "importer", "modules", "oversight", "secret")
+PARTS = (".", "counter", "importer", "modules", "oversight", "secret")
 SCRIPTS = read_scripts("*.js", "screens/*.js")
 EN, ZH = read_table(".", "en"), read_table(".", "zh")
 CODE = "".join(SCRIPTS.values())
@@ -77,7 +77,8 @@ def test_roles_are_called_as_coop_calls_them():
 
 
 @pytest.mark.parametrize(
-    ("part", "replaced"), [("importer", {"no.away", "no.bug"}), ("modules", set()), ("secret", set())]
+    ("part", "replaced"),
+    [("counter", set()), ("importer", {"no.away", "no.bug"}), ("modules", set()), ("secret", set())],
 )
 def test_each_part_has_its_texts_and_none_left_over(part, replaced):
     code, own = "".join(read_scripts(f"{part}/*.js").values()), read_table(part, "en")
@@ -99,8 +100,9 @@ def test_every_word_that_is_used_exists_and_none_is_left_over():
     assert [key for key in EN if "." not in key and not re.search(rf"'{key}'|\b{key}:", CODE)] == []
 
 
-def test_internal_control_signs_what_the_contracts_declare():
-    code = "".join(read_scripts("oversight/*.js").values())
+@pytest.mark.parametrize("part", ["counter", "oversight"])
+def test_the_later_parts_sign_what_the_contracts_declare(part):
+    code = "".join(read_scripts(f"{part}/*.js").values())
     methods = re.findall(r"METHODS\['([\w.]+)'\] = \[(\d+), (\d+), '(.*)'\]", code)
     assert len(methods) == 3
     for name, *declared in methods:

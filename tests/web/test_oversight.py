@@ -65,22 +65,24 @@ def test_a_member_rejects_and_refutes_a_report_of_their_death(town, laptop):
     assert coop.ask("members", "member", 10).until == 0
 
 
-def test_a_teller_files_a_deposit_beyond_the_limit_of_one_officer(town, laptop):
+def test_p1_a_pending_deposit_says_so_stays_on_the_desk_and_is_filed_for_its_count(town, laptop):
     coop, member = town.coop, person("m4")
     coop.do(coop.till, c("assets.cash_in", coop.till, member, 1, 40 * coop.share, b"first"))
     before, till = coop.free(member), let_in(town, laptop(), "till")
     till.click("Back office")
-    for label, text in (
-        ("Member number", 10),
-        ("Amount", 40 * coop.share // 100),
-        ("Receipt number", "second"),
-    ):
+    for label, text in (("Member number", 10), ("Amount", 40 * coop.share // 100)):
         till.fill(label, text)
-    till.click("Post deposit")
+    till.click("Choose loans, savings or shares", "Post deposit")
+    till.fill("Shares of class 1", coop.share // 100)
+    look_at(till, "split deposit", ["en"])
+    till.click("Continue")
+    till.sign(f"their account ends in {town.address('m4')[-4:]}", title="Pending", receipt="Receipt 14")
+    till.see("Deposit of 20,000.00 KES by Member 10")
+    till.click("Ask a treasurer to count")
     till.sign("filed for approval", "the approval of one of", "Member 7", button="File for approval")
     (filed,) = coop.ask("controls", "requests", None)
     assert coop.free(member) == before
-    assert coop.approve(person("till2"), filed.request).code == 0 and coop.free(member) == before + 40
+    assert coop.approve(person("m1"), filed.request).code == 0 and coop.free(member) == before + 39
 
 
 def test_a_dormant_member_sees_it_and_reactivates_the_account(town, laptop):

@@ -44,12 +44,12 @@ def confirm(till, check, device):
     device.see("Hello, Nia")
 
 
-def take_cash(till, member, amount, slip, *said):
+def take_cash(till, member, amount, slip, *said, title="Done"):
     till.click("Back office")
-    for label, text in (("Member number", member), ("Amount", amount), ("Receipt number", slip)):
+    for label, text in (("Member number", member), ("Amount", amount), ("Slip number", slip)):
         till.fill(label, text)
     till.click("Post deposit")
-    till.sign(*said)
+    till.sign(*said, title=title)
 
 
 def ask_for_a_loan(device, amount, purpose, kind="small loan"):
@@ -196,12 +196,12 @@ def test_cash_takes_two_cashiers_above_the_limit_and_goes_out_again(village, pho
     till.see(
         "Room in the till (limit", "Left to take in today (limit", "Deposits that your free quota covers"
     )
-    for label, text in (("Member number", 9999), ("Amount", 1), ("Receipt number", "R-2")):
+    for label, text in (("Member number", 9999), ("Amount", 1), ("Slip number", "R-2")):
         till.fill(label, text)
     till.click("Post deposit")
     till.see("There is no member 9999.")
     till.click("Back")
-    take_cash(till, 13, "5,000.01", "R-2", "once a second cashier approves it")
+    take_cash(till, 13, "5,000.01", "R-2", "once a second officer has counted the cash", title="Pending")
     assert village.balance("mei") == 200_000
     desk.click("Back office", "Confirm the count")
     desk.sign("Deposit of 5,000.01 CNY")

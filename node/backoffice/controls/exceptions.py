@@ -6,7 +6,7 @@ from typing import Final
 from protocol.chain.receipt import Event
 from protocol.contracts import auth, recovery
 from protocol.contracts.acts import DutyKind
-from protocol.contracts.assets import cash, freezes, issue, payments
+from protocol.contracts.assets import cash, deposits, freezes, issue, payments
 from protocol.contracts.assets.pay_list import ListPaid
 from protocol.contracts.controls import events as controls
 from protocol.contracts.lending import events as lending
@@ -17,6 +17,7 @@ from protocol.contracts.members.records import MemberStatus
 from protocol.contracts.members.status import Changed
 from protocol.contracts.savings.records import ID as SAVINGS
 from protocol.contracts.shares.records import ID as SHARES
+from protocol.contracts.teller import reversals as teller
 from protocol.contracts.treasury import spending
 from protocol.contracts.treasury.bookings import BookingTurned
 from protocol.contracts.treasury.records import PaymentState
@@ -35,7 +36,15 @@ _EVENTS: Final[dict[str, tuple[type[EventRecord], ...]]] = {
         auth.RoleRevoked,
         issue.CashierSet,
     ),
-    "reversals": (lending.Reversed, lending.Backdated, lending.Rescheduled, lending.ChargedOff),
+    "reversals": (
+        lending.Reversed,
+        lending.Backdated,
+        lending.Rescheduled,
+        lending.ChargedOff,
+        deposits.CashRefunded,
+        teller.Reversed,
+        teller.WrittenOff,
+    ),
     "streams": (spending.Streamed,),
     "status": (EstateEvent, freezes.Frozen),
     "keys": (auth.PolicySet, recovery.Begun, recovery.Cancelled, recovery.Finished, controls.Marked),

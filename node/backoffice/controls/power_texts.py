@@ -46,17 +46,15 @@ class Wording(NamedTuple):
     is_money: bool = False
 
 
+_TAKE_CASH: Final = Wording(_("take cash for others"), _("{limit}: the till limit"), is_money=True)
+
 WORDINGS: Final = {
     ACT_BY_LETTER: Wording(
         _("act for a member whose activation code they have seen"),
         _("that member's balance"),
     ),
     ADMIT_VERIFIED: Wording(_("admit applicants whom a registrar has verified")),
-    "assets.cash_in": Wording(
-        _("take cash for others"),
-        _("{limit}: the till limit"),
-        is_money=True,
-    ),
+    "assets.cash_in": _TAKE_CASH,
     "assets.confirm_cash": Wording(_CONFIRM_CASH),
     "assets.draw": Wording(_CONFIRM_CASH),
     "assets.settle": Wording(
@@ -99,6 +97,8 @@ WORDINGS: Final = {
     "recovery.attest": Wording(_RECOVER),
     "recovery.confirm": Wording(_RECOVER),
     "sched.retry": Wording(_("retry a failed job")),
+    "teller.confirm": Wording(_CONFIRM_CASH),
+    "teller.deposit": _TAKE_CASH,
     "treasury.approve": Wording(
         _("approve small payments"),
         _("{limit} of payments in {days} days"),

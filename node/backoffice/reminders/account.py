@@ -3,12 +3,14 @@
 from collections.abc import Iterable, Iterator
 from typing import Final, NamedTuple
 
+from node.backoffice.reminders.cash import list_undone
 from node.backoffice.reminders.debts import list_debts
 from node.backoffice.reminders.reminder import Reminder, StateAtTime
 from node.common.i18n.dates import say_day
 from node.common.i18n.message import _
 from protocol.contracts import auth, recovery, sched
 from protocol.contracts.activity import ACTIVITY, find_activity
+from protocol.contracts.assets.receipts import RECEIPTS, ReceiptState
 from protocol.contracts.job_recovery import list_quarantined
 from protocol.contracts.lending import records as lending
 from protocol.contracts.lending.posting import open_book
@@ -65,6 +67,9 @@ def list_owners(view: View, changed: Iterable[bytes]) -> Iterator[Address]:
         elif key.startswith(ACTIVITY.prefix):
             if (activity := ACTIVITY.get(view, key)) and activity.has_notice:
                 yield ACTIVITY.parts(key)[0]
+        elif key.startswith(RECEIPTS.prefix):
+            if (receipt := RECEIPTS.get(view, key)) and receipt.state >= ReceiptState.REFUNDED:
+                yield receipt.member
         elif key.startswith(ASKERS.prefix):
             yield get_member(view, ASKERS.parts(key)[1]).account
         elif key.startswith(surplus.CLAIMS.prefix):
@@ -254,10 +259,15 @@ def _list_deposits(at: StateAtTime, owner: Owner) -> Iterator[Reminder]:
         yield Reminder("deposit", str(number), "waits", text, command, facts={"proposal": number})
 
 
+def _list_undone_cash(at: StateAtTime, owner: Owner) -> Iterator[Reminder]:
+    return list_undone(at, owner.account)
+
+
 _SOURCES: Final = (
     _list_key_changes,
     _list_restrictions,
     _list_dormancy,
+    _list_undone_cash,
     _list_instalments,
     _list_debts,
     _list_guarantees,

@@ -6,6 +6,7 @@ from typing import Final
 
 from node.backoffice.jobs.stalled import NAMED_MAX, list_stalled, say_rest
 from node.backoffice.reminders.account import Owner
+from node.backoffice.reminders.cash import list_pending_cash
 from node.backoffice.reminders.reminder import OPERATORS, Reminder, SharedReminder, StateAtTime
 from node.backoffice.reminders.requests import list_recoveries, list_requests
 from node.backoffice.reminders.votes import list_votes
@@ -255,6 +256,7 @@ _SOURCES: Final = (
     list_votes,
     list_requests,
     list_recoveries,
+    list_pending_cash,
     _list_payments,
     _list_pending,
     _list_findings,

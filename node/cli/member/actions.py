@@ -115,5 +115,20 @@ def describe_receipt(receipt: dict[str, Any], words: CallParser) -> list[str]:
     returned = [value for value in receipt["results"] if value not in (True, None)]
     if returned and not lines:
         lines = [tr("returned ") + ", ".join(map(str, returned))]
+    if hold := _find_pending_deposit(events):
+        pending = _(
+            "Pending since block {height:,}: the cash is in the till, but the member is not credited yet. "
+            "Another teller runs `coop cash confirm {hold}`, or you run it to ask a treasurer.",
+            height=receipt["height"],
+            hold=hold,
+        )
+        return [*lines, session.terminal.translate(pending)]
     done = _("Done in block {height:,}; the receipt is verified and saved.", height=receipt["height"])
     return [*lines, session.terminal.translate(done)]
+
+
+def _find_pending_deposit(events: list[dict[str, Any]]) -> int:
+    """Return the hold of a deposit that these events leave waiting for a second count, or 0."""
+    of_cash = {event["event"]: event["fields"] for event in events if event["contract"] == "assets"}
+    is_pending = "receiptIssued" in of_cash and "cashWaits" in of_cash and "cashedIn" not in of_cash
+    return int(of_cash["cashWaits"]["hold"]) if is_pending else 0

@@ -1,10 +1,10 @@
 """`coop cash`, `coop escrow` and `coop standing-order`: cash at the counter, escrow and standing orders."""
 
-from typing import Any
+from typing import Annotated, Any, TypeAlias
 
-from cyclopts import App
+from cyclopts import App, Parameter
 
-from node.backoffice.enrolment import find_account
+from node.cli.member import deposits
 from node.cli.member.actions import act, act_and_show, describe_receipt
 from node.cli.member.actor import Actor, open_actor
 from node.cli.member.formatting import name_of
@@ -30,6 +30,8 @@ cash_app = App(name="cash", help="Deposit and withdraw cash at the counter, as a
 escrow_app = App(name="escrow", help="Hold money in escrow until the agreed conditions are met.")
 order_app = App(name="standing-order", help="Manage standing orders: payments that are made automatically.")
 
+Repeated: TypeAlias = Annotated[tuple[str, ...], Parameter(negative=())]
+
 JOB_GAS = 100_000
 NO_PARAMETERS = codec.encode(())
 UNITS = {"once": Unit.ONCE, "day": Unit.DAYS, "week": Unit.WEEKS, "month": Unit.MONTHS}
@@ -51,20 +53,49 @@ ORDER_TRIES = 3
 
 
 @cash_app.command(name="in")
-def cash_in(member: str, amount: str, ref: str, /, *, currency: str = "", dry_run: bool = False) -> None:
-    """Credit an account with cash that you have received as a cashier.
+def cash_in(
+    member: str,
+    amount: str,
+    ref: str = "",
+    /,
+    *,
+    loan: Repeated = (),
+    savings: Repeated = (),
+    shares: Repeated = (),
+    current: str = "",
+    currency: str = "",
+    dry_run: bool = False,
+) -> None:
+    """Take a cash deposit, as a teller. What no option names pays due loans, then the current account.
 
     Args:
         member: Contact, address or member number.
-        amount: As in 100 or 100.50.
-        ref: Number of the paper receipt; each number can be used only once.
+        amount: All the cash, as in 100 or 100.50.
+        ref: Number of the paper slip, if there is one; you can use each number only once.
+        loan: Part for a loan: LOAN=AMOUNT, or AMOUNT if the member has only one. Can be repeated.
+        savings: Part for a savings account: ACCOUNT=AMOUNT, or AMOUNT if there is only one. Can be repeated.
+        shares: Part for shares: CLASS=AMOUNT, or AMOUNT if there is only one class. Can be repeated.
+        current: Part that stays in the current account even if a loan is due.
         currency: Currency symbol. Default: the co-op's currency.
         dry_run: Show what would happen, without signing or sending anything.
     """
-    if member.isdecimal():
-        actor = open_actor()
-        member = session.home.format_address(find_account(actor.signer, actor.words.member(member)))
-    act_and_show([("assets.cash_in", [member, currency, amount, ref])], dry_run=dry_run)
+    parts = deposits.TypedParts(loan, savings, shares, current)
+    if customer := deposits.find_customer(open_actor(), member, currency):
+        deposits.take_deposit(customer, amount, ref, parts, currency, dry_run=dry_run)
+    elif any(parts) or not ref:
+        raise deposits.refuse_split()
+    else:
+        texts = [deposits.resolve_number(member), currency, amount, ref]
+        act_and_show([("assets.cash_in", texts)], dry_run=dry_run)
+
+
+cash_app.command(deposits.show_accounts, name="accounts")
+cash_app.command(deposits.list_receipts, name="receipts")
+cash_app.command(deposits.list_pending, name="pending")
+cash_app.command(deposits.refund)
+cash_app.command(deposits.reverse)
+cash_app.command(deposits.list_claims, name="claims")
+cash_app.command(deposits.write_off)
 
 
 @cash_app.command(name="out")
@@ -83,13 +114,13 @@ def cash_out(cashier: str, amount: str, ref: str, /, *, currency: str = "", dry_
 
 @cash_app.command
 def confirm(hold: int, /, *, dry_run: bool = False) -> None:
-    """Confirm a pending cash transaction, as a second cashier or as the cashier who pays the cash.
+    """Confirm the count of a pending deposit, or a withdrawal that you pay, as a teller.
 
     Args:
         hold: Number of the hold.
         dry_run: Show what would happen, without signing or sending anything.
     """
-    act_and_show([("assets.confirm_cash", [str(hold)])], dry_run=dry_run)
+    act_and_show([(deposits.choose_confirmation(hold), [str(hold)])], dry_run=dry_run)
 
 
 @cash_app.command(name="till")

@@ -34,6 +34,7 @@ SUBJECTS: Final = {
     "multisig": _("Joint signatures"),
     "sched": _("Scheduled jobs"),
     "settlement": _("Leaving and nominees"),
+    "teller": _("Deposits at the counter"),
 }
 CHANGES: Final[dict[tuple[str, int], tuple[Message, ...]]] = {
     ("controls", 1): (
@@ -219,7 +220,21 @@ CHANGES: Final[dict[tuple[str, int], tuple[Message, ...]]] = {
     ("shares", 3): (
         _("A redemption that cannot be processed is reported and tried again; those behind it go on."),
     ),
-    ("assets", 3): (_("One signature pays a list of up to 1,024 accounts."),),
+    ("assets", 3): (
+        _("One signature pays a list of up to 1,024 accounts."),
+        _("Each cash deposit gets the next receipt number of its till."),
+        _("Cash that waits for a second count stays in the books until it is confirmed or refunded."),
+    ),
+    ("teller", 1): (
+        _(
+            "A teller can credit your cash to your loans, savings and shares. The rest pays what is due on "
+            "your loans, and then stays in your current account."
+        ),
+        _(
+            "For 7 days, a treasurer can approve the reversal of a mistaken cash deposit without your "
+            "signature. You get a notice, and you owe what you had already spent of it."
+        ),
+    ),
     ("security", 3): (
         _("A refused call on another member's loan no longer shows who the borrower is."),
         _("A guarantor of a top-up can promise the savings that the replaced loan locks."),

@@ -17,13 +17,16 @@ from node.gateway.methods.due import make_moment
 from node.gateway.methods.loan import find_security
 from node.gateway.methods.loan_appraisal import AppraisalForm, show_appraisal
 from node.gateway.methods.param_types import AddressParam, HeightParam, Number, Params
+from node.gateway.methods.teller import can_split
 from node.gateway.schemas import Form
 from node.gateway.service import Call
 from node.wallet.activation import DESK
 from protocol.chain.transaction import decode_signed
 from protocol.contracts import auth, recovery
 from protocol.contracts.assets.cash import compute_float
+from protocol.contracts.assets.deposits import compute_ref
 from protocol.contracts.assets.queries import query_cashier
+from protocol.contracts.assets.receipts import PENDING, get_receipt, list_indexed
 from protocol.contracts.assets.records import AUDITOR, CASHIERS, get_cashier
 from protocol.contracts.assets.records import ID as ASSETS_ID
 from protocol.contracts.controls.officers import Officers
@@ -47,8 +50,8 @@ from protocol.vm.view import StateReader, View
 
 TASKS_MAX: Final = 50
 """Items of one list in an answer."""
-DEPOSIT_GAS: Final = 3_000
-"""What a cash deposit uses, rounded up."""
+DEPOSIT_GAS: Final = 4_000
+"""What a cash deposit to a current account uses, rounded up."""
 AUDITED_TXS_MAX: Final = 50
 """Newest transactions of an account in which an audit looks who stood beside it."""
 
@@ -89,7 +92,10 @@ class CashParams(Params):
 
 
 class Cash(Form):
-    """Cash in that waits for a second cashier, or cash out that waits for its own."""
+    """Cash in that waits for a second cashier, or cash out that waits for its own.
+
+    A deposit with a `receipt` number never lapses, and its `expires` is 0.
+    """
 
     hold: int
     member: str
@@ -99,6 +105,7 @@ class Cash(Form):
     is_in: bool
     ref: str
     expires: int
+    receipt: int | None = None
 
 
 class CashPage(Form):
@@ -200,7 +207,11 @@ class Headroom(Form):
 
 
 class Work(Form):
-    """What waits for an officer; `till` is as `assets_cashier` tells it."""
+    """What waits for an officer; `till` is as `assets_cashier` tells it.
+
+    `cash` is what this teller can confirm, and `ownPending` their own deposits that wait for a second count.
+    `canSplit` says whether the contract `teller` takes and confirms deposits.
+    """
 
     roles: list[str]
     till: Any
@@ -210,6 +221,8 @@ class Work(Form):
     payments: list[Payment]
     recoveries: list[Recovery]
     headroom: Headroom | None = None
+    own_pending: list[Cash] = msgspec.field(default_factory=list)
+    can_split: bool = False
 
 
 async def get_work(call: Call, params: WorkParams) -> Work:
@@ -225,12 +238,10 @@ async def get_work(call: Call, params: WorkParams) -> Work:
                 read_query(call, state, query_cashier.question(officer, asset)), call.facts.hrp
             )
             work.headroom = _compute_headroom(call, view, officer, asset)
-            mine = [
-                one
-                for one in _list_cash(call, view, asset)
-                if one.is_in != (one.cashier == call.name(officer))
-            ]
-            work.cash = mine[:TASKS_MAX]
+            waiting, name = _list_cash(call, view, asset), call.name(officer)
+            work.cash = [one for one in waiting if one.is_in != (one.cashier == name)][:TASKS_MAX]
+            work.own_pending = [one for one in waiting if one.is_in and one.cashier == name][:TASKS_MAX]
+            work.can_split = can_split(view)
         if auth.REGISTRAR in roles or BOARD in roles:
             work.applicants = list(islice(_list_applicants(call, view), TASKS_MAX))
         if BOARD in roles:
@@ -314,7 +325,22 @@ def _list_cashiers(view: View) -> list[tuple[Address, int]]:
     return [(Address(cashier), int(asset)) for cashier, asset in serving if isinstance(cashier, bytes)]
 
 
-def _list_cash(call: Call, view: View, asset: int) -> Iterator[Cash]:
+def _list_cash(call: Call, view: View, asset: int) -> list[Cash]:
+    return sorted(
+        [*_list_pending(call, view, asset), *_list_expiring(call, view, asset)], key=lambda one: one.hold
+    )
+
+
+def _list_pending(call: Call, view: View, asset: int) -> Iterator[Cash]:
+    for receipt in list_indexed(view, PENDING):
+        if receipt.asset == asset:
+            row = get_receipt(view, receipt)
+            parties = call.name(row.member), find_by_account(view, row.member), call.name(receipt.teller)
+            ref = to_hex(compute_ref(receipt, row))
+            yield Cash(row.hold, *parties, str(row.amount), True, ref, 0, receipt.receipt)
+
+
+def _list_expiring(call: Call, view: View, asset: int) -> Iterator[Cash]:
     for _, number in HOLDS.scan_index(view, HOLD_DUE):
         row = get_hold(view, number)
         assert row is not None, "the index names it"

@@ -32,6 +32,7 @@ from node.gateway.methods import (
     register_backup,
     savings_accounts,
     surplus_part,
+    teller,
     tools,
     tx,
 )
@@ -105,6 +106,7 @@ def build_methods(registry: Registry) -> tuple[Method[Any], ...]:
         *claims.METHODS,
         *modules.METHODS,
         *officers.METHODS,
+        *teller.METHODS,
         *approvals.METHODS,
         *control_reports.METHODS,
         *jobs.METHODS,

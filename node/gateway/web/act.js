@@ -47,8 +47,9 @@ async function mustSucceed({ ok, raw }) {
 
 /**
  * Offer calls for signing.
- * @param {{names?: object, say?: typeof sentence, more?: () => Node[], label?: string, done?: () => void}} slip
- *   what numbers refer to, how a call is described, what else to read, the label of the button, what follows a success
+ * @param {{names?: object, say?: typeof sentence, more?: () => Node[], label?: string, done?: () => void,
+ *   printed?: (receipt: object) => Node[]}} slip what numbers refer to, how a call is described, what else to read,
+ *   the label of the button, what follows a success, what else its receipt shows
  */
 export async function act(calls, slip = {}) {
   await meet();
@@ -63,7 +64,7 @@ export async function act(calls, slip = {}) {
 }
 
 /** Offer the bytes of a transaction for signing; others may have signed them already. */
-export function offer(body, { names, say = sentence, more, label, done, fee, signatures = [], reveals = [] }) {
+export function offer(body, { names, say = sentence, more, label, done, printed, fee, signatures = [], reveals = [] }) {
   if (me.unsettled) return askAgain();
   const { actors, calls, until } = decodeBody(body);
   const describe = (isDone) => calls.map((one) => say(one, { names, isDone }));
@@ -85,7 +86,7 @@ export function offer(body, { names, say = sentence, more, label, done, fee, sig
       throw refused;
     });
     if (receipt?.ok !== false) done?.(); // also while it is unknown: a form that stays filled is paid twice
-    await settle(sent, receipt);
+    await settle(sent, receipt, printed);
   };
   openSheet(t('check'), () => [
     hint(t('signed')),
@@ -100,16 +101,19 @@ export function offer(body, { names, say = sentence, more, label, done, fee, sig
 
 const effects = (said) => said.map((line) => h('p.effect', line));
 
-async function settle({ id, said, saidDone = said, inWords }, receipt) {
+async function settle({ id, said, saidDone = said, inWords }, receipt, printed) {
   if (!receipt)
     return openSheet(t('unknown'), () => [effects(said), h('p', t('unknownNote')), button(t('askAgain'), askAgain)]);
   keep({ unsettled: null });
   reload();
   await mustSucceed(receipt);
   const { time } = me.coop;
-  openSheet(t('done'), () => [
-    weave(1),
+  const has = (name) => receipt.events.some(({ event }) => event === name);
+  const isPending = has('receiptIssued') && !has('cashedIn');
+  openSheet(isPending ? t('pending') : t('done'), () => [
+    isPending ? h('p.notice', t('secondCashier')) : weave(1),
     effects(saidDone),
+    printed?.(receipt),
     inWords && h('p', inWords),
     hint(`${me.coop.name} · ${date(time, 'hour')}`),
     h('p.ref', id),

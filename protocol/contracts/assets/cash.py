@@ -91,7 +91,7 @@ def cash_in(
     asset_row = get_issuing(view, asset)
     limits = get_cashier(view, cashier, asset)
     use_ref(view, cashier, ref)
-    _use_daily_limit(ctx, cashier, asset, limits, amount)
+    use_daily_limit(ctx, cashier, asset, limits, amount)
     floating = account_key(cashier, Chart.CASH, asset)
     check_float(compute_float(view, floating), limits.float_limit, amount)
     auth.open_account(view, member)
@@ -103,7 +103,7 @@ def cash_in(
         number = holds.hold(ctx, floating, claim, amount, expires, PostingCode.CASH_IN, ref)
         ctx.emit(CashWaits(number, cashier, member, asset, amount))
         return number
-    _add_issued(view, asset, asset_row, amount)
+    add_issued(view, asset, asset_row, amount)
     leg(ctx, floating, claim, amount, PostingCode.CASH_IN, ref)
     ctx.emit(CashedIn(cashier, member, asset, amount))
     return 0
@@ -121,7 +121,8 @@ def use_ref(view: View, cashier: Address, ref: bytes) -> None:
     CASH_REFS.put(view, key, UsedRef())
 
 
-def _use_daily_limit(ctx: Context, cashier: Address, asset: int, row: Cashier, amount: int) -> None:
+def use_daily_limit(ctx: Context, cashier: Address, asset: int, row: Cashier, amount: int) -> None:
+    """Count cash against what a cashier may take in today: DAILY_LIMIT."""
     today = ctx.environment.day
     used = row.cashed_in if row.day == today else 0
     if used + amount > row.daily_limit:
@@ -220,20 +221,21 @@ def confirm_cash(ctx: Context, hold: HoldId) -> Amount:
         if actor == debtor:
             fail(AssetsError.SECOND_CASHIER, "assets.second_cashier", None, actor)
         get_cashier(view, actor, asset)
-        _add_issued(view, asset, get_issuing(view, asset), amount)
+        add_issued(view, asset, get_issuing(view, asset), amount)
         holds.capture(ctx, hold, None)
         ctx.emit(CashedIn(cashier=debtor, member=creditor, asset=asset, amount=amount))
         return amount
     if actor != creditor:
         fail(Code.ROLE, "assets.cashier", asset, actor)
-    _add_issued(view, asset, get_asset(view, asset), -amount)
+    add_issued(view, asset, get_asset(view, asset), -amount)
     holds.capture(ctx, hold, None)
     ctx.emit(CashedOut(cashier=creditor, member=debtor, asset=asset, amount=amount))
     take_charges(ctx, debtor, release_charges(ctx, hold))
     return amount
 
 
-def _add_issued(view: View, asset: int, row: Asset, amount: int) -> None:
+def add_issued(view: View, asset: int, row: Asset, amount: int) -> None:
+    """Count cash that comes into the books, or leaves them if the amount is negative: SUPPLY_CAP."""
     if row.issued + amount > row.cap:
         fail(AssetsError.SUPPLY_CAP, "assets.cap", row.cap - row.issued, amount)
     ASSETS.put(view, ASSETS.key(asset), replace(row, issued=row.issued + amount))

@@ -3,9 +3,20 @@
 from dataclasses import replace
 from typing import Final
 
-from protocol.contracts.assets import cash, custody, escrow, freezes, issue, payments, queries, take_over
-from protocol.contracts.assets.errors import AssetsError
+from protocol.contracts.assets import (
+    cash,
+    custody,
+    deposits,
+    escrow,
+    freezes,
+    issue,
+    payments,
+    queries,
+    take_over,
+)
+from protocol.contracts.assets.errors import AssetsError, DepositError
 from protocol.contracts.assets.pay_list import ListPaid, pay_list
+from protocol.contracts.assets.receipts import RECEIPT_COUNTERS, RECEIPTS
 from protocol.contracts.assets.records import (
     ASSETS,
     CASH_REFS,
@@ -84,10 +95,25 @@ VERSION_2: Final = replace(
     methods=(*CONTRACT.methods, take_over.take_over_cash, take_over.take_over_balance),
 )
 
+_REPLACED: Final = {method.id: method for method in (deposits.cash_in, deposits.confirm_cash)}
+
 VERSION_3: Final = replace(
     VERSION_2,
     version=3,
-    doc="Payment lists and counter work.",
-    methods=(*VERSION_2.methods, cash.cash_out_with_charges, pay_list),
-    events=(*VERSION_2.events, *event_types(ListPaid)),
+    doc="Payment lists and counter work. Each cash deposit gets the next receipt number of its till, and "
+    "first repays what the member owes for a reversed one. Slip numbers ignore case. A deposit that needs a "
+    "second count is posted to the till at once, and stays pending until it is confirmed or refunded.",
+    tables=(*VERSION_2.tables, RECEIPTS, RECEIPT_COUNTERS),
+    methods=(
+        *[_REPLACED.get(method.id, method) for method in VERSION_2.methods],
+        cash.cash_out_with_charges,
+        pay_list,
+        deposits.refund_cash,
+    ),
+    events=(
+        *VERSION_2.events,
+        *event_types(ListPaid),
+        *event_types(deposits.ReceiptIssued, deposits.SlipUsedElsewhere, deposits.CashRefunded),
+    ),
+    errors=(*VERSION_2.errors, *DepositError.types()),
 )

@@ -69,3 +69,25 @@ class AssetsError(ContractError):
         ("The terms are outside the permitted range.", "Stay within the limit shown in the rule."),
         ("条款超出允许范围。", "请在规则限值之内设定。"))
     # fmt: on
+
+
+class DepositError(ContractError):
+    """Why the cash of a receipt cannot be confirmed or taken out of its till again (version 3)."""
+
+    # fmt: off
+    NOT_PENDING = (1640, Retry.NEVER,
+        ("No cash deposit is pending under this number.",
+         "Check the number; it may be confirmed or refunded already. See: coop cash pending"),
+        ("这个编号下没有待复点的现金。", "请检查编号；可能已确认或已退还。查看：coop cash pending"))
+    SPLIT = (1641, Retry.CHANGE,
+        ("This deposit is meant for loans, savings or shares, which this call would not credit.",
+         "Confirm it with coop cash confirm, or with the method teller.confirm."),
+        ("这笔现金要用于还款、存款或入股，本调用不会入这些账。",
+         "请用 coop cash confirm 或 teller.confirm 方法确认。"))
+    TILL_SHORT = (1642, Retry.LATER,
+        ("The till holds too little for this.",
+         "its balance is {limit}, and this would take out {actual}.",
+         "Post the correct deposit first, or draw cash from the bank. Then try again."),
+        ("现金箱余额不足。", "现金箱余额为 {limit}，本次要减去 {actual}。",
+         "请先把正确的存入入账，或从银行取回现金，然后重试。"))
+    # fmt: on

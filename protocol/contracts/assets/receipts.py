@@ -6,7 +6,7 @@ journal of the till's account (class 1020) has all cash of a day, and `list_rece
 
 from bisect import bisect_left
 from collections.abc import Iterator
-from typing import Annotated, Final, TypeAlias
+from typing import Annotated, Any, Final, TypeAlias
 
 from protocol.contracts.assets.records import ID
 from protocol.types import Address
@@ -43,7 +43,11 @@ class ReceiptId(Record):
     @property
     def key(self) -> bytes:
         """Return the state key of the receipt."""
-        return RECEIPTS.key(self.teller, self.asset, self.receipt)
+        return self.key_in(RECEIPTS)
+
+    def key_in(self, table: Table[Any]) -> bytes:
+        """Return the receipt's key in any table that has `RECEIPT_KEY`."""
+        return table.key(self.teller, self.asset, self.receipt)
 
 
 class Receipt(Record):
@@ -57,6 +61,7 @@ class Receipt(Record):
     changed: Annotated[Uint32, "day on which it came into this state"]
     hold: Annotated[Uint48, "that waited for the second count; 0: none was needed"] = 0
     is_split: Annotated[bool, "the teller named loans, savings or shares for it"] = False
+    is_by_grant: Annotated[bool, "somebody else posted it with the teller's authority"] = False
 
 
 class ReceiptCounter(Record):

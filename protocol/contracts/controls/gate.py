@@ -165,7 +165,7 @@ class _Review:
         if found is None:
             return CallFailed(ControlsError.FOR_MEMBERS, Reason("controls.too_few_officers", None, self.rule))
         step, missing, eligible = found
-        if self.attempt is None:
+        if self.attempt is None or self.act.instead is not None:
             return CallFailed(ControlsError.SIGNATURES, Reason(self.rule, Step.words()[step], missing))
         self.attempt.needs.append(self._describe(step, missing, eligible))
         sums = self._list_sums_with_room(step, self.signers)

@@ -65,6 +65,12 @@ def guard(contract: Contract, method: Method) -> Method:
                 if is_stopped(ctx.view, maker):
                     fail(ControlsError.STOPPED, "controls.stopped", None, maker)
                 refusal = judge(ctx, maker, act)
+                if (
+                    act.instead is not None
+                    and refusal is not None
+                    and refusal.code == ControlsError.SIGNATURES
+                ):
+                    return act.instead()
         result = run(ctx, *arguments)  # first, so that only a call that could succeed asks for approvals
         if refusal is not None:
             raise refusal

@@ -4,13 +4,13 @@ from collections.abc import Sequence
 from itertools import combinations
 from typing import Final
 
+from protocol.contracts.assets.deposits import CASHIER as CASHIER
 from protocol.contracts.assets.records import AUDITOR
 from protocol.contracts.audit.records import SUPERVISORS as SUPERVISORS
 from protocol.contracts.lending.records import LOAN_OFFICER as LOAN_OFFICER
 from protocol.contracts.members.records import BOARD
 from protocol.contracts.treasury.records import TREASURER
 
-CASHIER: Final = "cashier"
 CUSTODIAN: Final = "custodian"
 """Tellers and custodians are recorded by `assets`, not as roles. Internal control treats them as roles."""
 

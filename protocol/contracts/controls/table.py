@@ -12,8 +12,9 @@ from dataclasses import replace
 from typing import Final
 
 from protocol.codec import Value
-from protocol.contracts.acts import ANY, Act, Control, DutyKind, Limits, Step
-from protocol.contracts.assets.records import AUDITOR, get_cashier
+from protocol.contracts.acts import Act, Control, DutyKind, Step
+from protocol.contracts.assets.deposits import describe_cash_in, describe_confirmation, describe_pending
+from protocol.contracts.assets.records import AUDITOR
 from protocol.contracts.auth import REGISTRAR, has_role
 from protocol.contracts.controls.duties import get_tiers
 from protocol.contracts.controls.errors import ControlsError
@@ -21,7 +22,7 @@ from protocol.contracts.controls.officers import Officers
 from protocol.contracts.controls.records import ID
 from protocol.contracts.controls.roles import CASHIER, CUSTODIAN, ELECTED, SUPERVISORS
 from protocol.contracts.ledger.accounts import AccountName
-from protocol.contracts.ledger.chart import PostingCode
+from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.ledger.holds import get_hold
 from protocol.contracts.lending import records as loans
 from protocol.contracts.lending.errors import LendingError
@@ -67,13 +68,6 @@ def _for_another(party: Address, *checkers: str) -> Act:
 # --- cash
 
 
-def _cash_in(ctx: Context, cashier: Address, member: Address, asset: int, amount: int, _ref: bytes) -> Act:
-    alone = get_cashier(ctx.view, cashier, asset).four_eyes_limit
-    if amount > alone:
-        return Act(DutyKind.ROUTINE)  # `assets` puts it on hold, and its confirmation is judged
-    return Act(DutyKind.CASH_IN, (member,), amount, asset, member, defaults=Limits(alone, ANY, 0, 0))
-
-
 def _confirm_cash(ctx: Context, number: int) -> Act | None:
     hold = get_hold(ctx.view, number)
     if hold is None:
@@ -81,17 +75,9 @@ def _confirm_cash(ctx: Context, number: int) -> Act | None:
     debit, credit = AccountName.from_key(hold.debit), AccountName.from_key(hold.credit)
     if hold.code != PostingCode.CASH_IN:
         return _for_another(debit.owner, CASHIER, TREASURER)
-    member, both = credit.owner, Limits(0, ANY, 0, 0)
-    return Act(
-        DutyKind.CASH_IN,
-        (member,),
-        hold.amount,
-        debit.asset,
-        member,
-        Step.TWO,
-        signed=(debit.owner,),
-        defaults=both,
-    )
+    if debit.class_ == Chart.CASH:  # before version 3, the hold itself was on the till
+        return describe_confirmation(debit.owner, credit.owner, debit.asset, hold.amount)
+    return describe_pending(ctx.view, number)
 
 
 def _move_cash(_ctx: Context, _receiver: Address, giver: Address, *_: Value) -> Act:
@@ -307,7 +293,7 @@ def _pause(_ctx: Context, contract: int, method: int, _seconds: int) -> Act:
 
 
 TABLE: Final[dict[str, Control]] = {
-    "assets.cash_in": Control(DutyKind.CASH_IN, _cash_in, (CASHIER,)),
+    "assets.cash_in": Control(DutyKind.CASH_IN, describe_cash_in, (CASHIER,)),
     "assets.confirm_cash": Control(DutyKind.ROUTINE, _confirm_cash, (CASHIER,)),
     "assets.settle": Control(DutyKind.ROUTINE, _move_cash, (CUSTODIAN,)),
     "assets.draw": Control(DutyKind.ROUTINE, _move_cash, (CASHIER,)),

@@ -4,6 +4,7 @@
 """
 
 from collections.abc import Iterable
+from copy import copy
 from typing import Annotated
 
 from protocol.contracts.ledger.accounts import account_key, get_account, open_account
@@ -266,6 +267,19 @@ def backdate(
     save_state(ctx, loan, book, before)
     ctx.emit(Backdated(loan, record.member, event, days=entry.day - day))
     return check_amount(book.count_payoff())
+
+
+def recall(ctx: Context, number: int, loan: Loan, day: int) -> Book:
+    """Return a loan as it stood on an earlier day, before its first later entry. Nothing is written.
+
+    Raises:
+        CallFailed: NOT_REVERSIBLE.
+    """
+    stored, then = get_state(ctx.view, number), copy(ctx.environment)
+    later = (event for event, entry in _read_events(ctx.view, number, stored) if entry.day > day)
+    stored.events, then.day = next(later, stored.events + 1) - 1, day
+    past = Context(ctx.view, ctx.registry, then, ctx.contract, ctx.actor)
+    return _replay(past, number, get_terms(ctx.view, loan), loan, stored)
 
 
 def _get_payment(view: View, number: int, event: int, state: State) -> Entry:

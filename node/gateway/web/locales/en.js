@@ -151,6 +151,7 @@ export const TEXTS = {
   never: 'The co-op will never ask for your PIN.',
   sending: 'Processing',
   done: 'Done',
+  pending: 'Pending',
   seeProof: 'View proof',
   unknown: 'Awaiting confirmation',
   unknownNote: 'The transaction may have gone through, so do not repeat it. It is safe to check its status.',
@@ -389,19 +390,10 @@ export const TEXTS = {
   pepper: 'ID hashing secret (first time only), from “coop kyc secret”',
   badPepper: 'Paste the whole secret: 0x and 64 characters.',
   admit: 'Admit',
-  cashIn: 'Cash deposit',
-  slip: 'Receipt number',
-  creditMember: 'Post deposit',
-  fourEyes: 'Deposits above {sum} need a second cashier’s approval.',
-  secondCashier: 'The deposit is posted once a second cashier approves it.',
-  inBox: 'Till balance',
-  tillRoom: 'Room in the till (limit {sum})',
-  leftToday: 'Left to take in today (limit {sum})',
-  depositsLeft: 'Deposits that your free quota covers',
+  slip: 'Slip number',
+  secondCashier: 'The deposit is credited once a second officer has counted the cash.',
   cashWaiting: 'Pending cash transactions',
-  broughtCash: 'Deposit of {sum} by {who}',
   wantsCash: 'Withdrawal of {sum} by {who}',
-  counted: 'Confirm the count',
   handedOver: 'Confirm cash paid out',
   committee: 'Loan committee',
   wantsLoan: '{who} applied for {sum} for {purpose}',
@@ -502,7 +494,7 @@ export const TEXTS = {
 
   // What a call will do: on a confirmation and in a proposal
   'effect.assets.transfer': 'Pay {amount} to {to}.',
-  'effect.assets.cash_in': 'Deposit {amount} in cash for {member}, receipt number {ref}.',
+  'effect.assets.cash_in': 'Deposit {amount} in cash for {member}, slip {ref}.',
   'effect.assets.cash_out': 'Withdraw {amount} in cash at counter {cashier}, receipt number {ref}.',
   'effect.assets.confirm_cash': 'Confirm cash: {hold}.',
   'effect.assets.set_cashier':
@@ -569,7 +561,7 @@ export const TEXTS = {
 
   // What a call did: on its receipt
   'done.assets.transfer': 'Paid {amount} to {to}.',
-  'done.assets.cash_in': 'Deposited {amount} in cash for {member}, receipt number {ref}.',
+  'done.assets.cash_in': 'Deposited {amount} in cash for {member}, slip {ref}.',
   'done.assets.cash_out': 'Requested {amount} in cash at counter {cashier}, receipt number {ref}.',
   'done.assets.confirm_cash': 'Confirmed cash: {hold}.',
   'done.auth.set_policy': 'Authorised only these to sign for {address}: {policy}.',

@@ -3,19 +3,19 @@ import { act, offer } from '../act.js';
 import { parseAddress } from '../address.js';
 import { decodeBody, readText } from '../calls.js';
 import { decode, random, unhex, utf8 } from '../codec.js';
-import { amountField, askButton, clearDraft, form, numberField, signButton, textField } from '../controls.js';
+import { askButton, clearDraft, numberField, signButton, textField } from '../controls.js';
+import { depositCard, pendingDeposit } from '../counter/deposits.js';
 import { h } from '../dom.js';
-import { counter, date, percent, t, today, who } from '../i18n.js';
+import { date, percent, t, today, who } from '../i18n.js';
 import { checkNumber, vault } from '../keys.js';
 import { me } from '../me.js';
 import { price } from '../money.js';
 import { card, facts, hint, sum } from '../parts.js';
-import { Refused, ask, call } from '../rpc.js';
+import { Refused, ask } from '../rpc.js';
 import { sha256 } from '../sha256.js';
 
 const PERSON = 1;
 const KYC_VALID_DAYS = 3 * 366;
-const SLIP_BYTES_MAX = 16;
 const REASON_BYTES_MAX = 1000;
 
 export async function load() {
@@ -128,44 +128,13 @@ function applicant(one, { roles, rules, pepper }) {
   );
 }
 
-function cashIn({ float, floatLimit, dailyLimit, fourEyesLimit }, { today: leftToday, inTill, deposits }) {
-  const take = async ({ member, amount, slip }) => {
-    const found = await call('desk_findMember', { officer: me.address, member });
-    await act([['assets.cash_in', { member: parseAddress(found.address), asset: me.asset, amount, ref: utf8(slip) }]], {
-      names: { member: (address) => called({ member, address }) },
-      more: () => amount > BigInt(fourEyesLimit) && h('p.notice', t('secondCashier')),
-      done: clearDraft,
-    });
-  };
-  return card(
-    t('cashIn'),
-    form(
-      [
-        numberField('member', t('member'), 1),
-        amountField('amount', t('amount')),
-        textField('slip', t('slip'), SLIP_BYTES_MAX, true),
-      ],
-      t('creditMember'),
-      take,
-    ),
-    hint(t('fourEyes', { sum: price(fourEyesLimit) })),
-    facts(
-      [t('inBox'), sum(float)],
-      [t('tillRoom', { sum: price(floatLimit) }), sum(inTill)],
-      [t('leftToday', { sum: price(dailyLimit) }), sum(leftToday)],
-      [t('depositsLeft'), deposits],
-      [t('counter'), counter(me.address)],
-    ),
-  );
-}
-
-function cash({ hold, member, memberNumber, amount, isIn, ref }) {
+function cash({ hold, member, memberNumber, amount, ref }) {
   const gaps = { who: who(member, memberNumber), sum: price(amount) };
-  const title = isIn ? t('broughtCash', gaps) : t('wantsCash', gaps);
+  const title = t('wantsCash', gaps);
   return task(
     title,
     hint(t('labelled', { label: t('slip'), value: readText(ref) })),
-    signButton(isIn ? t('counted') : t('handedOver'), () =>
+    signButton(t('handedOver'), () =>
       act([['assets.confirm_cash', { hold }]], { names: { hold: () => title } }),
     ),
   );
@@ -235,7 +204,9 @@ export function view(work) {
   const waiting = [
     tasks(t('letters'), work.claims, (one) => letter(one, work)),
     tasks(t('applicants'), work.applicants, (one) => applicant(one, work)),
-    tasks(t('cashWaiting'), work.cash, cash),
+    tasks(t('cashWaiting'), [...work.ownPending, ...work.cash], (one) =>
+      one.isIn ? pendingDeposit(one, work) : cash(one),
+    ),
     tasks(t('committee'), work.loans, loan),
     tasks(t('paymentsWait'), work.payments, payment),
     tasks(t('recoveries'), work.recoveries, recovery),
@@ -244,7 +215,7 @@ export function view(work) {
     h('div.head', h('h1', t('way.desk')), hint(t('deskNote'))),
     h(
       'div.counter',
-      work.till && cashIn(work.till, work.headroom),
+      work.till && depositCard(work),
       waiting.some(Boolean) ? waiting : card(null, hint(t('deskFree'))),
     ),
     work.roles.some((role) => ['treasurer', 'registrar'].includes(role)) && hint(t('oldBooks')),

@@ -71,14 +71,13 @@ def test_founders_decide_in_the_same_queue_before_the_first_election(new_town: T
 
 
 def test_a_second_officer_overrides_at_the_counter_in_one_transaction(town: Town) -> None:
-    deposit = f"cash in {town.address('m4')} {shares(town, 40)}"
-    town.ok("till", f"-y {deposit} first")
+    (hold,) = town.json("till", f"-y cash in {town.address('m4')} {shares(town, 60)}")["results"]
     before, height = town.coop.free(person("m4")), town.coop.height
     for name in ("m4", "reg"):
-        code, text = town.run("till", f"-y --cosigner {town.open_home(name).path} {deposit} second")
+        code, text = town.run("till", f"-y --cosigner {town.open_home(name).path} cash confirm {hold}")
         assert code == Exit.MORE_SIGNATURES and "does not complete this" in text
-    town.ok("till", f"-y --cosigner {town.open_home('till2').path} {deposit} second")
-    assert (town.coop.free(person("m4")), town.coop.height) == (before + 40, height + 1)
+    town.ok("till", f"-y --cosigner {town.open_home('till2').path} cash confirm {hold}")
+    assert (town.coop.free(person("m4")), town.coop.height) == (before + 60, height + 1)
 
 
 def test_a_payment_is_shown_to_its_parties_and_to_treasurers_only(town: Town) -> None:
@@ -243,15 +242,15 @@ def test_every_part_of_a_long_list_is_filed(town: Town, monkeypatch: pytest.Monk
 
 
 def test_a_request_whose_call_has_failed_says_so_and_can_be_retried(town: Town) -> None:
-    coop, deposit = town.coop, f"cash in {town.address('m4')} {shares(town, 40)}"
-    town.ok("till", f"-y {deposit} first")
-    number, before = town.file("till", f"{deposit} second"), coop.free(person("m4"))
+    coop = town.coop
+    (hold,) = town.json("till", f"-y cash in {town.address('m4')} {shares(town, 60)}")["results"]
+    number, before = town.file("till", f"cash confirm {hold}"), coop.free(person("m4"))
     town.ok("m0", f"-y officers stop {town.address('till')}")
     assert "Its last attempt failed" in town.ok("till2", f"-y approvals approve {number}")
     assert "could not be carried out" in town.ok("till", "due")
     assert coop.resolve(c("controls.lift", coop.till))[1] == 0
     assert "has run" in town.ok("till", f"-y approvals retry {number}")
-    assert coop.free(person("m4")) == before + 40
+    assert coop.free(person("m4")) == before + 60
 
 
 def test_a_founding_account_that_has_lost_its_roles_points_to_the_queue(new_town: Town) -> None:

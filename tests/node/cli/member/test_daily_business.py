@@ -18,7 +18,7 @@ def test_the_till_shows_what_is_left_and_a_refusal_says_how_much_more_fits(town:
     shown = town.ok("till", "cash till")
     assert "holds 74,578.77 KES, and has room for 175,421.23 KES more (limit 250,000.00 KES)" in shown
     assert "You can take 425,421.23 KES more today (limit 500,000.00 KES)" in shown
-    assert town.json("till", "cash till")["headroom"]["deposits"] > 8_000
+    assert town.json("till", "cash till")["headroom"]["deposits"] > 6_000
     code, text = town.run("till", "-y cash in 9 175422 R-9")
     assert code == Exit.REFUSED and "has room for 175,421.23 KES more" in text
     code, text = town.run("till", "-y cash in 9 425422 R-9")

@@ -200,7 +200,8 @@ def test_one_founder_acts_alone_until_somebody_could_check():
     assert own.code == 0 and (CONTRACT.id, 1) in [(event.contract, event.event) for event in own.events]
     coop.do(board_key, c("members.grant_role", founder, "loan_officer", 0))
     coop.do(board_key, c("members.grant_role", second, "treasurer", TERM))
-    again = c("assets.cash_in", founder, founder, 1, coop.share, b"b")
+    hold = coop.do(founder, c("assets.cash_in", founder, founder, 1, coop.share, b"b"))
+    again = c("assets.confirm_cash", hold)
     assert coop.send(founder, again).code == SIGNATURES
     assert coop.file(founder, [second], again)[1] == 0
 

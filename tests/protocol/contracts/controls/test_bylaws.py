@@ -85,19 +85,19 @@ def test_the_incompatible_pairs():
 
 
 def test_a_bylaw_sets_limits_and_resets_them(sacco):
-    def deposit():
-        return sacco.send(
-            sacco.till, c("assets.cash_in", sacco.till, sacco.members[20], 1, 2, sacco.ref())
-        ).code
+    def is_pending():
+        return bool(
+            sacco.do(sacco.till, c("assets.cash_in", sacco.till, sacco.members[20], 1, 2, sacco.ref()))
+        )
 
     lower = c("controls.set_limits", DutyKind.CASH_IN, 1, 1, ANY, 0, 0, 0)
     assert sacco.request(sacco.directors[0], lower).code == Code.ROLE
     keep_gas_case(sacco, gov(controls.set_limits(DutyKind.CASH_IN, 1, 1, ANY, 0, 0, 0)))
     keep_gas_case(sacco, gov(controls.reset_limits(DutyKind.CASH_IN, 1)))
     sacco.pass_bylaw(lower)
-    assert deposit() == ControlsError.SIGNATURES
+    assert is_pending()
     sacco.pass_bylaw(c("controls.reset_limits", DutyKind.CASH_IN, 1))
-    assert deposit() == 0
+    assert not is_pending()
 
 
 @pytest.mark.parametrize(

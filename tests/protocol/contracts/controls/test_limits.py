@@ -29,7 +29,8 @@ def test_a_request_holds_so_many_approvals():
     # Any teller may approve the deposit, while the fund waits for the board.
     coop.checked(coop.directors[-1], c("assets.set_cashier", coop.directors[0], 1, 9, 9, 9))
     maker = coop.directors[0]
-    number, _ = coop.file(maker, tellers[:-1], c("assets.cash_in", maker, maker, 1, 1, b"own"), NEW_FUND)
+    hold = coop.do(maker, c("assets.cash_in", maker, maker, 1, 1, b"own"))
+    number, _ = coop.file(maker, tellers[:-1], c("assets.confirm_cash", hold), NEW_FUND)
     assert len(coop.ask("controls", "request", number).approvals) == APPROVALS_MAX
     assert coop.approve(tellers[-1], number).code == Code.LIMIT
 

@@ -112,14 +112,18 @@ def test_the_approval_of_a_dismissed_treasurer_no_longer_counts(sacco):
 
 def test_g14_a_teller_serves_others_alone_and_never_himself(coop):
     till, member = coop.till, coop.members[20]
-    assert coop.send(till, deposit(coop, till, 50)).code == SIGNATURES
-    assert coop.file(till, [TILL2], deposit(coop, till, 50))[1] == 0
-    coop.do(till, deposit(coop, member, 50))
-    assert coop.send(till, deposit(coop, member, 1)).code == SIGNATURES
-    assert coop.send(till, deposit(coop, member, 1), beside=[member]).code == SIGNATURES
-    coop.do(till, deposit(coop, member, 1), beside=[TILL2])  # an override at the counter is one transaction
+    confirm_own = c("assets.confirm_cash", coop.do(till, deposit(coop, till, 50)))
+    assert coop.free(till) == 0 and coop.send(till, confirm_own).code == SIGNATURES
+    assert coop.file(till, [TILL2], confirm_own)[1] == 0 and coop.free(till) == 50
+    before = coop.free(member)
+    assert coop.do(till, deposit(coop, member, 50)) == 0
+    assert coop.do(till, deposit(coop, member, 1)) != 0, "it is pending under a hold"
+    assert coop.do(till, deposit(coop, member, 1), beside=[member]) != 0
+    assert coop.free(member) == before + 50
+    # An override at the counter is one transaction.
+    assert coop.do(till, deposit(coop, member, 1), beside=[TILL2]) == 0
     coop.wait(DAY)
-    coop.do(till, deposit(coop, member, 50))
+    assert coop.do(till, deposit(coop, member, 50)) == 0
 
 
 def test_g14_a_large_deposit_needs_two_who_have_no_interest_in_it(coop):
@@ -160,12 +164,12 @@ def test_a_call_by_a_grant_has_one_signer_with_the_interests_of_both(sacco):
 
     def by_grant(customer, shares):
         contract, method, _, arguments = deposit(sacco, customer, shares)
-        return sacco.send(helper, (contract, method, (0, grant), arguments)).code
+        hold = sacco.do(helper, (contract, method, (0, grant), arguments))
+        return hold and sacco.send(helper, c("assets.confirm_cash", hold)).code
 
-    assert [by_grant(member, 50), by_grant(member, 1), by_grant(helper, 1), by_grant(till, 1)] == [
-        0,
-        *[SIGNATURES] * 3,
-    ]
+    assert by_grant(member, 50) == 0
+    for customer, shares in ((member, 1), (member, 60), (helper, 1), (till, 1)):
+        assert by_grant(customer, shares) == SIGNATURES
 
 
 def test_g15_a_recent_reversal_takes_two_and_an_older_one_the_board(coop):
@@ -253,9 +257,8 @@ def make_pieces(coop, duty, count, shares):
     if duty == DutyKind.CASH_IN:
         size = shares * coop.share
         calls = [c("assets.cash_in", coop.till, member, 1, size, b"piece %d" % n) for n in range(count)]
-        if shares <= 50:
-            return coop.till, calls
-        return TILL2, [c("assets.confirm_cash", coop.do(coop.till, call)) for call in calls]
+        holds = [coop.do(coop.till, call) for call in calls]
+        return TILL2, [c("assets.confirm_cash", hold) for hold in holds if hold]
     if duty == DutyKind.PAYMENT:
         asked = c("treasury.request", 1, member, shares * coop.share, DOC)
         calls = [c("treasury.approve", coop.do(member, asked)) for _ in range(count)]

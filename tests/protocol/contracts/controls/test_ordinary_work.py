@@ -5,7 +5,7 @@ from random import Random
 
 import pytest
 
-from tests.protocol.contracts.controls.jobs import accept, apply_for_loan, deposit, give_reason
+from tests.protocol.contracts.controls.jobs import accept, apply_for_loan, give_reason
 from tests.protocol.founded import DAY, DOC, TERM, Founded, c, staffed
 from tests.protocol.ledger_world import person
 
@@ -35,9 +35,7 @@ def test_a_month_of_a_sacco_of_2000_members():
         for teller in tellers:
             amounts = [draw.choice((1, 1, 2, 3, 5, 10)) for _ in range(35)]
             for shares in amounts:
-                added[
-                    "deposit", coop.checked(teller, deposit(coop, draw.choice(members), shares, teller))
-                ] += 1
+                added["deposit", coop.bring_cash(teller, draw.choice(members), shares * coop.share)] += 1
             banking = c("assets.settle", coop.bank, teller, 1, sum(amounts) * coop.share, coop.ref())
             added["banking", coop.checked(coop.bank, banking)] += 1
         for new in (person(f"new {day}"), person(f"newer {day}")):
@@ -83,7 +81,7 @@ def test_a_village_of_twelve_without_staff_runs_a_year():
     added = Counter()
     for month in range(12):
         for member in coop.members:
-            added["deposit", member == teller, coop.checked(teller, deposit(coop, member, 1))] += 1
+            added["deposit", member == teller, coop.bring_cash(teller, member, coop.share)] += 1
         added[
             "banking",
             False,

@@ -39,7 +39,7 @@ BY_THE_BOARD = (DutyKind.RESOLUTION, DutyKind.STREAM)
 
 ALONE = {
     "member": set(),
-    "cashier": {"assets.cash_in", "assets.confirm_cash", "assets.draw"},
+    "cashier": {"assets.cash_in", "assets.confirm_cash", "assets.draw", "teller.confirm", "teller.deposit"},
     "custodian": {"assets.attest", "assets.settle"},
     "registrar": {"auth.open", "members.apply", "members.attest_kyc", "members.certify"},
     "treasurer": {

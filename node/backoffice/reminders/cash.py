@@ -1,0 +1,68 @@
+"""Reminders about cash deposits: those that wait for a second count, and those that were undone."""
+
+from collections.abc import Iterator
+from typing import Final
+
+from node.backoffice.reminders.reminder import Reminder, SharedReminder, StateAtTime
+from node.common.i18n.dates import say_day
+from node.common.i18n.message import _
+from node.common.journal.memo_text import format_line
+from protocol.contracts.assets import receipts
+from protocol.contracts.assets.receipts import Receipt, ReceiptId
+from protocol.contracts.teller.records import REVERSALS
+from protocol.contracts.tills import CASHIERS
+from protocol.contracts.treasury.records import TREASURER
+from protocol.types import Address
+
+NOTICE_DAYS: Final = 30
+"""So long after a deposit was reversed or refunded, its member is reminded of it."""
+
+
+def list_pending_cash(at: StateAtTime) -> Iterator[SharedReminder]:
+    """List each pending deposit for its member and all tellers, and from the next day on for treasurers."""
+    view = at.view
+    tills = [CASHIERS.parts(key) for key, row in CASHIERS.scan(view) if row.float_limit]
+    for receipt in receipts.list_indexed(view, receipts.PENDING):
+        row = receipts.get_receipt(view, receipt)
+        gaps = {"sum": at.format_amount(row.amount, receipt.asset), "day": say_day(row.day)}
+        text = _("Your cash deposit of {sum} on {day} is pending until it has been counted again", **gaps)
+        yield SharedReminder(Reminder("pending cash", str(row.hold), "", text), frozenset({row.member}))
+        tellers = {receipt.teller, *[teller for teller, asset in tills if asset == receipt.asset]}
+        text = _("A cash deposit of {sum} has been pending since {day}", **gaps)
+        stage, facts = f"day {at.today}", {"hold": row.hold}
+        work = Reminder("cash", str(row.hold), stage, text, f"coop cash confirm {row.hold}", facts=facts)
+        yield SharedReminder(work, frozenset(tellers))
+        if row.day < at.today:
+            treasurers = at.list_holders(TREASURER) - tellers
+            yield SharedReminder(Reminder("cash", str(row.hold), stage, text, facts=facts), treasurers)
+
+
+def list_undone(at: StateAtTime, account: Address) -> Iterator[Reminder]:
+    """List an account's deposits that were reversed or refunded lately."""
+    for receipt in receipts.list_indexed(at.view, receipts.UNDONE, account):
+        row = receipts.get_receipt(at.view, receipt)
+        if at.today - row.changed <= NOTICE_DAYS:
+            yield _make_notice(at, receipt, row)
+
+
+def _make_notice(at: StateAtTime, receipt: ReceiptId, row: Receipt) -> Reminder:
+    reversal = REVERSALS.get(at.view, receipt.key_in(REVERSALS))
+    gaps = {"sum": at.format_amount(row.amount, receipt.asset), "day": say_day(row.day), "n": receipt.receipt}
+    if reversal is None:
+        text = _(
+            "Your cash deposit of {sum} on {day} (receipt {n}) was not credited, and the teller has handed "
+            "the cash back. If you did not get it, tell a supervisor",
+            **gaps,
+        )
+    else:
+        text = _(
+            "Your cash deposit of {sum} on {day} (receipt {n}) was reversed ({reason}). If that is wrong, "
+            "tell a supervisor",
+            **gaps,
+            reason=format_line(reversal.reason),
+        )
+    subject = f"{at.format_address(receipt.teller)}.{receipt.asset}.{receipt.receipt}"
+    kind = "refund" if reversal is None else "reversal"
+    return Reminder(
+        kind, subject, "done", text, facts={"receipt": receipt.receipt, "amount": str(row.amount)}
+    )

@@ -1,0 +1,245 @@
+"""The allocation of money that has come in for a member, and its reversal.
+
+The caller credits the member's current account and allocates the amount in the same call. It first repays the
+member's claim in class 1630, and then the parts that name a target, in their order. What no part names pays
+what is due on the member's loans, oldest first. Owed charges come last. The rest stays in the current
+account, and so does whatever a target refuses.
+
+Each step runs with the member's authority but without the member's signature, so the steps together never
+move more than the amount. Nothing is stored here: the caller keeps the moves if it may have to reverse them.
+
+*Source*: docs/internals/ledger.md#teller.
+"""
+
+from collections.abc import Callable
+from functools import partial
+from typing import Annotated, Any, Final, TypeAlias
+
+from protocol.codec import Value
+from protocol.contracts.charging.owed import collect_owed
+from protocol.contracts.ledger.accounts import account_key
+from protocol.contracts.ledger.chart import Chart, PostingCode
+from protocol.contracts.lending import collection, repayments
+from protocol.contracts.lending import records as loans
+from protocol.contracts.lending.posting import load_book
+from protocol.contracts.lending.product_records import get_product
+from protocol.contracts.member_claims import repay_claim, take_back
+from protocol.contracts.members.records import get_by_account
+from protocol.contracts.savings import methods as savings
+from protocol.contracts.savings import records as savings_records
+from protocol.contracts.savings.exits import count_waiting
+from protocol.contracts.shares import methods as shares
+from protocol.contracts.shares.records import CLASSES
+from protocol.types import Address
+from protocol.vm.context import Context, run_method
+from protocol.vm.declare import DeclaredMethod
+from protocol.vm.kinds import Choice, Integer
+from protocol.vm.records import AtMost, Record
+from protocol.vm.values import Positive, Uint32
+from protocol.vm.view import View
+
+PARTS_MAX: Final = 16
+"""Parts of one amount."""
+STEP_GAS_MAX: Final = 400_000
+"""A step that needs more gas counts as refused."""
+LENDING_VERSION: Final = 3
+"""The first version of `lending` in which money that is not due yet always waits for the next instalments."""
+
+
+class Target(Choice):
+    """Where money goes. A part names one of the first four."""
+
+    LOAN: Final = 1
+    SAVINGS: Final = 2
+    SHARES: Final = 3
+    CURRENT_ACCOUNT: Final = 4
+    CLAIM: Final = 5
+    CHARGES: Final = 6
+
+
+AnyTarget: TypeAlias = Annotated[int, Integer("target", Target.LOAN, Target.CHARGES), Target]
+TargetNumber: TypeAlias = Annotated[Uint32, "of the loan, savings account or class of shares; else 0"]
+
+
+class Part(Record):
+    """What the payer wants done with some of the money."""
+
+    target: Annotated[int, Integer("target", Target.LOAN, Target.CURRENT_ACCOUNT), Target]
+    number: TargetNumber
+    amount: Positive
+
+
+class Move(Record):
+    """What was done with some of the money."""
+
+    target: AnyTarget
+    number: TargetNumber
+    amount: Positive
+    event: Annotated[Uint32, "the payment's number in the history of its loan; 0: there is none"] = 0
+
+
+Parts: TypeAlias = Annotated[tuple[Part, ...], AtMost(PARTS_MAX)]
+Moves: TypeAlias = Annotated[tuple[Move, ...], AtMost(PARTS_MAX + loans.LOANS_OPEN_MAX + 3)]
+"""One for each part and each loan, and one each for the claim, charges and the current account."""
+
+
+def is_target(view: View, member: int, asset: int, part: Part) -> bool:
+    """Return whether a part names something of this member, in this currency, that money can go to."""
+    match part.target:
+        case Target.LOAN:
+            loan = loans.LOANS.get(view, loans.LOANS.key(part.number))
+            owing = (loans.LoanStatus.ACTIVE, loans.LoanStatus.CHARGED_OFF)
+            if loan is None or loan.member != member or loan.status not in owing:
+                return False
+            return get_product(view, loan.product).asset == asset
+        case Target.SAVINGS:
+            account = savings_records.ACCOUNTS.get(view, savings_records.ACCOUNTS.key(part.number))
+            if account is None or account.member != member:
+                return False
+            product = savings_records.get_product(view, account.product)
+            return product.asset == asset and product.kind != savings_records.ProductKind.FOR_A_TERM
+        case Target.SHARES:
+            return any(
+                CLASSES.parts(key) == (part.number,) and row.asset == asset for key, row in CLASSES.scan(view)
+            )
+    return part.number == 0
+
+
+def allocate(
+    ctx: Context, account: Address, asset: int, amount: int, parts: tuple[Part, ...], value_day: int
+) -> tuple[Move, ...]:
+    """Move on an amount that was just credited to a member's current account; the moves sum to the amount.
+
+    Args:
+        parts: where the money falls short, the last ones get less or nothing.
+        value_day: from which loan payments count, within the limits of `lending.backdate`.
+    """
+    allocation = _Allocation(ctx, account, asset, amount, value_day)
+    allocation.note(Target.CLAIM, 0, repay_claim(ctx, account, asset, amount))
+    unnamed = allocation.left
+    for part in parts:
+        share = min(part.amount, unnamed)
+        unnamed -= share
+        if share and is_target(ctx.view, allocation.member, asset, part):
+            allocation.serve(part, share)
+    allocation.pay_due(unnamed)
+    allocation.note(Target.CHARGES, 0, collect_owed(ctx, account, asset, allocation.left))
+    allocation.note(Target.CURRENT_ACCOUNT, 0, allocation.left)
+    return tuple(allocation.moves)
+
+
+class _Allocation:
+    """The moves of one amount so far, and what is left of it."""
+
+    def __init__(self, ctx: Context, account: Address, asset: int, amount: int, value_day: int) -> None:
+        self.ctx, self.account, self.asset, self.left, self.value_day = ctx, account, asset, amount, value_day
+        self.member, _ = get_by_account(ctx.view, account)
+        self.moves: list[Move] = []
+
+    def note(self, target: int, number: int, amount: int, event: int = 0) -> None:
+        """Record a move, as the last thing that a step does."""
+        assert amount <= self.left, "no step takes more than it is offered"
+        if amount:
+            self.left -= amount
+            self.moves.append(Move(target, number, amount, event))
+
+    def serve(self, part: Part, amount: int) -> None:
+        """Offer an amount to the target of a part."""
+        if part.target == Target.LOAN:
+            self._pay_loan(part.number, amount, is_only_due=False)
+        elif part.target != Target.CURRENT_ACCOUNT:
+            method = savings.deposit if part.target == Target.SAVINGS else shares.pay_instalment
+            if _succeeds(self.ctx, partial(self._call, method, part.number, amount)):
+                self.note(part.target, part.number, amount)
+
+    def pay_due(self, amount: int) -> None:
+        """Pay what is due, beginning with the loan whose oldest unpaid instalment is the oldest."""
+        kept = self.left - amount
+        for _, number in sorted(self._list_running()) if amount else ():
+            if self.left > kept:
+                self._pay_loan(number, self.left - kept, is_only_due=True)
+
+    def _list_running(self) -> list[tuple[int, int]]:
+        """List the member's running loans in this currency, each after the day of its first unpaid row."""
+        view, found = self.ctx.view, []
+        for _, number in loans.LOANS.scan_index(view, loans.BY_MEMBER, self.member):
+            loan = loans.get_loan(view, number)
+            if loan.status == loans.LoanStatus.ACTIVE and get_product(view, loan.product).asset == self.asset:
+                first_unpaid = min(loans.get_state(view, number).unpaid_n, loan.rows - 1)
+                found.append((loans.get_instalment(view, number, first_unpaid).due_day, number))
+        return found
+
+    def _pay_loan(self, number: int, at_most: int, is_only_due: bool) -> None:
+        """Pay as of the value day. If the loan's history allows no backdating, pay as of today."""
+        ctx, today = self.ctx, self.ctx.environment.day
+        if loans.get_loan(ctx.view, number).status == loans.LoanStatus.CHARGED_OFF:
+            _succeeds(ctx, partial(self._recover, number, at_most))
+            return
+        earliest = max(today - loans.BACKDATE_DAYS_MAX, loans.get_origin(ctx.view, number).as_of)
+        day, step = max(self.value_day, earliest), partial(self._repay, number, at_most, is_only_due)
+        if day >= today or not _succeeds(ctx, partial(step, day)):
+            _succeeds(ctx, partial(step, today))
+
+    def _repay(self, number: int, at_most: int, is_only_due: bool, day: int) -> None:
+        inside, today = self.ctx.enter(loans.ID), self.ctx.environment.day
+        loan = loans.get_loan(inside.view, number)
+        books = [load_book(inside, number, loan)[0]]
+        if day < today:
+            books.append(repayments.recall(inside, number, loan, day))
+        amount = min(at_most, *[book.count_due() if is_only_due else book.count_payoff() for book in books])
+        if amount:
+            self._call(repayments.repay, number, amount)
+            event = loans.get_state(inside.view, number).events
+            if day < today:
+                repayments.backdate(inside, number, event, day)
+            self.note(Target.LOAN, number, amount, event)
+
+    def _recover(self, number: int, at_most: int) -> None:
+        amount = self._call(collection.recover, number, at_most)
+        assert type(amount) is int, "it returns what it took"
+        self.note(Target.LOAN, number, amount)
+
+    def _call(self, declared: DeclaredMethod[..., Any], number: int, amount: int) -> Value:
+        """Call a method as the member would, so that its pauses and all its rules apply."""
+        ctx = self.ctx
+        contract, method = ctx.registry.methods[declared.contract, declared.id]
+        inner = Context(ctx.view, ctx.registry, ctx.environment, contract, self.account, ctx.depth + 1)
+        return run_method(inner, method, (self.account, number, amount))
+
+
+def _succeeds(ctx: Context, step: Callable[[], object]) -> bool:
+    """Do a step, of which nothing is left if it is refused."""
+
+    def run() -> None:
+        step()
+
+    return ctx.attempt(STEP_GAS_MAX, run) is None
+
+
+def reverse_allocation(
+    ctx: Context, account: Address, moves: tuple[Move, ...], amount: int, source: bytes, code: int, ref: bytes
+) -> int:
+    """Take an allocated amount back to the account that it came from; returns what the member now owes of it.
+
+    It always posts. Loan payments are reversed where `lending.reverse` allows, and savings are taken back as
+    far as they are not locked. Shares and charges stay. The current account is then debited as far as it
+    goes.
+    """
+    current = account_key(account, Chart.FREE_BALANCE, int.from_bytes(source[22:26], "big"))
+    for move in reversed(moves):
+        if move.event:
+            _succeeds(ctx, partial(repayments.reverse, ctx.enter(loans.ID), move.number, move.event))
+        elif move.target == Target.SAVINGS:
+            _succeeds(ctx, partial(_take_from_savings, ctx, move, current))
+    return take_back(ctx, account, source, amount, code, ref)
+
+
+def _take_from_savings(ctx: Context, move: Move, current: bytes) -> None:
+    view, number = ctx.view, move.number
+    account = savings_records.get_savings(view, number)
+    product = savings_records.get_product(view, account.product)
+    bound = account.locked + count_waiting(view, product.asset, number)
+    amount = min(move.amount, savings_records.find_balance(view, number, product) - bound)
+    if amount > 0:
+        savings.lock(ctx, number, amount)
+        savings.seize(ctx, number, amount, current, PostingCode.SAVINGS_REVERSED)

@@ -14,6 +14,7 @@ if TYPE_CHECKING:
     from node.client.errors import Duplicate, OutcomeUnknown, Refused
     from node.client.lists.lines import BadRows
     from node.client.lists.prepared_list import PreparedList
+    from node.client.nominees import Nominee, NomineeList
     from node.client.receipt import Receipt
     from node.client.signers import Signer
     from node.client.verify.fork import Fork
@@ -27,6 +28,8 @@ __all__ = [
     "Duplicate",
     "Failure",
     "Fork",
+    "Nominee",
+    "NomineeList",
     "OutcomeUnknown",
     "Prepared",
     "PreparedList",
@@ -43,6 +46,8 @@ _MODULES: Final = {
     "Duplicate": "node.client.errors",
     "Failure": "node.common.failure",
     "Fork": "node.client.verify.fork",
+    "Nominee": "node.client.nominees",
+    "NomineeList": "node.client.nominees",
     "OutcomeUnknown": "node.client.errors",
     "Prepared": "node.client.account",
     "PreparedList": "node.client.lists.prepared_list",

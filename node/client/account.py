@@ -8,6 +8,7 @@ from node.client.account_keys import is_signer, not_signer, record_new_keys
 from node.client.context import Context
 from node.client.errors import Duplicate
 from node.client.gas import GasTerms
+from node.client.queries import run_query
 from node.client.reader import Reader, fetch_success
 from node.client.receipt import Receipt
 from node.client.signers import KeyringSigner, Signer
@@ -39,6 +40,7 @@ from protocol.types import Address, PublicKey, Signature, TxId
 
 if TYPE_CHECKING:
     from node.client.lists.prepared_list import PreparedList
+    from node.client.nominees import NomineeList
 
 
 class AuthorisedCall(NamedTuple):
@@ -238,6 +240,30 @@ class Account(Reader):
         from protocol.contracts.teller.reversals import reverse
 
         return self.prepare_request(reverse.instruction(teller, asset, receipt, reason))
+
+    def fetch_exit_plan(self) -> dict[str, Any]:
+        """Return what leaving the co-op would pay this member today, as `settlement_plan` writes it."""
+        return dict(self.query("settlement_plan", member=self._fetch_member()))
+
+    def prepare_settlement(self, plan: dict[str, Any]) -> "Prepared":
+        """Prepare to settle this member's exit, accepting the exit charge of a plan from `fetch_exit_plan`.
+
+        Raises:
+            Refused: the member has not resigned, the notice has not run, or the debts are not covered.
+        """
+        from node.client.settlement import make_settlement
+
+        return self.prepare(make_settlement(self.address, plan))
+
+    def prepare_nomination(self, nominees: "NomineeList | None") -> "Prepared":
+        """Prepare to sign a list of nominees, or with None to withdraw it. Save the list first."""
+        from node.client.settlement import make_nomination
+
+        return self.prepare(make_nomination(self.address, self._fetch_member(), nominees))
+
+    def _fetch_member(self) -> int:
+        address = self.context.profile.format_address(self.address)
+        return int(run_query(self.context.rpc, "members_byAccount", account=address)["member"])
 
     def fetch_gas_terms(self, sponsor: Address | None = None) -> GasTerms:
         """Return how much gas is free now, and the price of more."""

@@ -26,6 +26,7 @@ MEDIA_TYPES: Final = {
 _IMPORTER: Final = "importer/"
 _FETCHED_LATER: Final = (
     "counter/",
+    "leaving/",
     "modules/",
     "oversight/",
     "secret/",

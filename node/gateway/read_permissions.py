@@ -131,6 +131,8 @@ FOR_ROLE: Final = {
     "recovery_recovery": BOARD,
 }
 """Records of any member that one role needs for its work."""
+FOR_ANY_OF_ROLES: Final = {"savings_listArrears": (TREASURER, LOAN_OFFICER, BOARD)}
+"""The same where several roles need them."""
 
 _ESTATE_CLOSED: Final = (MemberStatus.EXITED, MemberStatus.DECEASED)
 _Owns: TypeAlias = Callable[[Call, Address, Any], bool]
@@ -440,6 +442,8 @@ def _is_shared_with(call: Call, own: Address, name: str) -> bool:
             return Officers(view).is_officer(own)
         if name in FOR_ROLE:
             return has_role(view, own, FOR_ROLE[name])
+        if name in FOR_ANY_OF_ROLES:
+            return any(has_role(view, own, role) for role in FOR_ANY_OF_ROLES[name])
         if name in FOR_SUPERVISORS:
             return own in Officers(view).list_holders(SUPERVISORS)
         if name in FOR_OVERSEERS:

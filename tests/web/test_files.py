@@ -13,6 +13,7 @@ from node.gateway.page_files import FOLDER, load_books_page, load_page
 from node.gateway.page_script import LATER
 from node.gateway.pages import pack
 from protocol.contracts.lending.records import LoanStatus
+from protocol.contracts.settlement.plan import Statement
 from protocol.contracts.voting.records import ProposalState
 
 PACKED_BYTES_MAX = {"br": 60_000, "gzip": 70_000}
@@ -29,7 +30,7 @@ def read_table(part, language):
     return dict(re.findall(r"^  '?([\w.]+)'?:\s+'(.*)',$", text, re.M | re.A))
 
 
-PARTS = (".", "counter", "importer", "modules", "oversight", "secret")
+PARTS = (".", "counter", "importer", "leaving", "modules", "oversight", "secret")
 SCRIPTS = read_scripts("*.js", "screens/*.js")
 EN, ZH = read_table(".", "en"), read_table(".", "zh")
 CODE = "".join(SCRIPTS.values())
@@ -110,6 +111,19 @@ def test_the_later_parts_sign_what_the_contracts_declare(part):
         arguments = " ".join(camel(one.name) for one in method.arguments)
         assert declared == [str(contract.id), str(method.id), arguments]
     assert f"HELD_BACK = {[int(code) for code in HELD_BACK]};" in SCRIPTS["act.js"]
+
+
+def test_leaving_signs_what_the_contracts_declare_and_has_its_texts():
+    code, own = "".join(read_scripts("leaving/*.js").values()), read_table("leaving", "en")
+    methods = re.findall(r"METHODS\['([\w.]+)'\] = \[(\d+), (\d+), '(.*)'\]", code)
+    used = set(re.findall(r"\bt\('(leaving\.\w+)'", code))
+    used |= {f"leaving.line.{camel(field)}" for field in Statement.__struct_fields__[1:]}
+    for name, *declared in methods:
+        contract, method = find_method(name)
+        arguments = " ".join(camel(one.name) for one in method.arguments)
+        assert declared == [str(contract.id), str(method.id), arguments]
+        used |= {f"effect.{name}", f"done.{name}"}
+    assert len(methods) == 3 and used == own.keys()
 
 
 def test_what_is_signed_is_what_the_contracts_declare_and_has_its_sentence():

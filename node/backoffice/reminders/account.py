@@ -5,6 +5,7 @@ from typing import Final, NamedTuple
 
 from node.backoffice.reminders.cash import list_undone
 from node.backoffice.reminders.debts import list_debts
+from node.backoffice.reminders.leaving import list_exit
 from node.backoffice.reminders.reminder import Reminder, StateAtTime
 from node.common.i18n.dates import say_day
 from node.common.i18n.message import _
@@ -263,6 +264,10 @@ def _list_undone_cash(at: StateAtTime, owner: Owner) -> Iterator[Reminder]:
     return list_undone(at, owner.account)
 
 
+def _list_exit(at: StateAtTime, owner: Owner) -> Iterator[Reminder]:
+    return list_exit(at, owner.member)
+
+
 _SOURCES: Final = (
     _list_key_changes,
     _list_restrictions,
@@ -272,6 +277,7 @@ _SOURCES: Final = (
     _list_debts,
     _list_guarantees,
     _list_savings,
+    _list_exit,
     _list_orders,
     _list_claims,
     _list_deposits,

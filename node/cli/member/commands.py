@@ -27,6 +27,8 @@ SECTIONS = {
         "apply": "membership:apply_for_membership",
         "join": "membership:join_co_op",
         "stay-active": "membership:stay_active",
+        "nominate": "estates:nominate",
+        "exit": "leaving:exit_app",
         "export-data": "own_data:export_data",
     },
     "Voting": {
@@ -57,6 +59,7 @@ SECTIONS = {
         "jobs": "jobs:jobs_app",
         "treasury": "board:treasury_app",
         "product": "product:product_app",
+        "estate": "estates:estate_app",
         "multisig": "board:multisig_app",
         "draft": "drafts:draft_app",
         "audit": "audit:audit_app",

@@ -575,6 +575,18 @@ def guarantee(
     act_and_show([("security.offer_guarantee", [str(loan), str(account), amount])], dry_run=dry_run)
 
 
+@loan_app.command(name="pledge-savings")
+def pledge_savings(loan: int, amount: str, /, *, dry_run: bool = False) -> None:
+    """Offer your own savings as cover for your application; they are locked when the loan is paid out.
+
+    Args:
+        loan: Its number.
+        amount: The total, including what the product locks anyway; 0 withdraws the offer.
+        dry_run: Show what would happen, without signing or sending anything.
+    """
+    act_and_show([("lending.pledge_savings", [str(loan), amount])], dry_run=dry_run)
+
+
 @loan_app.command
 def pledge(loan: int, what: str, amount: str = "", /, *, dry_run: bool = False) -> None:
     """Pledge collateral for your loan: an asset on the ledger, or property described in a document.

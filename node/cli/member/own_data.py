@@ -13,6 +13,7 @@ from node.cli.member.finding_commands import walk_findings
 from node.cli.member.member_session import session, tr
 from node.cli.member.notices import fetch_holding
 from node.client.json_values import from_hex
+from node.client.lookups import try_asking
 from node.client.queries import query_all
 from node.client.verify.statements import PAGE_ROWS, fetch_page
 from node.common.errors import disk_errors
@@ -102,6 +103,7 @@ def _gather_rows(actor: Actor) -> dict[str, Any]:
         "loans": list(_walk_loans(actor, sorted(named))),
         "guarantees": client.call("security_given", member=member)["value"],
         "credit": client.call("member_getCredit", address=address),
+        "nomination": try_asking(client, "settlement_nomination", member=member).get("value"),
         "documents": query_all(client, "docs_byOwner", "document", after=0, owner=address),
         "statements": statements,
         "transactions": list(_walk_transactions(actor)),

@@ -242,17 +242,23 @@ def show(member: str = "", /) -> None:
         lines += _format_account(row, product, words)
         if row["matures"]:
             lines.append(_describe_rate(row["account"], number, words))
+        elif product["kind"] == ProductKind.DEPOSITS:
+            behind = int(_fetch_own(row["account"], number, words)["arrears"])
+            money = words.format_amount(behind, product["asset"])
+            lines += [tr("  behind   {sum} in monthly contributions", sum=money)] if behind else []
     session.terminal.show(rows, "\n".join(lines) or tr("no savings"))
+
+
+def _fetch_own(account: int, member: int, words: CallParser) -> dict[str, Any]:
+    """Return an account as `savings_get` shows it."""
+    address = run_query(words.client, "members_member", member=member)["account"]
+    accounts: list[dict[str, Any]] = words.client.call("savings_get", address=address)["accounts"]
+    return next(one for one in accounts if one["account"] == account)
 
 
 def _describe_rate(account: int, member: int, words: CallParser) -> str:
     """Say what a term deposit earns, which need not be what its product offers today."""
-    address = run_query(words.client, "members_member", member=member)["account"]
-    own = next(
-        one
-        for one in words.client.call("savings_get", address=address)["accounts"]
-        if one["account"] == account
-    )
+    own = _fetch_own(account, member, words)
     rates = tr(", ").join(map(format_percent, own["rates"]))
     if own["isRateFixed"]:
         return tr("  rate     {rates} a year, fixed until maturity", rates=rates)
@@ -270,6 +276,8 @@ def _format_account(row: dict[str, Any], product: dict[str, Any], words: CallPar
     if product["kind"] == ProductKind.REGULAR:
         sums = {"put": money(row["putIn"]), "due": money(product["monthly"])}
         lines.append(tr("  month    {put} of {due} deposited", **sums))
+    if product["kind"] == ProductKind.DEPOSITS:
+        lines.append(tr("  paid out only when you leave: coop exit"))
     if row["matures"]:
         lines.append(tr("  matures  ") + format_day(row["matures"]))
     for field, said in MARKS.items():
@@ -288,3 +296,26 @@ def statement(account: int, /, *, limit: int = 20) -> None:
         limit: Maximum number of entries.
     """
     show_statement(savings=account, limit=limit)
+
+
+@savings_app.command
+def arrears() -> None:
+    """List who is behind with their monthly deposits, as a treasurer, loan officer or director."""
+    client = session.client()
+    words = open_words(client, session.home.chain().genesis)
+    page = client.call("savings_listArrears")
+    rows = page["items"]
+    while page["next"] is not None:
+        page = client.call("savings_listArrears", after=page["next"], at=page["height"])
+        rows += page["items"]
+    lines = [
+        tr(
+            "member {member}, account {account}: {sum} behind, at {monthly} a month",
+            member=row["member"],
+            account=row["account"],
+            sum=words.format_amount(int(row["arrears"]), row["asset"]),
+            monthly=words.format_amount(int(row["monthly"]), row["asset"]),
+        )
+        for row in rows
+    ]
+    session.terminal.show(rows, "\n".join(lines) or tr("Nobody is behind with their monthly deposits."))

@@ -2,7 +2,8 @@
 there as `savings_*`; a statement is that of any account (`books.py`).
 """
 
-from typing import Annotated, Any
+from itertools import islice
+from typing import Annotated, Any, Final
 
 import msgspec
 
@@ -21,8 +22,11 @@ from node.gateway.methods.param_types import AddressParam, At, Limit, Number, Pa
 from node.gateway.schemas import Form
 from node.gateway.service import Call
 from protocol.contracts.ledger.chart import Chart
+from protocol.contracts.members.records import get_member
 from protocol.contracts.registry.upgrades import get_versions
+from protocol.contracts.savings.deposits import compute_arrears
 from protocol.contracts.savings.errors import SavingsError
+from protocol.contracts.savings.methods import MAY_DEPOSIT
 from protocol.contracts.savings.queries import AccountAnswer, query_accounts
 from protocol.contracts.savings.rates import find_fixed, get_rates
 from protocol.contracts.savings.records import (
@@ -30,6 +34,7 @@ from protocol.contracts.savings.records import (
     ADDRESS_OF,
     FIXED_RATES_VERSION,
     ID,
+    PRODUCTS,
     ProductKind,
     get_product,
     get_savings,
@@ -38,6 +43,9 @@ from protocol.errors import Rejected
 from protocol.money import compute_day
 from protocol.types import Seconds
 from protocol.vm.view import View
+
+ARREARS_ACCOUNTS_MAX: Final = 2_000
+"""The accounts that one call looks at, so that it never keeps the gateway busy for long."""
 
 
 class SavingsParams(Params):
@@ -73,6 +81,7 @@ class SavingsForm(Form):
     """A savings account; `interest` is earned and not credited yet, `free` is neither locked nor waits.
 
     `rates` are what it earns today, ppm a year for each band; `isRateFixed`: they stay until it matures.
+    `arrears` is what is missing of the monthly contributions to member deposits.
     """
 
     account: int
@@ -90,6 +99,7 @@ class SavingsForm(Form):
     matures: int | None
     rates: list[int]
     is_rate_fixed: bool
+    arrears: str
 
 
 class SavingsRead(Form):
@@ -131,7 +141,52 @@ def _show(view: View, row: AccountAnswer, today: int) -> SavingsForm:
         matures=savings.matures or None,
         rates=list(kept.rates if kept else get_rates(view, savings.product)),
         is_rate_fixed=is_fixed,
+        arrears=compute_arrears(savings, product, today),
     )
+
+
+class ArrearsParams(Params):
+    """Which page: it looks at up to `limit` savings accounts after the account `after`."""
+
+    after: Annotated[int, msgspec.Meta(ge=0, lt=(1 << 32) - 1)] = 0
+    limit: Annotated[int, msgspec.Meta(ge=1, le=ARREARS_ACCOUNTS_MAX)] = ARREARS_ACCOUNTS_MAX
+    at: At = None
+
+
+class ArrearsForm(Form):
+    """An account of member deposits whose monthly contributions are behind."""
+
+    member: int
+    account: int
+    product: int
+    asset: int
+    monthly: str
+    arrears: str
+
+
+class ArrearsRead(Form):
+    """A page of accounts that are behind. It may be empty before the last one, whose `next` is null."""
+
+    height: int
+    items: list[ArrearsForm]
+    next: int | None
+
+
+async def list_arrears(call: Call, params: ArrearsParams) -> ArrearsRead:
+    """List the member deposits that are behind, leaving out members who can no longer deposit."""
+    height = call.state_height_of(params.at)
+    today = compute_day(Seconds(call.time_ms_of(height) // 1_000), call.facts.genesis.utc_offset_seconds)
+    with call.state(height) as state:
+        view, items = View(state), []
+        products = {PRODUCTS.parts(key)[0]: row for key, row in PRODUCTS.scan(view)}
+        rows = list(islice(ACCOUNTS.scan(view, start=ACCOUNTS.key(params.after + 1)), params.limit))
+        for key, row in rows:
+            product = products[row.product]
+            arrears = compute_arrears(row, product, today)
+            if arrears and get_member(view, row.member).status in MAY_DEPOSIT:
+                named = (row.member, ACCOUNTS.parts(key)[0], row.product, product.asset)
+                items.append(ArrearsForm(*named, str(product.monthly), str(arrears)))
+    return ArrearsRead(height, items, ACCOUNTS.parts(rows[-1][0])[0] if len(rows) == params.limit else None)
 
 
 async def get_savings_statement(call: Call, params: SavingsStatementParams) -> StatementForm:
@@ -174,6 +229,14 @@ METHODS: tuple[Method[Any], ...] = (
         "What a member saves, and what of it is free, locked or waits.",
         get_savings_of,
         ("members.unknown_member", "chain.pruned"),
+    ),
+    Method(
+        "savings_listArrears",
+        ArrearsParams,
+        ArrearsRead,
+        "Who is behind with the monthly contribution to member deposits.",
+        list_arrears,
+        ("chain.pruned",),
     ),
     Method(
         "savings_getStatement",

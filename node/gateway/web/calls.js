@@ -49,6 +49,7 @@ export const METHODS = {
   'lending.accept': [31, 8, 'from loan termsHash annualPpm'],
   'lending.repay': [31, 10, 'from loan amount'],
   'lending.give_reason': [31, 50, 'loan reason'],
+  'lending.pledge_savings': [31, 60, 'from loan amount'],
   'security.offer_guarantee': [33, 3, 'owner loan account amount'],
 };
 // Leaves of a key policy.

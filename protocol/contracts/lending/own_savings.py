@@ -132,7 +132,7 @@ def count_for_decision(view: View, number: int, loan: Loan, product: Product, de
     Args:
         debt: all principal that the member would owe, that of the application included.
     """
-    saved = check_amount(sum([balance for _, _, balance in _walk_counting(view, loan, product)]))
+    saved: int = check_amount(sum([balance for _, _, balance in _walk_counting(view, loan, product)]))
     needed = _compute_needed(view, number, loan, product, loan.principal)
     if not needed:
         return Counted(saved, 0)

@@ -78,6 +78,7 @@ from protocol.vm.events import EventRecord, event
 from protocol.vm.records import Inline, replace
 from protocol.vm.values import Amount, Positive, Uint16, Uint32
 
+MAY_DEPOSIT: Final = (MemberStatus.ACTIVE, MemberStatus.PROBATION, MemberStatus.SUSPENDED)
 CREDIT_ITEMS: Final = 40
 CREDIT_GAS: Final = 500_000
 """A run credits no more accounts once it has credited so many, or used so much; the rest waits a second."""
@@ -241,7 +242,7 @@ def find_for_deposit(ctx: Context, from_: Address, account: int) -> tuple[Accoun
     if product.kind == ProductKind.FOR_A_TERM:
         fail(SavingsError.KIND, "savings.term", None, account)
     _, record = get_by_account(ctx.view, from_)
-    if record.status not in (MemberStatus.ACTIVE, MemberStatus.PROBATION, MemberStatus.SUSPENDED):
+    if record.status not in MAY_DEPOSIT:
         fail(SavingsError.STANDING, "savings.deposit", MemberStatus.ACTIVE, record.status)
     return saved, product
 

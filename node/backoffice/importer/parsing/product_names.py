@@ -13,6 +13,8 @@ from node.common.spreadsheets.cell_refs import CellRef
 
 _UNNAMED: Final = {"loan.product": "Loan", "savings.product": "Savings", "fund.name": "Fund"}
 """What is read without a co-op, where the files name no product either."""
+_SHARE: Final = fold("share")
+"""Alone it may mean share capital, so it is never taken for a product such as "Share Deposits"."""
 
 
 def match_name(text: str, names: Sequence[str]) -> str | None:
@@ -23,7 +25,7 @@ def match_name(text: str, names: Sequence[str]) -> str | None:
         return longest if all(fold(name) in fold(longest) for name in inside) else None
     words = set(re.findall(r"\w+", text.casefold()))
     around = [name for name in names if words and words <= set(re.findall(r"\w+", name.casefold()))]
-    return around[0] if len(around) == 1 else None
+    return around[0] if len(around) == 1 and folded != _SHARE else None
 
 
 def choose_product(

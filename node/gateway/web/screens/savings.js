@@ -10,6 +10,7 @@ import { capitalised, card, change, columns, facts, figure, heading, hint, icon,
 import { ask, call } from '../rpc.js';
 import { exportButton } from './activity.js';
 
+const DEPOSITS = 6;
 const LINES_MAX = 100;
 const INTEREST_OWED = '/2060/';
 
@@ -38,18 +39,18 @@ export async function load([number]) {
   return { accounts, shown, statement, products };
 }
 
-const terms = ({ rates, termDays, noticeDays, monthly }) =>
+const terms = ({ kind, rates, termDays, noticeDays, monthly }) =>
   [
     t('aYear', { rate: [...new Set([rates[0], rates.at(-1)])].map(percent).join(' – ') }),
     termDays && t('term', { n: termDays }),
-    noticeDays && t('noticeOf', { n: noticeDays }),
+    kind === DEPOSITS ? t('onExit', { n: noticeDays }) : noticeDays && t('noticeOf', { n: noticeDays }),
     BigInt(monthly) && t('monthly', { sum: price(monthly) }),
   ]
     .filter(Boolean)
     .join(' · ');
 
 function holding(
-  { account, productName, balance, interest, free, locked, notice, noticeDay, matures, rates, isRateFixed },
+  { account, productName, balance, interest, free, locked, notice, noticeDay, matures, rates, isRateFixed, arrears },
   product,
   lines,
 ) {
@@ -61,6 +62,7 @@ function holding(
       ({ amount }) => act([[method, { account, amount }]], { names }),
       kind,
     );
+  const isDeposits = product.kind === DEPOSITS;
   const more = () => hint(t('breakNote', { day: dateOfDay(matures), part: percent(product.breakBp * 100) }));
   return card(
     productName,
@@ -70,14 +72,15 @@ function holding(
     lines.length > 1 && steps(t('balance'), lines, me.coop.time),
     facts(
       [t('earned'), sum(interest)],
-      matures ? [t('matures'), dateOfDay(matures)] : !product.noticeDays && [t('freeAtOnce'), sum(free)],
+      matures ? [t('matures'), dateOfDay(matures)] : !product.noticeDays && !isDeposits && [t('freeAtOnce'), sum(free)],
       BigInt(locked) > 0n && [t('locked'), sum(locked)],
+      BigInt(arrears) > 0n && [t('behind'), sum(arrears)],
       noticeDay && [t('freeFrom', { day: dateOfDay(noticeDay) }), sum(notice)],
     ),
     matures
       ? signButton(t('takeOut'), () => act([['savings.end_term', { account }]], { names, more }), 'second')
-      : h('div.pair', move(t('putIn'), 'savings.deposit'), move(t('takeOut'), 'savings.withdraw', 'second')),
-    product.noticeDays > 0 && move(t('giveNotice'), 'savings.give_notice', 'second'),
+      : h('div.pair', move(t('putIn'), 'savings.deposit'), !isDeposits && move(t('takeOut'), 'savings.withdraw', 'second')),
+    product.noticeDays > 0 && !isDeposits && move(t('giveNotice'), 'savings.give_notice', 'second'),
   );
 }
 
@@ -128,6 +131,7 @@ export function view({ accounts, shown, statement, products }) {
             )
           : card(null, figure(t('saved'), 0), hint(t('noSavings'))),
         accounts.length > 1 && card(t('otherSavings'), rows(accounts.map(other))),
+        me.member && h('a.button.quiet', { href: '#leaving' }, t('leaving')),
       ],
       [shown && lines(shown, statement), card(t('waysToSave'), rows(products.map(offered), t('noneOffered')))],
     ),

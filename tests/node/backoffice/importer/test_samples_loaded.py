@@ -8,6 +8,7 @@ import pytest
 
 from node.backoffice.accounting.invariants import find_money_faults
 from node.backoffice.importer.opening_balances import Note
+from node.backoffice.importer.parsing.product_names import match_name
 from node.backoffice.importer.parsing.reader import read_books
 from node.gateway.read_permissions import PUBLIC
 from node.store.integrity import check_store
@@ -146,3 +147,38 @@ def test_outsiders_see_no_name_and_no_balance_of_a_member(tmp_path):
         assert f'"{balance}"' not in seen and balance.to_bytes(4, "big").hex() not in seen
     for word in {word for member in chain.books.members for word in member.name.split() if len(word) > 5}:
         assert word not in seen and word.encode() not in stored
+
+
+def test_deposits_come_in_locked_for_old_guarantees_first_and_then_for_own_loans(tmp_path):
+    given = given_of()
+    deposits = [{"like": "deposits", "name": name} for name in given.savings_products]
+
+    def load(folder, is_locking):
+        loans = [{"name": name, "approvals": 1, "lock_savings": is_locking} for name in given.loan_products]
+        folder.mkdir()
+        with local_chain(folder, given, days_after=0, savings=deposits, loans=loans) as chain:
+            read_and_load(chain, folder, SACCO)
+            assert chain.call("savings_listArrears")["items"] == []
+            numbers = [loan.number for loan in chain.book.loans]
+            held = [chain.call("security_guarantees", loan=number)["value"] for number in numbers]
+            parts = [chain.call("lending_ownSavings", loan=number)["value"]["parts"] for number in numbers]
+            owed = [int(chain.call("lending_state", loan=n)["value"]["principalOut"]) for n in numbers]
+            return held, [sum(int(part["amount"]) for part in own) for own in parts], owed
+
+    (held, locked, owed), (held_without, unlocked, _) = (
+        load(tmp_path / "a", True),
+        load(tmp_path / "b", False),
+    )
+    assert held == held_without and any(held) and not any(unlocked)
+    thirds = [-(-principal // 3) for principal in owed]
+    assert all(one <= third for one, third in zip(locked, thirds, strict=True))
+    assert any(one == third > 0 for one, third in zip(locked, thirds, strict=True))
+
+
+def test_a_column_of_deposits_finds_its_product_and_one_of_shares_does_not():
+    names = ("Savings Book", "One Year Deposit", "Share Deposits")
+    assert [match_name(text, names) for text in ("Deposits", "Share", "Shares")] == [
+        "Share Deposits",
+        None,
+        None,
+    ]

@@ -1,0 +1,75 @@
+// Leaving the co-op: what the settlement would pay, the resignation and the settlement; and nominees.
+import { act } from '../act.js';
+import { METHODS } from '../calls.js';
+import { signButton } from '../controls.js';
+import { h } from '../dom.js';
+import { addTexts, dateOfDay, t, today } from '../i18n.js';
+import { me } from '../me.js';
+import { price } from '../money.js';
+import { card, columns, facts, hint } from '../parts.js';
+import { ask } from '../rpc.js';
+import * as TABLES from './locales/*.js';
+import { nomineesCard } from './nominees.js';
+
+addTexts(TABLES);
+
+METHODS['members.exit'] = [17, 13, 'account'];
+METHODS['settlement.settle'] = [35, 1, 'account charges'];
+
+const EXITING = 5;
+const DECEASED = 7;
+const EXPELLED = 8;
+/** The fields of a statement, with their signs. */
+const LINES = {
+  current: 1n,
+  savings: 1n,
+  interest: 1n,
+  loans: -1n,
+  reversals: -1n,
+  owedCharges: -1n,
+  exitCharge: -1n,
+  guaranteed: -1n,
+  free: 1n,
+  shortfall: 1n,
+  termDeposits: 1n,
+  shares: 1n,
+};
+
+export function load() {
+  const { member } = me;
+  return ask({
+    'plan?': member && ['settlement_plan', { member }],
+    'nomination?': member && ['settlement_nomination', { member }],
+  });
+}
+
+const statement = (one) =>
+  facts(
+    ...Object.entries(LINES)
+      .filter(([field]) => field === 'free' || BigInt(one[field]))
+      .map(([field, sign]) => [t(`leaving.line.${field}`), price(sign * BigInt(one[field]), one.asset)]),
+  );
+
+function exitCard({ status, fromDay, statements }) {
+  const day = dateOfDay(fromDay);
+  const amounts = () => statements.map(statement);
+  const charges = statements.map((one) => [one.asset, BigInt(one.exitCharge)]).filter(([, amount]) => amount);
+  const resign = () => act([['members.exit']], { more: () => [hint(t('leaving.from', { day })), amounts()] });
+  const settle = () => act([['settlement.settle', { charges }]], { more: amounts });
+  const isLeaving = [EXITING, EXPELLED].includes(status);
+  return card(
+    t('leaving.settlement'),
+    hint(t('leaving.today')),
+    amounts(),
+    statements.some((one) => BigInt(one.guaranteed)) && hint(t('leaving.guarantees')),
+    status !== DECEASED && h('p', isLeaving ? t('leaving.from', { day }) : t('leaving.ifToday', { day })),
+    isLeaving
+      ? fromDay <= today() && signButton(t('leaving.settle'), settle)
+      : status !== DECEASED && signButton(t('leaving.resign'), resign, 'second'),
+  );
+}
+
+export const view = ({ plan, nomination }) => [
+  h('div.head', h('h1', t('leaving'))),
+  plan ? columns(nomineesCard(nomination), exitCard(plan)) : card(null, hint(t('leaving.unavailable'))),
+];

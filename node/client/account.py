@@ -132,6 +132,31 @@ class Account(Reader):
 
         return prepare_list(self, payments, reference, currency, sponsor)
 
+    def list_charges(self) -> list[dict[str, Any]]:
+        """List the co-op's charges in force, as `charges_inForce` writes them."""
+        from node.client.charges import list_charges
+
+        return list_charges(self.context.rpc)
+
+    def list_owed_charges(self) -> list[dict[str, Any]]:
+        """List the periodic charges that this account owes, as `charges_owed` writes them."""
+        from node.client.charges import list_owed
+
+        return list_owed(self.context.rpc, self.context.profile.format_address(self.address))
+
+    def prepare_withdrawal(self, cashier: Address, asset: int, amount: int, ref: bytes) -> "Prepared":
+        """Prepare to request a cash withdrawal at today's charges, whose total `Prepared.describe` shows.
+
+        If the charges have changed when it is submitted, it fails with `charges.not_accepted`.
+
+        Raises:
+            Refused: it would fail, as when the balance does not cover the amount and its charges.
+        """
+        from node.client.charges import make_withdrawal
+
+        call, __ = make_withdrawal(self.context.rpc, self.address, cashier, asset, amount, ref)
+        return self.prepare(call)
+
     def prepare_request(self, *calls: Value, as_founding_board: bool = False) -> "Prepared":
         """Prepare to file calls that were refused with `controls.signatures` or `controls.wait`.
 

@@ -1,7 +1,8 @@
 """What a posting was, for a person who reads it on a screen.
 
 A label is the posting's description (`node/client/exports/descriptions.py`, the one table of posting codes)
-with what only a node can look up: the budget line of a payment, and the loan for which savings were taken.
+with what only a node can look up: the name of a charge, the budget line of a payment, and the loan for which
+savings were taken.
 """
 
 from typing import Final
@@ -14,6 +15,7 @@ from node.common.journal.postings import Posting, class_of
 from node.gateway.service import Call
 from node.store.journal import read_receipt
 from protocol.chain.receipt import decode_receipt
+from protocol.contracts.charging.records import get_charge
 from protocol.contracts.ledger.accounts import AccountName
 from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.lending.events import Enforced
@@ -31,6 +33,10 @@ SEIZURES: Final = {
     PostingCode.GUARANTEE_CALLED: _("paid as guarantor of loan {loan}"),
 }
 """The codes under which a member's money is taken for a loan."""
+_CHARGES: Final = {
+    PostingCode.CHARGE: _("charge: {name}"),
+    PostingCode.CHARGE_TAX: _("tax on {name}"),
+}
 
 
 def label_posting(call: Call, posting: Posting, place: ExportContext) -> str:
@@ -44,6 +50,10 @@ def _find_details(call: Call, posting: Posting) -> Message | None:
         return _REVERSED[class_of(posting.debit)](loan=int.from_bytes(posting.ref, "big"))
     if posting.code in SEIZURES and (loan := find_seizing_loan(call, posting)):
         return SEIZURES[posting.code](loan=loan)
+    if posting.code in _CHARGES:
+        with call.view() as view:
+            charge = get_charge(view, int.from_bytes(posting.ref, "big"))
+        return _CHARGES[posting.code](name=format_line(charge.terms.name))
     if posting.code == PostingCode.COOP_PAID and class_of(posting.debit) == Chart.EXPENSES:
         with call.view() as view:
             line = LINES.get(view, LINES.key(AccountName.from_key(posting.debit).sub))

@@ -25,6 +25,7 @@ MEDIA_TYPES: Final = {
 }
 _IMPORTER: Final = "importer/"
 _FETCHED_LATER: Final = (
+    "charges/",
     "counter/",
     "leaving/",
     "modules/",

@@ -12,6 +12,7 @@ from node.gateway.methods.loan import SECURED
 from node.gateway.page_files import FOLDER, load_books_page, load_page
 from node.gateway.page_script import LATER
 from node.gateway.pages import pack
+from protocol.contracts.charging.records import Occasion
 from protocol.contracts.lending.records import LoanStatus
 from protocol.contracts.settlement.plan import Statement
 from protocol.contracts.voting.records import ProposalState
@@ -30,7 +31,7 @@ def read_table(part, language):
     return dict(re.findall(r"^  '?([\w.]+)'?:\s+'(.*)',$", text, re.M | re.A))
 
 
-PARTS = (".", "counter", "importer", "leaving", "modules", "oversight", "secret")
+PARTS = (".", "charges", "counter", "importer", "leaving", "modules", "oversight", "secret")
 SCRIPTS = read_scripts("*.js", "screens/*.js")
 EN, ZH = read_table(".", "en"), read_table(".", "zh")
 CODE = "".join(SCRIPTS.values())
@@ -79,7 +80,13 @@ def test_roles_are_called_as_coop_calls_them():
 
 @pytest.mark.parametrize(
     ("part", "replaced"),
-    [("counter", set()), ("importer", {"no.away", "no.bug"}), ("modules", set()), ("secret", set())],
+    [
+        ("charges", set()),
+        ("counter", set()),
+        ("importer", {"no.away", "no.bug"}),
+        ("modules", set()),
+        ("secret", set()),
+    ],
 )
 def test_each_part_has_its_texts_and_none_left_over(part, replaced):
     code, own = "".join(read_scripts(f"{part}/*.js").values()), read_table(part, "en")
@@ -87,6 +94,7 @@ def test_each_part_has_its_texts_and_none_left_over(part, replaced):
     used |= {f"no.{slug}" for slug in re.findall(r"new Refused\('([\w.]+)'", code)}
     assert used - EN.keys() - own.keys() == set()
     computed = tuple(re.findall(r"\bt\(`([\w.]+)\$", code))
+    computed += ("done.", "effect.")  # `calls.js` finds these by the name of a call
     unused = [key for key in own.keys() - used if f"'{key}'" not in code and not key.startswith(computed)]
     assert unused == [] and own.keys() & EN.keys() == replaced
 
@@ -124,6 +132,16 @@ def test_leaving_signs_what_the_contracts_declare_and_has_its_texts():
         assert declared == [str(contract.id), str(method.id), arguments]
         used |= {f"effect.{name}", f"done.{name}"}
     assert len(methods) == 3 and used == own.keys()
+
+
+def test_charges_are_signed_and_numbered_as_the_contracts_declare():
+    contract, method = find_method("assets.cash_out_with_charges")
+    arguments = " ".join(camel(one.name) for one in method.arguments)
+    assert (
+        f"= [{contract.id}, {method.id}, '{arguments}']"
+        in read_scripts("charges/quote.js")["charges/quote.js"]
+    )
+    assert f"CASH_OUT = {Occasion.CASH_OUT};" in CODE and f"DISBURSEMENT = {Occasion.DISBURSEMENT};" in CODE
 
 
 def test_what_is_signed_is_what_the_contracts_declare_and_has_its_sentence():

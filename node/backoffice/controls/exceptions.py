@@ -8,6 +8,7 @@ from protocol.contracts import auth, recovery
 from protocol.contracts.acts import DutyKind
 from protocol.contracts.assets import cash, deposits, freezes, issue, payments
 from protocol.contracts.assets.pay_list import ListPaid
+from protocol.contracts.charges import waivers as charges
 from protocol.contracts.controls import events as controls
 from protocol.contracts.lending import events as lending
 from protocol.contracts.lending.records import ID as LENDING
@@ -27,7 +28,7 @@ from protocol.vm.events import EventRecord
 OWN_ACCOUNTS: Final = "own_accounts"
 
 _EVENTS: Final[dict[str, tuple[type[EventRecord], ...]]] = {
-    "waivers": (controls.Waived, lending.Forgave),
+    "waivers": (controls.Waived, lending.Forgave, charges.Waived),
     "stops": (controls.Stopped, controls.StopEnded),
     "appointments": (
         roles.RoleGranted,

@@ -71,6 +71,7 @@ WORDINGS: Final = {
     "audit.settle": Wording(_AUDIT),
     "auth.open": Wording(_OPEN_ACCOUNTS),
     "bridge.settle": Wording(_("give one of two confirmations of a transfer to another co-op")),
+    "charges.waive": Wording(_("waive small amounts")),
     "controls.reject": Wording(_VETO),
     "controls.stop": Wording(_("stop employees for 14 days, at most {limit} in {days} days")),
     "credit.answer": Wording(_SCORE),

@@ -113,7 +113,7 @@ def read_plan(file: TomlFile, faults: list[Fault]) -> Plan:
     """Read a founding file; what is wrong with it is added to the faults, and missing in the plan."""
     form = _find_form(file)
     own = {section.name for section in sections.list_own(form)}
-    others = own | {sections.OFFICES, *sections.list_tables(form), *sections.LISTS}
+    others = own | {sections.OFFICES, *sections.list_tables(form), *sections.list_lists(form)}
     top = {name: value for name, value in file.table.items() if name not in others}
     values = read_keys(file, faults, NO_COOP, top, sections.TOP.keys)
 

@@ -12,6 +12,7 @@ from typing import Any, Final
 
 from node.backoffice.founding import sections
 from node.backoffice.founding.plan import CURRENCY_NUMBER, NO_COOP
+from node.backoffice.terms.charges import CHARGE
 from node.backoffice.terms.context import Coop, Currency
 from node.backoffice.terms.form import LIKE, Form, read_terms, write_terms
 from node.backoffice.terms.governance import CASHIER
@@ -77,10 +78,10 @@ def format_founding(said: dict[str, Any]) -> str:
     for name, form in sections.list_tables(version).items():
         table = shares if name == "shares" else said.get(name, {})
         parts.append(_format_terms(form, table, coop, f"[{name}]"))
-    for name, form in sections.LISTS.items():
-        tables = said.get(name) or [
-            {LIKE: template} for template in list_usual(form.name, kind, coop.has_controls)
-        ]
+    for name, form in sections.list_lists(version).items():
+        usual = [{LIKE: template} for template in list_usual(form.name, kind, coop.has_controls)]
+        # A co-op needs products, but an empty list of charges means what it says.
+        tables = said.get(name, usual) if form is CHARGE else said.get(name) or usual
         parts += [_format_terms(form, table, coop, f"[[{name}]]") for table in tables]
         if name == "savings":
             titles = [read_terms(form, table, coop).title for table in tables]

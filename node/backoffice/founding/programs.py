@@ -126,7 +126,7 @@ class _Tables:
 
     def read_lists(self) -> Iterator[Program]:
         """Return a program for each fund and product, in order of name; loans can name the others."""
-        for name, form in sections.LISTS.items():
+        for name, form in sections.list_lists(self._plan.form).items():
             found = []
             for at, table in enumerate(self._plan.file.table.get(name, [])):
                 terms = self._read(form, table, name, at)

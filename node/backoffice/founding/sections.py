@@ -15,6 +15,7 @@ from node.backoffice.founding.value_formats import (
     OneOf,
     Shaped,
 )
+from node.backoffice.terms.charges import CHARGE
 from node.backoffice.terms.context import KINDS
 from node.backoffice.terms.form import Form, Key
 from node.backoffice.terms.governance import ADMISSION, CASHIER, DORMANCY, FUND, SECURITY, TIERS
@@ -178,10 +179,15 @@ TABLES: Final = {
     "security": SECURITY,
 }
 """Sections that are one table of `node/backoffice/terms`; that of cashiers counts for each of them."""
-LISTS: Final = {"funds": FUND, "savings": SAVINGS, "loans": LOAN}
+LISTS: Final = {"funds": FUND, "savings": SAVINGS, "loans": LOAN, "charges": CHARGE}
 """Lists of such tables, in the order in which they need each other."""
 
 
 def list_tables(form: int) -> dict[str, Form]:
     """Return those of `TABLES` that a file of a form has."""
     return {name: table for name, table in TABLES.items() if table is not DORMANCY or form > 1}
+
+
+def list_lists(form: int) -> dict[str, Form]:
+    """Return those of `LISTS` that a file of a form has."""
+    return {name: table for name, table in LISTS.items() if table is not CHARGE or form > 1}

@@ -1,6 +1,7 @@
 """The summary of a founding in words that a treasurer understands, before anything is made."""
 
 from datetime import timedelta
+from functools import partial
 from typing import Any
 
 from node.backoffice.controls import power_texts
@@ -14,16 +15,20 @@ from node.backoffice.founding.plan_writer import format_founding
 from node.backoffice.founding.programs import list_offices
 from node.backoffice.founding.sections import VERSIONS_BY_FORM
 from node.backoffice.founding.separation import list_roles_by_person
+from node.backoffice.terms.charges import CHARGE
 from node.backoffice.terms.form import Terms, write_terms
 from node.backoffice.terms.notation import Count, Money
 from node.backoffice.terms.products import LOAN, SAVINGS
+from node.client.describe.charges import say_charge
 from node.client.describe.labels import say_role
+from node.client.json_values import kind_json
 from node.common.amounts import format_amount
 from node.common.i18n.dates import say_long_date
 from node.common.i18n.message import Message, _, join_messages
 from node.common.i18n.shared_messages import TWO_SENTENCES
 from node.common.toml_file import TomlFile
 from protocol.chain.validators import EngineKind
+from protocol.contracts.charging.records import Charge, Occasion
 from protocol.contracts.lending.product_options import NO_OPTIONS, ProductOptions
 from protocol.contracts.lending.product_records import Product, add_options
 from protocol.contracts.lending.records import ID as LENDING
@@ -31,6 +36,7 @@ from protocol.contracts.lending.terms import compute_fee, make_rows
 from protocol.money import compute_day
 from protocol.transition import apply_genesis
 from protocol.types import Seconds
+from protocol.vm.kinds import Fields
 from protocol.vm.records import from_value, to_value
 from protocol.vm.view import MemoryState, View
 
@@ -60,7 +66,10 @@ def describe_founding(founding: Founding, language: str) -> list[str]:
             written = write_terms(SAVINGS, terms.arguments, plan.coop)
             lines.append(texts.SAVINGS(product=written["name"], rate=_format_rate(written["rate"])))
         elif terms.form is LOAN:
-            lines.append(_describe_loan(plan, terms))
+            lines.append(_describe_loan(plan, terms, founding.products))
+        elif terms.form is CHARGE:
+            fields = kind_json(Fields(terms.method.arguments), terms.arguments, "")
+            lines.append(say_charge(fields, partial(format_amount, decimals=plan.coop.currency.decimals)))
     lines.append(texts.CASHIERS(**cash))
     if plan.controls is not None:
         lines += [
@@ -201,7 +210,7 @@ def _describe_powers(founding: Founding) -> list[Message]:
     return [*lines, power_texts.UNSEEN]
 
 
-def _describe_loan(plan: Plan, terms: Terms) -> Message:
+def _describe_loan(plan: Plan, terms: Terms, others: tuple[Terms, ...]) -> Message:
     """Say what a borrower pays, by the schedule that the contract itself will make."""
     stored = len(LOAN.find_method(plan.coop)[1].arguments)
     options = from_value(ProductOptions, terms.arguments[stored:] or to_value(NO_OPTIONS))
@@ -210,10 +219,12 @@ def _describe_loan(plan: Plan, terms: Terms) -> Message:
     count = min(max(EXAMPLE_ROWS, product.rows_min), product.rows_max)
     day = compute_day(Seconds(int(plan.begins.timestamp())), plan.utc_offset_seconds)
     rows = make_rows(product, principal, count, day, dict(VERSIONS_BY_FORM[plan.form])[LENDING])
+    charges = [from_value(Charge, other.arguments) for other in others if other.form is CHARGE]
+    charged = [one for one in charges if one.on == Occasion.DISBURSEMENT and one.is_for(product.name)]
     amounts = {
         "principal": principal,
         "interest": sum(row.interest for row in rows),
-        "fees": compute_fee(product, principal),
+        "fees": compute_fee(product, principal) + sum([sum(one.price.compute(principal)) for one in charged]),
         "first": rows[0].principal + rows[0].interest,
         "last": rows[-1].principal + rows[-1].interest,
     }

@@ -9,9 +9,11 @@ from node.backoffice.reminders.leaving import list_exit
 from node.backoffice.reminders.reminder import Reminder, StateAtTime
 from node.common.i18n.dates import say_day
 from node.common.i18n.message import _
+from node.common.journal.memo_text import format_line
 from protocol.contracts import auth, recovery, sched
 from protocol.contracts.activity import ACTIVITY, find_activity
 from protocol.contracts.assets.receipts import RECEIPTS, ReceiptState
+from protocol.contracts.charging.records import MONTHS_OF, get_charge, list_in_force
 from protocol.contracts.job_recovery import list_quarantined
 from protocol.contracts.lending import records as lending
 from protocol.contracts.lending.posting import open_book
@@ -268,6 +270,18 @@ def _list_exit(at: StateAtTime, owner: Owner) -> Iterator[Reminder]:
     return list_exit(at, owner.member)
 
 
+def _list_new_charges(at: StateAtTime, owner: Owner) -> Iterator[Reminder]:
+    """Announce the periodic charges whose new price has not begun yet."""
+    for listed in () if owner.member is None else list_in_force(at.view):
+        if listed.on in MONTHS_OF and at.today < (stored := get_charge(at.view, listed.charge)).price_from:
+            name, day = format_line(stored.terms.name), stored.price_from
+            text = _("{name}: a new charge or price applies from {day}", name=name, day=say_day(day))
+            subject, time = f"{listed.charge}.{day}", at.begin_of(day)
+            yield Reminder(
+                "charges", subject, "decided", text, "coop charges", time, facts={"charge": listed.charge}
+            )
+
+
 _SOURCES: Final = (
     _list_key_changes,
     _list_restrictions,
@@ -278,6 +292,7 @@ _SOURCES: Final = (
     _list_guarantees,
     _list_savings,
     _list_exit,
+    _list_new_charges,
     _list_orders,
     _list_claims,
     _list_deposits,

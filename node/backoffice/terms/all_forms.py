@@ -2,6 +2,7 @@
 
 from typing import Final
 
+from node.backoffice.terms.charges import CHARGE
 from node.backoffice.terms.form import Form
 from node.backoffice.terms.governance import (
     ADMISSION,
@@ -22,6 +23,7 @@ SECTIONS: Final[dict[str, Form]] = {
     "shares": SHARES,
     "savings": SAVINGS,
     "loans": LOAN,
+    "charges": CHARGE,
     "admission": ADMISSION,
     "dormancy": DORMANCY,
     "offices": OFFICE,

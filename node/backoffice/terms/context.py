@@ -88,7 +88,8 @@ class Coop:
         """Return whether the chain runs a version of a builtin that has a method, such as `lending.repay`."""
         name, __, wanted = method.partition(".")
         number = LATEST.by_name[name].id
-        running = REGISTRY.find(number, dict(self.versions).get(number, 1))
+        version = dict(self.versions).get(number)
+        running = REGISTRY.by_id.get(number) if version is None else REGISTRY.find(number, version)
         return running is not None and any(one.name == wanted for one in running.methods)
 
     @property

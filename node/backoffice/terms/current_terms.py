@@ -7,6 +7,7 @@ from typing import Any, Final, NamedTuple
 from node.backoffice.terms.all_forms import FORMS
 from node.backoffice.terms.context import Coop, Currency, Existing
 from node.client.arguments import CallParser, find_method
+from node.client.charges import list_charges
 from node.client.json_values import camel, kind_value
 from node.client.profile import Profile
 from node.client.queries import query_all, run_query
@@ -44,6 +45,7 @@ LISTS: Final = {
     "shares": List("shares_classes", "class", True),
     "savings": List("savings_products", "product"),
     "loan": List("lending_products", "product"),
+    "charge": List("charges_inForce", "charge"),
     "vote": List("voting_policies", "type"),
     "fund": List("treasury_funds", "fund", True),
 }
@@ -83,6 +85,8 @@ def open_coop(words: CallParser) -> Coop:
 def list_existing(form: str, words: CallParser) -> list[Row]:
     """List what the co-op has of a form, as the chain answers it."""
     listed = LISTS[form]
+    if form == "charge":
+        return list_charges(words.client)
     if listed.is_paged:
         return query_all(words.client, listed.query, listed.key, 0 if form == "fund" else None)
     rows: list[Row] = words.client.call(listed.query)["value"]

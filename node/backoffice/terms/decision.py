@@ -43,7 +43,7 @@ class Decision:
         form: of the table.
         name: of the product, office or type of votes; empty: there is only one of its form.
         changed: what there is and changes; None: something new.
-        like: the template, or what is changed.
+        like: the template, or what is changed; empty: the differences are all of its terms.
         differences: from that, in the order of the form.
         steps: methods with their arguments, in order.
     """
@@ -118,8 +118,11 @@ def _find_set(terms: Terms, coop: Coop) -> Existing | None:
 
 def _begin(terms: Terms, like: str, coop: Coop) -> Decision:
     """Return the decision for something new."""
-    usual = {CURRENCY: coop.currency.symbol, **(find_like(terms.form, like, coop) or {})}
+    blank = terms.form.blank
+    usual = {CURRENCY: coop.currency.symbol, **(find_like(terms.form, blank or like, coop) or {})}
     own = [found for found in _compare(terms, usual, coop) if found.key.name != "name"]
+    if blank:
+        like, own = "", [found._replace(usual=None) for found in own]
     return Decision(terms.form, terms.title, None, like, tuple(own), (terms,))
 
 

@@ -60,7 +60,7 @@ def describe_decision(decision: Decision, tr: Translator) -> list[str]:
     """Say what is decided, and in which values it differs from what it is like."""
     is_change = decision.changed is not None
     title = _title(decision, tr)
-    like = tr(", based on {like}", like=say_title(decision.like))
+    like = tr(", based on {like}", like=say_title(decision.like)) if decision.like else ""
     lines = [title + (tr(", changed") if is_change else like)]
     for key, value, usual in decision.differences:
         lines.append(f"  {key.name:<18} " + _label(_format_change(value, usual, tr), key.doc, tr))

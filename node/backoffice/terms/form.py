@@ -58,6 +58,8 @@ class Form:
             method makes a new one each time.
         extended_by: method of a later version that takes the same arguments, and then those of the keys that
             have `off`. It is called only if one of these keys has another value.
+        blank: a template that sets nothing. It counts where a table names none, and a new item is described
+            by all that differs from it.
     """
 
     name: str
@@ -68,6 +70,7 @@ class Form:
     closed_by: str = ""
     known_by: str | None = None
     extended_by: str = ""
+    blank: str = ""
 
     def list_keys(self, coop: Coop) -> tuple[Key, ...]:
         """List the keys that a co-op's chain knows."""
@@ -255,7 +258,7 @@ def _is_extending(form: Form, key: Key, values: Values, coop: Coop) -> bool:
 
 def choose_like(form: Form, table: Mapping[str, Any], coop: Coop) -> str:
     """Return what a table is like: what it names, a template of its own name, or what is usual."""
-    known, usual = list_templates(form.name), list_usual(form.name, coop.kind)[0]
+    known, usual = list_templates(form.name), form.blank or list_usual(form.name, coop.kind)[0]
     if LIKE not in table:
         return str(table["name"]) if table.get("name") in known else usual
     like = unicodedata.normalize("NFKC", str(table[LIKE])).strip()

@@ -37,7 +37,7 @@ _UNITS: Final = {
 _WHOLE: Final = r"(?:[0-9]{1,3}(?:,[0-9]{3}){1,6}|[0-9]{1,12})"
 _SPAN: Final = re.compile(rf"({_WHOLE}) ?([^\W\d]+)")
 _PERCENT: Final = re.compile(rf"({_WHOLE})(?:\.([0-9]+))? ?(%|times?|倍)")
-_SHARES: Final = re.compile(rf"({_WHOLE}) (?:shares?|股)")
+_SHARES: Final = re.compile(rf"({_WHOLE})(?:/([1-9][0-9]{{0,3}}))? (?:shares?|股)")
 _GROUPED: Final = re.compile(r"(?<=[0-9])[ '](?=[0-9]{3}(?![0-9]))")
 _YES: Final = {"yes": True, "true": True, "是": True, "no": False, "false": False, "否": False}
 
@@ -112,14 +112,17 @@ class YesNo:
 
 @dataclass(frozen=True, slots=True)
 class Money:
-    """An amount in the currency of the table. Templates also count in shares: "60 shares"."""
+    """An amount in the currency of the table. Templates also count in shares: "60 shares".
+
+    A part of a share, as in "1/10 share", is rounded down.
+    """
 
     def read(self, written: Any, coop: Coop) -> Values:
         text, currency = _GROUPED.sub("", read_text(written)), coop.currency
         if text == SMALLEST:
             return (1,)
         if shares := _SHARES.fullmatch(text):
-            return (int(shares[1].replace(",", "")) * coop.share_price,)
+            return (int(shares[1].replace(",", "")) * coop.share_price // int(shares[2] or 1),)
         if right := respell_amount(text):
             raise Unreadable(_('"{right}": as written, the amount is ambiguous', right=right))
         try:

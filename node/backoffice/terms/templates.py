@@ -23,7 +23,7 @@ def list_usual(form: str, kind: str, has_controls: bool = False) -> tuple[str, .
     """Return the templates that a kind of co-op has of a form; the first counts where none is named."""
     usual = _load()["usual"]
     own = usual[kind] | (_load()["with_controls"]["usual"].get(kind, {}) if has_controls else {})
-    return tuple(own.get(form) or usual.get(form) or (kind,))
+    return tuple(own.get(form, usual.get(form, (kind,))))
 
 
 def number_votes() -> dict[str, int]:

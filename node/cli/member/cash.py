@@ -5,8 +5,9 @@ from typing import Annotated, Any, TypeAlias
 from cyclopts import App, Parameter
 
 from node.cli.member import deposits
-from node.cli.member.actions import act, act_and_show, describe_receipt
+from node.cli.member.actions import act, act_and_show, describe_receipt, show_receipt
 from node.cli.member.actor import Actor, open_actor
+from node.cli.member.charges import read_withdrawal
 from node.cli.member.formatting import name_of
 from node.cli.member.member_session import session, tr
 from node.client.arguments import NOTHING, CallParser, find_method, pin_program
@@ -109,7 +110,9 @@ def cash_out(cashier: str, amount: str, ref: str, /, *, currency: str = "", dry_
         currency: Currency symbol. Default: the co-op's currency.
         dry_run: Show what would happen, without signing or sending anything.
     """
-    act_and_show([("assets.cash_out", [cashier, currency, amount, ref])], dry_run=dry_run)
+    actor = open_actor()
+    call = read_withdrawal(actor.words, actor.address, cashier, currency, amount, ref)
+    show_receipt(act(actor, (call,), dry_run=dry_run), actor.words)
 
 
 @cash_app.command

@@ -16,6 +16,7 @@ SECTIONS = {
         "export": "statements:export_statement",
         "savings": "savings:savings_app",
         "loan": "loan:loan_app",
+        "charges": "charges:charges_app",
         "credit": "credit:credit_app",
         "shares": "membership:shares_app",
         "surplus": "year:year_app",

@@ -15,6 +15,7 @@ from node.cli.member import loan_output as told
 from node.cli.member.actions import act, act_and_show, show_receipt
 from node.cli.member.actor import open_actor, open_words
 from node.cli.member.cash import place_order
+from node.cli.member.charges import list_loan_charges
 from node.cli.member.formatting import format_day
 from node.cli.member.member_session import session, tr
 from node.cli.terminal import in_language
@@ -228,7 +229,7 @@ def accept(loan: int, /, *, dry_run: bool = False) -> None:
         dry_run: Show what would happen, without signing or sending anything.
     """
     client, words = _open()
-    kept, _ = _fetch_loan(words, loan)
+    kept, product = _fetch_loan(words, loan)
     offer, money = client.call("lending_offer", loan=loan, day=_today(words))["value"], _money(words)
     head = tr(
         "Borrow {amount} as loan {loan}, receive {net} after the fee, and repay in {count}:",
@@ -241,6 +242,7 @@ def accept(loan: int, /, *, dry_run: bool = False) -> None:
         head,
         *told.format_instalments(offer["rows"], money),
         *told.format_cost(offer, offer["annualPpm"], money),
+        *list_loan_charges(words, product["name"], int(kept["principal"])),
     ]
     if client.call("loan_get", loan=loan)["loan"].get("hasLien"):
         lines.append(

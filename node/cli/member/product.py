@@ -31,7 +31,7 @@ def list_products(form: str = "", /) -> None:
     """List the co-op's products, and the templates for new ones.
 
     Args:
-        form: loan, savings, shares, vote or fund. Default: all.
+        form: loan, savings, shares, charge, vote or fund. Default: all.
     """
     words = _open_words()
     forms = [find_form(form).name] if form else list(LISTS)
@@ -61,8 +61,8 @@ def new(form: str, /, *, values: Values = None) -> None:
     """Write a commented file with all the values for a new item, for you to edit and propose.
 
     Args:
-        form: loan, savings, shares, office, vote, admission, leaving, cashier, fund, appropriation, payments
-            or security.
+        form: loan, savings, shares, charge, office, vote, admission, leaving, cashier, fund, appropriation,
+            payments or security.
         values: Any value, by its key, as in: --like flat --name "School Fees" --rate "4 %". --like names a
             template, or something that the co-op has: coop product list
     """
@@ -79,7 +79,8 @@ def show(form: str, name: str = "", /, *, toml: bool = False) -> None:
     """Show an existing item, with the name of each value.
 
     Args:
-        form: loan, savings, shares, office, vote, admission, cashier, payments or security; or just a name.
+        form: loan, savings, shares, charge, office, vote, admission, cashier, payments or security; or just
+            a name.
         name: Name or number of the item, if there are several.
         toml: Show it as a file that you can edit and then propose with --file.
     """

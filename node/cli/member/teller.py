@@ -10,6 +10,7 @@ from node.backoffice.enrolment import Holder, IssuedLetter
 from node.cli.member.actions import describe_calls, describe_receipt
 from node.cli.member.activate import prompt_code
 from node.cli.member.actor import Actor, open_actor
+from node.cli.member.charges import read_withdrawal
 from node.cli.member.devices import find_page
 from node.cli.member.kyc import open_register
 from node.cli.member.member_session import session, tr
@@ -214,7 +215,7 @@ def cash(
     """
     sender = TerminalSender(dry_run=dry_run)
     actor, letter = sender.actor, _prompt_letter(sender, member)
-    cash_out = _parse_call(actor.words, letter, "assets.cash_out", actor.account, currency, amount, ref)
+    cash_out = read_withdrawal(actor.words, letter.account, actor.account, currency, amount, ref)
     _complete(sender, letter, teller.prepare_withdrawal(sender.account, letter, cash_out))
 
 

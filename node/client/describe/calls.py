@@ -62,6 +62,10 @@ _NOTHING: Final = (None, "", "0x", "0x" + "00" * 32)
 _OF_AUTHORITY: Final = ("registry.propose", "registry.return_to_raft", "auth.set_policy")
 _SUMS: Final = {
     ("members", "feePaid"): ("amount", _("The entry fee is {sum}.")),
+    ("charges", "charged"): (
+        "amount",
+        _("A charge of {sum} applies, before any tax."),
+    ),
     ("shares", "bought"): ("paid", _("The shares cost {sum}.")),
     ("savings", "moved"): ("paidOut", _("You receive {sum}.")),
 }

@@ -40,7 +40,7 @@ from protocol.chain.receipt import decode_receipt
 from protocol.contracts import auth
 from protocol.contracts.assets.queries import query_asset, query_assets, query_statement
 from protocol.contracts.ledger.accounts import Side, account_key
-from protocol.contracts.ledger.chart import Chart
+from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.ledger.queries import StatementEntry
 from protocol.contracts.members.records import find_by_account
 from protocol.contracts.policies import list_keys
@@ -221,6 +221,8 @@ def _show(call: Call, view: View, row: StatementEntry, tx_id: bytes | None, post
         contract.name if contract else "", "coop"
     )
     moved, words = find_movement(row.code, row.ref), read_words(posting.memo)
+    if row.code in (PostingCode.CHARGE, PostingCode.CHARGE_TAX):
+        kind = "fee"
     if row.contra_class == Chart.CLEARING:  # A list has no memo, but one reference for all its payments.
         kind, words = "payment" if row.side == Side.CREDIT else "list", read_words(row.ref)
     genesis, tr = call.facts.genesis, Translator(call.language)

@@ -71,9 +71,8 @@ def quote_charges(
         if (listed.on, listed.asset) != (on, asset):
             continue
         stored = get_charge(view, listed.charge)
-        is_for_product = not stored.terms.products or product in stored.terms.products
         amount, tax = stored.terms.price.compute(base)
-        if amount and is_for_product and (signed_at is None or stored.decided < signed_at):
+        if amount and stored.terms.is_for(product) and (signed_at is None or stored.decided < signed_at):
             items.append(Item(listed.charge, amount, tax))
     check_amount(sum_items(tuple(items)))
     return tuple(items)

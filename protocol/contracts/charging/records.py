@@ -92,6 +92,10 @@ class Charge(Record):
         "loan products at disbursement, savings products if periodic; none: every loan or member",
     ]
 
+    def is_for(self, product: str) -> bool:
+        """Return whether it applies to the product of a name."""
+        return not self.products or product in self.products
+
 
 class StoredCharge(Record):
     """Charges, including those that have ended."""

@@ -136,6 +136,7 @@ export const TEXTS = {
   leftOver: 'Balance after payment',
   signPay: 'Confirm payment',
   askCash: 'Withdraw cash',
+  charges: 'Charges',
   cashNote: 'Request cash here, then collect it at the counter.',
   cashWaits: 'Ready to collect at the counter',
   counter: 'Counter',

@@ -131,6 +131,7 @@ export const TEXTS = {
   leftOver: '付款后余额',
   signPay: '确认付款',
   askCash: '取现金',
+  charges: '收费项目',
   cashNote: '先在这里申请，再到柜台领取。',
   cashWaits: '请到柜台领取',
   counter: '窗口',

@@ -24,6 +24,7 @@ SACCO = Coop(
 """Its tables have every currency, fund and class that templates name."""
 ASKED = {
     "vote": {"number": 1},
+    "charge": {"like": "insurance"},
     "cashier": {"cashier": "wema"},
     "appropriation": {"fund": "Education", "amount": "300.00"},
 }

@@ -110,3 +110,5 @@ def test_every_template_of_a_product_is_accepted_in_every_kind(kind: str) -> Non
     for form in ("shares", "savings", "loan", "admission", "office"):
         for like in list_templates(form):
             assert coop.gov(read_terms(FORMS[form], {"like": like}, home).make_call())
+    for like in set(list_templates("charge")) - {FORMS["charge"].blank}:
+        assert coop.gov(read_terms(FORMS["charge"], {"like": like, "name": like}, home).make_call())

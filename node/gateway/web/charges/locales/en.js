@@ -1,0 +1,31 @@
+// The English texts of charges.
+export const TEXTS = {
+  'charges.amount': 'the amount',
+  'charges.balance': 'the balance',
+  'charges.band': '{sum} from {floor}',
+  'charges.bands': 'by {base}',
+  'charges.comma': ', ',
+  'charges.debited': 'Debited in all',
+  'charges.earlier': 'This price begins on {day}; until then: {price}.',
+  'charges.inFee': 'The fee includes these charges.',
+  'charges.maximum': 'at most {sum}',
+  'charges.minimum': 'at least {sum}',
+  'charges.next': 'It is next due on {day}.',
+  'charges.none': 'The co-op has no charges.',
+  'charges.on.cashOut': 'On a cash withdrawal',
+  'charges.on.disbursement': 'On the disbursement of a loan',
+  'charges.on.exit': 'On leaving the co-op',
+  'charges.on.month': 'Every month',
+  'charges.on.payOut': 'On a pay-out',
+  'charges.on.year': 'Every year',
+  'charges.owed': 'What you owe',
+  'charges.owedNote': 'It bears no interest, and is taken from money that comes in, after loans that are due.',
+  'charges.products': 'It applies to: {names}.',
+  'charges.rate': '{rate} of {base}',
+  'charges.tax': 'plus {rate} tax',
+  'charges.taxOn': 'Tax on {name}',
+  'done.assets.cash_out_with_charges':
+    'Requested {amount} in cash at counter {cashier}, with charges of {charges}, receipt number {ref}.',
+  'effect.assets.cash_out_with_charges':
+    'Withdraw {amount} in cash at counter {cashier} and pay charges of {charges}, receipt number {ref}.',
+};

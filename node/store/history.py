@@ -5,9 +5,9 @@ needed to go on with the chain: it can be made again by executing the blocks.
 """
 
 from collections.abc import Iterator, Sequence
-from itertools import islice
+from itertools import count, islice, repeat
+from struct import Struct, iter_unpack
 from struct import error as StructError
-from struct import iter_unpack
 from typing import Final
 
 from node.store.blocks import height_key
@@ -42,6 +42,8 @@ JOB_BIT: Final = 1 << 15
 TX_ENTRY_BYTES: Final = ID_PREFIX_BYTES + PLACE_BYTES
 ACCOUNT_ENTRY_BYTES: Final = ADDRESS_BYTES + PLACE_BYTES
 JOURNAL_ENTRY_BYTES: Final = JOURNAL_KEY_BYTES + 6 + 4
+_JOURNAL_ENTRY: Final = Struct(f">{JOURNAL_KEY_BYTES}s6sI")
+"""The key of a row, its height, and its position among the rows of that height."""
 
 TX_INDEX: Final = RunIndex(TX_RUNS, ID_PREFIX_BYTES, TX_ENTRY_BYTES)
 ACCOUNT_INDEX: Final = RunIndex(ACCOUNT_RUNS, ADDRESS_BYTES, ACCOUNT_ENTRY_BYTES)
@@ -69,7 +71,8 @@ def save_history(txn: Txn, commit: BlockCommit) -> None:
     runs = _save_runs(txn, commit)
     append_run(txn, TX_INDEX, height, list_tx_entries(height, ids, runs))
     touched = [*enumerate(commit.touched), *enumerate(commit.job_touched, JOB_INDEX_FIRST)]
-    entries = [address + _place(height, index) for index, accounts in touched for address in accounts]
+    places = [(_place(height, index), accounts) for index, accounts in touched]
+    entries = [address + place for place, accounts in places for address in accounts]
     append_run(txn, ACCOUNT_INDEX, height, entries)
     save_journal(txn, height, commit.journal)
 
@@ -84,11 +87,10 @@ def save_journal(txn: Txn, height: Height, journal: Sequence[tuple[bytes, bytes]
     """Write the journal rows of a block, or at height 0 those of the founding programs."""
     if not journal:
         return
-    assert all(len(row_key) == JOURNAL_KEY_BYTES for row_key, _ in journal)
-    key, rows = height_key(height), [row for _, row in journal]
+    key, (row_keys, rows) = height_key(height), zip(*journal, strict=True)
+    assert set(map(len, row_keys)) == {JOURNAL_KEY_BYTES}
     txn.append(JOURNAL, key, pack_list([*rows, _digest_journal(key, rows)]))
-    where = height.to_bytes(6, "big")
-    entries = [row_key + where + index.to_bytes(4, "big") for index, (row_key, _) in enumerate(journal)]
+    entries = list(map(_JOURNAL_ENTRY.pack, row_keys, repeat(height.to_bytes(6, "big")), count()))
     append_run(txn, JOURNAL_INDEX, height, entries)
 
 

@@ -8,7 +8,8 @@ Rules:
        or a peer says makes it a suspect and no more, so a leader that lies censors nothing.
     2. A node that drops one tells its peers the id and its height. So does one that is offered it again.
     3. Consensus may already expect a block at that height. So the leader makes one, even an empty one.
-    4. A transaction that stays first in its payer's queue is a suspect too: a notice can be lost.
+    4. A transaction that stays first in its payer's queue is a suspect too: a notice can be lost. But not
+       while blocks take others that waited as long, since under load every transaction would run twice.
     5. A sender with a recent fault has each transaction tried as it comes in. Once the gas of these faults
        reaches a limit, the sender's new transactions are refused for the rest of the period.
 
@@ -186,8 +187,11 @@ class FaultScreen:
         before, height = self._swept, self._executor.head.height
         first = [signed.id for signed in islice(self._mempool.next_of_payers(), SWEPT_PAYERS_MAX)]
         self._swept = {tx_id: height if tx_id in before else None for tx_id in first}
+        is_moving = any(self._mempool.get(one) is None and not self.has_faulted(one) for one in before)
         for tx_id in first:
-            if before.get(tx_id, height) != height:
+            if is_moving:
+                self._swept[tx_id] = None
+            elif before.get(tx_id, height) != height:
                 self._suspect(tx_id, height)
         now = trio.current_time()
         self._periods = {sender: period for sender, period in self._periods.items() if now < period.ends}

@@ -81,6 +81,19 @@ async def test_a_node_that_missed_the_notice_finds_the_fault_by_itself(stage, au
     assert stage.pool.ids() == [honest.id]
 
 
+async def test_nothing_is_tried_for_waiting_while_the_queue_moves(stage, autojump_clock):
+    faulting, backlog = bad(stage, "bo"), [stage.pay() for _ in range(4)]
+    await stage.submit(faulting, *backlog)
+    await trio.sleep(SWEEP_SECONDS / 2)
+    for signed in backlog:
+        await trio.sleep(SWEEP_SECONDS)
+        stage.pool.remove_committed([signed.id])
+    await trio.sleep(SWEEP_SECONDS)
+    assert stage.pool.ids() == [faulting.id]
+    await trio.sleep(SWEEP_SECONDS)
+    assert stage.screen.has_faulted(faulting.id)
+
+
 async def test_a_sender_is_refused_for_a_while_once_its_faults_have_used_their_gas(stage, autojump_clock):
     first = bad(stage)
     await stage.submit(first)

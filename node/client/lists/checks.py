@@ -1,10 +1,11 @@
 """What a gateway is asked about a list before anything is signed."""
 
 from collections.abc import Iterator, Sequence
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from node.client.errors import Refused, label_of_refusal
 from node.client.json_values import to_hex
+from node.client.lists.payer import Payer
 from node.client.transactions import Asset
 from node.common.amounts import format_amount
 from node.common.failure import Failure
@@ -16,9 +17,6 @@ from protocol.contracts.ledger.accounts import Side
 from protocol.contracts.ledger.chart import Chart
 from protocol.params import ARGUMENT_LIST_ITEMS_MAX, QUERY_ITEMS_MAX
 from protocol.types import Address
-
-if TYPE_CHECKING:
-    from node.client.account import Account
 
 ENTRIES_SEARCHED_MAX: Final = 2_000
 """The newest entries of the payer's statement, among which a list that was paid elsewhere is looked for."""
@@ -36,7 +34,7 @@ _OF_PAYEE: Final = {
 
 
 def find_bad_payees(
-    account: "Account", asset: Asset, payees: Sequence[Address], sponsor: Address | None
+    account: Payer, asset: Asset, payees: Sequence[Address], sponsor: Address | None
 ) -> Iterator[tuple[Address, Message]]:
     """Yield the payees who cannot be paid, by simulating one minor unit to each and halving what fails.
 
@@ -62,7 +60,7 @@ def find_bad_payees(
                 raise
 
 
-def check_funds(account: "Account", asset: Asset, total: int) -> None:
+def check_funds(account: Payer, asset: Asset, total: int) -> None:
     """Check that the available balance covers a total.
 
     Raises:
@@ -80,7 +78,7 @@ def check_funds(account: "Account", asset: Asset, total: int) -> None:
         raise Refused(Failure(NOTHING_SIGNED, why, do, label_of_refusal("ledger.funds")))
 
 
-def sum_recent_lists(account: "Account", asset: Asset, reference: bytes) -> int:
+def sum_recent_lists(account: Payer, asset: Asset, reference: bytes) -> int:
     """Sum what the newest entries of the payer's statement show as paid in lists under a reference."""
     total, before = 0, None
     for __ in range(ENTRIES_SEARCHED_MAX // QUERY_ITEMS_MAX):

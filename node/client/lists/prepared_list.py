@@ -4,7 +4,7 @@ import time
 from collections import Counter
 from collections.abc import Callable, Iterable, Sequence
 from pathlib import Path
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from node.client.errors import Refused
 from node.client.gas import GAS_SPARE_PERCENT
@@ -12,6 +12,7 @@ from node.client.json_values import to_hex
 from node.client.lists import checks
 from node.client.lists.lines import BadRows, Line
 from node.client.lists.list_file import read_list
+from node.client.lists.payer import Part, Payer
 from node.client.lists.sent_parts import SentParts
 from node.client.outbox import Record, Unanswered
 from node.client.simulation import fetch_own_terms
@@ -27,9 +28,6 @@ from protocol.contracts.ledger.lists import CREDIT_GAS
 from protocol.params import AMOUNT_MAX, ARGUMENT_LIST_ITEMS_MAX
 from protocol.types import Address, TxId
 from protocol.vm.kinds import ADDRESS
-
-if TYPE_CHECKING:
-    from node.client.account import Account, Prepared
 
 _PAYMENT_GAS: Final = CREDIT_GAS + 2
 """With the bytes of a payment."""
@@ -52,7 +50,7 @@ class PreparedList:
 
     def __init__(
         self,
-        account: "Account",
+        account: Payer,
         asset: Asset,
         lines: Sequence[Line],
         reference: bytes,
@@ -177,7 +175,7 @@ class PreparedList:
         self.count_left, self.total_left = len(left), sum(line.amount for line in left)
         return left
 
-    def _prepare_part(self, left: Sequence[Line]) -> tuple[int, "Prepared"]:
+    def _prepare_part(self, left: Sequence[Line]) -> tuple[int, Part]:
         """Prepare as many of the first lines as one transaction has gas for; returns their number, too."""
         account, size = self._account, min(len(left), ARGUMENT_LIST_ITEMS_MAX)
         while True:
@@ -190,7 +188,7 @@ class PreparedList:
                     raise
                 size //= 2
 
-    def _send(self, prepared: "Prepared") -> None:
+    def _send(self, prepared: Part) -> None:
         context, signed = self._account.context, prepared.sign()
         assert prepared.simulation is not None, "it was simulated"
         height, payer = (
@@ -211,7 +209,7 @@ class PreparedList:
 
 
 def prepare_list(
-    account: "Account",
+    account: Payer,
     payments: Path | Iterable[tuple[Address, int]],
     reference: str,
     currency: str | None,

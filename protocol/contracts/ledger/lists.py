@@ -20,6 +20,7 @@ from protocol.contracts.ledger.accounts import (
     NONNEG_CREDIT,
     NONNEG_DEBIT,
     UNDER_LIEN,
+    Account,
     Side,
     account_key,
     open_account,
@@ -36,7 +37,7 @@ from protocol.vm import gas
 from protocol.vm.context import Context, fail
 from protocol.vm.records import replace
 from protocol.vm.tables import SCHEMA
-from protocol.vm.view import JournalRow
+from protocol.vm.view import JournalRow, View
 
 CREDIT_GAS: Final = ACCOUNT.read_gas + ACCOUNT.write_gas + gas.JOURNAL_ROW
 """One account and one journal row."""
@@ -84,11 +85,16 @@ def post_list(
             ctx.spend(payer, asset, amount, payee)
     view.charge(LEG_GAS + CREDIT_GAS * len(payments))
     moved = _credit_payees(ctx, debit, clearing, payments, code, ref, open_payee)
-    row = ACCOUNT.peek(view, ACCOUNT.prefix + clearing)
-    assert row is not None, "it was opened above"
+    row = _get_clearing(view, clearing)
     view.put(ACCOUNT.prefix + clearing, ACCOUNT.write(replace(row, debits_posted=row.debits_posted + moved)))
     add_totals(view, clearing, account_key(payer, Chart.FREE_BALANCE, asset), 0, moved)
     return total
+
+
+def _get_clearing(view: View, clearing: bytes) -> Account:
+    row = ACCOUNT.peek(view, ACCOUNT.prefix + clearing)
+    assert row is not None, "`post_list` has opened it"
+    return row
 
 
 def _credit_payees(
@@ -109,7 +115,7 @@ def _credit_payees(
     tail = account_key(b"", Chart.FREE_BALANCE, int.from_bytes(debit[22:26], "big"))
     get: Any = view.get
     put, note, touched = view.put, view.journal.append, view.touched
-    is_plain = get(prefix + clearing)[1] == _CLEARING_FLAGS  # The members can vote to give it other flags.
+    is_plain = _get_clearing(view, clearing).flags == _CLEARING_FLAGS  # A vote can change them.
     for payee, amount in payments:
         account = payee + tail
         if account == debit:

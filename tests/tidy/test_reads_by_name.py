@@ -28,6 +28,7 @@ BELOW_RECORDS = (
 HOT = {
     "protocol/contracts/assets/fast_transfer.py": {"transfer_plainly"},
     "protocol/contracts/ledger/legs.py": {"_post_side", "add_totals"},
+    "protocol/contracts/ledger/lists.py": {"_credit_payees"},
 }
 """Every payment runs them."""
 

@@ -296,3 +296,9 @@ def test_a_chain_of_development_takes_books_only_with_its_own_founding(tmp_path,
         chain.move_in(folder, books)
         other.make(folder, books, founding=None)
         assert read_book(folder, chain.genesis) == chain.book, "each chain has its own book"
+
+
+def test_a_chain_that_knows_no_dormancy_takes_dormant_members_as_active(tmp_path, folder):
+    with local_chain(tmp_path, GIVEN, form=1) as chain:
+        chain.move_in(folder, balance_books([invent_member(1, standing=OldStanding.DORMANT)], [], []))
+        assert chain.book.notes[Note.DORMANT] == ["M-0001"] and Note.STILL_DORMANT not in chain.book.notes

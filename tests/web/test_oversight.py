@@ -85,11 +85,23 @@ def test_p1_a_pending_deposit_says_so_stays_on_the_desk_and_is_filed_for_its_cou
     assert coop.approve(person("m1"), filed.request).code == 0 and coop.free(member) == before + 39
 
 
-def test_a_dormant_member_sees_it_and_reactivates_the_account(town, laptop):
+def test_a_dormant_member_reactivates_the_account_and_a_teller_files_that_for_another(town, laptop):
     coop, member = town.coop, let_in(town, laptop(), "m4")
+    letter = town.json("reg", "--yes teller enrol Nia letter.html")
+    town.ok("reg", f"--yes call members attest_kyc {letter['member']} 1 30000 0x{'11' * 32} 0x{'33' * 32}")
+    town.ok("till", f"--yes cash in {letter['address']} 3000 R-1")
+    town.ok("till", "--yes teller call 'shares.buy 1 5'", letter["code"].encode())
     coop.wait(367 * DAY)
     member.reload()
     member.see("Your account has been dormant since")
     member.click("Keep my account active")
     member.sign("Keep your account active")
     assert not coop.ask("members", "dormancy", person("m4").address).is_dormant
+    town.ok("nia", f"activate --plain {letter['code']}")
+    till = let_in(town, laptop(), "till")
+    till.click("Back office")
+    till.click("Reactivate")
+    till.sign("filed for approval", "Reactivate the dormant account of", button="File for approval")
+    (filed,) = coop.ask("controls", "requests", None)
+    assert coop.approve(coop.registrar, filed.request).code == 0
+    assert not town.json("reg", f"query members dormancy {letter['address']}")["value"]["isDormant"]

@@ -28,6 +28,7 @@ _BLOCK = re.compile(r"^```console\n.*?^```\n", re.DOTALL | re.MULTILINE)
 _VARIABLE = (
     (r"tx1[0-9a-z]{20,}", "tx1..."),
     (r"0x[0-9a-f]{8}\.\.\.", "0x..."),
+    (r"(?<=account ending in )[0-9a-z]{4}", "LETTERS"),
     (r"\b[0-9a-f]{64}\b", "FINGERPRINT"),
     (r"(?<=block )[0-9,]+|(?<=height )[0-9,]+", "N"),
     (r"\b[0-9,]+(?= gas)|\b[0-9,]+(?= ms)|\b[0-9,]+(?= entries written)", "N"),

@@ -13,7 +13,7 @@ from protocol.finance.provisioning import FLOOR_BP, WHOLE_BP
 
 CASH: Final = (Chart.BANK, Chart.CASH)
 DEPOSITS: Final = (Chart.FREE_BALANCE, Chart.SAVINGS, Chart.TERM_DEPOSITS)
-NOT_EARNING: Final = (Chart.CASH, Chart.EQUIPMENT, Chart.OTHER_CLAIMS)
+NOT_EARNING: Final = (Chart.CASH, Chart.EQUIPMENT, Chart.OTHER_CLAIMS, Chart.OWED_BY_MEMBERS)
 OWN: Final = (Chart.RESERVES, Chart.FUNDS, Chart.SURPLUS)
 
 Side: TypeAlias = Literal["below", "above"]

@@ -17,9 +17,10 @@ from protocol.params import AMOUNT_MAX, UINT32_MAX
 from protocol.types import Seconds
 from protocol.vm.context import QueryContext
 from protocol.vm.view import View
-from tests.protocol.calls import auth, lending, security
+from tests.protocol.calls import auth, ledger, lending, security
 from tests.protocol.contracts.coop_world import BOARD2, DAY, HASH
 from tests.protocol.contracts.lending_world import COMMITTEE1, OFFICER, check_lending
+from tests.protocol.contracts.surplus_world import free_balance
 from tests.protocol.contracts.test_lending_2 import by_version
 from tests.protocol.contracts.test_lending_enforcement import Strict
 from tests.protocol.contracts.test_security import GOLD, LOAN, VALUER1, Vault, offer, worth
@@ -36,8 +37,14 @@ def open_bank(version: int, **changes: Any) -> Strict:
 
 
 def go_late(bank: Strict, days: int) -> None:
-    """Leap to noon of the day on which the first row of loan 1 is so late."""
+    """Leap to noon of the day on which the first row of loan 1 is so late.
+
+    Alice's current account is empty meanwhile, so that collection gets as far as her savings and security.
+    """
+    money = bank.free(ALICE)
+    bank.gov(ledger.leg(free_balance(ALICE), free_balance(CAROL), money, 0, 1, b""))
     bank.run(seconds=(bank.rows_of(1)[0].due_day + days) * DAY + DAY // 2 - bank.time)
+    bank.gov(ledger.leg(free_balance(CAROL), free_balance(ALICE), money, 0, 1, b""))
 
 
 @pytest.mark.parametrize("version", [1, 2])

@@ -15,6 +15,7 @@ from protocol.contracts.lending import records as l
 from protocol.contracts.lending.events import FellDue, PutOff
 from protocol.contracts.lending.posting import count_loan, post_change
 from protocol.contracts.lending.product_records import get_product
+from protocol.contracts.members.records import get_member, put_member
 from protocol.contracts.security.records import Case, put_case
 from protocol.errors import Code
 from protocol.params import JOB_GAS_MAX
@@ -52,7 +53,9 @@ def multiply(bank: Lender, loan: int, count: int) -> None:
     view = View(bank.state)
     made, state = l.get_loan(view, loan), l.get_state(view, loan)
     rows = [l.get_instalment(view, loan, n) for n in range(made.rows)]
+    borrower = get_member(view, made.member)
     for n in range(loan + 1, loan + 1 + count):
+        put_member(view, 1_000 + n, replace(borrower, account=n.to_bytes(20, "big")))
         l.put_loan(view, n, replace(made, member=1_000 + n))
         l.put_state(view, n, made.product, state)
         l.put_origin(view, n, state)

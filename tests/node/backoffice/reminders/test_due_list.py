@@ -30,7 +30,7 @@ def test_an_instalment_is_told_three_days_before_on_its_day_and_with_each_notice
     for days in (27, 1, 2, 1, 1, 13, 1):
         village.advance(days * DAY)
         seen += stages(village, "ada").items()
-    late = [("late", "notice 1"), ("late", "notice 1"), ("late", "notice 2")]
+    late = [one for notice in (1, 1, 2) for one in (("late", f"notice {notice}"), ("lien", ""))]
     assert seen == [*[("instalment", stage) for stage in ("", "near", "near", "due")], *late]
     assert "due since 2040-08-19: coop loan repay 1 AMOUNT" in village.ok("--as ada due")
     assert " 元，2040年8月19日 已到期：coop loan repay 1 金额" in village.ok("--as ada --lang zh due")

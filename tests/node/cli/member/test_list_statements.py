@@ -5,7 +5,10 @@ import re
 import time
 
 import pytest
+from beancount import loader
 
+from node.backoffice.accounting.source import Options
+from node.cli.operator.export import write_books
 from node.client import Client
 from node.store.journal import find_journal_faults, walk_moves
 from protocol.addresses import format_tx_id
@@ -39,6 +42,7 @@ def test_a_payee_sees_the_own_payment_and_learns_nothing_of_the_others(town: Tow
         ask(town, "m5", "tx_list", address=own, limit=1),
         ask(town, "m5", "member_getActivity", address=own, limit=1),
         town.ok("m5", f"explain {ref}"),
+        town.ok("m5", f"verify receipt {ref}"),
     ]
     for text in map(json.dumps, answers):
         assert "7001" in text or "70.01" in text
@@ -81,6 +85,18 @@ def test_the_general_journal_has_each_movement_once_and_agrees_with_the_state(to
         assert list(find_journal_faults(peek, state, is_whole=True)) == []
     classes = [(AccountName.from_key(one.debit).class_, one.amount) for one in moves]
     assert sorted(classes) == [(Chart.FREE_BALANCE, 15_003), (Chart.CLEARING, 7_001), (Chart.CLEARING, 8_002)]
+
+
+def test_the_accountants_exports_balance_with_a_list_in_them(town: Town) -> None:
+    pay(town, m5=7_001, m6=8_002)
+
+    def export(form: str, report: str) -> str:
+        return write_books(town.chain.store, form, "", "", report, Options()).content
+
+    assert loader.load_string(export("beancount", "journal"))[1] == []
+    rows = [line for line in export("csv", "ledger").splitlines() if line.startswith("2170,")]
+    assert len(rows) == 5 and "closing balance" in rows[-1] and ",0.00," in rows[-1]
+    assert "list of payments" in export("csv", "journal")
 
 
 def test_the_exceptions_report_shows_a_list_that_pays_an_officer_and_names_no_other_payee(town: Town) -> None:

@@ -131,6 +131,8 @@ def _place(height: int, index: int) -> bytes:
 
 def find_transaction(peek: Peek, tx_id: bytes) -> TxPlace | None:
     """Find the place of a committed transaction, or of the run of a job."""
+    if len(tx_id) < ID_PREFIX_BYTES:
+        return None
     for entry in find_entries(peek, TX_INDEX, tx_id[:ID_PREFIX_BYTES]):
         place = read_place(peek, entry[ID_PREFIX_BYTES:])
         if place.tx_id == tx_id:

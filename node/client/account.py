@@ -196,6 +196,44 @@ class Account(Reader):
         ]
         return self.prepare(make_call(self, item))
 
+    def prepare_loan_application(
+        self,
+        product: int,
+        principal: int,
+        instalments: int,
+        income: int,
+        purpose: str,
+        *,
+        replaces: Sequence[int] = (),
+    ) -> "Prepared":
+        """Prepare to apply for a loan. The first result of the receipt is its number.
+
+        Args:
+            principal: In minor units, as is the annual `income`.
+            replaces: Running loans that the new one pays off when it is accepted, which makes it a top-up.
+
+        Raises:
+            Refused: a rule of the product is not met, or a loan cannot be topped up.
+        """
+        from node.client.loans import make_application
+
+        return self.prepare(
+            make_application(self.address, product, principal, instalments, income, purpose, replaces)
+        )
+
+    def prepare_repayment(self, loan: int, amount: int, *, prepay: bool = False) -> "Prepared":
+        """Prepare to pay an amount in minor units on a loan. What is not due waits for the next instalments.
+
+        Args:
+            prepay: Repay principal of one's own loan with what is not due, as its product says.
+
+        Raises:
+            Refused: the money is lacking, the loan is not running, or its product has no prepayments.
+        """
+        from node.client.loans import make_repayment
+
+        return self.prepare(make_repayment(self.context.contracts, self.address, loan, amount, prepay=prepay))
+
     def prepare_loan_decision(self, loan: int, *, approve: bool, reason: str = "") -> "Prepared":
         """Prepare to approve or reject a loan application, as a member of its committee.
 

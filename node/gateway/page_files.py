@@ -28,6 +28,7 @@ _FETCHED_LATER: Final = (
     "charges/",
     "counter/",
     "leaving/",
+    "loans/",
     "modules/",
     "oversight/",
     "secret/",

@@ -6,6 +6,7 @@
 import pytest
 
 from protocol.contracts.ledger import legs
+from protocol.contracts.lending import repayments
 from protocol.errors import Code
 from protocol.vm.context import fail
 from protocol.vm.contract import System
@@ -13,8 +14,9 @@ from tests.histories import findings
 from tests.histories.history import KINDS, choose_setup
 from tests.histories.moves import ALL_MOVES, INVARIANTS
 from tests.histories.moves.savings import find_savings_book
-from tests.histories.world import METHODS, Audit, Call, Send, Setup, Wait, World
+from tests.histories.world import METHODS, Audit, Call, Finding, Send, Setup, Wait, World
 from tests.planted_faults import planting, replacing
+from tests.protocol.contracts.loan_coop import borrow, offer_product
 from tests.protocol.founded import DAY
 
 SEEDS = range(6)
@@ -56,6 +58,23 @@ def test_a_seed_gives_one_history_and_its_steps_give_the_same_state():
     for step in first.steps:
         world.take(step)
     assert world.coop.state.items() == first.coop.state.items()
+
+
+def test_an_early_instalment_that_became_a_prepayment_would_be_found(monkeypatch):
+    def pay_early():
+        world = World(SACCO, INVARIANTS)
+        coop = world.coop
+        coop.product, coop.borrower = offer_product(coop), coop.members[20]
+        loan = borrow(coop, 12_000_00)
+        world.take(Wait(20 * DAY))
+        assert world.take(
+            Send(coop.borrower, Call("lending.repay", (coop.borrower.address, loan, 1_120_00)))
+        ).is_ok
+
+    pay_early()
+    monkeypatch.setattr(repayments, "WAITING_VERSION", 99)
+    with pytest.raises(Finding, match="paying earlier costs a member more"):
+        pay_early()
 
 
 def test_a_bug_in_the_books_is_found_and_shrunk(monkeypatch):

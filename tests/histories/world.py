@@ -27,6 +27,7 @@ from protocol.transition import answer_query, build_block, next_due_time
 from protocol.vm.faults import Faulted
 from protocol.vm.program import literal
 from protocol.vm.view import View
+from tests.histories.early_payments import find_punishment, project_later_payment
 from tests.histories.guarantors import list_charged, list_within_reach
 from tests.histories.known_faults import is_known
 from tests.protocol.founded import staffed
@@ -157,6 +158,8 @@ class World:
         account = auth.ACCOUNT.get(view, auth.ACCOUNT.key(address))
         gas = min(auth.available_gas(view, address, account, coop.time), GAS) if account else GAS
         transaction = coop.tx(step.call.to_instruction(), actors=(step.sender,), gas=max(gas, 1))
+        is_repayment, today = name == "lending.repay", coop.today
+        later = project_later_payment(view, *step.call.arguments[1:], today) if is_repayment else {}
         execution, dropped = self._run_block(1, transaction)
         for _, why in dropped:
             self.refusals[name, f"not admitted: {why.code}"] += 1
@@ -166,6 +169,8 @@ class World:
         _check_outcome(name, receipt)
         if receipt.is_ok:
             self.done[name] += 1
+            if later and (worse := find_punishment(self.view, step.call.arguments[1], today, later)):
+                raise Finding("paying earlier costs a member more", worse)
             if step.carried:
                 self._carried[name, receipt.results[0]] = step.carried.name
         else:

@@ -31,7 +31,7 @@ def read_table(part, language):
     return dict(re.findall(r"^  '?([\w.]+)'?:\s+'(.*)',$", text, re.M | re.A))
 
 
-PARTS = (".", "charges", "counter", "importer", "leaving", "modules", "oversight", "secret")
+PARTS = (".", "charges", "counter", "importer", "leaving", "loans", "modules", "oversight", "secret")
 SCRIPTS = read_scripts("*.js", "screens/*.js")
 EN, ZH = read_table(".", "en"), read_table(".", "zh")
 CODE = "".join(SCRIPTS.values())
@@ -62,7 +62,7 @@ def test_no_markup_is_made_of_text_and_no_other_host_is_named():
 @pytest.mark.parametrize("part", PARTS)
 def test_both_languages_have_the_same_texts_and_placeholders(part):
     en, zh = read_table(part, "en"), read_table(part, "zh")
-    assert list(en) == list(zh) and len(en) > 15
+    assert list(en) == list(zh) and len(en) > 10
     assert [key for key in en if list_placeholders(en[key]) != list_placeholders(zh[key])] == []
 
 
@@ -142,6 +142,18 @@ def test_charges_are_signed_and_numbered_as_the_contracts_declare():
         in read_scripts("charges/quote.js")["charges/quote.js"]
     )
     assert f"CASH_OUT = {Occasion.CASH_OUT};" in CODE and f"DISBURSEMENT = {Occasion.DISBURSEMENT};" in CODE
+
+
+def test_prepayments_and_top_ups_sign_what_the_contracts_declare_and_have_their_texts():
+    code, own = "".join(read_scripts("loans/*.js").values()), read_table("loans", "en")
+    methods = re.findall(r"METHODS\['([\w.]+)'\] = \[(\d+), (\d+), '(.*)'\]", code)
+    for name, *declared in methods:
+        contract, method = find_method(name)
+        arguments = " ".join(camel(one.name) for one in method.arguments)
+        assert declared == [str(contract.id), str(method.id), arguments]
+    used = set(re.findall(r"\bt\('([\w.]+)'", code))
+    used |= {f"{tense}.{name}" for name, *_ in methods for tense in ("effect", "done")}
+    assert used - EN.keys() == own.keys()
 
 
 def test_what_is_signed_is_what_the_contracts_declare_and_has_its_sentence():

@@ -1,12 +1,14 @@
 """The page outside the demo: on a real chain without cents, just founded; where the board admits."""
 
 import json
+from dataclasses import replace
 
 import pytest
 
 from node.devtools.localnet import demo_coop as demo
 from node.devtools.localnet import demo_genesis as first_block
 from node.devtools.localnet.demo_genesis import demo_address
+from protocol.builtins import NEWEST
 from tests.cluster.real_cluster import coop, coopd, wait_until
 from tests.cluster.test_found_alone import environ_of, running
 from tests.web.test_screens import OF_A_MEMBER
@@ -76,5 +78,41 @@ def test_members_read_what_newer_rules_change(phone, tmp_path, monkeypatch):
         ada.click("中文")
         ada.go("decide")
         ada.see("定期存款到期前利率不变")
+    finally:
+        village.net.stop()
+
+
+def test_a_borrower_prepays_and_tops_up(phone, tmp_path, monkeypatch):
+    keys = {
+        "paid_early": "fewer instalments",
+        "top_up_after": "0 %",
+        "top_up_fee": "2 %",
+        "member_for": "0 months",
+    }
+    keys |= {"savings_multiple": "0 %", "score": 0, "due_day": 25}
+    product = demo.decide(demo.LOAN, {**demo.LOANS[0], **keys}, replace(demo.COOP, versions=NEWEST))
+    monkeypatch.setattr(demo, "_loans", lambda: ((), (product,)))
+    ada = phone()
+    village = Village(tmp_path / "ln", nodes=1)
+    try:
+        village.coop("ada", "loan", "apply", 1, 600, 12, 60_000, "a goat")
+        village.coop("ada", "loan", "accept", 1)
+        village.let_in(ada, "ada").go("loan")
+        ada.see("Outstanding principal 600.00", "12 instalments left")
+        ada.click("Prepay principal")
+        ada.fill("Amount", "200")
+        ada.click("Continue")
+        ada.sign("Prepay 200.00 CNY on loan 1")
+        ada.see("Outstanding principal 400.00", "8 instalments left")
+        ada.click("Top up")
+        ada.fill("Amount of the new loan", "1000")
+        ada.fill("Number of instalments", "12")
+        ada.fill("Annual income", "60,000")
+        ada.fill("Purpose (others may see it)", "a roof")
+        ada.click("Continue")
+        ada.sign("to replace loan 1", "Pays off your old loan 400.00", "You receive 582.00")
+        ada.click("View loan offer")
+        ada.sign("Accept the terms of loan 2", "Of which top-up fee 8.00", "You receive 582.00")
+        ada.see("Outstanding principal 1,000.00")
     finally:
         village.net.stop()

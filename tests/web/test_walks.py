@@ -71,7 +71,7 @@ def save_and_borrow(village, nia, letter):
     nia.sign("Apply for 600.00 CNY for a goat")
     nia.click("View loan offer")
     nia.sign("Accept the terms", "Annual percentage rate (APR)")
-    nia.see("Outstanding principal 600.00", "0 of 12 instalments paid")
+    nia.see("Outstanding principal 600.00", "12 instalments left")
     nia.click("Pay now", "Continue")
     nia.sign("Repay 53.31 CNY on loan")
     nia.click("Pay off in full")

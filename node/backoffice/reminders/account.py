@@ -167,15 +167,16 @@ def _list_instalments(at: StateAtTime, owner: Owner) -> Iterator[Reminder]:
             yield _make_due(at, number, product.asset, due, [row.due_day for row in unpaid], notices)
         coming = next((row for row in unpaid if row.due_day > at.today), None)
         is_near = coming is not None and coming.due_day - at.today <= INSTALMENT_DAYS
-        if coming is not None and (is_near or not due):
+        lacking = 0 if coming is None else coming.owed - book.state.advance
+        if coming is not None and lacking > 0 and (is_near or not due):
             text = _(
                 "Loan {loan}: next instalment {sum} on {day}",
                 loan=number,
-                sum=at.format_amount(coming.owed, product.asset),
+                sum=at.format_amount(lacking, product.asset),
                 day=say_day(coming.due_day),
             )
             subject, time = f"{number}.{coming.due_day}", at.begin_of(coming.due_day)
-            facts = _name_loan(number, coming.owed, coming.due_day)
+            facts = _name_loan(number, lacking, coming.due_day)
             yield Reminder("instalment", subject, "near" if is_near else "", text, time=time, facts=facts)
 
 

@@ -6,7 +6,7 @@ Everything is a call of the contracts `lending` and `security`; what they ask an
 import datetime
 from collections.abc import Iterator
 from pathlib import Path
-from typing import Annotated, Any, Literal
+from typing import Annotated, Any, Literal, TypeAlias
 
 from cyclopts import App, Parameter
 
@@ -33,8 +33,10 @@ from protocol.codec import Value
 from protocol.contracts.grants import Cap
 from protocol.contracts.lending import repayments
 from protocol.contracts.lending.early_payments import WAITING_VERSION
+from protocol.contracts.lending.product_options import OPTIONS_VERSION
 from protocol.contracts.lending.records import DEFERRING_VERSION, ID, LOAN, PRODUCT, LoanStatus
 from protocol.contracts.periods import Unit
+from protocol.contracts.security.replaced_loans import REPLACED_MAX
 from protocol.money import compute_midnight
 from protocol.params import AMOUNT_MAX
 from protocol.vm.kinds import U32
@@ -42,6 +44,7 @@ from protocol.vm.program import TAG_RESULT
 
 loan_app = App(name="loan", help="Get a quote for a loan, apply for one and repay it.")
 _DAY_ZERO = datetime.date(1970, 1, 1).toordinal()
+Replaces: TypeAlias = Annotated[tuple[int, ...], Parameter(consume_multiple=True, negative=())]
 ORDER_SECOND = 600
 """Of the day, at which a standing order pays: after the chain has found out what is due."""
 ORDER_DAYS_AFTER = 30
@@ -59,7 +62,13 @@ def products() -> None:
 
 @loan_app.command
 def quote(
-    product: int, amount: str, rows: Annotated[int, Parameter(name="INSTALMENTS")], /, *, income: str = ""
+    product: int,
+    amount: str,
+    rows: Annotated[int, Parameter(name="INSTALMENTS")],
+    /,
+    *,
+    income: str = "",
+    replaces: Replaces = (),
 ) -> None:
     """Show what a loan would cost if it were disbursed today; nothing is signed.
 
@@ -68,6 +77,7 @@ def quote(
         amount: As in 1000 or 1000.50.
         rows: Number of instalments.
         income: Your annual income; if given, the decision that an application would receive is also shown.
+        replaces: Numbers of your running loans that this one would pay off, as a top-up.
     """
     client, words = _open()
     kept = run_query(
@@ -77,14 +87,35 @@ def quote(
     principal = parse_amount(amount, asset.decimals, asset.symbol)
     read_number(rows, kept["rowsMin"], kept["rowsMax"], "INSTALMENTS")
     asked: dict[str, Any] = {"product": product, "principal": str(principal), "rows": rows}
-    if income:
+    if income or replaces:
         asked["address"] = session.home.format_address(session.me().address)
+    if replaces:
+        asked["replaces"] = _read_replaced(replaces)
+    if income:
         asked["income"] = str(parse_amount(income, asset.decimals, asset.symbol, may_be_zero=True))
     found = client.call("loan_quote", **asked)
     lines = told.format_quote(kept["name"], principal, found, _money(words))
-    if found["decision"] is not None:
+    if replaces:
+        lines += told.format_top_up(
+            principal, found["payoff"], found["fee"], found["topUpFee"], _money(words)
+        )
+    if income:
         lines += [f"  {line}" for line in _format_decision(found["decision"], words)]
     session.terminal.show(found, "\n".join(lines))
+
+
+def _read_replaced(replaces: tuple[int, ...]) -> list[int]:
+    """Return the loans that a top-up names, if the co-op's rules have top-ups."""
+    if dict(session.fetch_versions()).get(ID, 1) < OPTIONS_VERSION:
+        raise Failure(
+            _("This co-op has no top-ups."),
+            _("that requires version 3 of lending, which it has not adopted."),
+            _("apply for a separate loan"),
+            "cli.usage",
+            Exit.USAGE,
+        )
+    read_number(len(replaces), 1, REPLACED_MAX, tr("the number of replaced loans"))
+    return [read_number(one, LOAN.low, LOAN.high, "--replaces") for one in replaces]
 
 
 def _format_decision(found: dict[str, Any], words: CallParser) -> Iterator[str]:
@@ -113,6 +144,7 @@ def apply_for(
     purpose: str,
     /,
     *,
+    replaces: Replaces = (),
     dry_run: bool = False,
 ) -> None:
     """Apply for a loan; it is approved at once if the product's policy allows an automatic decision.
@@ -123,12 +155,14 @@ def apply_for(
         rows: Number of instalments.
         income: Your annual income.
         purpose: What the money is for; anyone can read this.
+        replaces: Numbers of your running loans that this one pays off, as a top-up. You receive the rest.
         dry_run: Show what would happen, without signing or sending anything.
     """
     actor = open_actor()
-    asked = actor.words.parse_call(
-        "lending.apply", [str(product), amount, str(rows), income, purpose], actor.address
-    )
+    name, texts = "lending.apply", [str(product), amount, str(rows), income, purpose]
+    if replaces:
+        name, texts = "lending.apply_for_top_up", [*texts, str(_read_replaced(replaces))]
+    asked = actor.words.parse_call(name, texts, actor.address)
     contract, method = find_method("lending.decide")
     decided: Value = (contract.id, method.id, 0, ((TAG_RESULT, 0),))  # of the loan that `asked` returns
     try:
@@ -231,11 +265,21 @@ def accept(loan: int, /, *, dry_run: bool = False) -> None:
     client, words = _open()
     kept, product = _fetch_loan(words, loan)
     offer, money = client.call("lending_offer", loan=loan, day=_today(words))["value"], _money(words)
+    shown = client.call("loan_get", loan=loan)["loan"]
+    top_up: dict[str, Any] = {"payoffs": [], "fee": 0}
+    if shown.get("replaces"):
+        top_up = run_query(client, "lending_topUp", loan=loan, day=_today(words))
+    payoff = sum([int(one["amount"]) for one in top_up["payoffs"]])
     head = tr(
-        "Borrow {amount} as loan {loan}, receive {net} after the fee, and repay in {count}:",
+        _(
+            "Borrow {amount} as loan {loan}, receive {net} after the payoff and the fees, and repay in "
+            "{count}:"
+        )
+        if payoff
+        else _("Borrow {amount} as loan {loan}, receive {net} after the fee, and repay in {count}:"),
         loan=loan,
         amount=money(kept["principal"]),
-        net=money(int(kept["principal"]) - int(offer["fee"])),
+        net=money(int(kept["principal"]) - int(offer["fee"]) - payoff),
         count=told.format_count(kept["rows"]),
     )
     lines = [
@@ -244,7 +288,9 @@ def accept(loan: int, /, *, dry_run: bool = False) -> None:
         *told.format_cost(offer, offer["annualPpm"], money),
         *list_loan_charges(words, product["name"], int(kept["principal"])),
     ]
-    if client.call("loan_get", loan=loan)["loan"].get("hasLien"):
+    if payoff:
+        lines += told.format_top_up(kept["principal"], payoff, offer["fee"], top_up["fee"], money)
+    if shown.get("hasLien"):
         lines.append(
             tr("  If you fall behind, the co-op can hold your balances and use them to pay what is overdue.")
         )

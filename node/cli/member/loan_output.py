@@ -125,6 +125,20 @@ def format_cost(terms: dict[str, Any], annual_ppm: int | None, money: Money) -> 
     ]
 
 
+def format_top_up(
+    principal: int | str, payoff: int | str, fee: int | str, top_up_fee: int | str, money: Money
+) -> list[str]:
+    """Write what a top-up pays off, and what it leaves for the borrower. The fee includes the top-up fee."""
+    return [
+        tr(
+            "  pays off the old loans with {payoff}; the fee includes {fee} for the top-up",
+            payoff=money(payoff),
+            fee=money(top_up_fee),
+        ),
+        tr("  you receive {cash}", cash=money(int(principal) - int(payoff) - int(fee))),
+    ]
+
+
 def format_instalments(rows: list[dict[str, Any]], money: Money) -> list[str]:
     """Write the instalments of a quote or an offer under their heading."""
     head = f"  {pad(tr('due on'), 10)}  {pad(tr('instalment'), 16, is_right=True)}"
@@ -204,6 +218,8 @@ def format_loan(one: dict[str, Any], money: Money, *, names_borrower: bool) -> l
     elif one["status"] == "active":
         lines.append(tr("  due      ") + money(one["due"]) + _format_late(one))
         lines.append(tr("  payoff   ") + money(one["payoff"]))
+    if one.get("replaces"):
+        lines.append(tr("  replaces loan {loans}", loans=", ".join(map(str, one["replaces"]))))
     if int(one["advance"]):
         lines.append(tr("  advance  ") + money(one["advance"]))
     if int(one["cover"]):

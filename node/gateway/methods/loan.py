@@ -22,10 +22,11 @@ from protocol.addresses import format_address
 from protocol.builtins import REGISTRY
 from protocol.contracts.credit.api import get_table, limit
 from protocol.contracts.lending.applications import apply as apply_for
-from protocol.contracts.lending.applications import check_range
+from protocol.contracts.lending.applications import apply_for_top_up, check_range
 from protocol.contracts.lending.debts import is_lien_granted
 from protocol.contracts.lending.decisions import decide, is_secured
 from protocol.contracts.lending.disbursement_charges import include_charges
+from protocol.contracts.lending.early_payments import has_prepayments
 from protocol.contracts.lending.errors import LendingError
 from protocol.contracts.lending.expired_offers import is_lapsed
 from protocol.contracts.lending.posting import open_book
@@ -46,11 +47,13 @@ from protocol.contracts.lending.records import (
     get_state,
 )
 from protocol.contracts.lending.terms import compute_fee, compute_rate, make_rows
+from protocol.contracts.lending.top_ups import list_top_up_products, quote_top_up
 from protocol.contracts.members.records import get_by_account, get_member
 from protocol.contracts.registry.upgrades import get_versions
 from protocol.contracts.security.collateral import compute_cover
 from protocol.contracts.security.records import CASES, get_case, list_guarantees
 from protocol.contracts.security.records import get_next_version as get_security_version
+from protocol.contracts.security.replaced_loans import REPLACED_MAX, list_replaced
 from protocol.elections.decision import WHOLE_BP
 from protocol.errors import CallFailed, Rejected
 from protocol.finance.schedule import ROWS_MAX
@@ -99,7 +102,8 @@ class ClosedLoansParams(Params):
 
 class QuoteParams(Params):
     """A loan that somebody could ask for; `principal` and `income`, of a year, in minor units. With an
-    address the answer says what would be decided if its member asked."""
+    address the answer says what would be decided if its member asked, and `replaces` can name that member's
+    loans that a top-up would pay off."""
 
     product: Annotated[int, msgspec.Meta(ge=1, lt=1 << 16)]
     principal: _Amount
@@ -107,14 +111,21 @@ class QuoteParams(Params):
     at: At = None
     address: AddressParam | None = None
     income: _Amount = "0"
+    replaces: Annotated[tuple[_Number, ...], msgspec.Meta(max_length=REPLACED_MAX)] = ()
+
+    def __post_init__(self) -> None:
+        if self.replaces and self.address is None:
+            raise ValueError("replaces needs the borrower's address")
 
 
 class LoanForm(Form):
     """A loan; `due` and `payoff` are those of the day, `owed` is what is left of one that was charged off.
 
     An application for which all stands that its product asks for is `secured`, an approval that was not
-    accepted in time `lapsed`; `cover` is what guarantors and collateral count for. `hasLien` says that
-    accepting the loan has granted, or will grant, the co-op a lien on the current account.
+    accepted in time `lapsed`; `cover` is what guarantors and collateral count for. `replaces` are the loans
+    that a top-up pays off, and `topUpProducts` the products whose loans could replace this one today.
+    `hasLien` says that accepting the loan has granted, or will grant, the co-op a lien on the current
+    account.
     """
 
     loan: int
@@ -143,6 +154,9 @@ class LoanForm(Form):
     cover: str
     guarantors: int
     has_lien: bool
+    can_prepay: bool
+    replaces: list[int]
+    top_up_products: list[int]
 
 
 class LoanRead(Form):
@@ -202,6 +216,7 @@ class QuoteForm(Form):
 
     The rate of interest is one of `rateFromPpm` to `rateToPpm`, by the score of whom it is lent to, and what
     is said is said of the lowest; both are one when no score is asked, or the address of a member was given.
+    For a top-up, `fee` includes `topUpFee`, and the member receives the principal less `fee` and `payoff`.
     """
 
     height: int
@@ -213,6 +228,8 @@ class QuoteForm(Form):
     rate_from_ppm: int
     rate_to_ppm: int
     decision: DecisionForm | None = None
+    payoff: str = "0"
+    top_up_fee: str = "0"
 
 
 async def get_one(call: Call, params: LoanParams) -> LoanRead:
@@ -264,11 +281,24 @@ async def quote(call: Call, params: QuoteParams) -> QuoteForm:
         check_range(product, min(principal, AMOUNT_MAX), params.rows)
         decision = None if params.address is None else _try(call, view, Height(height), params, product)
         low, high = _find_rates(view, product) if decision is None else (decision.rate_ppm,) * 2
-        product = include_charges(view, replace(product, rate_ppm=low), principal)
+        top_up = quote_top_up(view, product, params.replaces, today, get_next_version(view))
+        product = include_charges(view, top_up.include_fee(replace(product, rate_ppm=low)), principal)
         rows = make_rows(product, principal, params.rows, today, get_next_version(view))
         rate, fee = compute_rate(product, principal, rows, today), compute_fee(product, principal)
     interest, listed = sum([row.interest for row in rows]), _show_rows(list(rows), today)
-    return QuoteForm(height, today, str(interest), str(fee), rate, listed, low, high, decision)
+    return QuoteForm(
+        height,
+        today,
+        str(interest),
+        str(fee),
+        rate,
+        listed,
+        low,
+        high,
+        decision,
+        str(top_up.payoff),
+        str(top_up.fee),
+    )
 
 
 def _find_rates(view: View, product: Product) -> tuple[int, int]:
@@ -295,8 +325,10 @@ def _try(call: Call, view: View, height: Height, params: QuoteParams, product: P
     amount, income = int(params.principal), min(int(params.income), AMOUNT_MAX)
     outcome, reason = "approved", None
     try:
-        asked = apply_for(ctx, address, params.product, amount, params.rows, income, "")
-        decide(ctx, asked)
+        asked = (address, params.product, amount, params.rows, income, "")
+        decide(
+            ctx, apply_for_top_up(ctx, *asked, params.replaces) if params.replaces else apply_for(ctx, *asked)
+        )
     except CallFailed as failed:
         if failed.code not in (LendingError.NOT_ELIGIBLE, LendingError.COMMITTEE):
             raise
@@ -365,6 +397,9 @@ def show_loan(call: Call, view: View, number: int, today: int) -> LoanForm:
         owed=None if claim is None else claim.left,
         cover=cover,
         guarantors=guarantors,
+        can_prepay=loan.status == LoanStatus.ACTIVE and has_prepayments(product, get_next_version(view)),
+        replaces=list(list_replaced(view, number)),
+        top_up_products=list_top_up_products(view, book) if book else [],
         has_lien=is_lien_granted(view, number) if loan.start else get_next_version(view) >= LIEN_VERSION,
     )
 
@@ -491,7 +526,19 @@ METHODS: tuple[Method[Any], ...] = (
         QuoteForm,
         "What a loan would cost if it were paid out now, and what would be decided for a member.",
         quote,
-        ("lending.no_product", "lending.terms", "members.unknown_member", "chain.pruned"),
+        (
+            "lending.no_product",
+            "lending.terms",
+            "lending.no_loan",
+            "lending.status",
+            "lending.no_top_ups",
+            "lending.overdue",
+            "lending.too_little_repaid",
+            "lending.too_small",
+            "lending.being_replaced",
+            "members.unknown_member",
+            "chain.pruned",
+        ),
     ),
     Method(
         "loan_getRisk",

@@ -102,7 +102,7 @@ def apply_for_top_up(
     """Apply for a loan that pays off running loans and pays out the rest; returns its number.
 
     Raises:
-        CallFailed: what `apply` raises; NO_TOP_UPS, OVERDUE, TOO_EARLY, TOO_SMALL or BEING_REPLACED.
+        CallFailed: what `apply` raises; NO_TOP_UPS, OVERDUE, TOO_LITTLE_REPAID, TOO_SMALL or BEING_REPLACED.
     """
     return _apply(ctx, from_, product, principal, rows, income, purpose, replaces)
 

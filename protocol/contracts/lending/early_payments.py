@@ -39,6 +39,11 @@ class Intent(Record):
 INTENTS: Final = Table(ID, 41, "intent", (uint_key("loan", 32), uint_key("event", 32)), Intent)
 
 
+def has_prepayments(product: Product, version: int) -> bool:
+    """Return whether a borrower can ask for a prepayment under a product and a version of lending."""
+    return version >= WAITING_VERSION and product.early_rule != FutureRule.NEXT
+
+
 def put_excess(view: View, product: Product, loan: int, event: int, excess: Excess) -> None:
     """Record what a payment was meant for, unless its product makes no difference."""
     if excess is not Excess.BY_PRODUCT and product.early_rule != FutureRule.NEXT:

@@ -118,7 +118,7 @@ class TopUpError(ContractError):
         ("An overdue loan cannot be topped up.", "loan {actual} is overdue.",
          "Pay the arrears first, or ask for the loan to be rescheduled."),
         ("逾期的贷款不能续贷。", "贷款 {actual} 已逾期。", "请先还清逾期款，或申请调整还款计划。"))
-    TOO_EARLY = (3163, Retry.LATER,
+    TOO_LITTLE_REPAID = (3163, Retry.LATER,
         ("Too little of the old loan has been repaid for a top-up.",
          "Repay more of it first, or apply for a separate loan."),
         ("原贷款已还的本金太少，还不能续贷。", "请先多还一些，或另外申请一笔贷款。"))

@@ -16,7 +16,13 @@ from protocol.contracts.lending.book_3 import Book3
 from protocol.contracts.lending.daily_job import start_daily_job
 from protocol.contracts.lending.debts import admit_payment
 from protocol.contracts.lending.due_days import find_due_day
-from protocol.contracts.lending.early_payments import WAITING_VERSION, Excess, get_excess, put_excess
+from protocol.contracts.lending.early_payments import (
+    WAITING_VERSION,
+    Excess,
+    get_excess,
+    has_prepayments,
+    put_excess,
+)
 from protocol.contracts.lending.errors import LendingError, RepaymentError
 from protocol.contracts.lending.events import Backdated, Forgave, GaveBack, PaidByOutsider, Repaid, Reversed
 from protocol.contracts.lending.notify import report_change
@@ -61,7 +67,6 @@ from protocol.contracts.members.records import get_member
 from protocol.contracts.members.status import bind
 from protocol.contracts.security import api as security
 from protocol.contracts.security.privacy import note_hidden_payment
-from protocol.finance.allocation import FutureRule
 from protocol.money import check_amount
 from protocol.types import Address
 from protocol.vm.context import Context, fail
@@ -97,7 +102,7 @@ def prepay(ctx: Context, from_: Address, loan: LoanId, amount: Positive) -> Amou
         CallFailed: NO_PREPAYMENT when the product keeps all early money for the next instalments.
     """
     record = get_own(ctx, from_, loan, LoanStatus.ACTIVE)
-    if get_terms(ctx.view, record).early_rule == FutureRule.NEXT:
+    if not has_prepayments(get_terms(ctx.view, record), get_version(ctx)):
         fail(RepaymentError.NO_PREPAYMENT, "lending.prepayment", None, loan)
     return check_amount(pay_loan(ctx, from_, loan, record, amount, Excess.PREPAYS))
 

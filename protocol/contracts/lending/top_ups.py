@@ -18,7 +18,8 @@ from protocol.contracts.lending.errors import LendingError, TopUpError
 from protocol.contracts.lending.events import Repaid, ToppedUp
 from protocol.contracts.lending.own_savings import adjust_lock
 from protocol.contracts.lending.posting import BOOK_GAS, add_event, load_book, open_book, save_book
-from protocol.contracts.lending.product_records import Product, get_product, options_of
+from protocol.contracts.lending.product_options import OPTIONS
+from protocol.contracts.lending.product_records import Product, get_product, get_stored, options_of
 from protocol.contracts.lending.records import (
     BY_MEMBER,
     LOANS,
@@ -34,7 +35,7 @@ from protocol.contracts.lending.terms import compute_fee
 from protocol.contracts.security import api as security
 from protocol.contracts.security.replaced_loans import REPLACED_MAX, TOP_UPS, TopUp, list_replaced
 from protocol.elections.decision import WHOLE_BP
-from protocol.money import Rounding, check_amount, is_within_ratio, mul_div
+from protocol.money import Rounding, check_amount, mul_div
 from protocol.types import Address
 from protocol.vm.context import Context, fail
 from protocol.vm.records import AtMost, Record, replace
@@ -115,11 +116,31 @@ def _sum_up(product: Product, books: list[tuple[int, Book]]) -> TopUpTerms:
     return replace(terms, fee=mul_div(check_amount(terms.payoff), rate, WHOLE_BP, Rounding.HALF_EVEN))
 
 
+def _is_current(book: Book) -> bool:
+    return book.loan.status == LoanStatus.ACTIVE and not book.days_late()
+
+
+def _count_repaid_bp(book: Book) -> int:
+    return mul_div(
+        book.loan.principal - book.state.principal_out, WHOLE_BP, book.loan.principal, Rounding.FLOOR
+    )
+
+
+def list_top_up_products(view: View, book: Book) -> list[int]:
+    """List the open products whose loans could replace a loan as it stands."""
+    if not _is_current(book):
+        return []
+    least = [(OPTIONS.parts(key)[0], options.top_up_after_bp) for key, options in OPTIONS.scan(view)]
+    reached = [number for number, bp in least if bp < WHOLE_BP and bp <= _count_repaid_bp(book)]
+    stored = [(number, get_stored(view, number)) for number in reached]
+    return [number for number, one in stored if one.is_open and one.terms.asset == book.product.asset]
+
+
 def check_top_up(ctx: Context, number: int, product: Product, principal: int) -> TopUpTerms:
     """Check that an application can replace its loans today; returns the terms, empty for an ordinary one.
 
     Raises:
-        CallFailed: OVERDUE, TOO_EARLY, TOO_SMALL.
+        CallFailed: OVERDUE, TOO_LITTLE_REPAID, TOO_SMALL.
     """
     view, least_bp = ctx.view, options_of(product).top_up_after_bp
     books = _open_books(view, list_replaced(view, number), ctx.environment.day, get_version(ctx))
@@ -127,12 +148,10 @@ def check_top_up(ctx: Context, number: int, product: Product, principal: int) ->
         return TopUpTerms()
     view.charge(BOOK_GAS * len(books))
     for old, book in books:
-        if book.days_late() or book.loan.status != LoanStatus.ACTIVE:
+        if not _is_current(book):
             fail(TopUpError.OVERDUE, "lending.replaced_overdue", None, old)
-        repaid = book.loan.principal - book.state.principal_out
-        if not is_within_ratio(least_bp, WHOLE_BP, repaid, book.loan.principal):
-            repaid_bp = mul_div(repaid, WHOLE_BP, book.loan.principal, Rounding.FLOOR)
-            fail(TopUpError.TOO_EARLY, "lending.top_up_after_bp", least_bp, repaid_bp)
+        if (repaid_bp := _count_repaid_bp(book)) < least_bp:
+            fail(TopUpError.TOO_LITTLE_REPAID, "lending.top_up_after_bp", least_bp, repaid_bp)
     terms = _sum_up(product, books)
     needed = terms.payoff + compute_fee(
         terms.include_fee(include_charges(view, product, principal)), principal

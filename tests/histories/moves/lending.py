@@ -120,7 +120,11 @@ def repay(history):
         number, loan, borrower = found
         book = _open_book(history, number, loan)
         due, payoff = book.count_due(), book.count_payoff()
+        coming = book.row(min(book.state.due_n, loan.rows - 1)).owed
         amounts = (
+            due + coming,
+            due + coming,
+            due + 2 * coming,
             due,
             due,
             due,

@@ -113,7 +113,7 @@ def test_a_top_up_of_an_overdue_loan_is_refused_also_at_its_acceptance():
 def test_what_cannot_be_replaced_is_refused_with_the_reason():
     coop = open_lender("2026-06-10", top_up_after="25 %", top_up_fee="2 %")
     old = borrow(coop, 12_000_00, rows=4)
-    assert ask(coop, 15_000_00, old).code == TopUpError.TOO_EARLY
+    assert ask(coop, 15_000_00, old).code == TopUpError.TOO_LITTLE_REPAID
     pay_due(coop, old, "2026-07-10")
     assert ask(coop, 9_179_99, old).code == TopUpError.TOO_SMALL
     assert ask(coop, 15_000_00, old, old).code == LendingError.TERMS

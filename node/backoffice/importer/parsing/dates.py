@@ -83,6 +83,11 @@ def add_months(day: date, months: int) -> date:
     return date(year, month + 1, day.day if day.day <= 28 else min(day.day, monthrange(year, month + 1)[1]))
 
 
+def move_to_day(day: date, of_month: int) -> date:
+    """Return another day of the same month, or the month's last if it is shorter."""
+    return day.replace(day=min(of_month, monthrange(day.year, day.month)[1]))
+
+
 def _list_days(found: re.Match[str], this_year: int) -> dict[str, date]:
     year, parts = int(found["year"]), found.groupdict()
     if len(found["year"]) == 2:

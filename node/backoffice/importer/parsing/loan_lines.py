@@ -46,6 +46,7 @@ class LoanLine:
         instalment: the principal of one; `payment` is its amount where that may include interest.
         count: of all instalments.
         has_own_due: `due` is that of the file, and was not derived.
+        due_day: the day of the month of all instalments, if it is not that of the disbursement.
         status: a key of the words `loan.*` in headings.toml.
     """
 
@@ -73,6 +74,7 @@ class LoanLine:
     period: Period
     has_grace: bool
     has_own_due: bool = True
+    due_day: int | None = None
 
     def find_first_unpaid(self) -> date | None:
         """Return the day of the oldest unpaid instalment, if the days overdue or the next due day tell it."""

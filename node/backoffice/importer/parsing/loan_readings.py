@@ -9,6 +9,7 @@ from dataclasses import replace
 from datetime import date
 from typing import Final, NamedTuple
 
+from node.backoffice.importer.parsing.dates import add_months, move_to_day
 from node.backoffice.importer.parsing.findings import Choice, Finding
 from node.backoffice.importer.parsing.instalments import Terms, build_rows, compute_simple_interest, is_crumb
 from node.backoffice.importer.parsing.loan_columns import METHODS
@@ -24,6 +25,7 @@ ROUNDING_PPM: Final = 1_000
 """Two amounts agree if they differ by no more than this share, or by one unit of the currency."""
 
 _MILLION: Final = 1_000_000
+_MONTH_DAYS: Final = 365.25 / 12
 _WITH_INSTALMENTS: Final = (
     Method.EQUAL_PRINCIPAL,
     Method.FLAT,
@@ -82,6 +84,29 @@ def _check_grace(line: LoanLine, _product: ProductTerms) -> LoanLine | Doubt:
         return line
     text = _("it has a grace period, which only a repayment schedule can describe")
     return Doubt("loan.grace", ("loan.grace",), text, {"terms": (_("ignore the grace period"), line)})
+
+
+def _follow_due_day(line: LoanLine, product: ProductTerms) -> LoanLine:
+    """Keep a fixed due day, if with it the balance leaves the very instalment that the file has due next."""
+    fitting = (
+        one for one in _list_on_due_day(line) if any(r.due == line.due for r in try_rows(one, product)[:1])
+    )
+    return next(fitting, line)
+
+
+def _list_on_due_day(line: LoanLine) -> list[LoanLine]:
+    """List a monthly loan on the day of the month of its next instalment, if that is not the disbursement's.
+
+    The first instalment is then one of the first two such days after the disbursement.
+    """
+    start, due, period = line.start, line.due, line.period
+    if not (start and due and line.count and start < due) or line.first or period.days:
+        return []
+    if period.is_near(add_months(start, round((due - start).days / _MONTH_DAYS)), due):
+        return []
+    skipped = (move_to_day(start, due.day) <= start) + period.months - 1
+    firsts = [move_to_day(add_months(start, skipped + later), due.day) for later in (0, 1)]
+    return [replace(line, first=first, due_day=due.day) for first in firsts if first <= due]
 
 
 def _check_maturity(line: LoanLine, _product: ProductTerms) -> LoanLine | Doubt:
@@ -266,10 +291,11 @@ def _check_due_day(line: LoanLine, product: ProductTerms) -> LoanLine | Doubt:
         is_agreed = line.period.is_near(first, said) or abs(gap) < 0.5
     else:  # Systems count days overdue in different ways, and a loan that is paid ahead has none.
         is_agreed = gap < 1.5 and (gap > -1.5 or not line.late)
+    as_said = next(iter(_list_on_due_day(line)), line)
     if is_agreed:
-        return line
+        return as_said
     readings: Readings = {
-        "next": (_("the file is right about what is due next"), line),
+        "next": (_("the file is right about what is due next"), as_said),
         "balance": (_("the balance and the term are right"), unsaid),
     }
     if line.due and line.period.is_near(line.due, rows[-1].due):
@@ -301,6 +327,7 @@ def _agree(line: LoanLine, one: int, other: int) -> bool:
 
 _CHECKS: Final[tuple[Callable[[LoanLine, ProductTerms], LoanLine | Doubt], ...]] = (
     _check_grace,
+    _follow_due_day,
     _check_maturity,
     _check_missing_term,
     _check_principal_part,

@@ -8,6 +8,7 @@ from dataclasses import replace
 from datetime import date
 from typing import Final, NamedTuple
 
+from node.backoffice.importer.parsing.dates import move_to_day
 from node.backoffice.importer.parsing.findings import Choice, Finding
 from node.backoffice.importer.parsing.instalments import (
     Terms,
@@ -143,7 +144,8 @@ class _Planner:
     def _list_days(self, count: int) -> tuple[date, ...]:
         line = self._line
         if line.first:
-            return list_due_days(line.first, line.period, 0, count)
+            days = list_due_days(line.first, line.period, 0, count)
+            return tuple(move_to_day(day, line.due_day) for day in days) if line.due_day else days
         if line.start:
             return list_due_days(line.start, line.period, 1, count)
         if line.end:

@@ -220,7 +220,9 @@ export const TEXTS = {
   'loan.lapsed': 'Offer expired',
   loanNumber: 'Loan number',
   stillOwe: 'Outstanding principal',
-  loanPaid: '{paid} of {all} instalments paid',
+  instalmentsLeft: '{n} instalment left|{n} instalments left',
+  prepay: 'Prepay principal',
+  topUp: 'Top up',
   dueNow: 'Due now',
   late: '{n} day overdue|{n} days overdue',
   nextDue: 'Next due: {day}',
@@ -546,6 +548,8 @@ export const TEXTS = {
   'effect.lending.accept': 'Accept the terms of loan {loan} and receive the funds.',
   'effect.lending.repay': 'Repay {amount} on loan {loan}.',
   'effect.lending.create_product': 'Offer the loan product “{name}”: up to {principalMax} at {ratePpm} a year.',
+  'effect.lending.create_product_with_options':
+    'Offer the loan product “{name}”: up to {principalMax} at {ratePpm} a year.',
   'effect.lending.close_product': 'Close loan product {product} to new applications.',
   'effect.security.offer_guarantee':
     'Guarantee loan {loan} with {amount} from “{account}”. You lose this money if the loan is not repaid.',

@@ -35,7 +35,7 @@ def prepare_examples():
     loan = make_overdue(coop, borrower)
     event = repay(coop, borrower, loan)
     coop.do(borrower, c("lending.ask_plan", borrower, loan, 1))
-    coop.wait(40 * DAY)
+    coop.wait(70 * DAY)  # the repayment has covered the next instalment too
     recent = coop.do(borrower, c("lending.repay", borrower, loan, 1)) and event + 1
     application = apply_for_loan(coop, member)
     coop.do(coop.committee[0], c("lending.give_reason", application, DOC))

@@ -88,6 +88,7 @@ READ_ROLES_OF_OTHERS = {
     "auth.become_adviser": "an adviser holds no role",
     "settlement.settle": "it repays the member's own loans, by methods that only guard their privacy",
     "lending.apply": "an insider's loan is not automatic",
+    "lending.apply_for_top_up": "as lending.apply",
 }
 """Methods that look at a role without giving its holder any power."""
 

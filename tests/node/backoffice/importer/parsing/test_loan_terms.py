@@ -252,3 +252,19 @@ def test_the_preview_lists_unusual_loans_first_and_any_loan_on_request(folder):
     assert "L11 12.40 2026-12-15 2027-07-15 0 19.20 24 % unusual rate L1 " in text
     named = " ".join(describe_reading(reading, loans=["l10", "L99"]).split())
     assert "L10 112.00" in named and "L11" not in named and "L99: no such running loan" in named
+
+
+@pytest.mark.parametrize(
+    ("granted", "due", "days"),
+    [
+        ("2026-08-06", "2026-12-28", ["2026-12-28", "2027-01-28", "2027-02-28"]),
+        ("2026-07-10", "2026-12-28", ["2026-12-28", "2027-01-28", "2027-02-28"]),
+        ("2026-07-20", "2026-12-05", ["2026-12-05", "2027-01-05", "2027-02-05"]),
+        ("2026-08-12", "2026-12-31", ["2026-12-31", "2027-01-31", "2027-02-28"]),
+    ],
+)
+def test_a_loan_keeps_its_fixed_due_day(folder, granted, due, days):
+    reading = read(folder, f"{TERMS},Next Due Date", f"1200,{granted},12,12%,equal principal,800,{due}")
+    assert is_open(reading) == []
+    rows = reading.loans[0].rows
+    assert [str(row.due) for row in rows[:3]] == days and [row.principal for row in rows] == [100_00] * 8

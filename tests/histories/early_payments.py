@@ -1,0 +1,55 @@
+"""The property that paying earlier never costs a member more.
+
+Each repayment is compared with the same amount paid on the next due day instead. Without further payments,
+the loan must not have cost more, nor be later, when the grace of that instalment and of the next is over.
+"""
+
+from protocol.contracts.lending.early_payments import WAITING_VERSION, Excess
+from protocol.contracts.lending.posting import open_book
+from protocol.contracts.lending.product_records import get_product
+from protocol.contracts.lending.records import LOANS, LoanStatus, get_next_version, get_state
+from protocol.finance.schedule import round_interest
+
+
+def _open(view, number, today):
+    loan = LOANS.get(view, LOANS.key(number))
+    return open_book(
+        view,
+        number,
+        loan,
+        get_product(view, loan.product),
+        get_state(view, number),
+        today,
+        get_next_version(view),
+    )
+
+
+def _measure(book, day):
+    book.settle(day)
+    state = book.state
+    return state.interest_charged + round_interest(state.undue) + state.penalty_charged, book.days_late()
+
+
+def project_later_payment(view, number, amount, today):
+    """Return cost and days overdue, by the day of looking, if a loan were paid on its next due day."""
+    loan = LOANS.get(view, LOANS.key(number))
+    if get_next_version(view) < WAITING_VERSION or loan is None or loan.status != LoanStatus.ACTIVE:
+        return {}
+    book = _open(view, number, today)
+    due_days = [book.row(n).due_day for n in range(book.state.due_n, loan.rows)][:2]
+    if not due_days:
+        return {}
+    book.settle(due_days[0])
+    book.pay(amount, Excess.WAITS)
+    days = [book.find_deadline(day).last_day + 1 for day in due_days]
+    return {day: _measure(book, day) for day in days}
+
+
+def find_punishment(view, number, today, later):
+    """Return where a loan that was paid today fares worse than `project_later_payment` has found, if so."""
+    book = _open(view, number, today) if later else None
+    for day, (cost, days_late) in later.items():
+        found = _measure(book, day)
+        if found[0] > cost or found[1] > days_late:
+            return number, day, found, (cost, days_late)
+    return None

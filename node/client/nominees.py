@@ -100,7 +100,7 @@ class NomineeList(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
         """Return the list as `settlement.settle_estate` takes it, without any name."""
         salt, revealed = bytes.fromhex(self.salt[2:]), []
         for place, one in enumerate(self.nominees):
-            name, details = (unicodedata.normalize("NFC", text) for text in (one.name, one.details))
+            name, details = _make_canonical(one.name), _make_canonical(one.details)
             person = crypto.digest(Domain.NOMINEE, codec.encode((salt, place, name, details)))
             revealed.append(records.Nominee(person, one.share_bp, _read_account(one)))
         return tuple(revealed)
@@ -124,8 +124,13 @@ def parse_nominee(text: str, find_account: Callable[[str], str]) -> Nominee:
         )
     whole, part, name, details, account = found.groups()
     share_bp = int(whole) * 100 + int((part or "").ljust(2, "0"))
-    name, details = (" ".join(one.split()) for one in (name, details))
+    name, details = _make_canonical(name), _make_canonical(details)
     return Nominee(name, share_bp, details, None if account is None else find_account(account.strip()))
+
+
+def _make_canonical(text: str) -> str:
+    """Return a text in NFC with single spaces, which survives being mailed or copied."""
+    return " ".join(unicodedata.normalize("NFC", text).split())
 
 
 def _read_account(nominee: Nominee) -> Address | None:
@@ -141,7 +146,7 @@ def _check_nominees(nominees: Sequence[Nominee]) -> None:
             _("a list has 1 to {most} nominees, not {count}.", most=NOMINEES_MAX, count=len(nominees))
         )
     for place, one in enumerate(nominees, 1):
-        texts = [unicodedata.normalize("NFC", text) for text in (one.name, one.details)]
+        texts = [_make_canonical(one.name), _make_canonical(one.details)]
         if not one.name.strip() or not all(codec.is_text(text, NOMINEE_TEXT_BYTES_MAX) for text in texts):
             raise refuse_list(
                 _(

@@ -173,13 +173,14 @@ def _handles_loan(call: Call, own: Address, value: Any) -> bool:
 
 
 def _handles_exit(call: Call, own: Address, value: Any) -> bool:
-    """Return whether an account is the member's own, or a director's and the member has died."""
+    """Return whether an account is the member's own, or after their death a director's or the executor's."""
     with call.view() as view:
         row = find_member(view, value) if U32.holds(value) else None
         if row is None or row.account == own:
             return row is not None
         has_died = row.status == MemberStatus.DECEASED or (row.status, row.before) == _ESTATE_CLOSED
-        return has_died and has_role(view, own, BOARD)
+        is_executor = not row.until and is_signer_of(REGISTRY, view, row.account, own)
+        return has_died and (is_executor or has_role(view, own, BOARD))
 
 
 def _is_named_in(table: Table[R], list_parties: Callable[[R], tuple[Address, ...]]) -> _Owns:

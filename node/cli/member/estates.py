@@ -1,7 +1,7 @@
 """`coop nominate` and `coop estate`: a member names who is paid after their death, and directors pay them."""
 
 from pathlib import Path
-from typing import Any
+from typing import Any, Final
 
 from cyclopts import App
 
@@ -10,15 +10,17 @@ from node.cli.member.actor import Actor
 from node.cli.member.formatting import format_day, format_percent
 from node.cli.member.leaving import format_statements, open_settling_actor, show_settlement
 from node.cli.member.member_session import session, tr
+from node.client.arguments import pin_program
 from node.client.nominees import NomineeList, parse_nominee, refuse_list
-from node.client.settlement import fetch_plan, make_estate_settlement, make_nomination
+from node.client.settlement import fetch_plan, make_estate_settlement, make_nomination, make_settlement
 from node.common.errors import disk_errors
 from node.common.i18n.message import _
 from node.common.journal.memo_text import format_line
+from protocol.contracts.multisig.methods import propose
 
 estate_app = App(name="estate", help="Settle the estate of a deceased member and pay the nominees.")
 
-_PPM_PER_BP = 100
+_PPM_PER_BP: Final = 100
 
 
 def nominate(
@@ -171,3 +173,21 @@ def pay(file: Path, nominee: int, payee: str, /, *, document: str, dry_run: bool
         )
     person = f"0x{listed.reveal()[nominee - 1].person.hex()}"
     act_and_show([("settlement.pay_nominee", [str(listed.member), person, payee, document])], dry_run=dry_run)
+
+
+@estate_app.command
+def execute(member: int, /, *, dry_run: bool = False) -> None:
+    """Settle an estate as its executor; the rest stays in the member's current account, which you control.
+
+    Args:
+        member: The number of the deceased member.
+        dry_run: Show what would happen, without signing or sending anything.
+    """
+    actor = open_settling_actor()
+    plan, words = fetch_plan(actor.client, member), actor.words
+    account = session.home.find_address(plan["account"])
+    program = pin_program((make_settlement(account, plan),), words.contracts)
+    call = propose.instruction(actor.address, account, program, words.seconds("+1d"))
+    heading = tr("You settle the estate of member {member}:", member=member)
+    said = "\n".join([heading, *format_statements(plan, words)])
+    show_settlement(act(actor, (call,), dry_run=dry_run, said=said), actor)

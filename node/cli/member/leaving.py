@@ -33,6 +33,8 @@ _LINES: Final = (
     ("shares", 1, _("shares, by their own queue", "exit settlement")),
 )
 """The fields of a statement, with their signs."""
+_SHOWN: Final = ("settlement", "members", "shares", "multisig")
+"""The contracts whose events a settlement prints."""
 _LABEL_COLUMNS: Final = 28
 _AMOUNT_COLUMNS: Final = 20
 
@@ -117,6 +119,6 @@ def settle(*, dry_run: bool = False) -> None:
 
 def show_settlement(receipt: dict[str, Any], actor: Actor) -> None:
     """Show the outcome of a settlement, without the steps that the plan has already summed up."""
-    shown = [event for event in receipt["events"] if event["contract"] in ("settlement", "members", "shares")]
+    shown = [event for event in receipt["events"] if event["contract"] in _SHOWN]
     outcome = {**receipt, "events": shown, "results": []}
     session.terminal.show(receipt, lambda: "\n".join(describe_receipt(outcome, actor.words)))

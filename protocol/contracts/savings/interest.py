@@ -250,7 +250,7 @@ def change_balance(
     month = max(account.put_in + put_in, 0) if product.kind == ProductKind.REGULAR else 0
     base, gone = after, 0
     if product.kind == ProductKind.DEPOSITS:
-        month = check_amount(account.put_in + max(put_in, 0))
+        month = check_amount(max(account.put_in + put_in, 0))
     elif product.kind == ProductKind.REGULAR:
         base = after if month >= product.monthly else 0
     elif product.basis == Basis.MINIMUM and _begin_period(account, product) < account.as_of:

@@ -582,7 +582,9 @@ def seize(ctx: Context, number: int, amount: int, target: bytes, code: int) -> N
     product = get_product(view, account.product)
     account = settle(inside, number, account, product)
     before = find_balance(view, number, product)
-    account = change_balance(inside, number, account, product, before, before - amount)
+    is_never_paid = code == PostingCode.SAVINGS_REVERSED and product.kind == ProductKind.DEPOSITS
+    put_in = -amount if is_never_paid else 0  # a set-off leaves the contributions as they were
+    account = change_balance(inside, number, account, product, before, before - amount, put_in)
     put_savings(view, number, replace(account, locked=account.locked - amount))
     leg(inside, ledger_key(number, product), target, amount, code)
     inside.emit(Moved(number, account.member, paid_in=0, paid_out=amount))

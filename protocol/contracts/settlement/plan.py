@@ -24,6 +24,7 @@ from protocol.contracts.shares import records as shares
 from protocol.contracts.versions import get_versions
 from protocol.elections.decision import WHOLE_BP
 from protocol.money import Rounding, check_amount, compute_day, mul_div
+from protocol.types import Address
 from protocol.vm.context import QueryContext
 from protocol.vm.declare import query
 from protocol.vm.records import Record
@@ -160,6 +161,7 @@ class Statement(Record):
 class Plan(Record):
     """The settlement of a member."""
 
+    account: Address
     status: Status
     from_day: Annotated[Uint32, "first day on which it can run; before a resignation, if that were today"]
     statements: Page[Statement]
@@ -173,7 +175,8 @@ def query_plan(ctx: QueryContext, member: MemberId) -> Plan:
     from_day = find_notice_end(view, member, record, positions, ctx.day)
     if record.status == MemberStatus.DECEASED and record.until:
         from_day = compute_day(record.estate_from, ctx.utc_offset_seconds)
-    return Plan(record.status, from_day, tuple([_describe(ctx, member, record, one) for one in positions]))
+    statements = tuple([_describe(ctx, member, record, one) for one in positions])
+    return Plan(record.account, record.status, from_day, statements)
 
 
 def _describe(ctx: QueryContext, member: int, record: Member, position: Position) -> Statement:

@@ -9,7 +9,9 @@ from node.client import Client, Nominee, NomineeList
 from node.client.nominees import NOMINEE_TEXT_BYTES_MAX, parse_nominee
 from node.common.parsing import BadInput
 from node.gateway.methods import savings_accounts
+from protocol.contracts.charging.records import Occasion, Price
 from tests.node.cli.member.founded_shell import found, key_of, open_town
+from tests.protocol.contracts.charges.charging import decide
 from tests.protocol.contracts.settlement.leavers import DEPOSITS, balance
 from tests.protocol.founded import DAY, DOC, c
 from tests.protocol.ledger_world import person
@@ -140,9 +142,23 @@ def test_a_list_that_could_not_be_paid_is_refused(typed, why):
 
 
 def test_the_digest_follows_the_values_of_a_list_and_not_the_bytes_of_its_file(tmp_path):
-    listed = NomineeList("coopd/nominees/1", "test-1", 7, "0x" + "ab" * 32, (Nominee("José", 10_000, "son"),))
+    listed = NomineeList(
+        "coopd/nominees/1", "test-1", 7, "0x" + "ab" * 32, (Nominee("José O", 10_000, "son"),)
+    )
     listed.save(tmp_path / "saved.json")
-    values = json.loads((tmp_path / "saved.json").read_text(encoding="utf-8").replace("é", "e\u0301"))
+    values = json.loads((tmp_path / "saved.json").read_text(encoding="utf-8").replace("é ", "e\u0301\xa0 "))
     (tmp_path / "mailed.json").write_text(json.dumps(values, sort_keys=True), encoding="utf-16")
     assert NomineeList.load(tmp_path / "mailed.json").compute_digest() == listed.compute_digest()
     assert NomineeList.make("test-1", 7, listed.nominees).compute_digest() != listed.compute_digest()
+
+
+def test_an_executor_settles_with_the_exit_charge(town):
+    coop = town.coop
+    town.ok("m4", f"--yes savings open {DEPOSITS} 1000")
+    decide(coop, Occasion.EXIT, Price(amount=500_00))
+    coop.checked(coop.registrar, c("members.report_death", 10, DOC))
+    coop.wait(30 * DAY)
+    coop.checked(coop.directors[-1], c("members.open_estate", 10, person("m5"), DOC))
+    assert town.run("m6", "--yes estate execute 10").code == 1
+    assert "-500.00 KES" in town.ok("m5", "--yes estate execute 10")
+    assert balance(coop, person("m4")) // 100_00 == 45

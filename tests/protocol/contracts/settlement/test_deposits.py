@@ -3,6 +3,7 @@
 import pytest
 
 from node.backoffice.terms.products import SAVINGS
+from protocol.contracts.allocation import Target
 from protocol.contracts.lending.errors import LendingError, PrivacyError
 from protocol.contracts.lending.queries import query_decision
 from protocol.contracts.savings.contract import VERSION_3
@@ -32,6 +33,7 @@ from tests.protocol.contracts.settlement.leavers import (
     save,
     set_balance,
 )
+from tests.protocol.contracts.teller import counter
 from tests.protocol.founded import DAY, Founded, c
 
 
@@ -63,6 +65,10 @@ def test_arrears_count_whole_months_of_own_contributions_and_cost_nothing():
     set_balance(coop, ada, 800_00)
     coop.do(ada, c("savings.deposit", ada, account, 800_00))
     assert count_on("2027-01-31") == 0
+    receipt, _ = counter.take(coop, ada, 5_000_00, (Target.SAVINGS, account, 5_000_00))
+    assert count_on("2027-02-01") == 0
+    counter.reverse(coop, receipt)
+    assert count_on("2027-02-02") == 500_00
 
 
 def test_deposits_earn_on_the_daily_balance_only():

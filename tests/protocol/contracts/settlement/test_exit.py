@@ -33,6 +33,7 @@ from tests.protocol.contracts.settlement.leavers import (
     set_balance,
     status,
 )
+from tests.protocol.contracts.teller import counter
 from tests.protocol.founded import DAY, DOC, c
 
 
@@ -192,3 +193,28 @@ def test_nobody_settles_for_a_living_member():
     coop, ada, *_ = open_sacco()
     resign(coop, ada)
     assert coop.send(coop.directors[0], c("settlement.settle", ada, ())).code == Code.POLICY_UNMET
+
+
+def test_a_reversed_deposit_is_repaid_and_a_former_member_withdraws_the_rest():
+    coop, ada, *_ = open_sacco()
+    save(coop, ada, 3_000_00)
+    receipt, _ = counter.take(coop, ada, 700_00)
+    counter.spend(coop, ada)
+    counter.reverse(coop, receipt)
+    resign(coop, ada)
+    assert (plan(coop, ada).reversals, settle(coop, ada).code) == (700_00, 0)
+    assert (counter.owed(coop, ada), balance(coop, ada)) == (0, 2_300_00)
+    coop.wait(2 * DAY)
+    assert settle(coop, ada).results == (True,)
+    coop.checked(coop.till, c("assets.draw", coop.till, coop.bank, 1, 700_00, b"float"))
+    hold = coop.do(ada, c("assets.cash_out", ada, coop.till, 1, 700_00, b"last"))
+    coop.do(coop.till, c("assets.confirm_cash", hold))
+
+
+def test_a_grant_can_neither_settle_nor_nominate():
+    coop, ada, bo, _ = open_sacco()
+    resign(coop, ada)
+    for call in (c("settlement.settle", ada, ()), c("settlement.nominate", ada, DOC)):
+        grant = coop.do(ada, c("grants.create", ada, bo, (call[:2],), (), (), None, 0, (1, 1, 0), 0))
+        refused = coop.send(bo, (*call[:2], (0, grant), call[3]))
+        assert (refused.code, refused.reason.rule) == (Code.POLICY_UNMET, "settlement.signs_itself")

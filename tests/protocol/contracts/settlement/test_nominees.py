@@ -81,7 +81,9 @@ def test_the_worked_example_pays_a_member_a_non_member_and_a_nominee_without_an_
     )
     coop.do(cy, c("assets.transfer", cy, ada, 1, 10_00, None))  # as a later surplus would arrive
     assert settle(coop, ada, nominees).code == 0 and balance(coop, NIECE) == 30_753_00
-    coop.do(NIECE, c("assets.transfer", NIECE, bo, 1, 30_753_00, None))
+    coop.checked(coop.till, c("assets.draw", coop.till, coop.bank, 1, 753_00, b"float"))
+    hold = coop.do(NIECE, c("assets.cash_out", NIECE, coop.till, 1, 753_00, b"niece"))
+    coop.do(coop.till, c("assets.confirm_cash", hold))
 
     before, pay = balance(coop, cy), c("settlement.pay_nominee", member, nominees[2].person, cy, DOC)
     keep_gas_case(coop, Case((settlement.pay_nominee(member, nominees[2].person, cy, DOC),), three))

@@ -328,6 +328,37 @@ class Account(Reader):
         address = self.context.profile.format_address(self.address)
         return int(run_query(self.context.rpc, "members_byAccount", account=address)["member"])
 
+    def prepare_count(self, counted: int, *, asset: int = 1) -> "Prepared":
+        """Prepare to file the count of one's own till for a second officer, as `prepare_request` does.
+
+        The count is compared with the balance of the till now, and is void once that balance changes.
+        """
+        from protocol.contracts.assets.till_work import count_cash
+
+        day = self.call("teller_getDay", officer=self.address, teller=self.address, asset=asset)
+        books = int(day["closing"]) + int(day["difference"])
+        return self.prepare_request(count_cash.instruction(self.address, asset, counted, books))
+
+    def prepare_hand_over(self, receiver: Address, amount: int, *, asset: int = 1) -> "Prepared":
+        """Prepare to file a hand-over from one's own till, which the receiving teller approves.
+
+        Raises:
+            Refused: the till holds too little, or the receiver has no till with room for the amount.
+        """
+        from protocol.contracts.assets.till_work import hand_over
+
+        return self.prepare_request(hand_over.instruction(self.address, receiver, asset, amount))
+
+    def prepare_share_transfer(self, receiver: int, shares: int, *, share_class: int = 1) -> "Prepared":
+        """Prepare to ask the board for a transfer of one's own shares to the member of a number.
+
+        Raises:
+            Refused: the shares are not free, too few would be left, or the holder is in arrears.
+        """
+        from protocol.contracts.shares.transfers import request_transfer
+
+        return self.prepare(request_transfer.instruction(self.address, share_class, shares, receiver))
+
     def fetch_gas_terms(self, sponsor: Address | None = None) -> GasTerms:
         """Return how much gas is free now, and the price of more."""
         return self._fetch_terms(fetch_account(self.context, self.address), sponsor)

@@ -38,11 +38,13 @@ def run_query(client: RpcClient, method: str, **params: Any) -> Any:
     return value
 
 
-def query_all(client: RpcClient, method: str, key: str = "", after: Any = None, **params: Any) -> list[Any]:
+def query_all(
+    client: RpcClient, method: str, key: str | tuple[str, ...] = "", after: Any = None, **params: Any
+) -> list[Any]:
     """List what a query answers, page by page to its end, all from the height of the first page.
 
     Args:
-        key: field of a row after which the next page begins; empty: the row itself says it.
+        key: field or fields of a row after which the next page begins; empty: the row itself says it.
         after: what the first page begins after.
 
     Raises:
@@ -52,14 +54,20 @@ def query_all(client: RpcClient, method: str, key: str = "", after: Any = None, 
 
 
 def query_all_at(
-    client: RpcClient, method: str, key: str = "", after: Any = None, **params: Any
+    client: RpcClient, method: str, key: str | tuple[str, ...] = "", after: Any = None, **params: Any
 ) -> tuple[int, list[Any]]:
     """As `query_all`, with the height at which all of it holds."""
     answer = client.call(method, after=after, **params)
     height, page = int(answer["height"]), answer["value"]
     rows: list[Any] = list(page)
     while len(page) >= QUERY_ITEMS_MAX:
-        page = client.call(method, after=page[-1][key] if key else page[-1], at=height, **params)["value"]
+        page = client.call(method, after=_find_position(page[-1], key), at=height, **params)["value"]
         rows += page
         check_list_length(method, rows)
     return height, rows
+
+
+def _find_position(row: Any, key: str | tuple[str, ...]) -> Any:
+    if isinstance(key, tuple):
+        return {name: row[name] for name in key}
+    return row[key] if key else row

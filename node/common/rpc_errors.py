@@ -21,6 +21,7 @@ MONEY_RULES: Final = frozenset(
         *("charges.accepted", "charges.minimum", "charges.owed", "lending.charges"),
         *("lending.lien", "lending.shares", "lending.waive_max", "security.savings"),
         *("lending.own_savings", "settlement.shortfall"),
+        *("assets.till_available", "assets.till_balance", "assets.till_reserved", "treasury.money"),
         *("assets.till_short", "teller.owed", "teller.parts"),
         *("schedule.instalment_unit", "schedule.last_instalment"),
         *("ledger.overflow", "members.entry_fee", "members.shares", "savings.free", "savings.liquidity"),

@@ -26,6 +26,7 @@ _REVERSED: Final = {
     Chart.LOANS: _("repayment of loan {loan} reversed: principal"),
     Chart.INTEREST_RECEIVABLE: _("repayment of loan {loan} reversed: interest"),
     Chart.PENALTIES_RECEIVABLE: _("repayment of loan {loan} reversed: penalty"),
+    Chart.ESCROW: _("repayment of loan {loan} reversed: paid in advance"),
 }
 """By the class that is debited."""
 SEIZURES: Final = {

@@ -33,6 +33,7 @@ _FETCHED_LATER: Final = (
     "oversight/",
     "secret/",
     "screens/report.js",
+    "screens/shares.js",
     "screens/teller.js",
 )
 _NOSCRIPT: Final = re.compile(r"'language\.noscript':\s+'(.*)'")

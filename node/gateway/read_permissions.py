@@ -117,9 +117,18 @@ controls_getPowers controls_officers controls_stop controls_stops
 FOR_MEMBERS_AND_OFFICERS: Final = frozenset(_GOVERNANCE_NAMES.split())
 """Who runs the co-op, and within which limits."""
 FOR_OVERSEERS: Final = frozenset(
-    {"controls_mark", "controls_requests", "controls_requestsAbout", "controls_voucher", "sched_listStalled"}
+    {
+        "controls_mark",
+        "controls_requests",
+        "controls_requestsAbout",
+        "controls_voucher",
+        "sched_listStalled",
+        "shares_pendingTransfers",
+    }
 )
 """For directors, supervisors and auditors, and for the founders until they hand over."""
+FOR_BOOKKEEPERS: Final = frozenset({"assets_custodians"})
+"""For treasurers and overseers, who post and check what a bank statement shows."""
 FOR_SUPERVISORS: Final = frozenset({"controls_listExceptions"})
 """It shows the accounts of the officers whom they supervise."""
 FOR_OFFICERS: Final = frozenset({"docs_find"})
@@ -288,6 +297,8 @@ OWN: Final[dict[str, tuple[str, _Owns]]] = {
     **_all_of("officer", _is_address, _BACKUP_NAMES),
     **_all_of("officer", _is_address, "teller_getCustomer teller_listClaims teller_listReceipts"),
     **_all_of("holder", _is_address, "members_offices"),
+    **_all_of("officer", _is_address, "teller_getDay"),
+    **_all_of("member", _is_member, "shares_transfers"),
     **_all_of("payee", _is_address, "treasury_streams"),
     **_all_of("payment", _handles_payment, "treasury_payment"),
     **_all_of(
@@ -447,6 +458,8 @@ def _is_shared_with(call: Call, own: Address, name: str) -> bool:
             return any(has_role(view, own, role) for role in FOR_ANY_OF_ROLES[name])
         if name in FOR_SUPERVISORS:
             return own in Officers(view).list_holders(SUPERVISORS)
+        if name in FOR_BOOKKEEPERS:
+            return own in Officers(view).list_holders(TREASURER) or is_overseer(Officers(view), own)
         if name in FOR_OVERSEERS:
             return is_overseer(Officers(view), own)
         if name in FOR_ACTIVE_MEMBERS and own in Officers(view).list_holders(TREASURER):

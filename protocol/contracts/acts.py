@@ -80,6 +80,7 @@ class Act:
         has_waited: the method's own contract imposes a waiting period, so the queue adds none.
         may_object: the first party may reject a request for this call.
         voucher: the hash of the document against which it pays.
+        countersigner: the only person who can be its second officer; not even the board replaces them.
         instead: what runs in place of the method when signatures are missing, so that the call neither fails
             nor waits in the queue. It returns the result of the call.
     """
@@ -96,6 +97,7 @@ class Act:
     has_waited: bool = False
     may_object: bool = False
     voucher: bytes | None = None
+    countersigner: Address | None = None
     instead: Callable[[], int] | None = None
 
 

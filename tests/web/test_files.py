@@ -109,11 +109,11 @@ def test_every_word_that_is_used_exists_and_none_is_left_over():
     assert [key for key in EN if "." not in key and not re.search(rf"'{key}'|\b{key}:", CODE)] == []
 
 
-@pytest.mark.parametrize("part", ["counter", "oversight"])
-def test_the_later_parts_sign_what_the_contracts_declare(part):
+@pytest.mark.parametrize(("part", "count"), [("counter", 4), ("oversight", 3)])
+def test_the_later_parts_sign_what_the_contracts_declare(part, count):
     code = "".join(read_scripts(f"{part}/*.js").values())
     methods = re.findall(r"METHODS\['([\w.]+)'\] = \[(\d+), (\d+), '(.*)'\]", code)
-    assert len(methods) == 3
+    assert len(methods) == count
     for name, *declared in methods:
         contract, method = find_method(name)
         arguments = " ".join(camel(one.name) for one in method.arguments)

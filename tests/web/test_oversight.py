@@ -85,6 +85,48 @@ def test_p1_a_pending_deposit_says_so_stays_on_the_desk_and_is_filed_for_its_cou
     assert coop.approve(person("m1"), filed.request).code == 0 and coop.free(member) == before + 39
 
 
+def test_a_withdrawal_is_pending_until_it_is_cancelled_and_the_till_is_counted(town, laptop):
+    coop, name = town.coop, town.address("till")[-4:].upper()
+    coop.do(coop.till, c("assets.draw", coop.till, coop.bank, 1, 900_00, b"float"))
+    member = let_in(town, laptop(), "m4")
+    member.click("Pay", "Withdraw cash", name)
+    member.fill("Amount", "100")
+    member.click("Continue")
+    member.sign("Withdraw 100.00 KES in cash", title="Pending", receipt="Ready to collect at the counter")
+    member.click("Cancel request")
+    member.sign("Cancel the withdrawal of 100.00 KES")
+    assert coop.ask("assets", "balance", person("m4").address, 1).outgoing == 0
+    till = let_in(town, laptop(), "till")
+    till.click("Back office", "Record the count")
+    till.fill("Cash in the till", "880")
+    till.click("Continue")
+    till.sign("You owe the shortage of 20.00 KES", button="File for approval")
+    (filed,) = coop.ask("controls", "requests", None)
+    assert coop.approve(person("m1"), filed.request).code == 0
+    assert coop.ask("assets", "cashier", coop.till.address, 1).float == 880_00
+
+
+def test_a_member_reads_what_a_payment_was_for_and_asks_to_transfer_shares(town, laptop):
+    coop, holder = town.coop, person("m4")
+    coop.do(holder, c("shares.buy", holder, 1, 2))
+    coop.do(
+        person("m2"),
+        c("treasury.approve", coop.do(person("m1"), c("treasury.request", 1, holder, 1_00, DOC))),
+    )
+    member = let_in(town, laptop(), "m4")
+    member.see("Paid by the co-op: office", "Shares bought")
+    member.go("shares")
+    member.click("Transfer shares")
+    member.fill("Member number of the receiver", 11)
+    member.fill("Number of shares", 2)
+    member.click("Continue")
+    member.sign("Ask the board to transfer 2 shares to Member 11")
+    member.see("Transfer to Member 11 awaits the board")
+    member.click("Cancel request")
+    member.sign("Cancel the transfer of shares")
+    assert coop.ask("shares", "pending_transfers", None) == ()
+
+
 def test_a_dormant_member_reactivates_the_account_and_a_teller_files_that_for_another(town, laptop):
     coop, member = town.coop, let_in(town, laptop(), "m4")
     letter = town.json("reg", "--yes teller enrol Nia letter.html")

@@ -209,7 +209,7 @@ def test_cash_takes_two_cashiers_above_the_limit_and_goes_out_again(village, pho
     mei.click("Pay", "Withdraw cash", at("till")[-4:].upper())
     mei.fill("Amount", "0.01")
     mei.click("Continue")
-    mei.sign("Withdraw 0.01 CNY in cash")
+    mei.sign("Withdraw 0.01 CNY in cash", title="Pending")
     mei.see("Ready to collect at the counter")
     till.click("Confirm cash paid out")
     till.sign("Withdrawal of 0.01 CNY by Member 13")

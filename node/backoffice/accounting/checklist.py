@@ -8,13 +8,13 @@ from typing import Final, NamedTuple
 from node.backoffice.risk.day_balances import Books
 from node.common.i18n.message import Message, _
 from node.common.journal.model import format_amount
-from node.common.journal.postings import format_day
+from node.common.journal.postings import Posting, format_day
 from protocol.addresses import choose_hrp, format_address
 from protocol.contracts.assets.custody import compute_books
 from protocol.contracts.assets.records import CUSTODIANS, Custodian, get_asset
 from protocol.contracts.audit.records import FINDINGS, UNSETTLED
 from protocol.contracts.ledger.accounts import account_key
-from protocol.contracts.ledger.chart import Chart
+from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.ledger.months import find_closing
 from protocol.contracts.opening import BOOKS, BookState
 from protocol.contracts.treasury.bookings import BOOKINGS, OPEN_BOOKINGS
@@ -78,7 +78,9 @@ def _compare_statement(books: Books, asset: int, keeper: Address, row: Custodian
     since = takewhile(
         lambda one: one.time > row.as_of, books.walk_back(account_key(keeper, Chart.BANK, asset))
     )
-    booked = compute_books(books.view, keeper, asset) - sum(one.signed for one in since)
+    booked = compute_books(books.view, keeper, asset) - sum(
+        one.signed for one in since if not _is_of_earlier_year(books, one, day)
+    )
     if abs(row.attested - booked) > row.tolerance:
         decimals = get_asset(books.view, asset).decimals
         what = _(
@@ -90,6 +92,15 @@ def _compare_statement(books: Books, asset: int, keeper: Address, row: Custodian
             booked=format_amount(booked, decimals),
         )
         yield Missing("differs", what, "coopd export csv --report ledger --out FILE")
+
+
+def _is_of_earlier_year(books: Books, posting: Posting, statement_day: int) -> bool:
+    """Return whether a posting is a late journal entry for a year that had ended by a statement's day."""
+    if posting.code != PostingCode.BOOKED:
+        return False
+    booking = BOOKINGS.get(books.view, BOOKINGS.key(int.from_bytes(posting.ref, "big")))
+    year = 0 if booking is None else booking.entry.year
+    return year > 0 and get_calendar(books.view).compute_last_day(year) <= statement_day
 
 
 def _check_old_books(view: View, asset: int, year: int) -> Iterator[Missing]:

@@ -6,7 +6,7 @@ from typing import Final
 from protocol.chain.receipt import Event
 from protocol.contracts import auth, recovery
 from protocol.contracts.acts import DutyKind
-from protocol.contracts.assets import cash, deposits, freezes, issue, payments
+from protocol.contracts.assets import cash, deposits, freezes, issue, payments, till_work
 from protocol.contracts.assets.pay_list import ListPaid
 from protocol.contracts.charges import waivers as charges
 from protocol.contracts.controls import events as controls
@@ -61,6 +61,8 @@ _IMPOSED: Final = (MemberStatus.SUSPENDED, MemberStatus.DECEASED, MemberStatus.E
 def classify(event: Event) -> str | None:
     """Return the heading of an event that is reported whomever it concerns; None for any other."""
     if any(one.state == PaymentState.PAID for one in BookingTurned.find_all([event])):
+        return "journal_entries"
+    if any(one.shortage or one.excess for one in till_work.CashCounted.find_all([event])):
         return "journal_entries"
     if any(one.duty == DutyKind.STREAM for one in controls.Countersigned.find_all([event])):
         return "streams"  # `treasury` emits nothing when a stream is opened.

@@ -98,6 +98,7 @@ WORDINGS: Final = {
     "recovery.attest": Wording(_RECOVER),
     "recovery.confirm": Wording(_RECOVER),
     "sched.retry": Wording(_("retry a failed job")),
+    "shares.decline_transfer": Wording(_("decline transfers of shares")),
     "teller.confirm": Wording(_CONFIRM_CASH),
     "teller.deposit": _TAKE_CASH,
     "treasury.approve": Wording(

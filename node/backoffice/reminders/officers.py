@@ -24,6 +24,7 @@ from protocol.contracts.lending.records import APPROVALS, Loan, get_loan
 from protocol.contracts.members.records import BOARD, OFFICES, find_by_account, get_member
 from protocol.contracts.multisig import records as multisig
 from protocol.contracts.multisig.signers import find_rule, get_policy
+from protocol.contracts.shares.transfers import TRANSFERS
 from protocol.contracts.surplus import records as surplus
 from protocol.contracts.treasury import records as treasury
 from protocol.contracts.treasury.spending import count_approvals_needed
@@ -156,6 +157,26 @@ def _list_applications(at: StateAtTime, numbers: Iterable[int]) -> Iterator[Shar
         yield _make_work(at, "loan", number, text, f"coop loan approve {number}", officers)
 
 
+def _list_transfers(at: StateAtTime) -> Iterator[SharedReminder]:
+    """List transfers of shares for the directors, or the founders, who neither give nor receive them."""
+    for key, row in islice(TRANSFERS.scan(at.view), APPLICANTS_MAX):
+        member, class_ = TRANSFERS.parts(key)
+        text = _(
+            "Member {n} asks to transfer {shares} shares to member {receiver}",
+            n=member,
+            shares=row.shares,
+            receiver=row.receiver,
+        )
+        command = f"coop shares approve-transfer {member}" + (
+            "" if class_ == 1 else f" --share-class {class_}"
+        )
+        reminder = Reminder(
+            "transfer", f"{member}.{class_}", f"day {at.today}", text, command, facts={"member": member}
+        )
+        parties = {get_member(at.view, one).account for one in (member, row.receiver)}
+        yield SharedReminder(reminder, (at.list_holders(BOARD) | {*Officers(at.view).founders}) - parties)
+
+
 def _list_pending(at: StateAtTime) -> Iterator[SharedReminder]:
     view, table = at.view, multisig.PENDINGS
     for __, number in table.scan_index(view, multisig.BY_ACCOUNT):
@@ -258,6 +279,7 @@ _SOURCES: Final = (
     list_recoveries,
     list_pending_cash,
     _list_payments,
+    _list_transfers,
     _list_pending,
     _list_findings,
     _list_offices,

@@ -11,13 +11,14 @@ from node.cli.member.member_session import session, tr
 from node.client.arguments import NOTHING, CallParser
 from node.client.describe.calls import describe_call
 from node.client.json_values import kind_value
-from node.client.queries import query_all
+from node.client.queries import query_all, run_query
 from node.common.failure import Exit, Failure
 from node.common.i18n.message import _
 from node.common.i18n.shared_messages import NOTHING_SIGNED
 from node.common.parsing import normalise, parse_amount
 from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.treasury import bookings
+from protocol.contracts.treasury.cash_entries import HELD_CLASSES, MONEY_CLASSES
 from protocol.contracts.treasury.general import GENERAL_CLASSES
 from protocol.contracts.treasury.records import PaymentState
 from protocol.params import UINT32_MAX
@@ -26,6 +27,7 @@ from protocol.vm.records import from_value, shape_of
 book_app = App(name="journal")
 
 _ACCOUNT: Final = re.compile(r"([0-9]{4})(?:\.([0-9]{1,10}))?")
+_HELD_ACCOUNT: Final = re.compile(r"([0-9]{4}):(.+)")
 
 
 @book_app.default
@@ -42,11 +44,13 @@ def book(
 ) -> None:
     """Request a journal entry; other treasurers approve it as they would a payment of the same amount.
 
-    For example, coop treasury journal 2110 ada 500 settles a payable; 5020 1510 120 depreciates equipment.
+    For example, coop treasury journal 2110 ada 500 settles a payable; 5020 1510 120 depreciates equipment;
+    5020 1010 12 posts a bank charge.
 
     Args:
         debit: A general ledger account such as 2110, a sub-account such as 2110.7, or yourself for your
-            current account.
+            current account. 1010:CONTACT is a custodian's bank account, 1020:CONTACT a till, and 1610:CONTACT
+            a teller's shortage. 1010 alone is enough if there is only one custodian.
         credit: As for the debit, or the contact whose current account is credited.
         amount: As in 100 or 100.50.
         voucher: Hash of the supporting document: @FILE or 0x-hex.
@@ -59,8 +63,8 @@ def book(
     asset = words.find_asset(currency)
     entry = bookings.Entry(
         asset.number,
-        _parse_side(debit),
-        _parse_side(credit),
+        _parse_side(debit, words, asset.number),
+        _parse_side(credit, words, asset.number),
         parse_amount(amount, asset.decimals, asset.symbol),
         document=words.read(fields["document"], voucher, {}),  # type: ignore[arg-type]
         year=words.read(fields["year"], str(year), {}),  # type: ignore[arg-type]
@@ -108,7 +112,11 @@ def _decide(method: str, booking: int, *, dry_run: bool) -> None:
     show_receipt(act(actor, (call,), dry_run=dry_run), actor.words)
 
 
-def _parse_side(text: str) -> bookings.Side:
+def _parse_side(text: str, words: CallParser, asset: int) -> bookings.Side:
+    if (held := _HELD_ACCOUNT.fullmatch(normalise(text))) and int(held[1]) in HELD_CLASSES:
+        return bookings.Side(int(held[1]), holder=session.home.find_address(held[2]))
+    if normalise(text) in map(str, MONEY_CLASSES):
+        return _find_only_holder(int(normalise(text)), words, asset)
     found = _ACCOUNT.fullmatch(normalise(text))
     if found is None:
         return bookings.Side(Chart.FREE_BALANCE, holder=session.home.find_address(text))
@@ -119,12 +127,29 @@ def _parse_side(text: str) -> bookings.Side:
             _("{text} is not an account that accepts manual journal entries.", text=text),
             _(
                 "specify a contact, or one of these general ledger accounts: {classes}",
-                classes=" ".join(map(str, GENERAL_CLASSES)),
+                classes=" ".join(map(str, (*MONEY_CLASSES, *GENERAL_CLASSES))),
             ),
             "cli.usage",
             Exit.USAGE,
         )
     return bookings.Side(account_class, sub)
+
+
+def _find_only_holder(account_class: int, words: CallParser, asset: int) -> bookings.Side:
+    """Return the bank account or the till of a co-op that has only one."""
+    if account_class == Chart.BANK:
+        holders = [row["custodian"] for row in run_query(words.client, "assets_custodians", asset=asset)]
+    else:
+        holders = words.client.call("assets_getCashiers", asset=asset)["items"]
+    if len(holders) != 1:
+        raise Failure(
+            NOTHING_SIGNED,
+            _("{count} people hold an account {account}.", count=len(holders), account=account_class),
+            _("say whose you mean: {account}:CONTACT", account=account_class),
+            "cli.usage",
+            Exit.USAGE,
+        )
+    return bookings.Side(account_class, holder=session.home.find_address(holders[0]))
 
 
 def _list_waiting(words: CallParser) -> list[Any]:

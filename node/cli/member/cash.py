@@ -4,7 +4,7 @@ from typing import Annotated, Any, TypeAlias
 
 from cyclopts import App, Parameter
 
-from node.cli.member import deposits
+from node.cli.member import deposits, tills
 from node.cli.member.actions import act, act_and_show, describe_receipt, show_receipt
 from node.cli.member.actor import Actor, open_actor
 from node.cli.member.charges import read_withdrawal
@@ -97,6 +97,11 @@ cash_app.command(deposits.refund)
 cash_app.command(deposits.reverse)
 cash_app.command(deposits.list_claims, name="claims")
 cash_app.command(deposits.write_off)
+cash_app.command(tills.count)
+cash_app.command(tills.show_day, name="day")
+cash_app.command(tills.hand_over)
+cash_app.command(tills.take_over)
+cash_app.command(tills.cancel)
 
 
 @cash_app.command(name="out")
@@ -162,8 +167,7 @@ def show_till(*, currency: str = "") -> None:
             limit=money(till["dailyLimit"]),
         ),
         tr(
-            "Your free quota of {gas:,} gas covers about {deposits:,} deposits, and refills continuously.",
-            gas=left["freeGas"],
+            "Your free quota covers about {deposits:,} deposits, and refills continuously.",
             deposits=left["deposits"],
         ),
     ]

@@ -7,6 +7,7 @@ from typing import Annotated, Final, Literal
 
 from cyclopts import App, Parameter
 
+from node.cli.member import share_transfers
 from node.cli.member.actions import act_and_show
 from node.cli.member.actor import open_words
 from node.cli.member.formatting import format_role
@@ -163,6 +164,13 @@ def cancel(request: int, /, *, share_class: int = 1, dry_run: bool = False) -> N
     act_and_show([("shares.cancel_request", [str(share_class), str(request)])], dry_run=dry_run)
 
 
+shares_app.command(share_transfers.transfer)
+shares_app.command(share_transfers.cancel_transfer)
+shares_app.command(share_transfers.list_transfers, name="transfers")
+shares_app.command(share_transfers.approve_transfer)
+shares_app.command(share_transfers.decline_transfer)
+
+
 @shares_app.command(name="list")
 def list_shares() -> None:
     """List your shares and pending redemptions."""
@@ -183,5 +191,9 @@ def list_shares() -> None:
             + (tr("   {queued} awaiting redemption", **row) if row["queued"] else "")
         )
     lines += [tr("  request {request}: {shares} shares", **w) for w in waiting]
+    transfers = share_transfers.fetch_own(client, number)
+    lines += [f"  {share_transfers.describe_transfer(row)}" for row in transfers]
     none = tr("no shares yet: coop shares buy 5")
-    session.terminal.show({"holdings": rows, "requests": waiting}, "\n".join(lines) or none)
+    session.terminal.show(
+        {"holdings": rows, "requests": waiting, "transfers": transfers}, "\n".join(lines) or none
+    )

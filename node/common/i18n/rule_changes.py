@@ -119,6 +119,10 @@ CHANGES: Final[dict[tuple[str, int], tuple[Message, ...]]] = {
             "An approved journal entry is rejected if it can no longer be posted when its waiting period "
             "ends."
         ),
+        _(
+            "Bank charges, bank interest and expenses paid from the bank or a till are posted by approved "
+            "journal entries."
+        ),
     ),
     ("sched", 2): (
         _(
@@ -219,11 +223,14 @@ CHANGES: Final[dict[tuple[str, int], tuple[Message, ...]]] = {
     ),
     ("shares", 3): (
         _("A redemption that cannot be processed is reported and tried again; those behind it go on."),
+        _("A member who is not in arrears can transfer shares to another member, if two directors approve."),
     ),
     ("assets", 3): (
         _("One signature pays a list of up to 1,024 accounts."),
         _("Each cash deposit gets the next receipt number of its till."),
         _("Cash that waits for a second count stays in the books until it is confirmed or refunded."),
+        _("Tills are counted by two officers, and a teller owes what is missing."),
+        _("You can cancel a request for cash until it is paid."),
     ),
     ("teller", 1): (
         _(

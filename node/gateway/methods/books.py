@@ -204,6 +204,15 @@ async def export(call: Call, params: ExportParams) -> ExportForm:
     return ExportForm(place.height, params.format, len(postings), text)
 
 
+async def load_period(call: Call, params: StatementParams) -> tuple[AccountExport, ExportContext]:
+    """Load all postings of an account in some days, with its opening balance."""
+    account, record, place = _open_account(call, params)
+    days = _read_days(params)
+    low, high, __ = _find_stretch(call, account, record.sequence, days, place)
+    opening = _balance_before(call, account, record, low)
+    return AccountExport(account, opening, await load_postings(call, account, low, high), days), place
+
+
 async def load_postings(call: Call, account: bytes, first: int, last: int) -> list[Posting]:
     """Load the postings from one sequence to another with their memos, in turns."""
     postings = []

@@ -19,6 +19,7 @@ from node.common.ipc.messages import AskPeers, Peers
 from node.common.rpc_errors import RpcFailure
 from node.gateway.dispatch import Method
 from node.gateway.methods.param_types import AddressParam, HeightParam, Params
+from node.gateway.methods.tills import list_uncounted
 from node.gateway.schemas import Form
 from node.gateway.seizure_notices import list_seizures
 from node.gateway.service import Call
@@ -192,6 +193,7 @@ def _get_shared(call: Call, at: StateAtTime, missing: tuple[str, ...]) -> list[S
     read_at = (call.store.head().height, at.now // _SHARED_SECONDS, missing)
     if room.shared_read_at != read_at:
         room.shared = list_shared(at, room.list_applications(at.view), missing, room.list_applicants(at.view))
+        room.shared += list_uncounted(call, at)
         room.shared_read_at = read_at
     return room.shared
 

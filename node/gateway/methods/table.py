@@ -33,6 +33,7 @@ from node.gateway.methods import (
     savings_accounts,
     surplus_part,
     teller,
+    tills,
     tools,
     tx,
 )
@@ -107,6 +108,7 @@ def build_methods(registry: Registry) -> tuple[Method[Any], ...]:
         *modules.METHODS,
         *officers.METHODS,
         *teller.METHODS,
+        *tills.METHODS,
         *approvals.METHODS,
         *control_reports.METHODS,
         *jobs.METHODS,

@@ -199,7 +199,7 @@ async def list_receipts(call: Call, params: ReceiptsParams) -> TillReceipts:
     officer = parse_network_address(params.officer, call.facts.hrp)
     teller = parse_network_address(params.teller, call.facts.hrp)
     with call.view() as view:
-        if officer != teller and not _checks_tills(view, officer):
+        if officer != teller and not checks_tills(view, officer):
             raise RpcFailure("rpc.not_yours", method="teller_listReceipts")
         numbers = [number for number in _select(call, view, teller, params) if number > params.after]
         page = [_show(call, view, ReceiptId(teller, params.asset, n)) for n in numbers[:PAGE_ITEMS]]
@@ -241,7 +241,7 @@ async def list_claims(call: Call, params: ClaimsParams) -> MemberClaims:
     """List who still owes something for a reversed deposit."""
     after = () if params.after is None else (parse_network_address(params.after, call.facts.hrp),)
     with call.view() as view:
-        if not _checks_tills(view, parse_network_address(params.officer, call.facts.hrp)):
+        if not checks_tills(view, parse_network_address(params.officer, call.facts.hrp)):
             raise RpcFailure("rpc.not_yours", method="teller_listClaims")
         start = DEBTORS.key(params.asset, *after) + b"\0" if after else None
         rows = islice(DEBTORS.scan(view, params.asset, start=start), PAGE_ITEMS)
@@ -254,7 +254,8 @@ async def list_claims(call: Call, params: ClaimsParams) -> MemberClaims:
     return MemberClaims(items, call.name(accounts[-1]) if len(accounts) == PAGE_ITEMS else None)
 
 
-def _checks_tills(view: View, account: Address) -> bool:
+def checks_tills(view: View, account: Address) -> bool:
+    """Return whether an account may read every till: that of a treasurer or an overseer."""
     officers = Officers(view)
     return account in officers.list_holders(TREASURER) or is_overseer(officers, account)
 

@@ -77,7 +77,8 @@ export function offer(body, { names, say = sentence, more, label, done, printed,
     const mine = [actors.indexOf(me.address), unhex(me.key), schemeOf(me.key), await sign(content)];
     const tx = hex(encode([body, [...signatures, mine].sort((a, b) => a[0] - b[0]), reveals]));
     const id = formatAddress(sha256(content), 'tx');
-    const sent = { tx, id, until, said, saidDone: describe(true), inWords };
+    const isWithdrawal = calls[0].name?.startsWith('assets.cash_out');
+    const sent = { tx, id, until, said, saidDone: describe(true), inWords, isWithdrawal };
     keep({ unsettled: sent });
     openSheet(t('sending'), () => effects(said));
     const receipt = await call('tx_submitAndWait', { tx }).catch((refused) => {
@@ -101,7 +102,7 @@ export function offer(body, { names, say = sentence, more, label, done, printed,
 
 const effects = (said) => said.map((line) => h('p.effect', line));
 
-async function settle({ id, said, saidDone = said, inWords }, receipt, printed) {
+async function settle({ id, said, saidDone = said, inWords, isWithdrawal }, receipt, printed) {
   if (!receipt)
     return openSheet(t('unknown'), () => [effects(said), h('p', t('unknownNote')), button(t('askAgain'), askAgain)]);
   keep({ unsettled: null });
@@ -109,9 +110,9 @@ async function settle({ id, said, saidDone = said, inWords }, receipt, printed) 
   await mustSucceed(receipt);
   const { time } = me.coop;
   const has = (name) => receipt.events.some(({ event }) => event === name);
-  const isPending = has('receiptIssued') && !has('cashedIn');
+  const isPending = has('cashWaits') && !has('cashedIn') && !has('cashedOut');
   openSheet(isPending ? t('pending') : t('done'), () => [
-    isPending ? h('p.notice', t('secondCashier')) : weave(1),
+    isPending ? h('p.notice', isWithdrawal ? t('cashWaits') : t('secondCashier')) : weave(1),
     effects(saidDone),
     printed?.(receipt),
     inWords && h('p', inWords),

@@ -15,6 +15,7 @@ export const METHODS = {
   'assets.cash_out': [16, 5, 'member cashier asset amount ref'],
   'assets.confirm_cash': [16, 6, 'hold'],
   'assets.transfer': [16, 7, 'from to asset amount memo'],
+  'assets.cancel_cash': [16, 32, 'hold'],
   'members.apply': [17, 2, 'kind account kycCommit referrer'],
   'members.attest_kyc': [17, 3, 'member level until evidence tag'],
   'members.pay_fee': [17, 5, 'account'],
@@ -34,6 +35,8 @@ export const METHODS = {
   'shares.buy': [23, 3, 'from class shares'],
   'shares.request': [23, 8, 'from class shares'],
   'shares.cancel_request': [23, 9, 'from class request'],
+  'shares.request_transfer': [23, 20, 'from class shares receiver'],
+  'shares.cancel_transfer': [23, 21, 'from class'],
   'recovery.confirm': [25, 4, 'account'],
   'recovery.cancel': [25, 5, 'signer account'],
   'savings.open': [30, 3, 'from product amount'],
@@ -122,3 +125,7 @@ export function sentence({ name, values }, { names = {}, asset = values.asset, i
   const gaps = Object.entries(values).map(([key, value]) => [key, names[key]?.(value) ?? sayValue(key, value, asset)]);
   return t(text, { n: values.shares ?? values.rows, ...Object.fromEntries(gaps) });
 }
+
+/** Whether a method's contract has a version, by the answer of registry_versions. */
+export const hasVersion = (versions, name, least) =>
+  versions.some(({ contract, version }) => contract === METHODS[name][0] && version >= least);

@@ -13,6 +13,6 @@ A frozen balance still receives.
 
 *Source*: docs/internals/ledger.md#assets.
 
-Read `records.py`, `issue.py`, `cash.py`, `receipts.py`, `deposits.py`, `custody.py`, `payments.py`,
-`escrow.py`, `freezes.py`, `queries.py`.
+Read `records.py`, `issue.py`, `cash.py`, `receipts.py`, `deposits.py`, `till_work.py`, `custody.py`,
+`payments.py`, `escrow.py`, `freezes.py`, `queries.py`.
 """

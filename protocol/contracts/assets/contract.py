@@ -13,8 +13,9 @@ from protocol.contracts.assets import (
     payments,
     queries,
     take_over,
+    till_work,
 )
-from protocol.contracts.assets.errors import AssetsError, DepositError
+from protocol.contracts.assets.errors import AssetsError, DepositError, TillError
 from protocol.contracts.assets.pay_list import ListPaid, pay_list
 from protocol.contracts.assets.receipts import RECEIPT_COUNTERS, RECEIPTS
 from protocol.contracts.assets.records import (
@@ -102,18 +103,23 @@ VERSION_3: Final = replace(
     version=3,
     doc="Payment lists and counter work. Each cash deposit gets the next receipt number of its till, and "
     "first repays what the member owes for a reversed one. Slip numbers ignore case. A deposit that needs a "
-    "second count is posted to the till at once, and stays pending until it is confirmed or refunded.",
-    tables=(*VERSION_2.tables, RECEIPTS, RECEIPT_COUNTERS),
+    "second count is posted to the till at once, and stays pending until it is confirmed or refunded. "
+    "Tills are counted and hand cash to each other, and a request for cash can be cancelled.",
+    tables=(*VERSION_2.tables, RECEIPTS, RECEIPT_COUNTERS, till_work.COUNTS),
     methods=(
         *[_REPLACED.get(method.id, method) for method in VERSION_2.methods],
         cash.cash_out_with_charges,
         pay_list,
         deposits.refund_cash,
+        till_work.count_cash,
+        till_work.hand_over,
+        till_work.cancel_cash,
     ),
     events=(
         *VERSION_2.events,
         *event_types(ListPaid),
         *event_types(deposits.ReceiptIssued, deposits.SlipUsedElsewhere, deposits.CashRefunded),
+        *event_types(till_work.CashCounted, till_work.CashHandedOver, till_work.WithdrawalCancelled),
     ),
-    errors=(*VERSION_2.errors, *DepositError.types()),
+    errors=(*VERSION_2.errors, *DepositError.types(), *TillError.types()),
 )

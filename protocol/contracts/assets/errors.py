@@ -91,3 +91,42 @@ class DepositError(ContractError):
         ("现金箱余额不足。", "现金箱余额为 {limit}，本次要减去 {actual}。",
          "请先把正确的存入入账，或从银行取回现金，然后重试。"))
     # fmt: on
+
+
+class TillError(ContractError):
+    """Why a count, a hand-over or the cancellation of a withdrawal fails (version 3)."""
+
+    # fmt: off
+    NO_TILL = (1660, Retry.CHANGE,
+        ("This account has no till in this currency.", "Name a teller. See: coop officers"),
+        ("这个账户没有这个币种的现金箱。", "请指定一名出纳。查看：coop officers"))
+    TILL_MOVED = (1661, Retry.CHANGE,
+        ("The balance of the till has changed since it was counted.",
+         "it is {limit} now, and the count was compared with {actual}.",
+         "Count again, and have the count confirmed before more cash moves."),
+        ("盘点之后，现金箱的账面余额已经变了。", "现在是 {limit}，盘点时核对的是 {actual}。",
+         "请重新盘点，并在再次收付现金之前完成复核。"))
+    RESERVED = (1662, Retry.LATER,
+        ("The till holds less than members have requested from it.",
+         "{limit} is reserved for withdrawals, and the count is {actual}.",
+         "Cancel those requests with coop cash cancel, then record the count."),
+        ("现金箱里的钱少于社员已申请支取的金额。", "已为取现预留 {limit}，盘点实存 {actual}。",
+         "请先用 coop cash cancel 取消这些申请，再登记盘点。"))
+    TOO_LITTLE = (1663, Retry.CHANGE,
+        ("The till holds too little for this hand-over.",
+         "{limit} is available, and this is {actual}.",
+         "Use a smaller amount. Cash that is reserved for withdrawals stays in the till."),
+        ("现金箱余额不足，不能调拨。", "可以调出 {limit}，本次为 {actual}。",
+         "请减少金额。已为取现预留的现金不能调出。"))
+    SAME_TILL = (1664, Retry.CHANGE,
+        ("Cash cannot be handed over to the till that it is in.", "Name another teller."),
+        ("不能把现金调拨给同一个现金箱。", "请指定另一名出纳。"))
+    RECEIVER_SIGNS = (1665, Retry.CHANGE,
+        ("The teller who receives the cash must sign for it.",
+         "This co-op has no approvals queue, so ask them to run: coop cash take-over"),
+        ("须由收款的出纳签名。", "本社没有审批队列，请对方运行：coop cash take-over"))
+    NO_WITHDRAWAL = (1666, Retry.NEVER,
+        ("No withdrawal of yours is pending under this number.",
+         "Check the number; the request may be paid, cancelled or expired."),
+        ("这个编号下没有您待办的取现申请。", "请检查编号；申请可能已付款、已取消或已过期。"))
+    # fmt: on

@@ -104,7 +104,8 @@ class _Review:
         self.of_party, self.steps = of_party, steps
         self.officers = Officers(ctx.view)
         self.roles = tuple(dict.fromkeys((*DUTIES[act.duty].checkers, *act.checkers)))
-        self.checkers = [] if self.is_for_board else [maker, *self.officers.list_checkers(self.roles)]
+        others = self.officers.list_checkers(self.roles) if act.countersigner is None else [act.countersigner]
+        self.checkers = [] if self.is_for_board else [maker, *others]
         self.signers = [
             signer
             for signer in dict.fromkeys(self._list_signatures())
@@ -124,13 +125,18 @@ class _Review:
             sums = self._list_sums_with_room(step, self.signers)
             if len(sums) >= step:
                 return self._pass(step, sums)
-            if not self.officers.count_missing_votes(self.signers, self.act.parties):
+            if self._is_resolution(self.signers):
                 self.officers.note_resolution(self.signers, self.act.parties)
                 return self._pass(step, sums)
         if self.steps[0] != Step.BOARD and not self.is_for_board and self._is_waived():
             self.ctx.emit(Waived(self.maker, self.act.duty))
             return None
         return self._refuse()
+
+    def _is_resolution(self, signers: Sequence[Address]) -> bool:
+        """Return whether some signatures pass the call as a resolution of the board."""
+        act = self.act
+        return act.countersigner is None and not self.officers.count_missing_votes(signers, act.parties)
 
     def _is_waived(self) -> bool:
         return self.officers.is_waived(self.maker, self.roles)
@@ -177,7 +183,7 @@ class _Review:
         officers, parties = self.officers, self.act.parties
         voters = officers.list_voters(parties)
         # Officers who are stopped for a time will be back, so the call is not beyond reach for lack of them.
-        is_resolvable = not officers.count_missing_votes([*self.signers, *voters], parties)
+        is_resolvable = self._is_resolution([*self.signers, *voters])
         for step in self.steps:
             others = [
                 checker

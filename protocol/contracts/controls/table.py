@@ -50,6 +50,8 @@ RECENT_DAYS: Final = loans.BACKDATE_DAYS_MAX
 
 _WHOLE_COOP: Final = bytes(20)
 _LOSSES: Final = (GeneralClass.EXPENSES, GeneralClass.PROVISIONS, GeneralClass.INTEREST_COST)
+_SETTLEMENTS: Final = (Chart.BANK, Chart.CASH, Chart.FREE_BALANCE, Chart.SUSPENSE)
+"""Where the money comes from that makes good a teller's shortage. Any other debit writes it off."""
 
 
 def _routine(*_: object) -> Act:
@@ -106,9 +108,12 @@ def _approve_booking(ctx: Context, number: int) -> Act | None:
     if booking is None:
         return None
     entry, payee = booking.entry, booking.entry.credit.holder
-    if payee is not None:
+    is_claim = entry.credit.class_ == GeneralClass.OTHER_CLAIMS
+    if payee is not None and is_claim and entry.debit.class_ not in _SETTLEMENTS:
+        act = Act(DutyKind.RESOLUTION, (payee,), entry.amount, entry.asset)  # the write-off of a shortage
+    elif payee is not None:
         act = Act(DutyKind.JOURNAL_ENTRY, (payee, booking.requester), entry.amount, entry.asset, payee)
-    elif entry.credit.class_ == GeneralClass.OTHER_CLAIMS and entry.debit.class_ in _LOSSES:
+    elif is_claim and entry.debit.class_ in _LOSSES:
         act = Act(DutyKind.RESOLUTION, (), entry.amount, entry.asset)  # the write-off of a claim
     else:
         return Act(DutyKind.ROUTINE)  # nobody receives anything, and `treasury` itself asks for two people

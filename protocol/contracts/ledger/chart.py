@@ -77,6 +77,9 @@ class PostingCode(Choice):
     CASH_PENDING: Final = 1640
     CASH_REFUNDED: Final = 1642
     CLAIM_REPAID: Final = 1644
+    CASH_SHORT: Final = 1660
+    CASH_OVER: Final = 1662
+    CASH_HANDED_OVER: Final = 1664
 
     ENTRY_FEE: Final = 1702
     ENTRY_FEE_BACK: Final = 1704
@@ -102,6 +105,7 @@ class PostingCode(Choice):
     SHARES_LOSS: Final = 2310
     SHARES_REFUNDED: Final = 2312
     SHARES_CLAIMED: Final = 2314
+    SHARES_TRANSFERRED: Final = 2320
 
     SURPLUS_DECLARED: Final = 2402
     SURPLUS_TAX: Final = 2404

@@ -4,8 +4,8 @@ from dataclasses import replace
 from typing import Final
 
 from protocol.contracts import deferrals
-from protocol.contracts.shares import methods, queries, queue, take_over
-from protocol.contracts.shares.errors import SharesError
+from protocol.contracts.shares import methods, queries, queue, take_over, transfers
+from protocol.contracts.shares.errors import SharesError, TransferError
 from protocol.contracts.shares.records import (
     CLASSES,
     COUNTER,
@@ -80,6 +80,20 @@ VERSION_2: Final = replace(
 VERSION_3: Final = replace(
     VERSION_2,
     version=queue.DEFERRING_VERSION,
-    doc="A redemption request that the daily run cannot process is deferred, and those behind it go on.",
-    tables=(*VERSION_2.tables, deferrals.REDEMPTION.table),
+    doc="A redemption request that the daily run cannot process is deferred, and those behind it go on. A "
+    "member can transfer shares to another with the approval of the board.",
+    tables=(*VERSION_2.tables, deferrals.REDEMPTION.table, transfers.TRANSFERS),
+    methods=(
+        *VERSION_2.methods,
+        transfers.request_transfer,
+        transfers.cancel_transfer,
+        transfers.approve_transfer,
+        transfers.decline_transfer,
+    ),
+    queries=(*VERSION_2.queries, transfers.query_transfers, transfers.query_pending_transfers),
+    events=(
+        *VERSION_2.events,
+        *event_types(transfers.TransferRequested, transfers.Transferred, transfers.TransferDropped),
+    ),
+    errors=(*VERSION_2.errors, *TransferError.types()),
 )

@@ -47,3 +47,25 @@ class SharesError(ContractError):
         ("The minimum is above the maximum.", "Correct one of the two."),
         ("最低数量高于最高数量。", "请更正其一。"))
     # fmt: on
+
+
+class TransferError(ContractError):
+    """Why shares cannot be transferred (version 3)."""
+
+    # fmt: off
+    NO_TRANSFER = (2320, Retry.CHANGE,
+        ("The member has not asked for this transfer of shares.",
+         "It may have been changed, cancelled or decided. See: coop shares transfers"),
+        ("这位社员没有申请这笔股金转让。", "申请可能已修改、撤回或办结。查看：coop shares transfers"))
+    OWN_SHARES = (2321, Retry.CHANGE,
+        ("Shares cannot be transferred to their own holder.", "Name another member as the receiver."),
+        ("股金不能转让给自己。", "请指定另一位社员为受让人。"))
+    IN_DEBT = (2322, Retry.LATER,
+        ("The shares secure what their holder owes the co-op.",
+         "Repay arrears and claims first. A member who leaves, or an estate, must repay all loans first."),
+        ("股金是持有人欠本社款项的担保。", "请先还清逾期款和欠款；退社社员或遗产须先还清全部贷款。"))
+    PARTY = (2323, Retry.CHANGE,
+        ("A director cannot approve a transfer in which they give or receive shares.",
+         "Ask another director."),
+        ("理事不能批准自己转出或受让的股金。", "请由其他理事办理。"))
+    # fmt: on

@@ -110,7 +110,7 @@ def buy(ctx: Context, from_: Address, class_: ClassId, shares: SomeShares) -> Sh
     """Buy shares from the current account; returns how many the member holds."""
     view = ctx.view
     member, record, row, holding = _find(view, from_, class_)
-    _check_buyer(record, row, holding, shares)
+    check_buyer(record, row, holding, shares)
     amount = check_amount(shares * row.par)
     capital = capital_key(member, row.asset)
     open_account(view, capital)
@@ -124,7 +124,7 @@ def pay_instalment(ctx: Context, from_: Address, class_: ClassId, amount: Positi
     """Pay an instalment towards shares; returns how many became fully paid."""
     view = ctx.view
     member, record, row, holding = _find(view, from_, class_)
-    _check_buyer(record, row, holding, -(-(holding.instalment + amount) // row.par))
+    check_buyer(record, row, holding, -(-(holding.instalment + amount) // row.par))
     waiting = account_key(ADDRESS_OF, Chart.ESCROW, row.asset, member)
     open_account(view, waiting)
     leg(
@@ -148,7 +148,7 @@ def take_in(
         get_class(view, class_),
         get_holding(view, member, class_),
     )
-    _check_buyer(record, row, holding, -(-(holding.instalment + amount) // row.par), is_kept)
+    check_buyer(record, row, holding, -(-(holding.instalment + amount) // row.par), is_kept)
     waiting = account_key(ADDRESS_OF, Chart.ESCROW, row.asset, member)
     open_account(view, waiting)
     pay(waiting)
@@ -201,9 +201,8 @@ def may_buy(record: Member, is_kept: bool = False) -> bool:
     return is_in or (is_kept and record.status == MemberStatus.SUSPENDED)
 
 
-def _check_buyer(
-    record: Member, row: ShareClass, holding: Holding, count: int, is_kept: bool = False
-) -> None:
+def check_buyer(record: Member, row: ShareClass, holding: Holding, count: int, is_kept: bool = False) -> None:
+    """Check that a member may hold so many more shares: STANDING, MAX_HOLDING."""
     if not may_buy(record, is_kept):
         fail(SharesError.STANDING, "shares.buy", None, record.status)
     if holding.count + count > row.terms.maximum:

@@ -74,6 +74,8 @@ DAILY_GAS: Final = 800_000
 REQUEST_GAS_MAX: Final = 100_000
 """The daily run takes no further request once it has used the first, and one request may use the second."""
 
+STAYING: Final = (MemberStatus.PROBATION, MemberStatus.ACTIVE, MemberStatus.SUSPENDED)
+"""Members of these statuses must keep the minimum of shares."""
 DEPOSITS: Final = (Chart.FREE_BALANCE, Chart.SAVINGS, Chart.TERM_DEPOSITS)
 
 
@@ -114,21 +116,10 @@ def request(ctx: Context, from_: Address, class_: ClassId, shares: SomeShares) -
     view, day = ctx.view, ctx.environment.day
     member, record = get_by_account(view, from_)
     row, holding = get_class(view, class_), get_holding(view, member, class_)
-    if record.status == MemberStatus.APPLICANT or (record.status == MemberStatus.DECEASED and record.until):
-        fail(SharesError.STANDING, "shares.request", None, record.status)
-    if shares > holding.free:
-        fail(SharesError.TOO_FEW, "shares.free", holding.free, shares)
-    if record.status in (MemberStatus.PROBATION, MemberStatus.ACTIVE, MemberStatus.SUSPENDED):
-        left = holding.count - holding.queued - shares
-        if left < row.terms.minimum:
-            fail(SharesError.BELOW_MINIMUM, "shares.minimum", row.terms.minimum, left)
-        if day < holding.since_day + row.terms.redeem_after_days:
-            fail(
-                SharesError.TOO_SOON,
-                "shares.redeem_after",
-                holding.since_day + row.terms.redeem_after_days,
-                day,
-            )
+    check_disposal(record, row, holding, shares)
+    earliest = holding.since_day + row.terms.redeem_after_days
+    if record.status in STAYING and day < earliest:
+        fail(SharesError.TOO_SOON, "shares.redeem_after", earliest, day)
     return enqueue(ctx, member, class_, holding, shares)
 
 
@@ -141,6 +132,17 @@ def enqueue(ctx: Context, member: int, class_: int, holding: Holding, shares: in
     ctx.emit(RedemptionRequested(member, class_, newest, shares))
     _run_tomorrow(ctx, class_)
     return newest
+
+
+def check_disposal(record: Member, share: ShareClass, holding: Holding, shares: int) -> None:
+    """Check that a member may part with shares: STANDING, TOO_FEW, BELOW_MINIMUM."""
+    if record.status == MemberStatus.APPLICANT or (record.status == MemberStatus.DECEASED and record.until):
+        fail(SharesError.STANDING, "shares.request", None, record.status)
+    if shares > holding.free:
+        fail(SharesError.TOO_FEW, "shares.free", holding.free, shares)
+    left = holding.count - holding.queued - shares
+    if record.status in STAYING and left < share.terms.minimum:
+        fail(SharesError.BELOW_MINIMUM, "shares.minimum", share.terms.minimum, left)
 
 
 @method(ID, 9, Owner("from"), gas=40, zh="撤回{request}号退股申请（{class}）")

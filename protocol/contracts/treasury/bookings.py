@@ -1,5 +1,7 @@
 """Bookings by hand (version 2): between general accounts, or with a free balance; approved like payments.
 
+From version 3 on, one side may be a bank account, a till or a teller's shortage (`cash_entries.py`).
+
 *Source*: docs/internals/ledger.md#treasury.
 """
 
@@ -7,6 +9,7 @@ from typing import Annotated, Final, TypeAlias
 
 from protocol.contracts import auth, sched
 from protocol.contracts.ledger.accounts import (
+    AccountName,
     account_key,
     get_account,
 )
@@ -14,6 +17,7 @@ from protocol.contracts.ledger.books import find_balance, list_balances
 from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.ledger.legs import post
 from protocol.contracts.members.records import BOARD
+from protocol.contracts.treasury import cash_entries
 from protocol.contracts.treasury.errors import TreasuryError
 from protocol.contracts.treasury.general import GeneralClass, general_key, open_general
 from protocol.contracts.treasury.records import (
@@ -56,9 +60,11 @@ BookingId: TypeAlias = Annotated[int, Integer("booking", 0, (1 << 48) - 1)]
 class Side(Record):
     """An account of a booking."""
 
-    class_: Annotated[Uint16, "a general one, or 2010"]
+    class_: Annotated[Uint16, "a general one, or 2010; from version 3 on also 1010 or 1020"]
     sub: Annotated[Uint32, "tells the accounts of a class apart"] = 0
-    holder: Annotated[Address | None, "of a free balance, class 2010; else nil"] = None
+    holder: Annotated[Address | None, "of a free balance, a bank account, a till or a shortage; else nil"] = (
+        None
+    )
 
 
 class Entry(Record):
@@ -118,17 +124,20 @@ class BookingLapsed(EventRecord):
 def book(ctx: Context, entry: Inline[Entry]) -> BookingId:
     """Request a journal entry (general ledger or current account), as treasurer; returns its number.
 
-    *Rule*: a free balance is debited at its holder's request alone, who needs no office for it.
+    *Rule*: a free balance or a till is debited at its holder's request alone, who needs no office for it.
     """
     view, actor = ctx.view, ctx.actor
     assert actor is not None, "the capability asks for an actor"
-    debit, credit = _find_key(view, entry.asset, entry.debit), _find_key(view, entry.asset, entry.credit)
+    debit, credit = _find_key(ctx, entry.asset, entry.debit), _find_key(ctx, entry.asset, entry.credit)
     if debit == credit or entry.debit.class_ == entry.credit.class_ == Chart.FREE_BALANCE:
         fail(TreasuryError.CLASS, "treasury.two_accounts", None, entry.credit.class_)
-    if entry.debit.holder is None and not holds_any(ctx, TREASURER, BOARD):
+    names = AccountName.from_key(debit), AccountName.from_key(credit)
+    cash_entries.check_sides(*names, is_debit_held=entry.debit.holder is not None)
+    debtor = None if entry.debit.class_ == Chart.BANK else entry.debit.holder
+    if debtor is None and not holds_any(ctx, TREASURER, BOARD):
         fail(Code.ROLE, "treasury.requester", TREASURER, actor)
-    if entry.debit.holder not in (None, actor):
-        fail(Code.POLICY_UNMET, "ledger.authority", None, entry.debit.holder)
+    if debtor not in (None, actor):
+        fail(Code.POLICY_UNMET, "ledger.authority", None, debtor)
     _check_now(ctx, entry)
     number = BOOKING_COUNTER.count_up(view, "bookings")
     _put(ctx, number, Booking(entry, actor))
@@ -196,9 +205,12 @@ def post_booking(ctx: Context, booking: BookingId) -> State:
     return _post(ctx, booking, row)
 
 
-def _find_key(view: View, asset: int, side: Side) -> bytes:
+def _find_key(ctx: Context, asset: int, side: Side) -> bytes:
     if side.holder is None:
         return general_key(side.class_, asset, side.sub)
+    view, takes_cash = ctx.view, ctx.contract.version >= cash_entries.CASH_ENTRIES_VERSION
+    if takes_cash and side.class_ in cash_entries.HELD_CLASSES and not side.sub:
+        return cash_entries.find_held_account(view, side.holder, side.class_, asset)
     if side.class_ != Chart.FREE_BALANCE or side.sub:
         fail(TreasuryError.CLASS, "treasury.holder", Chart.FREE_BALANCE, side.class_)
     if not auth.is_open(view, side.holder):
@@ -208,7 +220,7 @@ def _find_key(view: View, asset: int, side: Side) -> bytes:
 
 def _check_now(ctx: Context, entry: Entry) -> None:
     """Check what may change while a booking waits: its year is open, the indivisible reserve covers a loss
-    alone, and no debt or claim is overpaid."""
+    alone, no debt or claim is overpaid, and a bank account or a till has the money."""
     view = ctx.view
     last_year = find_year(ctx) - 1
     if entry.year not in (0, last_year):
@@ -222,19 +234,25 @@ def _check_now(ctx: Context, entry: Entry) -> None:
             fail(TreasuryError.RESERVE, "treasury.loss", max(min(reserve, loss), 0), entry.amount)
     for side, classes, sign in ((entry.debit, _DEBTS, 1), (entry.credit, _CLAIMS, -1)):
         if side.class_ in classes:
-            account = get_account(view, general_key(side.class_, entry.asset, side.sub))
+            account = get_account(view, _find_key(ctx, entry.asset, side))
             owed = 0 if account is None else sign * account.credit_balance
             if entry.amount > owed:
                 fail(TreasuryError.NOT_OWED, "treasury.owed", max(owed, 0), entry.amount)
+    if entry.debit.class_ in cash_entries.MONEY_CLASSES or entry.credit.class_ in cash_entries.MONEY_CLASSES:
+        debit, credit = [
+            AccountName.from_key(_find_key(ctx, entry.asset, one)) for one in (entry.debit, entry.credit)
+        ]
+        cash_entries.check_money(view, debit, credit, entry.amount)
 
 
 def _post(ctx: Context, number: int, row: Booking) -> int:
     view, entry = ctx.view, row.entry
     _check_now(ctx, entry)
-    debit, credit = _find_key(view, entry.asset, entry.debit), _find_key(view, entry.asset, entry.credit)
+    debit, credit = _find_key(ctx, entry.asset, entry.debit), _find_key(ctx, entry.asset, entry.credit)
     open_general(view, debit)
     open_general(view, credit)
     post(view, ctx.environment, debit, credit, entry.amount, PostingCode.BOOKED, number.to_bytes(6, "big"))
+    cash_entries.follow_issued(view, entry.asset, entry.debit.class_, entry.credit.class_, entry.amount)
     if entry.year:
         note_late(ctx, entry.asset, entry.debit.class_, entry.credit.class_, entry.amount)
     return _put(ctx, number, replace(row, state=PaymentState.PAID))

@@ -4,7 +4,7 @@ from dataclasses import replace
 from typing import Final
 
 from protocol.contracts.treasury import bookings, closing, funds, queries, spending, take_over, years
-from protocol.contracts.treasury.errors import TreasuryError
+from protocol.contracts.treasury.errors import CashEntryError, TreasuryError
 from protocol.contracts.treasury.records import COUNTER, FUNDS, ID, LINES, PAYMENTS, STREAMS, TIERS, YEARS
 from protocol.vm.contract import Contract
 from protocol.vm.events import event_types
@@ -109,6 +109,8 @@ VERSION_3: Final = replace(
     VERSION_2,
     version=bookings.LAPSE_VERSION,
     doc="An approved journal entry that can no longer be posted when its delay ends, for example because its "
-    "year has been closed, is rejected.",
+    "year has been closed, is rejected. A journal entry can be against a bank account or a till, and can "
+    "settle a teller's shortage.",
     events=(*VERSION_2.events, bookings.BookingLapsed.TYPE),
+    errors=(*VERSION_2.errors, *CashEntryError.types()),
 )

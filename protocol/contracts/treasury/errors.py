@@ -78,3 +78,25 @@ class TreasuryError(ContractError):
          "Post from it to general ledger account 3050, and no more than the losses of closed years."),
         ("不可分配公积金只能用于弥补亏损。", "请转入 3050 科目，金额不得超过已结账年度的亏损。"))
     # fmt: on
+
+
+class CashEntryError(ContractError):
+    """Why a journal entry against a bank account, a till or a shortage is refused (version 3)."""
+
+    # fmt: off
+    NOT_HELD = (2030, Retry.CHANGE,
+        ("This person has no such account.",
+         "Name the custodian for 1010, the teller for 1020, or a teller who had a shortage for 1610."),
+        ("此人名下没有这个账户。", "1010 请指定存款银行的经管人，1020 请指定出纳，1610 请指定有短款的出纳。"))
+    OWN_COMMAND = (2031, Retry.CHANGE,
+        ("A journal entry cannot stand in for a deposit, a withdrawal, a movement of cash or a count.",
+         "Use the command for it, which its receiver signs. See: coop cash --help"),
+        ("记账申请不能代替存取现金、调拨现金或盘点。",
+         "请使用相应的命令，由收款人签名。查看：coop cash --help"))
+    TOO_LITTLE = (2032, Retry.LATER,
+        ("The bank account or till holds too little for this journal entry.",
+         "the books show {limit}, and this would take out {actual}.",
+         "Check the amount, or first post the money that has come in."),
+        ("银行存款或现金箱余额不足。", "账面余额为 {limit}，本次要减去 {actual}。",
+         "请核对金额，或先把已收到的款项入账。"))
+    # fmt: on

@@ -1,6 +1,8 @@
 """Cash, payments, custody, escrow and freezes."""
 
 from protocol.contracts.assets.records import ASSETS, AssetKind, AssetStatus
+from protocol.contracts.ledger.books import find_balance, list_balances
+from protocol.contracts.ledger.chart import Chart
 from tests.histories.declare import Moves
 from tests.protocol.founded import DAY, DOC
 from tests.protocol.ledger_world import person
@@ -22,6 +24,43 @@ def withdraw(history):
     if hold := history.call("assets.cash_out", member=history.member(), **terms):
         yield history.pick(0, 0, 0, DAY)
         history.call("assets.confirm_cash", by=till, hold=hold)
+
+
+@moves.invariant
+def check_issued(world):
+    for (number,), asset in world.rows(ASSETS).items():
+        balances = list_balances(world.view, number)
+        assert asset.issued == find_balance(balances, Chart.BANK) + find_balance(balances, Chart.CASH)
+
+
+@moves.add("cancel_cash")
+def cancel_withdrawal(history):
+    till, member = history.coop.till.address, history.member()
+    terms = {"cashier": till, "asset": 1, "amount": history.amount()}
+    history.call("assets.draw", custodian=history.coop.bank.address, **terms)
+    if hold := history.call("assets.cash_out", member=member, **terms):
+        for _ in range(2):
+            history.call("assets.cancel_cash", by=history.pick(till, member), hold=hold)
+
+
+@moves.add("count_cash", "hand_over")
+def close_the_day(history):
+    till, other, amount = history.coop.till.address, person("till2").address, history.amount()
+    history.call("assets.draw", cashier=till, custodian=history.coop.bank.address, asset=1, amount=2 * amount)
+    history.call(
+        "assets.hand_over", by=history.pick(till, other), cashier=till, receiver=other, asset=1, amount=amount
+    )
+    teller = history.pick(till, other)
+    books = history.coop.ask("assets", "cashier", teller, 1).float
+    counted = max(0, books + history.pick(0, -7, 7, -amount))
+    history.call(
+        "assets.count_cash",
+        by=history.pick(teller, teller, history.officer("treasurer")),
+        cashier=teller,
+        asset=1,
+        counted=counted,
+        books=books,
+    )
 
 
 @moves.add("attest", "confirm_attestation")

@@ -1,7 +1,9 @@
 """Share capital, pledges and the redemption queue."""
 
+from protocol.contracts.members.records import find_by_account
 from protocol.contracts.shares.records import CLASSES, HOLDINGS, PLEDGES, REQUESTS
 from tests.histories.declare import Moves
+from tests.protocol.founded import DAY
 
 moves = Moves("shares", weight=1.5)
 moves.add_drawn("pay_instalment", "return_instalment", "pledge", "redeem", "refund", "claim")
@@ -37,6 +39,18 @@ def cancel_request(history):
             class_=share_class,
             request=number,
         )
+
+
+@moves.add("request_transfer", "cancel_transfer", "approve_transfer", "decline_transfer", weight=2)
+def transfer(history):
+    holder, receiver = history.member(), history.member()
+    member, to = (find_by_account(history.view, one) for one in (holder, receiver))
+    terms = {"from_": holder, "member": member, "class_": 1, "shares": history.pick(1, 2), "receiver": to}
+    history.call("shares.buy", **terms)
+    if history.call("shares.request_transfer", **terms):
+        yield history.pick(0, 0, 40 * DAY)
+        ends = ("approve_transfer", "approve_transfer", "cancel_transfer", "decline_transfer")
+        history.call(f"shares.{history.pick(*ends)}", **terms)
 
 
 @moves.add("release_pledge")

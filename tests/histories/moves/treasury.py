@@ -69,13 +69,15 @@ def book(history):
     pick, (year, *_) = history.pick, date_from_days(history.today)
     debit, credit = [(pick(*GeneralClass.words()), 0, None) for _ in range(2)]
     income, to_member = (GeneralClass.OTHER_INCOME, 0, None), (Chart.FREE_BALANCE, 0, history.member())
+    bank, till = (Chart.BANK, 0, history.coop.bank.address), history.coop.till.address
+    held = pick(bank, (Chart.CASH, 0, till), (Chart.OTHER_CLAIMS, 0, till))
     booking = history.call(
         "treasury.book",
         by=history.officer("treasurer"),
         asset=1,
         year=pick(0, 0, year - 1),
-        debit=pick(debit, (GeneralClass.OTHER_CLAIMS, 0, None)),
-        credit=pick(credit, income, income, to_member),
+        debit=pick(debit, (GeneralClass.OTHER_CLAIMS, 0, None), bank),
+        credit=pick(credit, income, income, to_member, held),
     )
     for _ in range(3 if booking else 0):
         method = "treasury.reject_booking" if history.chance(0.05) else "treasury.approve_booking"

@@ -2,7 +2,8 @@
 
 from node.gateway.seizure_notices import NOTICE_DAYS, RECENT_ROWS
 from tests.node.cli.member.founded_shell import Town
-from tests.protocol.contracts.controls.jobs import lend, make_overdue
+from tests.protocol.contracts.charges.charging import set_balance
+from tests.protocol.contracts.controls.jobs import lend
 from tests.protocol.contracts.test_estates import BOOK
 from tests.protocol.founded import DAY, DOC, c
 from tests.protocol.ledger_world import person
@@ -35,11 +36,16 @@ def test_a_treasury_payment_names_its_budget_line(town: Town) -> None:
 def test_a_reversed_repayment_names_its_parts(town: Town) -> None:
     coop, member = town.coop, person("m4")
     appoint_lenders(coop)
-    loan = make_overdue(coop, member)
+    loan = lend(coop, member)
+    set_balance(coop, member, 0)
+    while not coop.ask("lending", "state", loan).penalty_charged:
+        coop.wait(10 * DAY)
+    coop.do(person("m6"), c("assets.transfer", person("m6"), member, 1, coop.share, None))
     coop.do(member, c("lending.repay", member, loan, coop.share))
     coop.checked(person("m5"), c("lending.reverse", loan, coop.ask("lending", "state", loan).events))
-    assert set(list_labels(town, "m4", 3)) == {
-        f"repayment of loan {loan} reversed: {part}" for part in ("principal", "interest", "penalty")
+    assert set(list_labels(town, "m4", 4)) == {
+        f"repayment of loan {loan} reversed: {part}"
+        for part in ("principal", "interest", "penalty", "paid in advance")
     }
 
 

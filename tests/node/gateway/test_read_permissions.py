@@ -20,6 +20,7 @@ from node.gateway.read_permissions import (
     BY_TOPIC,
     FOR_ACCOUNTS,
     FOR_ACTIVE_MEMBERS,
+    FOR_BOOKKEEPERS,
     FOR_MEMBERS_AND_OFFICERS,
     FOR_OVERSEERS,
     FOR_SUPERVISORS,
@@ -41,7 +42,7 @@ from tests.protocol import calls
 ADA, BO, CY = (format_address(demo_address(name), HRP_TEST) for name in ("ada", "bo", "cy"))
 ELSEWHERE = "192.0.2.7"
 TRUSTED_ALONE = """
-    assets_cashier assets_custodians assets_escrow assets_freeze chain_getBlock credit_dispute
+    assets_cashier assets_escrow assets_freeze chain_getBlock credit_dispute
     audit_finding audit_findings audit_listHoldings audit_unsettled
     docs_document docs_find ledger_account ledger_hold ledger_statement members_hearing
     members_members net_getPeers opening_newest sched_due sched_history
@@ -80,6 +81,7 @@ def test_every_method_is_decided() -> None:
         set(OWN),
         FOR_ACCOUNTS | FOR_ACTIVE_MEMBERS,
         FOR_SUPERVISORS,
+        FOR_BOOKKEEPERS,
         BY_TOPIC,
         {f"{module.name}_{camel(query.name)}" for module in MODULES for query in module.queries},
         set(TRUSTED_ALONE.split()),

@@ -200,6 +200,9 @@ export const TEXTS = {
   howMany: 'Number of shares',
   atPar: 'Total at par value',
   redeemWaits: 'Redemption pending',
+  transferShares: 'Transfer shares',
+  receiverNumber: 'Member number of the receiver',
+  transferWaits: 'Transfer to {who} awaits the board',
   cancelRequest: 'Cancel request',
   takeBack: 'Withdraw application',
   aboutShares: 'Your stake in the co-op',
@@ -505,6 +508,7 @@ export const TEXTS = {
   'effect.assets.transfer': 'Pay {amount} to {to}.',
   'effect.assets.cash_in': 'Deposit {amount} in cash for {member}, slip {ref}.',
   'effect.assets.cash_out': 'Withdraw {amount} in cash at counter {cashier}, receipt number {ref}.',
+  'effect.assets.cancel_cash': 'Cancel the withdrawal of {hold}.',
   'effect.assets.confirm_cash': 'Confirm cash: {hold}.',
   'effect.assets.set_cashier':
     'Set the till limit of {cashier} to {floatLimit} and the daily deposit limit to {dailyLimit}.',
@@ -530,6 +534,9 @@ export const TEXTS = {
   'effect.shares.buy': 'Buy {shares} share: “{class}”.|Buy {shares} shares: “{class}”.',
   'effect.shares.request':
     'Request redemption of {shares} share: “{class}”.|Request redemption of {shares} shares: “{class}”.',
+  'effect.shares.request_transfer':
+    'Ask the board to transfer {shares} share to {receiver}: “{class}”.|Ask the board to transfer {shares} shares to {receiver}: “{class}”.',
+  'effect.shares.cancel_transfer': 'Cancel the transfer of shares.',
   'effect.shares.cancel_request': 'Cancel redemption request {request}.',
   'effect.savings.open': 'Open savings account “{product}” with {amount}.',
   'effect.savings.deposit': 'Deposit {amount} into “{account}”.',
@@ -574,6 +581,7 @@ export const TEXTS = {
   'done.assets.transfer': 'Paid {amount} to {to}.',
   'done.assets.cash_in': 'Deposited {amount} in cash for {member}, slip {ref}.',
   'done.assets.cash_out': 'Requested {amount} in cash at counter {cashier}, receipt number {ref}.',
+  'done.assets.cancel_cash': 'Cancelled the withdrawal of {hold}.',
   'done.assets.confirm_cash': 'Confirmed cash: {hold}.',
   'done.auth.set_policy': 'Authorised only these to sign for {address}: {policy}.',
   'done.auth.rotate': 'Authorised only device {publicKey} to sign for {address}.',
@@ -588,6 +596,9 @@ export const TEXTS = {
   'done.shares.buy': 'Bought {shares} share: “{class}”.|Bought {shares} shares: “{class}”.',
   'done.shares.request':
     'Requested redemption of {shares} share: “{class}”.|Requested redemption of {shares} shares: “{class}”.',
+  'done.shares.request_transfer':
+    'Asked the board to transfer {shares} share to {receiver}.|Asked the board to transfer {shares} shares to {receiver}.',
+  'done.shares.cancel_transfer': 'Cancelled the transfer of shares.',
   'done.shares.cancel_request': 'Cancelled redemption request {request}.',
   'done.savings.open': 'Opened savings account “{product}” with {amount}.',
   'done.savings.deposit': 'Deposited {amount} into “{account}”.',

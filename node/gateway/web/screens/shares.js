@@ -1,5 +1,6 @@
 // A member's shares.
 import { act } from '../act.js';
+import { hasVersion } from '../calls.js';
 import { askButton, numberField, signButton } from '../controls.js';
 import { h } from '../dom.js';
 import { dateOfDay, t } from '../i18n.js';
@@ -13,10 +14,25 @@ export function load() {
     classes: ['shares_classes'],
     holdings: member && ['shares_holdings', { member }],
     requests: member && ['shares_requests', { member }],
+    transfers: member && ['shares_transfers', { member }],
+    versions: ['registry_versions'],
   });
 }
 
-function holding(kind, count = 0) {
+const memberCalled = (n) => t('memberNumber', { n });
+
+const transferButton = (kind) =>
+  askButton(
+    t('transferShares'),
+    () => [numberField('receiver', t('receiverNumber'), 1), numberField('shares', t('howMany'), 1)],
+    (values) =>
+      act([['shares.request_transfer', { class: kind.class, ...values }]], {
+        names: { class: () => kind.name, receiver: memberCalled },
+      }),
+    'quiet',
+  );
+
+function holding(kind, canTransfer, count = 0) {
   const worth = (shares) => BigInt(kind.par) * BigInt(shares);
   const move = (title, method, looks) =>
     askButton(
@@ -35,6 +51,7 @@ function holding(kind, count = 0) {
     facts([t('oneShare'), sum(kind.par)], [t('sharesLeast'), kind.minimum], [t('sharesMost'), kind.maximum]),
     me.member &&
       h('div.pair', move(t('buyShares'), 'shares.buy'), count > 0 && move(t('redeem'), 'shares.request', 'second')),
+    canTransfer && count > 0 && transferButton(kind),
   );
 }
 
@@ -46,10 +63,23 @@ const waiting = (one) =>
     end: signButton(t('cancelRequest'), () => act([['shares.cancel_request', one]]), 'quiet'),
   });
 
-export const view = ({ classes, holdings, requests }) => [
-  heading('shares'),
-  columns(
-    inCurrency(classes).map((kind) => holding(kind, holdings?.find((one) => one.class === kind.class)?.count)),
-    card(t('aboutShares'), hint(t('sharesNote')), requests?.length > 0 && rows(requests.map(waiting))),
-  ),
-];
+const waitingTransfer = (one) =>
+  row({
+    sign: one.shares,
+    title: t('transferWaits', { who: memberCalled(one.receiver) }),
+    note: dateOfDay(one.day),
+    end: signButton(t('cancelRequest'), () => act([['shares.cancel_transfer', one]]), 'quiet'),
+  });
+
+export function view({ classes, holdings, requests, transfers, versions }) {
+  const canTransfer = hasVersion(versions, 'shares.request_transfer', 3);
+  const countOf = (kind) => holdings?.find((one) => one.class === kind.class)?.count;
+  const pending = [...(requests ?? []).map(waiting), ...(transfers ?? []).map(waitingTransfer)];
+  return [
+    heading('shares'),
+    columns(
+      inCurrency(classes).map((kind) => holding(kind, canTransfer, countOf(kind))),
+      card(t('aboutShares'), hint(t('sharesNote')), pending.length > 0 && rows(pending)),
+    ),
+  ];
+}

@@ -1,10 +1,11 @@
 // The back office, at #desk: activations, applicants, cash, loans and payments. Officers sign each step.
 import { act, offer } from '../act.js';
 import { parseAddress } from '../address.js';
-import { decodeBody, readText } from '../calls.js';
+import { decodeBody, hasVersion, readText } from '../calls.js';
 import { decode, random, unhex, utf8 } from '../codec.js';
 import { askButton, clearDraft, numberField, signButton, textField } from '../controls.js';
 import { depositCard, pendingDeposit } from '../counter/deposits.js';
+import { countCard } from '../counter/tills.js';
 import { h } from '../dom.js';
 import { date, percent, t, today, who } from '../i18n.js';
 import { checkNumber, vault } from '../keys.js';
@@ -20,12 +21,14 @@ const REASON_BYTES_MAX = 1000;
 
 export async function load() {
   const officer = me.address;
-  const { work, claims, rules } = await ask({
+  const { work, claims, rules, versions } = await ask({
     work: ['desk_getWork', { officer, asset: me.asset }],
     'claims?': ['claim_list', { officer }],
     rules: ['members_rules'],
+    versions: ['registry_versions'],
   });
-  return { ...work, claims: claims?.items ?? [], rules, pepper: await vault('get', 'pepper') };
+  const hasTillWork = hasVersion(versions, 'assets.cancel_cash', 3);
+  return { ...work, hasTillWork, claims: claims?.items ?? [], rules, pepper: await vault('get', 'pepper') };
 }
 
 const called = ({ member, address }) => who(address, member);
@@ -128,7 +131,7 @@ function applicant(one, { roles, rules, pepper }) {
   );
 }
 
-function cash({ hold, member, memberNumber, amount, ref }) {
+function cash({ hold, member, memberNumber, amount, ref }, { hasTillWork }) {
   const gaps = { who: who(member, memberNumber), sum: price(amount) };
   const title = t('wantsCash', gaps);
   return task(
@@ -137,6 +140,12 @@ function cash({ hold, member, memberNumber, amount, ref }) {
     signButton(t('handedOver'), () =>
       act([['assets.confirm_cash', { hold }]], { names: { hold: () => title } }),
     ),
+    hasTillWork &&
+      signButton(
+        t('cancelRequest'),
+        () => act([['assets.cancel_cash', { hold }]], { names: { hold: () => gaps.sum } }),
+        'second',
+      ),
   );
 }
 
@@ -205,7 +214,7 @@ export function view(work) {
     tasks(t('letters'), work.claims, (one) => letter(one, work)),
     tasks(t('applicants'), work.applicants, (one) => applicant(one, work)),
     tasks(t('cashWaiting'), [...work.ownPending, ...work.cash], (one) =>
-      one.isIn ? pendingDeposit(one, work) : cash(one),
+      one.isIn ? pendingDeposit(one, work) : cash(one, work),
     ),
     tasks(t('committee'), work.loans, loan),
     tasks(t('paymentsWait'), work.payments, payment),
@@ -217,6 +226,7 @@ export function view(work) {
       'div.counter',
       work.till && depositCard(work),
       waiting.some(Boolean) ? waiting : card(null, hint(t('deskFree'))),
+      work.till && work.hasTillWork && countCard(work),
     ),
     work.roles.some((role) => ['treasurer', 'registrar'].includes(role)) && hint(t('oldBooks')),
   ];

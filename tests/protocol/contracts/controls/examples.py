@@ -53,6 +53,7 @@ def prepare_examples():
     booking = book(coop, coop.directors[-1], member, 1)
     hold = coop.do(teller, deposit(coop, member, 60, teller))
     coop.do(teller, deposit(coop, lost, 1, teller))
+    coop.do(lost, c("shares.buy", lost, 1, 1), c("shares.request_transfer", lost, 1, 1, coop.number[member]))
     applied = coop.do(coop.registrar, c("members.apply", 1, applicant, DOC, None))
     coop.do(coop.directors[-1], c("recovery.attest", lost, single_key_policy(PUPPETS[0].key), DOC))
     engagement = coop.do(coop.supervisor, c("audit.engage", reader, 1, 1, 1, 2, coop.time + DAY))
@@ -85,6 +86,8 @@ def list_examples(coop, made, who):
         "assets.attest": (who, 1, 0, DOC, coop.time - 1),
         "assets.cash_in": (who, puppet, 1, share, b"in"),
         "assets.confirm_cash": (made.hold,),
+        "assets.count_cash": (coop.till, 1, 0, coop.ask("assets", "cashier", coop.till.address, 1).float),
+        "assets.hand_over": (teller, coop.till, 1, 1),
         "assets.draw": (who, coop.bank, 1, share, b"draw"),
         "assets.refund_cash": (made.hold,),
         "assets.set_cashier": (puppet, 1, share, share, share),
@@ -117,6 +120,8 @@ def list_examples(coop, made, who):
         "teller.confirm": (made.hold,),
         "teller.deposit": (who, coop.members[24], 1, share, b"", ()),
         "teller.reverse": (teller, 1, 2, "the wrong member"),
+        "shares.approve_transfer": (number[made.lost], 1, 1, number[coop.members[20]]),
+        "shares.decline_transfer": (number[made.lost], 1),
         "treasury.approve": (made.payment,),
         "treasury.approve_booking": (made.booking,),
         "treasury.book": (1, expense, (2010, 0, puppet.address), share, DOC, 0),

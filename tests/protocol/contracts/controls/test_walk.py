@@ -56,6 +56,7 @@ ALONE = {
         "treasury.book",
         "treasury.reject",
         "treasury.reject_booking",
+        "shares.decline_transfer",
         "treasury.stop_stream",
     },
     "supervisors": {"audit.engage", "audit.end", "controls.reject", "controls.stop"},
@@ -85,6 +86,7 @@ WITHOUT_EXAMPLE = {
 READ_ROLES_OF_OTHERS = {
     "assets.cash_out": "the member names a teller",
     "assets.cash_out_with_charges": "as assets.cash_out",
+    "treasury.post_booking": "it looks up the limit of a till",
     "auth.become_adviser": "an adviser holds no role",
     "settlement.settle": "it repays the member's own loans, by methods that only guard their privacy",
     "lending.apply": "an insider's loan is not automatic",

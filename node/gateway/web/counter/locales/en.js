@@ -1,4 +1,4 @@
-// The English texts of cash deposits at the desk.
+// The English texts of cash deposits and counts at the desk.
 export const TEXTS = {
   'cash.askToCount': 'Ask a treasurer to count',
   'cash.brought': 'Deposit of {sum} by {who}',
@@ -34,4 +34,11 @@ export const TEXTS = {
   'cash.to.savings': 'Savings account {number}',
   'cash.to.shares': 'Shares of class {number}',
   'cash.usual': 'Due loans, then the current account',
+  'till.count': 'Cash count',
+  'till.counted': 'Cash in the till',
+  'till.countNote': 'Count your till at the end of the day. A second officer confirms it before more cash moves.',
+  'till.record': 'Record the count',
+  'till.result.agrees': 'Cash count of {counted}, which agrees with the books.',
+  'till.result.over': 'Cash count of {counted}. The excess of {sum} goes to suspense.',
+  'till.result.short': 'Cash count of {counted}. You owe the shortage of {sum}.',
 };

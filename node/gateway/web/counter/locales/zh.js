@@ -1,4 +1,4 @@
-// The Chinese texts of cash deposits at the desk.
+// The Chinese texts of cash deposits and counts at the desk.
 export const TEXTS = {
   'cash.askToCount': '提请财务复点',
   'cash.brought': '{who} 存入 {sum}',
@@ -34,4 +34,11 @@ export const TEXTS = {
   'cash.to.savings': '{number} 号存款账户',
   'cash.to.shares': '第 {number} 类股金',
   'cash.usual': '先还到期贷款，再记入可用余额',
+  'till.count': '现金盘点',
+  'till.counted': '现金箱实存',
+  'till.countNote': '每天营业结束时盘点现金箱，并在再次收付现金之前由第二人复核。',
+  'till.record': '登记盘点',
+  'till.result.agrees': '盘点实存 {counted}，与账面相符。',
+  'till.result.over': '盘点实存 {counted}，长款 {sum} 记入待查款项。',
+  'till.result.short': '盘点实存 {counted}，短款 {sum} 由您承担。',
 };

@@ -1,0 +1,75 @@
+"""Journal entries against a bank account, a till or a teller's shortage (version 3).
+
+Each of these accounts belongs to a person, whom the entry names as its holder. The total that `assets` has
+issued is the money at banks and in tills, so it follows every entry against one of them.
+
+*Source*: docs/internals/ledger.md#treasury.
+"""
+
+from typing import Final
+
+from protocol.contracts.assets.cash import add_issued, check_float, compute_float
+from protocol.contracts.assets.errors import AssetsError
+from protocol.contracts.assets.records import get_cashier, get_moving
+from protocol.contracts.ledger.accounts import AccountName, account_key, get_account
+from protocol.contracts.ledger.chart import Chart
+from protocol.contracts.treasury.errors import CashEntryError
+from protocol.types import Address
+from protocol.vm.context import fail
+from protocol.vm.view import View
+
+CASH_ENTRIES_VERSION: Final = 3
+MONEY_CLASSES: Final = (Chart.BANK, Chart.CASH)
+HELD_CLASSES: Final = (*MONEY_CLASSES, Chart.OTHER_CLAIMS)
+
+
+def find_held_account(view: View, holder: Address, account_class: int, asset: int) -> bytes:
+    """Return a custodian's bank account, a teller's till, or the account of a teller's shortages.
+
+    Raises:
+        CallFailed: NOT_HELD.
+    """
+    account = account_key(holder, account_class, asset)
+    if get_account(view, account) is None:
+        fail(CashEntryError.NOT_HELD, "treasury.held_account", account_class, holder)
+    return account
+
+
+def check_sides(debit: AccountName, credit: AccountName, *, is_debit_held: bool) -> None:
+    """Check that an entry is no deposit, withdrawal, hand-over or count, which have their own methods.
+
+    Raises:
+        CallFailed: OWN_COMMAND.
+    """
+    classes = (debit.class_, credit.class_)
+    moves_money = any(one in MONEY_CLASSES for one in classes)
+    is_counter_work = Chart.CASH in classes and all(one in MONEY_CLASSES for one in classes)
+    creates_shortage = is_debit_held and debit.class_ == Chart.OTHER_CLAIMS
+    if (moves_money and Chart.FREE_BALANCE in classes) or is_counter_work or creates_shortage:
+        fail(CashEntryError.OWN_COMMAND, "treasury.cash_entry", *classes)
+
+
+def check_money(view: View, debit: AccountName, credit: AccountName, amount: int) -> None:
+    """Check that the credited bank account or till has the amount, and that the debited one may take it.
+
+    Raises:
+        CallFailed: TOO_LITTLE, FLOAT_LIMIT, SUPPLY_CAP, ASSET_PAUSED.
+    """
+    asset = get_moving(view, debit.asset)
+    if credit.class_ in MONEY_CLASSES:
+        account = get_account(view, credit.key)
+        assert account is not None, "the entry was refused otherwise"
+        if amount > account.owed:
+            fail(CashEntryError.TOO_LITTLE, "treasury.money", account.owed, amount)
+    elif asset.issued + amount > asset.cap:
+        fail(AssetsError.SUPPLY_CAP, "assets.cap", asset.cap - asset.issued, amount)
+    if debit.class_ == Chart.CASH:
+        limit = get_cashier(view, debit.owner, debit.asset).float_limit
+        check_float(compute_float(view, debit.key), limit, amount)
+
+
+def follow_issued(view: View, asset: int, debit_class: int, credit_class: int, amount: int) -> None:
+    """Keep the issued total equal to the money at banks and in tills."""
+    more = amount * ((debit_class in MONEY_CLASSES) - (credit_class in MONEY_CLASSES))
+    if more:
+        add_issued(view, asset, get_moving(view, asset), more)

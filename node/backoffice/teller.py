@@ -125,7 +125,7 @@ def prepare_calls(
 
 
 def prepare_withdrawal(teller: Account, letter: ActivationLetter, cash_out: tuple[Value, ...]) -> Transaction:
-    """Build a transaction of the member's `assets.cash_out` call and the cashier's confirmation of it."""
+    """Build a transaction of the member's `assets.cash_out` call and the teller's confirmation of it."""
 
     def make_calls(own: int) -> tuple[Value, ...]:
         return acted_by(own, cash_out), (confirm_cash.contract, confirm_cash.id, 1 - own, ((TAG_RESULT, 0),))

@@ -89,7 +89,7 @@ def not_opened(profile: Profile, address: Address) -> Refused:
     failure = Failure(
         _("The co-op has not opened your account yet."),
         _("a new key has no account. ") + KEY_USE_HINT,
-        _("give the registrar or a cashier this address: ") + text,
+        _("give the registrar or a teller this address: ") + text,
         label_of_refusal("ledger.no_account"),
     )
     return Refused(failure)

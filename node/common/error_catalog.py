@@ -432,7 +432,7 @@ _TX: Final = (
         _("Your free quota is used up, and no fee covers the rest."),
         _("{detail}."),
         _(
-            "Wait: it refills continuously, in full within five days. Officers and cashiers get more with "
+            "Wait: it refills continuously, in full within five days. Officers and tellers get more with "
             "version 3 of auth (coop upgrades), and the board can raise the parameter quota_gas_per_day for "
             "everybody. Where the co-op sells gas, you can pay a fee."
         ),

@@ -52,8 +52,8 @@ LOAN: Final = _(
     "fees; the first instalment is {first}, the last {last}."
 )
 CASHIERS: Final = _(
-    "A cashier may hold up to {most_cash} and take in up to {most_in_a_day} a day; amounts above "
-    "{second_person_above} need a second cashier's confirmation."
+    "A teller may hold up to {most_cash} and take in up to {most_in_a_day} a day; amounts above "
+    "{second_person_above} need a second teller's confirmation."
 )
 OFFICER: Final = _("{name} is appointed as: {roles}.")
 OFFICER_LATER: Final = _(
@@ -65,7 +65,7 @@ SINGLE_FOUNDER: Final = _(
     "Waived control: {name} acts alone in each duty until somebody else holds a role that could check it."
 )
 CASH_CEILING: Final = _(
-    "Only a bylaw can let a cashier hold more than {held} or take in more than {daily} a day."
+    "Only a bylaw can let a teller hold more than {held} or take in more than {daily} a day."
 )
 LOW_THRESHOLD: Final = _(
     "Warning: {threshold} of {count} directors is not a majority, so they can decide against the others. A "

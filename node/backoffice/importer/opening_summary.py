@@ -37,7 +37,7 @@ _NOTES: Final = {
     Note.NO_OFFICE: _(
         "Roles that are not assigned because the holder of the key card is not an active member: {who}"
     ),
-    Note.CASH_HOLDER: _("All cash in hand is assigned to one cashier: {who}"),
+    Note.CASH_HOLDER: _("All cash in hand is assigned to one teller: {who}"),
     Note.BANK_HOLDER: _("All money at the bank is assigned to one custodian: {who}"),
 }
 _HOLDINGS: Final = {

@@ -27,7 +27,7 @@ from protocol.params import JOB_AHEAD_SECONDS_MAX
 from protocol.types import Address
 from protocol.vm.program import TAG_RESULT, Operator
 
-cash_app = App(name="cash", help="Deposit and withdraw cash at the counter, as a cashier or a member.")
+cash_app = App(name="cash", help="Deposit and withdraw cash at the counter, as a teller or a member.")
 escrow_app = App(name="escrow", help="Hold money in escrow until the agreed conditions are met.")
 order_app = App(name="standing-order", help="Manage standing orders: payments that are made automatically.")
 
@@ -106,7 +106,7 @@ cash_app.command(tills.cancel)
 
 @cash_app.command(name="out")
 def cash_out(cashier: str, amount: str, ref: str, /, *, currency: str = "", dry_run: bool = False) -> None:
-    """Request a cash withdrawal; the amount is on hold until the cashier has paid it.
+    """Request a cash withdrawal; the amount is on hold until the teller has paid it.
 
     Args:
         cashier: Contact or address.
@@ -133,7 +133,7 @@ def confirm(hold: int, /, *, dry_run: bool = False) -> None:
 
 @cash_app.command(name="till")
 def show_till(*, currency: str = "") -> None:
-    """Show your till as a cashier: its balance, and what is left of your limits and your free quota.
+    """Show your till as a teller: its balance, and what is left of your limits and your free quota.
 
     Args:
         currency: Currency symbol. Default: the co-op's currency.
@@ -144,7 +144,7 @@ def show_till(*, currency: str = "") -> None:
     if work["till"] is None:
         raise Failure(
             _("You have no till."),
-            _("you are not a cashier for {symbol}.", symbol=asset.symbol),
+            _("you are not a teller for {symbol}.", symbol=asset.symbol),
             _("ask the board to appoint you: coop officers appoint-cashier"),
             "auth.role",
             Exit.REFUSED,
@@ -176,7 +176,7 @@ def show_till(*, currency: str = "") -> None:
 
 @cash_app.command
 def bank(cashier: str, amount: str, ref: str, /, *, currency: str = "", dry_run: bool = False) -> None:
-    """Confirm cash that a cashier has brought to the bank, as the custodian.
+    """Confirm cash that a teller has brought to the bank, as the custodian.
 
     Args:
         cashier: Contact or address.
@@ -190,7 +190,7 @@ def bank(cashier: str, amount: str, ref: str, /, *, currency: str = "", dry_run:
 
 @cash_app.command
 def draw(custodian: str, amount: str, ref: str, /, *, currency: str = "", dry_run: bool = False) -> None:
-    """Confirm cash that you have drawn from the bank for your till, as a cashier.
+    """Confirm cash that you have drawn from the bank for your till, as a teller.
 
     Args:
         custodian: Contact or address.

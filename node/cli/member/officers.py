@@ -21,7 +21,7 @@ from node.common.i18n.shared_messages import NOTHING_SIGNED
 officers_app = App(name="officers", help="List, appoint, dismiss and stop the co-op's officers.")
 
 CASHIER: Final = "cashier"
-"""Not a role of `members`: a cashier is whoever has a till."""
+"""Not a role of `members`: a teller is whoever has a till."""
 
 
 @officers_app.default
@@ -56,7 +56,7 @@ def appoint(who: str, role: str, /, *, term: str = "", dry_run: bool = False) ->
     if role == CASHIER:
         raise Failure(
             NOTHING_SIGNED,
-            _("a cashier needs limits for the till."),
+            _("a teller needs limits for the till."),
             _("see: {names} --help", names="coop officers appoint-cashier"),
             "cli.usage",
             Exit.USAGE,

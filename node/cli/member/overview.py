@@ -60,7 +60,7 @@ def _describe_next(actor: Actor, member: dict[str, Any] | None, *, has_money: bo
     elif member is not None and not _is_applicant(member):
         return
     elif not has_money:
-        yield tr("No money yet. Give cash to a cashier, who runs:")
+        yield tr("No money yet. Give cash to a teller, who runs:")
         yield f"  coop cash in {actor.account} " + tr("AMOUNT SLIP")
         if account is None:
             yield tr(KEY_USE_HINT)

@@ -1,4 +1,4 @@
-"""Sponsors: a member or the co-op's cashier pays for the gas of somebody else's programs, within a grant."""
+"""Sponsors: a member or the co-op's teller pays for the gas of somebody else's programs, within a grant."""
 
 from typing import Final, Literal
 

@@ -204,7 +204,7 @@ def pay(
 def cash(
     amount: str, ref: str, /, *, currency: str = "", member: int | None = None, dry_run: bool = False
 ) -> None:
-    """Pay out cash to a member without a phone, who enters the activation code; for cashiers.
+    """Pay out cash to a member without a phone, who enters the activation code; for tellers.
 
     Args:
         amount: As in 25 or 25.50.

@@ -73,7 +73,7 @@ def up(
         detach: Run the cluster in the background.
         raft: Create the cluster with Raft consensus (the default).
         bft: Create the cluster with BFT consensus.
-        scenario: Scenario to start with: village (fifty members) or plain (three members and a cashier).
+        scenario: Scenario to start with: village (fifty members) or plain (three members and a teller).
         founded: Found the co-op at a future date, such as 2046-01-31T09:00, and run its clocks from there.
         form: Founding form whose rules the co-op begins with. Form 1 has no internal control.
     """

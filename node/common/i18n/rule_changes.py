@@ -165,7 +165,7 @@ CHANGES: Final[dict[tuple[str, int], tuple[Message, ...]]] = {
     ("auth", 3): (
         _("Each signer counts once, even one whom a key policy names both personally and by role."),
         _("A passkey signature is refused if another website requested it from inside a frame."),
-        _("Officers and cashiers get 25 times the free gas of a member in addition, for their work."),
+        _("Officers and tellers get 25 times the free gas of a member in addition, for their work."),
     ),
     ("multisig", 2): (
         _("Each approver counts once, even one whom a key policy names both personally and by role."),

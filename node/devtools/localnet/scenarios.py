@@ -46,7 +46,7 @@ SCENARIOS: Final = {
         demo_genesis.BOARD,
         demo_genesis.board_policy,
         demo_genesis.BOARD_THRESHOLD,
-        _("ada, bo, cy, and the cashier till"),
+        _("ada, bo, cy, and the teller till"),
     ),
     "village": Scenario(
         demo_coop.make_village,
@@ -56,7 +56,7 @@ SCENARIOS: Final = {
         demo_coop.board_policy,
         demo_coop.BOARD_THRESHOLD,
         _(
-            "fifty, including ada, bo, cy; the board {board}; the cashiers till and desk",
+            "fifty, including ada, bo, cy; the board {board}; the tellers till and desk",
             board=join_messages(demo_coop.BOARD),
         ),
     ),

@@ -84,7 +84,7 @@ class AuditParams(Params):
 
 
 class CashParams(Params):
-    """A cashier or a member, a currency, and the last hold of the page before."""
+    """A teller or a member, a currency, and the last hold of the page before."""
 
     address: AddressParam
     asset: Number = 1
@@ -92,7 +92,7 @@ class CashParams(Params):
 
 
 class Cash(Form):
-    """Cash in that waits for a second cashier, or cash out that waits for its own.
+    """Cash in that waits for a second teller, or cash out that waits for its own.
 
     A deposit with a `receipt` number never lapses, and its `expires` is 0.
     """
@@ -195,7 +195,7 @@ class Recovery(Person):
 
 
 class Headroom(Form):
-    """How much more cash a cashier can take in today, and before banking; and their free gas.
+    """How much more cash a teller can take in today, and before banking; and their free gas.
 
     `deposits` estimates how many deposits that gas covers, not counting what refills meanwhile.
     """
@@ -257,7 +257,7 @@ def _compute_headroom(call: Call, view: View, cashier: Address, asset: int) -> H
     taken = limits.cashed_in if limits.day == compute_day(now, call.facts.genesis.utc_offset_seconds) else 0
     held = compute_float(view, account_key(cashier, Chart.CASH, asset))
     account = auth.ACCOUNT.peek(view, auth.ACCOUNT.key(cashier))
-    assert account is not None, "a cashier has an account"
+    assert account is not None, "a teller has an account"
     gas = auth.available_gas(view, cashier, account, now)
     today, in_till = max(0, limits.daily_limit - taken), max(0, limits.float_limit - held)
     return Headroom(str(today), str(in_till), gas, gas // DEPOSIT_GAS)
@@ -293,7 +293,7 @@ async def list_served(call: Call, params: AuditParams) -> ServedPage:
 
 
 async def get_waiting(call: Call, params: CashParams) -> CashPage:
-    """List the cash that waits at a cashier's counter, or for a member."""
+    """List the cash that waits at a teller's counter, or for a member."""
     address = call.name(parse_network_address(params.address, call.facts.hrp))
     with call.view() as view:
         found = [
@@ -424,6 +424,6 @@ METHODS: tuple[Method[Any], ...] = (
     Method(
         "desk_listServed", AuditParams, ServedPage, "Who acts at one desk alone, for auditors.", list_served
     ),
-    Method("assets_waiting", CashParams, CashPage, "Cash that waits, of a cashier or a member.", get_waiting),
+    Method("assets_waiting", CashParams, CashPage, "Cash that waits, of a teller or a member.", get_waiting),
     Method("assets_getCashiers", AssetParams, Cashiers, "Who gives cash.", get_cashiers),
 )

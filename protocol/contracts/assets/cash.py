@@ -1,4 +1,4 @@
-"""Cash in and cash out: floats, limits, references, and confirmation by a second cashier."""
+"""Cash in and cash out: floats, limits, references, and confirmation by a second teller."""
 
 from typing import Annotated
 
@@ -68,7 +68,7 @@ class CashedOut(EventRecord):
 
 @event(ID, 5, zh="{member}的现金{amount}等待出纳确认（{hold}号，经办人{cashier}）")
 class CashWaits(EventRecord):
-    """Cash in or out waits for a cashier."""
+    """Cash in or out waits for a teller."""
 
     hold: HoldId
     cashier: Address
@@ -86,7 +86,7 @@ def cash_in(
     amount: Positive,
     ref: Annotated[CashRef, "of the receipt; each only once"],
 ) -> HoldId:
-    """Credit a member with cash received. Returns 0, or the hold that a second cashier must confirm."""
+    """Credit a member with cash received. Returns 0, or the hold that a second teller must confirm."""
     view = ctx.view
     asset_row = get_issuing(view, asset)
     limits = get_cashier(view, cashier, asset)
@@ -122,7 +122,7 @@ def use_ref(view: View, cashier: Address, ref: bytes) -> None:
 
 
 def use_daily_limit(ctx: Context, cashier: Address, asset: int, row: Cashier, amount: int) -> None:
-    """Count cash against what a cashier may take in today: DAILY_LIMIT."""
+    """Count cash against what a teller may take in today: DAILY_LIMIT."""
     today = ctx.environment.day
     used = row.cashed_in if row.day == today else 0
     if used + amount > row.daily_limit:
@@ -131,7 +131,7 @@ def use_daily_limit(ctx: Context, cashier: Address, asset: int, row: Cashier, am
 
 
 def check_float(held: int, limit: int, amount: int) -> None:
-    """Check that a cashier may hold so much more.
+    """Check that a teller may hold so much more.
 
     Raises:
         CallFailed: FLOAT_LIMIT.
@@ -141,7 +141,7 @@ def check_float(held: int, limit: int, amount: int) -> None:
 
 
 def compute_float(view: View, floating: bytes) -> int:
-    """Compute the cash that a cashier holds or is about to receive, minor units."""
+    """Compute the cash that a teller holds or is about to receive, minor units."""
     row = get_account(view, floating)
     assert row is not None, "set_cashier has opened it"
     return row.debit_balance + row.debits_pending
@@ -202,7 +202,7 @@ def _request_cash(
 
 @method(ID, 6, Signed(), gas=20, pause_seconds_max=PAUSE_EXIT_SECONDS_MAX, zh="确认{hold}号现金已点清")
 def confirm_cash(ctx: Context, hold: HoldId) -> Amount:
-    """Confirm a cash deposit (second cashier) or withdrawal (paying cashier); returns the amount."""
+    """Confirm a cash deposit (second teller) or withdrawal (paying teller); returns the amount."""
     view = ctx.view
     row = holds.get_hold(view, hold)
     if (

@@ -1,6 +1,6 @@
 """Custody: cash that goes to a bank and comes back, and attestations of the balance there.
 
-The receiver signs: a custodian for what a cashier brings, a cashier for what he draws. An attestation
+The receiver signs: a custodian for what a teller brings, a teller for what he draws. An attestation
 below the books, less the tolerance, stops issuing at once, on the custodian's own word; one that is enough
 lets it go on only when an auditor has seen the statement.
 """
@@ -40,7 +40,7 @@ from protocol.vm.view import View
 
 @event(ID, 7, zh="{custodian}已收到出纳{cashier}送存的{amount}")
 class Settled(EventRecord):
-    """A custodian received cash of a cashier."""
+    """A custodian received cash of a teller."""
 
     custodian: Address
     cashier: Address
@@ -50,7 +50,7 @@ class Settled(EventRecord):
 
 @event(ID, 8, zh="出纳{cashier}已从{custodian}取回{amount}")
 class Drawn(EventRecord):
-    """A cashier received cash of a custodian."""
+    """A teller received cash of a custodian."""
 
     custodian: Address
     cashier: Address
@@ -105,7 +105,7 @@ def settle(
     amount: Positive,
     ref: Annotated[CashRef, "each only once"],
 ) -> Amount:
-    """Confirm cash that a cashier has delivered to a custodian; returns the amount."""
+    """Confirm cash that a teller has delivered to a custodian; returns the amount."""
     view = ctx.view
     get_moving(view, asset)
     _get_custodian(view, custodian, asset)
@@ -125,7 +125,7 @@ def draw(
     amount: Positive,
     ref: Annotated[CashRef, "each only once"],
 ) -> Amount:
-    """Confirm cash that a cashier has drawn from a custodian; returns the amount."""
+    """Confirm cash that a teller has drawn from a custodian; returns the amount."""
     view = ctx.view
     get_moving(view, asset)
     _get_custodian(view, custodian, asset)

@@ -18,27 +18,27 @@ class AssetsError(ContractError):
          "Issue no more than the amount left under the cap."),
         ("入账后总额会超过本社上限。", "请不要超过剩余额度。"))
     REF_USED = (1604, Retry.NEVER,
-        ("The cashier has already used this reference, and it is counted only once.",
+        ("The teller has already used this reference, and it is counted only once.",
          "If this is a different payment, give it a new reference."),
         ("这个单据号已经入账，不会重复记。", "如为另一笔款项，请使用新的单据号。"))
     FLOAT_LIMIT = (1605, Retry.LATER,
-        ("The cashier would hold more cash than allowed.",
+        ("The teller would hold more cash than allowed.",
          "the till has room for {limit} more, and this is {actual}.",
          "Take cash to the custodian first, or use a smaller amount. Your limits: coop cash till"),
         ("出纳持有的现金将超过限额。", "现金箱还能再放 {limit}，本次为 {actual}。",
          "请先把现金送存银行，或减少金额。查看限额：coop cash till"))
     DAILY_LIMIT = (1606, Retry.LATER,
-        ("The cashier would exceed the daily cash limit.",
+        ("The teller would exceed the daily cash limit.",
          "you can take {limit} more today, and this is {actual}.",
-         "Use a smaller amount, or continue tomorrow or with another cashier. Your limits: coop cash till"),
+         "Use a smaller amount, or continue tomorrow or with another teller. Your limits: coop cash till"),
         ("出纳今日收付将超过限额。", "今天还能再收 {limit}，本次为 {actual}。",
          "请减少金额、明日继续或换一名出纳。查看限额：coop cash till"))
     ASSET_PAUSED = (1607, Retry.LATER,
         ("The asset is paused.", "Wait until the co-operative resumes it."),
         ("这个币种已暂停。", "请等待合作社恢复。"))
     SECOND_CASHIER = (1608, Retry.CHANGE,
-        ("A second cashier must confirm this, not the one who started it.",
-         "Ask another cashier of this asset to confirm it."),
+        ("A second teller must confirm this, not the one who started it.",
+         "Ask another teller of this asset to confirm it."),
         ("须由另一名出纳复核，经办人不能自己复核。", "请由这个币种的另一名出纳确认。"))
     MINTING_PAUSED = (1609, Retry.LATER,
         ("A custodian holds too little of the asset, so no more can be issued.",

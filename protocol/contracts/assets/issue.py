@@ -42,7 +42,7 @@ class Created(EventRecord):
 
 @event(ID, 2, zh="已设定出纳{cashier}的限额")
 class CashierSet(EventRecord):
-    """A cashier has other limits."""
+    """A teller has other limits."""
 
     cashier: Address
     asset: AssetId
@@ -95,7 +95,7 @@ def set_cashier(
     daily_limit: DailyLimit,
     four_eyes_limit: FourEyesLimit,
 ) -> bool:
-    """Authorise an account to receive and pay cash as a cashier, within limits."""
+    """Authorise an account to receive and pay cash as a teller, within limits."""
     view = ctx.view
     get_asset(view, asset)
     key = CASHIERS.key(cashier, asset)

@@ -61,7 +61,7 @@ class AssetBalance(Record):
 
 
 class CashierAnswer(Record):
-    """A cashier with the float."""
+    """A teller with the float."""
 
     record: Inline[Cashier]
     float: Annotated[Balance, "cash in hand"]
@@ -127,7 +127,7 @@ def query_balances(ctx: QueryContext, address: Address, after: After[AssetId]) -
 
 @query(ID)
 def query_cashier(ctx: QueryContext, cashier: Address, asset: AssetId) -> CashierAnswer | None:
-    """Return a cashier's limits and float."""
+    """Return a teller's limits and float."""
     row = CASHIERS.get(ctx.view, CASHIERS.key(cashier, asset))
     if row is None:
         return None

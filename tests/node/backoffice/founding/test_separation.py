@@ -84,7 +84,7 @@ def test_a_file_of_form_1_knows_nothing_of_internal_control(tmp_path):
     folder = make_folder(tmp_path / "f", "village", form=1)
     text = (folder / "founding.toml").read_text()
     assert "\npapers = 0 " in text and "[controls]" not in text
-    assert summarise(folder)[-1].startswith("A cashier may hold up to")
+    assert summarise(folder)[-1].startswith("A teller may hold up to")
     change(folder / "founding.toml", "[offices]", "[controls]\n[offices]")
     assert [slug for slug, _, _ in refuse(folder)] == ["found.key"]
 

@@ -18,7 +18,7 @@ def test_the_till_shows_what_is_left_and_a_refusal_says_how_much_more_fits(town:
     shown = town.ok("till", "cash till")
     assert "holds 74,578.77 KES, and has room for 175,421.23 KES more (limit 250,000.00 KES)" in shown
     assert "You can take 425,421.23 KES more today (limit 500,000.00 KES)" in shown
-    assert town.json("till", "cash till")["headroom"]["deposits"] > 6_000
+    assert "gas" not in shown and town.json("till", "cash till")["headroom"]["deposits"] > 6_000
     code, text = town.run("till", "-y cash in 9 175422 R-9")
     assert code == Exit.REFUSED and "has room for 175,421.23 KES more" in text
     code, text = town.run("till", "-y cash in 9 425422 R-9")
@@ -26,7 +26,7 @@ def test_the_till_shows_what_is_left_and_a_refusal_says_how_much_more_fits(town:
     town.coop.wait(DAY)
     assert town.json("till", "cash till")["headroom"]["today"] == "50000000"
     code, text = town.run("m4", "cash till")
-    assert code == Exit.REFUSED and "not a cashier for KES" in text
+    assert code == Exit.REFUSED and "not a teller for KES" in text
 
 
 def test_cash_is_banked_drawn_and_attested_and_an_auditor_confirms(town: Town) -> None:

@@ -73,7 +73,7 @@ def test_p1_a_pending_deposit_says_so_stays_on_the_desk_and_is_filed_for_its_cou
     for label, text in (("Member number", 10), ("Amount", 40 * coop.share // 100)):
         till.fill(label, text)
     till.click("Choose loans, savings or shares", "Post deposit")
-    till.fill("Shares of class 1", coop.share // 100)
+    till.fill("Shares of class 1 · Member Share", coop.share // 100)
     look_at(till, "split deposit", ["en"])
     till.click("Continue")
     till.sign(f"their account ends in {town.address('m4')[-4:]}", title="Pending", receipt="Receipt 14")

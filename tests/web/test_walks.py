@@ -46,7 +46,7 @@ def confirm(till, check, device):
 
 def take_cash(till, member, amount, slip, *said, title="Done"):
     till.click("Back office")
-    for label, text in (("Member number", member), ("Amount", amount), ("Slip number", slip)):
+    for label, text in (("Member number", member), ("Amount", amount), ("Slip number (optional)", slip)):
         till.fill(label, text)
     till.click("Post deposit")
     till.sign(*said, title=title)
@@ -196,7 +196,7 @@ def test_cash_takes_two_cashiers_above_the_limit_and_goes_out_again(village, pho
     till.see(
         "Room in the till (limit", "Left to take in today (limit", "Deposits that your free quota covers"
     )
-    for label, text in (("Member number", 9999), ("Amount", 1), ("Slip number", "R-2")):
+    for label, text in (("Member number", 9999), ("Amount", 1), ("Slip number (optional)", "R-2")):
         till.fill(label, text)
     till.click("Post deposit")
     till.see("There is no member 9999.")

@@ -68,7 +68,7 @@ def compute_budget(view: View, asset: int, reserve_bp: int) -> int:
     liquid - x is at least its part of savings - x."""
     balances = list_balances(view, asset)
     liquid = find_class(balances, Chart.BANK) + find_class(balances, Chart.CASH)
-    liquid -= find_class(balances, Chart.FREE_BALANCE)
+    liquid -= find_class(balances, Chart.FREE_BALANCE) + find_class(balances, Chart.UNIDENTIFIED_RECEIPTS)
     saved = find_class(balances, Chart.SAVINGS) + find_class(balances, Chart.TERM_DEPOSITS)
     return max(0, (WHOLE_BP * liquid - reserve_bp * saved) // (WHOLE_BP - reserve_bp))
 

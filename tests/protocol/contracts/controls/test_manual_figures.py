@@ -7,12 +7,14 @@ from protocol.contracts.acts import ANY, DutyKind
 PAGE = Path(__file__).parents[4] / "docs/concepts/internal-control.md"
 ROWS = (
     DutyKind.CASH_IN,
+    DutyKind.REVIEW,
     DutyKind.PAYMENT,
     DutyKind.JOURNAL_ENTRY,
     DutyKind.STREAM,
     DutyKind.WAIVER,
     DutyKind.LOAN_CORRECTION,
     DutyKind.ADMISSION,
+    DutyKind.REVIEW,
     DutyKind.MEMBER_STATUS,
     DutyKind.APPOINTMENT,
     DutyKind.STAFF_STOP,

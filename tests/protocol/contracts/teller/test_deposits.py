@@ -12,6 +12,7 @@ from protocol.contracts.ledger.accounts import account_key
 from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.lending.records import BACKDATE_DAYS_MAX, LoanStatus
 from protocol.contracts.members.errors import MembersError
+from protocol.contracts.savings.exits import compute_budget
 from protocol.contracts.teller.contract import CONTRACT
 from protocol.contracts.teller.errors import TellerError
 from protocol.errors import Code
@@ -273,6 +274,12 @@ def test_p1_cash_that_waits_for_a_second_count_never_drops_out_of_the_books(coop
     assert current(coop, member) == before + LARGE
     assert_refused(coop, TILL2, c("teller.confirm", hold), DepositError.NOT_PENDING)
     assert_refused(coop, TILL2, c("assets.confirm_cash", hold), Code.HOLD_STATE)
+
+
+def test_pending_cash_is_not_there_to_be_lent_or_withdrawn(coop, member):
+    liquid = compute_budget(View(coop.state), 1, 0)
+    coop.do(coop.till, deposit(coop, member, LARGE))
+    assert compute_budget(View(coop.state), 1, 0) == liquid > 0
 
 
 def test_only_the_confirmation_is_a_request_and_it_can_be_filed_again(coop, member):

@@ -12,10 +12,12 @@ import msgspec
 import pytest
 from msgspec.structs import replace
 
+from node.backoffice.accounting.checklist import list_missing
 from node.backoffice.accounting.source import Options
 from node.backoffice.annual_report.proofs import Proofs, render_report
 from node.backoffice.annual_report.publish import write_annual_report
 from node.backoffice.founding.programs import call
+from node.backoffice.risk.day_balances import Books
 from node.cli.operator.export import write_books
 from node.cli.session import session
 from node.cli.terminal import Terminal
@@ -30,11 +32,11 @@ from tests.protocol.founded import DAY, DOC, STAFF, c
 from tests.protocol.ledger_world import person
 
 OFFICES = {**STAFF, "treasurer": ["t1", "t2"], "credit": ["c1", "c2"]}
-OLD_INTEREST, LATE_BILL = 131_275_00, 600_00
+OLD_INTEREST, LATE_CHARGE = 131_275_00, 600_00
 
 
 class FirstYear(StoredCoop):
-    """It is founded on 20 December 2026, imports that year's income, lends, and posts one bill late."""
+    """It is founded on 20 December 2026, imports that year's income, lends, and posts a bank charge late."""
 
     def __init__(self, home):
         self.config = Config(home)
@@ -45,7 +47,10 @@ class FirstYear(StoredCoop):
         self.committee = [person("c1"), person("c2")]
         lend(self, person("m0"))
         self.wait(20 * DAY)
-        entry = (1, (5020, 0, None), (2110, 0, None), LATE_BILL, DOC, 2026)
+        statement = self.ask("assets", "custodians", 1)[0].books - LATE_CHARGE
+        self.do(self.bank, c("assets.attest", self.bank, 1, statement, DOC, self.time - 9 * DAY))
+        self.missing_at_first = self.list_missing()
+        entry = (1, (5020, 0, None), (1010, 0, self.bank.address), LATE_CHARGE, DOC, 2026)
         self.do(
             person("t2"), c("treasury.approve_booking", self.do(person("t1"), c("treasury.book", *entry)))
         )
@@ -69,6 +74,10 @@ class FirstYear(StoredCoop):
         assert self.by_founders(begin) == 0
         self.do(self.till, c("opening.put", 1, 0, part, ()))
         self.do(self.till, c("opening.finish", 1))
+
+    def list_missing(self):
+        with self.chain.store.view() as state:
+            return [one.kind for one in list_missing(Books(self.chain.store, state), 1, 2026)]
 
     def table(self, report, first="", last="", **options):
         text = write_books(self.chain.store, "csv", first, last, report, Options(**options)).content
@@ -114,6 +123,10 @@ def test_the_post_closing_trial_balance_is_the_opening_of_the_next_year(coop):
     } == closed
     assert following["3050"]["closing"] == following["3050"]["opening"] and "4990" not in following
     assert following["4010"]["closing"] == "-" + coop.table("results", year=2027)["4010"]["amount"]
+
+
+def test_a_late_bank_charge_reconciles_the_last_statement_of_its_year(coop):
+    assert "differs" in coop.missing_at_first and "differs" not in coop.list_missing()
 
 
 def test_within_a_year_income_opens_with_the_year_to_date(coop):

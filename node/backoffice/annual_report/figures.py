@@ -149,19 +149,21 @@ class _Lookups:
 
     def scan(self, prefix: bytes, start: bytes | None = None) -> Iterator[tuple[bytes, bytes]]:
         for key in self._list_keys(prefix, start):
-            if (value := self.get(key)) is not None:
+            if key >= (start or b"") and (value := self.get(key)) is not None:
                 yield key, value
 
     def _list_keys(self, prefix: bytes, start: bytes | None) -> Iterator[bytes]:
-        if start is None:
-            assert prefix.startswith(TOTAL.prefix), "a scan that cannot be proven"
+        """List the keys that a scan can find. A view that resumes a scan starts one byte after a key."""
+        if prefix.startswith(TOTAL.prefix):
             yield from self._classes
-        elif prefix.startswith(treasury.YEARS.prefix):
-            asset, first = treasury.YEARS.parts(start)
+            return
+        assert start is not None, "a scan that cannot be proven"
+        if prefix.startswith(treasury.YEARS.prefix):
+            asset, first = treasury.YEARS.parts(start[: len(treasury.YEARS.key(0, 0))])
             yield from (treasury.YEARS.key(asset, year) for year in range(first, self._last_year + 1))
         else:
             assert prefix.startswith(CLOSINGS.prefix), "a scan that cannot be proven"
-            asset, account_class, from_last = CLOSINGS.parts(start)
+            asset, account_class, from_last = CLOSINGS.parts(start[: len(CLOSINGS.key(0, 0, 0))])
             month = MONTH_LAST - from_last
             while month >= self._first_month:
                 yield CLOSINGS.key(asset, account_class, MONTH_LAST - month)

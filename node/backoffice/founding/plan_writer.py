@@ -83,9 +83,10 @@ def format_founding(said: dict[str, Any]) -> str:
         # A co-op needs products, but an empty list of charges means what it says.
         tables = said.get(name, usual) if form is CHARGE else said.get(name) or usual
         parts += [_format_terms(form, table, coop, f"[[{name}]]") for table in tables]
-        if name == "savings":
-            titles = [read_terms(form, table, coop).title for table in tables]
-            coop = replace(coop, savings={title: number for number, title in enumerate(sorted(titles), 1)})
+        if name in ("funds", "savings"):  # Later tables can name these.
+            titles = sorted([read_terms(form, table, coop).title for table in tables])
+            numbers = {title: number for number, title in enumerate(titles, 1)}
+            coop = replace(coop, funds=numbers) if name == "funds" else replace(coop, savings=numbers)
     return "\n".join(parts)
 
 

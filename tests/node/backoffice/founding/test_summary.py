@@ -20,6 +20,13 @@ def test_capitals_and_numbers_in_quotation_marks_give_the_same_chain_and_summary
     assert describe_founding(typed, "en") == describe_founding(plain, "en")
 
 
+def test_charges_are_named_and_count_in_the_example_of_a_loan(tmp_path):
+    folder = make_folder(tmp_path / "f", charges=[{"like": "insurance", "products": ["Normal Loan"]}])
+    lines = describe_founding(make_founding(folder, LATER_MS), "en")
+    assert "Loan Insurance, on the disbursement of a loan, for Normal Loan: 1.00 % of the amount." in lines
+    assert "200.00 in fees" in next(line for line in lines if line.startswith("Normal Loan"))
+
+
 @pytest.mark.parametrize(
     ("begins", "zone", "place", "day_ends"),
     [

@@ -20,12 +20,14 @@ from tests.protocol.contracts.charges.charging import (
     balance,
     change,
     decide,
+    make,
     owed,
     set_balance,
     total_of,
     wait_until_due,
 )
 from tests.protocol.contracts.controls.jobs import lend
+from tests.protocol.contracts.dormancy_world import DORMANT_DAY, after_deposits, wait_until
 from tests.protocol.founded import DAY, c, staffed
 from tests.protocol.ledger_world import NONE
 
@@ -152,6 +154,22 @@ def test_a_member_whose_collection_fails_is_deferred_and_the_others_go_on(coop, 
     monkeypatch.undo()
     coop.wait(DAY)
     assert (owed(coop, coop.member), list(list_deferred(View(coop.state)))) == (0, [])
+
+
+def test_periodic_charges_stop_for_a_dormant_member_and_resume_afterwards():
+    coop = after_deposits()
+    poor, rich = coop.members[8:]
+    set_balance(coop, poor, 0)
+    wait_until(coop, DORMANT_DAY - NOTICE_DAYS - 10)
+    assert coop.by_founders(make()) == 0
+    wait_until(coop, DORMANT_DAY + 1)
+    before = balance(coop, rich)
+    assert (owed(coop, poor), list(daily_job.DEBTORS.scan(View(coop.state)))) == (50_00, [])
+    wait_until_due(coop, 1)
+    assert (balance(coop, rich), owed(coop, poor)) == (before, 50_00)
+    coop.do(rich, c("members.stay_active", rich))
+    wait_until_due(coop, 1)
+    assert balance(coop, rich) == before - 50_00
 
 
 def test_a_loan_officer_waives_small_amounts_of_others_alone_and_more_with_a_second_officer(coop):

@@ -356,6 +356,14 @@ def run_method(context: Context, method: Method, arguments: tuple[Value, ...]) -
     return result
 
 
+def check_not_paused(context: Context, contract: int, method: Method) -> None:
+    """Refuse to do the work of another method while that method is paused: PAUSED."""
+    paused_until = context.registry.paused_until
+    until = 0 if paused_until is None else paused_until(context.view, contract, method.id)
+    if context.environment.time < until:
+        fail(Code.PAUSED, "registry.paused", until, method.name)
+
+
 def _check_capability(context: Context, method: Method) -> None:
     """Check that the call has one of the capabilities that the method asks for.
 

@@ -63,7 +63,7 @@ def decide(form: Form, table: Mapping[str, Any], coop: Coop, locate: Locate = lo
         BadTerms: with all problems of the table at once, or when it changes what never changes.
     """
     if not coop.runs(form.method):
-        right = _("the co-op must adopt the newer rules first: coop upgrades")
+        right = _("the co-op must adopt the contract upgrades first: coop upgrades")
         raise BadTerms((Problem("terms.value", locate("name"), form.name, "", "", right),))
     if CHANGES not in table:
         terms = read_terms(form, table, coop, locate)

@@ -37,7 +37,7 @@ from protocol.contracts.tills import Cashier
 from protocol.errors import Code
 from protocol.params import CASH_CONFIRM_SECONDS, PAUSE_EXIT_SECONDS_MAX
 from protocol.types import Address
-from protocol.vm.context import Context, fail
+from protocol.vm.context import Context, check_not_paused, fail
 from protocol.vm.contract import GOV, Owner, Signed
 from protocol.vm.declare import method
 from protocol.vm.events import EventRecord, event
@@ -180,6 +180,7 @@ def cash_out_with_charges(
     charges: Annotated[Amount, "tax included, as `charges.quote` says"],
 ) -> HoldId:
     """Request a cash withdrawal and accept its charges, which `cash_out` does not. Returns the hold."""
+    check_not_paused(ctx, ID, cash_out)
     return _request_cash(ctx, member, cashier, asset, amount, ref, charges)
 
 

@@ -6,5 +6,5 @@ after its decision and takes only the free balance; the rest stays owed, off the
 The records, and the functions that other contracts call, are in `charging/`. Here, `decisions.py` creates,
 changes and ends charges, `daily_job.py` assesses and collects periodic ones, and `waivers.py` waives them.
 
-*Source*: docs/board/charges.md.
+*Source*: docs/internals/ledger.md#charges.
 """

@@ -19,7 +19,7 @@ class ChargesError(ContractError):
         ("本社的收费项目已达上限。", "请先停收一项。"))
     NO_SERVICE = (2604, Retry.CHANGE,
         ("The rules that the co-op runs cannot take a charge on this action.",
-         "Adopt the newer rules first, if there are any: coop upgrades"),
+         "Adopt the contract upgrades first, if there are any: coop upgrades"),
         ("本社现行的规则不能对这项业务收费。", "如有更新的规则，请先采用：coop upgrades"))
     NOT_ACCEPTED = (2605, Retry.CHANGE,
         ("The charges on this action are not those that you signed for. Nothing was taken.",

@@ -30,7 +30,7 @@ from protocol.errors import Code
 from protocol.money import check_amount
 from protocol.params import PAUSE_EXIT_SECONDS_MAX
 from protocol.types import Address
-from protocol.vm.context import Context, fail, run_method
+from protocol.vm.context import Context, check_not_paused, fail, run_method
 from protocol.vm.contract import Owner
 from protocol.vm.declare import DeclaredMethod, method
 from protocol.vm.events import EventRecord, event
@@ -107,7 +107,7 @@ def run_settlement(ctx: Context, member: int, record: Member, positions: list[Po
     """
     view, account = ctx.view, record.account
     if any(position.accounts for position in positions):
-        _check_not_paused(ctx, savings_methods.close)
+        check_not_paused(ctx, savings_methods.close.contract, savings_methods.close)
     for (number,), loan in lending.LOANS.page(view, lending.BY_MEMBER, member):
         if loan.status in (lending.LoanStatus.APPLIED, lending.LoanStatus.APPROVED):
             _call_as(ctx, account, applications.withdraw, number)
@@ -164,11 +164,3 @@ def _call_as(ctx: Context, account: Address, declared: DeclaredMethod[..., int],
     contract, running = ctx.registry.methods[declared.contract, declared.id]
     inner = Context(ctx.view, ctx.registry, ctx.environment, contract, account, ctx.depth + 1)
     run_method(inner, running, (account, *arguments))
-
-
-def _check_not_paused(ctx: Context, declared: DeclaredMethod[..., int]) -> None:
-    """Refuse to do the work of a method while that method is paused: PAUSED."""
-    paused_until = ctx.registry.paused_until
-    until = 0 if paused_until is None else paused_until(ctx.view, declared.contract, declared.id)
-    if ctx.environment.time < until:
-        fail(Code.PAUSED, "registry.paused", until, declared.name)

@@ -30,11 +30,10 @@ from protocol.contracts.lending.records import get_version
 from protocol.contracts.members.records import find_by_account, get_by_account
 from protocol.contracts.teller.errors import TellerError
 from protocol.contracts.teller.records import ID, SPLITS, Split
-from protocol.errors import Code
 from protocol.money import check_amount
 from protocol.params import PAUSE_EXIT_SECONDS_MAX
 from protocol.types import Address
-from protocol.vm.context import Context, fail
+from protocol.vm.context import Context, check_not_paused, fail
 from protocol.vm.contract import Owner, Signed
 from protocol.vm.declare import DeclaredMethod, method
 from protocol.vm.events import EventRecord, event
@@ -149,6 +148,4 @@ def _check_running(ctx: Context, plain: DeclaredMethod[..., Any]) -> None:
     registry = ctx.registry
     if registry.by_id[ASSETS_ID].version < RECEIPTS_VERSION or get_version(ctx) < LENDING_VERSION:
         fail(TellerError.OLD_RULES, "teller.versions")
-    until = 0 if registry.paused_until is None else registry.paused_until(ctx.view, ASSETS_ID, plain.id)
-    if ctx.environment.time < until:
-        fail(Code.PAUSED, "registry.paused", until, plain.name)
+    check_not_paused(ctx, ASSETS_ID, plain)

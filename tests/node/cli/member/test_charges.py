@@ -159,4 +159,4 @@ def test_an_older_chain_has_no_charges_and_says_how_to_get_them(tmp_path, monkey
     for town in open_town(found(tmp_path / "older", is_staffed=False, form=1), tmp_path, monkeypatch):
         assert town.json("m4", "charges") == town.json("m4", "charges owed") == []
         code, text = town.run("m4", "--yes propose --new charge --like account")
-        assert code and "adopt the newer rules first" in text
+        assert code and "adopt the contract upgrades first" in text

@@ -66,6 +66,11 @@ def test_the_released_method_is_no_way_around_a_charge(coop):
     assert coop.send(coop.member, plain).code == 0
 
 
+def test_a_pause_of_withdrawals_also_stops_those_with_charges(coop):
+    coop.checked(coop.directors[-1], c("registry.pause", *assets.cash_out.key, 600))
+    assert coop.send(coop.member, withdraw(coop)).code == Code.PAUSED
+
+
 def test_a_withdrawal_that_cannot_pay_its_charge_does_not_happen(coop):
     set_balance(coop, coop.member, AMOUNT + CHARGES - 1)
     assert coop.send(coop.member, withdraw(coop)).code == Code.FUNDS

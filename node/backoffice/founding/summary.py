@@ -29,15 +29,14 @@ from node.common.i18n.shared_messages import TWO_SENTENCES
 from node.common.toml_file import TomlFile
 from protocol.chain.validators import EngineKind
 from protocol.contracts.charging.records import Charge, Occasion
-from protocol.contracts.lending.product_options import NO_OPTIONS, ProductOptions
-from protocol.contracts.lending.product_records import Product, add_options
+from protocol.contracts.lending.product_records import Product
 from protocol.contracts.lending.records import ID as LENDING
 from protocol.contracts.lending.terms import compute_fee, make_rows
 from protocol.money import compute_day
 from protocol.transition import apply_genesis
 from protocol.types import Seconds
 from protocol.vm.kinds import Fields
-from protocol.vm.records import from_value, to_value
+from protocol.vm.records import from_value
 from protocol.vm.view import MemoryState, View
 
 NEEDED_OFFICES = ("registrar", "cashier", "custodian")
@@ -212,9 +211,8 @@ def _describe_powers(founding: Founding) -> list[Message]:
 
 def _describe_loan(plan: Plan, terms: Terms, others: tuple[Terms, ...]) -> Message:
     """Say what a borrower pays, by the schedule that the contract itself will make."""
-    stored = len(LOAN.find_method(plan.coop)[1].arguments)
-    options = from_value(ProductOptions, terms.arguments[stored:] or to_value(NO_OPTIONS))
-    product = add_options(from_value(Product, terms.arguments[:stored]), options)
+    # Without its due day, so that the example has whole periods on whatever day the co-op is founded.
+    product = from_value(Product, terms.arguments[: len(LOAN.find_method(plan.coop)[1].arguments)])
     principal = min(max(EXAMPLE_SHARES * plan.coop.share_price, product.principal_min), product.principal_max)
     count = min(max(EXAMPLE_ROWS, product.rows_min), product.rows_max)
     day = compute_day(Seconds(int(plan.begins.timestamp())), plan.utc_offset_seconds)

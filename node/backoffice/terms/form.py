@@ -251,7 +251,7 @@ def _is_extending(form: Form, key: Key, values: Values, coop: Coop) -> bool:
         return False
     if not coop.runs(form.extended_by):
         raise Unreadable(
-            _("{off}, until the co-op has adopted the newer rules: coop rules", off=_show(key.off))
+            _("{off}, until the co-op has adopted the contract upgrades: coop upgrades", off=_show(key.off))
         )
     return True
 

@@ -77,5 +77,5 @@ def test_a_value_that_no_product_can_have_is_refused_in_the_file(keys):
 def test_a_chain_of_older_rules_gets_the_released_call_or_the_reason():
     coop = staffed()
     assert make_product_call(coop, form=1) == make_product_call(coop)
-    with pytest.raises(BadTerms, match="coop rules"):
+    with pytest.raises(BadTerms, match="coop upgrades"):
         make_product_call(coop, form=1, due_day=25)

@@ -4,7 +4,6 @@
 """
 
 from collections.abc import Iterable
-from copy import copy
 from typing import Annotated
 
 from protocol.contracts.ledger.accounts import account_key, get_account, open_account
@@ -275,16 +274,12 @@ def backdate(
 
 
 def recall(ctx: Context, number: int, loan: Loan, day: int) -> Book:
-    """Return a loan as it stood on an earlier day, before its first later entry. Nothing is written.
+    """Return a loan as it stood at the end of an earlier day. Nothing is written.
 
     Raises:
         CallFailed: NOT_REVERSIBLE.
     """
-    stored, then = get_state(ctx.view, number), copy(ctx.environment)
-    later = (event for event, entry in _read_events(ctx.view, number, stored) if entry.day > day)
-    stored.events, then.day = next(later, stored.events + 1) - 1, day
-    past = Context(ctx.view, ctx.registry, then, ctx.contract, ctx.actor)
-    return _replay(past, number, get_terms(ctx.view, loan), loan, stored)
+    return _replay(ctx, number, get_terms(ctx.view, loan), loan, get_state(ctx.view, number), day)
 
 
 def _get_payment(view: View, number: int, event: int, state: State) -> Entry:
@@ -302,7 +297,7 @@ def _do_over(ctx: Context, number: int, loan: Loan, before: State) -> Book:
     """Write the rows of a loan as its events are now; open it again if it owes."""
     view = ctx.view
     product = get_terms(view, loan)
-    book = _replay(ctx, number, product, loan, before)
+    book = _replay(ctx, number, product, loan, before, ctx.environment.day)
     write_rows(ctx, number, book, range(loan.rows))
     if loan.status == LoanStatus.CLOSED and not book.is_settled():
         loan = book.loan = replace(loan, status=LoanStatus.ACTIVE)
@@ -325,8 +320,8 @@ def _count_paid(state: State) -> int:
     return state.interest_paid + state.penalty_paid + state.advance - state.principal_out
 
 
-def _replay(ctx: Context, number: int, product: Product, loan: Loan, stored: State) -> Book:
-    """Do over everything since the rows were made that still counts."""
+def _replay(ctx: Context, number: int, product: Product, loan: Loan, stored: State, last_day: int) -> Book:
+    """Do over everything that still counts, from when the rows were made up to a day."""
     view = ctx.view
 
     def load(n: int) -> Instalment:
@@ -334,7 +329,7 @@ def _replay(ctx: Context, number: int, product: Product, loan: Loan, stored: Sta
         return Instalment.agreed(row.due_day, row.base_principal, row.base_interest, row.base_deferred)
 
     state = get_origin(view, number)
-    book, events = Book(product, loan, state, load), _read_events(view, number, stored)
+    book, events = Book(product, loan, state, load), _read_events(view, number, stored, last_day)
     if get_version(ctx) > 1:
         sequel = get_sequel(view, number, stored)
         moved = (book.row(n).due_day != find_due_day(product, state.as_of, n + 1) for n in range(loan.rows))
@@ -351,21 +346,20 @@ def _replay(ctx: Context, number: int, product: Product, loan: Loan, stored: Sta
         rules = Book3 if get_version(ctx) >= DEFERRING_VERSION else Book2
         book = rules(product, loan, state, book.row, sequel.has_old_rows, taken_from=sequel.taken_from)
     if isinstance(book, Book3):
-        today = ctx.environment.day
-        outages = list_outages(view, loan.product, state.as_of, today)
-        book.observe(outages, pauses=list_pauses(view, loan.member, today))
+        outages = list_outages(view, loan.product, state.as_of, last_day)
+        book.observe(outages, pauses=list_pauses(view, loan.member, last_day))
     book.rest_days = open_rest_days(view, number, product, stored.as_of)
-    _replay_events(view, number, book, events, ctx.environment.day)
+    _replay_events(view, number, book, events, last_day)
     state.events, state.sealed, state.notices = stored.events, stored.sealed, stored.notices
     return book
 
 
-def _read_events(view: View, number: int, stored: State) -> Iterable[tuple[int, Entry]]:
-    """Read the numbered entries that still count, each as it is needed."""
+def _read_events(view: View, number: int, stored: State, last_day: int) -> Iterable[tuple[int, Entry]]:
+    """Read the numbered entries up to a day that still count, each as it is needed."""
     for event in range(stored.sealed + 1, stored.events + 1):
         entry = EVENTS.get(view, EVENTS.key(number, event))
         assert entry is not None, "events have no gaps"
-        if not entry.is_reversed:
+        if not entry.is_reversed and entry.day <= last_day:
             yield event, entry
 
 

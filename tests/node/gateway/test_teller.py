@@ -174,8 +174,8 @@ def test_each_office_sees_what_waits_for_it_and_no_more(hall):
         assert (len(page["items"]), bool(page["next"])) == (TASKS_MAX, has_more)
     assert len(hall.call("assets_waiting", address=at("till"), after=page["next"])["items"]) == 1
     for who, wanted in (
-        ("till", "roles till cash headroom"),
-        ("desk", "roles till headroom"),
+        ("till", "roles till cash headroom canSplit"),
+        ("desk", "roles till headroom canSplit"),
         ("ren", "roles applicants"),
         ("ivo", "roles"),
         ("bo", ""),

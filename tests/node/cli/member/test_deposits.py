@@ -34,12 +34,12 @@ def refused(town: Town, name: str, line: str) -> str:
 
 def test_p4_the_teller_chooses_loan_savings_and_shares_and_sees_whom_it_credits(town: Town) -> None:
     coop = town.coop
-    account, loan = open_savings(coop, MEMBER, 1_000_00), borrow(town)
+    account, loan = open_savings(coop, MEMBER, 3_000_00), borrow(town)
     coop.wait(40 * DAY)
     due, held = book_of(coop, loan).count_due(), saved(coop, account)
     shown = town.ok("till", "cash accounts 10")
     assert f"--loan {loan}   Emergency Loan   due now: {due / 100:,.2f} KES" in shown
-    assert f"--savings {account}" in shown and "1,000.00" not in shown
+    assert f"--savings {account}" in shown and "3,00" not in shown
     shown = town.ok("till", f"-y cash in 10 2000 --loan {due / 100} --savings {account}=300 --shares 500")
     assert f"for member 10 (account ending in {town.address('m4')[-4:]}, joined on 2026-01-" in shown
     assert f"300.00 KES to savings account {account}\n  500.00 KES to shares of class 1" in shown

@@ -1,5 +1,6 @@
 """Calls and figures of the counter in a staffed SACCO, whose share costs 500.00."""
 
+from protocol.builtins import LATEST
 from protocol.contracts.allocation import Target
 from protocol.contracts.assets.receipts import ReceiptId, count_receipts, get_receipt
 from protocol.contracts.ledger.accounts import account_key, get_account
@@ -104,7 +105,7 @@ def assert_refused(coop, sender, call, code):
 
 def _list_records(coop):
     names = ("ledger", "assets", "teller", "lending", "savings", "shares")
-    return [list(coop.state.scan(coop.running.by_name[name].id.to_bytes(2, "big"))) for name in names]
+    return [list(coop.state.scan(LATEST.by_name[name].id.to_bytes(2, "big"))) for name in names]
 
 
 def by_two(maker, second, call):

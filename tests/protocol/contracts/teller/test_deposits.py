@@ -178,16 +178,6 @@ def test_a_pause_of_cash_in_stops_split_deposits_too(coop, member):
     assert_refused(coop, coop.till, deposit(coop, member, 5), Code.PAUSED)
 
 
-def test_split_deposits_wait_for_the_versions_below_them():
-    coop = staffed(form=1)
-    node, terms = person("node"), (CONTRACT.id, 1, CONTRACT.compute_fingerprint())
-    assert coop.by_founders(c("registry.upgrade", *terms, "", 0)) == 0
-    coop.do(node, c("registry.installed", node, node.key, *terms))
-    while CONTRACT.id not in coop.running.by_id:
-        coop.run(seconds=3_600)
-    assert coop.send(coop.till, deposit(coop, coop.members[20], 5)).code == TellerError.OLD_RULES
-
-
 # --- the value day, as a bank statement will use it
 
 

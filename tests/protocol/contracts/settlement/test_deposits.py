@@ -96,6 +96,13 @@ def test_the_savings_that_qualified_a_loan_cannot_be_withdrawn():
     assert coop.do(ada, c("savings.close", ada, account)) == 3_000_00
 
 
+def test_a_product_without_the_lock_keeps_its_terms():
+    coop, ada, *_ = open_sacco()
+    account = save(coop, ada, 1_000_00, BOOK)
+    borrow(coop, ada, 3_000_00, offer_loan(coop, multiple_of=[], lock_savings=False))
+    assert coop.do(ada, c("savings.close", ada, account)) == 1_000_00
+
+
 def test_the_sacco_templates_lend_against_deposits_and_lock_them():
     coop, *_ = open_sacco()
     options = [coop.ask("lending", "options", product) for product in (NORMAL, EMERGENCY)]

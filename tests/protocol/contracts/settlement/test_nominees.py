@@ -48,6 +48,10 @@ def settle(coop, who, nominees):
     return coop.send(coop.directors[0], estate(coop, who, nominees), beside=coop.directors[1:2])
 
 
+def by_directors(coop, count, call):
+    return Case((call,), tuple(one.address for one in coop.directors[:count]))
+
+
 def test_the_worked_example_pays_a_member_a_non_member_and_a_nominee_without_an_account():
     coop, ada, bo, cy = open_sacco()
     nominees = make_list((bo, 50), (NIECE, 30), (None, 20))
@@ -60,9 +64,8 @@ def test_the_worked_example_pays_a_member_a_non_member_and_a_nominee_without_an_
     assert settle(coop, ada, nominees).code == MembersError.TOO_EARLY
     coop.wait(DAY)
     before, member = balance(coop, bo), coop.number[ada]
-    two, three = (tuple(one.address for one in coop.directors[:n]) for n in (2, 3))
     listed = tagged(tuple(map(to_value, nominees)))
-    keep_gas_case(coop, Case((settlement.settle_estate(member, listed),), two))
+    keep_gas_case(coop, by_directors(coop, 2, settlement.settle_estate(member, listed)))
     assert coop.checked(coop.directors[0], estate(coop, ada, nominees)) == (1, 0)
     held = coop.ask("settlement", "held", member)
     assert (balance(coop, bo) - before, balance(coop, NIECE), held[0].amount) == (
@@ -86,7 +89,7 @@ def test_the_worked_example_pays_a_member_a_non_member_and_a_nominee_without_an_
     coop.do(coop.till, c("assets.confirm_cash", hold))
 
     before, pay = balance(coop, cy), c("settlement.pay_nominee", member, nominees[2].person, cy, DOC)
-    keep_gas_case(coop, Case((settlement.pay_nominee(member, nominees[2].person, cy, DOC),), three))
+    keep_gas_case(coop, by_directors(coop, 3, settlement.pay_nominee(member, nominees[2].person, cy, DOC)))
     assert coop.send(coop.directors[0], pay, beside=coop.directors[1:2]).code == ControlsError.SIGNATURES
     assert coop.resolve(pay)[1] == 0 and balance(coop, cy) - before == 20_502_00
     assert coop.send(coop.directors[0], pay).code == SettlementError.NOT_HELD

@@ -6,6 +6,7 @@ from protocol.contracts.lending.errors import LendingError, PrivacyError, Repaym
 from protocol.contracts.lending.records import LoanStatus
 from tests.bench.gas_cases import by, keep_gas_case
 from tests.protocol.calls import lending
+from tests.protocol.contracts.lending_world import check_sums
 from tests.protocol.contracts.loan_coop import borrow, go_to, open_lender
 from tests.protocol.founded import c
 
@@ -54,6 +55,19 @@ def test_money_that_pays_the_loan_off_does_not_wait():
     coop, loan = lend()
     pay(coop, loan, coop.ask("lending", "state", loan).payoff)
     assert coop.ask("lending", "loan", loan).status == LoanStatus.CLOSED
+
+
+@pytest.mark.parametrize("rule", ["fewer instalments", "smaller instalments", "next instalments"])
+@pytest.mark.parametrize("is_daily", [False, True])
+def test_money_that_all_but_pays_the_loan_off_leaves_no_arrears(rule, is_daily):
+    coop, loan = lend(paid_early=rule, daily_interest=is_daily)
+    pay(coop, loan, 12_000_00)  # as much as eleven instalments
+    go_to(coop, "2027-05-20")
+    state = coop.ask("lending", "state", loan)
+    assert (state.due, state.penalty_charged, state.payoff) == (0, 0, 116_00)
+    go_to(coop, "2027-06-10")
+    assert show(coop, loan) == (0, 0, 116_00, 0)
+    check_sums(coop, coop.product)
 
 
 def test_a_reversal_replays_each_payment_as_it_was_meant():

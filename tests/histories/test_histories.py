@@ -6,13 +6,14 @@
 import pytest
 
 from protocol.contracts.ledger import legs
-from protocol.contracts.lending import repayments
+from protocol.contracts.lending import collection, repayments
 from protocol.errors import Code
 from protocol.vm.context import fail
 from protocol.vm.contract import System
 from tests.histories import findings
-from tests.histories.history import KINDS, choose_setup
+from tests.histories.history import KINDS, History, choose_setup
 from tests.histories.moves import ALL_MOVES, INVARIANTS
+from tests.histories.moves.lending import create_strict_product, default
 from tests.histories.moves.savings import find_savings_book
 from tests.histories.world import METHODS, Audit, Call, Finding, Send, Setup, Wait, World
 from tests.planted_faults import planting, replacing
@@ -95,6 +96,17 @@ def test_a_bug_in_the_books_is_found_and_shrunk(monkeypatch):
     assert audit == Audit()
     line = findings.format_step(culprit, [payer.address, payee.address])
     assert line == "person0: assets.transfer_many(person0, 1, ((person1, 77)))"
+
+
+def test_a_guarantor_who_pays_before_the_debtor_is_a_finding(monkeypatch):
+    history = History(0)
+    history._edge_share = 0
+    create_strict_product(history)
+    default(history)
+    steps = [*history.steps, Wait(33 * DAY)]
+    assert findings.replay(history.setup, steps) is None
+    monkeypatch.setattr(collection, "take_from_account", lambda *_: 0)
+    assert findings.replay(history.setup, steps) == "a guarantor is charged while the debtor holds money"
 
 
 @pytest.fixture

@@ -1,5 +1,7 @@
 """Loan products, and loans from application to repayment or charge-off."""
 
+from protocol.contracts.ledger.accounts import account_key, get_account
+from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.lending.outages import OUTAGES
 from protocol.contracts.lending.posting import open_book
 from protocol.contracts.lending.product_options import OPTIONS
@@ -14,11 +16,19 @@ from tests.histories.declare import Moves
 from tests.histories.moves.savings import find_savings_book
 from tests.histories.moves.security import secure
 from tests.histories.world import Ask, Wait
-from tests.protocol.contracts.lending_world import check_sums
+from tests.protocol.contracts.lending_world import PRODUCT, check_sums
 from tests.protocol.founded import DAY
 
 moves = Moves("lending", weight=7)
 moves.add_drawn("close_product", "require_course", weight=0.05)
+_STRICT = PRODUCT | {
+    "name": "strict",
+    "asset": 1,
+    "principal_max": 1 << 40,
+    "auto_max": 1 << 40,
+    "period_unit": Unit.DAYS,
+    "enforce_days": 30,
+}
 
 
 @moves.invariant
@@ -192,6 +202,40 @@ def collect(history):
             history.call("lending.recover", from_=borrower, loan=number)
         else:
             history.call("lending.collect", by=history.officer("loan_officer"), loan=number)
+
+
+@moves.add("assets.transfer", "savings.open", "security.offer_guarantee", weight=1.5)
+def default(history):
+    """Let a member borrow with a guarantor, keep only a little money, and pay nothing."""
+    found = history.pick_row(PRODUCTS, where=lambda row: row.is_open and row.terms.name == _STRICT["name"])
+    if not found:
+        create_strict_product(history)
+        return
+    borrower, guarantor, principal = history.member(), history.member(), 40 * history.coop.share
+    book = find_savings_book(history)
+    history.fund(guarantor, principal)
+    account = history.call("savings.open", from_=guarantor, product=book, amount=principal)
+    loan = history.call(
+        "lending.apply", from_=borrower, product=found[0], principal=principal, rows=1, income=1
+    )
+    if not (account and loan):
+        return
+    history.call("security.offer_guarantee", owner=guarantor, loan=loan, account=account, amount=principal)
+    history.call("lending.decide", by=borrower, loan=loan)
+    if not _accept(history, loan, borrower):
+        history.call("lending.withdraw", from_=borrower, loan=loan)
+        return
+    history.call("savings.open", from_=borrower, product=book, amount=history.coop.share)
+    row = get_account(history.view, account_key(borrower, Chart.FREE_BALANCE, 1))
+    amount = max(row.available - history.pick(1, 7, 100), 1)
+    history.call("assets.transfer", from_=borrower, to=guarantor, asset=1, amount=amount)
+    history.take(Wait(history.pick(5, 33, 33) * DAY))  # with no other move, since most would repay the loan
+
+
+@moves.add("create_product", weight=0.01, at_first=2)
+def create_strict_product(history):
+    """Create a product for `default`, which calls on guarantors a month after its only instalment."""
+    history.call("lending.create_product", **_STRICT)
 
 
 @moves.add("write_off", weight=0.5)

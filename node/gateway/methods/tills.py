@@ -1,5 +1,6 @@
 """A till's day, and the reminder to count it. Both are read from the journal of the till's account."""
 
+from bisect import bisect_left
 from collections import Counter
 from collections.abc import Iterator
 from typing import Any, Final
@@ -111,7 +112,8 @@ async def get_day(call: Call, params: TillDayParams) -> TillDay:
 def list_uncounted(call: Call, at: StateAtTime) -> Iterator[SharedReminder]:
     """List the tills whose cash has moved since their last count.
 
-    The teller sees it at once, and from the next day on the treasurers do too. Cost: one row for each till.
+    The teller sees it at once, and from the next day on the treasurers do too. Cost: a few rows for each
+    till.
     """
     if at.registry.by_id[ID].version < TILLS_VERSION:
         return
@@ -120,13 +122,23 @@ def list_uncounted(call: Call, at: StateAtTime) -> Iterator[SharedReminder]:
         till, count = account_key(teller, Chart.CASH, asset), find_last_count(at.view, teller, asset)
         account, counted = get_account(at.view, till), 0 if count is None else count.sequence
         assert account is not None, "set_cashier has opened it"
-        if account.sequence == counted or not (limits.float_limit or account.debit_balance):
-            continue
-        # A node that began from a snapshot may lack the first uncounted row, and then knows only the newest.
-        rows = [row for row in call.store.journal(till, counted + 2, 1) if row.sequence > counted]
-        for row in rows or call.store.journal(till, None, 1):
-            since = decode_posting(till, row.sequence, row.row).time
+        uncounted = range(counted + 1, account.sequence + 1)
+        if (limits.float_limit or account.debit_balance) and (
+            since := _find_first_time(call, till, uncounted)
+        ):
             yield from _remind_of_count(at, teller, asset, since)
+
+
+def _find_first_time(call: Call, till: bytes, sequences: range) -> int:
+    """Return the time of the first of some rows that this node has and that follows the founding, or 0."""
+
+    def find_time(sequence: int) -> int:
+        rows = [row for row in call.store.journal(till, sequence + 1, 1) if row.sequence == sequence]
+        posting = decode_posting(till, sequence, rows[0].row) if rows else None
+        return posting.time if posting and posting.height else 0
+
+    first = bisect_left(sequences, 1, key=find_time)
+    return find_time(sequences[first]) if first < len(sequences) else 0
 
 
 def _remind_of_count(at: StateAtTime, teller: Address, asset: int, since: int) -> Iterator[SharedReminder]:

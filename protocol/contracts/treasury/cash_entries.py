@@ -58,9 +58,9 @@ def check_money(view: View, debit: AccountName, credit: AccountName, amount: int
     asset = get_moving(view, debit.asset)
     if credit.class_ in MONEY_CLASSES:
         account = get_account(view, credit.key)
-        assert account is not None, "the entry was refused otherwise"
-        if amount > account.owed:
-            fail(CashEntryError.TOO_LITTLE, "treasury.money", account.owed, amount)
+        available = 0 if account is None else account.owed
+        if amount > available:
+            fail(CashEntryError.TOO_LITTLE, "treasury.money", available, amount)
     elif asset.issued + amount > asset.cap:
         fail(AssetsError.SUPPLY_CAP, "assets.cap", asset.cap - asset.issued, amount)
     if debit.class_ == Chart.CASH:

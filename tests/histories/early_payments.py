@@ -2,6 +2,9 @@
 
 Each repayment is compared with the same amount paid on the next due day instead. Without further payments,
 the loan must not have cost more, nor be later, when the grace of that instalment and of the next is over.
+
+Arrears under a product with a flat penalty are left out. Money that comes near a due day counts for that
+instalment and spares it the penalty, while money that came earlier was a late payment of the one before.
 """
 
 from protocol.contracts.lending.early_payments import WAITING_VERSION, Excess
@@ -37,7 +40,7 @@ def project_later_payment(view, number, amount, today):
         return {}
     book = _open(view, number, today)
     due_days = [book.row(n).due_day for n in range(book.state.due_n, loan.rows)][:2]
-    if not due_days:
+    if not due_days or (book.product.penalty_flat and book.count_due()):
         return {}
     book.settle(due_days[0])
     book.pay(amount, Excess.WAITS)

@@ -79,9 +79,11 @@ def top_up(history):
     if not (found := _pick_loan(history, LoanStatus.ACTIVE)):
         return
     old, loan, borrower = found
-    *product, _ = history.pick_row(OPTIONS) or (loan.product, None)
-    principal = loan.principal + history.pick(0, history.coop.share)
-    terms = {"product": product[0], "principal": principal, "rows": loan.rows, "income": 1 << 40}
+    number, _ = history.pick_row(OPTIONS, where=lambda one: not one.top_up_after_bp) or (loan.product, None)
+    product = get_product(history.view, number)
+    principal = max(loan.principal + history.pick(0, 1, 1) * history.coop.share, product.principal_min)
+    rows = min(max(loan.rows, product.rows_min), product.rows_max)
+    terms = {"product": number, "principal": principal, "rows": rows, "income": 1 << 40}
     if not (new := history.call("lending.apply_for_top_up", from_=borrower, replaces=(old,), **terms)):
         return
     for member, guarantee in list_guarantees(history.view, old):

@@ -131,6 +131,8 @@ def test_members_join_save_borrow_and_vote(kind: str, tmp_path: Path) -> None:
     names = [terms.arguments for terms in world.founding.products if terms.form is SAVINGS]
     book = next(n for n, arguments in enumerate(names, 1) if "Savings Book" in arguments)
     saved = {who: world.do(who, "savings.open", who.address, book, 10 * price) for who in MEMBERS}
+    for deposits in [n for n, arguments in enumerate(names, 1) if "Share Deposits" in arguments]:
+        world.do(ADA, "savings.open", ADA.address, deposits, 2 * price)
     for number in range(1, 1 + len([t for t in world.founding.products if t.form is LOAN])):
         world.borrow(ADA, number, OMARI, saved[OMARI])
     proposal = world.do(ADA, "voting.propose", ADA.address, 1, "A well", HASH, b"")

@@ -176,6 +176,7 @@ def test_a_node_stops_before_a_block_whose_version_it_lacks(
 ) -> None:
     block, executor = proposal(chain), chain.executor
     monkeypatch.setattr(executor_module, "list_missing_versions", lambda _: ((17, 2),))
+    executor._checked_versions = b"the versions before an upgrade"
     acts: tuple[Callable[[], object], ...] = (
         lambda: chain.build(),
         lambda: executor.check(block),

@@ -28,6 +28,8 @@ LISTS_A_SECOND_MAX = 60
 """What is signed beforehand."""
 LISTS_OUTSTANDING = 40
 BURST = 48
+WARM_UP_SECONDS = 5
+"""A new chain first salts its rows."""
 DEPOSITS_EACH = 100
 
 
@@ -79,6 +81,7 @@ def load_lists(net, seconds):
 
 def measure(net, seconds):
     """Return the results of single transfers, and of payments in lists."""
+    run_load(net, WARM_UP_SECONDS, LOW_RATE, 1, 1, lambda _: None)
     latency_ms = run_load(net, seconds / 2, LOW_RATE, 1, 1, lambda _: None).p50_ms
     singly, listed = load_transfers(net, seconds), load_lists(net, seconds)
     cpu_us = [sum(node.daemon_us + node.gateway_us for node in one.nodes) for one in (singly, listed)]

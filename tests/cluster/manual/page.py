@@ -27,7 +27,6 @@ _VARIABLE = (
     (r"\bt?coop1[0-9a-z]{4,}(?:\.\.\.[0-9a-z]*)?", "ADDRESS"),
     (r"\b[0-9]{2}:[0-9]{2}(?::[0-9]{2})?\b", "HOUR"),
     (r"\b[0-9][0-9,.]* (?:s|ms|[kKMG]i?B|bytes|blocks?)\b", "QUANTITY"),
-    (r"(sched\.(?:scheduled|cancelled): job )[0-9]+", r"\1N"),
     (r"(?<=Block )[0-9,]+", "N"),
     (r"(?<=\S) +", " "),
 )

@@ -5,9 +5,9 @@ console blocks into the Chinese page; then read what changed.
 
 In a `console` block, the prompt names the person who types: `wema$ coop me`. Each person has a home directory
 of their own, shown as `~`, in which their commands run. A line of output that reads `...` stands for
-any number of lines. Heights, hashes, addresses, hours, sizes and the numbers of jobs that are scheduled or
-cancelled may differ. A command must exit with 0, or with 5 when it waits for more signatures. Passphrases are
-typed automatically; for other questions pass `--yes`, or give the answers with `input`.
+any number of lines. Heights, hashes, addresses, hours and sizes may differ. A command must exit with 0, or
+with 5 when it waits for more signatures. Passphrases are typed automatically; for other questions pass
+`--yes`, or give the answers with `input`.
 
 `coopd run`, `coopd rejoin` and `sudo systemctl start|stop|restart|reload coopd` control the person's node in
 the background. `export` lasts for that person. The gateway of north is `https://north.lakeside.example`.

@@ -45,6 +45,7 @@ from protocol.contracts.security.records import (
     put_case,
     put_collateral,
 )
+from protocol.contracts.security.replaced_loans import list_replaced
 from protocol.elections.decision import WHOLE_BP
 from protocol.money import Rounding, check_amount, is_within_ratio, mul_div
 from protocol.params import AMOUNT_MAX
@@ -189,8 +190,13 @@ def count_for(piece: Collateral, case: Case, today: int) -> int:
 
 
 def compute_cover(view: View, loan: int, case: Case, today: int, version: int) -> int:
-    """Compute what stands for a loan in its asset: what guarantors hold, and what collateral counts for."""
-    held = sum([g.promised for _, g in list_guarantees(view, loan) if g.is_active or not case.is_bound])
+    """Compute what stands for a loan in its asset: what guarantors hold, and what collateral counts for.
+
+    *Rule*: an offer for a top-up counts in full, because the replaced loans lock what it does not hold.
+    """
+    counting = [g for _, g in list_guarantees(view, loan) if g.is_active or not case.is_bound]
+    is_top_up_offer = not case.is_bound and bool(list_replaced(view, loan))
+    held = sum([g.amount if is_top_up_offer else g.held for g in counting])
     pieces = [piece for _, piece in list_collateral(view, loan)]
     if version == 1:
         return held + sum([count_for(piece, case, today) for piece in pieces])

@@ -110,11 +110,6 @@ class Guarantee(Record):
     state: Annotated[Uint8, GuaranteeState] = GuaranteeState.OFFERED
 
     @property
-    def promised(self) -> int:
-        """Return what it stands for. An offer for a top-up holds less: the replaced loans lock the rest."""
-        return self.amount if self.state == GuaranteeState.OFFERED else self.held
-
-    @property
     def is_active(self) -> bool:
         """Return whether it binds the guarantor."""
         return self.state == GuaranteeState.ACTIVE

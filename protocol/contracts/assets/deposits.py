@@ -211,7 +211,7 @@ def describe_pending(view: View, hold: int) -> Act | None:
     if receipt is None:
         return None
     row = get_receipt(view, receipt)
-    if row.member == receipt.teller:
+    if row.member == receipt.teller and not row.is_by_grant:
         # The teller is a party, so one other officer takes their place, within the teller's own limit.
         till = CASHIERS.get(view, CASHIERS.key(receipt.teller, receipt.asset))
         return _describe_within(row.member, receipt.asset, row.amount, till.four_eyes_limit if till else 0)

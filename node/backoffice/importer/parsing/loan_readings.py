@@ -88,10 +88,12 @@ def _check_grace(line: LoanLine, _product: ProductTerms) -> LoanLine | Doubt:
 
 def _follow_due_day(line: LoanLine, product: ProductTerms) -> LoanLine:
     """Keep a fixed due day, if with it the balance leaves the very instalment that the file has due next."""
-    fitting = (
-        one for one in _list_on_due_day(line) if any(r.due == line.due for r in try_rows(one, product)[:1])
-    )
-    return next(fitting, line)
+    for one in _list_on_due_day(line):
+        # Rows that are told the next due day begin on it, whatever the balance leaves.
+        rows = try_rows(replace(one, due=None, late=None), product)
+        if rows and rows[0].due == line.due:
+            return one
+    return line
 
 
 def _list_on_due_day(line: LoanLine) -> list[LoanLine]:

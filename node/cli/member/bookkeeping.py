@@ -18,9 +18,9 @@ from node.common.i18n.shared_messages import NOTHING_SIGNED
 from node.common.parsing import normalise, parse_amount
 from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.treasury import bookings
-from protocol.contracts.treasury.cash_entries import HELD_CLASSES, MONEY_CLASSES
+from protocol.contracts.treasury.cash_entries import CASH_ENTRIES_VERSION, HELD_CLASSES, MONEY_CLASSES
 from protocol.contracts.treasury.general import GENERAL_CLASSES
-from protocol.contracts.treasury.records import PaymentState
+from protocol.contracts.treasury.records import ID, PaymentState
 from protocol.params import UINT32_MAX
 from protocol.vm.records import from_value, shape_of
 
@@ -61,10 +61,12 @@ def book(
     actor = open_actor()
     words, fields = actor.words, {field.name: field for field in bookings.book.arguments}
     asset = words.find_asset(currency)
+    versions = {one["contract"]: one["version"] for one in words.client.call("registry_versions")["value"]}
+    takes_cash = versions.get(ID, 1) >= CASH_ENTRIES_VERSION
     entry = bookings.Entry(
         asset.number,
-        _parse_side(debit, words, asset.number),
-        _parse_side(credit, words, asset.number),
+        _parse_side(debit, words, asset.number, takes_cash),
+        _parse_side(credit, words, asset.number, takes_cash),
         parse_amount(amount, asset.decimals, asset.symbol),
         document=words.read(fields["document"], voucher, {}),  # type: ignore[arg-type]
         year=words.read(fields["year"], str(year), {}),  # type: ignore[arg-type]
@@ -112,10 +114,13 @@ def _decide(method: str, booking: int, *, dry_run: bool) -> None:
     show_receipt(act(actor, (call,), dry_run=dry_run), actor.words)
 
 
-def _parse_side(text: str, words: CallParser, asset: int) -> bookings.Side:
-    if (held := _HELD_ACCOUNT.fullmatch(normalise(text))) and int(held[1]) in HELD_CLASSES:
+def _parse_side(text: str, words: CallParser, asset: int, takes_cash: bool) -> bookings.Side:
+    """Read one side of an entry. Banks and tills are accounts only if the chain's `treasury` takes cash."""
+    money_classes = MONEY_CLASSES if takes_cash else ()
+    held = _HELD_ACCOUNT.fullmatch(normalise(text))
+    if takes_cash and held and int(held[1]) in HELD_CLASSES:
         return bookings.Side(int(held[1]), holder=session.home.find_address(held[2]))
-    if normalise(text) in map(str, MONEY_CLASSES):
+    if normalise(text) in map(str, money_classes):
         return _find_only_holder(int(normalise(text)), words, asset)
     found = _ACCOUNT.fullmatch(normalise(text))
     if found is None:
@@ -127,7 +132,7 @@ def _parse_side(text: str, words: CallParser, asset: int) -> bookings.Side:
             _("{text} is not an account that accepts manual journal entries.", text=text),
             _(
                 "specify a contact, or one of these general ledger accounts: {classes}",
-                classes=" ".join(map(str, (*MONEY_CLASSES, *GENERAL_CLASSES))),
+                classes=" ".join(map(str, (*money_classes, *GENERAL_CLASSES))),
             ),
             "cli.usage",
             Exit.USAGE,

@@ -5,7 +5,7 @@ from pathlib import Path
 from typing import Annotated
 from urllib.parse import quote, urlencode
 
-from cyclopts import Parameter
+from cyclopts import CycloptsError, Parameter
 
 from node.cli.member.actor import Actor, confirm_and_sign, open_actor, warn_of_equal
 from node.cli.member.member_session import session, tr
@@ -49,12 +49,14 @@ def pay(
         currency: Currency, if there are several.
         dry_run: Show what would happen, without signing or sending anything.
     """
-    if list_ is not None or who is None:
+    if list_ is not None:
         from node.cli.member.pay_list import pay_list
 
         return pay_list(
             list_, memo, currency, has_single_options=bool(who or private or auditor), dry_run=dry_run
         )
+    if who is None:  # The parser cannot require it, since a list takes its place.
+        raise CycloptsError(msg='Command "pay" parameter WHO requires an argument.', command_chain=("pay",))
     expires = None
     if who.strip().lower().startswith("coop:"):  # What is typed counts where the request leaves it open.
         asked = _parse_request(who.strip())

@@ -44,15 +44,13 @@ class _Bar(Observer):
             sys.stderr.write("\n")
 
 
-def pay_list(
-    file: Path | None, memo: str, currency: str | None, *, has_single_options: bool, dry_run: bool
-) -> None:
+def pay_list(file: Path, memo: str, currency: str | None, *, has_single_options: bool, dry_run: bool) -> None:
     """Pay what is left of a list.
 
     Args:
         has_single_options: a payee, or an option that only a single payment has, was typed too.
     """
-    if file is None or has_single_options:
+    if has_single_options:
         raise Failure(
             _("Nothing was paid."),
             _("give either a payee and an amount, or a list, whose memo cannot be private."),

@@ -2,7 +2,7 @@
 
 from node.client import Client
 from node.common.failure import Exit
-from tests.node.cli.member.founded_shell import Town, key_of
+from tests.node.cli.member.founded_shell import Town, found, key_of, open_town
 from tests.protocol.founded import DAY
 from tests.protocol.ledger_world import person
 
@@ -85,6 +85,12 @@ def test_a_bank_charge_and_bank_interest_are_journal_entries(town: Town) -> None
     assert read_books() == before + 18_00
     code, text = town.run("m1", "-y treasury journal 5020 1020 12")
     assert code == Exit.USAGE and "1020:CONTACT" in text
+
+
+def test_under_the_earlier_rules_an_entry_against_the_bank_stays_a_usage_error(tmp_path, monkeypatch) -> None:
+    for town in open_town(found(tmp_path / "older", is_staffed=False, form=1), tmp_path, monkeypatch):
+        code, text = town.run("m1", "-y treasury journal 5020 1010 12")
+        assert code == Exit.USAGE and "1010 is not an account that accepts" in text and "cli.usage" in text
 
 
 def test_shares_pass_to_another_member_when_two_directors_approve(town: Town) -> None:

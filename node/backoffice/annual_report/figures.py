@@ -116,11 +116,11 @@ class Figures:
 
     Args:
         time: of the block whose state was read.
-        cut_over: the day up to which income and expenses come from the previous system; None: none do.
         years: the year and the one before, if the co-op was there.
         decisions: the votes that ended in the year, oldest first.
         findings: of readers, by number: those of the year and since, and older ones that are not settled.
         objections: the findings of members, of all years.
+        cut_over: the day up to which income and expenses come from the previous system; None: none do.
     """
 
     basis: Basis
@@ -130,12 +130,12 @@ class Figures:
     decimals: int
     first_day: int
     last_day: int
-    cut_over: int | None
     years: tuple[Year, Year | None]
     decisions: list[tuple[voting.Proposal, voting.CastWeights]]
     findings: dict[int, audit.Finding]
     objections: list[audit.Objection]
     planned_income: PlannedIncome | None
+    cut_over: int | None = None
 
 
 class _Lookups:
@@ -203,13 +203,13 @@ def read_figures(get: Callable[[bytes], bytes | None], basis: Basis, genesis: Ge
         asset.decimals,
         max(first_day, founded) if cut_over is None else first_day,
         last_day,
-        cut_over,
         (_read_year(view, basis, basis.year, basis.stated[0], founded), before),
         _list_decisions(view, days),
         *_list_findings(view, days),
         read_planned_income(view, basis.budget, basis.asset, basis.year, genesis.utc_offset_seconds)
         if basis.budget
         else None,
+        cut_over,
     )
 
 

@@ -1,12 +1,13 @@
 """Reports that co-ops have issued must still verify, so their rendering may never change.
 
 `coop verify report` renders a report again and compares it with the issued page. The pages in `issued/` were
-rendered from the figures below, by release 84b5006b or, for internal control, by the first version that had
-it. If a test here fails, restore the text, in the source or in the catalogue. Do not write the pages again:
-new wording needs a new report format.
+rendered from the figures below, by release 84b5006b or, for internal control and the year of an import, by
+the first version that had them. If a test here fails, restore the text, in the source or in the catalogue. Do
+not write the pages again: new wording needs a new report format.
 """
 
 import ast
+import tarfile
 from dataclasses import replace
 from pathlib import Path
 from types import SimpleNamespace
@@ -18,8 +19,13 @@ from node.backoffice.annual_report import render, sections
 from node.backoffice.annual_report.figures import CHART, Basis, Figures, Sharing, Stated, Year
 from node.backoffice.controls.powers import Powers
 from node.backoffice.risk.budget import PlannedIncome
+from node.cli.member.annual_report import verify_report
+from node.cli.member.member_session import session
+from node.cli.terminal import Terminal
+from node.client.profile import Connection, Profile
 from node.common.i18n import message
 from node.devtools.translations.extract import find_marked_calls
+from protocol.chain.genesis import decode_genesis
 from protocol.contracts.audit.records import NO_TEXT, Finding, FindingState, Objection, Weight
 from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.surplus.records import Line, Measure, Sample, Source, Sums
@@ -105,7 +111,17 @@ def make_controlled_figures():
     return replace(figures, basis=msgspec.structs.replace(figures.basis, controls=powers))
 
 
-FIGURES = {"busy": make_busy_figures, "quiet": make_quiet_figures, "controlled": make_controlled_figures}
+def make_imported_figures():
+    """Return a year whose first months were kept by the previous system."""
+    return replace(make_quiet_figures(), cut_over=20_619)
+
+
+FIGURES = {
+    "busy": make_busy_figures,
+    "quiet": make_quiet_figures,
+    "controlled": make_controlled_figures,
+    "imported": make_imported_figures,
+}
 
 
 def render_page(name, language):
@@ -121,6 +137,21 @@ def test_a_report_is_rendered_as_it_was_issued(name, language, vocabulary, monke
     monkeypatch.setattr("node.common.i18n.vocabulary._chosen", vocabulary)
     issued = (ISSUED / f"{name}-{language}-{vocabulary}.html").read_text()
     assert render_page(name, language).split("\n") == issued.split("\n")
+
+
+@pytest.mark.parametrize("name", ["2026-en", "2025-zh"])
+def test_a_report_that_a_release_wrote_verifies_with_its_own_proofs(name, tmp_path, monkeypatch, capsys):
+    """Release 84b5006b wrote these for the demo village. Its proofs hold only the records that it read."""
+    with tarfile.open(ISSUED / "village.tar.xz") as archive:
+        for file in archive:
+            (tmp_path / file.name).write_bytes(archive.extractfile(file).read())
+    home = Profile(tmp_path / "member")
+    genesis = decode_genesis((tmp_path / "genesis.bin").read_bytes())
+    home.pin(Connection("http://127.0.0.1:1"), genesis, replace=True)
+    monkeypatch.setattr(session, "home", home)
+    monkeypatch.setattr(session, "terminal", Terminal(language="en"))
+    verify_report(tmp_path / f"{name}.html")
+    assert f"The report for {name[:4]} agrees with the books" in capsys.readouterr().out
 
 
 def test_the_issued_pages_use_every_text_of_the_report(monkeypatch):

@@ -31,8 +31,10 @@ EASY_LOAN = {
     "member_for": "0 months",
     "savings_multiple": "0 %",
     "income_part": "0 %",
+    "enforced_after": "0 days",
     "written_off_after": "900 days",
 }
+"""It never uses security, or set-off would pay late loans from what their borrowers have not spent."""
 EASY = 3
 PAPER = bytes(range(32))
 PAYERS = ("abel", "bela", "gao", "tao", "zoe", "eve")

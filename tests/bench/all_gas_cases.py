@@ -39,5 +39,6 @@ def find_keeping_tests() -> dict[tuple[int, int], str]:
             for node in ast.walk(test) if getattr(test, "name", "").startswith("test_") else ():
                 match node:
                     case ast.Call(ast.Name("keep_gas_case"), [_, ast.Call(args=[*_, ast.Call(method)])]):
-                        found[attrgetter(ast.unparse(method))(calls).key] = f"{path}::{test.name}"
+                        name = ast.unparse(method).removeprefix("calls.")
+                        found[attrgetter(name)(calls).key] = f"{path}::{test.name}"
     return found

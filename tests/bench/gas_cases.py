@@ -88,6 +88,10 @@ def by(who: Person, *calls: Value, after: int = 0) -> Case:
     return Case(calls, (who.address,), None, after)
 
 
+def by_both(first: Person, second: Person, *calls: Value) -> Case:
+    return Case(calls, (first.address, second.address))
+
+
 def gov(*calls: Value) -> Case:
     return Case(as_vote(*calls), (), "gov")
 

@@ -16,7 +16,7 @@ from protocol.errors import Code, Rejected
 from protocol.params import AMOUNT_MAX, ARGUMENT_LIST_ITEMS_MAX
 from protocol.vm.records import replace
 from protocol.vm.view import View
-from tests.bench.gas_cases import Case, keep_gas_case
+from tests.bench.gas_cases import by, keep_gas_case
 from tests.protocol import calls
 from tests.protocol.contracts.test_grants import grant_call
 from tests.protocol.founded import Founded, c
@@ -98,7 +98,7 @@ def test_the_payer_is_debited_once_and_each_payee_has_a_row_that_names_the_payer
 
 def test_the_longest_list_is_paid_at_one_price_a_payment_and_a_longer_one_is_refused(world):
     world.ok(world.tx(listed((BOB, 1))))
-    keep_gas_case(world, Case((calls.assets.pay_list(ALICE, COOP, listed(*[(BOB, 1)] * 8)[3][2], b""),)))
+    keep_gas_case(world, by(ALICE, calls.assets.pay_list(ALICE, COOP, listed(*[(BOB, 1)] * 8)[3][2], b"")))
     world.run(seconds=5 * 86_400)
     (receipt,) = world.ok(world.tx(listed(*[(BOB, 1)] * ARGUMENT_LIST_ITEMS_MAX), gas=300_000))
     assert CREDIT_GAS < receipt.gas / ARGUMENT_LIST_ITEMS_MAX < CREDIT_GAS + 10

@@ -28,7 +28,7 @@ from protocol.params import JOB_GAS_MAX
 from protocol.transition import next_due_time
 from protocol.vm.program import NO_ACTOR
 from protocol.vm.view import View
-from tests.bench.gas_cases import Case, by, gov, keep_gas_case, prepare, run_case
+from tests.bench.gas_cases import Case, by, by_both, gov, keep_gas_case, prepare, run_case
 from tests.protocol.calls import members
 from tests.protocol.contracts.controls.jobs import lend
 from tests.protocol.contracts.dormancy_world import (
@@ -391,13 +391,9 @@ def test_an_import_keeps_dormant_members_and_starts_the_period_of_the_others():
     began = coop.today
     assert [dormancy(coop, one) for one in coop.members[5:]] == [AWAKE, (True, began), (True, began)]
     assert coop.send(coop.registrar, c("members.take_over_dormant", 1, began)).code == Code.ROLE
-    keep_gas_case(coop, with_registrar(coop, members.reactivate(coop.members[7])))
+    keep_gas_case(coop, by_both(coop.till, coop.registrar, members.reactivate(coop.members[7])))
     wait_until(coop, add_months(began, 12))
     assert dormancy(coop, coop.members[5]) == (True, coop.today)
-
-
-def with_registrar(coop, call):
-    return Case((call,), (coop.till.address, coop.registrar.address))
 
 
 def test_an_import_refuses_a_last_activity_after_the_cut_over():

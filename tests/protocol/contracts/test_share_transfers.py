@@ -7,7 +7,7 @@ from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.members.errors import MembersError
 from protocol.contracts.shares.errors import SharesError, TransferError
 from protocol.errors import Code
-from tests.bench.gas_cases import Case, by, keep_gas_case
+from tests.bench.gas_cases import by, by_both, keep_gas_case
 from tests.protocol.calls import shares
 from tests.protocol.contracts.charges.charging import total_of
 from tests.protocol.contracts.controls.jobs import lend, make_overdue
@@ -68,9 +68,7 @@ def test_the_gas_cases_of_a_transfer(coop):
     coop.do(giver, ask(coop))
     keep_gas_case(coop, by(giver, shares.cancel_transfer(giver, 1)))
     keep_gas_case(coop, by(first, shares.decline_transfer(GIVER, 1)))
-    keep_gas_case(
-        coop, Case((shares.approve_transfer(GIVER, 1, 3, RECEIVER),), (first.address, second.address))
-    )
+    keep_gas_case(coop, by_both(first, second, shares.approve_transfer(GIVER, 1, 3, RECEIVER)))
 
 
 def test_directors_make_only_the_transfer_that_the_holder_asks_for(coop):

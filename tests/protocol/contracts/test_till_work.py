@@ -12,7 +12,7 @@ from protocol.contracts.ledger.accounts import get_account
 from protocol.contracts.ledger.chart import Chart
 from protocol.errors import Code
 from protocol.vm.view import View
-from tests.bench.gas_cases import Case, by, keep_gas_case
+from tests.bench.gas_cases import by, by_both, keep_gas_case
 from tests.protocol.calls import assets
 from tests.protocol.contracts.charges.charging import decide, total_of
 from tests.protocol.contracts.controls.jobs import deposit
@@ -72,9 +72,8 @@ def test_the_supervisors_report_lists_a_count_with_a_difference(coop, counted, i
 
 
 def test_the_gas_cases_of_a_till(coop):
-    both = (TILL.address, TILL2.address)
-    keep_gas_case(coop, Case((assets.count_cash(TILL, 1, FLOAT - 1, FLOAT),), both))
-    keep_gas_case(coop, Case((assets.hand_over(TILL, TILL2, 1, FLOAT),), both))
+    keep_gas_case(coop, by_both(TILL, TILL2, assets.count_cash(TILL, 1, FLOAT - 1, FLOAT)))
+    keep_gas_case(coop, by_both(TILL, TILL2, assets.hand_over(TILL, TILL2, 1, FLOAT)))
     hold = coop.do(coop.members[20], c("assets.cash_out", coop.members[20], TILL, 1, 1, b"w"))
     keep_gas_case(coop, by(TILL, assets.cancel_cash(hold)))
 

@@ -2,7 +2,7 @@
 
 from typing import Final
 
-_NUMBERED: Final = "dispute document fund grant hold job loan member payment product proposal stream"
+_NUMBERED: Final = "charge dispute document fund grant hold job loan member payment product proposal stream"
 
 PARAM_TEXTS: Final = {
     **{name: f"number of the {name}" for name in _NUMBERED.split()},
@@ -73,6 +73,7 @@ PARAM_TEXTS: Final = {
     "ledger_account.account": "an account of the ledger",
     "ledger_period.class": "class in the chart of accounts",
     "ledger_statement.account": "an account of the ledger",
+    "loan_quote.replaces": "numbers of the loans that a top-up would pay off; it needs the address",
     "savings_account.account": "number of the savings account",
     "savings_export.account": "number of the savings account",
     "savings_getStatement.account": "number of the savings account",

@@ -14,6 +14,7 @@ from node.backoffice.terms.templates import find_template
 from node.wallet.activation import DESK, letter_policy
 from protocol import params
 from protocol.chain.validators import EngineKind, EpochRecord
+from protocol.contracts.charging.records import CHARGE_BANDS_MAX, CHARGES_MAX
 from protocol.contracts.lending.records import BACKDATE_DAYS_MAX, LOANS_OPEN_MAX
 from protocol.contracts.policies import LeafTag, is_met, read_policy
 from protocol.contracts.savings.records import ACCOUNTS_MAX
@@ -163,6 +164,8 @@ def test_the_limits() -> None:
         "Open loans of a member": LOANS_OPEN_MAX,
         "Instalments of a loan": ROWS_MAX,
         "Days by which a repayment can be backdated": BACKDATE_DAYS_MAX,
+        "Charges in force": CHARGES_MAX,
+        "Bands of a charge": CHARGE_BANDS_MAX,
         "Open proposals of a member": OPEN_PER_MEMBER_MAX,
         "Candidates in an election": CANDIDATES_MAX,
         "Seats in an election": SEATS_MAX,

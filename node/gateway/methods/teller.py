@@ -281,6 +281,7 @@ METHODS: tuple[Method[Any], ...] = (
         list_receipts,
         param_texts={
             "teller": "whose till it is",
+            "day": "only the receipts of this day, in the co-op's calendar",
             "slip": "only the receipt with this slip number, in any case",
             "receipt": "only the receipt with this number",
         },

@@ -243,7 +243,8 @@ def test_a_part_runs_once_in_order_and_only_if_it_stands_under_the_root(world: N
 
 
 def test_take_over_methods_open_to_parts_alone_and_parts_to_nothing_else(world: Newcomer) -> None:
-    calls = {call[:2]: call for part in PARTS for call in part}
+    dormant = members.take_over_dormant(15, CUT_OVER)
+    calls = {call[:2]: call for part in (*PARTS, (dormant,)) for call in part}
     assert set(calls) == {key for key, (_, one) in LATEST.methods.items() if OPENING in one.capabilities}
     assert fail_part(world, members.set_rules(COOP, 0, 0, 0, 0, True))[0] == Code.ROLE
     for call in calls.values():

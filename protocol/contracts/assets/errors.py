@@ -129,4 +129,14 @@ class TillError(ContractError):
         ("No withdrawal of yours is pending under this number.",
          "Check the number; the request may be paid, cancelled or expired."),
         ("这个编号下没有您待办的取现申请。", "请检查编号；申请可能已付款、已取消或已过期。"))
+    UNCONFIRMED = (1667, Retry.LATER,
+        ("A deposit from before the contract upgrade is in this till, and not yet in its balance.",
+         "Have a second teller confirm that deposit, then count again."),
+        ("现金箱里有一笔合约升级前收的现金，还没有计入账面余额。",
+         "请先由另一名出纳确认这笔存入，再重新盘点。"))
+    SECOND_COUNT = (1668, Retry.CHANGE,
+        ("A count that differs from the books needs a second officer.",
+         "This co-op has no approvals queue, so ask a treasurer to run: coop cash count AMOUNT --teller"),
+        ("盘点与账面不符时，须由另一名任职人员登记。",
+         "本社没有审批队列，请财务运行：coop cash count 金额 --teller"))
     # fmt: on

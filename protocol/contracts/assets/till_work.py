@@ -118,16 +118,21 @@ def count_cash(
 ) -> Balance:
     """Record the cash that was counted in a till, and post the difference; returns counted less books.
 
-    Rules: 1. the teller counts, or under internal control a treasurer. 2. a count is void once the balance
-        of the till has changed, so a late confirmation cannot turn a later deposit into a shortage.
+    Rules: 1. the teller counts, or a treasurer. 2. a count is void once the balance of the till has changed,
+        so a late confirmation cannot turn a later deposit into a shortage. 3. without internal control, a
+        difference is posted by a treasurer other than the teller, who could otherwise lift the till limit.
     """
     view, actor = ctx.view, ctx.actor
     assert actor is not None, "the capability asks for an actor"
-    if actor != cashier and not (is_gated(ctx.registry) and auth.holds_role(view, actor, _TREASURER)):
+    if actor != cashier and not auth.holds_role(view, actor, _TREASURER):
         fail(Code.ROLE, "assets.counter", _TREASURER, actor)
     till, account = account_key(cashier, Chart.CASH, asset), _get_till(view, cashier, asset)
     if books != account.debit_balance:
         fail(TillError.TILL_MOVED, "assets.till_balance", account.debit_balance, books)
+    if account.debits_pending:
+        fail(TillError.UNCONFIRMED, "assets.till_unconfirmed")
+    if counted != books and actor == cashier and not is_gated(ctx.registry):
+        fail(TillError.SECOND_COUNT, "assets.second_count")
     if counted < account.credits_pending:
         fail(TillError.RESERVED, "assets.till_reserved", account.credits_pending, counted)
     shortage, excess = max(books - counted, 0), max(counted - books, 0)

@@ -136,14 +136,23 @@ def test_a_hand_over_that_cannot_be_is_refused_with_the_reason(coop):
     assert held(coop) == FLOAT
 
 
-def test_without_internal_control_the_receiver_still_signs_and_only_the_teller_counts():
+def test_without_internal_control_the_receiver_still_signs_and_no_other_teller_counts():
     coop = open_till(staffed(form=1))
     coop.take(VERSION_3)
     assert coop.send(TILL, hand_over(1_00)).code == TillError.RECEIVER_SIGNS
-    assert coop.send(coop.treasurers[0], count(0)).code == Code.ROLE
+    assert coop.send(TILL2, count(0)).code == Code.ROLE
     coop.do(TILL, count(FLOAT))
     coop.do(TILL2, hand_over(1_00))
     assert held(coop, TILL2) == 1_00
+
+
+@pytest.mark.parametrize("counted", [0, FLOAT + 1])
+def test_without_internal_control_a_teller_posts_no_difference_alone(counted):
+    """A teller who could count the till empty would take the till limit again and again."""
+    coop = open_till(staffed(form=1))
+    coop.take(VERSION_3)
+    assert coop.send(TILL, count(counted), beside=coop.members[23:26]).code == TillError.SECOND_COUNT
+    assert coop.do(coop.treasurers[0], count(counted)) == counted - FLOAT
 
 
 @pytest.mark.parametrize("by_teller", [False, True])

@@ -128,6 +128,7 @@ def book(ctx: Context, entry: Inline[Entry]) -> BookingId:
     """
     view, actor = ctx.view, ctx.actor
     assert actor is not None, "the capability asks for an actor"
+    _check_may_name_shortage(ctx, entry)
     debit, credit = _find_key(ctx, entry.asset, entry.debit), _find_key(ctx, entry.asset, entry.credit)
     if debit == credit or entry.debit.class_ == entry.credit.class_ == Chart.FREE_BALANCE:
         fail(TreasuryError.CLASS, "treasury.two_accounts", None, entry.credit.class_)
@@ -203,6 +204,16 @@ def post_booking(ctx: Context, booking: BookingId) -> State:
             ctx.emit(BookingLapsed(booking, int(refusal.code)))
             return _put(ctx, booking, replace(row, state=PaymentState.REJECTED))
     return _post(ctx, booking, row)
+
+
+def _check_may_name_shortage(ctx: Context, entry: Entry) -> None:
+    """Keep other refusals from telling anybody but treasurers and directors what a teller owes."""
+    if ctx.contract.version < cash_entries.CASH_ENTRIES_VERSION:
+        return
+    for side in (entry.debit, entry.credit):
+        is_of_another = side.class_ == Chart.OTHER_CLAIMS and side.holder not in (None, ctx.actor)
+        if is_of_another and not holds_any(ctx, TREASURER, BOARD):
+            fail(Code.ROLE, "treasury.requester", TREASURER, ctx.actor)
 
 
 def _find_key(ctx: Context, asset: int, side: Side) -> bytes:

@@ -124,6 +124,20 @@ def test_a_shortage_is_repaid_or_found_again_and_only_the_board_writes_it_off(co
     assert_issued_is_money(coop)
 
 
+def test_a_refusal_tells_no_member_whether_a_teller_has_a_shortage(coop):
+    member = coop.members[20]
+    own = (2010, 0, member.address)
+
+    def ask():
+        probes = (entry(own, SHORTAGE, FLOAT), entry(SHORTAGE, INCOME, 1))
+        receipts = [coop.fork().send(member, probe) for probe in probes]
+        return [(one.code, one.reason, one.gas) for one in receipts]
+
+    without = ask()
+    coop.do(TILL, count(FLOAT - 20_00), beside=[TILL2])
+    assert ask() == without and {code for code, _, _ in without} == {Code.ROLE}
+
+
 def test_earlier_versions_still_refuse_the_bank():
     coop = staffed(form=1)
     assert coop.send(coop.treasurers[0], entry(EXPENSES, BANK, 12_00)).code == TreasuryError.CLASS

@@ -24,11 +24,12 @@ from protocol.contracts.lending import records as loans
 from protocol.contracts.lending.posting import load_book
 from protocol.contracts.lending.product_records import get_product
 from protocol.contracts.member_claims import repay_claim, take_back
-from protocol.contracts.members.records import get_by_account
+from protocol.contracts.members.records import get_by_account, get_member
 from protocol.contracts.savings import methods as savings
 from protocol.contracts.savings import records as savings_records
 from protocol.contracts.savings.exits import count_waiting
 from protocol.contracts.shares import methods as shares
+from protocol.contracts.shares.queue import STAYING
 from protocol.contracts.shares.records import CLASSES
 from protocol.types import Address
 from protocol.vm.context import Context, run_method
@@ -228,10 +229,24 @@ def reverse_allocation(
     current = account_key(account, Chart.FREE_BALANCE, int.from_bytes(source[22:26], "big"))
     for move in reversed(moves):
         if move.event:
-            _succeeds(ctx, partial(repayments.reverse, ctx.enter(loans.ID), move.number, move.event))
+            if _may_reopen(ctx.view, move):
+                _succeeds(ctx, partial(repayments.reverse, ctx.enter(loans.ID), move.number, move.event))
         elif move.target == Target.SAVINGS:
             _succeeds(ctx, partial(_take_from_savings, ctx, move, current))
     return take_back(ctx, account, source, amount, code, ref)
+
+
+def _may_reopen(view: View, move: Move) -> bool:
+    """Return whether a payment's loan is running, or was closed by that payment for a member who stays.
+
+    Otherwise a later payoff would become an advance that the borrower can have refunded, after the savings
+    that secured the loan were released.
+    """
+    loan = loans.get_loan(view, move.number)
+    if loan.status != loans.LoanStatus.CLOSED:
+        return True
+    is_payoff = loans.get_state(view, move.number).events == move.event
+    return is_payoff and get_member(view, loan.member).status in STAYING
 
 
 def _take_from_savings(ctx: Context, move: Move, current: bytes) -> None:

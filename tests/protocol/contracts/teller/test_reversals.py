@@ -6,6 +6,7 @@ from protocol.contracts.allocation import Target
 from protocol.contracts.assets.errors import DepositError
 from protocol.contracts.controls.errors import ControlsError
 from protocol.contracts.ledger.chart import Chart
+from protocol.contracts.lending.records import LoanStatus
 from protocol.contracts.teller import reversals
 from protocol.contracts.teller.errors import TellerError
 from protocol.contracts.teller.records import REASON_BYTES_MAX, REVERSAL_DAYS_MAX
@@ -111,6 +112,33 @@ def test_a_loan_payment_that_was_already_reversed_is_not_reversed_again(coop):
         0,
         payoff,
     )
+
+
+def test_a_loan_that_the_member_has_since_paid_off_stays_closed(coop):
+    """Reopening it would turn the payoff into an advance, which the member could have refunded."""
+    member = coop.members[21]
+    loan = lend(coop, member)
+    number, _ = take(coop, member, 100_00, (LOAN, loan, 100_00))
+    coop.do(member, c("lending.repay", member, loan, book_of(coop, loan).count_payoff()))
+    before = current(coop, member)
+    reverse(coop, number)
+    book = book_of(coop, loan)
+    assert (book.loan.status, book.state.advance) == (LoanStatus.CLOSED, 0)
+    assert (current(coop, member), owed(coop, member)) == (before - 100_00, 0)
+
+
+@pytest.mark.parametrize("is_leaving", [False, True])
+def test_a_loan_that_the_deposit_paid_off_is_reopened_unless_the_member_is_leaving(coop, is_leaving):
+    member = coop.members[21]
+    loan = lend(coop, member)
+    spend(coop, member)
+    payoff = book_of(coop, loan).count_payoff()
+    number, _ = take(coop, member, payoff, (LOAN, loan, 1), (LOAN, loan, payoff - 1))
+    if is_leaving:
+        coop.do(member, c("members.exit", member))
+    reverse(coop, number)
+    debts = book_of(coop, loan).count_payoff(), owed(coop, member)
+    assert debts == ((0, payoff) if is_leaving else (payoff, 0))
 
 
 def test_savings_are_taken_back_only_as_far_as_they_are_not_locked(coop):

@@ -40,6 +40,7 @@ from protocol.contracts.registry.epochs import compute_ready_digest
 from protocol.contracts.registry.records import UPGRADES
 from protocol.crypto import SecretKey, public_key_of
 from protocol.types import BlockId, Hash32, Height, Seconds, TimeMs, View
+from protocol.vm.contract import Versions
 from protocol.vm.view import View as StateView
 from tests.demo_versions import list_demo_versions
 from tests.node.operators import make_operators
@@ -68,9 +69,10 @@ class SmallChain:
         is_village: bool = False,
         more_programs: tuple[Value, ...] = (),
         has_controls: bool = False,
+        versions: Versions = (),
     ) -> None:
         self.home = path.parent
-        versions = list_demo_versions(has_controls=has_controls)
+        versions = versions or list_demo_versions(has_controls=has_controls)
         self.operators = make_operators(operators + spare)
         self.genesis = (make_village if is_village else make_genesis)(
             self.operators[:operators],

@@ -18,6 +18,7 @@ from protocol.contracts.members.records import MemberStatus
 from protocol.contracts.members.status import Changed
 from protocol.contracts.savings.records import ID as SAVINGS
 from protocol.contracts.shares.records import ID as SHARES
+from protocol.contracts.teller import claims as teller_claims
 from protocol.contracts.teller import reversals as teller
 from protocol.contracts.treasury import spending
 from protocol.contracts.treasury.bookings import BookingTurned
@@ -44,7 +45,7 @@ _EVENTS: Final[dict[str, tuple[type[EventRecord], ...]]] = {
         lending.ChargedOff,
         deposits.CashRefunded,
         teller.Reversed,
-        teller.WrittenOff,
+        teller_claims.WrittenOff,
     ),
     "streams": (spending.Streamed,),
     "status": (EstateEvent, freezes.Frozen),

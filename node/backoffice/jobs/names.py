@@ -52,6 +52,7 @@ _UNNUMBERED: Final = {
     "controls.lift": _("end of an officer's stop"),
     "members.review_dormancy": _("review of inactive accounts"),
     "recovery.finish": _("completion of a key recovery"),
+    "teller.collect_claim": _("collection of a claim for a reversed deposit"),
 }
 _HOOKS: Final = {
     Hook.HOLD_EXPIRY: _("The release of expired holds"),

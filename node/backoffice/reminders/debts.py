@@ -7,7 +7,7 @@ from node.common.i18n.message import _
 from protocol.contracts.charging.owed import list_owed
 from protocol.contracts.ledger.accounts import ACCOUNT, account_key
 from protocol.contracts.ledger.chart import Chart
-from protocol.contracts.ledger.liens import LIENS, compute_spendable
+from protocol.contracts.ledger.liens import LIENS
 from protocol.contracts.lending import records as lending
 from protocol.contracts.lending.debts import count_claim
 from protocol.contracts.lending.product_records import get_product
@@ -43,7 +43,7 @@ def _list_reversed(at: StateAtTime, account: Address) -> Iterator[Reminder]:
         if owed := row.debit_balance:
             asset = ACCOUNT.parts(key)[2]
             text = _(
-                "You owe {sum} for a deposit that was reversed. Your next deposit repays it",
+                "You owe {sum} for a deposit that was reversed. Money that reaches your account repays it",
                 sum=at.format_amount(owed, asset),
             )
             yield Reminder(
@@ -65,12 +65,12 @@ def _list_charges(at: StateAtTime, account: Address) -> Iterator[Reminder]:
 
 
 def _list_liens(at: StateAtTime, account: Address) -> Iterator[Reminder]:
-    for key, __ in LIENS.scan(at.view, account):
+    for key, lien in LIENS.scan(at.view, account):
         asset = LIENS.parts(key)[1]
         current = account_key(account, Chart.FREE_BALANCE, asset)
         row = ACCOUNT.get(at.view, ACCOUNT.prefix + current)
         assert row is not None, "a lien opens its account"
-        if held := row.available - compute_spendable(at.view, current, row):
+        if held := min(row.available, lien.held):
             text = _(
                 "{sum} of your balance is held for what you owe on loans, and can only be used to repay them",
                 sum=at.format_amount(held, asset),

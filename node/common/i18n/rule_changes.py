@@ -241,6 +241,7 @@ CHANGES: Final[dict[tuple[str, int], tuple[Message, ...]]] = {
             "For 7 days, a treasurer can approve the reversal of a mistaken cash deposit without your "
             "signature. You get a notice, and you owe what you had already spent of it."
         ),
+        _("What you owe for a reversal is held in your current account, and taken from it each night."),
     ),
     ("security", 3): (
         _("A refused call on another member's loan no longer shows who the borrower is."),

@@ -1,4 +1,4 @@
-"""The co-op's lien on the current account of a member who is in arrears or owes a charged-off claim.
+"""The co-op's lien on the current account of a member who is in arrears or owes a claim.
 
 Whatever a member holds leaves the co-op through the current account, so one check there covers every way out.
 Only an account with the flag `UNDER_LIEN` reads its lien, and reading or following one counts no gas. Other
@@ -6,7 +6,8 @@ accounts therefore cost what they always did, and a payer cannot tell from the g
 
 The tables belong to `lending` (version 3), which keeps the amounts up to date. They are declared here because
 the ledger enforces them. A payment that must get through, such as one to the co-op itself, is posted with
-`past_lien=True`.
+`past_lien=True`. What is owed for reversed payments needs no record: it is the member's balance in class
+1630.
 
 *Source*: docs/internals/ledger.md#liens.
 """
@@ -16,6 +17,7 @@ from typing import Annotated, Final
 from protocol.contracts.ledger.accounts import ACCOUNT, UNDER_LIEN, Account, account_key, open_account
 from protocol.contracts.ledger.chart import Chart
 from protocol.errors import Code
+from protocol.params import AMOUNT_MAX
 from protocol.types import Address, ContractId
 from protocol.vm.context import fail
 from protocol.vm.errors import ContractError, Retry
@@ -35,11 +37,12 @@ class LienError(ContractError):
 
     # fmt: off
     UNDER_LIEN = (3150, Retry.CHANGE,
-        ("This money is held for a loan that is overdue or was charged off.",
+        ("This money is held for a loan that is overdue or was charged off, or for a reversed deposit.",
          "{limit} is held for what you owe, and only {actual} is available.",
          "Repay what you owe, which you can do with the money that is held. See coop due, or the home "
          "screen."),
-        ("这笔钱已留作偿还逾期或已核销的贷款。", "因欠款须留存 {limit}，现在只能动用 {actual}。",
+        ("这笔钱已留作偿还逾期或已核销的贷款，或冲正后的欠款。",
+         "因欠款须留存 {limit}，现在只能动用 {actual}。",
          "请先还清欠款，留存的钱可以用来还款。欠款见 coop due 或首页。"))
     # fmt: on
 
@@ -76,15 +79,26 @@ def get_lien(view: View, account: bytes) -> Lien:
 
 
 def count_owed(view: View, owner: Address, asset: int) -> int:
-    """Return a member's arrears and charged-off claims in an asset, as `lending` last recorded them."""
-    return get_lien(view, account_key(owner, Chart.FREE_BALANCE, asset)).owed
+    """Return a member's arrears and charged-off claims, as `lending` last recorded them, and reversals."""
+    account = account_key(owner, Chart.FREE_BALANCE, asset)
+    return min(get_lien(view, account).owed + _count_reversed(view, account), AMOUNT_MAX)
+
+
+def _count_reversed(view: View, account: bytes) -> int:
+    claim = account_key(account[:20], Chart.OWED_BY_MEMBERS, int.from_bytes(account[22:26], "big"))
+    row = ACCOUNT.peek(view, ACCOUNT.prefix + claim)
+    return 0 if row is None else row.debit_balance
+
+
+def _count_held(view: View, account: bytes) -> int:
+    return min(get_lien(view, account).held + _count_reversed(view, account), AMOUNT_MAX)
 
 
 def compute_spendable(view: View, account: bytes, row: Account) -> int:
     """Compute what can leave an account: its balance, less pending debits and what a lien holds."""
     if not row.flags & UNDER_LIEN:
         return row.available
-    return max(row.available - get_lien(view, account).held, 0)
+    return max(row.available - _count_held(view, account), 0)
 
 
 def check_lien(view: View, account: bytes, row: Account, amount: int, released: int = 0) -> None:
@@ -93,7 +107,7 @@ def check_lien(view: View, account: bytes, row: Account, amount: int, released: 
     Args:
         released: by how much the debit itself reduces the lien.
     """
-    held = get_lien(view, account).held
+    held = _count_held(view, account)
     spendable = max(row.available - max(held - released, 0), 0)
     if spendable < amount <= row.available:
         fail(LienError.UNDER_LIEN, "lending.lien", held, spendable)
@@ -126,14 +140,20 @@ def note_credit(view: View, day: int, source: bytes, account: bytes, amount: int
 
 def put_lien(view: View, account: bytes, lien: Lien) -> None:
     """Place, change or lift the lien on a current account."""
-    open_account(view, account)
-    row = ACCOUNT.peek(view, ACCOUNT.prefix + account)
-    assert row is not None, "it was opened above"
     if lien.owed:
         LIENS.put(view, _key(account), lien)
     else:
         LIENS.delete(view, _key(account))
-    flags = row.flags | UNDER_LIEN if lien.owed else row.flags & ~UNDER_LIEN
+    update_lien_flag(view, account)
+
+
+def update_lien_flag(view: View, account: bytes) -> None:
+    """Flag a current account as long as its owner owes anything that a lien covers."""
+    open_account(view, account)
+    row = ACCOUNT.peek(view, ACCOUNT.prefix + account)
+    assert row is not None, "it was opened above"
+    is_in_debt = get_lien(view, account).owed or _count_reversed(view, account)
+    flags = row.flags | UNDER_LIEN if is_in_debt else row.flags & ~UNDER_LIEN
     if flags != row.flags:
         ACCOUNT.put(view, ACCOUNT.prefix + account, replace(row, flags=flags))
 

@@ -1,11 +1,12 @@
-"""What the exit settlement needs of members (version 3): the day of leaving, and no way around a charge."""
+"""What the exit settlement needs of members (version 3): the day of leaving, and no way around a debt."""
 
 from typing import Annotated, Final
 
 from protocol.contracts.charging.records import Occasion, list_in_force
+from protocol.contracts.member_claims import has_claim
 from protocol.contracts.members.errors import MembersError
 from protocol.contracts.members.records import ID, MemberStatus
-from protocol.types import ContractId
+from protocol.types import Address, ContractId
 from protocol.vm.context import Context, fail
 from protocol.vm.keys import uint_key
 from protocol.vm.records import Record
@@ -14,6 +15,7 @@ from protocol.vm.values import Uint32
 from protocol.vm.view import View
 
 DEPARTURES_VERSION: Final = 3
+TELLER_ID: Final = ContractId(34)
 SETTLEMENT_ID: Final = ContractId(35)
 
 
@@ -46,3 +48,9 @@ def check_no_exit_charge(ctx: Context) -> None:
     is_checked = ctx.registry.by_id[ID].version >= DEPARTURES_VERSION
     if is_checked and any(listed.on == Occasion.EXIT for listed in list_in_force(ctx.view)):
         fail(MembersError.OBLIGED, "members.obligation", 0, SETTLEMENT_ID)
+
+
+def check_no_claim(view: View, account: Address) -> None:
+    """Refuse to end the membership of somebody who owes for a reversed payment: OBLIGED."""
+    if has_claim(view, account):
+        fail(MembersError.OBLIGED, "members.obligation", 0, TELLER_ID)

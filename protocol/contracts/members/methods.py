@@ -9,7 +9,7 @@ from protocol.contracts import auth
 from protocol.contracts.ledger.accounts import account_key, open_account
 from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.ledger.legs import leg
-from protocol.contracts.members.departures import check_no_exit_charge
+from protocol.contracts.members.departures import check_no_claim, check_no_exit_charge
 from protocol.contracts.members.errors import MembersError
 from protocol.contracts.members.estates import begin_frozen_period, end_frozen_period
 from protocol.contracts.members.privacy import check_concerned, is_private
@@ -319,6 +319,7 @@ def leave(ctx: Context, member: MemberId) -> Status:
         check_concerned(ctx, row, REGISTRAR, BOARD)
     after = check_step(row, "leave")
     check_free(ctx.view, member)
+    check_no_claim(ctx.view, row.account)
     if ctx.actor == row.account:
         check_no_exit_charge(ctx)
     if row.status == MemberStatus.DECEASED and row.until:

@@ -14,7 +14,6 @@ from protocol.contracts.ledger.accounts import FROZEN_BY_ORDER, account_key, get
 from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.ledger.legs import leg
 from protocol.contracts.ledger.liens import LENDING_ID, count_owed
-from protocol.contracts.member_claims import count_claim
 from protocol.contracts.members.records import BOARD, TIES, MemberId, get_by_account, get_member
 from protocol.contracts.members.status import set_shares_paid
 from protocol.contracts.shares.errors import TransferError
@@ -154,7 +153,7 @@ def _check_holder(view: View, member: int, class_: int, shares: int) -> None:
     """Check that a member may part with shares, and escapes neither a debt nor a freeze by it."""
     record, share = get_member(view, member), get_class(view, class_)
     check_disposal(record, share, get_holding(view, member, class_), shares)
-    owes = count_owed(view, record.account, share.asset) + count_claim(view, record.account, share.asset)
+    owes = count_owed(view, record.account, share.asset)
     leaves_with_loan = record.status not in STAYING and TIES.get(view, TIES.key(member, LENDING_ID))
     if owes or leaves_with_loan:
         fail(TransferError.IN_DEBT, "shares.debt", None, member)

@@ -2,7 +2,7 @@
 
 from typing import Final
 
-from protocol.contracts.teller import deposits, reversals
+from protocol.contracts.teller import claims, deposits, reversals
 from protocol.contracts.teller.errors import TellerError
 from protocol.contracts.teller.records import DEBTORS, ID, REVERSALS, SPLITS
 from protocol.vm.contract import Contract
@@ -14,9 +14,9 @@ CONTRACT: Final = Contract(
     layer=4,
     version=1,
     doc="Cash deposits that are split between loans, savings, shares and the current account, and their "
-    "reversal.",
+    "reversal. What a member owes for a reversal is held in the current account, and collected every night.",
     tables=(SPLITS, REVERSALS, DEBTORS),
-    methods=(deposits.deposit, deposits.confirm, reversals.reverse, reversals.write_off),
-    events=event_types(deposits.Allocated, reversals.Reversed, reversals.WrittenOff),
+    methods=(deposits.deposit, deposits.confirm, reversals.reverse, claims.write_off, claims.collect_claim),
+    events=event_types(deposits.Allocated, reversals.Reversed, claims.WrittenOff),
     errors=TellerError.types(),
 )

@@ -9,7 +9,7 @@ from protocol.vm.keys import data_key, uint_key
 from protocol.vm.kinds import Text
 from protocol.vm.records import Record
 from protocol.vm.tables import Table
-from protocol.vm.values import Amount
+from protocol.vm.values import Amount, Uint48
 
 ID: Final = ContractId(34)
 
@@ -37,6 +37,8 @@ class Reversal(Record):
 
 class Debtor(Record):
     """Members whom a reversal has left with a claim. The amount is that of their account in class 1630."""
+
+    job: Annotated[Uint48, "that collects it every night"]
 
 
 SPLITS: Final = Table(ID, 1, "split", RECEIPT_KEY, Split)

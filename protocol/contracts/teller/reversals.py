@@ -1,27 +1,21 @@
-"""The reversal of a cash deposit, and the write-off of what the member still owes of it."""
+"""The reversal of a cash deposit."""
 
 from protocol.contracts.acts import Act, Control, DutyKind, is_gated
 from protocol.contracts.allocation import reverse_allocation
 from protocol.contracts.assets.deposits import CASHIER, compute_ref, void
 from protocol.contracts.assets.receipts import RECEIPTS, Receipt, ReceiptId, ReceiptNumber, ReceiptState
-from protocol.contracts.ledger.chart import Chart, PostingCode
-from protocol.contracts.ledger.legs import post
-from protocol.contracts.member_claims import claim_key, count_claim
-from protocol.contracts.registry.records import DECIDERS
+from protocol.contracts.ledger.chart import PostingCode
+from protocol.contracts.teller.claims import start_collection
 from protocol.contracts.teller.errors import TellerError
 from protocol.contracts.teller.records import (
-    DEBTORS,
     ID,
     REVERSAL_DAYS_MAX,
     REVERSALS,
     SPLITS,
-    Debtor,
     Reason,
     Reversal,
 )
 from protocol.contracts.tills import is_cashier
-from protocol.contracts.treasury.bookings import approve_booking
-from protocol.contracts.treasury.general import general_key, open_general
 from protocol.contracts.treasury.records import TREASURER, holds_any
 from protocol.errors import Code
 from protocol.types import Address
@@ -29,7 +23,7 @@ from protocol.vm.context import Context, fail
 from protocol.vm.contract import Signed
 from protocol.vm.declare import method
 from protocol.vm.events import EventRecord, event
-from protocol.vm.values import Amount, AssetId, Positive
+from protocol.vm.values import Amount, AssetId
 
 
 @event(ID, 2, zh="出纳{teller}的{receipt}号收据已冲正：{member}的{amount}，其中{owed}记为欠款")
@@ -42,15 +36,6 @@ class Reversed(EventRecord):
     asset: AssetId
     amount: Amount
     owed: Amount
-
-
-@event(ID, 3, zh="已核销{member}的欠款{amount}")
-class WrittenOff(EventRecord):
-    """The co-op has given up a claim on a member."""
-
-    member: Address
-    asset: AssetId
-    amount: Amount
 
 
 def _describe_reversal(ctx: Context, teller: Address, asset: int, number: int, _reason: str) -> Act:
@@ -93,7 +78,7 @@ def reverse(ctx: Context, teller: Address, asset: AssetId, receipt: ReceiptNumbe
     owed = reverse_allocation(ctx, row.member, moves, row.amount, till, PostingCode.CASH_REVERSED, ref)
     REVERSALS.put(view, found.key_in(REVERSALS), Reversal(ctx.actor, reason, owed))
     if owed:
-        DEBTORS.put(view, DEBTORS.key(asset, row.member), Debtor())
+        start_collection(ctx, row.member, asset)
     ctx.emit(Reversed(teller, receipt, row.member, asset, row.amount, owed))
     return owed
 
@@ -103,24 +88,3 @@ def _get_receipt(ctx: Context, receipt: ReceiptId) -> Receipt:
     if not (holds_any(ctx, TREASURER) or (ctx.actor is not None and is_cashier(ctx.view, ctx.actor))):
         fail(Code.ROLE, "teller.officer", CASHIER, ctx.actor)
     return RECEIPTS.need(ctx.view, receipt.key, TellerError.NO_RECEIPT, "teller.receipt", receipt.receipt)
-
-
-@method(
-    ID,
-    4,
-    *DECIDERS,
-    gas=60,
-    control=Control(DutyKind.RESOLUTION),
-    voted_like=approve_booking,
-    zh="核销{member}因冲正所欠的{amount}",
-)
-def write_off(ctx: Context, member: Address, asset: AssetId, amount: Positive) -> Amount:
-    """Write off what a member owes for reversed payments, as an expense; returns what is still owed."""
-    view, owed = ctx.view, count_claim(ctx.view, member, asset)
-    if amount > owed:
-        fail(TellerError.NOT_OWED, "teller.owed", owed, amount)
-    expenses = general_key(Chart.EXPENSES, asset)
-    open_general(view, expenses)
-    post(view, ctx.environment, expenses, claim_key(member, asset), amount, PostingCode.CLAIM_WRITTEN_OFF)
-    ctx.emit(WrittenOff(member, asset, amount))
-    return owed - amount

@@ -16,7 +16,7 @@ from protocol.contracts.ledger.liens import CREDITED, Credited
 from protocol.contracts.lending.collection import set_off_claim
 from protocol.contracts.lending.debts import DEBTS, is_lien_granted
 from protocol.contracts.lending.set_off import is_frozen
-from protocol.contracts.members.records import get_by_account
+from protocol.contracts.members.records import find_by_account
 from protocol.contracts.open_book import OpeningError, check_arrived
 from protocol.vm.context import Context
 from protocol.vm.view import View
@@ -40,7 +40,9 @@ def collect_claims(ctx: Context, key: bytes) -> None:
     view = ctx.view
     _, owner, asset = CREDITED.parts(key)
     CREDITED.delete(view, key)
-    member, _ = get_by_account(view, owner)
+    member = find_by_account(view, owner)
+    if member is None:  # the debtor has paid and left since the credit
+        return
     claims = [
         (DEBTS.parts(debt_key)[1], debt.product)
         for debt_key, debt in DEBTS.scan(view, member)

@@ -14,6 +14,8 @@ from protocol.contracts.savings import records as savings
 from protocol.contracts.savings.exits import count_waiting, limit_waiting
 from protocol.contracts.savings.methods import lock, seize
 from protocol.contracts.savings.records import ProductKind
+from protocol.contracts.security.guarantees import end_guarantee
+from protocol.contracts.security.records import GuaranteeState, get_case, list_given
 from protocol.vm.context import Context
 from protocol.vm.view import View
 
@@ -46,7 +48,8 @@ def take_from_account(ctx: Context, number: int, loan: Loan, amount: int, target
 def take_from_savings(ctx: Context, loan: Loan, amount: int, target: bytes) -> int:
     """Take up to an amount from the borrower's savings that are not locked; returns it.
 
-    *Rule*: term deposits and withdrawals that wait in the queue are taken last, and only from version 3 on.
+    *Rule*: from version 3 on, it goes on with term deposits and withdrawals that wait in the queue, and then
+    withdraws the guarantees that the borrower has only offered, since no loan relies on them yet.
     """
     view, asset, taken = ctx.view, int.from_bytes(target[22:26], "big"), 0
     numbers = [number for _, number in savings.ACCOUNTS.scan_index(view, savings.BY_MEMBER, loan.member)]
@@ -61,6 +64,19 @@ def take_from_savings(ctx: Context, loan: Loan, amount: int, target: bytes) -> i
         for number in numbers:
             if taken < amount:
                 taken += _take_committed(ctx, number, asset, amount - taken, target)
+        if taken < amount:
+            taken += _take_offered(ctx, loan.member, asset, amount - taken, target)
+    return taken
+
+
+def _take_offered(ctx: Context, member: int, asset: int, amount: int, target: bytes) -> int:
+    """Withdraw a member's offers of guarantees, until the savings that they held have paid an amount."""
+    taken = 0
+    for number, guarantee in list_given(ctx.view, member):
+        is_holding = guarantee.state == GuaranteeState.OFFERED and guarantee.held
+        if taken < amount and is_holding and get_case(ctx.view, number).asset == asset:
+            end_guarantee(ctx, number, member, guarantee)
+            taken += _take_committed(ctx, guarantee.account, asset, amount - taken, target)
     return taken
 
 

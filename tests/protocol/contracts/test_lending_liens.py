@@ -68,6 +68,9 @@ WAYS_OUT = {
     "list": lambda coop, n: c(
         "assets.transfer_many", coop.lin, 1, ((coop.bo.address, 1), (coop.friend.address, n - 1))
     ),
+    "payment list": lambda coop, n: c(
+        "assets.pay_list", coop.lin, 1, ((coop.bo.address, 1), (coop.friend.address, n - 1)), b"wages"
+    ),
     "cash": lambda coop, n: c("assets.cash_out", coop.lin, coop.till, 1, n, b"out"),
     "escrow": lambda coop, n: c("assets.escrow", coop.lin, coop.friend, 1, n, coop.bo, coop.time + DAY, DOC),
     "savings": lambda coop, n: c("savings.deposit", coop.lin, coop.book, n),
@@ -109,6 +112,21 @@ def test_a_debtor_cannot_put_savings_out_of_reach_by_a_guarantee(coop):
     offer = c("security.offer_guarantee", coop.lin, apply(coop, coop.friend), coop.book, 100_000)
     assert coop.send(coop.lin, offer).code == LienError.UNDER_LIEN
     coop.do(coop.lin, c("lending.repay", coop.lin, coop.loan, INSTALMENT), offer)
+
+
+def test_set_off_ends_an_offered_guarantee_before_it_charges_a_guarantor():
+    coop = found()
+    lin, bo = coop.lin, coop.bo
+    book, loan, other = save(coop, lin, 200_000), borrow(coop, lin, bo), apply(coop, coop.friend)
+    keep_only(coop, lin)
+    wait_until_late(coop, loan, 3)
+    coop.do(lin, c("security.offer_guarantee", lin, other, book, 200_000))
+    solvent = coop.fork()
+    solvent.do(coop.friend, pay(coop.friend, lin, 2 * INSTALMENT))
+    for one, offers in ((coop, 0), (solvent, 1)):
+        wait_until_late(one, loan, 30)
+        assert (saved(one, bo), one.ask("lending", "state", loan).due) == (LOAN, 0)
+        assert len(one.ask("security", "given", one.number[lin])) == offers
 
 
 def test_a_hold_from_before_the_arrears_is_still_paid():
@@ -203,6 +221,27 @@ def test_set_off_takes_no_more_than_the_claim():
         assert (balance(one, coop.lin).posted, lien_of(one, coop.lin)) == (SPARE, Lien())
 
 
+def test_a_payment_from_a_list_is_set_off_against_a_claim():
+    coop = _charged_off().fork()
+    owed = left_of(coop)
+    coop.do(coop.friend, c("assets.pay_list", coop.friend, 1, ((coop.lin.address, SPARE),), b"wages"))
+    coop.wait(DAY)
+    assert (balance(coop, coop.lin).posted, left_of(coop)) == (0, owed - SPARE)
+
+
+def test_a_debtor_who_pays_a_claim_and_leaves_on_one_day_does_not_stop_the_daily_run():
+    coop = _charged_off().fork()
+    lin, running = coop.lin, borrow(coop, coop.bo)
+    coop.do(lin, c("members.exit", lin), c("shares.request", lin, 1, 8))
+    coop.wait(DAY + 5)
+    coop.do(lin, c("lending.recover", lin, coop.loan, left_of(coop)), c("members.leave", coop.number[lin]))
+    done = coop.run(seconds=DAY)
+    assert {receipt.code for receipt in done.job_receipts} == {0}
+    assert not list(CREDITED.scan(View(coop.state)))
+    wait_until_late(coop, running, 4)
+    assert lien_of(coop, coop.bo).owed == INSTALMENT
+
+
 def report_death(coop, who):
     coop.checked(coop.registrar, c("members.report_death", coop.number[who], DOC))
 
@@ -291,8 +330,9 @@ def test_the_daily_run_brings_older_claims_under_the_lien():
         spend_all(bank, who)
 
 
-def test_a_grantee_meets_the_lien_as_a_plain_lack_of_funds(coop):
-    lin, friend, transfer = coop.lin, coop.friend, pay(coop.lin, coop.friend, SPARE + 1)
+@pytest.mark.parametrize("way", ["transfer", "payment list"])
+def test_a_grantee_meets_the_lien_as_a_plain_lack_of_funds(coop, way):
+    lin, friend, transfer = coop.lin, coop.friend, WAYS_OUT[way](coop, SPARE + 1)
     terms = ((transfer[:2],), ((1, LOAN, LOAN),), (), 9, coop.time + DAY, (1, 1, 0), 0)
     grant = coop.do(lin, c("grants.create", lin, friend, *terms))
     receipt = coop.send(friend, (*transfer[:2], (0, grant), transfer[3]))

@@ -47,6 +47,8 @@ class Conduct(NamedTuple):
     """Of the running loan that is most overdue."""
     charged_off: int = 0
     """Loans that were charged off and are still owed."""
+    paid_by_guarantors: int = 0
+    """Running loans for which guarantors have had to pay, which hides their arrears."""
 
 
 GOOD_CONDUCT: Final = Conduct()
@@ -83,6 +85,7 @@ def list_conduct(conduct: Conduct) -> list[Criterion]:
     return [
         _at_most("lending.days_in_arrears", Effect.EXCEPTION, 0, conduct.days_late),
         _at_most("lending.charged_off_loans", Effect.EXCEPTION, 0, conduct.charged_off),
+        _at_most("lending.loans_paid_by_guarantors", Effect.EXCEPTION, 0, conduct.paid_by_guarantors),
     ]
 
 

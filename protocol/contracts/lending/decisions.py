@@ -35,6 +35,7 @@ from protocol.contracts.lending.overrides import (
     check_explained,
     get_overridden,
     list_exceptions,
+    list_unexplained,
     put_overridden,
 )
 from protocol.contracts.lending.own_savings import count_for_decision
@@ -162,19 +163,20 @@ def _count_months(first_day: int, day: int) -> int:
 
 
 def find_conduct(ctx: Context, member: int) -> Conduct:
-    """Look up whether a member is in arrears or owes a charged-off loan; versions before 3 do not ask."""
+    """Look up how a member has served their other loans; versions before 3 do not ask."""
     return _look_up_conduct(ctx, member) if get_version(ctx) >= LIEN_VERSION else GOOD_CONDUCT
 
 
 def _look_up_conduct(ctx: Context, member: int) -> Conduct:
-    days_late = charged_off = 0
+    days_late = charged_off = paid_by_guarantors = 0
     for _, number in LOANS.scan_index(ctx.view, BY_MEMBER, member):
         loan = get_loan(ctx.view, number)
         if loan.status == LoanStatus.CHARGED_OFF:
             charged_off += 1
         elif loan.status == LoanStatus.ACTIVE:
             days_late = max(days_late, load_book(ctx, number, loan)[0].days_late())
-    return Conduct(days_late, charged_off)
+            paid_by_guarantors += any(guarantee.called for _, guarantee in security.guarantors(ctx, number))
+    return Conduct(days_late, charged_off, paid_by_guarantors)
 
 
 def appraise(ctx: Context, number: int) -> tuple[Findings, list[Criterion]]:
@@ -270,7 +272,8 @@ def approve(ctx: Context, loan: LoanId) -> Status:
 def give_reason(ctx: Context, loan: LoanId, reason: Annotated[Hash, "of its text"]) -> bool:
     """Record the reason for approving or rejecting an application, as a committee member.
 
-    *Rule*: it covers the rules that the application does not meet today, and replaces the caller's last one.
+    Rules: 1. it covers the rules that the application does not meet today, and replaces the caller's last
+        one. 2. if no reason covered one of them yet, the approvals so far lapse: they did not override it.
     """
     check_concerned(ctx, loan)
     record = get_loan(ctx.view, loan, LoanStatus.APPLIED, LoanStatus.APPROVED)
@@ -278,9 +281,17 @@ def give_reason(ctx: Context, loan: LoanId, reason: Annotated[Hash, "of its text
     assert actor is not None, "the capability asks for an actor"
     _, criteria = appraise(ctx, loan)
     given = GivenReason(reason, ctx.environment.day, list_exceptions(criteria))
+    if list_unexplained(ctx.view, loan, given.rules):
+        _drop_approvals(ctx.view, loan, record)
     REASONS.put(ctx.view, REASONS.key(loan, actor), given)
     ctx.emit(ReasonGiven(loan, record.member, reason))
     return True
+
+
+def _drop_approvals(view: View, number: int, loan: Loan) -> None:
+    for key, _ in list(APPROVALS.scan(view, number)):
+        APPROVALS.delete(view, key)
+    put_loan(view, number, replace(loan, approvals=0))
 
 
 def _find_exceptions(ctx: Context, product: Product, loan: Loan, found: Findings) -> tuple[str, ...]:

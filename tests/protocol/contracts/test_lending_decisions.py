@@ -85,7 +85,30 @@ def test_arrears_that_the_committee_has_not_seen_stop_the_disbursement():
     coop.do(coop.committee[0], c("lending.give_reason", loan, DOC))
     assert refusal(accept(coop, coop.lin, loan)) == (LendingError.COMMITTEE, "lending.days_in_arrears", 4)
     coop.do(coop.committee[2], c("lending.approve", loan))
+    assert accept(coop, coop.lin, loan).code == LendingError.COMMITTEE, "one member overrides nothing alone"
+    coop.do(coop.committee[0], c("lending.approve", loan))
     assert accept(coop, coop.lin, loan).code == 0
+
+
+def test_an_approval_from_before_an_exception_does_not_count_for_it():
+    coop = found()
+    old, loan, (first, second, _) = default(coop, 0), apply(coop, coop.lin, 50_000), coop.committee
+    approve, give_reason = c("lending.approve", loan), c("lending.give_reason", loan, DOC)
+    coop.do(first, approve)
+    wait_until_late(coop, old, 4)
+    coop.do(second, give_reason, approve)
+    assert status(coop, loan) == LoanStatus.APPLIED
+    coop.do(first, give_reason, approve)  # a second reason for the same exception keeps the approvals
+    assert accept(coop, coop.lin, loan).code == 0
+
+
+def test_a_loan_that_guarantors_have_brought_up_to_date_refers_an_application():
+    coop = found()
+    old, loan = default(coop, 30, coop.bo), apply(coop, coop.lin, 50_000)
+    assert saved(coop, coop.bo) < LOAN and coop.ask("lending", "state", old).days_late == 0
+    refused = coop.send(coop.lin, c("lending.decide", loan))
+    assert refused.code == LendingError.COMMITTEE
+    assert refusal(refused)[1:] == ("lending.loans_paid_by_guarantors", 1)
 
 
 def test_the_committee_writes_a_loan_off_early_only_with_the_board():

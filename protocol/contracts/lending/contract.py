@@ -33,6 +33,7 @@ from protocol.contracts.lending.errors import (
     RepaymentError,
     TopUpError,
 )
+from protocol.contracts.lending.overpayments import OVERPAYMENTS
 from protocol.contracts.lending.privacy import PRIVATE_VERSION
 from protocol.contracts.lending.product_options import OPTIONS
 from protocol.contracts.lending.product_records import PRODUCTS
@@ -215,6 +216,7 @@ VERSION_3: Final = dataclasses.replace(
         INTENTS,
         DEADLINES,
         TOP_UPS,
+        OVERPAYMENTS,
     ),
     methods=(
         *VERSION_2.methods,

@@ -6,6 +6,7 @@
 from protocol.contracts.credit import api as credit
 from protocol.contracts.lending.book import NOTICE_DAYS, Book
 from protocol.contracts.lending.debts import note_debt
+from protocol.contracts.lending.overpayments import note_overpayment
 from protocol.contracts.lending.own_savings import adjust_lock, count_used_up
 from protocol.contracts.lending.records import LoanStatus, State, get_version
 from protocol.contracts.security import api as security
@@ -25,6 +26,7 @@ def report_change(ctx: Context, number: int, book: Book, before: State, has_ende
         return
     adjust_lock(ctx, number, loan, book.product, state.principal_out)
     note_debt(ctx, number, loan, book.product.asset, book.count_due() if book.days_late() else 0)
+    note_overpayment(ctx, number, loan, book.product.asset, state.advance)
     if loan.status == LoanStatus.ACTIVE:
         if state.principal_out < before.principal_out:
             used_up = count_used_up(ctx.view, number, loan, book.product, state.principal_out)

@@ -1,8 +1,8 @@
 """The settlement of a member who leaves: savings less debts go to the free balance.
 
 Loans and shares are handled by the member's own methods, so their rules, pauses and events are the usual
-ones. The order is: end what is only offered, draw from savings what the debts need, pay the debts, pay out
-the rest, and queue the shares.
+ones. The order is: end what is only offered, refund overpaid loans, draw from savings what the debts need,
+pay the debts, pay out the rest, and queue the shares.
 """
 
 from typing import Annotated
@@ -13,6 +13,7 @@ from protocol.contracts.charging.owed import collect_owed
 from protocol.contracts.charging.records import sum_items
 from protocol.contracts.lending import applications, collection, repayments
 from protocol.contracts.lending import records as lending
+from protocol.contracts.lending.overpayments import OVERPAYMENTS
 from protocol.contracts.lending.own_savings import release_lock
 from protocol.contracts.member_claims import repay_claim
 from protocol.contracts.members import records as members
@@ -114,6 +115,8 @@ def run_settlement(ctx: Context, member: int, record: Member, positions: list[Po
     for number, guarantee in list_given(view, member):
         if guarantee.state == GuaranteeState.OFFERED:
             _call_as(ctx, account, guarantees.withdraw_guarantee, number)
+    for (_, number), _ in OVERPAYMENTS.page_rows(view, member):
+        _call_as(ctx, account, repayments.refund, number)
     for position in positions:
         _settle_currency(ctx, member, record, position)
     redeem_on_exit(ctx, member)

@@ -9,6 +9,7 @@ from protocol.contracts.charging.records import Item, Occasion, sum_items
 from protocol.contracts.ledger.accounts import ACCOUNT, account_key, get_account
 from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.lending import records as lending
+from protocol.contracts.lending.overpayments import OVERPAYMENTS
 from protocol.contracts.lending.posting import open_book
 from protocol.contracts.lending.product_records import get_product as get_loan_product
 from protocol.contracts.lending.records import LoanStatus
@@ -144,7 +145,7 @@ class Statement(Record):
     """A settlement in one currency, with today's amounts."""
 
     asset: AssetId
-    current: Annotated[Amount, "in the current account"]
+    current: Annotated[Amount, "in the current account, with what was overpaid on closed loans"]
     savings: Annotated[Amount, "without term deposits that have not matured"]
     interest: Annotated[Amount, "not credited yet, after tax"]
     loans: Annotated[Amount, "the payoff of all loans, charged-off ones included"]
@@ -186,7 +187,8 @@ def _describe(ctx: QueryContext, member: int, record: Member, position: Position
     saved = sum([one.balance for one in released])
     interest = sum([_count_net_interest(ctx, one) for one in released])
     guaranteed = sum([g.held for _, g in list_given(view, member) if g.is_active and g.account in numbers])
-    current = count_current(view, record, asset)
+    overpaid = sum([row.amount for _, row in OVERPAYMENTS.scan(view, member) if row.asset == asset])
+    current = count_current(view, record, asset) + overpaid
     left = current + saved + interest - guaranteed - position.owed
     holdings = [(row, holding) for row, holding in _list_holdings(view, member) if row.asset == asset]
     return Statement(

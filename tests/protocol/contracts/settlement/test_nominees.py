@@ -13,7 +13,15 @@ from protocol.errors import Code
 from protocol.vm.records import replace, to_value
 from tests.bench.gas_cases import Case, by, keep_gas_case, tagged
 from tests.protocol.calls import settlement
-from tests.protocol.contracts.settlement.leavers import balance, borrow, open_sacco, save, set_balance, status
+from tests.protocol.contracts.settlement.leavers import (
+    balance,
+    borrow,
+    open_sacco,
+    plan,
+    save,
+    set_balance,
+    status,
+)
 from tests.protocol.founded import DAY, DOC, c
 from tests.protocol.ledger_world import person
 
@@ -167,3 +175,18 @@ def test_the_longest_list_is_paid_to_the_last_unit():
     die(coop, ada)
     assert settle(coop, ada, nominees).code == 0
     assert [balance(coop, one) for one in heirs] == [2, 2, 2, 1, 1, 1, 1, 1]
+
+
+def test_what_a_relative_overpaid_on_a_loan_of_the_deceased_reaches_the_nominees():
+    coop, ada, bo, _ = open_sacco()
+    nominees = make_list((NIECE, 100))
+    save(coop, ada, 1_000_00)
+    loan = borrow(coop, ada, 3_000_00)
+    set_balance(coop, ada, 0)
+    nominate(coop, ada, nominees)
+    die(coop, ada)
+    coop.do(bo, c("lending.repay", bo, loan, 3_500_00))  # he is not told what is owed
+    assert plan(coop, ada).free == 1_500_00
+    assert settle(coop, ada, nominees).code == 0
+    assert (balance(coop, NIECE), coop.ask("lending", "state", loan).advance) == (1_500_00, 0)
+    assert plan(coop, ada).free == 0

@@ -3,8 +3,10 @@
 Each repayment is compared with the same amount paid on the next due day instead. Without further payments,
 the loan must not have cost more, nor be later, when the grace of that instalment and of the next is over.
 
-Arrears under a product with a flat penalty are left out. Money that comes near a due day counts for that
+The one exception is the flat penalty of a loan in arrears. Money that comes near a due day counts for that
 instalment and spares it the penalty, while money that came earlier was a late payment of the one before.
+Without the exception, a member who pays every instalment late would owe no more penalties than one who skips
+a single instalment. So such a loan may cost one flat penalty more for each instalment that is compared.
 """
 
 from protocol.contracts.lending.early_payments import WAITING_VERSION, Excess
@@ -34,18 +36,20 @@ def _measure(book, day):
 
 
 def project_later_payment(view, number, amount, today):
-    """Return cost and days overdue, by the day of looking, if a loan were paid on its next due day."""
+    """Return, by the day of looking, the cost and days overdue that paying on the next due day allows."""
     loan = LOANS.get(view, LOANS.key(number))
     if get_next_version(view) < WAITING_VERSION or loan is None or loan.status != LoanStatus.ACTIVE:
         return {}
     book = _open(view, number, today)
     due_days = [book.row(n).due_day for n in range(book.state.due_n, loan.rows)][:2]
-    if not due_days or (book.product.penalty_flat and book.count_due()):
+    if not due_days:
         return {}
+    spared = book.product.penalty_flat if book.count_due() else 0
     book.settle(due_days[0])
     book.pay(amount, Excess.WAITS)
     days = [book.find_deadline(day).last_day + 1 for day in due_days]
-    return {day: _measure(book, day) for day in days}
+    found = {day: _measure(book, day) for day in days}
+    return {day: (cost + spared * n, late) for n, (day, (cost, late)) in enumerate(found.items(), 1)}
 
 
 def find_punishment(view, number, today, later):

@@ -38,7 +38,9 @@ def check_products(world):
             check_sums(world.coop, number)
 
 
-@moves.add("apply", "decide", "give_reason", "approve", "reject", "withdraw", "accept", weight=5)
+@moves.add(
+    "apply", "pledge_savings", "decide", "give_reason", "approve", "reject", "withdraw", "accept", weight=5
+)
 def borrow(history):
     if not (found := history.pick_row(PRODUCTS, where=lambda product: product.is_open)):
         return
@@ -57,6 +59,10 @@ def borrow(history):
         return
     for _ in range(history.pick(0, 1, 3)):
         secure(history, loan, borrower, principal)
+    if history.chance(0.3):
+        history.call(
+            "lending.pledge_savings", from_=borrower, loan=loan, amount=principal // history.pick(1, 2)
+        )
     yield from _conclude(history, loan, borrower)
 
 
@@ -268,19 +274,19 @@ def create_product(history):
 
 @moves.add("create_product_with_options", at_first=2)
 def create_product_with_options(history):
-    pick, schedule = history.pick, _draw_schedule(history)
+    pick, schedule, locks = history.pick, _draw_schedule(history), history.chance(0.5)
     history.call(
         "lending.create_product_with_options",
         **schedule,
         **_draw_arrears(history),
-        **_draw_approval(history),
+        **_draw_approval(history) | ({"savings_multiple_bp": pick(10_000, 30_000)} if locks else {}),
         due_day=pick(0, 1, 15, 28, 31) if schedule["period_unit"] == Unit.MONTHS else 0,
         first_after_days=pick(1, 15, 45),
         skips_rest_days=history.chance(0.5),
         top_up_after_bp=pick(0, 0, 2_500),
         top_up_fee_bp=pick(0, 200),
-        multiple_of=(),
-        lock_savings=False,
+        multiple_of=pick((), (find_savings_book(history),)),
+        lock_savings=locks,
     )
 
 

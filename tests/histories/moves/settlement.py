@@ -67,15 +67,3 @@ def bequeath(history):
         history.call("settlement.settle_estate", member=member, nominees=tuple(map(to_value, nominees)))
     yield 3 * DAY
     history.call("settlement.pay_nominee", member=member, person=nominees[-1].person, payee=history.member())
-
-
-@moves.add("lending.pledge_savings")
-def pledge_savings(history):
-    waiting = (LoanStatus.APPLIED, LoanStatus.APPROVED)
-    if found := history.pick_row(LOANS, where=lambda loan: loan.status in waiting):
-        number, loan = found
-        account, amount = history.account_of(loan.member), loan.principal // history.pick(1, 2, 10)
-        if saved := history.pick_row(ACCOUNTS, where=lambda row: row.member == loan.member):
-            history.fund(account, amount)
-            history.call("savings.deposit", from_=account, account=saved[0], amount=amount)
-        history.call("lending.pledge_savings", from_=account, loan=number, amount=amount)

@@ -85,3 +85,14 @@ def test_only_the_borrower_prepays_and_only_where_the_product_has_prepayments():
     assert pay(coop, loan, 100, "lending.prepay", coop.members[21]) == PrivacyError.NOT_CONCERNED
     assert pay(coop, loan, 100, "lending.prepay", coop.loan_officers[0]) == LendingError.NO_LOAN
     assert show(coop, loan) == (12_000_00, 0, 0, 0)
+
+
+@pytest.mark.parametrize(
+    ("day", "penalties"), [("2026-07-20", 2), ("2026-08-10", 1)], ids=["each late", "one skipped"]
+)
+def test_the_flat_penalty_is_owed_for_each_instalment_that_was_not_paid_in_its_time(day, penalties):
+    coop, loan = lend(penalty="5.00", penalty_rate="0 %")
+    go_to(coop, day)
+    pay(coop, loan, 1_120_00)
+    go_to(coop, "2026-08-19")
+    assert coop.ask("lending", "state", loan).penalty_charged == penalties * 5_00

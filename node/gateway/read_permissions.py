@@ -89,7 +89,7 @@ notify_getAnswer notify_getNotifier notify_handOver
 report_get
 util_decodeAddress util_formatAmount util_parseUri
 voting_byState voting_candidates voting_count voting_election voting_hearing voting_policies
-members_dormancyRule voting_leftOut
+members_dormancyRule voting_calendar voting_leftOut
 voting_policy voting_program voting_proposal voting_ranking voting_tally
 voting_poll voting_secrecy voting_secretBallots voting_token voting_unsigned gov_castSecret gov_proveToken
 """

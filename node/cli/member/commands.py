@@ -40,6 +40,7 @@ SECTIONS = {
         "undelegate": "proposals:undelegate",
         "call-election": "proposals:call_election",
         "call-priorities": "proposals:call_priorities",
+        "calendar": "rest_days:calendar_app",
         "modules": "module_votes:list_modules",
         "upgrades": "rules:rules_app",
     },

@@ -61,7 +61,7 @@ def decide(
                 if refusal.code not in FOR_MEMBERS:
                     raise
         session.terminal.note(tr("Only the members can decide this, so it is put to a vote."))
-    _put_to_vote(actor, calls, title, dry_run=dry_run)
+    put_to_vote(actor, calls, title, dry_run=dry_run)
 
 
 def act_as(actor: Actor, account: Address, calls: tuple[Instruction, ...], *, dry_run: bool) -> None:
@@ -104,7 +104,8 @@ def _is_taken_over(actor: Actor, calls: tuple[Instruction, ...]) -> bool:
     return any(method in taken for __, method in _list_methods(actor, calls))
 
 
-def _put_to_vote(actor: Actor, calls: tuple[Instruction, ...], title: str, *, dry_run: bool) -> None:
+def put_to_vote(actor: Actor, calls: tuple[Instruction, ...], title: str, *, dry_run: bool) -> None:
+    """Propose calls to the members, as the first type of proposal that can decide all of them."""
     words = actor.words
     kind = int(find_vote_for(words, _list_methods(actor, calls)))
     program = pin_program(tuple([acted_by(NO_ACTOR, call) for call in calls]), words.contracts)

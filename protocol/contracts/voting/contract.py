@@ -212,7 +212,7 @@ VERSION_3: Final = replace(
     "leave dormant members out of the quorum until they vote.",
     tables=(*VERSION_2.tables, issued_tokens.ISSUED, deposits.DEPOSIT_CLAIMS, DORMANT_LISTS, DORMANT_VOTERS),
     methods=(*VERSION_2.methods, deposits.claim_deposit),
-    queries=(*VERSION_2.queries, dormant_voters.query_left_out),
+    queries=(*VERSION_2.queries, dormant_voters.query_left_out, deadlines.query_calendar),
     events=(*VERSION_2.events, deposits.DepositWaits.TYPE),
     errors=(*VERSION_2.errors, *issued_tokens.IssueError.types(), *deposits.DepositError.types()),
 )

@@ -14,9 +14,9 @@ from protocol.contracts import sched
 from protocol.contracts.voting.errors import VotingError
 from protocol.contracts.voting.records import ID
 from protocol.money import SECONDS_PER_DAY, compute_day
-from protocol.vm.context import Context, fail
+from protocol.vm.context import Context, QueryContext, fail
 from protocol.vm.contract import GOV
-from protocol.vm.declare import method
+from protocol.vm.declare import method, query
 from protocol.vm.kinds import Integer
 from protocol.vm.records import AtMost, Inline, Record
 from protocol.vm.tables import Table
@@ -49,6 +49,12 @@ def set_calendar(ctx: Context, calendar: Inline[Calendar]) -> bool:
             fail(VotingError.POLICY, "voting.days_ascend")
     CALENDAR.put(ctx.view, CALENDAR.key(), calendar)
     return True
+
+
+@query(ID)
+def query_calendar(ctx: QueryContext) -> Calendar:
+    """Return the co-op's days of rest."""
+    return CALENDAR.get(ctx.view, CALENDAR.key()) or Calendar((), ())
 
 
 def find_end(ctx: Context, end: int) -> int:

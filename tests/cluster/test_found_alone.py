@@ -152,7 +152,8 @@ def test_a_founder_takes_members_in_and_they_pay_save_and_borrow(
             assert type_command(typed, b"ID %d\n" % number)[0] == 0
             assert "Next: coop join" in member(who, "me")
             assert "to active" in member(who, "join")
-            assert "coop " not in member(who, "me")
+            # Joining leaves no step open. The founder is also the teller, and is reminded to count her till.
+            assert "coop " not in member(who, "me").replace("coop cash count AMOUNT", "")
             assert "savings.opened" in member(who, "savings", "open", "3", "10000")
         member("omari", "call", "members", "revoke_role", "omari", "registrar")  # for an automatic loan
         member("wema", "pay", "omari", "25.50")

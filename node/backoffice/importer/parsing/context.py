@@ -14,7 +14,7 @@ from node.backoffice.importer.source_data import ProductTerms, RepaymentMethod
 from node.common.i18n.message import Message, _
 from node.common.parsing import BadInput, read_json_file
 from node.common.spreadsheets.cell_refs import list_some
-from protocol.builtins import REGISTRY
+from protocol.builtins import LATEST
 from protocol.chain.genesis import Genesis
 from protocol.finance.schedule import Method
 from protocol.params import AMOUNT_MAX, ASSET_DECIMALS_MAX
@@ -146,7 +146,7 @@ def find_cut_over(folder: Path, today: date) -> tuple[date, Message]:
 def _list_calls(genesis: Genesis) -> Iterator[tuple[str, dict[str, Any]]]:
     """Yield the calls of the founding programs, each with its arguments by name."""
     methods: dict[tuple[int, int], tuple[str, Any]] = {
-        (one.id, method.id): (one.name, method) for one in REGISTRY.by_name.values() for method in one.methods
+        (one.id, method.id): (one.name, method) for one in LATEST.by_name.values() for method in one.methods
     }
     for program in genesis.programs:
         match program:

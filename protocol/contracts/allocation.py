@@ -13,9 +13,8 @@ move more than the amount. Nothing is stored here: the caller keeps the moves if
 
 from collections.abc import Callable
 from functools import partial
-from typing import Annotated, Any, Final, TypeAlias
+from typing import Annotated, Final, TypeAlias
 
-from protocol.codec import Value
 from protocol.contracts.charging.owed import collect_owed
 from protocol.contracts.ledger.accounts import account_key
 from protocol.contracts.ledger.chart import Chart, PostingCode
@@ -32,8 +31,7 @@ from protocol.contracts.shares import methods as shares
 from protocol.contracts.shares.queue import STAYING
 from protocol.contracts.shares.records import CLASSES
 from protocol.types import Address
-from protocol.vm.context import Context, run_method
-from protocol.vm.declare import DeclaredMethod
+from protocol.vm.context import Context
 from protocol.vm.kinds import Choice, Integer
 from protocol.vm.records import AtMost, Record
 from protocol.vm.values import Positive, Uint32
@@ -189,23 +187,16 @@ class _Allocation:
             books.append(repayments.recall(inside, number, loan, day))
         amount = min(at_most, *[book.count_due() if is_only_due else book.count_payoff() for book in books])
         if amount:
-            self._call(repayments.repay, number, amount)
+            repayments.repay.call_as(self.ctx, self.account, number, amount)
             event = loans.get_state(inside.view, number).events
             if day < today:
                 repayments.backdate(inside, number, event, day)
             self.note(Target.LOAN, number, amount, event)
 
     def _recover(self, number: int, at_most: int) -> None:
-        amount = self._call(collection.recover, number, at_most)
+        amount = collection.recover.call_as(self.ctx, self.account, number, at_most)
         assert type(amount) is int, "it returns what it took"
         self.note(Target.LOAN, number, amount)
-
-    def _call(self, declared: DeclaredMethod[..., Any], number: int, amount: int) -> Value:
-        """Call a method as the member would, so that its pauses and all its rules apply."""
-        ctx = self.ctx
-        contract, method = ctx.registry.methods[declared.contract, declared.id]
-        inner = Context(ctx.view, ctx.registry, ctx.environment, contract, self.account, ctx.depth + 1)
-        return run_method(inner, method, (self.account, number, amount))
 
 
 def _succeeds(ctx: Context, step: Callable[[], object]) -> bool:

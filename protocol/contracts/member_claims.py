@@ -9,9 +9,6 @@ holds its amount of all other money in the current account.
 
 from protocol.contracts.ledger.accounts import (
     ACCOUNT,
-    CLOSED,
-    FROZEN_BY_ORDER,
-    FROZEN_OUT,
     account_key,
     get_account,
     open_account,
@@ -44,7 +41,7 @@ def has_claim(view: View, member: Address) -> bool:
 def count_collectable(view: View, member: Address, asset: int) -> int:
     """Return what the co-op can take from a current account: a lien does not stop it, but a freeze does."""
     row = get_account(view, account_key(member, Chart.FREE_BALANCE, asset))
-    return 0 if row is None or row.flags & (FROZEN_OUT | FROZEN_BY_ORDER | CLOSED) else row.available
+    return 0 if row is None or row.is_frozen else row.available
 
 
 def take_back(ctx: Context, member: Address, target: bytes, amount: int, code: int, ref: bytes) -> int:

@@ -16,8 +16,8 @@ from typing import Any, Concatenate, Generic, ParamSpec, TypeVar
 
 from protocol.codec import Value
 from protocol.params import PAUSE_SECONDS_MAX
-from protocol.types import ContractId
-from protocol.vm.context import Context, QueryContext
+from protocol.types import Address, ContractId
+from protocol.vm.context import Context, QueryContext, run_method
 from protocol.vm.contract import Capability, Method, Query
 from protocol.vm.program import literal
 from protocol.vm.records import shape_of, shape_of_fields, summary_of
@@ -60,6 +60,15 @@ class DeclaredMethod(Method, Generic[P, R]):
         """Call the function: no capability is checked, and no gas counted for the call."""
         result: R = self.signature.function(ctx, *given, **named)
         return result
+
+    def call_as(self, ctx: Context, account: Address, *arguments: Value) -> Value:
+        """Run it as the account that is its first argument, so that its pauses and all its rules apply.
+
+        It is for a contract that acts for a member, and that contract answers for the authority.
+        """
+        contract, running = ctx.registry.methods[self.contract, self.id]
+        inner = Context(ctx.view, ctx.registry, ctx.environment, contract, account, ctx.depth + 1)
+        return run_method(inner, running, (account, *arguments))
 
     def instruction(self, /, *given: P.args, **named: P.kwargs) -> tuple[Value, ...]:
         """Return the instruction by which a program's first actor calls it; see `program.acted_by`."""

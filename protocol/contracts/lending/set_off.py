@@ -3,7 +3,7 @@
 *Source*: docs/internals/ledger.md#liens.
 """
 
-from protocol.contracts.ledger.accounts import CLOSED, FROZEN_BY_ORDER, FROZEN_OUT, account_key, get_account
+from protocol.contracts.ledger.accounts import account_key, get_account
 from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.ledger.legs import post
 from protocol.contracts.ledger.liens import get_lien
@@ -23,7 +23,7 @@ from protocol.vm.view import View
 def is_frozen(view: View, account: bytes) -> bool:
     """Return whether nothing can be debited from an account, not even by set-off."""
     row = get_account(view, account)
-    return row is not None and bool(row.flags & (FROZEN_OUT | FROZEN_BY_ORDER | CLOSED))
+    return row is not None and row.is_frozen
 
 
 def take_from_account(ctx: Context, number: int, loan: Loan, amount: int, target: bytes) -> int:

@@ -7,7 +7,6 @@ pay the debts, pay out the rest, and queue the shares.
 
 from typing import Annotated
 
-from protocol.codec import Value
 from protocol.contracts.charging.actions import check_accepted, take_charges
 from protocol.contracts.charging.owed import collect_owed
 from protocol.contracts.charging.records import sum_items
@@ -31,9 +30,9 @@ from protocol.errors import Code
 from protocol.money import check_amount
 from protocol.params import PAUSE_EXIT_SECONDS_MAX
 from protocol.types import Address
-from protocol.vm.context import Context, check_not_paused, fail, run_method
+from protocol.vm.context import Context, check_not_paused, fail
 from protocol.vm.contract import Owner
-from protocol.vm.declare import DeclaredMethod, method
+from protocol.vm.declare import method
 from protocol.vm.events import EventRecord, event
 from protocol.vm.records import Record
 from protocol.vm.values import Amount, AssetId, Page
@@ -111,12 +110,12 @@ def run_settlement(ctx: Context, member: int, record: Member, positions: list[Po
         check_not_paused(ctx, savings_methods.close.contract, savings_methods.close)
     for (number,), loan in lending.LOANS.page(view, lending.BY_MEMBER, member):
         if loan.status in (lending.LoanStatus.APPLIED, lending.LoanStatus.APPROVED):
-            _call_as(ctx, account, applications.withdraw, number)
+            applications.withdraw.call_as(ctx, account, number)
     for number, guarantee in list_given(view, member):
         if guarantee.state == GuaranteeState.OFFERED:
-            _call_as(ctx, account, guarantees.withdraw_guarantee, number)
+            guarantees.withdraw_guarantee.call_as(ctx, account, number)
     for (_, number), _ in OVERPAYMENTS.page_rows(view, member):
-        _call_as(ctx, account, repayments.refund, number)
+        repayments.refund.call_as(ctx, account, number)
     for position in positions:
         _settle_currency(ctx, member, record, position)
     redeem_on_exit(ctx, member)
@@ -153,17 +152,10 @@ def _pay_debts(ctx: Context, account: Address, position: Position) -> None:
     for debt in position.debts:
         if debt.amount:
             pay = collection.recover if debt.is_charged_off else repayments.repay
-            _call_as(ctx, account, pay, debt.loan, debt.amount)
+            pay.call_as(ctx, account, debt.loan, debt.amount)
     paid = repay_claim(ctx, account, position.asset, position.claim)
     paid += collect_owed(ctx, account, position.asset, position.owed_charges)
     if paid < position.claim + position.owed_charges:
         fail(Code.FROZEN, "ledger.frozen_by_order")  # nothing else keeps them from a balance that is there
     if sum_items(position.exit_charges):
         take_charges(ctx, account, position.exit_charges)
-
-
-def _call_as(ctx: Context, account: Address, declared: DeclaredMethod[..., int], *arguments: Value) -> None:
-    """Call a method as the member, whose account is its first argument."""
-    contract, running = ctx.registry.methods[declared.contract, declared.id]
-    inner = Context(ctx.view, ctx.registry, ctx.environment, contract, account, ctx.depth + 1)
-    run_method(inner, running, (account, *arguments))

@@ -10,6 +10,7 @@ with bounds. It is the only file that imports msgpack.
 
 import unicodedata
 from collections.abc import Callable, Mapping
+from itertools import chain
 from typing import Final, NoReturn, TypeAlias, TypeVar
 
 import msgpack
@@ -29,6 +30,7 @@ SMALL_BYTES: Final = 512
 """msgpack reserves room for an array when it reads its length. Lengths that nothing follows cost little in so
 few bytes; more are gone through first."""
 
+_LONG_LIST_ITEMS: Final = 32
 _UNPACKER_DEPTH: Final = 1_024
 _ARRAY_HEADS: Final = frozenset((*range(0x90, 0xA0), 0xDC, 0xDD))
 _MAP_HEADS: Final = frozenset((*range(0x80, 0x90), 0xDE, 0xDF))
@@ -282,6 +284,8 @@ class Reader:
 
 def check_items(items: tuple[object, ...], depth: int) -> None:
     """Refuse floats and too much depth among values that lie inside so many arrays."""
+    if len(items) >= _LONG_LIST_ITEMS and depth < DECODE_DEPTH_MAX and _are_flat(items):
+        return
     for item in items:
         kind = type(item)
         if kind is tuple:
@@ -290,6 +294,12 @@ def check_items(items: tuple[object, ...], depth: int) -> None:
             check_items(item, depth + 1)  # type: ignore[arg-type]
         elif kind is float:
             raise Rejected(Code.MALFORMED, "floating point number")
+
+
+def _are_flat(items: tuple[object, ...]) -> bool:
+    """Return whether values hold no float and no array within an array, without a call for each record."""
+    fields = chain.from_iterable([item for item in items if type(item) is tuple])
+    return float not in map(type, items) and {float, tuple}.isdisjoint(map(type, fields))
 
 
 def _walk(data: bytes, values_max: int) -> None:

@@ -193,3 +193,20 @@ def test_true_is_not_one() -> None:
     for value in (True, False):
         with pytest.raises(Rejected):
             Reader((value,), "record", 1).integer(0, 1)
+
+
+@pytest.mark.parametrize("odd", [1.5, (1, 1.5), (1, (1.5,))])
+def test_a_float_in_a_long_list_of_records_is_refused(odd) -> None:
+    records = [(1, b"payee", 5)] * 100
+    assert codec.decode(codec.encode(records), 10_000) == tuple(records)
+    with pytest.raises(Rejected, match="floating point"):
+        codec.decode(codec.encode([*records, odd]), 10_000)
+
+
+def test_a_long_list_of_records_counts_towards_the_depth() -> None:
+    value = ((1,),) * 100
+    for _ in range(DECODE_DEPTH_MAX - 2):
+        value = (value,)
+    assert codec.decode(codec.encode(value), 10_000) == value
+    with pytest.raises(Rejected, match="deeper"):
+        codec.decode(codec.encode((value,)), 10_000)

@@ -126,3 +126,22 @@ def test_state_that_somebody_else_wrote_stops_us() -> None:
     for raw in (b"\xc1", b"\x92\x01", b"", b"\x05"):
         with pytest.raises(AssertionError):
             View(MemoryState({b"k": raw})).get(b"k")
+
+
+@pytest.mark.parametrize("when", ["before", "after", "after a rewind", "after the log was dropped"])
+def test_a_row_outside_what_was_packed_is_still_checked(when: str) -> None:
+    view, unstorable = View(MemoryState()), (1, 1 << 70)
+    outer = view.mark()
+    if when == "before":
+        view.put(b"bad", unstorable)
+    inner = view.mark()
+    view.put(b"good", (1, 2))
+    assert not view.overflows(inner)
+    if when == "after a rewind":
+        view.rewind(inner)
+    if when == "after the log was dropped":
+        view.forget_undo()
+    if when != "before":
+        view.put(b"bad", unstorable)
+    with pytest.raises(AssertionError, match="not a canonical value"):
+        view.check_storable(outer)

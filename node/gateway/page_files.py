@@ -32,6 +32,7 @@ _FETCHED_LATER: Final = (
     "modules/",
     "oversight/",
     "secret/",
+    "statement/",
     "screens/report.js",
     "screens/shares.js",
     "screens/teller.js",

@@ -31,7 +31,18 @@ def read_table(part, language):
     return dict(re.findall(r"^  '?([\w.]+)'?:\s+'(.*)',$", text, re.M | re.A))
 
 
-PARTS = (".", "charges", "counter", "importer", "leaving", "loans", "modules", "oversight", "secret")
+PARTS = (
+    ".",
+    "charges",
+    "counter",
+    "importer",
+    "leaving",
+    "loans",
+    "modules",
+    "oversight",
+    "secret",
+    "statement",
+)
 SCRIPTS = read_scripts("*.js", "screens/*.js")
 EN, ZH = read_table(".", "en"), read_table(".", "zh")
 CODE = "".join(SCRIPTS.values())
@@ -86,6 +97,7 @@ def test_roles_are_called_as_coop_calls_them():
         ("importer", {"no.away", "no.bug"}),
         ("modules", set()),
         ("secret", set()),
+        ("statement", set()),
     ],
 )
 def test_each_part_has_its_texts_and_none_left_over(part, replaced):

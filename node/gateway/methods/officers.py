@@ -237,13 +237,13 @@ async def get_work(call: Call, params: WorkParams) -> Work:
             work.till = record_json(
                 read_query(call, state, query_cashier.question(officer, asset)), call.facts.hrp
             )
-            work.headroom = _compute_headroom(call, view, officer, asset)
-            waiting, name = _list_cash(call, view, asset), call.name(officer)
+            work.headroom = compute_headroom(call, view, officer, asset)
+            waiting, name = list_cash(call, view, asset), call.name(officer)
             work.cash = [one for one in waiting if one.is_in != (one.cashier == name)][:TASKS_MAX]
             work.own_pending = [one for one in waiting if one.is_in and one.cashier == name][:TASKS_MAX]
             work.can_split = can_split(view)
         if auth.REGISTRAR in roles or BOARD in roles:
-            work.applicants = list(islice(_list_applicants(call, view), TASKS_MAX))
+            work.applicants = list(islice(list_applicants(call, view), TASKS_MAX))
         if BOARD in roles:
             work.recoveries = list(islice(_list_recoveries(call, view), TASKS_MAX))
         if roles:
@@ -252,7 +252,8 @@ async def get_work(call: Call, params: WorkParams) -> Work:
     return work
 
 
-def _compute_headroom(call: Call, view: View, cashier: Address, asset: int) -> Headroom:
+def compute_headroom(call: Call, view: View, cashier: Address, asset: int) -> Headroom:
+    """Compute how much more a teller can take in."""
     limits, now = get_cashier(view, cashier, asset), call.now()
     taken = limits.cashed_in if limits.day == compute_day(now, call.facts.genesis.utc_offset_seconds) else 0
     held = compute_float(view, account_key(cashier, Chart.CASH, asset))
@@ -298,7 +299,7 @@ async def get_waiting(call: Call, params: CashParams) -> CashPage:
     with call.view() as view:
         found = [
             one
-            for one in _list_cash(call, view, params.asset)
+            for one in list_cash(call, view, params.asset)
             if address in (one.member, one.cashier) and one.hold > params.after
         ]
     return CashPage(found[:TASKS_MAX], found[TASKS_MAX - 1].hold if len(found) > TASKS_MAX else None)
@@ -325,7 +326,8 @@ def _list_cashiers(view: View) -> list[tuple[Address, int]]:
     return [(Address(cashier), int(asset)) for cashier, asset in serving if isinstance(cashier, bytes)]
 
 
-def _list_cash(call: Call, view: View, asset: int) -> list[Cash]:
+def list_cash(call: Call, view: View, asset: int) -> list[Cash]:
+    """List the deposits that wait for a second count and the requests for cash, oldest first."""
     return sorted(
         [*_list_pending(call, view, asset), *_list_expiring(call, view, asset)], key=lambda one: one.hold
     )
@@ -352,7 +354,7 @@ def _list_expiring(call: Call, view: View, asset: int) -> Iterator[Cash]:
             yield Cash(number, *parties, str(row.amount), is_in, to_hex(row.ref), row.expires)
 
 
-def _list_applicants(call: Call, view: View) -> Iterator[Applicant]:
+def list_applicants(call: Call, view: View) -> Iterator[Applicant]:
     """Newest first: who stands at the desk has just applied."""
     for number in reversed(call.service.waiting.list_applicants(view)):
         who = get_member(view, number)

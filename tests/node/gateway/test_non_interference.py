@@ -158,6 +158,7 @@ def make_params(village: Village, tx_id: str) -> dict[str, dict[str, Any]]:
             "digest": to_hex(digest),
             "signature": to_hex(crypto.sign(key, digest)),
         },
+        "member_getPeriod": {"member": BO_MEMBER, "fromDay": "2000-01-01", "toDay": day.isoformat()},
         "notify_listDue": {"readers": [{"address": bo}]},
         "proof_get": {"key": to_hex(account_key(BO, Chart.FREE_BALANCE, 1))},
         "tx_get": {"id": tx_id},

@@ -26,6 +26,7 @@ export const view = ({ items, next }) => [
     null,
     rows(items.map(movement), t('noMovements')),
     next && h('a.more', { href: `#activity/${next}` }, t('older')),
+    me.member && h('a.button.quiet', { href: '#statement' }, t('statement')),
     items.length > 0 && exportButton('audit_export', { address: me.address, asset: me.asset }),
   ),
 ];

@@ -1,0 +1,1 @@
+"""What the counter shows: the accounts and transactions of a member, receipts, and statements."""

@@ -1,0 +1,226 @@
+"""The statement of all of a member's accounts for a period, as it is printed."""
+
+from typing import Any
+
+from node.backoffice.counter.accounts import CURRENT, Holder
+from node.backoffice.counter.journal import DEPOSIT_CODES, ROWS_A_READ, Books
+from node.backoffice.counter.statements import STATEMENT_ROWS_MAX, Coverage
+from node.backoffice.counter.transactions import name_account
+from node.client.exports.descriptions import describe_memo
+from node.common.i18n.message import _
+from node.common.journal.model import Days, ExportContext, format_ref
+from node.common.journal.postings import Posting, class_of, owner_of
+from node.common.rpc_errors import RpcFailure
+from node.gateway.dispatch import Method
+from node.gateway.labels import label_posting
+from node.gateway.methods.books import Day, StatementParams, load_period, parse_day
+from node.gateway.methods.param_types import Number, Params
+from node.gateway.schemas import Form
+from node.gateway.service import Call
+from protocol.contracts.ledger.accounts import AccountName
+from protocol.contracts.ledger.chart import Chart, PostingCode
+from protocol.contracts.lending.records import EntryKind
+from protocol.contracts.members.records import find_by_account, find_member
+from protocol.money import compute_day
+from protocol.vm.view import View
+
+
+class PeriodParams(Params, kw_only=True):
+    """A member, a currency, and days of the co-op's calendar, both ends included."""
+
+    member: Number
+    asset: Number = 1
+    from_day: Day
+    to_day: Day
+
+
+class ReceiptRef(Form):
+    """A till, and the number of one of its receipts."""
+
+    teller: str
+    receipt: int
+
+
+class PeriodRow(Form):
+    """A posting; `amount` is negative where it lowers the balance. `member` is the payer or payee."""
+
+    time: int
+    label: str
+    memo: str
+    member: int | None
+    receipt: ReceiptRef | None
+    reference: str
+    amount: str
+    balance: str
+
+
+class PeriodAccount(Form):
+    """An account in the period: current, savings, shares, or the claim for reversed deposits."""
+
+    kind: str
+    number: int
+    name: str
+    opening: str
+    closing: str
+    rows: list[PeriodRow]
+
+
+class LoanStanding(Form):
+    """A loan as it stands today. Of one that was charged off, `payoff` is what is still owed."""
+
+    loan: int
+    name: str
+    status: str
+    principal: str
+    start_day: int
+    principal_out: str
+    due: str
+    payoff: str
+    days_late: int
+
+
+class PeriodEntry(Form):
+    """Something that was paid, refunded or waived on a loan."""
+
+    day: int
+    kind: str
+    amount: str
+    is_reversed: bool
+
+
+class PeriodLoan(Form):
+    """A loan with its entries of the period."""
+
+    loan: LoanStanding
+    entries: list[PeriodEntry]
+
+
+class PeriodStatement(Form):
+    """A statement. `name` is null without a member directory; `time` is when it was made."""
+
+    member: int
+    name: str | None
+    first_day: int
+    last_day: int
+    time: int
+    accounts: list[PeriodAccount]
+    loans: list[PeriodLoan]
+
+
+def open_books(call: Call, view: View) -> Books:
+    """Return the journal as of a state."""
+    return Books(call.store, view, call.facts.genesis.utc_offset_seconds)
+
+
+def find_today(call: Call) -> int:
+    """Return the day in the co-op's calendar."""
+    return compute_day(call.now(), call.facts.genesis.utc_offset_seconds)
+
+
+def find_holder(view: View, member: int, asset: int) -> Holder:
+    """Return a membership by number, also one that has ended.
+
+    Raises:
+        RpcFailure: members.unknown_member.
+    """
+    found = find_member(view, member)
+    if found is None:
+        raise RpcFailure("members.unknown_member", rule="members.member", limit="-", actual=member)
+    return Holder(member, found.account, asset)
+
+
+def show_reference(call: Call, books: Books, posting: Posting) -> tuple[ReceiptRef | None, str]:
+    """Return the receipt of a cash deposit, or else the reference of a cash posting."""
+    if (found := books.find_receipt(posting)) is not None:
+        return ReceiptRef(call.name(found.teller), found.receipt), ""
+    is_cash = posting.code in DEPOSIT_CODES or class_of(posting.contra) in (Chart.CASH, Chart.BANK)
+    return None, format_ref(posting.ref) if is_cash and posting.code != PostingCode.BOOKED else ""
+
+
+def find_other_member(view: View, posting: Posting) -> int | None:
+    """Return the member on the other side of a payment."""
+    is_payment = class_of(posting.contra) == Chart.FREE_BALANCE == class_of(posting.account)
+    return find_by_account(view, owner_of(posting.contra)) if is_payment else None
+
+
+async def get_period(call: Call, params: PeriodParams) -> PeriodStatement:
+    """Return a member's statement.
+
+    Raises:
+        RpcFailure: rpc.too_large, chain.pruned, members.unknown_member.
+    """
+    period, today = Days.between(parse_day(params.from_day), parse_day(params.to_day)), find_today(call)
+    assert period.first is not None and period.last is not None, "both were given"
+    days = range(period.first, min(period.last, today) + 1)
+    if not days:
+        raise RpcFailure("rpc.bad_params", detail=_("a day on or after `fromDay` - at `$.toDay`"))
+    coverage = await _find_coverage(call, params, days.start)
+    with call.view() as view:
+        books, keys = open_books(call, view), coverage.list_keys(view)
+        count = sum([_count_rows(books, key, days) for key in keys])
+        loans = [
+            PeriodLoan(
+                LoanStanding.of(loan),
+                [PeriodEntry.of(one, kind=EntryKind.words()[one.kind].replace(" ", "_")) for one in entries],
+            )
+            for loan, entries in coverage.list_loans(view, days, today)
+        ]
+    if count > STATEMENT_ROWS_MAX:
+        raise RpcFailure("rpc.too_large", asked=count, unit="rows", limit=STATEMENT_ROWS_MAX)
+    accounts = [await _show_account(call, key, params) for key in keys]
+    used = [one for one in accounts if one.kind == CURRENT or one.rows or int(one.opening)]
+    return PeriodStatement(params.member, None, days[0], days[-1], call.now(), used, loans)
+
+
+async def _find_coverage(call: Call, params: PeriodParams, first_day: int) -> Coverage:
+    with call.view() as view:
+        books, coverage = open_books(call, view), Coverage(find_holder(view, params.member, params.asset))
+        coverage.add_open(view, find_today(call))
+        current = coverage.holder.current_key
+        first, last = books.find_day(current, first_day), books.count_rows(current)
+    for begin in range(first, last + 1, ROWS_A_READ):
+        with call.view() as view:
+            end = min(last, begin + ROWS_A_READ - 1)
+            coverage.add_touched(view, open_books(call, view).load(current, begin, end))
+        await call.work.turn()
+    return coverage
+
+
+def _count_rows(books: Books, key: bytes, days: range) -> int:
+    return books.find_day(key, days.stop) - books.find_day(key, days.start)
+
+
+async def _show_account(call: Call, key: bytes, params: PeriodParams) -> PeriodAccount:
+    name = AccountName.from_key(key)
+    wanted = StatementParams(
+        address=call.name(name.owner),
+        account_class=name.class_,
+        asset=name.asset,
+        sub=name.sub,
+        from_day=params.from_day,
+        to_day=params.to_day,
+    )
+    period, place = await load_period(call, wanted)
+    rows = await call.work.collect(_show_row(call, posting, place) for posting in period.postings)
+    with call.view() as view:
+        return PeriodAccount(*name_account(view, key), str(period.opening), str(period.closing), rows)
+
+
+def _show_row(call: Call, posting: Posting, place: ExportContext) -> PeriodRow:
+    label, memo = label_posting(call, posting, place), describe_memo(posting, place)
+    with call.view() as view:
+        reference = show_reference(call, open_books(call, view), posting)
+        other = find_other_member(view, posting)
+    return PeriodRow(posting.time, label, memo, other, *reference, str(posting.signed), str(posting.balance))
+
+
+METHODS: tuple[Method[Any], ...] = (
+    Method(
+        "member_getPeriod",
+        PeriodParams,
+        PeriodStatement,
+        "The statement of all accounts and loans of a member for a period, as it is printed.",
+        get_period,
+        ("members.unknown_member", "rpc.too_large", "chain.pruned"),
+    ),
+)

@@ -100,6 +100,9 @@ class Config:
     page_origins: tuple[str, ...] = _key(
         (), "pages of operators outside page_domain at which its passkeys sign, such as https://south.example"
     )
+    staff_browser_keys: bool = _key(
+        False, "whether staff may sign in to the back office with a browser key instead of a passkey"
+    )
     chinese_words: str = _key(
         LICENSED, "Chinese words for savings, loans and interest: licensed, or mutual for a mutual fund"
     )

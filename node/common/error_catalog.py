@@ -693,6 +693,25 @@ _MONEY: Final = (
         ),
     ),
     Entry(
+        1978,
+        "staff.needs_passkey",
+        Retry.CHANGE,
+        _("The back office needs a passkey."),
+        _("You signed in with a browser key, which anybody at the keyboard can use."),
+        _(
+            "Link this computer with a passkey. In a one-person office, the operator can set "
+            "staff_browser_keys."
+        ),
+    ),
+    Entry(
+        1979,
+        "staff.too_many_views",
+        Retry.LATER,
+        _("You have opened too many members' files."),
+        _("An officer may open the files of {limit} members within an hour."),
+        _("Try again later, or use a report."),
+    ),
+    Entry(
         1980,
         "reader.outside",
         Retry.CHANGE,
@@ -708,7 +727,7 @@ _MONEY: Final = (
         "reader.no_log",
         Retry.LATER,
         _("The node cannot use its audit files."),
-        _("Nothing is shown to an auditor unless the access is logged."),
+        _("Nothing is shown to an auditor or officer unless the access is logged."),
         _("Ask its operator to check the directories `readers` and `findings`, and the free disk space."),
     ),
     Entry(

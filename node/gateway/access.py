@@ -51,10 +51,12 @@ class Caller:
 
     Args:
         proof: of a member, made for this gateway; its time and its key are looked at in each call.
+        is_by_office: the caller's office has opened this call, so its answer is not cut down to his own part.
     """
 
     trust: Trust
     proof: Proof | None = None
+    is_by_office: bool = False
 
 
 @dataclass(frozen=True, slots=True)

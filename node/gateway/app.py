@@ -169,7 +169,15 @@ async def _serve(config: Config, policy: AccessPolicy, store: Store) -> None:
 def _read_site(config: Config) -> Site:
     domain = name_of(parse_origin(config.page_domain).partition("://")[2])
     origins = tuple(map(parse_origin, config.page_origins))
-    return Site(config.gateway_page, config.page_name, config.operator, domain, origins, config.chinese_words)
+    return Site(
+        config.gateway_page,
+        config.page_name,
+        config.operator,
+        domain,
+        origins,
+        config.chinese_words,
+        config.staff_browser_keys,
+    )
 
 
 class _SecondServer(uvicorn.Server):

@@ -217,15 +217,24 @@ async def read_engaged(call: Call, reader: Address, method: Method[Call], params
         if params.first > result.last_row + 1:  # its opening balance is that of a later day
             result = await method.run(trusted, replace_form(params, first=result.last_row + 1))
         result = replace_form(result, rows_total=result.last_row)
+    await append_reading(call, reader, engagement, method.name, _list_members(call, method, need, result))
+    return result
+
+
+async def append_reading(
+    call: Call, reader: Address, engagement: int, method: str, members: tuple[int, ...]
+) -> None:
+    """Put a call into the access log.
+
+    Raises:
+        RpcFailure: reader.no_log.
+    """
     now = call.now()
-    reading = Reading(
-        now, call.name(reader), engagement, method.name, _list_members(call, method, need, result)
-    )
+    reading = Reading(now, call.name(reader), engagement, method, members)
     try:
         await asyncio.to_thread(call.service.read_log.append, _find_day(call, now), reading)
     except OSError as failure:
         raise RpcFailure("reader.no_log") from failure
-    return result
 
 
 def _list_members(call: Call, method: Method[Call], need: Need, result: Any) -> tuple[int, ...]:

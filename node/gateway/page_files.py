@@ -1,8 +1,9 @@
 """The files of the members' page as every gateway serves them: those of `web/`, joined and versioned.
 
 Each is served under the hash of all, so no browser ever runs an old file beside a new one. The page of
-`coopd import ui` is made of the same parts and of `web/importer/`, which no gateway serves. A language is a
-file in a `locales/` folder, named by its language tag.
+`coopd import ui` is made of the same parts and of `web/importer/`, which no gateway serves. So is the back
+office, of `web/staff/`, which has a digest of its own. A language is a file in a `locales/` folder, named by
+its language tag.
 """
 
 import hashlib
@@ -10,7 +11,7 @@ import html
 import json
 import re
 from functools import cache
-from pathlib import Path
+from pathlib import Path, PurePosixPath
 from typing import Final, NamedTuple
 
 from node.common.i18n.vocabulary import LICENSED
@@ -23,7 +24,9 @@ MEDIA_TYPES: Final = {
     ".js": "text/javascript",
     ".svg": "image/svg+xml",
 }
+STAFF: Final = "/staff"
 _IMPORTER: Final = "importer/"
+_STAFF: Final = "staff/"
 _FETCHED_LATER: Final = (
     "charges/",
     "counter/",
@@ -33,6 +36,7 @@ _FETCHED_LATER: Final = (
     "oversight/",
     "secret/",
     "statement/",
+    "screens/link.js",
     "screens/report.js",
     "screens/shares.js",
     "screens/teller.js",
@@ -56,12 +60,15 @@ class Site(NamedTuple):
     domain: str = ""
     origins: tuple[str, ...] = ()
     chinese_words: str = LICENSED
+    staff_browser_keys: bool = False
 
 
 @cache
 def load_page(folder: Path = FOLDER) -> Page:
     """Read the page, once."""
-    texts = {name: text for name, text in _read_texts(folder).items() if not name.startswith(_IMPORTER)}
+    texts = {
+        name: text for name, text in _read_texts(folder).items() if not name.startswith((_IMPORTER, _STAFF))
+    }
     modules = {name: texts.pop(name) for name in list(texts) if name.endswith(".js") and name != "sw.js"}
     later = {name: modules.pop(name) for name in list(modules) if name.startswith(_FETCHED_LATER)}
     texts |= {
@@ -69,7 +76,7 @@ def load_page(folder: Path = FOLDER) -> Page:
         "main.js": join_modules(modules),
         "style.css": strip_layout(texts["style.css"]),
     }
-    digest = hashlib.sha256(json.dumps(texts).encode()).hexdigest()[:16]
+    digest = _compute_digest(texts)
     index, worker = texts.pop("index.html"), texts.pop("sw.js")
     kept = ", ".join([json.dumps(name) for name in texts if name != LATER])
     served = {
@@ -78,6 +85,29 @@ def load_page(folder: Path = FOLDER) -> Page:
         **{f"/page/{digest}/{name}": text for name, text in texts.items()},
     }
     return Page(digest, {path: text.encode() for path, text in served.items()})
+
+
+@cache
+def load_staff_page(folder: Path = FOLDER) -> Page:
+    """Read the back office, once. Its paths lie outside those that the members' service worker keeps."""
+    texts = {name: text for name, text in _read_texts(folder).items() if not name.startswith(_IMPORTER)}
+    modules = {name: text for name, text in texts.items() if name.endswith(".js") and name != "sw.js"}
+    of_screens = [name for name in texts if PurePosixPath(name).match(f"{_STAFF}*/*.css")]
+    styles = ["style.css", f"{_STAFF}style.css", f"{_STAFF}print.css", *of_screens]
+    files = {
+        "index.html": texts[f"{_STAFF}index.html"],
+        "main.js": join_modules(modules, f"{_STAFF}main.js"),
+        "style.css": strip_layout("".join([texts[name] for name in styles])),
+        "icon.svg": texts["icon.svg"],
+    }
+    digest = _compute_digest(files)
+    index = files.pop("index.html").replace("DIGEST", digest)
+    served = {STAFF: index, **{f"{STAFF}/{digest}/{name}": text for name, text in files.items()}}
+    return Page(digest, {path: text.encode() for path, text in served.items()})
+
+
+def _compute_digest(texts: dict[str, str]) -> str:
+    return hashlib.sha256(json.dumps(texts).encode()).hexdigest()[:16]
 
 
 def load_books_page() -> dict[str, bytes]:

@@ -2,15 +2,14 @@
 
 Each module keeps a scope of its own and runs when it is first used. Names and lines stay as they are written;
 indentation and lines of comment go. Modules keep to what `_UNJOINABLE` leaves of the language, and import no
-module that imports them. `import * as TABLES from './locales/*.js'` imports every module of a folder, by the
-stem of its file name.
+module that imports them. `import * as TABLES from './locales/*.js'` imports every module that fits the
+pattern, by what stands for its stars: `en`, or `till/en` for two stars.
 """
 
 import json
 import posixpath
 import re
 from collections.abc import Collection
-from pathlib import PurePosixPath
 from typing import Final
 
 _IMPORT: Final = re.compile(
@@ -62,8 +61,10 @@ def strip_layout(text: str) -> str:
 def _format_import(path: str, names: Collection[str]) -> str:
     if "*" not in path:
         return f"use('./{path}')"
-    matches = [one for one in map(PurePosixPath, names) if ("/" / one).match(f"/{path}")]
-    return "{ " + ", ".join([f"{json.dumps(one.stem)}: use('./{one}')" for one in matches]) + " }"
+    pattern = re.compile("([^/]+)".join(map(re.escape, path.split("*"))))
+    matches = [found for name in names if (found := pattern.fullmatch(name))]
+    entries = [f"{json.dumps('/'.join(found.groups()))}: use('./{found[0]}')" for found in matches]
+    return "{ " + ", ".join(entries) + " }"
 
 
 def _wrap(name: str, text: str, names: Collection[str]) -> str:

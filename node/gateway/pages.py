@@ -1,4 +1,4 @@
-"""Serve the members' page: by exact name, packed once, under a policy that lets no text become a script."""
+"""Serve the web pages: by exact name, packed once, under a policy that lets no text become a script."""
 
 import gzip
 import json
@@ -9,9 +9,9 @@ from typing import Final
 
 import brotli
 from starlette.requests import Request
-from starlette.responses import Response
+from starlette.responses import RedirectResponse, Response
 
-from node.gateway.page_files import FOLDER, MEDIA_TYPES, Site, load_page
+from node.gateway.page_files import FOLDER, MEDIA_TYPES, STAFF, Site, load_page, load_staff_page
 
 POLICY: Final = (
     "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; "
@@ -33,7 +33,16 @@ RELATED_ORIGINS: Final = "/.well-known/webauthn"
 MANIFEST: Final = "/page.webmanifest"
 ICON: Final = "/apple-touch-icon.png"
 """iOS looks for it under this name, and only when the page is put on the home screen."""
-PATHS: Final = ("/", "/sw.js", "/page/{name:path}", RELATED_ORIGINS, MANIFEST, ICON)
+PATHS: Final = (
+    "/",
+    "/sw.js",
+    "/page/{name:path}",
+    STAFF,
+    STAFF + "/{name:path}",
+    RELATED_ORIGINS,
+    MANIFEST,
+    ICON,
+)
 
 
 class Pages:
@@ -45,7 +54,7 @@ class Pages:
             MANIFEST: (_write_manifest(site.name or chain_name), "application/manifest+json"),
             ICON: ((FOLDER / "icon.png").read_bytes(), "image/png"),
         }
-        self._page = load_page()
+        self._pages = {path: page for page in (load_page(), load_staff_page()) for path in page.files}
         self._packing = Lock()
 
     def is_for_passkeys(self, host: str, path: str) -> bool:
@@ -63,10 +72,12 @@ class Pages:
         if path in self._home_screen and self._site.is_served:
             content, media_type = self._home_screen[path]
             return Response(content, 200, {**HEADERS, "Cache-Control": "max-age=86400"}, media_type)
-        if path not in self._page.files or not self._site.is_served:
+        if path == f"{STAFF}/":
+            return RedirectResponse(STAFF)
+        if (page := self._pages.get(path)) is None or not self._site.is_served:
             return Response(status_code=404)
-        tag = f'"{self._page.digest}"'
-        kept = "public, max-age=31536000, immutable" if path.startswith("/page/") else "no-cache"
+        tag = f'"{page.digest}"'
+        kept = "public, max-age=31536000, immutable" if page.digest in path else "no-cache"
         headers = {**HEADERS, "ETag": f"W/{tag}", "Cache-Control": kept}
         if tag in request.headers.get("if-none-match", ""):
             return Response(status_code=304, headers=headers)
@@ -74,9 +85,9 @@ class Pages:
         for coding in ("br", "gzip"):
             if takes(request, coding):
                 with self._packing:
-                    packed = pack(self._page.files[path], coding)
+                    packed = pack(page.files[path], coding)
                 return Response(packed, 200, {**headers, "Content-Encoding": coding}, media_type)
-        return Response(self._page.files[path], 200, headers, media_type)
+        return Response(page.files[path], 200, headers, media_type)
 
 
 def _write_manifest(name: str) -> bytes:

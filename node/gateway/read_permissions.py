@@ -5,9 +5,9 @@ named; a query of a module names its readers itself. Where the members decided t
 (`books_public`, a parameter of the registry), whoever may call reads everything. Who may call at all is in
 `access.py`; how a member proves who he is, in `sign_in.py`.
 
-Rows are a member's own when they are of his address, his membership, his loan or his savings account; loan
-officers and a product's committee read loans too. A transaction is his when it touched his account, and
-`redaction.py` says how much of it he sees. Bodies of blocks are nobody's own. What auditors read beyond is in
+Rows are a member's own when they are of his address, his membership, his loan or his savings account. A
+transaction is his when it touched his account, and `redaction.py` says how much of it he sees. Bodies of
+blocks are nobody's own. What officers read beyond is in `office_permissions.py`, and what auditors read in
 `engagements.py`; which totals are not public, in `small_groups.py`.
 
 *Source*: docs/internals/ledger.md#privacy.
@@ -29,6 +29,9 @@ from node.gateway.access import Trust
 from node.gateway.dispatch import Method
 from node.gateway.engagements import SCOPED, list_engagements, read_engaged
 from node.gateway.events import Topic, parse_topic
+from node.gateway.office_permissions import BY_METHOD
+from node.gateway.office_reads import ERRORS as OFFICE_ERRORS
+from node.gateway.office_reads import is_open_to, read_by_office
 from node.gateway.service import Call
 from node.gateway.sign_in import check_now
 from node.gateway.small_groups import TOTALS, hide_small_groups
@@ -36,14 +39,12 @@ from protocol.addresses import parse_tx_id
 from protocol.builtins import REGISTRY
 from protocol.chain.transaction import decode_signed, decode_transaction
 from protocol.contracts.audit.readers import find_other_office
-from protocol.contracts.auth import REGISTRAR, has_role, is_open
+from protocol.contracts.auth import has_role, is_open
 from protocol.contracts.controls.officers import Officers
 from protocol.contracts.controls.records import REQUESTS
-from protocol.contracts.controls.roles import SUPERVISORS
 from protocol.contracts.grants import GRANTS
 from protocol.contracts.ledger.accounts import ACCOUNT
-from protocol.contracts.lending.product_records import get_product
-from protocol.contracts.lending.records import LOAN_OFFICER, LOANS, Loan
+from protocol.contracts.lending.records import LOANS, Loan
 from protocol.contracts.members.records import BOARD, MemberStatus, find_by_account, find_member, get_member
 from protocol.contracts.multisig.records import PENDING, PENDINGS
 from protocol.contracts.multisig.signers import is_signer_of
@@ -116,32 +117,6 @@ controls_getPowers controls_officers controls_stop controls_stops
 """
 FOR_MEMBERS_AND_OFFICERS: Final = frozenset(_GOVERNANCE_NAMES.split())
 """Who runs the co-op, and within which limits."""
-FOR_OVERSEERS: Final = frozenset(
-    {
-        "controls_mark",
-        "controls_requests",
-        "controls_requestsAbout",
-        "controls_voucher",
-        "sched_listStalled",
-        "shares_pendingTransfers",
-    }
-)
-"""For directors, supervisors and auditors, and for the founders until they hand over."""
-FOR_BOOKKEEPERS: Final = frozenset({"assets_custodians"})
-"""For treasurers and overseers, who post and check what a bank statement shows."""
-FOR_SUPERVISORS: Final = frozenset({"controls_listExceptions"})
-"""It shows the accounts of the officers whom they supervise."""
-FOR_OFFICERS: Final = frozenset({"docs_find"})
-"""Who registered a document whose hash the officer holds, and how long it must be kept."""
-FOR_ROLE: Final = {
-    **dict.fromkeys(("members_byAccount", "members_member", "members_offices", "shares_holdings"), REGISTRAR),
-    **dict.fromkeys(("charges_owed", "lending_loans", "member_getCredit"), LOAN_OFFICER),
-    "members_dormancy": REGISTRAR,
-    "recovery_recovery": BOARD,
-}
-"""Records of any member that one role needs for its work."""
-FOR_ANY_OF_ROLES: Final = {"savings_listArrears": (TREASURER, LOAN_OFFICER, BOARD)}
-"""The same where several roles need them."""
 
 _ESTATE_CLOSED: Final = (MemberStatus.EXITED, MemberStatus.DECEASED)
 _Owns: TypeAlias = Callable[[Call, Address, Any], bool]
@@ -169,16 +144,6 @@ def _is_row_of(table: Table[Loan] | Table[Account]) -> _Owns:
         return row is not None and member is not None and row.member == member
 
     return owns
-
-
-def _handles_loan(call: Call, own: Address, value: Any) -> bool:
-    """Return whether an account is a loan's borrower, a loan officer, or on the committee of its product."""
-    if _is_row_of(LOANS)(call, own, value):
-        return True
-    with call.view() as view:
-        loan = LOANS.get(view, LOANS.key(value)) if U32.holds(value) else None
-        roles = () if loan is None else (LOAN_OFFICER, get_product(view, loan.product).committee)
-        return any(has_role(view, own, role) for role in roles)
 
 
 def _handles_exit(call: Call, own: Address, value: Any) -> bool:
@@ -236,14 +201,6 @@ def _handles_request(call: Call, own: Address, value: Any) -> bool:
         return is_overseer(Officers(view), own) or is_involved(read_request(view, value, row), own)
 
 
-def _handles_payment(call: Call, own: Address, value: Any) -> bool:
-    """Return whether an account has requested or receives a payment, or is a treasurer."""
-    with call.view() as view:
-        if own in Officers(view).list_holders(TREASURER):
-            return True
-    return _is_named_in(PAYMENTS, lambda payment: (payment.requester, payment.payee))(call, own, value)
-
-
 def _is_transaction(call: Call, own: Address, value: str) -> bool:
     tx_id = parse_tx_id(value) if value.startswith("tx1") else from_hex(value, "id")
     found = call.store.receipt(tx_id)
@@ -282,6 +239,7 @@ OWN: Final[dict[str, tuple[str, _Owns]]] = {
         assets_waiting member_getActivity member_getCredit member_getStatement savings_get tx_list
         surplus_claims""",
     ),
+    **_all_of("address", _is_address, "staff_getSession"),
     **_all_of("address", _is_address, "approvals_list loan_listClosed member_getDue"),
     **_all_of("address", _is_address, "charges_owed"),
     **_all_of("account", _is_address, "controls_mark controls_requestsAbout"),
@@ -300,7 +258,7 @@ OWN: Final[dict[str, tuple[str, _Owns]]] = {
     **_all_of("officer", _is_address, "teller_getDay"),
     **_all_of("member", _is_member, "member_getPeriod shares_transfers"),
     **_all_of("payee", _is_address, "treasury_streams"),
-    **_all_of("payment", _handles_payment, "treasury_payment"),
+    **_all_of("payment", _is_named_in(PAYMENTS, lambda row: (row.requester, row.payee)), "treasury_payment"),
     **_all_of(
         "account", _is_address, "members_byAccount members_dormancy recovery_guardian recovery_recovery"
     ),
@@ -317,7 +275,7 @@ OWN: Final[dict[str, tuple[str, _Owns]]] = {
     ),
     **_all_of(
         "loan",
-        _handles_loan,
+        _is_row_of(LOANS),
         """lending_claim lending_decision lending_events lending_loan lending_offer lending_rows
         lending_ownSavings
         lending_reasons loan_getAppraisal
@@ -348,14 +306,16 @@ def guard(method: Method[Call]) -> Method[Call]:
 
     async def guarded(call: Call, params: Any) -> Any:
         if reader := check_reader(call, method.name, params):
-            return await read_engaged(call, reader, method, params)
+            read = read_by_office if is_open_to(call, reader, method.name) else read_engaged
+            return await read(call, reader, method, params)
         result = await run(call, params)
         if method.name in TOTALS and not _sees_small_groups(call):
             return hide_small_groups(call, method.name, params, result)
         return result
 
     errors = ["rpc.not_yours", *(["reader.outside", "reader.no_log"] if method.name in SCOPED else [])]
-    return replace(method, run=guarded, errors=(*method.errors, *errors))
+    errors += OFFICE_ERRORS if method.name in BY_METHOD else ()
+    return replace(method, run=guarded, errors=tuple(dict.fromkeys((*method.errors, *errors))))
 
 
 def _sees_small_groups(call: Call) -> bool:
@@ -370,7 +330,7 @@ def _sees_small_groups(call: Call) -> bool:
 
 
 def check_reader(call: Call, name: str, params: Any) -> Address | None:
-    """Refuse what a caller may not read; returns his address where only an engagement can open it.
+    """Refuse what a caller may not read; returns his address where it takes an office or an engagement.
 
     Raises:
         RpcFailure: rpc.not_yours, signin.expired, signin.wrong_key; what a wrong param gives.
@@ -386,7 +346,8 @@ def check_reader(call: Call, name: str, params: Any) -> Address | None:
     if name in BY_TOPIC:
         check_topic(call, parse_topic(params.topic, params.filter, call.facts))
         return None
-    if _are_books_public(call) and name not in WRITING:
+    shows_books = BY_METHOD[name].shows_books if name in BY_METHOD else name not in WRITING
+    if shows_books and _are_books_public(call):
         return None
     if (query := _find_module_query(name)) is not None:
         if not may_read_module(call, query, msgspec.structs.asdict(params)):
@@ -395,7 +356,10 @@ def check_reader(call: Call, name: str, params: Any) -> Address | None:
     own = find_signed_in(call)
     if own is not None and name in OWN:
         param, owns = OWN[name]
-        if owns(call, own, getattr(params, param)):
+        is_own = owns(call, own, getattr(params, param))
+        if param == "officer" and name in BY_METHOD:  # it shows other members, to the officer who is named
+            own = own if is_own else None
+        elif is_own:
             return None
     if own is None:
         raise RpcFailure("rpc.not_yours", method=name)
@@ -450,18 +414,6 @@ def _is_shared_with(call: Call, own: Address, name: str) -> bool:
             return is_open(view, own)
         if name in FOR_MEMBERS_AND_OFFICERS:
             return _belongs(view, own)
-        if name in FOR_OFFICERS:
-            return Officers(view).is_officer(own)
-        if name in FOR_ROLE:
-            return has_role(view, own, FOR_ROLE[name])
-        if name in FOR_ANY_OF_ROLES:
-            return any(has_role(view, own, role) for role in FOR_ANY_OF_ROLES[name])
-        if name in FOR_SUPERVISORS:
-            return own in Officers(view).list_holders(SUPERVISORS)
-        if name in FOR_BOOKKEEPERS:
-            return own in Officers(view).list_holders(TREASURER) or is_overseer(Officers(view), own)
-        if name in FOR_OVERSEERS:
-            return is_overseer(Officers(view), own)
         if name in FOR_ACTIVE_MEMBERS and own in Officers(view).list_holders(TREASURER):
             return True
         member = find_by_account(view, own) if name in FOR_ACTIVE_MEMBERS else None
@@ -485,7 +437,7 @@ def check_topic(call: Call, topic: Topic) -> Address | None:
 def find_viewer(call: Call) -> Address | None:
     """Return the caller who has passed the guard by rows of his own; None when he reads everything."""
     proof = call.caller.proof
-    return None if proof is None or reads_everything(call) else proof.address
+    return None if proof is None or call.caller.is_by_office or reads_everything(call) else proof.address
 
 
 def reads_everything(call: Call) -> bool:

@@ -26,6 +26,7 @@ from node.common.rpc_errors import RpcFailure, failure_of_rejection
 from node.gateway.access import Caller
 from node.gateway.daemon_client import DaemonClient, DaemonUnreachable
 from node.gateway.notice_relay import Relay
+from node.gateway.officer_views import OfficerViews
 from node.gateway.page_files import Site
 from node.gateway.pending_items import PendingItems
 from node.gateway.report_worker import ReportWorker
@@ -121,6 +122,7 @@ class Service:
         self.listen_port = listen_port
         """Port on which other nodes reach this one."""
         self.read_log = ReadLog(home)
+        self.officer_views = OfficerViews()
         self.faults = FaultReports(home)
         self.populations: dict[tuple[Population, int, int], list[Holding]] = {}
         self.waiting = PendingItems()

@@ -18,7 +18,7 @@ from node.cli.operator.finding import Level
 from node.client.transactions import sign_transaction
 from node.devtools.localnet.demo_genesis import CURRENCY_NUMBER, demo_address, demo_key
 from node.gateway import subscriptions
-from node.gateway.page_files import load_page
+from node.gateway.page_files import load_page, load_staff_page
 from protocol.addresses import HRP_MAIN, format_address
 from tests.cluster.proxied import HERE, METRICS_PORT, NAME, PORTS, TOKEN, Proxied, enter, open_proxied
 from tests.cluster.real_cluster import wait_until
@@ -44,6 +44,8 @@ def proxied(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Proxied]:
 def test_a_stranger_reads_public_things_alone(proxied: Proxied, door: str) -> None:
     assert proxied.call(door, "node_getInfo")["isDev"] is False
     assert proxied.request(door, "GET", "/").content == load_page().files["/"]
+    for path, content in load_staff_page().files.items():
+        assert proxied.request(door, "GET", path).content == content
     assert proxied.call(door, "ledger_totals", asset=1)["value"]
     for method, params in (
         ("assets_balance", {"address": ADA, "asset": 1}),

@@ -7,6 +7,7 @@ import pytest
 import uvicorn
 
 from node.gateway.app import configure_server
+from node.gateway.page_files import Site
 from protocol.contracts.policies import LeafTag
 from tests.cluster.real_cluster import wait_until
 from tests.node.cli.member.founded_shell import found, open_town
@@ -22,6 +23,7 @@ def town(tmp_path, monkeypatch):
     """A founded co-op whose gateway listens, in a thread of this process."""
     for opened in open_town(found(tmp_path / "founded", is_staffed=True), tmp_path, monkeypatch):
         opened.coop.on_block = lambda height: None  # The gateway's events belong to its own thread.
+        opened.gateway.service.site = Site(staff_browser_keys=True)
         with socket.create_server(("127.0.0.1", 0)) as listener:
             port = listener.getsockname()[1]
             server = uvicorn.Server(configure_server(opened.gateway.app, "127.0.0.1", port))

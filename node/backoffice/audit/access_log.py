@@ -19,6 +19,8 @@ FOLDER: Final = "readers"
 """In the node's folder."""
 KIND: Final = "readers {day}"
 """Of the document by which a day is on record."""
+BY_OFFICE: Final = 0
+"""In the place of an engagement's number: the reader is an officer."""
 
 
 class Reading(msgspec.Struct, frozen=True):

@@ -166,7 +166,7 @@ def _open_accounts(plan: Plan, people: People) -> list[Value]:
 def list_offices(plan: Plan) -> dict[str, dict[str, Any]]:
     """Return the table of each office that a founding defines, by its name."""
     tables = {}
-    for name in list_usual(OFFICE.name, plan.kind):
+    for name in list_usual(OFFICE.name, plan.kind, plan.coop.has_controls):
         tables[name] = find_template(OFFICE.name, name, plan.coop.has_controls)
         if plan.officers == sections.ANYBODY and name != BOARD_OFFICE:
             tables[name]["members_only"] = False

@@ -21,9 +21,11 @@ def list_templates(form: str) -> tuple[str, ...]:
 
 def list_usual(form: str, kind: str, has_controls: bool = False) -> tuple[str, ...]:
     """Return the templates that a kind of co-op has of a form; the first counts where none is named."""
-    usual = _load()["usual"]
-    own = usual[kind] | (_load()["with_controls"]["usual"].get(kind, {}) if has_controls else {})
-    return tuple(own.get(form, usual.get(form, (kind,))))
+    layers = [_load()["usual"], *([_load()["with_controls"]["usual"]] if has_controls else [])]
+    found = [kind]
+    for layer in layers:
+        found = layer.get(kind, {}).get(form, layer.get(form, found))
+    return tuple(found)
 
 
 def number_votes() -> dict[str, int]:

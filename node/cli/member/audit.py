@@ -165,19 +165,19 @@ def engagements() -> None:
 
 @audit_app.command(name="access-log")
 def readers() -> None:
-    """Show which auditors have read your records, on each node that you know."""
+    """Show which auditors and officers have read your records, on each node that you know."""
     rows = list(walk_readings())
     lines = [
         (
             row["day"],
             name_of(parse_address(row["reader"])[1]),
-            tr("engagement {engagement}", **row),
+            tr("engagement {engagement}", **row) if row["engagement"] else tr("officer"),
             tr("{method}, {calls:,} x", **row),
             row["node"],
         )
         for row in rows
     ]
-    session.terminal.show(rows, line_up(lines) or tr("No auditor has accessed your records."))
+    session.terminal.show(rows, line_up(lines) or tr("No auditor or officer has accessed your records."))
 
 
 def walk_readings() -> Iterator[dict[str, Any]]:

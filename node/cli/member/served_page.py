@@ -7,7 +7,7 @@ from node.client.profile import Connection
 from node.client.rpc import RpcClient
 from node.common.failure import Failure
 from node.common.i18n.message import _, join_messages
-from node.gateway.page_files import load_page
+from node.gateway.page_files import load_page, load_staff_page
 
 
 def verify_page(*urls: str) -> None:
@@ -20,9 +20,10 @@ def verify_page(*urls: str) -> None:
         connection = Connection(session.rpc) if session.rpc else session.home.connection()
         urls = (connection.url, *connection.others)
     page, differences = load_page(), []
+    files = page.files | load_staff_page().files
     for url in urls:
         with closing(RpcClient(url)) as client:
-            other = next((path for path, content in page.files.items() if client.get(path) != content), None)
+            other = next((path for path, content in files.items() if client.get(path) != content), None)
         if other is not None:
             differences.append(_("{url} serves a different {other}.", url=url, other=other))
     if differences:

@@ -25,6 +25,7 @@ _ROLES: Final = (
     _("custodian", "office"),
     _("founder", "office"),
     _("loan_officer", "office"),
+    _("manager", "office"),
     _("recorder", "office"),
     _("registrar", "office"),
     _("scheduler", "office"),

@@ -367,6 +367,7 @@ def _write_node(
         gateway_port=node.gateway_port,
         gateway_with_node=False,
         page_name=genesis.name.replace("-", " ").title(),
+        staff_browser_keys=True,
         peers=peers,
     )
     write_whole(home / CONFIG_FILE, render(replace(config, **settings)).encode())  # type: ignore[arg-type]

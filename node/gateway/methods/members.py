@@ -32,7 +32,7 @@ from node.gateway.methods.books import load_postings
 from node.gateway.methods.contracts import read_query
 from node.gateway.methods.modules import GatewayBooks, list_running
 from node.gateway.methods.param_types import AddressParam, HeightParam, Hex, Limit, Number, Params
-from node.gateway.page_files import load_page
+from node.gateway.page_files import load_page, load_staff_page
 from node.gateway.schemas import Form, read_words
 from node.gateway.service import Call
 from protocol import crypto
@@ -64,6 +64,7 @@ _LIVE_BLOCKS: Final = 5
 class Setup(Form):
     """Where a page is.
 
+    `staffPage` is the digest of the back office, and `staffBrowserKeys` whether it accepts browser keys.
     `chain` is the name in transactions, `domain` that of passkeys, `page` the digest of the files. Sign-ins
     count from `clock`, transactions from `time`, in seconds: on a chain of development the two can differ.
     `modules` are those that are on, with their titles in the caller's language.
@@ -81,6 +82,8 @@ class Setup(Form):
     operators: list[str]
     assets: list[Any]
     browser_keys: bool
+    staff_page: str
+    staff_browser_keys: bool
     is_live: bool
     clock: int
     time: int
@@ -176,6 +179,8 @@ async def get_setup(call: Call, params: NoParams) -> Setup:
         is_dev=facts.genesis.is_dev,
         domain=site.domain or None,
         page=load_page().digest,
+        staff_page=load_staff_page().digest,
+        staff_browser_keys=site.staff_browser_keys,
         operator=site.operator,
         operators=sorted([one.operator for one in call.store.epoch_at(call.height + 1).validators]),
         assets=[

@@ -143,7 +143,7 @@ class ReadingsParams(Params):
 
 
 class ReadingForm(Form):
-    """How often a reader got rows of the member by a method on a day."""
+    """How often a reader got rows of the member by a method on a day; `engagement` is 0 for an officer."""
 
     day: str
     reader: str

@@ -40,6 +40,7 @@ from node.gateway.methods import (
 )
 from node.gateway.methods.contracts import query_methods
 from node.gateway.methods.param_types import CursorParam, Limit, Params
+from node.gateway.methods.staff import frame
 from node.gateway.methods.subscribe import SOCKET_METHODS
 from node.gateway.openrpc import describe
 from node.gateway.read_permissions import check_topic, guard
@@ -115,6 +116,7 @@ def build_methods(registry: Registry) -> tuple[Method[Any], ...]:
         *control_reports.METHODS,
         *jobs.METHODS,
         *oversight.METHODS,
+        *frame.METHODS,
         Method(
             "coop_getEvents",
             EventsParams,

@@ -62,6 +62,7 @@ NOT_ABOUT_A_MEMBER = {
     "notify_exchange",
     "notify_getAnswer",
     "notify_handOver",
+    "staff_exportList",
     "tx_explainFailure",
     "tx_getSignBytes",
     "tx_submit",

@@ -16,15 +16,12 @@ from node.gateway import read_permissions, server, sign_in
 from node.gateway.access import Caller, Trust
 from node.gateway.events import Cursor, EventFilter, parse_topic
 from node.gateway.methods.table import build_methods
+from node.gateway.office_permissions import BY_METHOD
 from node.gateway.read_permissions import (
     BY_TOPIC,
     FOR_ACCOUNTS,
     FOR_ACTIVE_MEMBERS,
-    FOR_ANY_OF_ROLES,
-    FOR_BOOKKEEPERS,
     FOR_MEMBERS_AND_OFFICERS,
-    FOR_OVERSEERS,
-    FOR_SUPERVISORS,
     OWN,
     PUBLIC,
 )
@@ -43,13 +40,7 @@ from tests.protocol import calls
 ADA, BO, CY = (format_address(demo_address(name), HRP_TEST) for name in ("ada", "bo", "cy"))
 ELSEWHERE = "192.0.2.7"
 TRUSTED_ALONE = """
-    assets_cashier assets_escrow assets_freeze chain_getBlock credit_dispute
-    audit_finding audit_findings audit_listHoldings audit_unsettled
-    docs_document docs_find ledger_account ledger_hold ledger_statement members_hearing
-    members_members net_getPeers opening_newest sched_due sched_history
-    shares_position treasury_booking treasury_stream voting_leaving
-    voting_objections surplus_noted
-    watch_get
+    audit_finding audit_findings audit_unsettled chain_getBlock voting_leaving voting_objections
     notify_exchange notify_getChanges notify_listDue
 """
 
@@ -77,13 +68,10 @@ def test_every_method_is_decided() -> None:
     names = {method.name for method in build_methods(REGISTRY)}
     sets = [
         FOR_MEMBERS_AND_OFFICERS - OWN.keys(),
-        FOR_OVERSEERS - OWN.keys(),
+        BY_METHOD.keys() - OWN.keys(),
         PUBLIC,
         set(OWN),
         FOR_ACCOUNTS | FOR_ACTIVE_MEMBERS,
-        FOR_SUPERVISORS,
-        FOR_BOOKKEEPERS,
-        set(FOR_ANY_OF_ROLES),
         BY_TOPIC,
         {f"{module.name}_{camel(query.name)}" for module in MODULES for query in module.queries},
         set(TRUSTED_ALONE.split()),

@@ -1,0 +1,164 @@
+"""RPC methods for the frame of the back office: who is signed in, who people are, and lists as workbooks."""
+
+import asyncio
+import base64
+from typing import Annotated, Any, Final
+
+import msgspec
+
+from node.backoffice.list_export import ColumnKind, list_members, read_list
+from node.client.json_values import parse_network_address
+from node.common.i18n.message import Translator, _
+from node.common.journal.model import ExportContext
+from node.gateway.dispatch import Method
+from node.gateway.methods.param_types import AddressParam, Number, Params
+from node.gateway.office_reads import check_key, log_reading
+from node.gateway.offices import list_offices
+from node.gateway.schemas import Form
+from node.gateway.service import Call
+from protocol.contracts.controls.officers import Officers
+from protocol.contracts.members.records import BOARD, find_by_account, find_member
+from protocol.types import Address
+
+PEOPLE_MAX: Final = 500
+"""Accounts, and member numbers, in one call."""
+EXPORT_COLUMNS_MAX: Final = 40
+
+_Label = Annotated[str, msgspec.Meta(max_length=200)]
+
+
+class SessionParams(Params):
+    """The account that has signed in."""
+
+    address: AddressParam
+
+
+class StaffSession(Form):
+    """An account and its offices, with `board` for a founder and `engaged` for a running engagement."""
+
+    address: str
+    member: int | None
+    offices: list[str]
+    has_directory: bool
+
+
+class PeopleParams(Params):
+    """People, by account or by member number."""
+
+    accounts: Annotated[list[AddressParam], msgspec.Meta(max_length=PEOPLE_MAX)] = msgspec.field(
+        default_factory=list
+    )
+    members: Annotated[list[Number], msgspec.Meta(max_length=PEOPLE_MAX)] = msgspec.field(
+        default_factory=list
+    )
+
+
+class StaffPerson(Form):
+    """An account; `name` is nil without a record in the directory, and `office` is one that it holds."""
+
+    address: str
+    member: int | None
+    name: str | None
+    office: str | None
+
+
+class StaffPeople(Form):
+    """People; a number that no member has is left out."""
+
+    items: list[StaffPerson]
+
+
+class ExportColumn(Params):
+    """A column of a list."""
+
+    heading: _Label
+    kind: ColumnKind = "text"
+
+
+class ExportParams(Params):
+    """A list as a screen shows it."""
+
+    title: _Label
+    columns: Annotated[list[ExportColumn], msgspec.Meta(min_length=1, max_length=EXPORT_COLUMNS_MAX)]
+    rows: str
+
+
+class Workbook(Form):
+    """An xlsx file in base64."""
+
+    content: str
+
+
+async def get_session(call: Call, params: SessionParams) -> StaffSession:
+    """Say which offices an account holds now."""
+    check_key(call)
+    account = parse_network_address(params.address, call.facts.hrp)
+    with call.view() as view:
+        offices = list_offices(call, view, account)
+        return StaffSession(call.name(account), find_by_account(view, account), offices, False)
+
+
+async def get_people(call: Call, params: PeopleParams) -> StaffPeople:
+    """Return the numbers, accounts and names of the people in a list."""
+    accounts = [parse_network_address(text, call.facts.hrp) for text in params.accounts]
+    with call.view() as view:
+        accounts += [found.account for number in params.members if (found := find_member(view, number))]
+        officers, names = Officers(view), dict[Address, str]()
+
+        def describe(account: Address) -> StaffPerson:
+            is_board = account in officers.founders or officers.is_founding(account)
+            office = BOARD if is_board else next(iter(officers.roles.get(account, ())), None)
+            return StaffPerson(call.name(account), find_by_account(view, account), names.get(account), office)
+
+        return StaffPeople([describe(account) for account in dict.fromkeys(accounts)])
+
+
+async def export_list(call: Call, params: ExportParams) -> Workbook:
+    """Make a workbook of a list, and log whose rows it has."""
+    columns = [(column.heading, column.kind) for column in params.columns]
+    table = await asyncio.to_thread(read_list, params.title, columns, params.rows)
+    await log_reading(call, "staff_exportList", list_members(columns, table))
+    genesis, tr = call.facts.genesis, Translator(call.language)
+    place = ExportContext(
+        genesis.name, call.facts.hrp, genesis.utc_offset_seconds, {}, call.height, call.now(), tr=tr
+    )
+
+    def write() -> str:
+        from node.client.exports.xlsx import write_table  # openpyxl is slow to load
+
+        return base64.b64encode(write_table(table, place, [(tr(_("Title")), params.title)])).decode()
+
+    return Workbook(await asyncio.to_thread(write))
+
+
+METHODS: tuple[Method[Any], ...] = (
+    Method(
+        "staff_getSession",
+        SessionParams,
+        StaffSession,
+        "The offices of the account that has signed in to the back office.",
+        get_session,
+        ("staff.needs_passkey",),
+    ),
+    Method(
+        "staff_getPeople",
+        PeopleParams,
+        StaffPeople,
+        "Member numbers, accounts and names of the people in a list, for officers.",
+        get_people,
+        param_texts={"accounts": "addresses of accounts", "members": "member numbers"},
+    ),
+    Method(
+        "staff_exportList",
+        ExportParams,
+        Workbook,
+        "A list of the back office as an xlsx workbook.",
+        export_list,
+        ("reader.no_log",),
+        param_texts={
+            "title": "title of the list",
+            "columns": "heading and kind of each column: text, number, decimal, day or member",
+            "rows": "a line for each row, with a tab between its cells; days are ISO dates",
+        },
+    ),
+)

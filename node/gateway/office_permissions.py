@@ -1,0 +1,121 @@
+"""The table from office to methods: what officers read beyond their own rows, and what of it is logged.
+
+`office_reads.py` applies it. What an auditor reads by an engagement is in `engagements.py`.
+
+*Source*: docs/concepts/privacy.md.
+"""
+
+from enum import Enum
+from typing import Final, NamedTuple
+
+from node.gateway.offices import (
+    ANY_OFFICE,
+    AUDITOR,
+    BOARD,
+    CASHIER,
+    COMMITTEE,
+    COMPLIANCE,
+    CUSTODIAN,
+    DESK,
+    LOAN_OFFICER,
+    MANAGER,
+    REGISTRAR,
+    SUPERVISORS,
+    TREASURER,
+)
+
+READ_ALL: Final = (BOARD, MANAGER, SUPERVISORS)
+COUNTER: Final = (CASHIER, DESK, REGISTRAR, *READ_ALL)
+TILLS: Final = (CASHIER, CUSTODIAN, TREASURER, *READ_ALL)
+LENDING: Final = (LOAN_OFFICER, COMMITTEE, *READ_ALL)
+ACCOUNTING: Final = (TREASURER, *READ_ALL)
+STAFF: Final = (CASHIER, DESK, REGISTRAR, LOAN_OFFICER, COMMITTEE, TREASURER, COMPLIANCE, *READ_ALL)
+"""Who opens the file of one member at a time."""
+
+
+class Log(Enum):
+    """When a call goes into the access log. The entry names the members whom its params name."""
+
+    NEVER = "never"
+    """It shows no member's file, or calls `office_reads.log_reading` itself."""
+    VIEW = "view"
+    """Unless the officer has just made the same call: an open screen repeats its calls after each block."""
+    ALWAYS = "always"
+    """A search or an export."""
+
+
+class Row(NamedTuple):
+    """Offices and the methods that they may call.
+
+    Args:
+        methods: names, separated by white space.
+        shows_books: they show nothing but the ledger, so everybody may call them where the books are public.
+    """
+
+    offices: tuple[str, ...]
+    methods: str
+    log: Log = Log.VIEW
+    shows_books: bool = False
+
+
+TABLE: Final = (
+    # The frame of the back office
+    Row((ANY_OFFICE,), "staff_getPeople", Log.NEVER),
+    Row((ANY_OFFICE,), "staff_exportList", Log.NEVER),  # it logs the members in the list itself
+    # Members and Till
+    # Loans and Approvals
+    # Accounting, Dashboard, Reports, Audit and System
+    # Governance, Products and staff, and All actions
+    # The ledger
+    Row(
+        STAFF,
+        """assets_balance assets_balances assets_statement audit_export charges_owed lending_claim
+        lending_loan lending_loans lending_rows lending_state loan_get loan_getSchedule loan_list
+        loan_listClosed member_getActivity member_getStatement members_byAccount members_certificate
+        members_dormancy members_member members_obligations members_offices members_standingAt
+        savings_account savings_accounts savings_export savings_get savings_getStatement security_cover
+        security_given security_guarantees shares_exitPlan shares_holdings shares_pledges shares_requests
+        shares_transfers""",
+        shows_books=True,
+    ),
+    Row(
+        LENDING,
+        """credit_dispute credit_explain credit_offer credit_score lending_decision lending_events
+        lending_offer lending_ownSavings lending_reasons lending_topUp loan_getAppraisal loan_quote
+        member_getCredit security_case security_collateral""",
+        shows_books=True,
+    ),
+    Row(
+        ACCOUNTING,
+        """assets_escrow audit_explain ledger_account ledger_accounts ledger_hold ledger_statement
+        surplus_claims surplus_destination surplus_getPart surplus_getRecord surplus_getStatement
+        surplus_noted surplus_points treasury_streams""",
+        shows_books=True,
+    ),
+    Row((LOAN_OFFICER, COMMITTEE, *ACCOUNTING), "savings_listArrears", shows_books=True),
+    Row(
+        READ_ALL,
+        """assets_freeze audit_listHoldings auth_roles docs_byOwner docs_document members_hearing
+        members_members recovery_guardian recovery_recovery sched_byOwner sched_history sched_job
+        sched_program shares_position""",
+        shows_books=True,
+    ),
+    Row((ANY_OFFICE,), "desk_findMember teller_getCustomer", shows_books=True),  # each decides who may ask
+    Row(TILLS, "assets_cashier", Log.NEVER, shows_books=True),
+    Row(ACCOUNTING, "treasury_booking treasury_payment treasury_stream", Log.NEVER, shows_books=True),
+    Row(READ_ALL, "net_getPeers opening_newest sched_due watch_get", Log.NEVER, shows_books=True),
+    Row((AUDITOR, *ACCOUNTING), "assets_custodians", Log.NEVER, shows_books=True),
+    Row(
+        (AUDITOR, *READ_ALL),
+        """controls_mark controls_requests controls_requestsAbout controls_voucher sched_listStalled
+        shares_pendingTransfers""",
+        Log.NEVER,
+        shows_books=True,
+    ),
+    # It shows the accounts of the officers whom they supervise.
+    Row((SUPERVISORS,), "controls_listExceptions", Log.NEVER, shows_books=True),
+    Row((ANY_OFFICE,), "docs_find", Log.NEVER, shows_books=True),
+)
+
+BY_METHOD: Final = {method: row for row in TABLE for method in row.methods.split()}
+assert len(BY_METHOD) == sum(len(row.methods.split()) for row in TABLE), "a method is in two rows"

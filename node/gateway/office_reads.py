@@ -1,0 +1,107 @@
+"""Answer a call by the caller's office: check the table and the key, count member views, and log."""
+
+from collections.abc import Iterable, Iterator
+from contextlib import suppress
+from dataclasses import replace
+from typing import Any, Final
+
+from node.backoffice.audit.access_log import BY_OFFICE
+from node.client.json_values import from_hex, parse_network_address
+from node.common.rpc_errors import RpcFailure
+from node.gateway.dispatch import Method
+from node.gateway.engagements import append_reading
+from node.gateway.office_permissions import BY_METHOD, Log
+from node.gateway.offices import ANY_OFFICE, list_offices
+from node.gateway.redaction import Parties
+from node.gateway.service import Call
+from protocol import p256
+from protocol.contracts.ledger.accounts import ACCOUNT_BYTES
+from protocol.contracts.lending.records import LOAN
+from protocol.contracts.members.records import MEMBER, find_by_account
+from protocol.contracts.restrictions import is_stopped
+from protocol.contracts.savings.records import ACCOUNT
+from protocol.errors import Rejected
+from protocol.types import Address
+
+ERRORS: Final = ("reader.no_log", "staff.needs_passkey", "staff.too_many_views")
+_ADDRESS_PARAMS: Final = ("address", "account", "owner", "holder", "payee")
+_NUMBER_PARAMS: Final = {"member": MEMBER, "loan": LOAN, "account": ACCOUNT}
+
+
+def is_open_to(call: Call, account: Address, method: str) -> bool:
+    """Return whether an account's offices open a method. A stopped officer opens no member's file."""
+    if (row := BY_METHOD.get(method)) is None:
+        return False
+    with call.view() as view:
+        if row.log is not Log.NEVER and is_stopped(view, account):
+            return False
+        return any(
+            office in row.offices or ANY_OFFICE in row.offices for office in list_offices(call, view, account)
+        )
+
+
+async def read_by_office(call: Call, officer: Address, method: Method[Call], params: Any) -> Any:
+    """Answer a call that `is_open_to` allows, once it is in the log.
+
+    Raises:
+        RpcFailure: `ERRORS`, and those of the method.
+    """
+    row, call = BY_METHOD[method.name], replace(call, caller=replace(call.caller, is_by_office=True))
+    if row.log is not Log.NEVER or not row.shows_books:
+        check_key(call)
+    if row.log is Log.NEVER:
+        return await method.run(call, params)
+    members = _list_members(call, params)
+    call.service.officer_views.count(officer, members, call.now())
+    await log_reading(call, method.name, members, is_repeated=row.log is Log.VIEW)
+    return await method.run(call, params)
+
+
+def check_key(call: Call) -> None:
+    """Refuse an officer who has signed in with a browser key, unless the operator allows that.
+
+    Raises:
+        RpcFailure: staff.needs_passkey.
+    """
+    proof = call.caller.proof
+    is_browser_key = proof is not None and p256.SCHEMES.get(proof.public_key[0]) == p256.SCHEME_DEVICE
+    if is_browser_key and not call.service.site.staff_browser_keys:
+        raise RpcFailure("staff.needs_passkey")
+
+
+async def log_reading(call: Call, method: str, members: Iterable[int], *, is_repeated: bool = False) -> None:
+    """Log that the calling officer gets rows of some members. A method calls it for those in its answer.
+
+    Args:
+        is_repeated: an open screen repeats the call, so it is logged only once in a while.
+
+    Raises:
+        RpcFailure: reader.no_log.
+    """
+    if call.caller.proof is None:
+        return
+    views, now = call.service.officer_views, call.now()
+    officer, numbers = call.caller.proof.address, tuple(sorted(set(members)))
+    if not (is_repeated and views.is_repeat((officer, method, numbers), now)):
+        await append_reading(call, officer, BY_OFFICE, method, numbers)
+        views.note_logged((officer, method, numbers), now)
+
+
+def _list_members(call: Call, params: Any) -> tuple[int, ...]:
+    """List the members whom params name, by an address or by the number of a member, loan or account."""
+    with call.view() as view:
+        accounts = set(_walk_accounts(call, Parties(call, view), params))
+        return tuple(sorted(filter(None, [find_by_account(view, one) for one in accounts])))
+
+
+def _walk_accounts(call: Call, parties: Parties, params: Any) -> Iterator[Address]:
+    for name, kind in _NUMBER_PARAMS.items():
+        if type(value := getattr(params, name, None)) is int:
+            yield from parties.of_value(kind, value)
+    for name in _ADDRESS_PARAMS:
+        if isinstance(value := getattr(params, name, None), str):
+            with suppress(Rejected, RpcFailure):  # the method itself says what is wrong with it
+                if not value.startswith("0x"):
+                    yield parse_network_address(value, call.facts.hrp)
+                elif len(key := from_hex(value, name)) == ACCOUNT_BYTES:
+                    yield from parties.of_account(key)

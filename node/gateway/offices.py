@@ -1,0 +1,53 @@
+"""The offices by which somebody reads, as the chain records them at the moment of a call."""
+
+from typing import Final
+
+from node.gateway.engagements import list_engagements
+from node.gateway.service import Call
+from protocol.contracts.assets.records import AUDITOR as AUDITOR
+from protocol.contracts.auth import REGISTRAR as REGISTRAR
+from protocol.contracts.controls.officers import Officers
+from protocol.contracts.controls.roles import CASHIER as CASHIER
+from protocol.contracts.controls.roles import CUSTODIAN as CUSTODIAN
+from protocol.contracts.controls.roles import LOAN_OFFICER as LOAN_OFFICER
+from protocol.contracts.controls.roles import SUPERVISORS as SUPERVISORS
+from protocol.contracts.lending.product_records import PRODUCTS
+from protocol.contracts.members.records import BOARD as BOARD
+from protocol.contracts.treasury.records import TREASURER as TREASURER
+from protocol.types import Address
+from protocol.vm.view import View
+
+DESK: Final = "desk"
+COMPLIANCE: Final = "compliance"
+MANAGER: Final = "manager"
+"""Reads what the board reads. No contract gives this role any power."""
+COMMITTEE: Final = "credit"
+"""Also stands for any other role that a loan product names as its committee."""
+ENGAGED: Final = "engaged"
+"""No role: an auditor whose engagement is running."""
+ANY_OFFICE: Final = "*"
+"""In a list of offices: whoever holds one, also one that the co-op has defined itself."""
+
+
+def list_offices(call: Call, view: View, account: Address) -> list[str]:
+    """List the offices of an account. The founders count as the board until they hand over."""
+    officers = Officers(view)
+    held = list(officers.roles.get(account, ()))
+    if account in officers.founders or officers.is_founding(account):
+        held.insert(0, BOARD)
+    if held and any(product.terms.committee in held for _, product in PRODUCTS.scan(view)):
+        held.append(COMMITTEE)
+    if list_engagements(call, view, account):
+        held.append(ENGAGED)
+    return list(dict.fromkeys(held))
+
+
+def caller_holds(call: Call, *offices: str) -> bool:
+    """Return whether the caller of a method in the table of offices holds one of some offices.
+
+    A caller with the token holds all.
+    """
+    if call.caller.proof is None:
+        return True
+    with call.view() as view:
+        return any(office in offices for office in list_offices(call, view, call.caller.proof.address))

@@ -1,0 +1,39 @@
+"""The back office of a founded co-op, for which nobody has the token. A test begins with
+
+    teller = office.laptop("teller", "members/6")
+
+`tests/node/staffed_office.py` lists the people. `inspection.inspect` checks a screen and takes its picture.
+TEST_PATIENCE_SECONDS=20 lets a failing test end soon.
+"""
+
+import pytest
+
+from node.gateway.page_files import Site
+from tests.node.cli.member.founded_shell import open_town
+from tests.node.staffed_office import NAME, found_office
+from tests.web.staff.office import Laptop, Office, listen
+
+
+@pytest.fixture(scope="session")
+def office_coop(tmp_path_factory):
+    return found_office(tmp_path_factory.mktemp("office") / "store")
+
+
+@pytest.fixture
+def office(office_coop, browser, tmp_path, monkeypatch):
+    """A copy of the co-op that the test may change. No laptop may have logged an error."""
+    monkeypatch.setattr("node.gateway.pages.takes", lambda request, coding: False)  # packing takes seconds
+    laptops = []
+
+    def make_laptop():
+        laptops.append(Laptop(browser))
+        return laptops[-1]
+
+    for town in open_town(office_coop, tmp_path, monkeypatch):
+        town.gateway.service.site = Site(name=NAME)
+        with listen(town) as page:
+            yield Office(town, page, make_laptop)
+            complaints = [one for laptop in laptops for one in laptop.complaints()]
+            for laptop in laptops:
+                laptop.close()
+    assert complaints == []

@@ -1,0 +1,56 @@
+"""Inspect a screen of the back office in both languages: axe-core, the layout, and the words that staff see.
+
+With PAGE_PICTURES=FOLDER a picture of each is saved.
+"""
+
+import base64
+import os
+import re
+from pathlib import Path
+
+from protocol.builtins import REGISTRY
+from tests.web.looking import AXE, FINDINGS, OVERFLOWS, need_axe, prefer
+
+_CONTRACTS = "|".join(sorted({one.name for one in (*REGISTRY.contracts, *REGISTRY.newer)}))
+TECHNICAL = re.compile(
+    rf"`coopd? |\bcoopd? "
+    rf"[a-z]+|t?coop1\w{{4}}|\btx1\w{{8}}|\b0x[0-9a-f]{{4}}|[0-9a-f]{{32}}|\b(?:{_CONTRACTS})[._][a-z]\w+",
+    re.ASCII,
+)
+"""A command, an address, a hash, or the name of a rule or method."""
+GAPS = re.compile(r"\b(?:undefined|NaN|null|false)\b|\[object|\{\w+\}", re.ASCII)
+PLAIN_TEXT = """{
+  const hidden = [...document.querySelectorAll('details.technical')];
+  for (const one of hidden) one.hidden = true;
+  const text = document.body.innerText;
+  for (const one of hidden) one.hidden = false;
+  text;
+}"""
+LOAD_AGAIN = "(m) => (delete document.documentElement.dataset.ready, m.reload())"
+
+
+def inspect(device, name, languages=("zh", "en")):
+    """Check the screen, or the sheet that is open, and leave the device in the last language."""
+    need_axe()
+    if not device.run("'axe' in globalThis"):
+        device.run(AXE.read_text(encoding="utf-8") + ";0")
+    faults = []
+    for language in languages:
+        prefer(device, lang=language)
+        device.call("dom", LOAD_AGAIN)  # for the texts that the gateway has translated
+        device.wait("true")
+        take_picture(device, f"{name}-{language}")
+        text = device.run(PLAIN_TEXT)
+        found = [*device.run(FINDINGS), *TECHNICAL.findall(text), *GAPS.findall(text)]
+        found += ["it scrolls sideways"] if device.run(OVERFLOWS) else []
+        faults += [f"{name}, {language}: {one}" for one in found]
+    assert faults == [], "\n".join(faults)
+
+
+def take_picture(device, name):
+    """Save what the window shows, if pictures are wanted."""
+    if folder := os.environ.get("PAGE_PICTURES"):
+        Path(folder).mkdir(parents=True, exist_ok=True)
+        Path(folder, f"{name}.png").write_bytes(
+            base64.b64decode(device.send("Page.captureScreenshot")["data"])
+        )

@@ -33,7 +33,7 @@ def test_a_member_sees_every_charge_before_signing(town, laptop):
     page.click("Withdraw cash")
     page.fill("Amount", "4250")
     page.click("Continue")
-    page.sign("pay charges of 48.88", "Tax on Counter Fee", "4,298.88")
+    page.sign("pay charges of 48.88", "Tax on Counter Fee", "4,298.88", title="Pending")
     assert coop.ask("assets", "balance", member.address, 1).outgoing == 4_298_88
 
     loan = apply_for_loan(coop, member)

@@ -96,7 +96,8 @@ def test_a_newcomer_gets_in_pays_borrows_votes_and_proves_it(village, phone, lap
     ren.sign("Confirm the identity of member")
     tag = hmac.digest(bytes.fromhex(pepper[2:]), b"AB1234", "sha256")
     assert village.ask("members_member", member=letter["member"])["tag"] == "0x" + tag.hex()
-    take_cash(till, letter["member"], "4000", "R-1", "Deposit 4,000.00 CNY in cash", "receipt number R-1")
+    deposit = f"Cash deposit of 4,000.00 CNY for Member {letter['member']}, slip R-1."
+    take_cash(till, letter["member"], "4000", "R-1", deposit)
     nia.see("4,000.00")
     nia.click("Pay and join")
     nia.sign("Pay the entry fee", "Buy 5 shares", receipt="Paid the entry fee. Bought 5 shares")

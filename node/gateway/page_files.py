@@ -37,6 +37,7 @@ _FETCHED_LATER: Final = (
     "secret/",
     "statement/",
     "screens/link.js",
+    "screens/loan.js",
     "screens/report.js",
     "screens/shares.js",
     "screens/teller.js",

@@ -84,6 +84,29 @@ def test_without_a_connection_home_stays_and_then_catches_up(village, phone):
     mei.see("Live", "2,005.00")
 
 
+def test_p16_without_a_quorum_the_page_says_so_and_nothing_is_signed(village, laptop):
+    vera, net = village.let_in(laptop(), "vera"), village.net
+    pay(vera, "bo", "10")
+    vera.see("Review and confirm")
+    stop_all([net.node(name).daemon for name in ("n2", "n3")])
+    try:
+        vera.see("Transactions are unavailable at the moment")
+        assert vera.run("document.querySelector('dialog button.main').disabled")
+        vera.click("Close")
+        vera.see("View only", "Too few of the co-op’s servers are online", "2,000.00")
+        assert "Live" not in vera.text()
+        vera.click("Continue")
+        vera.see("Nothing was signed.")
+    finally:
+        for name in ("n2", "n3"):
+            net.restart(net.node(name))
+    vera.click("Close")
+    vera.see("Live")
+    vera.click("Continue")
+    vera.sign(button="Confirm payment")
+    assert village.balance("vera") == 199_000
+
+
 @pytest.mark.parametrize(
     ("who", "how", "later", "said", "left"),
     [

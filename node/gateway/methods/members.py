@@ -45,6 +45,7 @@ from protocol.contracts.ledger.queries import StatementEntry
 from protocol.contracts.members.records import find_by_account
 from protocol.contracts.policies import list_keys
 from protocol.contracts.registry.upgrades import get_versions
+from protocol.params import HEARTBEAT_BLOCK_SECONDS
 from protocol.types import Address
 from protocol.vm.kinds import ADDRESS
 from protocol.vm.view import View
@@ -59,6 +60,8 @@ _KIND_BY_CONTRACT: Final = {"savings": "savings", "lending": "loan", "security":
 _CODES_A_CONTRACT: Final = 100
 _LIVE_BLOCKS: Final = 5
 """A node that is further behind shows old figures."""
+SILENCE_SECONDS_MAX: Final = HEARTBEAT_BLOCK_SECONDS + 60
+"""A follower that has had no block for longer takes the quorum for lost."""
 
 
 class Setup(Form):
@@ -67,7 +70,8 @@ class Setup(Form):
     `staffPage` is the digest of the back office, and `staffBrowserKeys` whether it accepts browser keys.
     `chain` is the name in transactions, `domain` that of passkeys, `page` the digest of the files. Sign-ins
     count from `clock`, transactions from `time`, in seconds: on a chain of development the two can differ.
-    `modules` are those that are on, with their titles in the caller's language.
+    `modules` are those that are on, with their titles in the caller's language. `hasQuorum` is false while
+    the node sees that no transaction can be confirmed.
     """
 
     genesis_hash: str
@@ -89,6 +93,7 @@ class Setup(Form):
     time: int
     chinese_words: str
     modules: list[dict[str, str]]
+    has_quorum: bool = True
 
 
 class ActivityParams(Params):
@@ -196,7 +201,16 @@ async def get_setup(call: Call, params: NoParams) -> Setup:
             {"name": one.name, "title": ModuleTexts(one, call.language).pick(one.words.title)}
             for one in list_running(call)
         ],
+        has_quorum=not isinstance(status, Status) or sees_quorum(status),
     )
+
+
+def sees_quorum(status: Status) -> bool:
+    """Return whether a node expects further blocks. A follower can only tell by the age of the last one."""
+    seen = next((sample for sample in status.samples if sample.name == "quorum"), None)
+    if seen is not None:
+        return seen.micro > 0
+    return status.clock_ms - status.time_ms <= SILENCE_SECONDS_MAX * 1_000
 
 
 async def get_activity(call: Call, params: ActivityParams) -> Activity:

@@ -10,6 +10,7 @@ import { schemeOf, sign } from './keys.js';
 import { keep, me, visit } from './me.js';
 import { currency, price } from './money.js';
 import { facts, hint, icon } from './parts.js';
+import { quorumBanner } from './quorum.js';
 import { Refused, ask, call } from './rpc.js';
 import { meet, signIn } from './session.js';
 import { sha256 } from './sha256.js';
@@ -66,6 +67,7 @@ export async function act(calls, slip = {}) {
 /** Offer the bytes of a transaction for signing; others may have signed them already. */
 export function offer(body, { names, say = sentence, more, label, done, printed, fee, signatures = [], reveals = [] }) {
   if (me.unsettled) return askAgain();
+  if (visit.isHalted) throw new Refused('halted');
   const { actors, calls, until } = decodeBody(body);
   const describe = (isDone) => calls.map((one) => say(one, { names, isDone }));
   const said = describe(false);
@@ -90,6 +92,7 @@ export function offer(body, { names, say = sentence, more, label, done, printed,
     await settle(sent, receipt, printed);
   };
   openSheet(t('check'), () => [
+    quorumBanner(),
     hint(t('signed')),
     effects(said),
     words && h('p.said', t('quoted', { text: words })),

@@ -60,8 +60,9 @@ export async function attempt(task) {
 export const button = (text, task, kind = 'main', props = {}) =>
   h(`button.${kind}`, { type: 'button', onclick: ({ detail }) => void (detail < 2 && attempt(task)), ...props }, text);
 
-/** A button that leads to a signature: off without a connection. */
-export const signButton = (text, task, kind, props) => button(text, task, kind, { ...props, disabled: visit.isAway });
+/** A button that leads to a signature: off without a connection or a quorum. */
+export const signButton = (text, task, kind, props) =>
+  button(text, task, kind, { ...props, disabled: visit.isAway || visit.isHalted });
 
 /**
  * @typedef {{name: string, label: string, read?: (typed: string) => any, wrong?: string}} Field

@@ -3,6 +3,7 @@ import { formatAddress, parseAddress } from './address.js';
 import { base64url, encode, hex, random, unhex } from './codec.js';
 import { sign, touch, vault } from './keys.js';
 import { forget, keep, me, visit } from './me.js';
+import { noteQuorum } from './quorum.js';
 import { Refused, ask, call } from './rpc.js';
 import { tagged } from './sha256.js';
 
@@ -14,6 +15,7 @@ export async function meet() {
   if (me.coop && me.coop.genesisHash !== coop.genesisHash) throw new Refused('chain');
   keep({ coop });
   visit.isAway = !coop.isLive;
+  noteQuorum(coop);
 }
 
 /** Why nobody can sign here, or null. */

@@ -16,6 +16,10 @@ export const TEXTS = {
   skip: 'Skip to content',
   live: 'Live',
   away: 'No connection. Showing the last known figures.',
+  readOnly: 'View only',
+  halted: 'Transactions are unavailable at the moment',
+  haltedNote:
+    'Too few of the co-op’s servers are online to confirm them. Your money is safe. This notice disappears when service resumes.',
   asOf: 'As of {time}',
   pageChanged: 'A new app version is available: {page}. You can confirm this version at the counter.',
   takePage: 'Update now',
@@ -460,6 +464,8 @@ export const TEXTS = {
 
   // Errors, by slug or rule: what happened, why, and what to do
   'no.away': 'No connection.\nThe co-op’s server is not responding.\nTry again in a moment.',
+  'no.halted':
+    'Nothing was signed.\nToo few of the co-op’s servers are online to confirm a transaction.\nTry again later.',
   'no.bug':
     'Something went wrong on this page.\nIt is not your fault.\nReload the page, and check your transactions before you pay again.',
   'no.chain':

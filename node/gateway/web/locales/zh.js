@@ -13,6 +13,9 @@ export const TEXTS = {
   skip: '跳到正文',
   live: '实时',
   away: '没有连接，显示的是上次的数据。',
+  readOnly: '仅可查看',
+  halted: '暂时不能办理业务',
+  haltedNote: '本社在线的服务器不足，无法确认业务。您的资金不受影响。恢复后，这条提示会自动消失。',
   asOf: '截至 {time}',
   pageChanged: '有新版本：{page}。请向柜台核对版本号。',
   takePage: '立即更新',
@@ -450,6 +453,7 @@ export const TEXTS = {
 
   // Errors, by slug or rule: what happened, why, and what to do
   'no.away': '没有连接。\n本社的服务器没有回应。\n请稍后再试。',
+  'no.halted': '没有签名。\n本社在线的服务器不足，无法确认业务。\n请稍后再试。',
   'no.bug': '页面出错了。\n这不是您的问题。\n请刷新页面，再次付款前先查看明细。',
   'no.chain': '这不是本社的账本。\n开户信或这台设备记的是另一本账。\n请什么都不要输入，并告诉柜台。',
   'no.insecure': '连接没有加密，不能签名。\n请向柜台索取 https 网址，或到柜台办理。',

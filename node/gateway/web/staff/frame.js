@@ -57,7 +57,11 @@ function account() {
 }
 
 const connection = () =>
-  h(visit.isAway ? 'p.pulse.away' : 'p.pulse', { role: 'status' }, t(visit.isAway ? 'staff.offline' : 'staff.online'));
+  h(
+    visit.isAway || visit.isHalted ? 'p.pulse.away' : 'p.pulse',
+    { role: 'status' },
+    t(visit.isAway ? 'staff.offline' : visit.isHalted ? 'readOnly' : 'staff.online'),
+  );
 
 /** @param {Entry[]} entries @param {string} open */
 function menu(entries, open) {
@@ -84,6 +88,7 @@ function notices() {
     'div.notices',
     { role: 'status' },
     visit.isAway && banner('bad', t('staff.away'), t('staff.away.note')),
+    visit.isHalted && !visit.isAway && banner('bad', t('halted'), t('haltedNote')),
     me.coop && me.coop.staffPage !== DIGEST && banner('warn', t('staff.newVersion'), update),
     isUnsettled && banner('warn', t('staff.unsettled'), t('unknownNote'), ' ', button(t('askAgain'), askAgain, 'link')),
   );

@@ -9,6 +9,8 @@ from protocol.types import Address
 
 REQUESTS_MAX: Final = 200
 """Requests that wait for the notifier; each account has one at a time."""
+CLICKS_MAX: Final = 1_000
+"""Clicks on links in mails that wait for the notifier."""
 REQUEST_SECONDS: Final = 300
 """For so long a request holds and an answer is kept, and so long a notifier may be silent."""
 
@@ -22,6 +24,9 @@ class Relay:
     seen_at: float = 0
     requests: dict[Address, Request] = field(default_factory=dict)
     answers: dict[Address, tuple[Request, bytes]] = field(default_factory=dict)
+    link_key: bytes = b""
+    clicks: list[str] = field(default_factory=list)
+    click_answers: dict[str, bool] = field(default_factory=dict)
 
     def check_notifier(self, now: float) -> None:
         """Check that a notifier runs.
@@ -54,6 +59,22 @@ class Relay:
             if answer is not None or request.time_ms < oldest_ms or request.notifier != self.key:
                 del self.requests[signer]
         self.answers = {signer: one for signer, one in self.answers.items() if one[0].time_ms >= oldest_ms}
+
+    def add_click(self, token: str) -> None:
+        """Take a click on a link in a mail.
+
+        Raises:
+            RpcFailure: notify.busy.
+        """
+        if token not in self.clicks:
+            if len(self.clicks) >= CLICKS_MAX:
+                raise RpcFailure("notify.busy", limit=CLICKS_MAX)
+            self.clicks.append(token)
+
+    def settle_clicks(self, answers: dict[str, bool]) -> None:
+        """Take whether each link was still valid, and keep the latest answers."""
+        self.clicks = [token for token in self.clicks if token not in answers]
+        self.click_answers = dict(list((self.click_answers | answers).items())[-CLICKS_MAX:])
 
     def find_answer(self, signer: Address, digest: bytes) -> bytes | None:
         """Return the answer to a request, once it is here."""

@@ -33,6 +33,7 @@ _FETCHED_LATER: Final = (
     "leaving/",
     "loans/",
     "modules/",
+    "notifications/",
     "oversight/",
     "secret/",
     "statement/",

@@ -107,7 +107,9 @@ FOR_ACCOUNTS: Final = frozenset(
 _BACKUP_NAMES: Final = """
 backup_findAccounts backup_findErased backup_listRegisters backup_putRegister backup_readRegister
 """
-WRITING: Final = frozenset({"audit_putEnvelope", "notify_exchange", *_BACKUP_NAMES.split()})
+WRITING: Final = frozenset(
+    {"audit_putEnvelope", "notify_exchange", "notify_exchangeClicks", *_BACKUP_NAMES.split()}
+)
 """They change what the gateway holds, or serve a registrar's backup, so public books open none of them."""
 FOR_ACTIVE_MEMBERS: Final = frozenset({"treasury_bookings", "treasury_waiting"})
 """Also for treasurers, who approve these and need not be members."""

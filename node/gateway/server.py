@@ -47,6 +47,7 @@ from node.gateway.events import Cursor, EventFilter, Topic, parse_cursor, parse_
 from node.gateway.fair_queue import TURN_SECONDS, Turns
 from node.gateway.http_protocol import line_of
 from node.gateway.metrics_page import Exposition
+from node.gateway.notice_link_page import ROUTE, answer_link
 from node.gateway.openrpc import describe_for_generators
 from node.gateway.page_files import load_page
 from node.gateway.pages import PATHS, Pages, takes
@@ -145,6 +146,7 @@ class Web:
                 Route("/openrpc.json", self._openrpc, methods=["GET"]),
                 Route("/version", self._version, methods=["GET"]),
                 Route("/e/{number}", self._explain, methods=["GET"]),
+                Route(ROUTE, self._notice_link, methods=["GET", "POST"]),
                 *[Route(path, self._page, methods=["GET"]) for path in PATHS],
                 WebSocketRoute("/ws", self._ws),
             ],
@@ -229,6 +231,14 @@ class Web:
         if host not in self._policy.names and not self._pages.is_for_passkeys(host, request.scope["path"]):
             return _denied(OTHER_NAME, _language_of(request))
         return await asyncio.to_thread(self._pages.answer, request)
+
+    async def _notice_link(self, request: Request) -> Response:
+        service, language = self._service, _language_of(request)
+        if name_of(request.headers.get("host", "")) not in self._policy.names:
+            return _denied(OTHER_NAME, language)
+        return await answer_link(
+            request, service.relay, service.site.name or service.facts.genesis.name, language
+        )
 
     async def _ws(self, socket: WebSocket) -> None:
         language = _language_of(socket)

@@ -37,6 +37,9 @@ _ADDRESSES: Final = {
 }
 
 Channel: TypeAlias = Literal["mail", "webhook"]
+Consent: TypeAlias = Literal["given", "awaited", "withdrawn"]
+"""Whether the owner of an address wants reminders. Security warnings are sent in every case."""
+Verb: TypeAlias = Literal["on", "off", "show", "suspended"]
 LanguageName: TypeAlias = Annotated[str, msgspec.Meta(pattern="^[a-z]{2,3}(_[a-z0-9]{2,8})?$")]
 """The name of a catalogue. A notifier that lacks the catalogue writes in English."""
 T = TypeVar("T")
@@ -61,18 +64,24 @@ class Contact(msgspec.Struct, frozen=True):
 class SubscriptionRequest(msgspec.Struct):
     """The encrypted content of a request; `on` has a contact for each account."""
 
-    verb: Literal["on", "off", "show"]
+    verb: Verb
     reply_key: bytes
     contacts: list[Contact] = []
 
 
 class Holding(msgspec.Struct):
-    """All that a notifier holds about an account; `letters` are name, state and time of each matter."""
+    """All that a notifier holds about an account; `letters` are name, state and time of each matter.
+
+    Args:
+        refusal: the server's reply for which the address is suspended; empty if it is not.
+    """
 
     contact: Contact | None = None
     is_from_registrar: bool = False
     since: int = 0
     letters: list[tuple[str, str, int]] = []
+    consent: Consent = "given"
+    refusal: str = ""
 
 
 class Reply(msgspec.Struct):
@@ -81,11 +90,13 @@ class Reply(msgspec.Struct):
     Args:
         is_outdated: a later request of the account was here first, and this one has changed nothing.
         kept: accounts whose own word stands against that of a registrar.
+        suspended: for a registrar, the accounts whose addresses do not exist, each with the server's reply.
     """
 
     holding: Holding | None = None
     is_outdated: bool = False
     kept: list[str] = []
+    suspended: list[tuple[str, str]] | None = None
 
 
 class Request(NamedTuple):

@@ -10,6 +10,7 @@ from pathlib import Path
 
 import pytest
 
+from node.backoffice.notifier.database import Source
 from node.backoffice.reminders.reminder import ACCOUNTS_MAX
 from node.devtools.localnet.demo_coop import NAMES
 from node.wallet.subscription import Contact
@@ -23,7 +24,7 @@ def measure(post: Post, addresses: int) -> None:
     with post.book.db:
         for number in range(addresses):
             account = format_address(Address(number.to_bytes(20)), HRP_TEST)
-            post.book.put_contact(account, Contact("mail", "a@b.test"), 0, 0, by_registrar=True)
+            post.book.put_contact(account, Contact("mail", "a@b.test"), 0, 0, Source.REGISTRAR)
     post.act("ada propose budget Courses 'treasury.transfer 1 2 5'")
     post.work(4 * DAY)
     for what, seconds in (("round without news", 2), ("sweep, accounts without rows", DAY)):

@@ -1,28 +1,37 @@
 """What a notifier keeps, in SQLite: sealed addresses, and which matter was told to whom.
 
-It holds no amount and no title: a letter is written from the gateway's list when it is sent. What is deleted
+A notification is written from the gateway's list when it is sent. Only one that must go to a particular
+address, such as a warning to an address that is being replaced, is kept whole, and sealed. What is deleted
 is overwritten. A change is on disk when `with book.db:` ends.
 """
 
 import fcntl
 import os
+import secrets
 import sqlite3
-from collections.abc import Iterable, Iterator
+from collections.abc import Collection, Iterable, Iterator
 from contextlib import ExitStack, closing, contextmanager, suppress
 from enum import IntEnum, StrEnum
 from pathlib import Path
 from typing import Any, Final, NamedTuple
 
+from node.backoffice.notifier.templates import Notification
 from node.common.errors import OperationError, disk_errors
 from node.common.files import write_new
 from node.common.i18n.message import _
 from node.common.i18n.shared_messages import SENTENCE_ABOUT
-from node.wallet.subscription import Contact, Holding, generate_key, open_box, seal_box
+from node.wallet.notice_links import LINK_NAME_BYTES
+from node.wallet.subscription import Consent, Contact, Holding, generate_key, open_box, seal_box
 from protocol.crypto import SecretKey
 from protocol.errors import Rejected
 from protocol.money import SECONDS_PER_DAY
 
-RETRY_SECONDS: Final = (60, 5 * 60, 30 * 60, 2 * 3_600, 12 * 3_600)
+RETRY_SECONDS: Final = (60, 5 * 60, 30 * 60, 3_600)
+"""The delays between attempts. The last one repeats for as long as the matter is open."""
+ADDRESSED_SECONDS: Final = 14 * SECONDS_PER_DAY
+"""For so long a notification to a particular address is tried."""
+CONFIRMATION: Final = "confirmation"
+"""The name of the mail that asks to confirm an address, which is deleted with that address."""
 KEPT_SECONDS: Final = 30 * SECONDS_PER_DAY
 """A told matter is forgotten once it is so old and no longer listed."""
 
@@ -39,6 +48,22 @@ CREATE TABLE IF NOT EXISTS matters (
 CREATE INDEX IF NOT EXISTS waiting ON matters (rank, time) WHERE state = 'waiting';
 CREATE TABLE IF NOT EXISTS notes (name TEXT PRIMARY KEY, value TEXT) WITHOUT ROWID;
 """
+_UPGRADE: Final = f"""
+BEGIN;
+ALTER TABLE contacts ADD consent TEXT DEFAULT 'given';
+ALTER TABLE contacts ADD refusal TEXT DEFAULT '';
+ALTER TABLE contacts ADD link BLOB;
+UPDATE contacts SET link = randomblob({LINK_NAME_BYTES}) WHERE box NOT NULL;
+CREATE INDEX links ON contacts (link);
+ALTER TABLE matters ADD channel TEXT DEFAULT '';
+ALTER TABLE matters ADD box BLOB;
+ALTER TABLE matters ADD expires INTEGER;
+CREATE INDEX addressed ON matters (expires) WHERE expires NOT NULL;
+DELETE FROM matters WHERE state IN ('waiting', 'undelivered');
+PRAGMA user_version = 1;
+COMMIT;
+"""
+"""What has been added since release 0.2.0. The deleted matters wait again if they are still open."""
 
 
 class State(StrEnum):
@@ -46,9 +71,18 @@ class State(StrEnum):
 
     WAITING = "waiting"
     UNSURE = "unsure"
-    """Written down before the letter is handed over; it stays so when the process dies in that moment."""
+    """Written down before the letter is handed over; it stays so when no answer comes or the process dies."""
     TOLD = "told"
     UNDELIVERED = "undelivered"
+    """Refused for good."""
+
+
+class Source(IntEnum):
+    """Who has given an address."""
+
+    OWNER = 0
+    REGISTRAR = 1
+    DIRECTORY = 2
 
 
 class Rank(IntEnum):
@@ -70,11 +104,36 @@ class Staleness(IntEnum):
 
 
 class Subscriber(NamedTuple):
-    """An account that gets letters."""
+    """An account that gets letters.
+
+    Args:
+        refusal: the reply for which the address is suspended; empty if it is not.
+        link: the random name of the address in the links of its mails.
+    """
 
     account: str
     contact: Contact
     key_version: int
+    consent: Consent = "given"
+    refusal: str = ""
+    link: bytes = b""
+
+    def wants(self, item: dict[str, Any]) -> bool:
+        """Return whether an item of the account's list is to be told; a security warning needs no consent."""
+        return bool(item["stage"]) and not self.refusal and (self.consent == "given" or item["isUrgent"])
+
+
+class Waiting(NamedTuple):
+    """A matter whose time has come; `letter` is there if it goes to a particular address."""
+
+    account: str
+    name: str
+    letter: Notification | None
+
+
+def compute_retry_delay(failures_before: int) -> int:
+    """Return how many seconds to wait after a failure."""
+    return RETRY_SECONDS[min(failures_before, len(RETRY_SECONDS) - 1)]
 
 
 class NoticeBook:
@@ -84,6 +143,8 @@ class NoticeBook:
         self.db = db
         self.key = key
         db.executescript(_SCHEMA)
+        if db.execute("PRAGMA user_version").fetchone() == (0,):
+            db.executescript(_UPGRADE)
 
     def get_note(self, name: str) -> str:
         """Return what was noted under a name; empty: nothing."""
@@ -97,14 +158,16 @@ class NoticeBook:
 
     def find_subscriber(self, account: str) -> Subscriber | None:
         """Return where the letters of an account go."""
-        query = "SELECT box, key_version FROM contacts WHERE account = ? AND box NOT NULL"
+        query = (
+            "SELECT box, key_version, consent, refusal, link FROM contacts WHERE account = ? AND box NOT NULL"
+        )
         row = self.db.execute(query, (account,)).fetchone()
         if row is None:
             return None
         contact = open_box(row[0], Contact, self.key, account)
         if contact is None:
             raise _damaged(account, _("the key does not decrypt its address"))
-        return Subscriber(account, contact, row[1])
+        return Subscriber(account, contact, *row[1:])
 
     def find_own_word(self, account: str) -> int | None:
         """Return when an account itself last said on or off, in milliseconds."""
@@ -113,31 +176,52 @@ class NoticeBook:
         return None if row is None else int(row[0])
 
     def put_contact(
-        self, account: str, contact: Contact | None, time_ms: int, key_version: int, *, by_registrar: bool
+        self,
+        account: str,
+        contact: Contact | None,
+        time_ms: int,
+        key_version: int,
+        source: Source,
+        consent: Consent = "given",
     ) -> None:
-        """Keep an address; or delete it with all matters, and keep only that the account has said no."""
-        box = contact and seal_box(contact, self.key.public_key, account)
-        row = (
-            account,
-            box,
-            time_ms,
-            by_registrar,
-            key_version,
-            Staleness.CHANGED if box else Staleness.FRESH,
-        )
-        self.db.execute("REPLACE INTO contacts VALUES (?, ?, ?, ?, ?, ?)", row)
+        """Keep an address; or delete it with its matters, and keep only that the account has said no."""
+        box, old = contact and seal_box(contact, self.key.public_key, account), self.find_subscriber(account)
+        link = box and secrets.token_bytes(LINK_NAME_BYTES)
+        if old and contact and old.contact.address == contact.address:
+            link = old.link
+        staleness = Staleness.CHANGED if box else Staleness.FRESH
+        row = (account, box, time_ms, source, key_version, staleness, consent, link)
+        self.db.execute("REPLACE INTO contacts VALUES (?, ?, ?, ?, ?, ?, ?, '', ?)", row)
         self.db.execute(
-            "DELETE FROM matters WHERE account = ? AND (? OR state IN (?, ?))",
-            (account, contact is None, State.WAITING, State.UNDELIVERED),
+            "DELETE FROM matters WHERE account = ? AND (box IS NULL OR name = ?) AND (? OR state IN (?, ?))",
+            (account, CONFIRMATION, contact is None, State.WAITING, State.UNDELIVERED),
         )
+
+    def set_consent(self, link: bytes, consent: Consent) -> bool:
+        """Note what the owner of an address has clicked; returns whether the address is still kept."""
+        query = "UPDATE contacts SET consent = ?, staleness = ? WHERE link = ?"
+        return self.db.execute(query, (consent, Staleness.CHANGED, link)).rowcount > 0
+
+    def suspend(self, account: str, to: Contact, why: str) -> None:
+        """Send nothing more to an address that does not exist, if it is the account's present one."""
+        found = self.find_subscriber(account)
+        if found and found.contact.address == to.address:
+            self.db.execute("UPDATE contacts SET refusal = ? WHERE account = ?", (why, account))
+
+    def list_suspended(self) -> list[tuple[str, str]]:
+        """List the accounts whose addresses are suspended, each with the server's reply."""
+        return self.db.execute("SELECT account, refusal FROM contacts WHERE refusal != ''").fetchall()
 
     def describe(self, account: str) -> Holding:
         """Return all that is kept about an account."""
         query = "SELECT is_from_registrar, time_ms FROM contacts WHERE account = ?"
-        by_registrar, time_ms = self.db.execute(query, (account,)).fetchone() or (False, 0)
+        source, time_ms = self.db.execute(query, (account,)).fetchone() or (Source.OWNER, 0)
         found = self.find_subscriber(account)
         letters = self.db.execute("SELECT name, state, time FROM matters WHERE account = ?", (account,))
-        return Holding(found and found.contact, bool(by_registrar), time_ms // 1_000, letters.fetchall())
+        holding = Holding(found and found.contact, bool(source), time_ms // 1_000, letters.fetchall())
+        if found:
+            holding.consent, holding.refusal = found.consent, found.refusal
+        return holding
 
     def mark_all(self) -> None:
         """Note that every list must be asked for again."""
@@ -156,67 +240,114 @@ class NoticeBook:
         found = [self.find_subscriber(account) for (account,) in self.db.execute(query, (limit,)).fetchall()]
         return [one for one in found if one is not None]
 
-    def record_reminders(self, account: str, ranks: dict[str, Rank], now: int) -> None:
+    def record_reminders(self, subscriber: Subscriber, ranks: dict[str, Rank], now: int) -> None:
         """Take the matters that an account has now: new ones wait, and those that are gone wait no more."""
-        rows = self.db.execute("SELECT name, state, time FROM matters WHERE account = ?", (account,))
+        account, channel = subscriber.account, subscriber.contact.channel
+        query = "SELECT name, state, time FROM matters WHERE account = ? AND box IS NULL"
         gone = [
             (account, name)
-            for name, state, time in rows.fetchall()
+            for name, state, time in self.db.execute(query, (account,)).fetchall()
             if name not in ranks and (state == State.WAITING or time < now - KEPT_SECONDS)
         ]
         self.db.executemany("DELETE FROM matters WHERE account = ? AND name = ?", gone)
         self.db.executemany(
-            "INSERT OR IGNORE INTO matters (account, name, state, rank, time) VALUES (?, ?, ?, ?, ?)",
-            [(account, name, State.WAITING, rank, now) for name, rank in ranks.items()],
+            "INSERT OR IGNORE INTO matters (account, name, state, rank, time, channel) "
+            "VALUES (?, ?, ?, ?, ?, ?)",
+            [(account, name, State.WAITING, rank, now, channel) for name, rank in ranks.items()],
         )
         self.mark([account], Staleness.FRESH)
 
-    def find_next(self, now: int, last: Rank) -> Subscriber | None:
-        """Return who gets the next letter, of those up to a rank."""
-        query = "SELECT account FROM matters WHERE state = 'waiting' AND rank = ? AND time <= ? ORDER BY time"
+    def add_addressed(self, account: str, name: str, letter: Notification, rank: Rank, now: int) -> None:
+        """Keep a whole notification until it has reached its address, which the account may give up."""
+        box, expires = seal_box(letter, self.key.public_key, account), now + ADDRESSED_SECONDS
+        self.db.execute(
+            "REPLACE INTO matters (account, name, state, rank, time, channel, box, expires) "
+            "VALUES (?, ?, ?, ?, ?, ?, ?, ?)",
+            (account, name, State.WAITING, rank, now, letter.to.channel, box, expires),
+        )
+
+    def forget_addressed(self, now: int) -> None:
+        """Delete the whole notifications that have arrived or expired, and with them their addresses."""
+        query = "DELETE FROM matters WHERE expires NOT NULL AND (expires <= ? OR state = ?)"
+        self.db.execute(query, (now, State.TOLD))
+
+    def find_next(self, now: int, last: Rank, paused: Collection[str]) -> Waiting | None:
+        """Return the matter that is next, of those up to a rank on a channel that is not paused."""
+        query = (
+            "SELECT account, name, box FROM matters WHERE state = 'waiting' AND rank = ? AND time <= ? "
+            f"AND channel NOT IN ({', '.join('?' * len(paused))}) ORDER BY time LIMIT 1"
+        )
         for rank in range(last + 1):
-            if row := self.db.execute(query + " LIMIT 1", (rank, now)).fetchone():
-                return self.find_subscriber(row[0])
+            if row := self.db.execute(query, (rank, now, *paused)).fetchone():
+                account, name, box = row
+                letter = box and open_box(box, Notification, self.key, account)
+                if box and letter is None:
+                    raise _damaged(account, _("the key does not decrypt its address"))
+                return Waiting(account, name, letter)
         return None
 
     def list_waiting(self, account: str) -> list[str]:
-        """List the matters of an account that are not told yet."""
-        query = "SELECT name FROM matters WHERE account = ? AND state = ?"
+        """List the matters of an account's list that are not told yet."""
+        query = "SELECT name FROM matters WHERE account = ? AND state = ? AND box IS NULL"
         return [name for (name,) in self.db.execute(query, (account, State.WAITING))]
 
-    def set_state(self, account: str, names: Iterable[str], state: State) -> None:
-        """Note how far some matters are told."""
-        query = "UPDATE matters SET state = ? WHERE account = ? AND name = ?"
-        self.db.executemany(query, [(state, account, name) for name in names])
+    def has_outstanding(self, channel: str) -> bool:
+        """Return whether something on a channel has not arrived."""
+        query = "SELECT 1 FROM matters WHERE channel = ? AND state != ? LIMIT 1"
+        return self.db.execute(query, (channel, State.TOLD)).fetchone() is not None
 
-    def record_failure(self, account: str, names: Iterable[str], why: str, now: int) -> None:
-        """Let matters wait for their next try, or give them up; one that went along early loses no try."""
+    def set_state(self, account: str, names: Iterable[str], state: State, why: str = "") -> None:
+        """Note how far some matters are told."""
+        query = "UPDATE matters SET state = ?, why = ? WHERE account = ? AND name = ?"
+        self.db.executemany(query, [(state, why, account, name) for name in names])
+
+    def postpone(self, account: str, names: Iterable[str], now: int) -> None:
+        """Set the time of the next attempt; a matter that went along before its own time keeps that time."""
+        where = " WHERE account = ? AND name = ? AND time <= ?"
         for name in names:
-            where = " WHERE account = ? AND name = ?"
-            tries, time = self.db.execute(
-                "SELECT tries, time FROM matters" + where, (account, name)
-            ).fetchone()
-            state = State.UNDELIVERED if time <= now and tries == len(RETRY_SECONDS) else State.WAITING
-            if time <= now and state is State.WAITING:
-                tries, time = tries + 1, now + RETRY_SECONDS[tries]
-            change = "UPDATE matters SET state = ?, tries = ?, time = ?, why = ?" + where
-            self.db.execute(change, (state, tries, time, why, account, name))
+            if row := self.db.execute("SELECT tries FROM matters" + where, (account, name, now)).fetchone():
+                change = "UPDATE matters SET tries = tries + 1, time = ?" + where
+                self.db.execute(change, (now + compute_retry_delay(row[0]), account, name, now))
+
+    def retry(self, now: int, *, unsure: bool, suspended: bool) -> int:
+        """Let what has failed be tried at once; returns how many matters that is.
+
+        Args:
+            unsure: also what may have arrived.
+            suspended: also lift the suspension of addresses.
+        """
+        if suspended:
+            query = "UPDATE contacts SET refusal = '', staleness = ? WHERE refusal != ''"
+            self.db.execute(query, (Staleness.CHANGED,))
+        return self.db.execute(
+            "UPDATE matters SET state = 'waiting', tries = 0, time = min(time, ?) "
+            "WHERE (state IN ('waiting', 'undelivered') OR state = 'unsure' AND ?) "
+            "AND account NOT IN (SELECT account FROM contacts WHERE refusal != '')",
+            (now, unsure),
+        ).rowcount
 
     def summarise(self) -> dict[str, Any]:
         """Count addresses and matters, and list the matters that may not have arrived."""
         counts = dict(self.db.execute("SELECT state, count(*) FROM matters GROUP BY state"))
-        query = "SELECT account, name, state, why FROM matters WHERE state IN (?, ?) ORDER BY time"
+        query = (
+            "SELECT account, name, state, why FROM matters WHERE state IN (?, ?) OR why != '' ORDER BY time"
+        )
         rows = self.db.execute(query, (State.UNDELIVERED, State.UNSURE))
         return {
             "addresses": self.db.execute("SELECT count(box) FROM contacts").fetchone()[0],
             **{state.value: counts.get(state, 0) for state in State},
             "failed": [dict(zip(("account", "matter", "state", "why"), row, strict=True)) for row in rows],
+            "suspended": [{"account": account, "why": why} for account, why in self.list_suspended()],
         }
 
 
 @contextmanager
-def open_notice_book(folder: Path, *, is_copy: bool = False) -> Iterator[NoticeBook]:
-    """Open the book of a folder for this process alone; or a copy in memory, beside a running notifier.
+def open_notice_book(folder: Path, *, is_copy: bool = False, is_shared: bool = False) -> Iterator[NoticeBook]:
+    """Open the book of a folder for this process alone.
+
+    Args:
+        is_copy: open a copy in memory, beside a running notifier.
+        is_shared: open the book itself beside a running notifier, for a short change.
 
     Raises:
         OperationError: notify.disk, notify.running, notify.damaged; also for what fails while it is open.
@@ -225,7 +356,7 @@ def open_notice_book(folder: Path, *, is_copy: bool = False) -> Iterator[NoticeB
     try:
         with ExitStack() as stack:
             with disk_errors("notify.disk", _("open the notifier's directory")):
-                if not is_copy:
+                if not (is_copy or is_shared):
                     _claim(folder, stack)
                     if not path.exists():
                         with suppress(FileExistsError):
@@ -233,7 +364,9 @@ def open_notice_book(folder: Path, *, is_copy: bool = False) -> Iterator[NoticeB
                         write_new(path, b"")
                 has_book = path.exists()
                 key = _load_key(key_path) if has_book else generate_key()
-            db = stack.enter_context(closing(sqlite3.connect(":memory:" if is_copy else path)))
+            db = stack.enter_context(
+                closing(sqlite3.connect(path if has_book and not is_copy else ":memory:"))
+            )
             if is_copy and has_book:
                 with closing(sqlite3.connect(path)) as kept:
                     kept.backup(db)

@@ -1,23 +1,35 @@
 """The round of a notifier: learn what has changed, answer requests, send the letters whose time has come.
 
-A round in which nothing happened is three calls, whatever the number of members. All lists are asked for once
+A round in which nothing happened is a few calls, whatever the number of members. All lists are asked for once
 a day and when a vote comes to a new stage, 200 a call; otherwise only those that the gateway names.
 """
 
 import hmac
 import json
-from collections.abc import Callable
+import secrets
+from collections.abc import Callable, Sequence
 from typing import Any, Final, Protocol
 
-from node.backoffice.notifier.channels import Undelivered
-from node.backoffice.notifier.database import NoticeBook, Rank, Staleness, State, Subscriber
+from node.backoffice.notifier import outages
+from node.backoffice.notifier.channels import Outcome, Undelivered
+from node.backoffice.notifier.database import (
+    CONFIRMATION,
+    NoticeBook,
+    Rank,
+    Source,
+    Staleness,
+    State,
+    Subscriber,
+)
 from node.backoffice.notifier.settings import NotifySettings
-from node.backoffice.notifier.templates import Notification, Sender, write_letter
+from node.backoffice.notifier.templates import Notification, Sender, write_confirmation, write_letter
 from node.backoffice.reminders.reminder import ACCOUNTS_MAX, OPERATORS
 from node.client.json_values import from_hex, to_hex
 from node.common.i18n.vocabulary import choose_vocabulary
 from node.common.log import get_logger
-from node.wallet.subscription import Reply, SubscriptionRequest, open_box, seal_box
+from node.common.notifier_health import NotifierHealth
+from node.wallet.notice_links import LINK_PATH, Action, Link, decode_link
+from node.wallet.subscription import Consent, Contact, Reply, SubscriptionRequest, open_box, seal_box
 from protocol import crypto
 from protocol.addresses import format_address
 from protocol.types import PublicKey
@@ -27,6 +39,12 @@ ROUND_LETTERS: Final = 10
 RATE_SECONDS: Final = 60
 BULK_SECONDS: Final = 30
 """In so long, letters below a warning take half of the rate at most: a warning waits no longer for room."""
+_FINAL_STATES: Final = {
+    Outcome.REJECTED: State.UNDELIVERED,
+    Outcome.BAD_ADDRESS: State.UNDELIVERED,
+    Outcome.UNKNOWN: State.UNSURE,
+}
+"""The failures after which a notification is not tried again."""
 
 
 class Gateway(Protocol):
@@ -56,6 +74,7 @@ class Notifier:
         self._height = 0
         self._few: dict[str, str] = {}
         self._many = ""
+        self._link_key = hmac.digest(book.key.reveal(), b"links", "sha256")
 
     def run_round(self, *, answers: bool = True) -> bool:
         """Do a bounded piece of work; returns whether more waits.
@@ -65,17 +84,25 @@ class Notifier:
         """
         self._read_changes()
         has_answered = answers and self._answer_requests()
+        if answers and self._settings.page:
+            self._answer_clicks()
         stale = self._book.list_stale(ACCOUNTS_MAX)
         self._read_lists(stale)
         is_busy = all(self._send_next() for _ in range(ROUND_LETTERS))
+        with self._book.db:
+            self._book.forget_addressed(self._sender.now)
         return has_answered or is_busy or len(stale) == ACCOUNTS_MAX
+
+    def check_health(self) -> NotifierHealth:
+        """Return when the last round was, and which channels take nothing."""
+        return NotifierHealth(self._sender.now, outages.list_failing(self._book))
 
     def _read_changes(self) -> None:
         """Note whose lists are stale. A notifier that starts knows no stamp, and so asks for all."""
         setup = self._gateway.call("page_getSetup")
         changes = self._gateway.call("notify_getChanges", after=self._height)
         choose_vocabulary(setup["chineseWords"])
-        self._sender = Sender(setup["name"], changes["now"], setup["utcOffset"])
+        self._sender = Sender(setup["name"], changes["now"], setup["utcOffset"], self._settings.page)
         is_quiet = self._settings.is_quiet((changes["now"] + setup["utcOffset"]) // 60 % (24 * 60))
         # A node that lags would call for what is paid.
         self._last_rank = Rank.URGENT if is_quiet or not setup["isLive"] else max(Rank)
@@ -90,7 +117,7 @@ class Notifier:
     def _save_operator(self, account: str) -> None:
         kept = self._book.find_subscriber(account)
         if (kept and kept.contact) != self._settings.operator:
-            self._book.put_contact(account, self._settings.operator, 0, 0, by_registrar=False)
+            self._book.put_contact(account, self._settings.operator, 0, 0, Source.OWNER)
 
     def _read_lists(self, subscribers: list[Subscriber]) -> list[dict[str, Any]]:
         """Ask for lists and note them; returns of each the items that are to be told, by name."""
@@ -103,15 +130,17 @@ class Notifier:
         lists = [
             {
                 f"{item['kind']} {item['subject']}: {item['stage']}": item
-                for item in one["items"]
-                if item["stage"]
+                for item in due["items"]
+                if one.wants(item)
             }
-            for one in self._gateway.call("notify_listDue", readers=readers)
+            for one, due in zip(
+                subscribers, self._gateway.call("notify_listDue", readers=readers), strict=True
+            )
         ]
         with self._book.db:
             for one, items in zip(subscribers, lists, strict=True):
                 ranks = {name: _rank(item) for name, item in items.items()}
-                self._book.record_reminders(one.account, ranks, self._sender.now)
+                self._book.record_reminders(one, ranks, self._sender.now)
         return lists
 
     # --- letters
@@ -123,37 +152,64 @@ class Notifier:
             return False
         if len(self._list_recent(BULK_SECONDS)) * RATE_SECONDS >= rate * BULK_SECONDS:
             last_rank = min(last_rank, Rank.WARNING)
-        subscriber = self._book.find_next(self._sender.now, last_rank)
-        return subscriber is not None and self._send(subscriber, *self._read_lists([subscriber]))
+        book, now = self._book, self._sender.now
+        waiting = book.find_next(now, last_rank, outages.list_paused(book, now))
+        if waiting is None:
+            return False
+        if waiting.letter is not None:
+            return self._send(waiting.account, [waiting.name], waiting.letter)
+        subscriber = book.find_subscriber(waiting.account)
+        assert subscriber is not None, "the matters of a list are deleted with the address"
+        (items,) = self._read_lists([subscriber])
+        names = book.list_waiting(waiting.account)
+        return not names or self._send(waiting.account, names, self._write(subscriber, names, items))
 
     def _list_recent(self, seconds: int = RATE_SECONDS) -> list[int]:
         """List when the letters of the last seconds were tried."""
         now, tried = self._sender.now, json.loads(self._book.get_note("tried") or "[]")
         return [time for time in tried if now - seconds < time <= now]
 
-    def _send(self, subscriber: Subscriber, items: dict[str, Any]) -> bool:
-        """Send one letter with all that waits for an account and still counts; returns False if it failed."""
-        book, account, now = self._book, subscriber.account, self._sender.now
-        names = book.list_waiting(account)
-        if not names:
-            return True
+    def _write(self, subscriber: Subscriber, names: Sequence[str], items: dict[str, Any]) -> Notification:
+        """Write one letter about some matters of an account."""
+        named = repr((subscriber.account, names)).encode()
+        letter_id = hmac.new(self._book.key.reveal(), named, "sha256").hexdigest()[:32]
+        to, sender = subscriber.contact, self._sender
+        if subscriber.consent == "awaited":  # It may be a stranger's address.
+            to = Contact(to.channel, to.address, to.language)
+        if to == self._settings.operator:  # An operator works with commands, and has no subscription.
+            sender = sender._replace(page="")
+        unsubscribe = sender.page and self._make_link(Action.UNSUBSCRIBE, subscriber)
+        return write_letter(letter_id, to, [items[name] for name in names], sender, unsubscribe)
 
-        def write_down(state: State = State.UNSURE) -> None:
+    def _make_link(self, action: Action, subscriber: Subscriber) -> str:
+        return self._settings.page + LINK_PATH + Link(action, subscriber.link).encode(self._link_key)
+
+    def _send(self, account: str, names: Sequence[str], letter: Notification) -> bool:
+        """Send the letter about some matters, and note what became of it; returns False if it failed."""
+        book, now, channel = self._book, self._sender.now, letter.to.channel
+
+        def write_down() -> None:
             with book.db:
-                book.set_state(account, names, state)
+                book.set_state(account, names, State.UNSURE)
 
         with book.db:
             book.put_note("tried", json.dumps([*self._list_recent(), now]))
-        letter_id = hmac.new(book.key.reveal(), repr((account, names)).encode(), "sha256").hexdigest()[:32]
-        letter = write_letter(letter_id, subscriber.contact, [items[name] for name in names], self._sender)
         try:
             self._deliver(letter, write_down)
         except Undelivered as failure:
             with book.db:
-                book.record_failure(account, names, str(failure), now)
-            self._log.warning("letter_failed", letter=letter_id, channel=letter.to.channel, why=str(failure))
+                book.set_state(
+                    account, names, _FINAL_STATES.get(failure.outcome, State.WAITING), str(failure)
+                )
+                book.postpone(account, names, now)
+                outages.record_outcome(book, channel, failure, now)
+                if failure.outcome is Outcome.BAD_ADDRESS:
+                    book.suspend(account, letter.to, str(failure))
+            self._log.warning("letter_failed", letter=letter.id, channel=channel, why=str(failure))
             return False
-        write_down(State.TOLD)
+        with book.db:
+            book.set_state(account, names, State.TOLD)
+            outages.record_outcome(book, channel, None, now)
         return True
 
     # --- requests
@@ -166,6 +222,17 @@ class Notifier:
             self._gateway.call("notify_exchange", **about, answers={one["digest"]: to_hex(self._answer(one))})
         return bool(requests)
 
+    def _answer_clicks(self) -> None:
+        """Confirm and unsubscribe the addresses whose links were clicked."""
+        key, answers = to_hex(self._link_key), {}
+        with self._book.db:
+            for token in self._gateway.call("notify_exchangeClicks", linkKey=key, answers={}):
+                link = decode_link(token, self._link_key)
+                consent: Consent = "given" if link and link.action is Action.CONFIRM else "withdrawn"
+                answers[token] = link is not None and self._book.set_consent(link.name, consent)
+        if answers:
+            self._gateway.call("notify_exchangeClicks", linkKey=key, answers=answers)
+
     def _answer(self, request: dict[str, Any]) -> bytes:
         """Return the sealed answer to a request; an empty one to what no `coop` would ask."""
         signer, accounts = request["signer"], request["accounts"]
@@ -177,7 +244,9 @@ class Notifier:
         usable = [one for one in wish.contacts if one.is_valid and one.channel in self._settings.channels]
         if not len(usable) == len(wish.contacts) == (len(accounts) if wish.verb == "on" else 0):
             return b""
-        if accounts == [signer]:
+        if wish.verb == "suspended":
+            reply = Reply(suspended=self._book.list_suspended() if request["isRegistrar"] else None)
+        elif accounts == [signer]:
             reply = self._serve_member(request, wish)
         elif wish.verb == "on" and not any(one.has_detail for one in usable):
             reply = self._serve_registrar(request, wish)
@@ -193,7 +262,7 @@ class Notifier:
             self._warn_old_address(account, key_version)
             contact = next(iter(wish.contacts), None)
             with book.db:
-                book.put_contact(account, contact, request["time"], key_version, by_registrar=False)
+                self._put_contact(account, contact, request["time"], key_version, Source.OWNER)
         return Reply(book.describe(account))
 
     def _serve_registrar(self, request: dict[str, Any], wish: SubscriptionRequest) -> Reply:
@@ -204,16 +273,41 @@ class Notifier:
         with book.db:
             for account, contact, key_version in given:
                 if book.find_own_word(account) is None:
-                    book.put_contact(account, contact, request["time"], key_version, by_registrar=True)
+                    self._put_contact(account, contact, request["time"], key_version, Source.REGISTRAR)
                 else:
                     kept.append(account)
         return Reply(kept=kept)
 
+    def _put_contact(
+        self, account: str, contact: Contact | None, time_ms: int, key_version: int, source: Source
+    ) -> None:
+        """Keep an address, and ask for the confirmation of a new e-mail address if there is a web app."""
+        book, old = self._book, self._book.find_subscriber(account)
+        is_confirmed = old and contact and old.contact.address == contact.address and old.consent != "awaited"
+        consent: Consent = "given"
+        if old and old.consent == "withdrawn" and source is not Source.OWNER:
+            consent = "withdrawn"
+        elif contact and contact.channel == "mail" and self._settings.page and not is_confirmed:
+            consent = "awaited"
+        book.put_contact(account, contact, time_ms, key_version, source, consent)
+        if consent == "awaited" and (new := book.find_subscriber(account)):
+            link = self._make_link(Action.CONFIRM, new)
+            letter = write_confirmation(secrets.token_hex(16), new.contact, self._sender, link)
+            # A member who has just typed the address waits for this mail, even in the quiet hours.
+            rank = Rank.URGENT if source is Source.OWNER else Rank.BY_A_DAY
+            book.add_addressed(account, CONFIRMATION, letter, rank, self._sender.now)
+
     def _warn_old_address(self, account: str, key_version: int) -> None:
-        """Tell a change of keys before the address goes: who took the account would silence it first."""
-        old = self._book.find_subscriber(account)
-        if old is not None and old.key_version < key_version:
-            self._send(old, *self._read_lists([old]))
+        """Keep a change of keys for the address that goes: who took the account would silence it first."""
+        book, old = self._book, self._book.find_subscriber(account)
+        if old is None or old.key_version >= key_version:
+            return
+        (items,) = self._read_lists([old])
+        if names := [name for name in book.list_waiting(account) if items[name]["isUrgent"]]:
+            letter, name = self._write(old, names, items), f"key {key_version}: previous address"
+            with book.db:
+                book.add_addressed(account, name, letter, Rank.URGENT, self._sender.now)
+                book.set_state(account, names, State.TOLD)
 
 
 def _rank(item: dict[str, Any]) -> Rank:

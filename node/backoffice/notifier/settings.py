@@ -1,5 +1,7 @@
 """The settings of a notifier, read from notify.toml; each refusal names file and line."""
 
+import base64
+import binascii
 import re
 import ssl
 import stat
@@ -14,19 +16,25 @@ from node.common.host_names import encode_mail_domain
 from node.common.i18n.catalogue import list_languages
 from node.common.i18n.message import _, join_messages
 from node.common.i18n.shared_messages import CORRECT_THE_LINE, SENTENCE_ABOUT
+from node.common.notifier_health import FOLDER
 from node.common.parsing import BadInput, normalise, read_number, read_passphrase_text
 from node.common.toml_file import TomlFile, read_toml_file
 from node.wallet.subscription import Channel, Contact
 
-SETTINGS_FILE: Final = "notify.toml"
 SECRET_CHARS_MIN: Final = 16
 """Of the secret that signs for a webhook."""
 LETTERS_A_MINUTE_MAX: Final = 6_000
 _KEYS: Final = {
-    (): ("gateway", "token_file", "mail", "webhook", "quiet", "letters_a_minute", "operator", "language"),
+    (): (
+        *("gateway", "token_file", "mail", "webhook", "page"),
+        *("quiet", "letters_a_minute", "operator", "language"),
+    ),
     ("mail",): ("host", "port", "user", "password_file", "from", "ca_file"),
-    ("webhook",): ("url", "secret_file", "ca_file"),
+    ("webhook",): ("url", "secret_file", "authorization_file", "ca_file"),
 }
+_NAMED_ADDRESS: Final = re.compile(r'"?(.*?)"? *<([^<>]*)>')
+_STANDARD_SECRET: Final = "whsec_"
+"""Standard Webhooks writes a key as this prefix and Base64."""
 _CLOCK: Final = r"([01]?[0-9]|2[0-3]):([0-5][0-9])"
 _HOST: Final = re.compile(r"[\w-]{1,63}(\.[\w-]{1,63})*\.?|[0-9a-fA-F:]+", re.ASCII)
 
@@ -41,15 +49,24 @@ class MailServer:
     tls: ssl.SSLContext | None
     user: str = ""
     password: str = field(default="", repr=False)
+    sender_name: str = ""
 
 
 @dataclass(frozen=True, slots=True)
 class Webhook:
-    """Where letters are posted; without `tls`, on this machine."""
+    """Where letters are posted; without `tls`, on this machine.
+
+    Args:
+        secret: the key of the header Coopd-Signature.
+        signing_key: the key of the header webhook-signature.
+        authorization: the value of the header Authorization, if any.
+    """
 
     url: SplitResult
     tls: ssl.SSLContext | None
     secret: bytes = field(repr=False)
+    signing_key: bytes = field(repr=False)
+    authorization: str = field(repr=False)
 
 
 @dataclass(frozen=True, slots=True)
@@ -61,6 +78,7 @@ class NotifySettings:
         gateway: empty: that of the node of this machine.
         quiet: first minute of the quiet hours and first one after them, in the co-op's day.
         operator: where the matters of operators go.
+        page: the URL of the web app, with a final slash; empty if notifications name commands instead.
     """
 
     folder: Path
@@ -71,6 +89,7 @@ class NotifySettings:
     quiet: tuple[int, int]
     letters_a_minute: int
     operator: Contact | None
+    page: str
 
     @property
     def channels(self) -> list[Channel]:
@@ -95,7 +114,7 @@ def load_notify_settings(path: Path) -> NotifySettings:
     if mail is None and webhook is None:
         top.refuse("mail", _("it needs `mail`, `webhook` or both"))
     return NotifySettings(
-        path.parent / "notify",
+        path.parent / FOLDER,
         top.url("gateway").geturl() if "gateway" in top.values else "",
         top.secret("token_file") if "token_file" in top.values else None,
         _read_mail(mail) if mail else None,
@@ -103,6 +122,7 @@ def load_notify_settings(path: Path) -> NotifySettings:
         _read_quiet(top),
         top.number("letters_a_minute", 20, LETTERS_A_MINUTE_MAX),
         _read_operator(top),
+        _read_page(top) if "page" in top.values else "",
     )
 
 
@@ -183,7 +203,9 @@ class _Table:
 
 
 def _read_mail(table: _Table) -> MailServer:
-    host, sender, user = table.text("host"), encode_mail_domain(table.text("from")), table.text("user", "")
+    host, sender, user = table.text("host"), table.text("from"), table.text("user", "")
+    named = _NAMED_ADDRESS.fullmatch(sender)
+    name, sender = (named[1], encode_mail_domain(named[2])) if named else ("", encode_mail_domain(sender))
     if not _HOST.fullmatch(host):
         table.refuse("host", _("it must be a host name such as mail.example"))
     if not Contact("mail", sender).is_valid:
@@ -192,7 +214,7 @@ def _read_mail(table: _Table) -> MailServer:
         table.refuse("user", _("a password needs a user, in ASCII"))
     tls = None if is_loopback(host) and "ca_file" not in table.values else table.tls()
     password = table.secret("password_file") if user else ""
-    return MailServer(host, table.number("port", 587, 65_535), sender, tls, user, password)
+    return MailServer(host, table.number("port", 587, 65_535), sender, tls, user, password, name)
 
 
 def _read_webhook(table: _Table) -> Webhook:
@@ -200,7 +222,23 @@ def _read_webhook(table: _Table) -> Webhook:
     if len(secret) < SECRET_CHARS_MIN:
         why = _("a secret must have at least {n} characters", n=SECRET_CHARS_MIN)
         table.refuse("secret_file", why)
-    return Webhook(url, table.tls() if url.scheme == "https" else None, secret.encode())
+    signing_key = secret.encode()
+    if secret.startswith(_STANDARD_SECRET):
+        try:
+            signing_key = base64.b64decode(secret.removeprefix(_STANDARD_SECRET), validate=True)
+        except binascii.Error:
+            table.refuse("secret_file", _("Base64 must follow whsec_"))
+    authorization = table.secret("authorization_file") if "authorization_file" in table.values else ""
+    tls = table.tls() if url.scheme == "https" else None
+    return Webhook(url, tls, secret.encode(), signing_key, authorization)
+
+
+def _read_page(top: _Table) -> str:
+    url = top.url("page")
+    if url.path not in ("", "/") or url.query or url.fragment:
+        why = _("it must be the web app's URL, such as https://host")
+        top.refuse("page", why)
+    return f"{url.scheme}://{url.netloc}/"
 
 
 def _read_quiet(top: _Table) -> tuple[int, int]:

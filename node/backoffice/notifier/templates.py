@@ -1,4 +1,4 @@
-"""The words of a letter. Others read mail, so it has no amount, name or title unless its reader asked."""
+"""The words of a notification. Others read mail, so it has no amount or title unless its reader asked."""
 
 from collections.abc import Sequence
 from typing import Any, NamedTuple
@@ -12,51 +12,75 @@ from protocol.money import compute_day
 
 
 class Notification(NamedTuple):
-    """A notification; `id` stays the same when delivery is retried."""
+    """A notification; `id` stays the same when delivery is retried.
+
+    Args:
+        footer: what stands below a mail; a webhook does not get it.
+        unsubscribe: the link that stops such notifications; a security warning has none.
+    """
 
     id: str
     to: Contact
     subject: str
     text: str
+    footer: str = ""
+    unsubscribe: str = ""
 
 
 class Sender(NamedTuple):
-    """The co-op, and its time in Unix seconds."""
+    """The co-op, its time in Unix seconds, and the URL of its web app if the settings name one."""
 
     name: str
     now: int
     utc_offset_seconds: int
+    page: str = ""
 
 
 def write_letter(
-    letter_id: str, to: Contact, items: Sequence[dict[str, Any]], sender: Sender
+    letter_id: str, to: Contact, items: Sequence[dict[str, Any]], sender: Sender, unsubscribe: str = ""
 ) -> Notification:
-    """Write one letter about some items of `member_getDue`."""
+    """Write one notification about some items of `member_getDue`."""
     name, soonest = format_line(sender.name), min(item["time"] for item in items)
     if any(item["isUrgent"] for item in items):
-        subject = _("Something at {name} needs your attention now", name=name)
+        subject, unsubscribe = _("Something at {name} needs your attention now", name=name), ""
     elif soonest > sender.now:
         day = say_day(compute_day(soonest, sender.utc_offset_seconds))
         subject = _("Something is due at {name} on {day}", name=name, day=day)
     else:
         subject = _("Something is waiting for you at {name}", name=name)
-    lines = [_add_command(subject, "coop due")]
-    lines += [_add_command(item["text"], item["command"]) for item in items if to.has_detail]
+    lines = [_add_action(subject, "coop due", sender)]
+    lines += [_add_action(item["text"], item["command"], sender) for item in items if to.has_detail]
     text = "\n".join(line.render(to.language) for line in lines)
-    return Notification(letter_id, to, subject.render(to.language), text)
+    footer = _write_footer(sender, unsubscribe).render(to.language)
+    return Notification(letter_id, to, subject.render(to.language), text, footer, unsubscribe)
 
 
-def _add_command(text: str, command: str) -> Message:
-    return join_messages(filter(None, (text, command)), _(": ", "separator"))
+def _add_action(text: str, command: str, sender: Sender) -> Message:
+    """Say where to act: in the web app if there is one, and otherwise with a command."""
+    return join_messages(filter(None, (text, command and (sender.page or command))), _(": ", "separator"))
 
 
-def write_test(letter_id: str, to: Contact) -> Notification:
-    """Write the letter by which an operator sees that letters arrive."""
+def _write_footer(sender: Sender, unsubscribe: str = "") -> Message:
+    if not sender.page:
+        return _("We never ask for a key or a recovery phrase. To stop these notifications: coop notify off")
+    return _(
+        "We never ask for a key or a recovery phrase. To stop these notifications: {link}",
+        link=unsubscribe or f"{sender.page}#notifications",
+    )
+
+
+def write_confirmation(letter_id: str, to: Contact, sender: Sender, link: str) -> Notification:
+    """Write the mail that asks the owner of a new address to confirm it."""
+    name = format_line(sender.name)
+    subject = _("Confirm your address for {name}", name=name)
+    text = _("To get reminders from {name} at this address, confirm it: {link}", name=name, link=link)
+    footer = _(
+        "If you do not know this co-op, ignore this message. We never ask for a key or a recovery phrase."
+    )
+    return Notification(letter_id, to, *[one.render(to.language) for one in (subject, text, footer)])
+
+
+def write_test(letter_id: str, to: Contact, page: str = "") -> Notification:
+    """Write the notification by which an operator sees that notifications arrive."""
     said = translate(_("A test of coopd notify"), to.language)
-    return Notification(letter_id, to, said, said)
-
-
-def format_footer(language: str) -> str:
-    """Return what stands below each mail."""
-    footer = _("We never ask for a key or a recovery phrase. To stop these notifications: coop notify off")
-    return translate(footer, language)
+    return Notification(letter_id, to, said, said, _write_footer(Sender("", 0, 0, page)).render(to.language))

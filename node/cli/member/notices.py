@@ -3,7 +3,7 @@
 import time
 from pathlib import Path
 from time import sleep
-from typing import Any, Final, Literal
+from typing import Any, Final
 
 import msgspec
 from cyclopts import App
@@ -26,6 +26,7 @@ from node.wallet.subscription import (
     Reply,
     Request,
     SubscriptionRequest,
+    Verb,
     generate_key,
     open_box,
     seal_box,
@@ -36,6 +37,10 @@ ANSWER_POLLS: Final = 120
 POLL_SECONDS: Final = 0.5
 _COLUMNS: Final = {"member": "社员号", "channel": "方式", "address": "地址", "language": "语言"}
 _NEEDED: Final = ("member", "channel", "address")
+_CONSENT_TEXTS: Final = {
+    "awaited": _("Open the link in the mail that we sent there. Until then you get only security warnings."),
+    "withdrawn": _("You have unsubscribed, so you get only security warnings."),
+}
 
 notify_app = App(name="notify", help="Receive notifications by e-mail or phone when something is due.")
 
@@ -66,6 +71,25 @@ def show_holding() -> None:
     """Show all the data that the notifier holds about you."""
     actor = open_actor()
     _show(actor, _send_request(actor, "show").holding)
+
+
+@notify_app.command(name="suspended")
+def list_suspended() -> None:
+    """List the accounts whose addresses do not exist, as a registrar, so that you can ask for new ones."""
+    actor = open_actor()
+    suspended = _send_request(actor, "suspended").suspended
+    if suspended is None:
+        raise Failure(
+            _("The notifier did not list the suspended addresses."),
+            _("only a registrar may see them."),
+            _("see your own address with: coop notify show"),
+            "notify.not_registrar",
+        )
+    lines = [format_line(f"{account}  {why}") for account, why in suspended]
+    total = tr("Suspended addresses: {n:,}.", n=len(lines))
+    session.terminal.show(
+        [{"account": one, "why": why} for one, why in suspended], "\n".join([*lines, total])
+    )
 
 
 def fetch_holding(actor: Actor) -> Any:
@@ -181,9 +205,7 @@ def _bad_row(why: Message) -> Failure:
     )
 
 
-def _send_request(
-    actor: Actor, verb: Literal["on", "off", "show"], contacts: dict[str, Contact] | None = None
-) -> Reply:
+def _send_request(actor: Actor, verb: Verb, contacts: dict[str, Contact] | None = None) -> Reply:
     """Hand a request to the notifier, and wait for its answer."""
     notifier, given = actor.client.call("notify_getNotifier"), list((contacts or {}).values())
     if any(one.channel not in notifier["channels"] for one in given):
@@ -231,6 +253,15 @@ def _show(actor: Actor, holding: Holding | None) -> None:
             lines.append(tr("They include amounts and titles."))
         if holding.is_from_registrar:
             lines.append(tr("A registrar provided this address."))
+        if holding.consent in _CONSENT_TEXTS:
+            lines.append(_CONSENT_TEXTS[holding.consent].render(session.terminal.language))
+        if holding.refusal:
+            lines.append(
+                tr(
+                    "This address does not exist ({why}), so nothing is sent. Give it again, or another one.",
+                    why=format_line(holding.refusal),
+                )
+            )
     lines += [
         format_line(f"  {actor.words.format_time(at)}  {name}  {state}")
         for name, state, at in holding.letters

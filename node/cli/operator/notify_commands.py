@@ -8,13 +8,14 @@ from dataclasses import replace
 from functools import partial
 from typing import Final
 
+import msgspec
 from cyclopts import App
 
-from node.backoffice.notifier.channels import Undelivered, deliver
+from node.backoffice.notifier import outages
+from node.backoffice.notifier.channels import Outcome, Undelivered, deliver
 from node.backoffice.notifier.database import open_notice_book
 from node.backoffice.notifier.notifier import Notifier
 from node.backoffice.notifier.settings import (
-    SETTINGS_FILE,
     NotifySettings,
     guess_channel,
     load_notify_settings,
@@ -27,15 +28,19 @@ from node.client.client import Client, trust_gateway
 from node.client.failover import fetch_genesis
 from node.client.rpc import ASK_ANOTHER
 from node.common.config import find_home, load
+from node.common.errors import disk_errors
 from node.common.failure import Exit, Failure, slug_of
 from node.common.host_names import encode_mail_domain
 from node.common.i18n.message import _
 from node.common.i18n.shared_messages import SENTENCE
 from node.common.log import get_logger, set_up
+from node.common.notifier_health import SETTINGS_FILE, NotifierHealth, save_health
 from node.wallet.subscription import Contact
 
 PAUSE_SECONDS: Final = 2
 """Between two rounds when nothing waits."""
+HEALTH_SECONDS: Final = 60
+"""How often the notifier reports to its node."""
 
 notify_app = App(
     name="notify", help="Notify members by e-mail or webhook of what is due; the settings are in notify.toml."
@@ -57,14 +62,16 @@ def run_notifier(*, once: bool = False, dry_run: bool = False) -> None:
     set_up()
     with open_notice_book(settings.folder) as book:
         notifier: Notifier | None = None
-        is_reached = True
+        is_reached, health = True, NotifierHealth(0)
         while True:
             try:
                 notifier = notifier or Notifier(
                     settings, book, _connect(settings), partial(deliver, settings)
                 )
-                while notifier.run_round():
-                    pass
+                is_busy = True
+                while is_busy:
+                    is_busy = notifier.run_round()
+                    health = _report_health(settings, notifier, health)
                 is_reached = True
             except Failure as failure:
                 if once or slug_of(failure) not in ASK_ANOTHER:
@@ -75,6 +82,15 @@ def run_notifier(*, once: bool = False, dry_run: bool = False) -> None:
             if once:
                 return
             time.sleep(PAUSE_SECONDS)
+
+
+def _report_health(settings: NotifySettings, notifier: Notifier, saved: NotifierHealth) -> NotifierHealth:
+    health = notifier.check_health()
+    if health.failing == saved.failing and abs(health.time - saved.time) < HEALTH_SECONDS:
+        return saved
+    with disk_errors("notify.disk", _("open the notifier's directory")):
+        save_health(settings.folder, health)
+    return health
 
 
 def _show_waiting(settings: NotifySettings) -> None:
@@ -105,10 +121,12 @@ def send_test(address: str, /) -> None:
     try:
         if not contact.is_valid:
             raise Undelivered(_("{text!r} is not a valid address", text=address[:60]))
-        deliver(_load_settings(), write_test(secrets.token_hex(16), contact), lambda: None)
+        settings = _load_settings()
+        deliver(settings, write_test(secrets.token_hex(16), contact, settings.page), lambda: None)
     except Undelivered as failure:
+        unknown = _("The server did not confirm the notification, which may still arrive.")
         raise Failure(
-            _("The notification was not delivered."),
+            unknown if failure.outcome is Outcome.UNKNOWN else _("The notification was not delivered."),
             SENTENCE(text=failure.args[0]),
             _("check the address, notify.toml and the server"),
             "notify.undelivered",
@@ -122,15 +140,33 @@ def show_status() -> None:
     any.
     """
     with open_notice_book(_load_settings().folder, is_copy=True) as book:
-        found = book.summarise()
+        found = book.summarise() | {"outages": msgspec.to_builtins(outages.list_failing(book))}
     head = tr(
         "addresses {addresses:,}   pending {waiting:,}   delivered {told:,}   undelivered {undelivered:,}   "
         "unconfirmed {unsure:,}",
         **found,
     )
-    session.terminal.show(found, "\n".join([head, *["   ".join(one.values()) for one in found["failed"]]]))
-    if found["failed"]:
+    lines = [tr("Nothing is being delivered by {channel}: {why}", **one) for one in found["outages"]]
+    lines += [tr("The address of {account} is suspended: {why}", **one) for one in found["suspended"]]
+    lines += ["   ".join(one.values()) for one in found["failed"]]
+    session.terminal.show(found, "\n".join([head, *lines]))
+    if lines:
         raise SystemExit(Exit.REFUSED)
+
+
+@notify_app.command(name="retry")
+def retry(*, unconfirmed: bool = False, suspended: bool = False) -> None:
+    """Try the failed notifications again now, after you have fixed the cause.
+
+    Args:
+        unconfirmed: Also send those that may have arrived already.
+        suspended: Also send to the addresses that a server has reported as non-existent.
+    """
+    with open_notice_book(_load_settings().folder, is_shared=True) as book, book.db:
+        count = book.retry(int(time.time()), unsure=unconfirmed, suspended=suspended)
+        outages.end_pauses(book)
+    said = tr("Notifications to be tried again: {n:,}. The notifier sends those that still apply.", n=count)
+    session.terminal.show({"retried": count}, said)
 
 
 @notify_app.command(name="service")

@@ -188,6 +188,14 @@ groups:
           summary: "{{ $labels.instance }} has never been backed up, or not for more than two days"
           do: "coopd backup run FOLDER; look why the timer did not"
 
+      - alert: CoopdNotificationsFailing
+        expr: coopd_warnings{kind="notifications_failing"} > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The notifier of {{ $labels.instance }} has delivered nothing for over an hour, not even security warnings"
+          do: "coopd notify status; fix the cause, then coopd notify retry"
+
       - alert: CoopdNoInternalControl
         expr: coopd_warnings{kind="no_controls"} > 0
         for: 1h

@@ -31,6 +31,7 @@ from node.common.i18n.daemon_texts import (
     STRANDED,
     VALIDATOR_UNSEEN,
 )
+from node.common.notifier_health import list_notifier_warnings
 from node.daemon.monitoring.parts import Parts
 from node.daemon.net.transport import PeerId
 from node.store.backup.last_backup import load_last_backup
@@ -63,6 +64,7 @@ KINDS: Final = {
     "surplus_list": True,
     "data_damaged": True,
     "backup_old": True,
+    "notifications_failing": True,
     "no_controls": True,
     "clock_moved": True,
 }
@@ -93,6 +95,8 @@ def find_warnings(parts: Parts) -> list[Warned]:
         text = HISTORY_DAMAGED(faults=faults)
         found.append(Warned("data_damaged", text))
     found += [Warned("backup_old", text) for text in _find_backup(parts)]
+    failing = list_notifier_warnings(parts.config.home, parts.clock.wall_ms() // 1_000)
+    found += [Warned("notifications_failing", text) for text in failing]
     found += [] if parts.upcoming.has_controls else [Warned("no_controls", NO_CONTROLS())]
     if isinstance(parts.clock, SystemClock) and parts.clock.offset_ms:
         text = CLOCK_MOVED(offset_ms=parts.clock.offset_ms // 1000)

@@ -10,7 +10,7 @@ from node.client.json_values import from_hex, parse_network_address, to_hex
 from node.common.rpc_errors import RpcFailure
 from node.gateway.dispatch import Method, NoParams
 from node.gateway.methods.param_types import AddressParam, Hex, Params
-from node.gateway.notice_relay import REQUEST_SECONDS, REQUESTS_MAX
+from node.gateway.notice_relay import CLICKS_MAX, REQUEST_SECONDS, REQUESTS_MAX
 from node.gateway.schemas import Form
 from node.gateway.service import Call
 from node.gateway.sign_in import Proof, check_now
@@ -39,6 +39,13 @@ class ExchangeParams(Params):
     answers: Annotated[dict[str, Hex], msgspec.Meta(max_length=REQUESTS_MAX)]
 
 
+class ClickParams(Params):
+    """The key of a notifier's links, and whether each link that it was given is still valid."""
+
+    link_key: Hex
+    answers: Annotated[dict[str, bool], msgspec.Meta(max_length=CLICKS_MAX)]
+
+
 class NotifierForm(Form):
     """The key to which addresses are sealed, and how its holder sends."""
 
@@ -55,6 +62,7 @@ class HandedRequest(Form):
     accounts: list[str]
     key_versions: list[int]
     box: str
+    is_registrar: bool
 
 
 async def get_notifier(call: Call, params: NoParams) -> NotifierForm:
@@ -113,9 +121,18 @@ async def exchange(call: Call, params: ExchangeParams) -> list[HandedRequest]:
                 list(map(call.name, one.accounts)),
                 [get_key_version(view, account) for account in one.accounts],
                 to_hex(one.box),
+                auth.holds_role(view, one.signer, auth.REGISTRAR),
             )
             for one in relay.requests.values()
         ]
+
+
+async def exchange_clicks(call: Call, params: ClickParams) -> list[str]:
+    """Take the notifier's answers to clicks on links in its mails, and give it the tokens that have none."""
+    relay = call.service.relay
+    relay.link_key = from_hex(params.link_key, "linkKey")
+    relay.settle_clicks(params.answers)
+    return list(relay.clicks)
 
 
 METHODS: tuple[Method[Any], ...] = (
@@ -154,6 +171,17 @@ METHODS: tuple[Method[Any], ...] = (
             "key": "public key of the notifier",
             "channels": "how it sends: mail, webhook",
             "answers": "sealed, by the digests of their requests",
+        },
+    ),
+    Method(
+        "notify_exchangeClicks",
+        ClickParams,
+        list[str],
+        "For a notifier: take the clicks on the links in its mails.",
+        exchange_clicks,
+        param_texts={
+            "linkKey": "the key with which the gateway recognises the links",
+            "answers": "by token, whether the link was still valid",
         },
     ),
 )

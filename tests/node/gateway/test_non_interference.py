@@ -60,6 +60,7 @@ NOT_ABOUT_A_MEMBER = {
     "claim_offer",
     "gov_castSecret",
     "notify_exchange",
+    "notify_exchangeClicks",
     "notify_getAnswer",
     "notify_handOver",
     "staff_exportList",

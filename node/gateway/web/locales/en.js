@@ -172,6 +172,7 @@ export const TEXTS = {
   locked: 'Locked for loans',
   behind: 'Contributions behind',
   onExit: 'paid out {n} days after you resign',
+  notifications: 'Notifications',
   leaving: 'Nominees and leaving',
   pledge: 'Pledge my savings',
   'effect.lending.pledge_savings': 'You offer {amount} of your savings as cover for loan {loan}.',

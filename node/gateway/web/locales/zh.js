@@ -166,6 +166,7 @@ export const TEXTS = {
   locked: '因贷款而锁定',
   behind: '欠缴的每月存款',
   onExit: '申请退社 {n} 天后退还',
+  notifications: '通知',
   leaving: '受益人和退社',
   pledge: '用我的存款作保',
   'effect.lending.pledge_savings': '您用自己的存款 {amount} 为 {loan} 号贷款作保。',

@@ -14,22 +14,29 @@ from aiosmtpd.smtp import SMTP
 
 
 class Mailbox:
-    """What a mail server took. It refuses while `is_full`, and calls `on_mail` before it confirms a mail."""
+    """What a mail server took. It gives the `replies` by command, and calls `on_mail` before it confirms."""
 
     def __init__(self) -> None:
         self.port = self.refused = 0
-        self.is_full = False
+        self.replies: dict[str, str] = {}
         self.mails: list[EmailMessage] = []
         self.on_mail: Callable[[], None] = lambda: None
 
+    def _refuse(self, command: str) -> str | None:
+        self.refused += command in self.replies
+        return self.replies.get(command)
+
+    async def handle_MAIL(self, server: Any, session: Any, envelope: Any, sender: str, _: Any) -> str:
+        envelope.mail_from = sender
+        return self._refuse("MAIL") or "250 OK"
+
     async def handle_RCPT(self, server: Any, session: Any, envelope: Any, to: str, _: Any) -> str:
-        if self.is_full:
-            self.refused += 1
-            return f"452 the mailbox of {to} is full"
         envelope.rcpt_tos.append(to)
-        return "250 OK"
+        return self._refuse("RCPT") or "250 OK"
 
     async def handle_DATA(self, server: Any, session: Any, envelope: Any) -> str:
+        if reply := self._refuse("DATA"):
+            return reply
         self.mails.append(message_from_bytes(envelope.content, policy=policy.default))
         self.on_mail()
         return "250 OK"
@@ -62,10 +69,11 @@ def serve_mail(**options: Any) -> Iterator[Mailbox]:
 
 
 class Hook(HTTPServer):
-    """Keeps signature and body of each post, and answers with `status`."""
+    """Keeps headers and body of each post, and answers with `status` and `answer_headers`."""
 
     status = 204
-    posts: list[tuple[str, bytes]]
+    answer_headers: dict[str, str]
+    posts: list[tuple[Any, bytes]]
 
 
 class _Handler(BaseHTTPRequestHandler):
@@ -73,8 +81,10 @@ class _Handler(BaseHTTPRequestHandler):
 
     def do_POST(self) -> None:
         body = self.rfile.read(int(self.headers["Content-Length"]))
-        self.server.posts.append((self.headers["Coopd-Signature"], body))
+        self.server.posts.append((self.headers, body))
         self.send_response(self.server.status)
+        for name, value in self.server.answer_headers.items():
+            self.send_header(name, value)
         self.end_headers()
 
     def log_message(self, *_: Any) -> None:
@@ -84,7 +94,7 @@ class _Handler(BaseHTTPRequestHandler):
 @contextmanager
 def serve_hook(tls: ssl.SSLContext | None = None) -> Iterator[Hook]:
     with Hook(("127.0.0.1", 0), _Handler) as hook:
-        hook.posts = []
+        hook.posts, hook.answer_headers = [], {}
         if tls:
             hook.socket = tls.wrap_socket(hook.socket, server_side=True)
         thread = threading.Thread(target=hook.serve_forever, args=(0.01,))

@@ -12,7 +12,7 @@ from babel.messages.catalog import Catalog
 from babel.messages.mofile import write_mo
 
 from node.backoffice.notifier.channels import deliver
-from node.backoffice.notifier.database import RETRY_SECONDS
+from node.backoffice.notifier.database import Source
 from node.backoffice.notifier.settings import load_notify_settings
 from node.backoffice.notifier.templates import Notification
 from node.common.i18n import catalogue
@@ -136,22 +136,6 @@ def test_who_takes_an_account_cannot_silence_it_first(post: Post) -> None:
     assert count_rows(post.work(), "keys of this account") == {("ada", "keys of this account"): 1}
 
 
-def test_a_refused_letter_is_tried_five_more_times_and_then_shown(post: Post) -> None:
-    post.subscribe("ada")
-    post.act("ada savings open 2 500", "ada savings notice 1 200")
-    post.box.is_full = True
-    post.work(25 * DAY)
-    for tries, seconds in enumerate(RETRY_SECONDS, 1):
-        post.work(seconds - 1)
-        assert post.box.refused == tries
-        post.start()
-        post.work(1)
-    post.box.is_full = False
-    assert post.work(DAY) == [] and post.box.refused == 6
-    code, text = type_coopd(post.home, "notify", "status")
-    assert code == 1 and "undelivered 1" in text and "SMTP 452" in text and "members.test" not in text
-
-
 @pytest.mark.parametrize(("moment", "mails", "state"), [(0, 1, "told"), (1, 0, "unsure"), (2, 1, "unsure")])
 def test_a_process_that_dies_sends_nothing_twice(post: Post, moment: int, mails: int, state: str) -> None:
     def die(letter: Notification, write_down: Callable[[], None]) -> None:
@@ -189,8 +173,8 @@ def test_a_webhook_is_signed_and_tried_again_under_the_same_id(post: Post) -> No
     post.hook.status = 200
     post.work(60)
     post.work(600)
-    (_, first), (signature, body) = post.hook.posts
-    assert signature == "sha256=" + hmac.new(SECRET.encode(), body, "sha256").hexdigest()
+    (_, first), (headers, body) = post.hook.posts
+    assert headers["Coopd-Signature"] == "sha256=" + hmac.new(SECRET.encode(), body, "sha256").hexdigest()
     assert json.loads(first)["id"] == json.loads(body)["id"] and json.loads(body)["to"] == "+254700000001"
 
 
@@ -206,7 +190,7 @@ def test_a_round_costs_the_same_calls_whatever_the_number_of_members(post: Post)
     with post.book.db:
         for number in range(1_000):
             account = format_address(Address(number.to_bytes(20)), HRP_TEST)
-            post.book.put_contact(account, Contact("mail", "a@b.test"), 0, 0, by_registrar=True)
+            post.book.put_contact(account, Contact("mail", "a@b.test"), 0, 0, Source.REGISTRAR)
     post.work()
     post.act("ada pay bo 1")
     post.calls.clear()

@@ -21,6 +21,7 @@ MAIL = 'mail = { host = "mail.example", from = "coop@mail.example" }\n'
 def home(tmp_path: Path) -> Path:
     write_whole(tmp_path / "secret", b"s" * SECRET_CHARS_MIN + b"\n")
     write_whole(tmp_path / "short", b"s" * (SECRET_CHARS_MIN - 1))
+    write_whole(tmp_path / "whsec", b"whsec_not base64 at all")
     write_whole(tmp_path / "open", b"s" * SECRET_CHARS_MIN)
     (tmp_path / "open").chmod(0o644)
     return tmp_path
@@ -33,6 +34,8 @@ def home(tmp_path: Path) -> Path:
         ('quiet = "20:00-24:30"', "such as 20:00-07:00"),
         (f"letters_a_minute = {LETTERS_A_MINUTE_MAX + 1}", "6,000"),
         ('gateway = "http://other.example"', "https"),
+        ('page = "https://coop.example/app"', "web app's URL"),
+        ('webhook = { url = "https://sms.example", secret_file = "whsec" }', "Base64"),
         ('operator = "+8613800000000"', "not an address"),
         ('webhook = "https://sms.example"', "table"),
         ('webhook = { url = "https://sms.example" }', "'webhook.secret_file': it is missing"),

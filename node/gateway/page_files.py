@@ -15,6 +15,7 @@ from pathlib import Path, PurePosixPath
 from typing import Final, NamedTuple
 
 from node.common.i18n.vocabulary import LICENSED
+from node.gateway.page_methods import fill_descriptions
 from node.gateway.page_script import LATER, join_later, join_modules, strip_layout
 
 FOLDER: Final = Path(__file__).with_name("web")
@@ -32,6 +33,7 @@ _FETCHED_LATER: Final = (
     "counter/",
     "leaving/",
     "loans/",
+    "methods/",
     "modules/",
     "notifications/",
     "oversight/",
@@ -132,4 +134,5 @@ def _read_texts(folder: Path) -> dict[str, str]:
     tables = "".join([text for name, text in texts.items() if name.startswith("locales/")])
     notice = html.escape(" ".join(_NOSCRIPT.findall(tables)))
     pages = {name: text.replace("NOSCRIPT", notice) for name, text in texts.items() if name.endswith(".html")}
-    return texts | pages
+    first = [name for name in texts if not name.startswith((*_FETCHED_LATER, _IMPORTER, _STAFF))]
+    return texts | pages | fill_descriptions(texts, first, folder)

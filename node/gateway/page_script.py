@@ -24,6 +24,9 @@ LATER: Final = "later.js"
 """The script of the screens that are fetched when somebody opens one; a failed import is never tried again
 under the same address."""
 
+ALL_METHODS: Final = "methods/all.js"
+"""The description of all built-in methods. It runs as soon as the script that holds it is loaded."""
+
 _SCRIPT: Final = """\
 const MODULES = {{
 {modules}}};
@@ -33,15 +36,17 @@ let tries = 0;
 async function useLater(name) {{
 const later = !MODULES[name] && (await import(`./{later}?${{tries++}}`).catch(() => null));
 Object.assign(MODULES, later && later.make(use));
+if (later) use('./{all}');
 return MODULES[name] && use(name);
 }}
+if ('./{all}' in MODULES) use('./{all}');
 use('./{entry}');
 """
 
 
 def join_modules(modules: dict[str, str], entry: str = "main.js") -> str:
     """Return the script that runs one of the modules; the keys are paths below the page's folder."""
-    return _SCRIPT.format(modules=_wrap_all(modules), entry=entry, later=LATER)
+    return _SCRIPT.format(modules=_wrap_all(modules), entry=entry, later=LATER, all=ALL_METHODS)
 
 
 def join_later(modules: dict[str, str]) -> str:

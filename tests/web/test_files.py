@@ -4,7 +4,6 @@ import re
 
 import pytest
 
-from node.client.arguments import find_method
 from node.client.describe.labels import say_role
 from node.client.filing import HELD_BACK
 from node.client.json_values import camel, choice_json
@@ -38,6 +37,7 @@ PARTS = (
     "importer",
     "leaving",
     "loans",
+    "methods",
     "modules",
     "notifications",
     "oversight",
@@ -74,7 +74,7 @@ def test_no_markup_is_made_of_text_and_no_other_host_is_named():
 @pytest.mark.parametrize("part", PARTS)
 def test_both_languages_have_the_same_texts_and_placeholders(part):
     en, zh = read_table(part, "en"), read_table(part, "zh")
-    assert list(en) == list(zh) and len(en) > 10
+    assert list(en) == list(zh) and len(en) > 3
     assert [key for key in en if list_placeholders(en[key]) != list_placeholders(zh[key])] == []
 
 
@@ -96,6 +96,8 @@ def test_roles_are_called_as_coop_calls_them():
         ("charges", set()),
         ("counter", set()),
         ("importer", {"no.away", "no.bug"}),
+        ("loans", set()),
+        ("methods", set()),
         ("modules", set()),
         ("notifications", set()),
         ("secret", set()),
@@ -106,9 +108,9 @@ def test_each_part_has_its_texts_and_none_left_over(part, replaced):
     code, own = "".join(read_scripts(f"{part}/*.js").values()), read_table(part, "en")
     used = set(re.findall(r"\bt\('([\w.]+)'", code))
     used |= {f"no.{slug}" for slug in re.findall(r"new Refused\('([\w.]+)'", code)}
-    assert used - EN.keys() - own.keys() == set()
+    assert used - EN.keys() - own.keys() - read_table("methods", "en").keys() == set()
     computed = tuple(re.findall(r"\bt\(`([\w.]+)\$", code))
-    computed += ("done.", "effect.")  # `calls.js` finds these by the name of a call
+    computed += ("office.",)  # `calls.js` finds these by the name of a role
     unused = [key for key in own.keys() - used if f"'{key}'" not in code and not key.startswith(computed)]
     assert unused == [] and own.keys() & EN.keys() == replaced
 
@@ -123,65 +125,13 @@ def test_every_word_that_is_used_exists_and_none_is_left_over():
     assert [key for key in EN if "." not in key and not re.search(rf"'{key}'|\b{key}:", CODE)] == []
 
 
-@pytest.mark.parametrize(("part", "count"), [("counter", 4), ("oversight", 3)])
-def test_the_later_parts_sign_what_the_contracts_declare(part, count):
-    code = "".join(read_scripts(f"{part}/*.js").values())
-    methods = re.findall(r"METHODS\['([\w.]+)'\] = \[(\d+), (\d+), '(.*)'\]", code)
-    assert len(methods) == count
-    for name, *declared in methods:
-        contract, method = find_method(name)
-        arguments = " ".join(camel(one.name) for one in method.arguments)
-        assert declared == [str(contract.id), str(method.id), arguments]
+def test_numbers_in_the_scripts_are_those_of_the_contracts():
     assert f"HELD_BACK = {[int(code) for code in HELD_BACK]};" in SCRIPTS["act.js"]
-
-
-def test_leaving_signs_what_the_contracts_declare_and_has_its_texts():
-    code, own = "".join(read_scripts("leaving/*.js").values()), read_table("leaving", "en")
-    methods = re.findall(r"METHODS\['([\w.]+)'\] = \[(\d+), (\d+), '(.*)'\]", code)
-    used = set(re.findall(r"\bt\('(leaving\.\w+)'", code))
-    used |= {f"leaving.line.{camel(field)}" for field in Statement.__struct_fields__[1:]}
-    for name, *declared in methods:
-        contract, method = find_method(name)
-        arguments = " ".join(camel(one.name) for one in method.arguments)
-        assert declared == [str(contract.id), str(method.id), arguments]
-        used |= {f"effect.{name}", f"done.{name}"}
-    assert len(methods) == 3 and used == own.keys()
-
-
-def test_charges_are_signed_and_numbered_as_the_contracts_declare():
-    contract, method = find_method("assets.cash_out_with_charges")
-    arguments = " ".join(camel(one.name) for one in method.arguments)
-    assert (
-        f"= [{contract.id}, {method.id}, '{arguments}']"
-        in read_scripts("charges/quote.js")["charges/quote.js"]
-    )
     assert f"CASH_OUT = {Occasion.CASH_OUT};" in CODE and f"DISBURSEMENT = {Occasion.DISBURSEMENT};" in CODE
 
 
-def test_prepayments_and_top_ups_sign_what_the_contracts_declare_and_have_their_texts():
-    code, own = "".join(read_scripts("loans/*.js").values()), read_table("loans", "en")
-    methods = re.findall(r"METHODS\['([\w.]+)'\] = \[(\d+), (\d+), '(.*)'\]", code)
-    for name, *declared in methods:
-        contract, method = find_method(name)
-        arguments = " ".join(camel(one.name) for one in method.arguments)
-        assert declared == [str(contract.id), str(method.id), arguments]
-    used = set(re.findall(r"\bt\('([\w.]+)'", code))
-    used |= {f"{tense}.{name}" for name, *_ in methods for tense in ("effect", "done")}
-    assert used - EN.keys() == own.keys()
-
-
-def test_what_is_signed_is_what_the_contracts_declare_and_has_its_sentence():
-    methods = re.findall(r"'([\w.]+)': \[(\d+), (\d+), '(.*)'\]", SCRIPTS["calls.js"])
-    assert len(methods) > 30
-    for name, *declared in methods:
-        contract, method = find_method(name)
-        assert declared == [
-            str(contract.id),
-            str(method.id),
-            " ".join(camel(one.name) for one in method.arguments),
-        ]
-        assert {f"effect.{name}", f"done.{name}"} <= EN.keys()
-    for key in filter(lambda key: key.startswith(("effect.", "done.")), EN):
-        assert list_placeholders(EN[key]) <= {
-            camel(one.name) for one in find_method(key.partition(".")[2])[1].arguments
-        }, key
+def test_leaving_has_its_texts():
+    code, own = "".join(read_scripts("leaving/*.js").values()), read_table("leaving", "en")
+    used = set(re.findall(r"\bt\('(leaving\.\w+)'", code))
+    used |= {f"leaving.line.{camel(field)}" for field in Statement.__struct_fields__[1:]}
+    assert used == own.keys()

@@ -49,13 +49,13 @@ def test_campaigns_on_the_page(village, phone):
     need_axe()
     (proposal,) = village.coop("ada", "propose", "module", "on", "campaigns")["results"]
     ada = village.let_in(phone(), "ada")
+    assert not [url for url in list_fetched(ada) if "later.js" in url]
     ada.go(f"decide/{proposal}")
     ada.see("Campaigns: run version 1 of the module", 'A vote of the type "budget" may')
     pass_vote(village, proposal, "campaigns")
 
     ada.go("home")
     ada.see("More services")
-    assert not [url for url in list_fetched(ada) if "later.js" in url]
     ada.click("Campaigns")
     ada.see("Nothing yet.")
     ada.click("Open the campaign …")

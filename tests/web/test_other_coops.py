@@ -60,7 +60,7 @@ def test_a_board_admits_where_the_rules_do_not(laptop, tmp_path, monkeypatch):
     try:
         member = village.do("ren", "members.apply", 1, demo_address("nia"), bytes(32), None)
         village.let_in(dan, "dan").click("Back office", "Admit")
-        dan.sign(f"Admit member {member}")
+        dan.sign(f"Admit Member {member}")
         dan.see("Nothing is waiting")
     finally:
         village.net.stop()

@@ -93,7 +93,7 @@ def test_a_newcomer_gets_in_pays_borrows_votes_and_proves_it(village, phone, lap
     pepper = village.coop("ren", "kyc", "secret")["pepper"]
     ren.fill("ID hashing secret (first time only), from “coop kyc secret”", pepper)
     ren.click("Continue")
-    ren.sign("Confirm the identity of member")
+    ren.sign("Confirm the identity of Member")
     tag = hmac.digest(bytes.fromhex(pepper[2:]), b"AB1234", "sha256")
     assert village.ask("members_member", member=letter["member"])["tag"] == "0x" + tag.hex()
     deposit = f"Cash deposit of 4,000.00 CNY for Member {letter['member']}, slip R-1."
@@ -303,7 +303,7 @@ def test_guarantors_the_committee_and_treasurers(village, phone, laptop):
     ivo.click("Approve", near="a plough")
     ivo.fill("Reason, also for the minutes", "She has always paid.")
     ivo.click("Continue")
-    ivo.sign("Record the hash of your reason")
+    ivo.sign("Record your reason")
     (given,) = village.ask("lending_reasons", loan=int(plough))
     assert given["reason"] == "0x" + hashlib.sha256(b"She has always paid.").hexdigest()
     village.do("rosa", "lending.withdraw", ..., int(plough))

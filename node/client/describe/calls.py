@@ -11,6 +11,7 @@ from dataclasses import dataclass, replace
 from functools import reduce
 from typing import Any, Final
 
+from node.client.describe.display_kinds import DAY_FIELDS
 from node.client.describe.formatter import ValueFormatter
 from node.client.describe.labels import (
     FIELD_AND_VALUE,
@@ -69,21 +70,6 @@ _SUMS: Final = {
     ("shares", "bought"): ("paid", _("The shares cost {sum}.")),
     ("savings", "moved"): ("paidOut", _("You receive {sum}.")),
 }
-_DAY_FIELDS: Final = (
-    "day",
-    "until",
-    "until_day",
-    "anchor_day",
-    "holidays",
-    "joined",
-    "since",
-    "opened",
-    "matures",
-    "start",
-    "due_day",
-    "first_day",
-    "last_day",
-)
 
 
 @dataclass(frozen=True, slots=True)
@@ -364,7 +350,7 @@ class _Record:
             return self.words.tr(write_percent(number * _PPM_PER_BP, PPM))
         if name.endswith("_ppm") or "ppm" in kind:
             return self.words.tr(write_percent(number, PPM))
-        if name in _DAY_FIELDS and kind == "u32":
+        if name in DAY_FIELDS and kind == "u32":
             return self.words.tr(say_day(number)) if number else self.words.tr("-")
         if (name, number) == ("year", 0):
             return self.words.tr("this one")

@@ -1,7 +1,7 @@
 """A module as JSON, in one language: what the members' page draws its screens from and signs by."""
 
-from collections.abc import Iterable
-from typing import Any
+from collections.abc import Callable, Iterable
+from typing import Any, Protocol, TypeAlias
 
 from node.client.describe.module_formatter import AMOUNTS, ModuleTexts
 from node.client.describe.schema import (
@@ -16,6 +16,17 @@ from protocol.plugin.v2 import ContractError, Module, Money, Number, Object, Ret
 from protocol.plugin.v2.values import SECRET
 from protocol.vm.contract import Method, Query, Role
 from protocol.vm.kinds import HASH, Data, Field, Fields, Flag, Integer, Kind, Many, Maybe, Named, Text
+
+Display: TypeAlias = Callable[[Field], dict[str, Any]]
+"""Returns what to add to the description of a field, or of each item if it is a list."""
+
+
+class Wording(Protocol):
+    """What fields and named numbers are called."""
+
+    def name(self, name: str, /) -> str: ...
+
+    def state(self, word: str, /) -> str: ...
 
 
 def describe_module(module: Module, language: str, running: Iterable[Module]) -> dict[str, Any]:
@@ -36,7 +47,7 @@ def describe_module(module: Module, language: str, running: Iterable[Module]) ->
         "events": {
             one.name: {
                 "sentence": wording.pick(module.words.events[one.name]),
-                "fields": _describe_fields(wording, one.fields),
+                "fields": describe_fields(wording, one.fields),
             }
             for one in module.events
             if one.name in module.words.events
@@ -90,7 +101,7 @@ def _describe_query(wording: ModuleTexts, query: Query) -> dict[str, Any]:
     return {
         "name": query.name,
         "arguments": [field.name for field in query.arguments],
-        "fields": _describe_fields(wording, list_answer_fields(query)),
+        "fields": describe_fields(wording, list_answer_fields(query)),
         "page": query.result.high if isinstance(query.result, Many) else 0,
     }
 
@@ -103,25 +114,31 @@ def _describe_method(wording: ModuleTexts, method: Method) -> dict[str, Any]:
         "sentence": wording.sentence(method),
         "own": find_own_argument(wording.module, method),
         "offices": [] if is_for_anybody(method) else offices,
-        "fields": _describe_fields(wording, method.arguments),
+        "fields": describe_fields(wording, method.arguments),
     }
 
 
-def _describe_fields(wording: ModuleTexts, fields: Iterable[Field]) -> list[dict[str, Any]]:
-    return [
-        {"name": f.name, "label": wording.name(f.name), **_describe_kind(wording, f.kind)} for f in fields
-    ]
+def describe_fields(
+    wording: Wording, fields: Iterable[Field], display: Display = lambda _: {}
+) -> list[dict[str, Any]]:
+    """Describe the arguments of a method, or the fields of a record."""
+    described = []
+    for field in fields:
+        kind = _describe_kind(wording, field.kind, display)
+        kind.get("item", kind).update(display(field))
+        described.append({"name": field.name, "label": wording.name(field.name), **kind})
+    return described
 
 
-def _describe_kind(wording: ModuleTexts, kind: Kind) -> dict[str, Any]:
+def _describe_kind(wording: Wording, kind: Kind, display: Display) -> dict[str, Any]:
     """Describe a kind by its `form`; bounds of numbers are text, since JSON has none that large."""
     match kind:
         case Maybe(kind=inner):
-            return {**_describe_kind(wording, inner), "isOptional": True}
+            return {**_describe_kind(wording, inner, display), "isOptional": True}
         case Many(kind=inner, low=low, high=high):
-            return {"form": "list", "item": _describe_kind(wording, inner), "low": low, "high": high}
+            return {"form": "list", "item": _describe_kind(wording, inner, display), "low": low, "high": high}
         case Fields(fields=fields):
-            return {"form": "record", "fields": _describe_fields(wording, fields)}
+            return {"form": "record", "fields": describe_fields(wording, fields, display)}
         case Integer():
             return {
                 "kind": kind.name,
@@ -138,7 +155,7 @@ def _describe_kind(wording: ModuleTexts, kind: Kind) -> dict[str, Any]:
     return {"form": "flag" if isinstance(kind, Flag) else "other"}
 
 
-def _name_form(wording: ModuleTexts, kind: Integer) -> dict[str, Any]:
+def _name_form(wording: Wording, kind: Integer) -> dict[str, Any]:
     if kind.name in AMOUNTS:
         of, asset = (kind.of, kind.asset) if isinstance(kind, Money) else ("asset", "")
         return {"form": "money", "of": of, "asset": asset}

@@ -49,8 +49,8 @@ async function mustSucceed({ ok, raw }) {
 /**
  * Offer calls for signing.
  * @param {{names?: object, say?: typeof sentence, more?: () => Node[], label?: string, done?: () => void,
- *   printed?: (receipt: object) => Node[]}} slip what numbers refer to, how a call is described, what else to read,
- *   the label of the button, what follows a success, what else its receipt shows
+ *   printed?: (receipt: object) => Node[], memo?: string}} slip what numbers refer to, how a call is described, what else to read,
+ *   the label of the button, what follows a success, what else its receipt shows, the memo of the transaction
  */
 export async function act(calls, slip = {}) {
   await meet();
@@ -61,18 +61,18 @@ export async function act(calls, slip = {}) {
     if (part) return part.offerFiling(calls, slip);
   }
   await mustSucceed(receipt);
-  offer(encodeBody({ calls, until: me.coop.time + LIFE_SECONDS, ...gas }), { ...slip, fee });
+  offer(encodeBody({ calls, until: me.coop.time + LIFE_SECONDS, ...gas, memo: slip.memo }), { ...slip, fee });
 }
 
 /** Offer the bytes of a transaction for signing; others may have signed them already. */
 export function offer(body, { names, say = sentence, more, label, done, printed, fee, signatures = [], reveals = [] }) {
   if (me.unsettled) return askAgain();
   if (visit.isHalted) throw new Refused('halted');
-  const { actors, calls, until } = decodeBody(body);
+  const { actors, calls, until, memo } = decodeBody(body);
   const describe = (isDone) => calls.map((one) => say(one, { names, isDone }));
   const said = describe(false);
   const [{ values }] = calls;
-  const words = readText(values.memo);
+  const words = readText(values.memo ?? memo);
   const inWords = say === sentence && values.amount && spellAmount(values.amount, currency());
   const confirm = async () => {
     const content = signedContent(body);

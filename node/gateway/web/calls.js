@@ -1,60 +1,31 @@
 // Calls of contracts by name: to the bytes of a transaction, back from them, and as a sentence.
+// All three follow the description of the methods, which node/gateway/page_methods.py puts into the page.
 import { formatAddress, parseAddress } from './address.js';
-import { decode, encode, hex, number, random, unhex } from './codec.js';
-import { date, hasText, t, who } from './i18n.js';
+import { decode, encode, hex, number, random, unhex, utf8 } from './codec.js';
+import { DESCRIBED } from './described.js';
+import { addTexts, hasText, t, who } from './i18n.js';
 import { checkNumber } from './keys.js';
 import { me } from './me.js';
 import { price } from './money.js';
 import { tagged } from './sha256.js';
 
-/** All that the page signs: contract, method, arguments. A test holds it against the contracts. */
-export const METHODS = {
-  'auth.set_policy': [2, 2, 'address policy'],
-  'auth.rotate': [2, 3, 'address publicKey'],
-  'assets.cash_in': [16, 4, 'cashier member asset amount ref'],
-  'assets.cash_out': [16, 5, 'member cashier asset amount ref'],
-  'assets.confirm_cash': [16, 6, 'hold'],
-  'assets.transfer': [16, 7, 'from to asset amount memo'],
-  'assets.cancel_cash': [16, 32, 'hold'],
-  'members.apply': [17, 2, 'kind account kycCommit referrer'],
-  'members.attest_kyc': [17, 3, 'member level until evidence tag'],
-  'members.pay_fee': [17, 5, 'account'],
-  'members.admit': [17, 6, 'member'],
-  'members.reactivate': [17, 42, 'account'],
-  'members.stay_active': [17, 45, 'account'],
-  'treasury.approve': [20, 9, 'payment'],
-  'treasury.reject': [20, 10, 'payment'],
-  'voting.sponsor': [22, 3, 'account proposal'],
-  'voting.vote': [22, 5, 'account proposal choice'],
-  'voting.commit': [22, 6, 'account proposal commitment'],
-  'voting.reveal': [22, 8, 'account proposal choice salt'],
-  'voting.veto': [22, 10, 'account proposal'],
-  'voting.stand': [22, 14, 'account proposal'],
-  'voting.rank': [22, 16, 'account proposal ranking'],
-  'voting.spread': [22, 19, 'account proposal spread'],
-  'shares.buy': [23, 3, 'from class shares'],
-  'shares.request': [23, 8, 'from class shares'],
-  'shares.cancel_request': [23, 9, 'from class request'],
-  'shares.request_transfer': [23, 20, 'from class shares receiver'],
-  'shares.cancel_transfer': [23, 21, 'from class'],
-  'recovery.confirm': [25, 4, 'account'],
-  'recovery.cancel': [25, 5, 'signer account'],
-  'savings.open': [30, 3, 'from product amount'],
-  'savings.deposit': [30, 4, 'from account amount'],
-  'savings.withdraw': [30, 5, 'from account amount'],
-  'savings.give_notice': [30, 6, 'from account amount'],
-  'savings.end_term': [30, 7, 'from account'],
-  'lending.apply': [31, 3, 'from product principal rows income purpose'],
-  'lending.decide': [31, 4, 'loan'],
-  'lending.approve': [31, 5, 'loan'],
-  'lending.reject': [31, 6, 'loan'],
-  'lending.withdraw': [31, 7, 'from loan'],
-  'lending.accept': [31, 8, 'from loan termsHash annualPpm'],
-  'lending.repay': [31, 10, 'from loan amount'],
-  'lending.give_reason': [31, 50, 'loan reason'],
-  'lending.pledge_savings': [31, 60, 'from loan amount'],
-  'security.offer_guarantee': [33, 3, 'owner loan account amount'],
-};
+/**
+ * @typedef {{contract: number, id: number, fields: any[], [more: string]: any}} Method
+ * @typedef {[string, Record<string, any>?]} Call the name of a method, and its arguments by name
+ * @typedef {{name?: string, actor?: string, values: Record<string, any>}} ReadCall a call as its bytes say it
+ */
+
+/** @type {Record<string, Method>} */
+export const METHODS = {};
+
+/** Let the page sign and describe further methods. A text that a language's own table has stays. */
+export function learn({ methods = {}, tables = {} }) {
+  Object.assign(METHODS, methods);
+  addTexts(tables, true);
+}
+
+learn(DESCRIBED);
+
 // Leaves of a key policy.
 export const KEY = 0;
 export const ROLE = 2;
@@ -64,37 +35,87 @@ export const CHOICES = { yes: 1, no: 2, abstain: 3 };
 export const FIRST_RESULT = [1, 0];
 const LIST = 0;
 const LANE_UNORDERED = 65_535;
-const TEXTS = ['memo', 'ref'];
+const FROM_TEXT = { address: parseAddress, money: BigInt, words: utf8, file: unhex, bytes: unhex };
 
-const tag = (value) => (Array.isArray(value) && value !== FIRST_RESULT ? [LIST, ...value.map(tag)] : value);
-const untag = (value) =>
-  Array.isArray(value) ? value.slice(1).map(untag) : value instanceof Uint8Array ? hex(value) : value;
+/** An argument as a program holds it. Addresses, amounts and bytes may be given as JSON-RPC writes them. */
+function tag(value, field) {
+  if (typeof value === 'string') return FROM_TEXT[field?.form]?.(value) ?? value;
+  if (value?.constructor === Object)
+    return tag(
+      field.fields.map(({ name }) => value[name] ?? null),
+      field,
+    );
+  if (!Array.isArray(value) || value === FIRST_RESULT) return value;
+  return [LIST, ...value.map((item, at) => tag(item, field?.item ?? field?.fields?.[at]))];
+}
 
-/** The bytes to sign. Calls are [name, { argument: value }]; an argument that is left out is the actor. */
-export function encodeBody({ calls, actor = me.address, others = [], nonce, until, gas, gasPrice = 0 }) {
+/** The other way. What is known only when the program runs becomes `{ reference }`. */
+function untag(value, field) {
+  if (value instanceof Uint8Array) return field?.form === 'address' ? formatAddress(value) : hex(value);
+  if (!Array.isArray(value)) return value;
+  if (value[0] !== LIST) return { reference: value };
+  return value.slice(1).map((item, at) => untag(item, field?.item ?? field?.fields?.[at]));
+}
+
+/**
+ * The instructions of calls. An address that is left out is `own`, and any other argument is nil.
+ * @param {Call[]} calls
+ * @param {number} actor its place among the actors of the program
+ * @param {Uint8Array} own
+ */
+export const writeCalls = (calls, actor, own) =>
+  calls.map(([name, given = {}]) => {
+    const { contract, id, fields } = METHODS[name];
+    const leftOut = (field) => (field.form === 'address' && !field.isOptional ? own : null);
+    return [contract, id, actor, fields.map((one) => (one.name in given ? tag(given[one.name], one) : leftOut(one)))];
+  });
+
+/**
+ * What instructions say. One that the page does not know has no name.
+ * @returns {ReadCall[]}
+ */
+export const readCalls = (instructions, actors = []) =>
+  instructions.map(([contract, id, at, values]) => {
+    const fits = (one) => one.contract === contract && one.id === id && one.fields.length === values.length;
+    const name = Object.keys(METHODS).find((one) => fits(METHODS[one]));
+    const pairs = METHODS[name]?.fields.map((field, i) => [field.name, untag(values[i], field)]);
+    return { name, actor: actors[at], values: Object.fromEntries(pairs ?? []) };
+  });
+
+/** The bytes to sign. Calls are [name, { argument: value }]; an address that is left out is the actor. */
+export function encodeBody({
+  calls,
+  actor = me.address,
+  others = [],
+  nonce = null,
+  until,
+  gas,
+  gasPrice = 0,
+  memo = '',
+}) {
   const own = parseAddress(actor);
   const actors = [own, ...others.map((one) => parseAddress(one))].sort((a, b) => (hex(a) < hex(b) ? -1 : 1));
   const at = actors.indexOf(own);
-  const program = calls.map(([name, given = {}]) => {
-    const [contract, method, names] = METHODS[name];
-    return [contract, method, at, names.split(' ').map((one) => (one in given ? tag(given[one]) : own))];
-  });
   nonce ??= [LANE_UNORDERED, number(random(6))];
-  return encode([1, me.coop.chain, actors, at, nonce, until, gas, gasPrice, [[], program], new Uint8Array()]);
+  return encode([
+    1,
+    me.coop.chain,
+    actors,
+    at,
+    nonce,
+    until,
+    gas,
+    gasPrice,
+    [[], writeCalls(calls, at, own)],
+    utf8(memo),
+  ]);
 }
 
-/** What bytes say, in the form in which the node tells calls. One that the page does not know has no name. */
+/** What the bytes of a transaction say. */
 export function decodeBody(body) {
-  const [, , addresses, payer, , until, , , [, program]] = decode(body);
+  const [, , addresses, payer, , until, , , [, program], memo] = decode(body);
   const actors = addresses.map((one) => formatAddress(one));
-  const calls = program.map(([contract, method, at, values]) => {
-    const name = Object.keys(METHODS).find((one) => METHODS[one][0] === contract && METHODS[one][1] === method);
-    const read = (key, value) =>
-      value instanceof Uint8Array && value.length === 20 && !TEXTS.includes(key) ? formatAddress(value) : untag(value);
-    const pairs = METHODS[name]?.[2].split(' ').map((key, i) => [key, read(key, values[i])]);
-    return { name, actor: actors[at], values: Object.fromEntries(pairs ?? []) };
-  });
-  return { actors, payer: actors[payer], until, calls };
+  return { actors, payer: actors[payer], until, calls: readCalls(program, actors), memo: hex(memo) };
 }
 
 /** What a key signs; its SHA-256 is the id of the transaction. */
@@ -102,30 +123,35 @@ export const signedContent = (body) => tagged('tx', unhex(me.coop.genesisHash), 
 
 export const readText = (bytes) => (!bytes || bytes.startsWith('0xff') ? '' : new TextDecoder().decode(unhex(bytes)));
 
-/** One argument as people read it. */
-export function sayValue(key, value, asset) {
+/** An office in running text. */
+export const sayOffice = (role) => (hasText(`office.${role}`) ? t(`office.${role}`) : role);
+
+/** One argument as people read it; methods/values.js also knows what numbers refer to. */
+function sayValue({ name, form, kind }, value, asset) {
   if (value === null) return '';
-  if (/^(amount|principal.*|income|par|entryFee|.*Limit)$/.test(key) && /^\d+$/.test(value)) return price(value, asset);
-  if (TEXTS.includes(key)) return readText(String(value));
-  if (key === 'choice') return t(Object.keys(CHOICES)[value - 1]);
-  if (key === 'role' && hasText(`office.${value}`)) return t(`office.${value}`);
-  if (key === 'publicKey') return checkNumber(value);
-  if (key === 'fromTime') return date(value);
-  if (typeof value === 'string') return parseAddress(value) ? who(value) : value;
-  return typeof value === 'object' ? JSON.stringify(value) : String(value);
+  if (value.reference) return t('earlierResult');
+  if (form === 'money') return price(value, asset);
+  if (form === 'words') return readText(value);
+  if (form === 'address') return who(value);
+  if (kind === 'member') return t('memberNumber', { n: value });
+  if (name === 'choice') return t(Object.keys(CHOICES)[value - 1]);
+  return name === 'publicKey' ? checkNumber(value) : String(value);
 }
 
 /**
  * The sentence of a call, or null; with `isDone`, in the past tense.
- * `names` says what numbers refer to: { product: (number) => text }.
+ * @param {ReadCall} call
+ * @param {{names?: Record<string, (value: any) => any>, asset?: number, isDone?: boolean}} [options]
+ *   `names` says what numbers refer to: { product: (number) => text }
  */
 export function sentence({ name, values }, { names = {}, asset = values.asset, isDone } = {}) {
   const text = `${isDone ? 'done' : 'effect'}.${name}`;
   if (!hasText(text)) return null;
-  const gaps = Object.entries(values).map(([key, value]) => [key, names[key]?.(value) ?? sayValue(key, value, asset)]);
+  const say = (field, value) => names[field.name]?.(value) ?? sayValue(field, value, asset);
+  const gaps = METHODS[name].fields.map((field) => [field.name, say(field, values[field.name])]);
   return t(text, { n: values.shares ?? values.rows, ...Object.fromEntries(gaps) });
 }
 
 /** Whether a method's contract has a version, by the answer of registry_versions. */
 export const hasVersion = (versions, name, least) =>
-  versions.some(({ contract, version }) => contract === METHODS[name][0] && version >= least);
+  versions.some(({ contract, version }) => contract === METHODS[name].contract && version >= least);

@@ -1,6 +1,5 @@
 // The charges on a withdrawal or a loan, as a member reads them before signing.
 import { act } from '../act.js';
-import { METHODS } from '../calls.js';
 import { CASH_OUT, DISBURSEMENT } from '../charges.js';
 import { addTexts, t } from '../i18n.js';
 import { me } from '../me.js';
@@ -10,8 +9,6 @@ import { call } from '../rpc.js';
 import * as TABLES from './locales/*.js';
 
 addTexts(TABLES);
-
-METHODS['assets.cash_out_with_charges'] = [16, 26, 'member cashier asset amount ref charges'];
 
 const fetchQuote = (on, amount, product) =>
   call('charges_quote', { on, asset: me.asset, amount: String(amount), product });

@@ -1,7 +1,7 @@
 // Cash deposits at the desk: whom they credit, where they go, and those that wait for a second count.
 import { act, trial } from '../act.js';
 import { parseAddress } from '../address.js';
-import { METHODS, readText } from '../calls.js';
+import { readText } from '../calls.js';
 import { utf8 } from '../codec.js';
 import {
   amountField,
@@ -24,10 +24,6 @@ import { call } from '../rpc.js';
 import * as TABLES from './locales/*.js';
 
 addTexts(TABLES);
-
-METHODS['assets.refund_cash'] = [16, 28, 'hold'];
-METHODS['teller.deposit'] = [34, 1, 'teller member asset amount slip parts'];
-METHODS['teller.confirm'] = [34, 2, 'hold'];
 
 const SLIP_BYTES_MAX = 16;
 /** In the order of the contract's targets, which it counts from 1. */
@@ -65,7 +61,9 @@ async function post(customer, amount, slip, parts) {
       listEvents(receipt, 'slipUsedElsewhere').length > 0 && h('p.notice', t('cash.slipUsed', gaps)),
     ],
     printed: (posted) => [
-      listEvents(posted, 'receiptIssued').map((one) => h('p', t('cash.receipt', { ...one, till: counter(me.address) }))),
+      listEvents(posted, 'receiptIssued').map((one) =>
+        h('p', t('cash.receipt', { ...one, till: counter(me.address) })),
+      ),
       describeMoves(posted),
     ],
     done: clearDraft,

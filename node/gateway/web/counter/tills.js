@@ -1,6 +1,5 @@
 // The cash count at the desk.
 import { act } from '../act.js';
-import { METHODS } from '../calls.js';
 import { amountField, askButton, clearDraft } from '../controls.js';
 import { addTexts, t } from '../i18n.js';
 import { me } from '../me.js';
@@ -9,8 +8,6 @@ import { card, hint } from '../parts.js';
 import * as TABLES from './locales/*.js';
 
 addTexts(TABLES);
-
-METHODS['assets.count_cash'] = [16, 30, 'cashier asset counted books'];
 
 /** The count is compared with the balance that the desk shows, and is refused if that has changed. */
 export function countCard({ till }) {

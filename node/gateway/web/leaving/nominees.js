@@ -1,7 +1,6 @@
 // A list of nominees is made on this device. Only its digest is sent; node/client/nominees.py reads its file.
 import { act } from '../act.js';
 import { findAddress, parseAddress } from '../address.js';
-import { METHODS } from '../calls.js';
 import { encode, hex, random, unhex } from '../codec.js';
 import { askButton, button, closeSheet, signButton, textField } from '../controls.js';
 import { download } from '../dom.js';
@@ -10,8 +9,6 @@ import { me } from '../me.js';
 import { parseDecimal } from '../money.js';
 import { card, hint, row, rows } from '../parts.js';
 import { digest } from '../sha256.js';
-
-METHODS['settlement.nominate'] = [35, 2, 'account digest'];
 
 const NOMINEES_MAX = 8;
 const TEXT_BYTES_MAX = 200;

@@ -1,6 +1,5 @@
 // Leaving the co-op: what the settlement would pay, the resignation and the settlement; and nominees.
 import { act } from '../act.js';
-import { METHODS } from '../calls.js';
 import { signButton } from '../controls.js';
 import { h } from '../dom.js';
 import { addTexts, dateOfDay, t, today } from '../i18n.js';
@@ -12,9 +11,6 @@ import * as TABLES from './locales/*.js';
 import { nomineesCard } from './nominees.js';
 
 addTexts(TABLES);
-
-METHODS['members.exit'] = [17, 13, 'account'];
-METHODS['settlement.settle'] = [35, 1, 'account charges'];
 
 const EXITING = 5;
 const DECEASED = 7;

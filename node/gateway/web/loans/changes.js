@@ -1,6 +1,6 @@
 // Changes to a running loan: a prepayment, and a top-up. They are fetched when somebody asks for one.
 import { act, trial } from '../act.js';
-import { FIRST_RESULT, METHODS } from '../calls.js';
+import { FIRST_RESULT } from '../calls.js';
 import { amountField, choice, draft, form, numberField, openSheet, textField, write } from '../controls.js';
 import { addTexts, t, today } from '../i18n.js';
 import { me } from '../me.js';
@@ -9,8 +9,6 @@ import { call } from '../rpc.js';
 import * as TABLES from './locales/*.js';
 
 addTexts(TABLES);
-METHODS['lending.prepay'] = [31, 42, 'from loan amount'];
-METHODS['lending.apply_for_top_up'] = [31, 43, 'from product principal rows income purpose replaces'];
 
 const PURPOSE_BYTES_MAX = 128;
 const FOR_THE_COMMITTEE = 3108;

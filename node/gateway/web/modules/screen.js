@@ -6,11 +6,11 @@ import { button, signButton } from '../controls.js';
 import { h, reload } from '../dom.js';
 import { t } from '../i18n.js';
 import { me } from '../me.js';
+import { camel, capital, flatten, listFacts, nameObject, numberOf, say, scopeOf, show } from '../methods/values.js';
 import { price } from '../money.js';
 import { card, columns, facts, hint, row, rows } from '../parts.js';
 import { ask, call } from '../rpc.js';
 import { begin, learnMethods, listOpen, purpose } from './forms.js';
-import { camel, capital, flatten, listFacts, nameObject, numberOf, say, scopeOf, show } from './values.js';
 
 const TRIAL_GAS = 100_000;
 const TRIAL_SECONDS = 480;
@@ -83,7 +83,8 @@ export async function load([name, kindName, number]) {
   if (!module) return {};
   learnMethods(module);
   const lists = await Promise.all(module.objects.map(async (kind) => [kind.name, await listObjects(kind)]));
-  const book = { module, funds, objects: Object.fromEntries(lists) };
+  const named = { fund: funds.map(({ fund, name }) => ({ number: fund, name })) };
+  const book = { module, lists: named, objects: Object.fromEntries(lists) };
   const methods = module.methods.filter(({ offices }) => !offices.length || offices.some((one) => roles.includes(one)));
   const own = module.objects.filter((one) => one.module === module.name);
   const kind = /^[1-9]\d{0,8}$/.test(number) && own.find((one) => one.name === kindName);
@@ -154,7 +155,7 @@ function page(book, { kind, one, parts, mandates, next, offers }) {
       kind.warning && hint(kind.warning),
       h('h1', titleOf(book, kind, one)),
       hint(
-        [capital(t('module.numbered', { label: kind.label, n: numberOf(kind, one) })), stateOf(book, kind, scope)]
+        [capital(t('form.numbered', { label: kind.label, n: numberOf(kind, one) })), stateOf(book, kind, scope)]
           .filter(Boolean)
           .join(' · '),
       ),

@@ -1,15 +1,13 @@
 // Offer to file calls that an officer cannot pass alone, and say whose approval they need.
 import { act, trial } from '../act.js';
-import { METHODS, decodeBody, encodeBody, sentence } from '../calls.js';
-import { decode, encode } from '../codec.js';
+import { decodeBody, encodeBody, sentence } from '../calls.js';
 import { h } from '../dom.js';
 import { addTexts, t, who } from '../i18n.js';
+import { encodeProgram } from '../methods/programs.js';
 import { ask } from '../rpc.js';
 import * as TABLES from './locales/*.js';
 
 addTexts(TABLES);
-
-METHODS['controls.request'] = [52, 1, 'program asFoundingBoard'];
 
 function describeNeeds({ missing, eligible, waitDays }, officers) {
   const name = (address) => who(address, officers?.items.find((one) => one.address === address)?.member);
@@ -21,15 +19,11 @@ function describeNeeds({ missing, eligible, waitDays }, officers) {
 
 export async function offerFiling(calls, { names, say = sentence, done }) {
   const body = encodeBody({ calls, until: 0, gas: 0 });
-  const [, steps] = decode(body)[8];
   const { versions, officers } = await ask({
     versions: ['registry_versions'],
     'officers?': ['approvals_listOfficers'],
   });
-  const pins = [...new Set(steps.map(([contract]) => contract))]
-    .sort((a, b) => a - b)
-    .map((contract) => [contract, versions.find((one) => one.contract === contract)?.version ?? 1]);
-  const request = [['controls.request', { program: encode([pins, steps]), asFoundingBoard: false }]];
+  const request = [['controls.request', { program: encodeProgram(calls, versions), asFoundingBoard: false }]];
   const { receipt } = await trial(request);
   const pending = receipt.events.find(({ contract, event }) => contract === 'controls' && event === 'pending');
   const what = decodeBody(body)

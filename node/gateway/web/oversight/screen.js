@@ -1,7 +1,7 @@
 // Internal control for members: urgent notices that they can answer, and what each office can do alone.
 import { act } from '../act.js';
 import { parseAddress } from '../address.js';
-import { METHODS } from '../calls.js';
+import { sentence } from '../calls.js';
 import { signButton } from '../controls.js';
 import { h } from '../dom.js';
 import { addTexts, t } from '../i18n.js';
@@ -12,14 +12,8 @@ import * as TABLES from './locales/*.js';
 
 addTexts(TABLES);
 
-METHODS['controls.reject'] = [52, 4, 'request'];
-METHODS['members.refute_death'] = [17, 16, 'account'];
-
 export const load = () =>
-  ask({
-    due: ['member_getDue', { address: me.address }],
-    'powers?': ['controls_getPowers', { asset: me.asset }],
-  });
+  ask({ due: ['member_getDue', { address: me.address }], 'powers?': ['controls_getPowers', { asset: me.asset }] });
 
 /** The label and the call with which a member answers a notice, by its kind. */
 const ANSWERS = {
@@ -28,9 +22,12 @@ const ANSWERS = {
   shared_recovery: ({ address }) => [t('notMe'), ['recovery.cancel', { account: parseAddress(address) }]],
 };
 
+const say = (call, { isDone }) =>
+  call.name === 'controls.reject' && !isDone ? t('oversight.reject', call.values) : sentence(call, { isDone });
+
 function notice({ kind, text, facts: about }) {
   const [label, call] = ANSWERS[kind]?.(about) ?? [];
-  return h('div.notice', h('p', text), call && signButton(label, () => act([call])));
+  return h('div.notice', h('p', text), call && signButton(label, () => act([call], { say })));
 }
 
 function table({ title, heads, offices, waived, note }) {

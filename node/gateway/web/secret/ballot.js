@@ -2,7 +2,7 @@
 // Who reads what this device keeps of a ballot knows the vote.
 import { act } from '../act.js';
 import { choices, ranking } from '../ballots.js';
-import { CHOICES, METHODS } from '../calls.js';
+import { CHOICES } from '../calls.js';
 import { encode, hex, number, random, unhex } from '../codec.js';
 import { button, closeSheet, openSheet, signButton } from '../controls.js';
 import { h, reload } from '../dom.js';
@@ -17,7 +17,6 @@ addTexts(TABLES);
 
 const MARKS_MAX = 32;
 const TOKENS_END_SECONDS = DAY;
-METHODS['voting.ask_token'] = [22, 26, 'account proposal blinded'];
 
 /** Each try is kept: one without an answer may yet be the one that counts. */
 const listTries = (proposal) => me.secretBallots?.[proposal] ?? [];

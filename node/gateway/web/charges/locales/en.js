@@ -24,8 +24,4 @@ export const TEXTS = {
   'charges.rate': '{rate} of {base}',
   'charges.tax': 'plus {rate} tax',
   'charges.taxOn': 'Tax on {name}',
-  'done.assets.cash_out_with_charges':
-    'Requested {amount} in cash at counter {cashier}, with charges of {charges}, receipt number {ref}.',
-  'effect.assets.cash_out_with_charges':
-    'Withdraw {amount} in cash at counter {cashier} and pay charges of {charges}, receipt number {ref}.',
 };

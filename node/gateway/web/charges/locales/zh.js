@@ -24,6 +24,4 @@ export const TEXTS = {
   'charges.rate': '{base}的 {rate}',
   'charges.tax': '另加 {rate} 的税',
   'charges.taxOn': '{name}的税',
-  'done.assets.cash_out_with_charges': '已申请在窗口 {cashier} 取现金 {amount}，另付收费 {charges}，单据号 {ref}。',
-  'effect.assets.cash_out_with_charges': '在窗口 {cashier} 取现金 {amount}，另付收费 {charges}，单据号 {ref}。',
 };

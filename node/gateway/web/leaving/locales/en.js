@@ -1,11 +1,5 @@
 // The English texts of leaving and of nominees.
 export const TEXTS = {
-  'done.members.exit': 'You have resigned from the co-op.',
-  'done.settlement.nominate': 'You have signed your list of nominees.',
-  'done.settlement.settle': 'Your exit is settled.',
-  'effect.members.exit': 'You resign for good, and can no longer vote, save or borrow.',
-  'effect.settlement.nominate': 'You name these nominees, in place of any earlier ones.',
-  'effect.settlement.settle': 'Your savings repay your debts, you receive the rest, and your shares are queued.',
   'leaving.account': 'Their account address, if they have one',
   'leaving.add': 'Add a nominee',
   'leaving.badAccount': 'Enter somebody else’s full address, or leave this empty.',

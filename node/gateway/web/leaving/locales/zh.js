@@ -1,11 +1,5 @@
 // The Chinese texts of leaving and of nominees.
 export const TEXTS = {
-  'done.members.exit': '您已申请退社。',
-  'done.settlement.nominate': '您已签署受益人名单。',
-  'done.settlement.settle': '退社结算已办好。',
-  'effect.members.exit': '您申请退社，不能撤回，今后不能再表决、存款或借款。',
-  'effect.settlement.nominate': '您指定以下受益人，以前的名单作废。',
-  'effect.settlement.settle': '用您的存款还清欠款，余款退给您，股金排队退还。',
   'leaving.account': '对方的账户地址（没有可不填）',
   'leaving.add': '添加受益人',
   'leaving.badAccount': '请填写对方的完整地址，或者留空。',

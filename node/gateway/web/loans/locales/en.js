@@ -1,10 +1,5 @@
 // The English texts of prepayments and top-ups.
 export const TEXTS = {
-  'done.lending.apply_for_top_up': 'Applied for {principal} to replace loan {replaces}.',
-  'done.lending.prepay': 'Prepaid {amount} on loan {loan}.',
-  'effect.lending.apply_for_top_up':
-    'Apply for {principal} for {purpose} ({product}), in {rows} instalments, to replace loan {replaces}. Your annual income is {income}.',
-  'effect.lending.prepay': 'Prepay {amount} on loan {loan}.',
   'prepay.note':
     'A prepayment shortens your loan or lowers its instalments. Your next instalment is still due on its day. To pay that early, choose “Pay now”.',
   'topUp.cash': 'You receive',

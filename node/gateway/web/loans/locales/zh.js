@@ -1,10 +1,5 @@
 // The Chinese texts of prepayments and top-ups.
 export const TEXTS = {
-  'done.lending.apply_for_top_up': '已申请续贷 {principal}，用于结清 {replaces} 号贷款。',
-  'done.lending.prepay': '已提前归还 {loan} 号贷款 {amount}。',
-  'effect.lending.apply_for_top_up':
-    '申请“{product}”{principal}（{purpose}），分 {rows} 期，用于结清 {replaces} 号贷款。您的年收入是 {income}。',
-  'effect.lending.prepay': '提前归还 {loan} 号贷款 {amount}。',
   'prepay.note': '提前还本会缩短期限或降低每期还款额，下一期仍须按时还。只想早点交下一期，请选“现在还款”。',
   'topUp.cash': '实际到手',
   'topUp.fee': '其中续贷手续费',

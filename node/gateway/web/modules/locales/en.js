@@ -1,37 +1,16 @@
 // The English texts that the screens of modules share. Those of each module come with its description.
 export const TEXTS = {
-  'module.add': 'Add',
-  'module.badBytes': 'Enter 0x followed by hex digits, or choose the file.',
-  'module.badPercent': 'Enter a percentage, such as 2.5.',
-  'module.badPerson': 'Enter a contact’s name or an address.',
-  'module.between': 'Enter a whole number from {low} to {high}.',
   'module.canDo': 'Available actions',
-  'module.file': 'Or choose the file; it stays on this device',
   'module.follows': 'If you confirm:',
   'module.isOff': 'This service is not enabled in your co-op.',
   'module.mandate': 'Your mandate {n}: up to {each} per payment; {left} may still be collected.',
-  'module.minorUnits': '{n} minor units',
   'module.more': 'Show older',
   'module.next': 'What happens next',
-  'module.no': 'no',
-  'module.none': 'none',
   'module.nothing': 'Nothing yet.',
   'module.nothingToDo': 'No actions are available.',
-  'module.numbered': '{label} {n}',
-  'module.optional': '{label} (optional)',
-  'module.remove': 'Remove last',
   'module.revoke': 'Cancel mandate {n}',
   'module.revoked': 'Cancelled mandate {n}.',
-  'module.seconds': '{n} seconds',
-  'module.yes': 'yes',
   'module.yours': 'Your participation',
-
-  // How sentences are put together. `clauseEnds` are the marks that end a clause without a space after them.
-  'module.space': ' ',
-  'module.comma': ', ',
-  'module.fullStop': '.',
+  // The marks that end a clause without a space after them.
   'module.clauseEnds': '',
-  'module.value': '{label} {value}',
-  'module.toConfirm': '{call}',
-  'module.completed': 'Completed: {call}',
 };

@@ -1,37 +1,16 @@
 // The Chinese texts that the screens of modules share. Those of each module come with its description.
 export const TEXTS = {
-  'module.add': '再加一项',
-  'module.badBytes': '请填写 0x 开头的校验码，或选择文件。',
-  'module.badPercent': '请填写百分比，例如 2.5。',
-  'module.badPerson': '请填写联系人的称呼或账号。',
-  'module.between': '请填写 {low} 到 {high} 的整数。',
   'module.canDo': '您现在可以办理',
-  'module.file': '或选择文件（文件不会离开本机）',
   'module.follows': '签名后：',
   'module.isOff': '本社没有启用这项服务。',
   'module.mandate': '您的 {n} 号扣款授权：每次最多 {each}，还可以扣 {left}。',
-  'module.minorUnits': '{n} 个最小单位',
   'module.more': '显示更早的',
   'module.next': '下一步',
-  'module.no': '否',
-  'module.none': '无',
   'module.nothing': '还没有记录。',
   'module.nothingToDo': '暂时没有要办的事。',
-  'module.numbered': '{n} 号{label}',
-  'module.optional': '{label}（可不填）',
-  'module.remove': '去掉最后一项',
   'module.revoke': '撤销 {n} 号扣款授权',
   'module.revoked': '已撤销 {n} 号扣款授权。',
-  'module.seconds': '{n} 秒',
-  'module.yes': '是',
   'module.yours': '您的部分',
-
-  // How sentences are put together. `clauseEnds` are the marks that end a clause without a space after them.
-  'module.space': '',
-  'module.comma': '，',
-  'module.fullStop': '。',
+  // The marks that end a clause without a space after them.
   'module.clauseEnds': '：；，。',
-  'module.value': '{label}：{value}',
-  'module.toConfirm': '将{call}',
-  'module.completed': '已{call}',
 };

@@ -1,9 +1,6 @@
 // The English texts of internal control.
 export const TEXTS = {
-  'done.controls.reject': 'You have rejected request {request}.',
-  'done.members.refute_death': 'You have refuted the report of your death.',
-  'effect.controls.reject': 'You reject request {request}, which reports your death.',
-  'effect.members.refute_death': 'You refute the report of your death, and your account is unfrozen.',
+  'oversight.reject': 'You reject request {request}, which reports your death.',
   'filing.comma': ', ',
   'filing.done': 'Filed for approval; nothing is paid or changed yet. {what}',
   'filing.effect': 'You cannot do this alone, so it is filed for approval. {what}',

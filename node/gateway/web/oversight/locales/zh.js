@@ -1,9 +1,6 @@
 // The Chinese texts of internal control.
 export const TEXTS = {
-  'done.controls.reject': '您已否决 {request} 号审批事项。',
-  'done.members.refute_death': '您已撤销本人的已故登记。',
-  'effect.controls.reject': '否决登记您已故的 {request} 号审批事项。',
-  'effect.members.refute_death': '撤销本人的已故登记，账户随即解冻。',
+  'oversight.reject': '否决登记您已故的 {request} 号审批事项。',
   'filing.comma': '、',
   'filing.done': '已提交审批，尚未付款或作任何更改。{what}',
   'filing.effect': '此事不能由您独自办理，将提交审批。{what}',

@@ -11,6 +11,7 @@ from protocol.contracts.audit import contract as audit
 from protocol.contracts.charges import contract as charges
 from protocol.contracts.controls import contract as controls
 from protocol.contracts.credit import contract as credit
+from protocol.contracts.directory import contract as directory
 from protocol.contracts.ledger import contract as ledger
 from protocol.contracts.lending import contract as lending
 from protocol.contracts.members import contract as members
@@ -81,6 +82,7 @@ LATER_VERSIONS: Final[tuple[Contract, ...]] = (
     assets.VERSION_3,
     charges.CONTRACT,
     teller.CONTRACT,
+    directory.CONTRACT,
 )
 """Oldest first; also the first version of a contract that the first release lacked. A chain runs one when its
 founding document pins it, or once it has decided it."""

@@ -37,6 +37,7 @@ from node.daemon.crash_report import report_crash
 from node.daemon.ipc.handlers import NodeHandlers
 from node.daemon.ipc.listener import IpcServer
 from node.daemon.jobs.access_log import record_days
+from node.daemon.jobs.directory_keeper import DirectoryKeeper
 from node.daemon.jobs.peer_journal import PeerJournal
 from node.daemon.jobs.surplus_allocation import ListMaker
 from node.daemon.jobs.surplus_payout import ListSender
@@ -45,6 +46,7 @@ from node.daemon.mempool.fault_screen import FaultScreen
 from node.daemon.mempool.intake import Intake
 from node.daemon.mempool.mempool import Mempool
 from node.daemon.monitoring.after_block import look_after_blocks
+from node.daemon.monitoring.health import is_caught_up
 from node.daemon.monitoring.job_backlog import Backlog
 from node.daemon.monitoring.key_expiry import KeyExpiry
 from node.daemon.monitoring.readiness_renewer import ReadinessRenewer
@@ -140,6 +142,7 @@ FRAME_RATES: Final = {
     int(FrameKind.SNAPSHOT): Rate(1_000, 2_000),
     int(FrameKind.JOURNAL): Rate(1_000, 2_000),
     int(FrameKind.FAULTED): Rate(60, 400),
+    int(FrameKind.DIRECTORY): Rate(1_000, 2_000),
     UNKNOWN_KIND: Rate(50, 400),
     REPEATED: Rate(200, 500),
 }
@@ -200,6 +203,7 @@ class Daemon:
         self.peer_journal = PeerJournal(store, self.network, lambda peer: self.links.hello_of(peer).newest)
         self.lists = ListMaker(store, self.executor, self.peer_journal, config, node_key.public_key)
         self._list_sender = ListSender(store, self.executor, self.intake, clock, node_key, config.lists_path)
+        self.directory = self._directory()
         self.handlers = NodeHandlers(self)
         self.ipc = IpcServer(config.socket_path, self.handlers)
         self.offences = PeerScores(FRAME_RATES)
@@ -231,6 +235,7 @@ class Daemon:
             nursery.start_soon(record_days, self.config.home, *sender, self.new_block)
             nursery.start_soon(self.evidence.run)
             nursery.start_soon(self.peer_journal.serve)
+            nursery.start_soon(self.directory.run)
             nursery.start_soon(self.lists.run, self.new_block)
             nursery.start_soon(self._list_sender.run, self.new_block)
             nursery.start_soon(self.ballots.run, self.intake, self.clock)
@@ -324,6 +329,17 @@ class Daemon:
         timeouts = LOCAL if self.config.timers == "local" else WAN
         genesis_hash = self.executor.rules.genesis_hash
         return Consensus(genesis_hash, me, self.executor.record, head.height, head.block_id, timeouts)
+
+    def _directory(self) -> DirectoryKeeper:
+        return DirectoryKeeper(
+            self.config.home,
+            self.store,
+            self.network,
+            self._node_key,
+            version_of=lambda peer: self.links.hello_of(peer).newest,
+            is_caught_up=lambda: is_caught_up(self),
+            now=lambda: self.executor.compute_now(self.clock.wall_ms()),
+        )
 
     def _evidence(self) -> EvidencePool:
         return EvidencePool(
@@ -446,6 +462,7 @@ class Daemon:
                     self.sync.lose(peer)
                     self.snapshots.lose(peer)
                     self.restart.lose(peer)
+                    self.directory.peers.lose(peer)
 
     def _takes(self, peer: PeerId, data: bytes) -> bool:
         """Count a frame when it arrives: what waited for a busy node is read in a burst, not sent in one."""
@@ -519,6 +536,8 @@ class Daemon:
                     self.snapshots.on_frame(peer, payload)
             case FrameKind.JOURNAL:
                 self.peer_journal.on_frame(peer, payload)
+            case FrameKind.DIRECTORY:
+                self.directory.peers.on_frame(peer, payload)
             case FrameKind.FAULTED:
                 self.screen.hear(decode_faulted(payload))
 

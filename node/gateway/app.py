@@ -139,6 +139,7 @@ async def _serve(config: Config, policy: AccessPolicy, store: Store) -> None:
     web = Web(service, build_methods(REGISTRY), policy, Exposition(), on_bug)
     server = uvicorn.Server(configure_server(web.app(), config.gateway_host, config.gateway_port))
     beside = [asyncio.create_task(daemon.run())]
+    beside.append(asyncio.create_task(service.directory.run(lambda: block_notifier.bell().wait())))
     if config.metrics_port:
         metrics = configure_server(web.metrics_app(), "127.0.0.1", config.metrics_port)
         beside.append(asyncio.create_task(_SecondServer(metrics).serve()))

@@ -14,6 +14,7 @@ from typing import Any, Final, NamedTuple, TypeAlias
 from msgspec.structs import replace as replace_form
 
 from node.backoffice.audit.access_log import Reading
+from node.backoffice.directory.reading import find_document
 from node.client.json_values import from_hex, parse_network_address
 from node.common.journal.postings import decode_posting, format_day
 from node.common.rpc_errors import RpcFailure
@@ -27,6 +28,7 @@ from protocol.chain.receipt import decode_receipt
 from protocol.chain.transaction import decode_signed
 from protocol.contracts.audit.readers import list_holding
 from protocol.contracts.audit.records import Scope, Terms
+from protocol.contracts.directory.records import COOP
 from protocol.contracts.ledger.accounts import ACCOUNT_BYTES, account_key
 from protocol.contracts.lending import records as lending
 from protocol.contracts.members.records import MEMBER, find_by_account
@@ -136,6 +138,23 @@ def _of_names(call: Call, parties: Parties, params: Any) -> Need:
     return Need(Scope.NAMES, None, parties.of_value(MEMBER, params.member))
 
 
+def _of_directory(call: Call, parties: Parties, params: Any) -> Need:
+    """A search names nobody; a record and its documents are of an account or a member number."""
+    account, member = getattr(params, "account", None), getattr(params, "member", None)
+    if account is not None:
+        return Need(Scope.NAMES, None, [parse_network_address(account, call.facts.hrp)])
+    return Need(Scope.NAMES, None, () if member is None else parties.of_value(MEMBER, member))
+
+
+def _of_document(call: Call, parties: Parties, params: Any) -> Need:
+    """An invoice or the minutes belong to the books, and whatever concerns a member to the names."""
+    with call.view() as view:
+        entry = find_document(view, from_hex(params.commitment))
+    if entry is not None and entry.account == COOP:
+        return Need(Scope.BOOKS, (_find_day(call, entry.time),) * 2)
+    return Need(Scope.NAMES, None, () if entry is None else [entry.account])
+
+
 def _of_transaction(call: Call, parties: Parties, params: Any) -> Need:
     tx_id = parse_tx_id(params.id) if params.id.startswith("tx1") else from_hex(params.id, "id")
     found = call.store.receipt(tx_id)
@@ -189,6 +208,8 @@ SCOPED: Final[dict[str, _Rule]] = {
     "audit_explain": _of_transaction,
     "audit_listHoldings": _of_holdings,
     "members_member": _of_names,
+    **_all_of("directory_getRecord directory_listDocuments directory_search", _of_directory),
+    "directory_getDocument": _of_document,
 }
 
 

@@ -66,6 +66,17 @@ TABLE: Final = (
     # Loans and Approvals
     # Accounting, Dashboard, Reports, Audit and System
     # Governance, Products and staff, and All actions
+    # The member directory
+    Row(STAFF, "directory_search", Log.ALWAYS),
+    Row(STAFF, "directory_getDocument directory_getRecord directory_listDocuments"),
+    Row(STAFF, "directory_file", shows_books=True),
+    Row((REGISTRAR, TREASURER, BOARD), "directory_getOwnEntry"),
+    Row((REGISTRAR,), "directory_computeTags directory_putPepper directory_putRecord directory_putRecords"),
+    Row(
+        (ANY_OFFICE,),
+        "directory_getNames directory_getStatus directory_putAttachment directory_putNote",
+        Log.NEVER,
+    ),
     # The ledger
     Row(
         STAFF,

@@ -6,6 +6,7 @@ from dataclasses import replace
 from typing import Any, Final
 
 from node.backoffice.audit.access_log import BY_OFFICE
+from node.backoffice.directory.reading import find_member_number
 from node.client.json_values import from_hex, parse_network_address
 from node.common.rpc_errors import RpcFailure
 from node.gateway.dispatch import Method
@@ -17,7 +18,7 @@ from node.gateway.service import Call
 from protocol import p256
 from protocol.contracts.ledger.accounts import ACCOUNT_BYTES
 from protocol.contracts.lending.records import LOAN
-from protocol.contracts.members.records import MEMBER, find_by_account
+from protocol.contracts.members.records import MEMBER
 from protocol.contracts.restrictions import is_stopped
 from protocol.contracts.savings.records import ACCOUNT
 from protocol.errors import Rejected
@@ -91,7 +92,7 @@ def _list_members(call: Call, params: Any) -> tuple[int, ...]:
     """List the members whom params name, by an address or by the number of a member, loan or account."""
     with call.view() as view:
         accounts = set(_walk_accounts(call, Parties(call, view), params))
-        return tuple(sorted(filter(None, [find_by_account(view, one) for one in accounts])))
+        return tuple(sorted(filter(None, [find_member_number(view, one) for one in accounts])))
 
 
 def _walk_accounts(call: Call, parties: Parties, params: Any) -> Iterator[Address]:

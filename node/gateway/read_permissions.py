@@ -71,8 +71,8 @@ _PUBLIC_NAMES: Final = """
 assets_asset assets_assets assets_bySymbol auth_adviser audit_limits auth_fee lending_course
 chain_getBlocks chain_getCertificate chain_getEpochs chain_getEvidence chain_getGenesis chain_getHeader
 chain_getMigration chain_getValidators chain_submitEvidence coop_signIn coop_unsubscribe credit_bands
-docs_viewKey gov_get gov_getTally gov_list ledger_period ledger_totals lending_product lending_products
-lending_options
+directory_retention docs_viewKey gov_get gov_getTally gov_list ledger_period ledger_totals lending_product
+lending_products lending_options
 lending_quote lending_total loan_getRisk members_eligibleAt members_role members_roleDelay members_rules
 mempool_getStatus module_describe node_getInfo node_getLimits node_getStatus opening_state
 charges_charge charges_inForce charges_quote
@@ -100,9 +100,11 @@ PUBLIC: Final = frozenset(_PUBLIC_NAMES.split())
 _RECEIVED_KEYS: Final = "0x" + RECEIVED.table.prefix.hex()
 """When a payment of another co-op was paid here, and nothing of whom or how much: its refunds need that."""
 
+_DIRECTORY_NAMES: Final = ("directory_findPayee", "directory_getParties", "directory_putOwnEntry")
+"""Each of them refuses whoever has not been admitted, whether or not the books are public."""
 FOR_ACCOUNTS: Final = frozenset(
     {"assets_getCashiers", "audit_engagement", "audit_engagements", "audit_listSeeds", "member_getPayee"}
-)
+).union(_DIRECTORY_NAMES)
 """For everybody who has an account."""
 _BACKUP_NAMES: Final = """
 backup_findAccounts backup_findErased backup_listRegisters backup_putRegister backup_readRegister
@@ -245,6 +247,7 @@ OWN: Final[dict[str, tuple[str, _Owns]]] = {
     **_all_of("address", _is_address, "approvals_list loan_listClosed member_getDue"),
     **_all_of("address", _is_address, "charges_owed"),
     **_all_of("account", _is_address, "controls_mark controls_requestsAbout"),
+    **_all_of("account", _is_address, "directory_file directory_getOwnEntry directory_getRecord"),
     **_all_of("officer", _is_address, "controls_stop"),
     **_all_of("request", _handles_request, "controls_needs controls_program controls_request"),
     **_all_of("address", _is_address, "surplus_getPart surplus_getRecord surplus_getStatement"),
@@ -383,11 +386,11 @@ def may_read_module(call: Call, query: Query, params: Mapping[str, Any]) -> bool
         return False
     if reads == v2.MEMBERS:
         with call.view() as view:
-            return _is_admitted(view, own)
+            return is_admitted(view, own)
     return bool(reads.argument) and _is_address(call, own, params[reads.argument])
 
 
-def _is_admitted(view: View, account: Address) -> bool:
+def is_admitted(view: View, account: Address) -> bool:
     """Anybody can apply. A member who is suspended or leaving must still see where his money is."""
     number = find_by_account(view, account)
     never_admitted = (MemberStatus.APPLICANT, MemberStatus.DECLINED)
@@ -395,7 +398,7 @@ def _is_admitted(view: View, account: Address) -> bool:
 
 
 def _belongs(view: View, account: Address) -> bool:
-    return _is_admitted(view, account) or Officers(view).is_officer(account)
+    return is_admitted(view, account) or Officers(view).is_officer(account)
 
 
 def sees_governance(call: Call) -> bool:

@@ -25,6 +25,7 @@ from node.common.ipc.messages import Admin, Answer, Request, Verdict
 from node.common.rpc_errors import RpcFailure, failure_of_rejection
 from node.gateway.access import Caller
 from node.gateway.daemon_client import DaemonClient, DaemonUnreachable
+from node.gateway.directory_service import DirectoryService
 from node.gateway.notice_relay import Relay
 from node.gateway.officer_views import OfficerViews
 from node.gateway.page_files import Site
@@ -128,6 +129,7 @@ class Service:
         self.waiting = PendingItems()
         self.report_worker = ReportWorker(store, home)
         self.relay = Relay()
+        self.directory = DirectoryService(store, daemon, home)
         self._submitted: OrderedDict[TxId, bytes] = OrderedDict()
         self._submitted_bytes = 0
         self._faulted: OrderedDict[TxId, None] = OrderedDict()

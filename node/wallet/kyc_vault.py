@@ -242,6 +242,24 @@ class Vault:
         """Return whether a record can still be opened."""
         return self._path(commitment, "key").exists()
 
+    def locate(self, commitment: bytes) -> Path:
+        """Return the file that has the key of a record."""
+        return self._path(commitment, "key")
+
+    def move(self, commitment: bytes, target: "Vault") -> None:
+        """Move a record to another vault of the same key. At any moment one of the two has it whole.
+
+        Raises:
+            OperationError: papers.disk.
+        """
+        with disk_errors("papers.disk", KEEP_THE_PAPERS):
+            target._folder.mkdir(mode=0o700, parents=True, exist_ok=True)
+            for suffix in ("box", "key"):
+                target._path(commitment, suffix).unlink(missing_ok=True)
+                os.link(self._path(commitment, suffix), target._path(commitment, suffix))
+            for suffix in ("key", "box"):
+                self._path(commitment, suffix).unlink()
+
     def commitments(self) -> tuple[Hash32, ...]:
         """List the commitments of all records, ascending."""
         names = sorted(path.stem for path in self._folder.glob("*.key"))

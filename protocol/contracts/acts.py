@@ -49,6 +49,7 @@ class DutyKind(Choice):
     APPOINTMENT: Final = 13
     STAFF_STOP: Final = 14
     ELECTED_STOP: Final = 15
+    CONTACT_CHANGE: Final = 16
 
 
 class Limits(Record):
@@ -58,7 +59,7 @@ class Limits(Record):
     two: Amount
     three: Amount
     board: Amount
-    wait_days: Annotated[WaitDays, "in the queue, at the steps of three officers and of the board"] = 0
+    wait_days: Annotated[WaitDays, "in the queue, at the steps at which its duty waits"] = 0
 
     def at(self, step: int) -> int:
         """Return the limit of a step."""

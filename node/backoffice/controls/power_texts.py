@@ -35,6 +35,7 @@ _ASK: Final = _("request or reject payments and journal entries")
 _VETO: Final = _("veto requests, appointments and proposals")
 _AUDIT: Final = _("raise and close audit findings")
 _ENGAGE: Final = _("let an auditor read the books")
+_KEEP_DIRECTORY: Final = _("keep the member directory")
 _SCORE: Final = _("attest facts for credit scores and answer disputes")
 
 
@@ -76,6 +77,15 @@ WORDINGS: Final = {
     "controls.stop": Wording(_("stop employees for 14 days, at most {limit} in {days} days")),
     "credit.answer": Wording(_SCORE),
     "credit.attest": Wording(_SCORE, _("automatic loans that a higher score allows")),
+    "directory.add_record": Wording(_KEEP_DIRECTORY),
+    "directory.erase": Wording(_KEEP_DIRECTORY),
+    "directory.propose_contacts": Wording(_KEEP_DIRECTORY),
+    "directory.set_contacts": Wording(
+        _("change a member's phone or email after a waiting period"),
+    ),
+    "directory.set_identity": Wording(_KEEP_DIRECTORY),
+    "directory.set_pepper": Wording(_KEEP_DIRECTORY),
+    "directory.set_record": Wording(_KEEP_DIRECTORY),
     "lending.approve": Wording(
         _("approve loans of products that need one approval"),
         _("{limit} for each loan, less its security"),

@@ -75,7 +75,7 @@ class Item:
         ready_at: when its waiting period ends; 0: none has begun.
         expires: 0: never.
         code: the error with which the last attempt to run it ended; 0: none was made.
-        objectors: the members who may reject it because it reports their death.
+        objectors: the members who may reject it because it reports their death or changes their contacts.
     """
 
     source: str

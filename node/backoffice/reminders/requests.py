@@ -37,11 +37,16 @@ def _say_duty(need: Need) -> Message:
 
 
 def _warn_subjects(number: int, row: Request, needs: list[Need]) -> Iterator[SharedReminder]:
-    gravest = {
-        need.parties[0]: need for need in sorted(needs, key=lambda one: one.may_object) if need.parties
-    }
+    ascending = sorted(needs, key=lambda one: (one.may_object, one.duty == DutyKind.MEMBER_STATUS))
+    gravest = {need.parties[0]: need for need in ascending if need.parties}
     for subject, need in gravest.items():
-        if need.may_object:
+        if need.duty == DutyKind.CONTACT_CHANGE:
+            text = _(
+                "Request {n} changes your phone number or email. Reject it if you did not ask for that",
+                n=number,
+            )
+            matter = _make("request", number, row, text, is_urgent=True)
+        elif need.may_object:
             text = _(
                 "Request {n} reports that you have died. Reject it, or your account will be frozen", n=number
             )

@@ -196,6 +196,8 @@ def _describe(actor: Actor, names: OfficerNames, item: dict[str, Any]) -> list[s
         lines.append(tr(describe_needs(names, *needs)))
     if actor.account in item["objectors"]:
         text = _("It reports your death. Reject it with: coop approvals reject {n}")
+        if all(stake["duty"] != "member_status" for stake in item["stakes"]):
+            text = _("If you did not ask for it, reject it with: coop approvals reject {n}")
         lines.append(tr(text, n=item["number"]))
     hidden = "  " + tr("Its calls also concern other members.")
     calls = describe_program(program, words) if program else [hidden]

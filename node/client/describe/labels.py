@@ -23,6 +23,7 @@ _ROLES: Final = (
     _("compliance", "office"),
     _("council", "office"),
     _("custodian", "office"),
+    _("directory", "office"),
     _("founder", "office"),
     _("loan_officer", "office"),
     _("manager", "office"),

@@ -20,6 +20,7 @@ DUTY_NAMES: Final = {
     "appointment": _("appointment", "duty"),
     "staff_stop": _("stop of an employee", "duty"),
     "elected_stop": _("stop of an elected officer", "duty"),
+    "contact_change": _("change of phone or email", "duty"),
 }
 
 

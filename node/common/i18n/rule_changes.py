@@ -35,6 +35,7 @@ SUBJECTS: Final = {
     "sched": _("Scheduled jobs"),
     "settlement": _("Leaving and nominees"),
     "teller": _("Deposits at the counter"),
+    "directory": _("Member directory"),
 }
 CHANGES: Final[dict[tuple[str, int], tuple[Message, ...]]] = {
     ("controls", 1): (
@@ -231,6 +232,18 @@ CHANGES: Final[dict[tuple[str, int], tuple[Message, ...]]] = {
         _("Cash that waits for a second count stays in the books until it is confirmed or refunded."),
         _("Tills are counted by two officers, and a teller owes what is missing."),
         _("You can cancel a request for cash until it is paid."),
+    ),
+    ("directory", 1): (
+        _(
+            "Names, phone numbers, ID documents and notes can be kept on the nodes that hold the office "
+            "directory. Whoever administers such a node can read names beside balances."
+        ),
+        _("Staff can look you up by name, and you can see who has opened your file."),
+        _(
+            "A change of your phone number or email takes a second officer or two days, in which you can "
+            "reject it."
+        ),
+        _("Your file can be erased five years after you leave, unless the members decide on another period."),
     ),
     ("teller", 1): (
         _(

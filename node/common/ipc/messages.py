@@ -14,6 +14,12 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Final, TypeAlias, cast
 
+from node.common.ipc.directory_messages import (
+    AskDirectory,
+    DirectoryState,
+    read_ask_directory,
+    read_directory_state,
+)
 from node.common.ipc.framing import FRAME_BYTES_MAX, frame
 from protocol import codec
 from protocol.chain.evidence import EVIDENCE_BYTES_MAX
@@ -440,9 +446,9 @@ class Texts:
 
 
 Request: TypeAlias = (
-    Submit | AskStatus | AskPeers | Prove | Accuse | Admin | AskNetwork | KeepBallot | Unknown
+    Submit | AskStatus | AskPeers | Prove | Accuse | Admin | AskNetwork | KeepBallot | AskDirectory | Unknown
 )
-Answer: TypeAlias = Submitted | Status | Peers | Proved | Done | Refused | Network
+Answer: TypeAlias = Submitted | Status | Peers | Proved | Done | Refused | Network | DirectoryState
 Notice: TypeAlias = Committed | Dropped
 Message: TypeAlias = Request | Answer | Notice | Texts
 
@@ -701,6 +707,8 @@ _READERS: Final = cast(
         (KeepBallot, _read_keep_ballot),
         (Texts, _read_texts),
         (Dropped, _read_dropped),
+        (AskDirectory, read_ask_directory),
+        (DirectoryState, read_directory_state),
     ),
 )
 _KINDS: Final[dict[type[Message], int]] = {kind: number for number, (kind, _) in enumerate(_READERS)}

@@ -11,6 +11,7 @@ from node.common.config import VERSION
 from node.common.errors import OperationError
 from node.common.i18n.message import _
 from node.common.i18n.translation import detail_of
+from node.common.ipc.directory_messages import AskDirectory, DirectoryState
 from node.common.ipc.messages import BlockState, Network, NodeState, Peers, PeerState, Proved, Status, Verdict
 from node.common.log import LEVELS, set_level
 from node.daemon.ipc.metric_samples import take_samples
@@ -79,6 +80,13 @@ class NodeHandlers:
         """
         parts = self._parts
         parts.ballots.add(ballot, parts.executor.compute_now(parts.clock.wall_ms()))
+
+    async def directory(self, request: AskDirectory) -> DirectoryState:
+        """Copy uploads to the other directory nodes, and report the state of the member directory."""
+        parts = self._parts
+        operators = {PeerId(peer.node_key): peer.operator for peer in parts.config.peers}
+        operators |= {PeerId(one.node_key): one.operator for one in parts.executor.record.validators}
+        return await parts.directory.answer(request, {parts.links.me: parts.config.operator} | operators)
 
     async def admin(self, command: str, arguments: tuple[str, ...]) -> None:
         """Carry out an act of the operator.

@@ -18,6 +18,7 @@ from node.common.i18n.message import _
 from node.common.i18n.shared_messages import SENTENCE
 from node.common.i18n.translation import as_message, detail_of
 from node.common.ipc.answers import encode_answer
+from node.common.ipc.directory_messages import AskDirectory, DirectoryState
 from node.common.ipc.framing import FrameReader
 from node.common.ipc.messages import (
     NOTICE_ID,
@@ -67,6 +68,8 @@ class Handlers(Protocol):
     def save_ballot(self, ballot: bytes) -> None: ...
 
     async def admin(self, command: str, arguments: tuple[str, ...]) -> None: ...
+
+    async def directory(self, request: AskDirectory) -> DirectoryState: ...
 
     def status(self) -> Status: ...
 
@@ -193,6 +196,8 @@ class IpcServer:
             case KeepBallot(ballot):
                 self._handlers.save_ballot(ballot)
                 return Done()
+            case AskDirectory():
+                return await self._handlers.directory(request)
             case Admin(command, arguments):
                 await self._handlers.admin(command, arguments)
                 return Done()

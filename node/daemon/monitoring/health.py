@@ -94,6 +94,7 @@ def find_warnings(parts: Parts) -> list[Warned]:
     if faults := len(parts.scrubber.history_faults):
         text = HISTORY_DAMAGED(faults=faults)
         found.append(Warned("data_damaged", text))
+    found += [Warned("data_damaged", text) for text in parts.directory.warnings]
     found += [Warned("backup_old", text) for text in _find_backup(parts)]
     failing = list_notifier_warnings(parts.config.home, parts.clock.wall_ms() // 1_000)
     found += [Warned("notifications_failing", text) for text in failing]
@@ -138,6 +139,13 @@ def has_quorum(parts: Parts) -> bool:
     is_raft = machine.record.engine is EngineKind.RAFT
     is_led = is_raft and machine.is_validating and machine.leader != machine.own_index
     return is_led or count_validators_up(parts) >= machine.record.quorum
+
+
+def is_caught_up(parts: Parts) -> bool:
+    """Return whether this node knows that it has the newest block: a peer says so, or it alone makes them."""
+    is_only = is_named_validator(parts) and len(parts.driver.machine.record.validators) == 1
+    is_known = is_only or not parts.sync.is_unaware
+    return is_known and parts.sync.target <= parts.executor.head.height and not parts.snapshots.is_fetching
 
 
 def _is_held_alone(parts: Parts) -> bool:

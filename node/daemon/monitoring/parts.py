@@ -8,6 +8,7 @@ from node.daemon.consensus.block_builder import Builder
 from node.daemon.consensus.chain_restart import ChainRestart
 from node.daemon.consensus.driver import Driver
 from node.daemon.consensus.signing_permission import SigningPermission
+from node.daemon.jobs.directory_keeper import DirectoryKeeper
 from node.daemon.jobs.surplus_allocation import ListMaker
 from node.daemon.mempool.ballot_box import BallotBox
 from node.daemon.mempool.intake import Intake
@@ -49,6 +50,7 @@ class Parts(Protocol):
     backlog: Backlog
     stalled: StalledWork
     lists: ListMaker
+    directory: DirectoryKeeper
     scrubber: Scrubber
     signatures: Signatures
 

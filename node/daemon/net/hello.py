@@ -55,8 +55,8 @@ class Hello:
         return f"coopd {self.program or 'of an older release'} (messages {versions})"
 
 
-OURS: Final = Hello(1, 3, VERSION)
-"""What this program speaks. Version 2 adds the frames `JOURNAL`, and version 3 `FAULTED`."""
+OURS: Final = Hello(1, 4, VERSION)
+"""What this program speaks. Version 2 adds the frames `JOURNAL`, 3 `FAULTED`, and 4 `DIRECTORY`."""
 
 UNSPOKEN: Final = Hello(1, 1, "")
 """What a node speaks whose program knows no hello."""

@@ -59,6 +59,8 @@ class FrameKind(IntEnum):
     """From version 2 of the messages on."""
     FAULTED = 11
     """From version 3 of the messages on."""
+    DIRECTORY = 12
+    """From version 4 of the messages on."""
 
 
 UNKNOWN_KIND: Final = 0

@@ -13,6 +13,8 @@ from node.common.parsing import BadInput, read_text_file
 
 REGISTERS: Final = "registers"
 """The sealed files that registrars have sent to this node."""
+MEMBER_DIRECTORY: Final = "directory"
+"""The vault of a node that holds the member directory."""
 UNOPENED: Final = "unopened.sealed"
 """The node's sealed file, between a restore and `coopd backup unseal`."""
 
@@ -45,6 +47,7 @@ TREATMENTS: Final = {
     "notify": Treatment.SEALED,
     "ballots": Treatment.SEALED,
     "coop": Treatment.SEALED,
+    MEMBER_DIRECTORY: Treatment.REBUILT,
     "store": Treatment.REBUILT,
     "store.*": Treatment.REBUILT,
     "snapshots": Treatment.REBUILT,

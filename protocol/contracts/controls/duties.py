@@ -40,6 +40,8 @@ class Duty:
         joint_multiple: replaces that multiple at the steps of two and three officers, if it is not 0.
         is_money: amounts are minor units of an asset; otherwise each call counts as 1.
         is_adjustable: a bylaw may set other limits.
+        waits_alone: its waiting period applies to one officer alone, and a second one ends it. Other duties
+            wait at the steps of three officers and of the board.
     """
 
     number: int
@@ -50,6 +52,7 @@ class Duty:
     joint_multiple: int = 0
     is_money: bool = False
     is_adjustable: bool = True
+    waits_alone: bool = False
 
     def get_multiple(self, step: int) -> int:
         """Return how many times the limit of a step each signer may pass."""
@@ -151,5 +154,11 @@ _DUTIES: Final = (
     Duty(DutyKind.APPOINTMENT, _fixed(0, 0, 0, ANY, wait_days=2)),
     Duty(DutyKind.STAFF_STOP, _fixed(1, 3, 0, ANY), (SUPERVISORS,), signer_multiple=1),
     Duty(DutyKind.ELECTED_STOP, _fixed(0, 1, 0, ANY), (SUPERVISORS,), signer_multiple=1),
+    Duty(
+        DutyKind.CONTACT_CHANGE,
+        _fixed(ANY, ANY, 0, 0, wait_days=2),
+        (REGISTRAR, CASHIER, SUPERVISORS),
+        waits_alone=True,
+    ),
 )
 DUTIES: Final = {duty.number: duty for duty in _DUTIES}

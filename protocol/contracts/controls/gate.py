@@ -64,7 +64,8 @@ def judge(ctx: Context, maker: Address, act: Act) -> CallFailed | None:
     duty = DUTIES[act.duty]
     limits = get_limits(ctx.view, duty, act.asset, act.defaults)
     of_party = None if act.counted_for is None else _read_sum(ctx, act, act.counted_for, of_signer=False)
-    if act.least_step == Step.ONE and maker not in act.parties and not ctx.grant and not _is_for_board(ctx):
+    is_daily_work = act.least_step == Step.ONE and not duty.waits_alone
+    if is_daily_work and maker not in act.parties and not ctx.grant and not _is_for_board(ctx):
         own = _read_signer_sum(ctx, act, maker)
         if _has_room(act, limits, Step.ONE, of_party) and _has_room(
             act, limits, Step.ONE, own, of_signer=True
@@ -102,6 +103,7 @@ class _Review:
         self.rule = f"controls.{DUTIES[act.duty].name}"
         self.ctx, self.maker, self.act, self.limits = ctx, maker, act, limits
         self.of_party, self.steps = of_party, steps
+        self.waits_alone = DUTIES[act.duty].waits_alone
         self.officers = Officers(ctx.view)
         self.roles = tuple(dict.fromkeys((*DUTIES[act.duty].checkers, *act.checkers)))
         others = self.officers.list_checkers(self.roles) if act.countersigner is None else [act.countersigner]
@@ -120,8 +122,11 @@ class _Review:
         return (*(actors if self.attempt is None else self.attempt.signers), *self.act.signed)
 
     def decide(self) -> CallFailed | None:
-        """Pass the call at the lowest step that its signatures reach, or say what it lacks."""
-        for step in self.steps:
+        """Pass the call at the lowest step that its signatures reach, or say what it lacks.
+
+        Where one officer must wait, that step is tried last.
+        """
+        for step in sorted(self.steps, key=lambda step: self.waits_alone and step == Step.ONE):
             sums = self._list_sums_with_room(step, self.signers)
             if len(sums) >= step:
                 return self._pass(step, sums)
@@ -148,12 +153,15 @@ class _Review:
         return [own for own in sums if _has_room(self.act, self.limits, step, own, of_signer=True)]
 
     def _get_wait_days(self, step: int) -> int:
-        return self.limits.wait_days if step >= Step.THREE and not self.act.has_waited else 0
+        waits = step == Step.ONE if self.waits_alone else step >= Step.THREE
+        return self.limits.wait_days if waits and not self.act.has_waited else 0
 
     def _pass(self, step: int, sums: list[_Sum | None]) -> CallFailed | None:
         act, attempt, wait = self.act, self.attempt, self._get_wait_days(step) * SECONDS_PER_DAY
         if attempt is not None:
-            attempt.needs.append(self._describe(step, 0, []))
+            others = [one for one in self.checkers if one not in (*act.parties, *self.signers)]
+            can_end_wait = list(dict.fromkeys(others)) if wait and self.waits_alone else []
+            attempt.needs.append(self._describe(step, 0, can_end_wait))
         _charge(self.ctx, act, self.limits, step, (self.of_party, *sums))
         if wait and self._is_waived():
             self.ctx.emit(Waived(self.maker, act.duty))

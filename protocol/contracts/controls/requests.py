@@ -127,7 +127,7 @@ def withdraw(ctx: Context, request: RequestId) -> Uint32:
 
 @method(ID, 4, Signed(), gas=200, pause_seconds_max=0, zh="否决{request}号审批事项")
 def reject(ctx: Context, request: RequestId) -> bool:
-    """Reject a request: as its maker, as a supervisor who is no party, or as the member it reports dead."""
+    """Reject a request: as its maker, as a supervisor who is no party, or as a member who may object."""
     row, signer = _get_open(ctx, request), ctx.actor
     assert signer is not None, "the capability asks for an actor"
     needs = list_needs(ctx.view, request)

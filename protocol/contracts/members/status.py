@@ -5,6 +5,7 @@ Higher contracts call this module to record obligations and paid shares, and to 
 
 from typing import Final
 
+from protocol.contracts.directory_files import begin_retention
 from protocol.contracts.ledger.accounts import ACCOUNT as LEDGER_ACCOUNT
 from protocol.contracts.ledger.accounts import FROZEN_OUT
 from protocol.contracts.ledger.chart import Chart
@@ -88,6 +89,7 @@ def change(ctx: Context, number: int, member: Member, status: int, until: int = 
     changed = _change(ctx.view, ctx.environment.height, number, member, status, until, by)
     if changed.status == MemberStatus.EXITED or changed.status == MemberStatus.DECLINED:
         _free_tag(ctx.view, changed)
+        begin_retention(ctx.view, member.account, number, ctx.environment.time)
     note_departure(ctx, number, status)
     ctx.emit(Changed(number, from_=member.status, to=status))
     return changed

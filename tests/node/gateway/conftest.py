@@ -10,6 +10,7 @@ from typing import Any
 import httpx
 import pytest
 
+from node.common.ipc.directory_messages import AskDirectory, DirectoryState
 from node.common.ipc.messages import (
     Accuse,
     Answer,
@@ -54,6 +55,7 @@ class FakeDaemon:
         self.service: Service | None = None
         self.submitted: list[bytes] = []
         self.ballots: Any = None
+        self.directory = lambda request: DirectoryState(bytes(20))
         self.evidence = EvidencePool(
             Path("/nowhere/evidence.bin"), chain.executor.check_accusation, lambda data: 0, lambda: None
         )
@@ -109,6 +111,8 @@ class FakeDaemon:
             case KeepBallot(ballot):
                 self.ballots.add(ballot, head.time_ms // 1_000)
                 return Done()
+            case AskDirectory():
+                return self.directory(request)
             case Accuse(evidence):
                 self.evidence.add(decode_evidence(evidence))
                 return Done()

@@ -10,6 +10,7 @@ from node.backoffice.list_export import ColumnKind, list_members, read_list
 from node.client.json_values import parse_network_address
 from node.common.i18n.message import Translator, _
 from node.common.journal.model import ExportContext
+from node.gateway.directory_access import find_names, has_directory
 from node.gateway.dispatch import Method
 from node.gateway.methods.param_types import AddressParam, Number, Params
 from node.gateway.office_reads import check_key, log_reading
@@ -92,10 +93,11 @@ class Workbook(Form):
 async def get_session(call: Call, params: SessionParams) -> StaffSession:
     """Say which offices an account holds now."""
     check_key(call)
+    await call.service.directory.refresh()
     account = parse_network_address(params.address, call.facts.hrp)
     with call.view() as view:
         offices = list_offices(call, view, account)
-        return StaffSession(call.name(account), find_by_account(view, account), offices, False)
+        return StaffSession(call.name(account), find_by_account(view, account), offices, has_directory(call))
 
 
 async def get_people(call: Call, params: PeopleParams) -> StaffPeople:
@@ -103,7 +105,7 @@ async def get_people(call: Call, params: PeopleParams) -> StaffPeople:
     accounts = [parse_network_address(text, call.facts.hrp) for text in params.accounts]
     with call.view() as view:
         accounts += [found.account for number in params.members if (found := find_member(view, number))]
-        officers, names = Officers(view), dict[Address, str]()
+        officers, names = Officers(view), find_names(call, accounts)
 
         def describe(account: Address) -> StaffPerson:
             is_board = account in officers.founders or officers.is_founding(account)

@@ -4,6 +4,7 @@ from functools import cache, partial
 from types import SimpleNamespace
 
 from protocol.contracts.charging.records import Price
+from protocol.contracts.directory.records import EntryKind
 from protocol.contracts.lending.queries import query_product
 from protocol.contracts.policies import single_key_policy
 from protocol.contracts.security.records import PAPER
@@ -60,6 +61,12 @@ def prepare_examples():
     request, _ = coop.file(coop.directors[-1], [], c("treasury.create_fund", "roof", "a roof", 1, False))
     for puppet in PUPPETS:
         coop.do(coop.registrar, c("auth.open", puppet))
+    coop.do(
+        coop.registrar,
+        c("directory.add_record", member, DOC, DOC),
+        c("directory.propose_contacts", member, bytes(32)),
+        c("directory.attach", member, EntryKind.NOTE, DOC),
+    )
     made = SimpleNamespace(
         loan=loan,
         recent=recent,
@@ -98,6 +105,13 @@ def list_examples(coop, made, who):
         "charges.waive": (*made.owed, 1),
         "controls.reject": (made.request,),
         "controls.stop": (teller, False),
+        "directory.add_record": (puppet, DOC, DOC),
+        "directory.detach": (DOC,),
+        "directory.propose_contacts": (member, DOC),
+        "directory.set_contacts": (member, DOC, bytes(32)),
+        "directory.set_identity": (member, DOC, bytes(32)),
+        "directory.set_pepper": (None, DOC),
+        "directory.set_record": (member, DOC, bytes(32)),
         "lending.approve": (made.application,),
         "lending.backdate": (made.loan, made.recent, coop.today - 5),
         "lending.give_reason": (made.application, DOC),

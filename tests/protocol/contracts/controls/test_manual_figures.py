@@ -19,6 +19,7 @@ ROWS = (
     DutyKind.APPOINTMENT,
     DutyKind.STAFF_STOP,
     DutyKind.ELECTED_STOP,
+    DutyKind.CONTACT_CHANGE,
 )
 
 

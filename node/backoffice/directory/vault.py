@@ -1,0 +1,156 @@
+"""The items of one node on its disk, each sealed under a key of its own.
+
+    directory/files/<account>/  the items that the chain names in that account's file
+    directory/uploads/          items that no transaction has named yet
+    directory/time              the time of the newest block that the folder has followed
+
+Each folder is a `Vault`. The gateway adds uploads and reads; only the daemon moves and wipes.
+"""
+
+import errno
+import os
+import shutil
+from collections.abc import Iterable, Sequence
+from contextlib import suppress
+from pathlib import Path
+from typing import Final
+
+from node.backoffice.directory.items import Item
+from node.common.errors import OperationError
+from node.common.files import write_whole
+from node.store.backup.data_directory import MEMBER_DIRECTORY
+from node.store.environment import DISK_FREE_BYTES_MIN, free_disk_bytes
+from node.wallet.kyc_vault import SALT_BYTES, KycRecord, Vault
+from protocol import crypto
+from protocol.crypto import Domain, SecretKey
+from protocol.types import Address, Hash32
+
+DISK_RESERVE_BYTES: Final = 2 * DISK_FREE_BYTES_MIN
+SYNCED_SINGLY_MAX: Final = 8
+"""So many items are brought to the disk one by one; for more, the disk is waited for once."""
+
+
+def derive_vault_key(node_key: SecretKey) -> SecretKey:
+    """Derive the key of a node's vault. The gateway gets it, and cannot sign for the node with it."""
+    return SecretKey(crypto.digest(Domain.DIRECTORY_VAULT, node_key.reveal()))
+
+
+class DirectoryVault:
+    """The folder `directory` of a node. What the disk refuses raises `OSError` or `OperationError`."""
+
+    def __init__(self, home: Path, key: SecretKey) -> None:
+        self.folder, self._key = home / MEMBER_DIRECTORY, key
+        self._files = self.folder / "files"
+        self._uploads = Vault(self.folder / "uploads", key)
+
+    def _open_file(self, account: Address) -> Vault:
+        return Vault(self._files / account.hex(), self._key)
+
+    # --- reading
+
+    def find(self, account: Address, commitment: bytes) -> Item | None:
+        """Return an item of an account, or None if it is missing or damaged."""
+        file = self._open_file(account)
+        # The file is tried again, because the daemon may have moved the upload there meanwhile.
+        for place in (file, self._uploads, file):
+            if (item := _open(place, commitment)) is not None:
+                return item if item.account == account else None
+        return None
+
+    def find_upload(self, commitment: bytes) -> Item | None:
+        """Return an item that waits to be named, or None."""
+        return _open(self._uploads, commitment)
+
+    def list_accounts(self) -> list[Address]:
+        """List the accounts that have a folder."""
+        found = []
+        for name in os.listdir(self._files) if self._files.exists() else ():
+            with suppress(ValueError):
+                found.append(Address(bytes.fromhex(name)))
+        return found
+
+    def list_filed(self, account: Address) -> set[Hash32]:
+        """List the commitments in the folder of an account."""
+        return set(self._open_file(account).commitments())
+
+    def list_uploads(self) -> dict[Hash32, int]:
+        """List the uploads, each with the time on the chain at which it arrived."""
+        return {one: int(self._uploads.locate(one).stat().st_mtime) for one in self._uploads.commitments()}
+
+    # --- writing
+
+    def check_room(self, items: Sequence[Item]) -> None:
+        """Refuse uploads that would leave the node too little of its disk: `OSError`."""
+        if free_disk_bytes(self.folder.parent) - sum(len(item.raw) for item in items) < DISK_RESERVE_BYTES:
+            raise OSError(errno.ENOSPC, os.strerror(errno.ENOSPC))
+
+    def add_uploads(self, items: Sequence[Item], now: int) -> None:
+        """Keep items until a transaction names them; on disk when it returns."""
+        self._make_folders()
+        records = [KycRecord(0, "", item.raw[:SALT_BYTES], item.raw[SALT_BYTES:]) for item in items]
+        if len(records) > SYNCED_SINGLY_MAX:
+            self._uploads.save_all(records)
+        else:
+            for record in records:
+                self._uploads.keep(record)
+        for item in items:
+            with suppress(FileNotFoundError):  # It was named already, and has been moved.
+                os.utime(self._uploads.locate(item.compute_commitment()), (now, now))
+
+    def store(self, items: Sequence[Item], now: int = 0) -> None:
+        """Put items that the chain names into their files, in the place of damaged copies."""
+        self.add_uploads(items, now)
+        for item in items:
+            self.file_upload(item.account, item.compute_commitment())
+
+    def file_upload(self, account: Address, commitment: bytes) -> None:
+        """Move an upload into the folder of its account."""
+        self._uploads.move(commitment, self._open_file(account))
+
+    def _make_folders(self) -> None:
+        for folder in (self.folder, self._files):
+            folder.mkdir(mode=0o700, exist_ok=True)
+
+    # --- wiping
+
+    def wipe_filed(self, account: Address, commitments: Iterable[bytes]) -> None:
+        """Destroy items of an account, and its folder if that leaves no item."""
+        file = self._open_file(account)
+        for commitment in commitments:
+            file.erase(commitment)
+        if not file.commitments() and (folder := self._files / account.hex()).exists():
+            shutil.rmtree(folder)
+
+    def wipe_upload(self, commitment: bytes) -> None:
+        """Destroy an upload."""
+        self._uploads.erase(commitment)
+
+    def wipe_all(self) -> None:
+        """Destroy all keys, and then the whole folder."""
+        for path in self.folder.rglob("*.key"):
+            with path.open("r+b") as file:
+                file.write(bytes(path.stat().st_size))
+        os.sync()
+        shutil.rmtree(self.folder)
+
+    # --- how far the chain was followed
+
+    def load_time_ms(self) -> int:
+        """Return the time of the newest block that the folder has followed, or 0 if that is unknown."""
+        try:
+            return int((self.folder / "time").read_bytes())
+        except (FileNotFoundError, ValueError):
+            return 0
+
+    def save_time_ms(self, time_ms: int) -> None:
+        """Record the time of a block before following it."""
+        self._make_folders()
+        write_whole(self.folder / "time", b"%d" % time_ms)
+
+
+def _open(place: Vault, commitment: bytes) -> Item | None:
+    try:
+        record = place.open(commitment)
+    except OperationError:
+        return None
+    return Item(record.salt + record.content)

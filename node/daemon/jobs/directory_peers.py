@@ -1,0 +1,193 @@
+"""The messages between directory nodes, in frames of the kind `DIRECTORY`.
+
+A node neither reads nor sends such a frame unless both ends hold the role `directory` at its newest block.
+The links are encrypted, and a peer has proved the key from which its account follows.
+"""
+
+from collections.abc import Callable, Sequence
+from contextlib import suppress
+from enum import IntEnum
+from typing import Final
+
+import trio
+
+from node.backoffice.directory.items import ITEM_BYTES_MAX, Item
+from node.backoffice.directory.replica import collect_items
+from node.backoffice.directory.vault import DirectoryVault
+from node.common.errors import OperationError
+from node.common.ipc.directory_messages import DIRECTORY_ITEMS_MAX
+from node.daemon.net.transport import Channel, PeerId, Transport
+from node.daemon.net.wire import FrameKind, frame
+from protocol import codec
+from protocol.codec import Reader, Value
+from protocol.errors import Code, Rejected
+from protocol.params import INT64_MAX
+from protocol.types import Address, Hash32
+
+COPY_SECONDS: Final = 3.0
+"""An officer waits so long for the second copy of an upload."""
+FETCH_SECONDS: Final = 60.0
+ANSWER_BYTES: Final = 1024 * 1024
+"""An answer ends with the item that passes this size."""
+QUESTIONS_WAITING_MAX: Final = 16
+_FRAME_BYTES_MAX: Final = ANSWER_BYTES + 2 * ITEM_BYTES_MAX
+
+
+class Kind(IntEnum):
+    """What a frame says. Each has a number, which its answer repeats, and a list."""
+
+    GET = 1
+    """Asks for items by account and commitment."""
+    ITEMS = 2
+    """Answers with the items that the node has, and for how many it has looked."""
+    PUT = 3
+    """Asks to keep uploads."""
+    KEPT = 4
+    MISSING = 5
+    """Says by its number how many items the sender lacks."""
+
+
+class DirectoryPeers:
+    """Asks the other directory nodes, and answers them.
+
+    Args:
+        is_fellow: whether this node serves the directory, and a peer holds the role and knows these frames.
+        keep_uploads: stores a peer's uploads; it runs in a worker thread.
+        on_news: is told when a peer may have more items than before.
+
+    Attributes:
+        missing: how many items each connected fellow has said that it lacks.
+    """
+
+    def __init__(
+        self,
+        vault: DirectoryVault,
+        network: Transport,
+        is_fellow: Callable[[PeerId], bool],
+        keep_uploads: Callable[[Sequence[Item]], None],
+        on_news: Callable[[], None],
+    ) -> None:
+        self.missing: dict[PeerId, int] = {}
+        self._vault, self._network, self._is_fellow = vault, network, is_fellow
+        self._keep_uploads, self._on_news = keep_uploads, on_news
+        self._asked, self._questions = trio.open_memory_channel[tuple[PeerId, Callable[[], Value]]](
+            QUESTIONS_WAITING_MAX
+        )
+        self._waiting: dict[tuple[PeerId, int], trio.MemorySendChannel[tuple[int, list[Item]]]] = {}
+        self._number = 0
+
+    def list_fellows(self) -> list[PeerId]:
+        """List the other directory nodes that are connected."""
+        return [peer for peer in self._network.peers() if self._is_fellow(peer)]
+
+    def lose(self, peer: PeerId) -> None:
+        """Stop waiting for a peer whose link has ended."""
+        self.missing.pop(peer, None)
+        for (asked, _), channel in self._waiting.items():
+            if asked == peer:
+                channel.close()
+
+    # --- asking
+
+    def announce(self, missing: int) -> None:
+        """Tell the fellows how many items this node lacks."""
+        for peer in self.list_fellows():
+            self._send(peer, (int(Kind.MISSING), missing, 0, ()))
+
+    async def fetch(self, peer: PeerId, wanted: Sequence[tuple[Address, Hash32]]) -> tuple[int, list[Item]]:
+        """Return for how many of some items a peer has looked, and those that it has. Nothing is checked."""
+        return await self._ask(peer, Kind.GET, tuple(wanted), FETCH_SECONDS) or (0, [])
+
+    async def copy(self, items: Sequence[Item]) -> int:
+        """Send uploads to all fellows; returns how many have them on disk."""
+        kept: list[PeerId] = []
+
+        async def send(peer: PeerId) -> None:
+            if await self._ask(peer, Kind.PUT, tuple([item.raw for item in items]), COPY_SECONDS):
+                kept.append(peer)
+
+        async with trio.open_nursery() as nursery:
+            for peer in self.list_fellows():
+                nursery.start_soon(send, peer)
+        return len(kept)
+
+    async def _ask(
+        self, peer: PeerId, kind: Kind, listed: Value, seconds: float
+    ) -> tuple[int, list[Item]] | None:
+        self._number += 1
+        place = (peer, self._number)
+        self._waiting[place], answers = trio.open_memory_channel[tuple[int, list[Item]]](1)
+        try:
+            if self._send(peer, (int(kind), self._number, 0, listed)):
+                with trio.move_on_after(seconds), suppress(trio.EndOfChannel):
+                    return await answers.receive()
+        finally:
+            del self._waiting[place]
+        return None
+
+    def _send(self, peer: PeerId, message: Value) -> bool:
+        return self._is_fellow(peer) and self._network.send(
+            peer, Channel.BULK, frame(FrameKind.DIRECTORY, codec.encode(message))
+        )
+
+    # --- answering
+
+    def on_frame(self, peer: PeerId, payload: bytes) -> None:
+        """Take a frame. That of a node without the role is dropped: it may not have seen the block yet.
+
+        Raises:
+            Rejected: it does not decode; the peer is at fault.
+        """
+        if not self._is_fellow(peer):
+            return
+        fields = Reader(codec.decode(payload, _FRAME_BYTES_MAX), "directory frame", 4)
+        kind, number, looked = fields.uint(8), fields.integer(0, INT64_MAX), fields.uint(32)
+        match kind:
+            case Kind.GET:
+                wanted = fields.records(DIRECTORY_ITEMS_MAX, _read_wanted)
+                self._queue(peer, lambda: self._answer_get(number, wanted))
+            case Kind.PUT:
+                items = fields.records(DIRECTORY_ITEMS_MAX, _read_item)
+                self._queue(peer, lambda: self._answer_put(number, items))
+            case Kind.ITEMS | Kind.KEPT:
+                items = fields.records(DIRECTORY_ITEMS_MAX, _read_item)
+                if (channel := self._waiting.get((peer, number))) is not None:
+                    with suppress(trio.WouldBlock, trio.ClosedResourceError):
+                        channel.send_nowait((looked, list(items)))
+            case Kind.MISSING:
+                is_news = peer not in self.missing or number < self.missing[peer]
+                self.missing[peer] = number
+                if is_news:
+                    self._on_news()
+            case _:
+                raise Rejected(Code.MALFORMED, "directory frame of unknown kind")
+
+    def _queue(self, peer: PeerId, answer: Callable[[], Value]) -> None:
+        with suppress(trio.WouldBlock):
+            self._asked.send_nowait((peer, answer))
+
+    async def serve(self) -> None:
+        """Answer one question after the other, in a worker thread; for ever."""
+        async for peer, answer in self._questions:
+            with suppress(OSError, OperationError):  # The asker counts no copy here.
+                self._send(peer, await trio.to_thread.run_sync(answer))
+
+    def _answer_get(self, number: int, wanted: Sequence[tuple[Address, bytes]]) -> Value:
+        items, looked = collect_items(self._vault, wanted, ANSWER_BYTES)
+        return (int(Kind.ITEMS), number, looked, tuple([item.raw for item in items]))
+
+    def _answer_put(self, number: int, items: Sequence[Item]) -> Value:
+        self._keep_uploads(items)
+        return (int(Kind.KEPT), number, 0, ())
+
+
+def _read_wanted(value: Value) -> tuple[Address, bytes]:
+    fields = Reader(value, "wanted item", 2)
+    return Address(fields.data(20)), fields.data(32)
+
+
+def _read_item(value: Value) -> Item:
+    item = Item(Reader((value,), "item", 1).data_up_to(ITEM_BYTES_MAX))
+    if not item.is_well_formed():
+        raise Rejected(Code.MALFORMED, "directory frame: an item has no body")
+    return item

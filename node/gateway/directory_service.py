@@ -1,0 +1,132 @@
+"""The gateway's part of the member directory: the vault's key, the search index, and the members' quota.
+
+The gateway never has the node's key. The daemon gives it the key of the vault, and only while the node may
+serve the directory.
+"""
+
+import asyncio
+from collections.abc import Awaitable, Callable
+from contextlib import suppress
+from itertools import islice
+from pathlib import Path
+from typing import Final
+
+from node.backoffice.directory.reading import Files, list_directory_nodes
+from node.backoffice.directory.search import SearchIndex
+from node.backoffice.directory.vault import DirectoryVault
+from node.common.ipc.directory_messages import DIRECTORY_ITEMS_MAX, AskDirectory, DirectoryState
+from node.common.rpc_errors import RpcFailure
+from node.gateway.daemon_client import DaemonClient, DaemonUnreachable
+from node.store.store import Store
+from protocol.contracts import auth
+from protocol.contracts.directory.records import DIRECTORY
+from protocol.crypto import SecretKey
+from protocol.errors import Rejected
+from protocol.money import SECONDS_PER_DAY
+from protocol.types import Address
+from protocol.vm.view import View
+
+PAYEE_LOOKUPS_MAX: Final = 20
+"""Different numbers that one member may look up within a day."""
+OWN_UPLOADS_MAX: Final = 20
+"""Entries that one member may upload within a day."""
+REFRESH_SECONDS: Final = 1.0
+PAUSE_SECONDS: Final = 0.002
+"""Between two steps of loading the index in the background."""
+
+
+class DailyQuota:
+    """Limits how many different things each member does within a day at this gateway."""
+
+    def __init__(self, limit: int, slug: str) -> None:
+        self._limit, self._slug = limit, slug
+        self._done: dict[Address, dict[str, int]] = {}
+
+    def count(self, member: Address, thing: str, now: int) -> None:
+        """Count something, unless it is counted already.
+
+        Raises:
+            RpcFailure: the quota's slug.
+        """
+        earlier = self._done.get(member, {})
+        recent = {done: time for done, time in earlier.items() if now < time + SECONDS_PER_DAY}
+        if thing not in recent and len(recent) >= self._limit:
+            raise RpcFailure(self._slug, limit=self._limit)
+        self._done[member] = {thing: now} | recent
+
+
+class DirectoryService:
+    """What the methods of one gateway share of the directory.
+
+    Attributes:
+        state: as the daemon last told it; None before its first answer.
+        parts: which file each officer is uploading, and what has arrived of it.
+    """
+
+    def __init__(self, store: Store, daemon: DaemonClient, home: Path) -> None:
+        self.state: DirectoryState | None = None
+        self.index = SearchIndex()
+        self.parts: dict[Address | None, tuple[object, bytes]] = {}
+        self.lookups = DailyQuota(PAYEE_LOOKUPS_MAX, "directory.too_many_lookups")
+        self.own_uploads = DailyQuota(OWN_UPLOADS_MAX, "directory.too_many_uploads")
+        self._store, self._daemon, self._home = store, daemon, home
+        self._vault: DirectoryVault | None = None
+        self._suspects: set[Address] = set()
+
+    async def refresh(self, copy: tuple[bytes, ...] = ()) -> int:
+        """Ask the daemon for the state; without an answer the last one stays.
+
+        Args:
+            copy: uploads that it first copies. It is returned how many other nodes have them then.
+        """
+        verify = tuple(islice(self._suspects, DIRECTORY_ITEMS_MAX))
+        self._suspects.difference_update(verify)
+        with suppress(DaemonUnreachable, Rejected):
+            state = await self._daemon.query(AskDirectory(copy, verify))
+            assert isinstance(state, DirectoryState), "the daemon answers what it is asked"
+            self.adopt(state)
+            return state.copied
+        return 0
+
+    def adopt(self, state: DirectoryState) -> None:
+        """Take the daemon's state."""
+        if self.state is None or (state.key, state.stored) != (self.state.key, self.state.stored):
+            self._vault = DirectoryVault(self._home, SecretKey(state.key)) if state.key else None
+            self.index.retry_incomplete()
+        if not any(node.account == state.account for node in state.nodes):
+            self.index = SearchIndex()
+            self.parts.clear()
+        self.state = state
+
+    def find_vault(self, view: View) -> DirectoryVault | None:
+        """Return the vault, or None unless this node serves the directory and holds its role in a state."""
+        if self.state is None or self._vault is None:
+            return None
+        return self._vault if auth.holds_role(view, Address(self.state.account), DIRECTORY) else None
+
+    def open_files(self, view: View) -> Files | None:
+        """Return the files that a state names, or None as `find_vault` does."""
+        vault = self.find_vault(view)
+        return None if vault is None else Files(view, vault, self._suspects.add)
+
+    def follow(self) -> bool:
+        """Bring the index one step nearer to the newest block; returns whether there was a step to take."""
+        with self._store.view() as state:
+            files = self.open_files(View(state))
+            if files is None or not self.index.count_behind(files.view):
+                return False
+            self.index.follow(files)
+        return True
+
+    async def run(self, next_block: Callable[[], Awaitable[object]]) -> None:
+        """Keep the key and the index up to date, so that no search has to wait for them; for ever."""
+        while True:
+            with self._store.view() as state:
+                is_adopted = bool(list_directory_nodes(View(state)))
+            if is_adopted or self._vault is not None:
+                await self.refresh()
+                while self.follow():  # noqa: ASYNC110
+                    await asyncio.sleep(PAUSE_SECONDS)
+            else:
+                await next_block()
+            await asyncio.sleep(REFRESH_SECONDS)

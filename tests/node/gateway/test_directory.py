@@ -1,0 +1,452 @@
+"""The member directory at one gateway of a founded co-op, where everybody signs in without the token."""
+
+import asyncio
+from base64 import b64decode, b64encode
+
+import pytest
+
+from node.backoffice.directory.details import Contacts, Details
+from node.backoffice.directory.items import ATTACHMENT_BYTES_MAX, NOTE_CHARS_MAX, RECORD_BYTES_MAX
+from node.client.directory_calls import read_calls
+from node.client.json_values import from_hex, to_hex
+from node.client.signers import sign_proof
+from node.gateway import directory_access, officer_views
+from node.gateway.directory_service import OWN_UPLOADS_MAX, PAYEE_LOOKUPS_MAX
+from node.gateway.methods.directory import DOCUMENTS_PAGE_ROWS, NAMES_MAX
+from node.gateway.methods.directory_uploads import PART_BYTES_MAX, RECORDS_AT_ONCE_MAX, TAGS_AT_ONCE_MAX
+from node.wallet.kyc_vault import Vault
+from protocol.addresses import format_address
+from protocol.contracts.audit.records import Scope
+from protocol.contracts.directory.errors import DirectoryError
+from protocol.contracts.directory.records import DIRECTORY
+from tests.node.cli.member.founded_shell import found, key_of
+from tests.node.gateway.conftest import open_gateway
+from tests.node.gateway.filled_directory import DEFINE_OFFICE, NODE, fill_directory
+from tests.protocol.founded import DAY, DOC, TERM, c
+from tests.protocol.ledger_world import person
+
+TUMAINI, TWIN, WANG = "m4", "m5", "m6"
+"""Members 10, 11 and 12, who hold no office."""
+DETAILS = Details("Tumaini Wambiro", "national", "12345678", "1984-03-14", old_number="LS/0077")
+PEOPLE = {
+    TUMAINI: (DETAILS, Contacts(("0700 000010",), "tumaini@example.org")),
+    TWIN: (Details("Tumaini Wambiro", born="1991-01-02"), Contacts(("0700000011", "0711 222333"))),
+    WANG: (Details("王小明"), Contacts(("+254711222333",))),
+    "reg": "Rehema Cherupai",
+    "d0": "Gatoni Tolobe",
+}
+PNG = b"\x89PNG\r\n\x1a\n"
+
+
+@pytest.fixture(scope="module")
+def adopted(tmp_path_factory):
+    coop = found(tmp_path_factory.mktemp("directory") / "store", is_staffed=True)
+    coop = coop.copy_to(path := tmp_path_factory.mktemp("adopted") / "store")
+    coop.path = path
+    coop.do(coop.registrar, c("auth.open", NODE))
+    coop.pass_bylaw(DEFINE_OFFICE, c("directory.set_retention", 1))
+    coop.checked(coop.directors[-1], c("members.grant_role", NODE, DIRECTORY, 0))
+    coop.chain.store.close()
+    return coop
+
+
+class Office:
+    """Calls the gateway as one person or another, and signs what an upload returns."""
+
+    def __init__(self, gateway, coop):
+        self.gateway, self.coop, self.hrp = gateway, coop, gateway.service.facts.hrp
+        self.keeper = fill_directory(gateway, coop, {person(name): entry for name, entry in PEOPLE.items()})
+
+    def at(self, name):
+        return format_address(person(name).address, self.hrp)
+
+    def answer(self, who, method, **params):
+        proof = sign_proof(key_of(who), self.coop.chain.genesis_hash, "localhost", person(who).address)
+        body = {"jsonrpc": "2.0", "method": method, "params": params, "id": 1}
+        self.visits = getattr(self, "visits", 0) + 1
+        client = f"192.0.2.{self.visits % 250 + 1}"  # so that no rate limit decides a test
+        return self.gateway.post(body, headers={"authorization": f"Member {proof}"}, client=client)
+
+    def ask(self, who, method, **params):
+        answer = self.answer(who, method, **params)
+        return answer["result"] if "result" in answer else answer["error"]["data"]["slug"]
+
+    def sign(self, who, upload, before=(), after=()):
+        calls = [*before, *read_calls(upload["calls"], self.hrp), *after]
+        if upload["request"]:
+            calls.append(
+                c("controls.request", self.coop.stored(*read_calls(upload["request"], self.hrp)), False)
+            )
+        return self.coop.send(person(who), *calls)
+
+    def read(self, name, who="till"):
+        return self.ask(who, "directory_getRecord", account=self.at(name))
+
+    def edit(self, whose, contacts=None, **changes):
+        old = self.read(whose, "reg")
+        return self.ask(
+            "reg",
+            "directory_putRecord",
+            account=old["account"],
+            details=old["details"] | changes,
+            contacts=contacts or old["contacts"],
+            previous=old["commitment"],
+            previousContacts=old["contactsCommitment"],
+        )
+
+    def onboard(self, name, details, phones=()):
+        upload = self.ask(
+            "reg", "directory_putRecord", account=self.at(name), details=details, contacts={"phones": phones}
+        )
+        if isinstance(upload, dict):
+            apply = c("members.apply", 1, person(name), from_hex(upload["commitment"]), None)
+            self.coop.number[person(name)] = self.sign("reg", upload, [apply]).results[0]
+        return upload
+
+    def find(self, text):
+        return [one["member"] for one in self.ask("till", "directory_search", text=text)["items"]]
+
+    def attach(self, who, data, **params):
+        for offset in range(0, len(data), PART_BYTES_MAX):
+            part = b64encode(data[offset : offset + PART_BYTES_MAX]).decode()
+            params = {"name": "id.png", **params, "size": len(data), "offset": offset, "data": part}
+            upload = self.ask(who, "directory_putAttachment", **params)
+        return upload
+
+
+@pytest.fixture
+def office(adopted, tmp_path, monkeypatch):
+    coop = adopted.copy_to(tmp_path / "store")
+    monkeypatch.setattr("time.time", lambda: coop.chain.executor.head.time_ms / 1_000)
+    for gateway in open_gateway(coop.chain, trusts_machine=False):
+        coop.on_block = gateway.service.on_committed
+        yield Office(gateway, coop)
+
+
+def test_a_teller_finds_a_member_and_tells_two_of_one_name_apart(office):
+    for text in ("M-0010", "10", "+254 700 000010", "1234-5678", "ls/0077"):
+        assert office.find(text) == [10], text
+    found = office.ask("till", "directory_search", text="wambiro tum")
+    shown = sorted((one["member"], one["name"], one["phone"], one["bornYear"]) for one in found["items"])
+    assert shown == [
+        (10, "Tumaini Wambiro", "0700 000010", 1984),
+        (11, "Tumaini Wambiro", "0700000011", 1991),
+    ]
+    assert office.find("rehema") == [None], "staff who are not members have names too"
+    names = office.ask("till", "directory_getNames", accounts=[office.at("reg")], members=[12, 2, 999])
+    assert [(one["member"], one["name"]) for one in names] == [
+        (None, "Rehema Cherupai"),
+        (12, "王小明"),
+        (2, None),
+    ]
+    assert office.ask("till", "directory_getNames", members=[1] * (NAMES_MAX + 1)) == "rpc.bad_params"
+    assert office.ask("till", "staff_getPeople", members=[10])["items"][0]["name"] == "Tumaini Wambiro"
+
+
+def test_the_same_id_again_is_refused_and_a_shared_phone_only_warns(office, tmp_path):
+    same = {"name": "Somebody Else", "idNumber": "1234 5678"}
+    assert office.onboard("new", same) == "directory.duplicate_id"
+    assert office.ask("reg", "directory_computeTags", numbers=["1"]) == "directory.no_pepper"
+    upload = office.onboard("new", same | {"idNumber": "A-99"}, ["+254700000010"])
+    assert [one["member"] for one in upload["sharedPhones"]] == [10]
+    assert (office.find("somebody"), upload["copies"]) == ([13], 1)
+    assert office.ask("reg", "directory_computeTags", numbers=["a99", "-"]) == [upload["tag"], None]
+    assert (
+        office.ask("reg", "directory_computeTags", numbers=["1"] * (TAGS_AT_ONCE_MAX + 1)) == "rpc.bad_params"
+    )
+
+
+def test_a_registrars_own_secret_gives_the_same_tags_on_the_node(office, tmp_path):
+    laptop = Vault(tmp_path / "laptop", key_of("reg"))
+    assert (
+        office.sign("reg", office.ask("reg", "directory_putPepper", secret=to_hex(laptop.pepper()))).code == 0
+    )
+    assert office.ask("reg", "directory_computeTags", numbers=["A-99"]) == [to_hex(laptop.compute_tag("a99"))]
+    assert office.ask("reg", "directory_putPepper")["calls"] == []
+    other = office.ask("reg", "directory_putPepper", secret=to_hex(DOC))
+    assert (other["calls"], [one["method"] for one in other["request"]]) == ([], ["directory.set_pepper"])
+
+
+def test_of_two_simultaneous_edits_the_second_is_refused_and_shows_the_first(office):
+    before = office.read(TUMAINI)
+    first, second = office.edit(TUMAINI, address="Kisumu"), office.edit(TUMAINI, branch="Lakeside")
+    assert office.read(TUMAINI) == before, "an upload changes nothing until it is signed"
+    assert (office.sign("reg", first).code, office.sign("reg", second).code) == (0, DirectoryError.STALE)
+    stale = {"previous": before["commitment"], "previousContacts": before["contactsCommitment"]}
+    again = office.ask(
+        "reg", "directory_putRecord", account=before["account"], details=before["details"], **stale
+    )
+    assert again == "directory.stale"
+    assert [(one["field"], one["new"]) for one in office.read(TUMAINI)["changes"]] == [("address", "Kisumu")]
+    assert office.edit(TUMAINI)["calls"] == []
+
+
+def test_a_changed_phone_shows_its_author_and_the_old_value_and_kyc_stays_valid(office):
+    def level():
+        return office.coop.ask("members", "member", 10).kyc_level
+
+    upload = office.edit(TUMAINI, {"phones": ["0722 000111"], "email": "tumaini@example.org"})
+    request = office.sign("reg", upload).results[-1]
+    waiting = office.read(TUMAINI)
+    assert (waiting["contacts"]["phones"], waiting["proposedContacts"]["phones"]) == (
+        ["0700 000010"],
+        ["0722 000111"],
+    )
+    assert "changes your phone number" in str(
+        office.ask(TUMAINI, "member_getDue", address=office.at(TUMAINI))
+    )
+    assert [
+        one["number"] for one in office.ask("till", "approvals_list", address=office.at("till"))["items"]
+    ] == [request]
+    office.coop.approve(person("till"), request)
+    (change,) = office.read(TUMAINI)["changes"]
+    assert (change["authorName"], change["old"], change["new"]) == (
+        "Rehema Cherupai",
+        "0700 000010",
+        "0722 000111",
+    )
+    assert (office.find("0722000111"), office.find("0700000010"), level()) == ([10], [], 1)
+    renamed = office.edit(TUMAINI, name="Tumaini Otieno")
+    assert renamed["changesIdentity"] and office.sign("reg", renamed).code == 0
+    assert (office.find("otieno"), level()) == ([10], 0)
+
+
+def test_a_member_cannot_search_and_sees_their_own_record_and_who_opened_it(office):
+    assert office.ask(TUMAINI, "directory_search", text="tum") == "rpc.not_yours"
+    assert office.ask(TUMAINI, "directory_getNames", members=[11]) == "rpc.not_yours"
+    assert office.read(TWIN, TUMAINI) == "rpc.not_yours"
+    assert (
+        office.ask(TUMAINI, "directory_getRecord", account=office.at(TUMAINI), member=11) == "rpc.bad_params"
+    )
+    assert (
+        office.ask("till", "directory_putRecord", account=office.at(TWIN), details={"name": "X"})
+        == "rpc.not_yours"
+    )
+    assert office.read(TUMAINI, TUMAINI)["details"]["name"] == "Tumaini Wambiro"
+    office.read(TUMAINI)
+    readings = office.ask(TUMAINI, "audit_listReadings", address=office.at(TUMAINI))["items"]
+    assert [(one["reader"], one["method"]) for one in readings] == [
+        (office.at("till"), "directory_getRecord")
+    ]
+
+
+def test_a_revoked_teller_is_refused_at_the_next_request(office):
+    assert office.ask("till2", "directory_search", text="tum")["total"] == 2
+    office.coop.checked(office.coop.directors[-1], c("assets.set_cashier", person("till2"), 1, 0, 0, 0))
+    assert (
+        office.ask("till2", "directory_search", text="tum")
+        == office.read(TUMAINI, "till2")
+        == "rpc.not_yours"
+    )
+
+
+def test_public_books_do_not_open_the_directory(office, monkeypatch):
+    monkeypatch.setattr("node.gateway.read_permissions._are_books_public", lambda call: True)
+    assert (
+        office.read(TWIN, TUMAINI) == office.ask(TUMAINI, "directory_search", text="tum") == "rpc.not_yours"
+    )
+    assert office.ask("stranger", "directory_findPayee", text="10") == "rpc.not_yours"
+
+
+def test_an_auditor_reads_names_only_with_that_scope(office):
+    coop = office.coop
+    for name, scope in (("books", Scope.BOOKS), ("names", Scope.NAMES)):
+        coop.do(coop.registrar, c("auth.open", person(name)))
+        coop.do(person("m0"), c("audit.engage", person(name), 1, scope, 1, 2, coop.time + DAY))
+    assert (
+        office.read(TUMAINI, "books")
+        == office.ask("books", "directory_search", text="tum")
+        == "reader.outside"
+    )
+    assert office.ask("books", "directory_getNames", members=[10])[0]["name"] is None
+    assert office.ask("names", "directory_getNames", members=[10])[0]["name"] == "Tumaini Wambiro"
+    assert office.read(TUMAINI, "names")["state"] == "found"
+
+
+def test_opening_a_record_counts_as_a_member_view(office, monkeypatch):
+    monkeypatch.setattr(officer_views, "MEMBER_VIEWS_MAX", 1)
+    assert office.read(TUMAINI)["state"] == "found"
+    assert office.read(TWIN) == "staff.too_many_views"
+
+
+def test_a_member_pays_an_exact_number_and_is_shown_a_short_name(office):
+    def payee(text, who=WANG):
+        found = office.ask(who, "directory_findPayee", text=text)
+        return found if isinstance(found, str) else (found["member"], found["name"])
+
+    for text in ("10", "M-0010", "LS/0077", "+254 700 000010"):
+        assert payee(text) == (10, "Tumaini W."), text
+    assert (payee("12"), payee("2")) == ((12, "*小明"), (2, None))
+    assert payee("0711222333") == "directory.ambiguous_payee"
+    for text in ("tumaini", "12345678", "070000001", "+255 700 000011 0", "999"):
+        assert payee(text) == "directory.no_payee", text
+    office.onboard("new", {"name": "An Applicant"})
+    assert payee("10", "new") == "rpc.not_yours"
+    for number in range(PAYEE_LOOKUPS_MAX):
+        assert payee(str(100 + number), TWIN) == "directory.no_payee"
+    assert (payee("10", TWIN), payee("100", TWIN)) == ("directory.too_many_lookups", "directory.no_payee")
+    office.coop.wait(DAY)
+    assert payee("10", TWIN) == (10, "Tumaini W.")
+
+
+def test_guarantors_and_candidates_are_shown_by_their_full_names(office):
+    def names(who, **params):
+        found = office.ask(who, "directory_getParties", **params)
+        return found if isinstance(found, str) else [one["name"] for one in found]
+
+    coop, borrower, guarantor = office.coop, person(TUMAINI), person(WANG)
+    coop.do(borrower, c("savings.open", borrower, 4, coop.share))
+    loan = coop.do(borrower, c("lending.apply", borrower, 1, coop.share, 6, 10_000 * coop.share, ""))
+    savings = coop.do(guarantor, c("savings.open", guarantor, 1, 2 * coop.share))
+    assert names(WANG, loan=loan) == names(WANG, loan=99) == "rpc.not_yours"
+    coop.do(guarantor, c("security.offer_guarantee", guarantor, loan, savings, coop.share))
+    assert names(WANG, loan=loan) == names(TUMAINI, loan=loan) == ["Tumaini Wambiro", "王小明"]
+    call = c(
+        "voting.call_election", guarantor, coop.types["election"], "Election", DOC, "supervisors", 1, TERM, 1
+    )
+    election = coop.do(guarantor, call)
+    coop.do(borrower, c("voting.stand", borrower, election))
+    assert names(TWIN, election=election) == ["Tumaini Wambiro"]
+    assert names(TWIN) == "rpc.bad_params"
+
+
+def test_notes_are_kept_as_text_and_listed_by_page_and_topic(office):
+    about, text = office.at(TUMAINI), "=SUM(A1) <b>promised</b>\nto pay"
+    for bad in ("x" * (NOTE_CHARS_MAX + 1), " ", "\x1b[2J"):
+        assert office.ask("till", "directory_putNote", account=about, text=bad) == "directory.bad_field"
+    first = office.ask("till", "directory_putNote", account=about, text=text, topic="loan 3")
+    assert (
+        office.ask("till", "directory_getDocument", commitment=first["commitment"]) == "directory.no_document"
+    )
+    assert office.sign("till", first).code == 0
+    more = [
+        office.ask("reg", "directory_putNote", account=about, text="账" * NOTE_CHARS_MAX)["calls"][0]
+        for _ in range(DOCUMENTS_PAGE_ROWS)
+    ]
+    assert office.sign("reg", {"calls": more, "request": []}).code == 0
+    page = office.ask("till", "directory_listDocuments", account=about)
+    assert (len(page["items"]), page["total"]) == (DOCUMENTS_PAGE_ROWS, DOCUMENTS_PAGE_ROWS + 1)
+    for params in ({"offset": DOCUMENTS_PAGE_ROWS}, {"topic": "loan 3"}):
+        (note,) = office.ask("till", "directory_listDocuments", account=about, **params)["items"]
+        assert (note["text"], note["author"]) == (text, office.at("till"))
+    assert office.ask(TUMAINI, "directory_listDocuments", account=about) == "rpc.not_yours"
+
+
+def test_an_attachment_arrives_in_parts_and_must_be_a_small_picture_or_pdf(office):
+    largest = PNG.ljust(ATTACHMENT_BYTES_MAX, b"\n")
+    upload = office.attach("m1", largest)
+    assert office.sign("m1", upload).code == 0
+    invoice = office.ask("d1", "directory_getDocument", commitment=upload["commitment"])
+    assert (invoice["account"], invoice["mediaType"], b64decode(invoice["data"])) == (
+        None,
+        "image/png",
+        largest,
+    )
+    assert office.attach("m1", b"<svg onload=alert(1)>") == "directory.bad_field"
+    for params, slug in (
+        ({"size": ATTACHMENT_BYTES_MAX + 1, "data": ""}, "rpc.too_large"),
+        (
+            {"size": ATTACHMENT_BYTES_MAX, "data": b64encode(largest[: PART_BYTES_MAX + 1]).decode()},
+            "rpc.too_large",
+        ),
+        ({"size": 20, "offset": 10, "data": "AAAA"}, "directory.bad_field"),
+        ({"size": 2, "data": "AAAA"}, "directory.bad_field"),
+        ({"size": 3, "data": "!"}, "directory.bad_field"),
+    ):
+        assert office.ask("m1", "directory_putAttachment", name="a.png", **params) == slug
+
+
+def test_a_member_keeps_their_nominees_which_officers_read_only_after_a_death(office):
+    def put(content, who=TUMAINI):
+        return office.ask(who, "directory_putOwnEntry", kind="nominees", content=content)
+
+    def read(who):
+        return office.ask(who, "directory_getOwnEntry", account=office.at(TUMAINI), kind="nominees")
+
+    assert read(TUMAINI) is None and put("x", "d1") == "directory.no_file"
+    assert put("x" * RECORD_BYTES_MAX) == "rpc.too_large"
+    assert office.sign(TUMAINI, put("Amani, 100 %")).code == 0
+    assert (read(TUMAINI)["content"], read("d1"), read(TWIN)) == (
+        "Amani, 100 %",
+        "rpc.not_yours",
+        "rpc.not_yours",
+    )
+    assert [put("x") for _ in range(OWN_UPLOADS_MAX)][-1] == "directory.too_many_uploads"
+    office.coop.checked(office.coop.registrar, c("members.report_death", 10, DOC))
+    assert read("d1")["content"] == "Amani, 100 %"
+
+
+def test_a_damaged_record_is_never_shown_and_the_member_appears_by_number(office):
+    record = office.read(TUMAINI)
+    box = (
+        office.keeper.vault.folder
+        / "files"
+        / person(TUMAINI).address.hex()
+        / f"{record['commitment'][2:]}.box"
+    )
+    box.write_bytes(box.read_bytes()[:-1] + b"?!")
+    damaged = office.read(TUMAINI)
+    assert (damaged["state"], damaged["member"], damaged["details"]) == ("missing", 10, None)
+    assert office.ask("till", "directory_search", text="10")["items"][0]["name"] is None
+    assert office.ask("d1", "directory_getStatus")["missing"] == 1
+    assert office.keeper.replica.list_missing() == [(person(TUMAINI).address, from_hex(record["commitment"]))]
+
+
+def test_an_erased_person_is_nowhere_and_keeps_their_number(office):
+    coop, gone = office.coop, person("gone")
+    office.onboard("gone", {"name": "Zawadi Njeri", "idNumber": "55"}, ["0733000444"])
+    office.sign("till", office.ask("till", "directory_putNote", account=office.at("gone"), text="Moved away"))
+    coop.do(gone, c("members.decline", 13))
+    assert office.find("zawadi") == [13] and office.read("gone")["keepUntil"] > coop.time
+    coop.wait(DAY + 5)
+    office.ask("till", "directory_putNote", account=office.at("gone"), text="Never signed")
+    coop.do(coop.registrar, c("directory.erase", gone))
+    assert office.find("zawadi") == office.find("0733000444") == []
+    assert (office.read("gone")["state"], office.read("gone")["member"]) == ("erased", 13)
+    assert (
+        gone.address not in office.keeper.vault.list_accounts() and office.keeper.vault.list_uploads() == {}
+    )
+
+
+def test_without_the_office_a_node_shows_numbers_and_takes_no_upload(office):
+    status = office.ask("d1", "directory_getStatus")
+    assert (status["isServing"], status["copies"], status["nodes"][0]["operator"]) == (True, 1, "north")
+    office.coop.checked(office.coop.directors[-1], c("members.revoke_role", NODE, DIRECTORY))
+    assert (office.find("10"), office.find("tumaini"), office.read(TUMAINI)["state"]) == (
+        [10],
+        [],
+        "unavailable",
+    )
+    assert office.ask("till", "directory_putNote", text="A note") == "directory.not_here"
+    assert office.ask(WANG, "directory_findPayee", text="10")["name"] is None
+    assert office.ask(WANG, "directory_findPayee", text="0700000010") == "directory.not_here"
+    assert office.ask("d1", "directory_getStatus")["isAdopted"] is False
+    assert office.gateway.service.directory.index.names == {}
+
+
+def test_a_search_is_refused_while_a_large_index_loads_in_the_background(office, monkeypatch):
+    monkeypatch.setattr(directory_access, "FILES_BEHIND_MAX", 2)
+    assert office.ask("till", "directory_search", text="tum") == "directory.loading"
+    assert office.ask("till", "directory_getNames", members=[12])[0]["name"] == "王小明"
+
+    async def load():
+        directory = office.gateway.service.directory
+        task = asyncio.create_task(directory.run(asyncio.Event().wait))
+        while len(directory.index.names) < len(PEOPLE) and not task.done():
+            await asyncio.sleep(0)
+        task.cancel()
+
+    asyncio.run(load())
+    assert sorted(office.find("tum")) == [10, 11]
+
+
+def test_many_records_are_uploaded_at_once_unless_the_disk_is_almost_full(office, monkeypatch):
+    names = [f"person {n}" for n in range(RECORDS_AT_ONCE_MAX + 1)]
+    records = [{"account": office.at(name), "details": {"name": name}} for name in names]
+    assert office.ask("reg", "directory_putRecords", records=records) == "rpc.bad_params"
+    office.coop.do(person("reg"), *[c("auth.open", person(name)) for name in names])
+    assert office.sign("reg", office.ask("reg", "directory_putRecords", records=records[:-1])).code == 0
+    found = office.ask("till", "directory_search", text="person")
+    assert (len(found["items"]), found["total"]) == (20, RECORDS_AT_ONCE_MAX)
+    monkeypatch.setattr("node.backoffice.directory.vault.free_disk_bytes", lambda _: 1_000)
+    assert office.ask("reg", "directory_putRecords", records=records[-1:]) == "directory.no_space"

@@ -7,6 +7,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from node.common.ipc.directory_messages import AskDirectory, DirectoryNode, DirectoryState
 from node.common.ipc.framing import FrameReader
 from node.common.ipc.messages import (
     _KINDS,
@@ -75,6 +76,8 @@ STATUS = Status(
 NODE = NodeState("n2", bytes(33), False, True, "follower", "0.1.0", 8, 7, 310)
 BLOCK = BlockState(8, 5_000, 2, "n1", ("n1", "n2"))
 EVERY: list[Message] = [
+    AskDirectory((bytes(32),), (bytes(20),)),
+    DirectoryState(bytes(20), bytes(32), 3, 1, (DirectoryNode(bytes(20), "n1", True, None),)),
     Submit((b"", b"abc")),
     AskStatus(),
     AskPeers(),

@@ -65,7 +65,7 @@ export const signButton = (text, task, kind, props) =>
   button(text, task, kind, { ...props, disabled: visit.isAway || visit.isHalted });
 
 /**
- * @typedef {{name: string, label: string, read?: (typed: string) => any, wrong?: string}} Field
+ * @typedef {{name: string, label: string, read?: (typed: string) => any, wrong?: string, [more: string]: any}} Field
  *   `read` gives null for a mistake, and `wrong` then says how to mend it; the rest are attributes
  */
 export const amountField = (name = 'amount', label = t('amount')) => ({

@@ -25,7 +25,7 @@ export const vault = (verb, ...values) =>
       const work = opening.result.transaction('keys', 'readwrite', { durability: 'strict' });
       const asked = work.objectStore('keys')[verb](...values);
       work.oncomplete = () => resolve(asked.result);
-      work.onabort = opening.onerror;
+      work.onabort = () => reject(new Refused('storage'));
       opening.result.close();
     };
   });

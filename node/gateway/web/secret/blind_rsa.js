@@ -11,7 +11,7 @@ const sha384 = async (...parts) => new Uint8Array(await crypto.subtle.digest('SH
 
 export const keyBytes = (value) => unhex(value.toString(16).padStart(2 * KEY_BYTES, '0'));
 
-/** Raise a number to the public exponent. */
+/** Raise a number to the public exponent. @param {bigint} modulus @param {bigint} value */
 function open(modulus, value) {
   let result = 1n;
   for (let rest = EXPONENT; rest; rest >>= 1n, value = (value * value) % modulus)
@@ -19,7 +19,7 @@ function open(modulus, value) {
   return result;
 }
 
-/** The inverse of a number; null when it shares a divisor with the modulus. */
+/** The inverse of a number; null when it shares a divisor with the modulus. @param {bigint} modulus @param {bigint} value */
 function invert(modulus, value) {
   let [a, b, x, y] = [value % modulus, modulus, 1n, 0n];
   while (b) [a, b, x, y] = [b, a % b, y, x - (a / b) * y];
@@ -37,11 +37,17 @@ export async function encodeMessage(modulus, message, salt) {
   return (block << TAIL_BITS) | number(join(digest, [0xbc]));
 }
 
-/** Hide an encoded message behind a factor; null: the modulus is no honest one. */
+/**
+ * Hide an encoded message behind a factor; null: the modulus is no honest one.
+ * @type {(modulus: bigint, encoded: bigint, factor: bigint) => bigint | null}
+ */
 export const blind = (modulus, encoded, factor) =>
   invert(modulus, encoded * factor) && (encoded * open(modulus, factor)) % modulus;
 
-/** The signature of an encoded message; null: something else was signed. */
+/**
+ * The signature of an encoded message; null: something else was signed.
+ * @type {(modulus: bigint, encoded: bigint, factor: bigint, blindSignature: bigint) => bigint | null}
+ */
 export function unblind(modulus, encoded, factor, blindSignature) {
   const signature = (blindSignature * (invert(modulus, factor) ?? 0n)) % modulus;
   return open(modulus, signature) === encoded ? signature : null;

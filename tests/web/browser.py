@@ -186,14 +186,21 @@ class Device(Line):
         for text in texts:
             while True:
                 place = self.wait(f"({FIND})({FRONT}, ...{json.dumps([selector, text, near])})")
-                for kind in ("mousePressed", "mouseReleased"):
-                    self.send("Input.dispatchMouseEvent", type=kind, button="left", clickCount=1, **place)
+                self.click_at(place)
                 if self.wait("[globalThis.wasHit !== false]") == [True]:
                     break
 
     def fill(self, label, text):
         self.click(label, selector="label.field")
         self.run("document.activeElement.select()")
+        self.type(text)
+
+    def click_at(self, place):
+        for kind in ("mousePressed", "mouseReleased"):
+            self.send("Input.dispatchMouseEvent", type=kind, button="left", clickCount=1, **place)
+
+    def type(self, text):
+        """Type into whatever has the focus."""
         self.send("Input.insertText", text=str(text))
 
     def drop(self, *paths):

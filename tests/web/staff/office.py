@@ -39,10 +39,6 @@ class Laptop(Device):
         super().reload()
         self.sign_in()
 
-    def type(self, text):
-        """Type into whatever has the focus."""
-        self.send("Input.insertText", text=str(text))
-
     def keys(self, *names):
         """Press keys, each once the page is at rest."""
         for name in names:

@@ -36,9 +36,14 @@ def find_page(named: str = "") -> str:
 
 
 @device_app.command
-def link() -> None:
-    """Print the URL at which a browser can create a key for your account."""
-    url = f"{find_page()}#link/{session.home.format_address(session.me().address)}"
+def link(*, staff: Annotated[bool, Parameter(negative=())] = False) -> None:
+    """Print the URL at which a browser can create a key for your account.
+
+    Args:
+        staff: Print the URL of the back office instead of the members' page.
+    """
+    page = find_page().rstrip("/") + "/staff" if staff else find_page()
+    url = f"{page}#link/{session.home.format_address(session.me().address)}"
     session.terminal.show({"link": url}, url)
 
 

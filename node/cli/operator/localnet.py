@@ -17,6 +17,7 @@ from node.backoffice.founding.sections import VERSIONS_BY_FORM
 from node.cli.operator.node_roles import name_role
 from node.cli.operator.target_node import default_localnet_home, localnet_home
 from node.cli.session import session, tr
+from node.client.describe.labels import say_role
 from node.client.rpc import RpcClient
 from node.common.failure import Exit, Failure
 from node.common.i18n.columns import pad
@@ -29,6 +30,7 @@ from node.devtools.localnet.cluster import STATE_FILE, LocalNet, is_free
 from node.devtools.localnet.demo_genesis import UTC_OFFSET_SECONDS
 from node.devtools.localnet.processes import is_alive, is_paused, reap, stop_all
 from node.devtools.localnet.scenarios import SCENARIOS
+from node.devtools.localnet.staff_links import make_staff_links
 from node.devtools.localnet.time_travel import advance as advance_clocks
 from node.devtools.localnet.time_travel import compute_now_ms, send_clock_offset
 from protocol.chain.validators import EngineKind
@@ -127,6 +129,14 @@ def status() -> None:
     """Show the status of each node, one per line."""
     rows = [_row(node) for node in _open().state.nodes]
     session.terminal.show(rows, "\n".join(map(_describe_row, rows)))
+
+
+@localnet_app.command
+def staff() -> None:
+    """Print a link for each role that signs a browser in to the back office as one of the demo's officers."""
+    links = make_staff_links(_open())
+    lines = [f"{tr(say_role(one.office))} ({one.name})\n  {one.url}" for one in links]
+    session.terminal.show([one._asdict() for one in links], "\n".join(lines))
 
 
 @localnet_app.command
@@ -425,6 +435,7 @@ def _screen_json(net: LocalNet) -> dict[str, Any]:
     return {
         "home": str(net.home),
         "page": net.state.nodes[0].page,
+        "staffPage": f"{net.state.nodes[0].page}staff",
         "memberHome": str(net.member_home),
         "nodes": [{"name": node.name, "url": node.url, "home": node.home} for node in net.state.nodes],
         "basePort": net.state.base_port,
@@ -437,6 +448,11 @@ def _screen(net: LocalNet, wanted_port: int, took: float, *, detach: bool) -> st
     status = first.status()
     lines = [
         tr("The members' page: {page}", page=first.page),
+        tr(
+            "The back office:   {page}staff   (try each role: {coopd} localnet staff)",
+            page=first.page,
+            coopd=coopd,
+        ),
         tr(
             "{name}: {crew}, height {height}, after {took:.1f} s",
             name=net.genesis.name,

@@ -16,7 +16,8 @@ import { technical } from './parts.js';
 const isLinkRoute = () => location.hash.startsWith('#link');
 const hasBrowserKey = () => Boolean(me.key) && schemeOf(me.key) === DEVICE;
 
-async function enter() {
+/** Sign in with the key of this computer, or else with a passkey that the person chooses. */
+export async function enter() {
   await meet();
   if (hasBrowserKey() && !me.coop.staffBrowserKeys) throw new Refused('staff.needs_passkey');
   await signIn();
@@ -84,5 +85,9 @@ const linkWaiting = () => [
 /** What somebody sees who is not signed in. */
 export function entrance() {
   const content = () => (me.isLinking ? linkWaiting() : isLinkRoute() && !me.unsettled ? linkForm() : signInCard());
-  return h('div.narrow', h('section.card', obstacle() ? [h('h1', t('stopped')), refusal(obstacle())] : content()), languages());
+  return h(
+    'div.narrow',
+    h('section.card', obstacle() ? [h('h1', t('stopped')), refusal(obstacle())] : content()),
+    languages(),
+  );
 }

@@ -6,6 +6,7 @@ import { languages, leaveButton, preference } from '../entrance.js';
 import { skipButton } from '../frame.js';
 import { t } from '../i18n.js';
 import { me, visit } from '../me.js';
+import { quorumBanner } from '../quorum.js';
 import { weave } from '../weave.js';
 import { icon } from './icons.js';
 import { lock } from './lock.js';
@@ -53,15 +54,19 @@ function account() {
   const titles = [...new Set(user.offices.map(officeTitle))].join(t('staff.comma'));
   const onclick = () => openSheet(t('staff.preferences'), preferences);
   const called = (name || member) && h('b', personName(user.address));
-  return h('button.user', { type: 'button', title: t('staff.preferences'), onclick }, called, called && titles && ' · ', titles);
+  return h(
+    'button.user',
+    { type: 'button', title: t('staff.preferences'), onclick },
+    called,
+    called && titles && ' · ',
+    titles,
+  );
 }
 
-const connection = () =>
-  h(
-    visit.isAway || visit.isHalted ? 'p.pulse.away' : 'p.pulse',
-    { role: 'status' },
-    t(visit.isAway ? 'staff.offline' : visit.isHalted ? 'readOnly' : 'staff.online'),
-  );
+function connection() {
+  const trouble = visit.isAway ? t('staff.offline') : visit.isHalted && t('readOnly');
+  return h(trouble ? 'p.pulse.away' : 'p.pulse', { role: 'status' }, trouble || t('staff.online'));
+}
 
 /** @param {Entry[]} entries @param {string} open */
 function menu(entries, open) {
@@ -89,6 +94,7 @@ function notices() {
     { role: 'status' },
     visit.isAway && banner('bad', t('staff.away'), t('staff.away.note')),
     visit.isHalted && !visit.isAway && banner('bad', t('halted'), t('haltedNote')),
+    quorumBanner(),
     me.coop && me.coop.staffPage !== DIGEST && banner('warn', t('staff.newVersion'), update),
     isUnsettled && banner('warn', t('staff.unsettled'), t('unknownNote'), ' ', button(t('askAgain'), askAgain, 'link')),
   );

@@ -74,13 +74,17 @@ const KINDS = {
   time: {
     show: (value) => date(value, 'hour'),
     rank: Number,
-    send: (value) => `${isoTime(value + me.coop.utcOffset).slice(0, 16)}`.replace('T', ' '),
+    send: (value) =>
+      isoTime(value + me.coop.utcOffset)
+        .slice(0, 16)
+        .replace('T', ' '),
   },
   person: { show: (value) => person(value), rank: personText, send: (value) => findPerson(value).name ?? '' },
 };
 const kindOf = (column) => KINDS[column.kind ?? 'text'];
 const classOf = ({ kind }) => (kind === 'number' || kind === 'amount' ? '.num' : `.${kind ?? 'text'}-cell`);
 
+/** @param {List} spec @param {any[]} rows */
 function sorted({ id, columns, sort, total }, rows) {
   const { sort: key, isDescending } = listQuery(id, sort);
   const column = columns.find((one) => one.key === key);
@@ -117,6 +121,7 @@ function content(column, row) {
   return isMissing(value) ? '' : kindOf(column).show(value);
 }
 
+/** @param {Partial<List>} spec */
 function line({ columns, key, route, isSelected }, row) {
   const to = route?.(row);
   const cells = columns.map((column, at) => {
@@ -200,7 +205,7 @@ async function loadWhole(spec) {
 export async function printList(spec) {
   const { columns, rows } = await loadWhole(spec);
   const headings = columns.map((column) => h(`th${classOf(column)}`, column.label));
-  const lines = rows.map((row) => line({ columns, key: null, route: null, isSelected: null }, row));
+  const lines = rows.map((row) => line({ columns }, row));
   printDocument(
     { title: spec.title, note: spec.note, paper: columns.length > PORTRAIT_COLUMNS_MAX ? 'a4-landscape' : 'a4' },
     h('table', h('thead', h('tr', headings)), h('tbody', lines), footLine(columns, spec.foot)),

@@ -6,6 +6,7 @@ import { applyPreferences, t } from '../i18n.js';
 import { me, visit } from '../me.js';
 import { Refused, call, follow } from '../rpc.js';
 import { meet } from '../session.js';
+import { takeDemoKey } from './demo.js';
 import { entrance } from './entrance.js';
 import { frame, onSlash } from './frame.js';
 import { forgetLists } from './list.js';
@@ -14,7 +15,6 @@ import { forgetSearches, loadWanted, refreshPeople } from './people.js';
 import { SCREENS, mayOpen } from './screens.js';
 import { addStaffTexts } from './texts.js';
 import { user } from './user.js';
-// @ts-ignore: page_script.py resolves the pattern
 import * as MODULES from './*/screen.js';
 
 const BLOCK_PACE_MS = 1_000;
@@ -106,6 +106,7 @@ async function loadExtras() {
 }
 
 async function load() {
+  if (location.hash.startsWith('#demo/')) await takeDemoKey();
   const [session] = await Promise.all([visit.proof && call('staff_getSession', { address: me.address }), meet()]);
   Object.assign(user, session);
   if (findRoute() !== shown.route) turnTo(findRoute());

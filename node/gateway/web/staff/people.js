@@ -77,7 +77,8 @@ function callName({ name, member, office, address }) {
   return t('staff.unnamed', { title: office ? officeTitle(office) : t('staff.account'), ending });
 }
 
-const describe = (one) => (one.name && one.member ? t('staff.person', { name: one.name, n: one.member }) : callName(one));
+const describe = (one) =>
+  one.name && one.member ? t('staff.person', { name: one.name, n: one.member }) : callName(one);
 
 /**
  * A person in running text: "Tumaini Wambiro (no. 6)", or "Member 6" without a directory.
@@ -156,7 +157,8 @@ async function onKey(event, state, pick) {
   document.querySelector('.matches [aria-selected="true"]')?.scrollIntoView({ block: 'nearest' });
 }
 
-function matchList(id, label, { matches, at, problem }, pick) {
+function matchList(id, label, state, pick) {
+  const { matches, at, problem } = state;
   const none = problem ?? t(user.hasDirectory ? 'staff.search.none' : 'staff.search.noNumber');
   if (!matches.length) return h('p.matches.hint', { role: 'status' }, none);
   const option = (one, place) =>
@@ -168,7 +170,11 @@ function matchList(id, label, { matches, at, problem }, pick) {
     );
   // The field keeps the focus while a match is clicked.
   const onmousedown = (event) => event.preventDefault();
-  return h('ul.matches', { id: `${id}-matches`, role: 'listbox', 'aria-label': label, onmousedown }, matches.map(option));
+  return h(
+    'ul.matches',
+    { id: `${id}-matches`, role: 'listbox', 'aria-label': label, onmousedown },
+    matches.map(option),
+  );
 }
 
 /**

@@ -1,8 +1,6 @@
 // The texts of the back office: those of its frame, and those in the `locales/` of each screen.
 import { addTexts } from '../i18n.js';
-// @ts-ignore: page_script.py resolves the pattern
 import * as OF_FRAME from './locales/*.js';
-// @ts-ignore
 import * as OF_SCREENS from './*/locales/*.js';
 
 export function addStaffTexts() {

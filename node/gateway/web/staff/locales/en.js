@@ -59,7 +59,7 @@ export const TEXTS = {
   'staff.link.replaces': 'The new key takes the place of the browser key that this computer uses now.',
   'staff.link.create': 'Create the key',
   'staff.link.waiting':
-    'On your phone, add a device under Settings and scan this picture. Check that both show the same code, confirm there, and then sign in here.',
+    'On your phone, open Settings, choose “Add another phone” and scan this QR code. Check that both show the same code, confirm there, and then sign in here.',
   'staff.link.command': 'If your key is on a computer, run this there:',
   'staff.search': 'Find a member by name, phone, ID or number',
   'staff.search.label': 'Find a member',
@@ -79,6 +79,8 @@ export const TEXTS = {
   'staff.list.previous': 'Previous',
   'staff.list.next': 'Next',
   'staff.printedBy': 'Printed on {time} by {name}',
+  'no.rpc.not_yours':
+    'Your roles do not allow you to see this.\nEach role reads only what its work needs.\nAsk a colleague who holds the role, or the board.',
   'no.staff.longList':
     'The list is too long.\nAt most 10,000 rows can be printed or exported at once.\nChoose a shorter period or a filter.',
   'no.staff.needs_passkey':

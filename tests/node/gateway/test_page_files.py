@@ -8,7 +8,7 @@ import pytest
 from starlette.requests import Request
 
 from node.gateway import server
-from node.gateway.page_files import FOLDER, Site, load_page
+from node.gateway.page_files import FOLDER, Site, load_page, load_staff_page
 from node.gateway.page_script import join_modules, strip_layout
 from node.gateway.pages import MANIFEST, POLICY, RELATED_ORIGINS, Pages
 
@@ -94,3 +94,30 @@ def test_the_home_screen_icon_is_a_png_outside_the_first_download(gateway):
     assert (icon["src"], answer.headers["content-type"]) == ("/apple-touch-icon.png", "image/png")
     assert icon["sizes"] == "{}x{}".format(*struct.unpack(">II", answer.content[16:24]))
     assert not any(b"apple-touch-icon" in content for content in PAGE.files.values())
+
+
+def test_the_back_office_is_served_under_the_same_policy_and_outside_the_members_cache(gateway):
+    staff = load_staff_page()
+    for path, content in staff.files.items():
+        answer = gateway.request("GET", path, headers={"accept-encoding": "identity"})
+        assert (answer.content, answer.headers["content-security-policy"]) == (content, POLICY)
+        assert ("immutable" in answer.headers["cache-control"]) == (staff.digest in path)
+        assert path.startswith("/staff") and path.encode() not in PAGE.files["/sw.js"]
+    assert gateway.request("GET", "/staff/").headers["location"] == "/staff"
+    assert gateway.request("GET", "/staff/0000000000000000/main.js").status_code == 404
+    assert not any(b"'./staff/" in content for content in PAGE.files.values())
+
+
+def test_a_screen_of_the_back_office_is_found_by_its_folder(tmp_path):
+    copy = shutil.copytree(FOLDER, tmp_path / "web")
+    (copy / "staff/vault/locales").mkdir(parents=True)
+    for name in ("screen.js", "locales/en.js"):
+        (copy / "staff/vault" / name).write_text("export const TEXTS = {};\n")
+    (copy / "staff/vault/style.css").write_text(".vault {}\n")
+    staff = load_staff_page(copy)
+    script, style = (
+        staff.files[f"/staff/{staff.digest}/{name}"].decode() for name in ("main.js", "style.css")
+    )
+    assert "\"vault\": use('./staff/vault/screen.js')" in script and '"vault/en": use(' in script
+    assert ".vault {}" in style
+    assert staff.digest != load_staff_page().digest and load_page(copy).digest == PAGE.digest

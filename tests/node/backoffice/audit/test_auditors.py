@@ -85,7 +85,7 @@ def test_nothing_after_his_time_or_once_he_holds_an_office(village):
 
 def test_a_member_sees_who_read_what_of_him(village, monkeypatch):
     village.engage()
-    assert village.ok("--as ada audit access-log") == "No auditor has accessed your records.\n"
+    assert village.ok("--as ada audit access-log") == "No auditor or officer has accessed your records.\n"
     statement(village), statement(village), statement(village, days=None)
     village.chain.go_to("2040-01-02")
     village.ask("audit", "audit_listHoldings", of="shares", day="2040-01-01")

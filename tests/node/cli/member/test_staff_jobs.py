@@ -22,7 +22,7 @@ def test_a_cashier_credits_a_member_by_number(town: Town) -> None:
 
 
 @pytest.mark.parametrize("role", ["loan_officer", "credit"])
-def test_only_its_borrower_and_loan_staff_on_duty_read_a_loan(town: Town, role: str) -> None:
+def test_only_its_borrower_and_loan_staff_on_duty_read_all_of_a_loan(town: Town, role: str) -> None:
     coop, borrower, officer = town.coop, person("m4"), person("m5")
     coop.do(borrower, c("savings.open", borrower, 1, 2 * coop.share))
     coop.do(borrower, c("lending.apply", borrower, 1, coop.share, 3, 100 * coop.share, "seeds"))
@@ -34,7 +34,7 @@ def test_only_its_borrower_and_loan_staff_on_duty_read_a_loan(town: Town, role: 
     coop.checked(coop.directors[-1], c("members.grant_role", officer, role, TERM))
     coop.wait(3 * DAY)
     assert [town.json("m5", line) for line in READS] == [town.json("m4", line) for line in READS]
-    assert list_refused("m1") == list(READS), "a treasurer has no business with it"
+    assert list_refused("m1") == ["loan payments 1"], "a treasurer reads only what a member's file shows"
     town.ok("m0", "-y officers stop 11")
     assert list_refused("m5") == list(READS)
 
@@ -54,7 +54,7 @@ def test_a_registrar_finds_verifies_and_checks_an_applicant(town: Town) -> None:
     for who in (number, address):
         assert "applicant" in town.ok("reg", f"member {who}")
         assert "rpc.not_yours" in town.run("m5", f"member {who}").text
-        assert "rpc.not_yours" in town.run("till", f"member {who}").text
+        assert "applicant" in town.ok("till", f"member {who}")
     town.ok("reg", f"-y kyc verify {address} --tag 0x{'ab' * 32}")
     assert "Applicant" not in town.ok("reg", "due")
 
@@ -96,7 +96,8 @@ def test_a_loan_officer_looks_up_a_borrower(town: Town) -> None:
     assert "borrower" not in town.ok("m4", "loan show --loan 1")
     for line in ("loan show 10", f"loan show {address}", f"credit explain {address}"):
         town.ok("m5", line)
-        assert "rpc.not_yours" in town.run("m6", line).text and "rpc.not_yours" in town.run("reg", line).text
+        assert "rpc.not_yours" in town.run("m6", line).text
+    assert "rpc.not_yours" in town.run("reg", f"credit explain {address}").text
 
 
 def test_a_director_sees_the_key_of_a_recovery_before_confirming_it(town: Town) -> None:

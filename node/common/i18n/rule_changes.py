@@ -259,6 +259,10 @@ CHANGES: Final[dict[tuple[str, int], tuple[Message, ...]]] = {
     ("security", 3): (
         _("A refused call on another member's loan no longer shows who the borrower is."),
         _("A guarantor of a top-up can promise the savings that the replaced loan locks."),
+        _(
+            "An applicant can ask you for a guarantee. You see the loan's amount and term, and accept or "
+            "decline."
+        ),
     ),
     ("members", 3): (
         _("The day of a resignation or expulsion is recorded, and notice periods count from it."),

@@ -36,6 +36,7 @@ from protocol.contracts.security.records import (
     list_guarantees,
     put_case,
 )
+from protocol.contracts.security.requests import delete_requests
 from protocol.money import Rounding, check_amount, mul_div
 from protocol.vm.context import Context, fail
 from protocol.vm.records import replace
@@ -84,6 +85,7 @@ def bind(ctx: Context, loan: int, required: int | None = None) -> None:
     needed = check_amount(cover(ctx, loan) if required is None else required)
     case = replace(case, is_bound=True, required=needed, required_first=needed)
     put_case(ctx.view, loan, case)
+    delete_requests(ctx.view, loan)
     begin(ctx, loan, case)
 
 
@@ -181,6 +183,8 @@ def release(ctx: Context, loan: int) -> None:
     """Give back all that stands for a loan, and forget it: the loan is over."""
     view = ctx.view
     case = get_case(view, loan)
+    if not case.is_bound:
+        delete_requests(view, loan)
     end_guarantees(ctx, loan)
     end_sales(ctx, loan)
     for number, piece in list_collateral(view, loan):

@@ -3,8 +3,8 @@
 from dataclasses import replace
 from typing import Final
 
-from protocol.contracts.security import auctions, collateral, events, guarantees, queries
-from protocol.contracts.security.errors import PrivacyError, SecurityError
+from protocol.contracts.security import auctions, collateral, events, guarantees, queries, requests
+from protocol.contracts.security.errors import PrivacyError, RequestError, SecurityError
 from protocol.contracts.security.privacy import HIDDEN_PAYMENT, refuse_after_hidden_payment
 from protocol.contracts.security.records import (
     BASES,
@@ -100,12 +100,19 @@ VERSION_2: Final = replace(
     tables=(*CONTRACT.tables, BASES),
 )
 
+_OF_REQUESTS: Final = (requests.request_guarantee, requests.decline_request, requests.cancel_request)
+
 VERSION_3: Final = replace(
     VERSION_2,
     version=PRIVATE_VERSION,
     doc="A refusal shows neither the borrower of a loan nor whether a payment has paid it off. "
-    "A guarantor of a top-up can promise the savings that the replaced loan locks.",
-    tables=(*VERSION_2.tables, HIDDEN_PAYMENT),
-    methods=tuple([refuse_after_hidden_payment(method) for method in VERSION_2.methods]),
-    errors=(*VERSION_2.errors, *PrivacyError.types()),
+    "A guarantor of a top-up can promise the savings that the replaced loan locks. "
+    "An applicant can ask a member for a guarantee.",
+    tables=(*VERSION_2.tables, HIDDEN_PAYMENT, requests.REQUESTS),
+    methods=tuple([refuse_after_hidden_payment(method) for method in (*VERSION_2.methods, *_OF_REQUESTS)]),
+    events=(
+        *VERSION_2.events,
+        *event_types(requests.Requested, requests.RequestDeclined, requests.RequestCancelled),
+    ),
+    errors=(*VERSION_2.errors, *PrivacyError.types(), *RequestError.types()),
 )

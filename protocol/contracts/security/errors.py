@@ -60,3 +60,18 @@ class PrivacyError(ContractError):
          "Send it in a transaction of its own."),
         ("在同一笔交易中，替别的社员还款之后不能办理此项业务。", "请另发一笔交易。"))
     # fmt: on
+
+
+class RequestError(ContractError):
+    """Why a request for a guarantee fails (version 3)."""
+
+    # fmt: off
+    NO_REQUEST = (3321, Retry.CHANGE,
+        ("There is no such request for a guarantee. It may have been cancelled.",
+         "List your guarantees and requests."),
+        ("没有这项担保请求，可能已经撤回。", "请查看您的担保和担保请求。"))
+    NO_GUARANTORS = (3322, Retry.CHANGE,
+        ("This loan has been disbursed, or its product takes no guarantors.",
+         "Ask for guarantees while you apply for a product that takes them."),
+        ("这笔贷款已经发放，或这种贷款不设担保人。", "请在申请设有担保人的贷款时邀请担保人。"))
+    # fmt: on

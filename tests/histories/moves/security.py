@@ -2,6 +2,7 @@
 
 from protocol.contracts.savings.records import ACCOUNTS
 from protocol.contracts.security.records import CASES, COLLATERAL, GUARANTEE, CollateralState
+from protocol.contracts.security.requests import REQUESTS
 from tests.histories.declare import Moves
 from tests.protocol.founded import DAY
 
@@ -36,6 +37,29 @@ def add_security(history):
     if found := history.pick_row(CASES):
         loan, case = found
         secure(history, loan, history.account_of(case.borrower), history.amount())
+
+
+@moves.add("request_guarantee", "decline_request", "cancel_request")
+def ask_guarantor(history):
+    if (found := history.pick_row(REQUESTS)) and history.chance(0.6):
+        loan, guarantor, _ = found
+        if history.chance(0.5):
+            history.call("security.decline_request", owner=history.account_of(guarantor), loan=loan)
+        else:
+            borrower = history.account_of(history.coop.ask("security", "case", loan).borrower)
+            history.call("security.cancel_request", owner=borrower, loan=loan, guarantor=guarantor)
+    elif (found := history.pick_row(CASES, where=lambda case: not case.is_bound)) and (
+        saver := history.pick_row(ACCOUNTS)
+    ):
+        (loan, case), guarantor = found, saver[1].member
+        borrower = history.account_of(case.borrower)
+        history.call(
+            "security.request_guarantee",
+            owner=borrower,
+            loan=loan,
+            guarantor=guarantor,
+            amount=history.amount(),
+        )
 
 
 @moves.add("withdraw_guarantee", "decline_guarantee", "substitute", weight=2)

@@ -2,14 +2,17 @@
 
 `PEOPLE` gives each person a handle. Members are numbered in its order, so Tumaini Wambiro is member 6. Each
 has bought five shares of 500.00 and has the rest of their cash in the current account. Tellers, custodian and
-registrar are not members. There are no savings accounts and no loans, and the tills are empty.
+registrar are not members. There are no savings accounts and no loans, and the tills are empty. Its node
+holds the member directory, which `enter_people` fills.
 """
 
 from pathlib import Path
 from typing import NamedTuple
 
+from node.backoffice.directory.details import Contacts, Details
 from tests.node.cli.member.founded_shell import StoredCoop
-from tests.protocol.founded import DAY, TERM, c
+from tests.node.gateway.filled_directory import adopt_directory, fill_directory
+from tests.protocol.founded import TERM, c
 from tests.protocol.ledger_world import person
 
 NAME = "Lakeside SACCO"
@@ -76,6 +79,17 @@ def found_office(path: Path) -> StoredCoop:
     ]
     line = c("treasury.allot", 1, "office", 50 * coop.share, 2026, True, "", False)
     coop.checked(coop.directors[-1], *grants, line)
-    coop.wait(31 * DAY)  # so that no sum of the founding weeks still counts
+    adopt_directory(coop)  # Months pass, so that no sum of the founding weeks still counts.
     coop.chain.store.close()
     return coop
+
+
+def enter_people(town):
+    """Give everybody a record. Member 6 has phone 0700 000010, ID 20000010 and old number M-0006."""
+    records = {}
+    for number, (handle, one) in enumerate(PEOPLE.items(), 1):
+        old_number = f"M-{number:04}" if number <= MEMBERS else ""
+        born = f"{1970 + number}-03-14"
+        details = Details(one.name, "national", f"200000{number + 4:02}", born, old_number=old_number)
+        records[who(handle)] = (details, Contacts((f"0700 0000{number + 4:02}",)))
+    return fill_directory(town.gateway, town.coop, records)

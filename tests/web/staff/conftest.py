@@ -10,7 +10,7 @@ import pytest
 
 from node.gateway.page_files import Site
 from tests.node.cli.member.founded_shell import open_town
-from tests.node.staffed_office import NAME, found_office
+from tests.node.staffed_office import NAME, enter_people, found_office
 from tests.web.staff.office import Laptop, Office, listen
 
 
@@ -20,8 +20,17 @@ def office_coop(tmp_path_factory):
 
 
 @pytest.fixture
-def office(office_coop, browser, tmp_path, monkeypatch):
-    """A copy of the co-op that the test may change. No laptop may have logged an error."""
+def office(office_without_names):
+    """The co-op with everybody in its member directory."""
+    office_without_names.keeper = enter_people(office_without_names.town)
+    return office_without_names
+
+
+@pytest.fixture
+def office_without_names(office_coop, browser, tmp_path, monkeypatch):
+    """A copy of the co-op that the test may change, at a node that serves no directory. No laptop may have
+    logged an error.
+    """
     monkeypatch.setattr("node.gateway.pages.takes", lambda request, coding: False)  # packing takes seconds
     laptops = []
 

@@ -2,6 +2,7 @@
 
 import datetime
 import io
+import re
 
 import pytest
 from openpyxl import load_workbook
@@ -31,6 +32,10 @@ MOVE_ROWS = """(m) => {
     return [shown.textContent.replaceAll('row ', ''), document.activeElement.textContent];
   });
 }"""
+SHOW_PICKER = "(m) => m.openSheet('Payee', () => m.memberPicker({ name: 'payee', label: 'Member' }))"
+KEEP_UNSETTLED = """(m) => m.keep({
+  unsettled: { tx: '0x00', id: 'a', until: 1, said: ['Pay Tumaini Wambiro'], saidDone: ['Paid Tumaini'] },
+})"""
 IDLE_FOR = """{
   const now = Date.now;
   Date.now = () => now() + %d;
@@ -47,13 +52,20 @@ def test_a_list_sorts_pages_prints_and_exports_and_p20_rows_keep_the_focus(offic
     teller.click("Amount", "Amount")
     teller.see("1–50 of 120")
     assert teller.text("dialog tbody tr").endswith("Call 119 1,249.50")
+    assert teller.text("dialog tbody td") == "Tumaini Wambiro no. 6"
     inspect(teller, "list")
     teller.click("Print")
     printed = teller.printed()
     assert printed.startswith("Lakeside SACCO Calls: 1/2") and printed.count("Call ") == 119
     day = datetime.date(1970, 1, 1) + datetime.timedelta(office.coop.today)
     sheet = load_workbook(io.BytesIO(teller.download("Export", f"calls-{day}.xlsx").read_bytes())).active
-    assert [cell.value for cell in sheet[2]][1:] == [6, datetime.datetime(2026, 4, 30), "Call 119", 1249.5]
+    assert [cell.value for cell in sheet[2]] == [
+        "Tumaini Wambiro",
+        6,
+        datetime.datetime(2026, 4, 30),
+        "Call 119",
+        1249.5,
+    ]
     assert (sheet["D121"].value, sheet["D121"].data_type) == ("=1+1", "s")
     log = office.town.gateway.service.read_log
     exports = [one.members for one in log.walk(str(day)) if one.method == "staff_exportList"]
@@ -72,12 +84,12 @@ def test_staff_link_a_laptop_sign_in_and_are_locked_out_when_idle_or_revoked(off
     inspect(laptop, "link")
     office.add_key("loan_officer", laptop)
     laptop.sign_in()
-    laptop.see("Online", "Loan officer")
+    laptop.see("Online", "Yusra Talusi · Loan officer")
     laptop.run(IDLE_FOR % 570_000)
     laptop.see("Loan officer")
     laptop.run(IDLE_FOR % 30_000)
     laptop.see("Sign in to the back office")
-    assert "Loan officer" not in laptop.run("document.documentElement.textContent")
+    assert "Yusra" not in laptop.run("document.documentElement.textContent")
     laptop.sign_in()
     laptop.click("Lock")
     laptop.see("Sign in to the back office")
@@ -89,3 +101,44 @@ def test_staff_link_a_laptop_sign_in_and_are_locked_out_when_idle_or_revoked(off
     )
     laptop.see("This account holds no office")
     assert laptop.menu() == [] and laptop.run("navigator.serviceWorker.controller") is None
+
+
+def test_enter_never_picks_one_of_two_members_with_the_same_name_and_no_name_is_stored(office):
+    teller = office.laptop("teller")
+    teller.call("controls staff/people", SHOW_PICKER)
+    teller.type("nakileba far")
+    teller.keys("Enter")
+    teller.see(
+        "Faraji Nakileba no. 8 0700 000012 · born 1978", "Faraji Nakileba no. 9 0700 000013 · born 1979"
+    )
+    teller.keys("Enter")
+    inspect(teller, "picker")
+    assert "Change" not in teller.text()
+    teller.keys("ArrowDown", "ArrowDown", "Enter")
+    teller.see("Faraji Nakileba no. 9 Change")
+    for typed, found in (
+        ("+254 700 000010", "Tumaini Wambiro no. 6"),
+        ("秀英", "王秀英 no. 10"),
+        ("1", "no. 1"),
+    ):
+        teller.click("Change")
+        teller.type(typed)
+        teller.keys("Enter")
+        teller.see(f"{found} Change")
+    teller.click("Change")
+    teller.type("<b>%")
+    teller.see("No member matches.")
+    teller.call("me", KEEP_UNSETTLED)
+    assert '"unsettled' in teller.stored().replace("\\", "")
+    assert re.findall("Tumaini|Faraji|Gatoni|0700 ", teller.stored()) == []
+
+
+def test_without_a_directory_members_are_found_and_shown_by_number(office_without_names):
+    teller = office_without_names.laptop("teller")
+    teller.call("controls staff/people", SHOW_PICKER)
+    teller.type("999")
+    teller.see("No member has this number.")
+    teller.keys("Escape")
+    teller.type("6")
+    teller.keys("Enter")
+    teller.see("Member 6 Change")

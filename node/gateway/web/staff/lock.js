@@ -10,7 +10,8 @@ let activeAt = Date.now();
 /** Sign out. Loading the page again is what makes it forget: the sign-in, every name and every form are in memory. */
 export function lock() {
   visit.proof = null;
-  document.body.replaceChildren(); // at once, also if the gateway is slow to answer
+  document.body.hidden = true; // at once, also if the gateway is slow to answer
+  delete document.documentElement.dataset.ready;
   history.replaceState(null, '', location.pathname + location.hash.split('/')[0]);
   location.reload();
 }

@@ -70,7 +70,6 @@ function build() {
 }
 
 function draw() {
-  if (!document.querySelector('#page')) return; // it is being locked
   drawPage(build());
   // Never a member's name: the browser keeps titles in its history.
   const screen = Object.hasOwn(SCREENS, shown.name) && t(`staff.menu.${shown.name}`);
@@ -134,6 +133,7 @@ async function renew() {
   clearTimeout(timer);
   await load().catch(stumble);
   isLoading = false;
+  if (document.body.hidden) return; // it is being locked
   // The sign-in has ended, or another tab has changed the account.
   if (user.address && (!visit.proof || user.address !== me.address)) return lock();
   if (findRoute() !== shown.route && !visit.isAway && !shown.problem) return renew();

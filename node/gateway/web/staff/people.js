@@ -5,6 +5,7 @@ import { h, redraw } from '../dom.js';
 import { t } from '../i18n.js';
 import { visit } from '../me.js';
 import { Refused, call } from '../rpc.js';
+import { mayOpen } from './screens.js';
 import { officeTitle, user } from './user.js';
 
 const PEOPLE_MAX = 500;
@@ -103,16 +104,23 @@ export function person(who, { isLink = false } = {}) {
   return isLink && one.member ? h('a.person', { href: `#members/${one.member}` }, parts) : h('span.person', parts);
 }
 
-/** @returns {Promise<Match[]>} */
-async function search(text) {
-  const number = text.normalize('NFKC').match(/^\d{1,9}$/);
-  if (!number || !Number(number[0])) return [];
-  return (await call('staff_getPeople', { members: [Number(number[0])] })).items;
+const searchesNames = () => user.hasDirectory && mayOpen('members');
+
+/** @returns {Promise<{matches: Match[], hasMore: boolean}>} */
+async function search(text, includesStaff) {
+  if (!searchesNames()) {
+    const number = Number(text.normalize('NFKC').match(/^\d{1,9}$/)?.[0]);
+    return { matches: number ? (await call('staff_getPeople', { members: [number] })).items : [], hasMore: false };
+  }
+  const { items, total } = await call('directory_search', { text });
+  const people = items.map(({ account, bornYear, ...rest }) => ({ ...rest, address: account, born: bornYear }));
+  return { matches: people.filter((one) => includesStaff || one.member), hasMore: total > items.length };
 }
 
 /**
  * The state of each search field: what was typed, and the matches for the text `searched`.
- * @type {Map<string, {text: string, searched?: string, matches?: Match[], at?: number, problem?: string, timer?: any}>}
+ * @type {Map<string, {text: string, searched?: string, matches?: Match[], hasMore?: boolean, at?: number,
+ *   problem?: string, timer?: any, includesStaff: boolean}>}
  */
 const searches = new Map();
 
@@ -123,22 +131,25 @@ async function runSearch(state) {
   clearTimeout(state.timer);
   const text = state.text.trim();
   if (state.searched === text && !state.problem) return;
-  const outcome = { searched: text, matches: [], at: -1, problem: null };
+  const outcome = { searched: text, matches: [], hasMore: false, at: -1, problem: null };
   try {
-    outcome.matches = text ? await search(text) : [];
+    if (text) Object.assign(outcome, await search(text, state.includesStaff));
   } catch (problem) {
     if (!(problem instanceof Refused)) throw problem;
     outcome.problem = problem.lines.filter(Boolean).join(' ');
   }
-  if (state.text.trim() === text) Object.assign(state, outcome);
+  if (state.text.trim() === text && (state.searched !== text || state.problem)) Object.assign(state, outcome);
   redraw();
 }
 
 // Enter takes the row that the arrow keys have marked, or else the only match, or else the member whose number was
 // typed. It never chooses between people by their name.
-function chooseByEnter({ text, searched, matches, at }) {
+function chooseByEnter({ text, searched, matches, hasMore, at }) {
   if (searched !== text.trim()) return undefined;
-  return matches[at] ?? (matches.length === 1 ? matches[0] : matches.find((one) => String(one.member) === searched));
+  return (
+    matches[at] ??
+    (matches.length === 1 && !hasMore ? matches[0] : matches.find((one) => String(one.member) === searched))
+  );
 }
 
 async function onKey(event, state, pick) {
@@ -159,7 +170,7 @@ async function onKey(event, state, pick) {
 
 function matchList(id, label, state, pick) {
   const { matches, at, problem } = state;
-  const none = problem ?? t(user.hasDirectory ? 'staff.search.none' : 'staff.search.noNumber');
+  const none = problem ?? t(searchesNames() ? 'staff.search.none' : 'staff.search.noNumber');
   if (!matches.length) return h('p.matches.hint', { role: 'status' }, none);
   const option = (one, place) =>
     h(
@@ -174,15 +185,17 @@ function matchList(id, label, state, pick) {
     'ul.matches',
     { id: `${id}-matches`, role: 'listbox', 'aria-label': label, onmousedown },
     matches.map(option),
+    state.hasMore && h('li.hint', { role: 'option', 'aria-disabled': 'true' }, t('staff.search.more')),
   );
 }
 
 /**
  * A field that finds members, and its matches. The caller puts both into an element of the class `finder`.
- * @param {{id: string, label: string, choose: (member: Match) => void, isWrong?: boolean}} field
+ * @param {{id: string, label: string, choose: (member: Match) => void, isWrong?: boolean,
+ *   includesStaff?: boolean}} field
  */
-export function searchField({ id, label, choose, isWrong }) {
-  const state = searches.get(id) ?? searches.set(id, { text: '' }).get(id);
+export function searchField({ id, label, choose, isWrong, includesStaff = false }) {
+  const state = searches.get(id) ?? searches.set(id, { text: '', includesStaff }).get(id);
   const pick = (one) => {
     searches.delete(id);
     remember({ address: one.address, member: one.member, name: one.name });
@@ -202,7 +215,7 @@ export function searchField({ id, label, choose, isWrong }) {
     spellcheck: 'false',
     maxlength: 100,
     value: state.text,
-    placeholder: t(user.hasDirectory ? 'staff.search' : 'staff.search.byNumber'),
+    placeholder: t(searchesNames() ? 'staff.search' : 'staff.search.byNumber'),
     'aria-label': label,
     'aria-invalid': isWrong && 'true',
     'aria-expanded': String(hasMatches),
@@ -216,10 +229,11 @@ export function searchField({ id, label, choose, isWrong }) {
 
 /**
  * The member picker of a form. The chosen member is `pickedMember(name)`, and `choose` is told of each change.
- * @param {{name: string, label: string, choose?: (member: Match | null) => void, wrong?: string | false}} field
- *   `wrong` is a mistake to show below it
+ * @param {{name: string, label: string, choose?: (member: Match | null) => void, wrong?: string | false,
+ *   includesStaff?: boolean}} field `wrong` is a mistake to show below it; `includesStaff` also offers staff who are
+ *   not members
  */
-export function memberPicker({ name, label, choose, wrong }) {
+export function memberPicker({ name, label, choose, wrong, includesStaff }) {
   const [id, chosen] = [`field-${name}`, pickedMember(name)];
   const set = (one) => {
     write(name, one ?? '');
@@ -229,7 +243,7 @@ export function memberPicker({ name, label, choose, wrong }) {
   };
   const change = h('button.link', { id, type: 'button', onclick: () => set(null) }, t('staff.change'));
   if (chosen) return h('div.field', h('span', label), h('div.picked', person(chosen), change));
-  const [field, matches] = searchField({ id, label, choose: set, isWrong: Boolean(wrong) });
+  const [field, matches] = searchField({ id, label, choose: set, isWrong: Boolean(wrong), includesStaff });
   return h(
     'div.finder',
     h('label.field', h('span', label), field, wrong && h('span.wrong', { role: 'alert' }, wrong)),

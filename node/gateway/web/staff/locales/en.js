@@ -66,6 +66,7 @@ export const TEXTS = {
   'staff.search.byNumber': 'Find a member by number',
   'staff.search.none': 'No member matches. Type a number, or at least two letters.',
   'staff.search.noNumber': 'No member has this number.',
+  'staff.search.more': 'More members match. Type more to narrow the list.',
   'staff.search.born': 'born {year}',
   'staff.change': 'Change',
   'staff.no': 'no. {n}',

@@ -65,6 +65,7 @@ export const TEXTS = {
   'staff.search.byNumber': '按社员号查找社员',
   'staff.search.none': '没有找到社员。请输入号码、汉字或至少两个字母。',
   'staff.search.noNumber': '没有这个社员号。',
+  'staff.search.more': '还有更多社员符合，请多输入几个字。',
   'staff.search.born': '{year}年出生',
   'staff.change': '更换',
   'staff.no': '{n} 号',

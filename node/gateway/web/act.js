@@ -120,12 +120,17 @@ async function settle({ id, said, saidDone = said, inWords, isWithdrawal }, rece
     printed?.(receipt),
     inWords && h('p', inWords),
     hint(`${me.coop.name} · ${date(time, 'hour')}`),
-    h('p.ref', id),
-    h('details', h('summary', t('details')), hint(t('page', { n: receipt.height }))),
+    !visit.isStaff && h('p.ref', id),
+    h(
+      'details.technical',
+      h('summary', t(visit.isStaff ? 'staff.technical' : 'details')),
+      visit.isStaff && h('p.ref', id),
+      hint(t('page', { n: receipt.height })),
+    ),
     button(t('ok'), closeSheet),
     h(
       'div.pair',
-      h('a.button.quiet', { href: `#explorer/${id}` }, t('seeProof')),
+      !visit.isStaff && h('a.button.quiet', { href: `#explorer/${id}` }, t('seeProof')),
       button(t('print'), () => print(), 'quiet'),
     ),
   ]);

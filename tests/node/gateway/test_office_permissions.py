@@ -191,3 +191,7 @@ def test_an_export_has_no_formula_and_is_logged_each_time(town):
 )
 def test_an_export_that_does_not_fit_is_refused(town, columns, rows, slug):
     assert read(town, "teller", "staff_exportList", title="A", columns=columns, rows=rows) == slug
+
+
+def test_coop_prints_the_link_that_adds_a_computer_to_the_back_office(town):
+    assert town.ok("till", "device link --staff").strip().endswith(f":1/staff#link/{at(town, 'teller')}")

@@ -159,6 +159,7 @@ function paced() {
 }
 
 function start() {
+  visit.isStaff = true;
   addStaffTexts();
   applyPreferences();
   startGuarding();

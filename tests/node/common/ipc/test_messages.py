@@ -148,7 +148,10 @@ def test_every_kind_is_tried_here() -> None:
 @pytest.mark.parametrize("message", EVERY, ids=lambda m: type(m).__name__)
 def test_only_requests_are_taken_as_requests(message: Message) -> None:
     data = unframed(encode_message(1, message))
-    if isinstance(message, Submit | AskStatus | AskPeers | Prove | Accuse | Admin | AskNetwork | KeepBallot | AskDirectory):
+    if isinstance(
+        message,
+        Submit | AskStatus | AskPeers | Prove | Accuse | Admin | AskNetwork | KeepBallot | AskDirectory,
+    ):
         assert decode_request(data) == (1, message)
     else:
         with pytest.raises(Rejected):

@@ -148,7 +148,7 @@ class _Allocation:
             self._pay_loan(part.number, amount, is_only_due=False)
         elif part.target != Target.CURRENT_ACCOUNT:
             method = savings.deposit if part.target == Target.SAVINGS else shares.pay_instalment
-            if _succeeds(self.ctx, partial(self._call, method, part.number, amount)):
+            if _succeeds(self.ctx, partial(method.call_as, self.ctx, self.account, part.number, amount)):
                 self.note(part.target, part.number, amount)
 
     def pay_due(self, amount: int) -> None:

@@ -93,7 +93,8 @@ def check_certificate(config: Config) -> None:
 
 def is_of_gateway(name: str) -> bool:
     """Return whether the gateway reads a setting."""
-    return name.startswith(("gateway_", "metrics_", "page_", "chinese_")) and name != "gateway_with_node"
+    prefixes = ("gateway_", "metrics_", "page_", "chinese_", "staff_")
+    return name.startswith(prefixes) and name != "gateway_with_node"
 
 
 def _read_secrets(config: Config) -> list[bytes]:

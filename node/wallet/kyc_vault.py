@@ -225,8 +225,9 @@ class Vault:
         Raises:
             OperationError: papers.missing, papers.damaged, papers.disk.
         """
-        key = self._unseal_own(self._path(commitment, "key"), commitment)
-        record = self._unseal(key, self._path(commitment, "box"), commitment)
+        stem = f"{self._folder}/{commitment.hex()}"  # Making two `Path`s would cost as much as opening them.
+        key = self._unseal_own(f"{stem}.key", commitment)
+        record = self._unseal(key, f"{stem}.box", commitment)
         end = _LENGTH_BYTES + int.from_bytes(record[:_LENGTH_BYTES], "big")
         try:
             fields = Reader(codec.decode(record[_LENGTH_BYTES:end], end), "papers", 3)
@@ -262,8 +263,8 @@ class Vault:
 
     def commitments(self) -> tuple[Hash32, ...]:
         """List the commitments of all records, ascending."""
-        names = sorted(path.stem for path in self._folder.glob("*.key"))
-        return tuple([Hash32(bytes.fromhex(name)) for name in names])
+        names = sorted(os.listdir(self._folder)) if self._folder.is_dir() else []
+        return tuple([Hash32(bytes.fromhex(name[:-4])) for name in names if name.endswith(".key")])
 
     def erase(self, commitment: bytes) -> None:
         """Destroy the key of a record, then its papers; nothing when there are none.
@@ -299,32 +300,29 @@ class Vault:
             self._folder.mkdir(mode=0o700, parents=True, exist_ok=True)
             write_whole(path, data)
 
-    def _unseal_own(self, path: Path, bound: bytes, *, any_size: bool = False) -> bytes:
+    def _unseal_own(self, path: Path | str, bound: bytes, *, any_size: bool = False) -> bytes:
         try:
             return self._unseal(self._key, path, bound, any_size=any_size)
         except OperationError:
-            for secret in self._load_earlier() if path.exists() else ():
+            for secret in self._load_earlier() if os.path.exists(path) else ():
                 with suppress(OperationError):
                     return self._unseal(
                         crypto.digest(Domain.PAPERS, secret.reveal()), path, bound, any_size=any_size
                     )
             raise
 
-    def _unseal(self, key: bytes, path: Path, bound: bytes, *, any_size: bool = False) -> bytes:
-        with disk_errors("papers.disk", _("read the ID documents")):
-            try:
-                with path.open("rb") as file:
-                    data = file.read(None if any_size else _FILE_BYTES_MAX)
-            except FileNotFoundError:
-                do = _(
-                    "specify other documents, or look on the machine where they were handed in: coop kyc list"
-                )
-                raise _refused(
-                    "missing",
-                    _("There are no such ID documents here."),
-                    MISSING_FILE(path=path),
-                    do,
-                ) from None
+    def _unseal(self, key: bytes, path: Path | str, bound: bytes, *, any_size: bool = False) -> bytes:
+        try:
+            with open(path, "rb", buffering=0) as file:
+                is_too_large = not any_size and os.fstat(file.fileno()).st_size > _FILE_BYTES_MAX
+                data = b"" if is_too_large else file.readall()
+        except FileNotFoundError:
+            do = _("specify other documents, or look on the machine where they were handed in: coop kyc list")
+            what = _("There are no such ID documents here.")
+            raise _refused("missing", what, MISSING_FILE(path=path), do) from None
+        except OSError:
+            with disk_errors("papers.disk", _("read the ID documents")):
+                raise
         try:
             return AESGCM(key).decrypt(data[:_NONCE_BYTES], data[_NONCE_BYTES:], bound)
         except (InvalidTag, ValueError):

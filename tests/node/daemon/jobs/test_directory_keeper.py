@@ -1,0 +1,156 @@
+"""When a node touches its vault, and with whom it speaks about the directory."""
+
+from contextlib import contextmanager
+from types import SimpleNamespace
+
+import pytest
+import trio
+import trio.testing
+
+from node.backoffice.directory.details import Contacts, Details
+from node.backoffice.directory.drafts import draft_new_record
+from node.backoffice.directory.vault import DirectoryVault, derive_vault_key
+from node.common.ipc.directory_messages import AskDirectory
+from node.daemon.jobs.directory_keeper import DIRECTORY_VERSION, DirectoryKeeper
+from node.daemon.jobs.directory_peers import Kind
+from protocol import codec
+from protocol.contracts import auth
+from protocol.contracts.directory.records import DIRECTORY
+from protocol.contracts.policies import address_of_key
+from protocol.errors import Rejected
+from protocol.vm.view import MemoryState, View
+from tests.node.backoffice.directory.shelf import NOW, account_of, name_items
+from tests.node.cli.member.founded_shell import key_of
+
+ME, FELLOW, OTHER = (key_of(name) for name in ("me", "fellow", "other"))
+ADA = account_of(1)
+ITEMS = draft_new_record(ADA, Details("Ada"), Contacts()).items
+GET = codec.encode((int(Kind.GET), 1, 0, tuple((ADA, item.compute_commitment()) for item in ITEMS)))
+
+
+class Node:
+    """A keeper over a state that the test writes, with two peers that are silent."""
+
+    def __init__(self, home):
+        self.state, self.height, self.time_ms = MemoryState(), 0, NOW * 1_000
+        self.is_caught_up, self.sent = True, []
+        self.vault = DirectoryVault(home, derive_vault_key(ME))
+        network = SimpleNamespace(
+            me=ME.public_key,
+            peers=lambda: (FELLOW.public_key, OTHER.public_key),
+            send=lambda peer, _, data: self.sent.append((peer, codec.decode(data[1:], 1 << 20))) or True,
+        )
+        self.keeper = DirectoryKeeper(
+            home,
+            self,
+            network,
+            ME,
+            version_of=lambda _: DIRECTORY_VERSION,
+            is_caught_up=lambda: self.is_caught_up,
+            now=lambda: NOW,
+        )
+
+    def head(self):
+        return SimpleNamespace(height=self.height, time_ms=self.time_ms)
+
+    @contextmanager
+    def view(self):
+        yield self.state
+
+    def commit(self, holders, items=ITEMS):
+        view = View(self.state)
+        for key in (ME, FELLOW):
+            place = auth.ROLES.key(address_of_key(key.public_key), DIRECTORY)
+            view.put(place, auth.ROLES.write(auth.HeldRole(0)) if key in holders else None)
+        name_items(view, ADA, items)
+        self.state.apply(view.collect_writes())
+        self.height += 1
+
+    def list_sent(self, kind):
+        return [(peer, message) for peer, message in self.sent if message[0] == kind]
+
+
+def run(home, story):
+    async def main():
+        node = Node(home)
+        node.vault.store(ITEMS)
+        async with trio.open_nursery() as nursery:
+            nursery.start_soon(node.keeper.run)
+            await story(node)
+            nursery.cancel_scope.cancel()
+
+    with pytest.MonkeyPatch.context() as patch:
+        # Work in threads takes no time on the test's clock.
+        patch.setattr(trio.to_thread, "run_sync", run_here)
+        trio.run(main, clock=trio.testing.MockClock(autojump_threshold=0))
+
+
+async def run_here(function, *arguments):
+    await trio.lowlevel.checkpoint()
+    return function(*arguments)
+
+
+def test_a_node_that_replays_old_blocks_neither_wipes_nor_serves(tmp_path):
+    async def story(node):
+        node.vault.save_time_ms(node.time_ms)
+        for is_caught_up, behind_ms in ((False, 0), (True, 1)):
+            node.is_caught_up, node.time_ms = is_caught_up, NOW * 1_000 - behind_ms
+            await trio.sleep(5)
+            assert len(node.vault.list_filed(ADA)) == 2
+        node.commit([ME])
+        assert not (await node.keeper.answer(AskDirectory(), {})).key
+        node.time_ms += 1
+        await trio.sleep(5)
+        assert (await node.keeper.answer(AskDirectory(), {})).key == derive_vault_key(ME).reveal()
+
+    run(tmp_path, story)
+
+
+def test_only_a_holder_of_the_office_is_answered_and_only_until_it_ends(tmp_path):
+    async def story(node):
+        node.commit([ME, FELLOW])
+        await trio.sleep(5)
+        for peer in (OTHER, FELLOW):
+            node.keeper.peers.on_frame(peer.public_key, GET)
+        await trio.sleep(1)
+        answer = (Kind.ITEMS, 1, 2, tuple(item.raw for item in ITEMS))
+        assert node.list_sent(Kind.ITEMS) == [(FELLOW.public_key, answer)]
+        assert OTHER.public_key not in dict(node.sent)
+        for nonsense in (b"", codec.encode((9, 1, 0, ())), codec.encode((int(Kind.PUT), 1, 0, (b"short",)))):
+            with pytest.raises(Rejected):
+                node.keeper.peers.on_frame(FELLOW.public_key, nonsense)
+        node.keeper.peers.on_frame(FELLOW.public_key, GET)
+        node.commit([ME])
+        node.sent.clear()
+        await trio.sleep(30)
+        assert node.sent == []
+
+    run(tmp_path, story)
+
+
+def test_a_silent_fellow_stops_neither_an_upload_nor_an_erasure(tmp_path):
+    async def story(node):
+        lost = draft_new_record(ADA, Details("Ada Obi"), Contacts()).items
+        node.commit([ME, FELLOW], [ITEMS[0], lost[1]])
+        await trio.sleep(70)
+        assert node.list_sent(Kind.GET) and "lacks 1 items" in node.keeper.warnings[0]
+        node.vault.add_uploads(lost[:1], NOW)
+        assert (await node.keeper.answer(AskDirectory((lost[0].compute_commitment(),)), {})).copied == 0
+        node.commit([ME, FELLOW], ())
+        await trio.sleep(70)
+        assert (node.vault.list_accounts(), node.keeper.warnings) == ([], [])
+
+    run(tmp_path, story)
+
+
+def test_a_disk_that_refuses_is_a_warning_and_the_node_goes_on(tmp_path):
+    async def story(node):
+        (node.vault.folder / "time").mkdir()
+        node.commit([ME])
+        await trio.sleep(5)
+        assert node.keeper.warnings == ["The folder of the member directory cannot be written."]
+        (node.vault.folder / "time").rmdir()
+        await trio.sleep(5)
+        assert (node.keeper.warnings, node.keeper.is_serving) == ([], True)
+
+    run(tmp_path, story)

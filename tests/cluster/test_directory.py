@@ -27,7 +27,9 @@ from node.devtools.localnet.processes import stop_all
 from node.wallet.keyring import Keyring
 from protocol import codec, crypto
 from protocol.addresses import choose_hrp, format_address
+from protocol.builtins import NEWEST
 from protocol.contracts.directory.records import DIRECTORY
+from protocol.contracts.members.records import ID as MEMBERS_ID
 from protocol.contracts.policies import address_of_key
 from tests.cluster.real_cluster import own_port, wait_served, wait_until
 from tests.node.cli.member.founded_shell import key_of
@@ -97,7 +99,7 @@ class Coop:
             return client.call(method, **params)
 
     def sign(self, node, who, *calls):
-        tx = build_transaction(self.genesis, person(who).address, calls)
+        tx = build_transaction(self.genesis, person(who).address, calls, 100_000)
         with self.connect(node, who) as client:
             receipt = send(client, sign_transaction(self.genesis, tx, key_of(who)))
         assert receipt["ok"], receipt
@@ -215,7 +217,9 @@ def test_two_nodes_keep_the_directory_through_loss_damage_erasure_and_the_end_of
 
     # A node that leaves is sent nothing more, and wipes its vault.
     leaver = address_of_key(bytes.fromhex(coop.net.node("n2").node_key))
-    program = codec.encode(((), (c("members.revoke_role", leaver, DIRECTORY),)))
+    program = codec.encode(
+        (((MEMBERS_ID, dict(NEWEST)[MEMBERS_ID]),), (c("members.revoke_role", leaver, DIRECTORY),))
+    )
     coop.sign("n1", "d0", c("controls.request", program, True))
     coop.sign("n1", "d1", c("controls.approve", 1, crypto.sha256(program)))
     assert coop.ask("n1", "till", "directory_putNote", text="Minutes")["copies"] == 1

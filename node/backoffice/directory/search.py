@@ -1,9 +1,10 @@
 r"""The search index in memory: one line of text for each person, which a search scans.
 
-    line = (space | word of the name)... | (tab | mark | exact value)... | tab
+    line = (space | word of the name)... | (tab | mark | exact value)... | tab | account in hex
 
 So a word's prefix is found as " prefix", and a phone number, an ID or an old number as "\t#value\t". Nothing
-that is typed is a pattern.
+that is typed is a pattern. The lines are joined into 256 pages by the first byte of the account, because one
+long string is scanned several times as fast as many short ones.
 """
 
 import heapq
@@ -27,6 +28,7 @@ QUERY_CHARS_MIN: Final = 2
 FILES_AT_ONCE: Final = 25
 """A step of following the chain, after which other calls get their turn."""
 
+_ACCOUNT_CHARS: Final = 40
 _PHONE: Final = "#"
 _ID: Final = "="
 _OLD_NUMBER: Final = "~"
@@ -54,10 +56,6 @@ def read_member_number(text: str) -> int | None:
     return None if found is None else int(found[1])
 
 
-def _mark(mark: str, value: str) -> str:
-    return f"\t{mark}{value}\t"
-
-
 def _make_line(details: Details, contacts: Contacts) -> str:
     exact = [(_PHONE, read_phone(phone)[-PHONE_KEY_DIGITS:]) for phone in contacts.phones]
     exact += [(_ID, plain_number(details.id_number)), (_OLD_NUMBER, plain_number(details.old_number))]
@@ -76,7 +74,7 @@ class SearchIndex:
     def __init__(self) -> None:
         self.revision = 0
         self.names: dict[Address, str] = {}
-        self._lines: dict[Address, str] = {}
+        self._pages = [""] * 256
         self._incomplete: set[Address] = set()
         self._again: set[Address] = set()
 
@@ -99,9 +97,7 @@ class SearchIndex:
         self._incomplete.clear()
 
     def _read(self, files: Files, account: Address) -> None:
-        self.names.pop(account, None)
-        self._lines.pop(account, None)
-        self._incomplete.discard(account)
+        self._remove(account)
         if (record := files.read_record(account)) is None:
             return
         current = files.read_contacts(account)
@@ -109,8 +105,17 @@ class SearchIndex:
         if record.value is None or contacts is None:
             self._incomplete.add(account)
         if record.value is not None:
-            self.names[account] = record.value.name
-            self._lines[account] = _make_line(record.value, contacts or Contacts())
+            self._add(account, record.value, contacts or Contacts())
+
+    def _add(self, account: Address, details: Details, contacts: Contacts) -> None:
+        self.names[account] = details.name
+        self._pages[account[0]] += f"{_make_line(details, contacts)}{account.hex()}\n"
+
+    def _remove(self, account: Address) -> None:
+        self._incomplete.discard(account)
+        if self.names.pop(account, None) is not None:
+            before, _, after = self._pages[account[0]].partition(f"\t{account.hex()}\n")
+            self._pages[account[0]] = before[: before.rfind("\n") + 1] + after
 
     # --- finding
 
@@ -122,37 +127,50 @@ class SearchIndex:
         """
         text = unicodedata.normalize("NFKC", text).strip()
         exact = dict.fromkeys(first)
-        if len(text) >= QUERY_CHARS_MIN or text.isdigit():
+        if any(map(str.isdigit, text)):
             exact |= dict.fromkeys([*self.find_old_number(text), *self.find_phone(text), *self.find_id(text)])
-        named = [account for account in self._find_name(text) if account not in exact]
-        best = heapq.nsmallest(RESULTS_MAX, named, key=self._lines.__getitem__)
+        named = self._find_name(text)
+        if listed := {account.hex() for account in exact}:
+            named = [line for line in named if line[-_ACCOUNT_CHARS:] not in listed]
+        best = _read_accounts(heapq.nsmallest(RESULTS_MAX, named))
         return [*exact, *best][:RESULTS_MAX], len(exact) + len(named)
 
     def find_phone(self, text: str) -> list[Address]:
         """Return who has a phone number with the same last digits."""
         digits = read_phone(text)
-        return self._scan(_mark(_PHONE, digits[-PHONE_KEY_DIGITS:])) if digits else []
+        return self._find_exact(_PHONE, digits[-PHONE_KEY_DIGITS:]) if digits else []
 
     def find_id(self, text: str) -> list[Address]:
         """Return who has an ID number; spaces, dashes and case do not count."""
-        return self._find_code(_ID, text)
+        return self._find_exact(_ID, plain_number(text)) if _CODE.fullmatch(text) else []
 
     def find_old_number(self, text: str) -> list[Address]:
         """Return who had a member number in the previous system."""
-        return self._find_code(_OLD_NUMBER, text)
+        return self._find_exact(_OLD_NUMBER, plain_number(text)) if _CODE.fullmatch(text) else []
 
-    def _find_code(self, mark: str, text: str) -> list[Address]:
-        return self._scan(_mark(mark, plain_number(text))) if _CODE.fullmatch(text.strip()) else []
+    def _find_exact(self, mark: str, value: str) -> list[Address]:
+        return _read_accounts(sorted(self._scan(f"\t{mark}{value}\t")))
 
-    def _find_name(self, text: str) -> list[Address]:
+    def _find_name(self, text: str) -> list[str]:
         words = sorted(set(split_words(text)), key=len, reverse=True)
         if sum(map(len, words)) < QUERY_CHARS_MIN and not has_chinese(text):
             return []
         first, *others = [word if has_chinese(word) else f" {word}" for word in words]
-        found, lines = self._scan(first), self._lines
+        lines = self._scan(first)
         for needle in others:
-            found = [account for account in found if needle in lines[account]]
-        return found
+            lines = [line for line in lines if needle in line]
+        return lines
 
-    def _scan(self, needle: str) -> list[Address]:
-        return [account for account, line in self._lines.items() if needle in line]
+    def _scan(self, needle: str) -> list[str]:
+        lines = []
+        for page in self._pages:
+            at = page.find(needle)
+            while at >= 0:
+                end = page.find("\n", at)
+                lines.append(page[page.rfind("\n", 0, at) + 1 : end])
+                at = page.find(needle, end)
+        return lines
+
+
+def _read_accounts(lines: Iterable[str]) -> list[Address]:
+    return [Address(bytes.fromhex(line[-_ACCOUNT_CHARS:])) for line in lines]

@@ -60,9 +60,9 @@ def test_a_member_number_is_read_as_people_write_it(text, number):
 def test_exact_matches_come_first_and_then_twenty_names_in_order(tmp_path):
     shelf = Shelf(tmp_path)
     for number in reversed(range(RESULTS_MAX + 5)):
-        shelf.add(number, Details(f"Amani {number:02}"))
-    shelf.add(99, Details("Zawadi", old_number="AM"))
-    accounts, total = load(shelf, SearchIndex()).search("am")
+        shelf.add(number, Details(f"A1 {number:02}"))
+    shelf.add(99, Details("Zawadi", old_number="A-1"))
+    accounts, total = load(shelf, SearchIndex()).search("a1")
     assert (accounts, total) == (list(map(account_of, (99, *range(RESULTS_MAX - 1)))), RESULTS_MAX + 6)
 
 

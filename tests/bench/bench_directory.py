@@ -3,7 +3,8 @@
 ./scripts/bench directory [MEMBERS]
 
 Members and entries are written into the first state, not executed. The vault, the index and the gateway are
-the real ones. It needs 20 KB of disk and five inodes for each member.
+the real ones. It needs 20 KB of disk and five inodes for each member. With fewer than 100,000 members, it
+also measures the index alone at that size, which is the only part of a call that grows with it.
 """
 
 import asyncio
@@ -14,6 +15,8 @@ import re
 import sys
 import tempfile
 import time
+import timeit
+from functools import partial
 from pathlib import Path
 from types import SimpleNamespace
 
@@ -21,6 +24,7 @@ import httpx
 
 from node.backoffice.directory.details import Contacts, Details
 from node.backoffice.directory.drafts import draft_new_record
+from node.backoffice.directory.search import SearchIndex
 from node.backoffice.directory.vault import DirectoryVault, derive_vault_key
 from node.client.signers import sign_proof
 from node.common.ipc.directory_messages import AskDirectory
@@ -144,6 +148,18 @@ def measure(home, members):
     print(f"{'memory added to daemon and gateway':<44}{count_private_mb() - before:8.1f} MB")
 
 
+def measure_index_alone():
+    before, index = count_private_mb(), SearchIndex()
+    for number in range(MEMBERS):
+        index.add(account_of(number), *invent(number))
+    print(f"The index alone, at {MEMBERS:,} members, has {count_private_mb() - before:.0f} MB")
+    for text in ("wa", "wambi tum", "+254 700000010", "M-000006"):
+        times = timeit.repeat(partial(index.search, text), timer=time.process_time, repeat=ROUNDS, number=1)
+        print(
+            f"{text:<44}{sorted(times)[ROUNDS // 2] * 1_000:8.1f} ms of CPU, {index.search(text)[1]:,} found"
+        )
+
+
 def main():
     members = int(sys.argv[1]) if sys.argv[1:] else MEMBERS
     print(f"{members:,} members", flush=True)
@@ -154,6 +170,8 @@ def main():
         builder.join()
         assert builder.exitcode == 0
         measure(Path(folder), members)
+    if members < MEMBERS:
+        measure_index_alone()
 
 
 if __name__ == "__main__":

@@ -105,9 +105,10 @@ class SearchIndex:
         if record.value is None or contacts is None:
             self._incomplete.add(account)
         if record.value is not None:
-            self._add(account, record.value, contacts or Contacts())
+            self.add(account, record.value, contacts or Contacts())
 
-    def _add(self, account: Address, details: Details, contacts: Contacts) -> None:
+    def add(self, account: Address, details: Details, contacts: Contacts) -> None:
+        """Add a person who is not in the index."""
         self.names[account] = details.name
         self._pages[account[0]] += f"{_make_line(details, contacts)}{account.hex()}\n"
 

@@ -45,7 +45,10 @@ def _warn_subjects(number: int, row: Request, needs: list[Need]) -> Iterator[Sha
                 "Request {n} changes your phone number or email. Reject it if you did not ask for that",
                 n=number,
             )
-            matter = _make("request", number, row, text, is_urgent=True)
+            command, facts = f"coop approvals reject {number}", {"request": number}
+            matter = Reminder(
+                "contact_change", str(number), "filed", text, command, row.ready_at, True, facts
+            )
         elif need.may_object:
             text = _(
                 "Request {n} reports that you have died. Reject it, or your account will be frozen", n=number

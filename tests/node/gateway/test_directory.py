@@ -192,9 +192,10 @@ def test_a_changed_phone_shows_its_author_and_the_old_value_and_kyc_stays_valid(
         ["0700 000010"],
         ["0722 000111"],
     )
-    assert "changes your phone number" in str(
-        office.ask(TUMAINI, "member_getDue", address=office.at(TUMAINI))
-    )
+    due = office.ask(TUMAINI, "member_getDue", address=office.at(TUMAINI))["items"]
+    assert [(one["kind"], one["facts"]) for one in due if one["isUrgent"]] == [
+        ("contact_change", {"request": request})
+    ]
     assert [
         one["number"] for one in office.ask("till", "approvals_list", address=office.at("till"))["items"]
     ] == [request]

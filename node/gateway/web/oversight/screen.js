@@ -18,6 +18,7 @@ export const load = () =>
 /** The label and the call with which a member answers a notice, by its kind. */
 const ANSWERS = {
   death_report: ({ request }) => [t('oversight.alive'), ['controls.reject', { request }]],
+  contact_change: ({ request }) => [t('notMe'), ['controls.reject', { request }]],
   death: () => [t('oversight.alive'), ['members.refute_death']],
   shared_recovery: ({ address }) => [t('notMe'), ['recovery.cancel', { account: parseAddress(address) }]],
 };

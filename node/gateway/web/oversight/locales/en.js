@@ -1,6 +1,6 @@
 // The English texts of internal control.
 export const TEXTS = {
-  'oversight.reject': 'You reject request {request}, which reports your death.',
+  'oversight.reject': 'You reject request {request}, so it will not be carried out.',
   'filing.comma': ', ',
   'filing.done': 'Filed for approval; nothing is paid or changed yet. {what}',
   'filing.effect': 'You cannot do this alone, so it is filed for approval. {what}',

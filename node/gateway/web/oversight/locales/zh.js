@@ -1,6 +1,6 @@
 // The Chinese texts of internal control.
 export const TEXTS = {
-  'oversight.reject': '否决登记您已故的 {request} 号审批事项。',
+  'oversight.reject': '否决 {request} 号审批事项，它将不再办理。',
   'filing.comma': '、',
   'filing.done': '已提交审批，尚未付款或作任何更改。{what}',
   'filing.effect': '此事不能由您独自办理，将提交审批。{what}',

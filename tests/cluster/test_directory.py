@@ -158,7 +158,7 @@ def coop(tmp_path):
         net.stop()
 
 
-def test_two_nodes_keep_the_directory_through_loss_damage_erasure_and_the_end_of_an_office(coop):
+def fill_at_both_nodes(coop):
     coop.wait_copies("n1", 2)
     coop.wait_copies("n2", 2)
     first = coop.onboard("n1", "tumaini")
@@ -172,8 +172,10 @@ def test_two_nodes_keep_the_directory_through_loss_damage_erasure_and_the_end_of
     coop.sign("n2", "till", *read_calls(note["calls"], coop.hrp))
     coop.wait("the third node serves by number", lambda: coop.find("n3", "2") == [None])
     assert coop.find("n3", "wambiro") == [] and not coop.folder("n3").exists()
+    return first, note
 
-    # One directory node is wiped, and recovers from the other.
+
+def wipe_one_node_which_recovers_from_the_other(coop, note):
     coop.stop("n2")
     coop.wait_copies("n1", 1)
     shutil.rmtree(coop.folder("n2"))
@@ -182,7 +184,8 @@ def test_two_nodes_keep_the_directory_through_loss_damage_erasure_and_the_end_of
     assert coop.find("n2", "0733000444") == ["Zawadi Njeri"]
     assert coop.ask("n2", "till", "directory_getDocument", commitment=note["commitment"])["text"] == NOTE
 
-    # A damaged record is not shown, and is fetched again.
+
+def damage_a_record_which_is_hidden_and_fetched_again(coop, first):
     (coop.folder("n2", "tumaini") / f"{first['commitment'][2:]}.box").write_bytes(bytes(200))
 
     def read_state():
@@ -191,7 +194,8 @@ def test_two_nodes_keep_the_directory_through_loss_damage_erasure_and_the_end_of
     assert read_state() == "missing"
     coop.wait("the record is fetched again", lambda: read_state() == "found")
 
-    # While one directory node is down, the work goes on and somebody who has left is erased.
+
+def work_and_erase_while_one_node_is_down(coop):
     coop.sign("n1", "zawadi", c("members.decline", 2))
     left = time.time()
     coop.stop("n2")
@@ -209,13 +213,15 @@ def test_two_nodes_keep_the_directory_through_loss_damage_erasure_and_the_end_of
     coop.wait_copies("n2", 2)
     assert coop.ask("n2", "till", "directory_getDocument", commitment=alone["commitment"])["text"] == "Called"
 
-    # No name, phone number or note is readable in any block, log or other file of any node.
+
+def check_that_no_block_log_or_other_file_shows_personal_data(coop):
     secrets = [NOTE, *[word for name, phone in PEOPLE.values() for word in (*name.split(), phone[1:])]]
     for path in coop.net.home.rglob("*"):
         content = path.read_bytes().lower() if path.is_file() else b""
         assert [secret for secret in secrets if secret.lower().encode() in content] == [], path
 
-    # A node that leaves is sent nothing more, and wipes its vault.
+
+def dismiss_a_node_which_gets_nothing_more_and_wipes_its_vault(coop):
     leaver = address_of_key(bytes.fromhex(coop.net.node("n2").node_key))
     program = codec.encode(
         (((MEMBERS_ID, dict(NEWEST)[MEMBERS_ID]),), (c("members.revoke_role", leaver, DIRECTORY),))
@@ -225,3 +231,13 @@ def test_two_nodes_keep_the_directory_through_loss_damage_erasure_and_the_end_of
     assert coop.ask("n1", "till", "directory_putNote", text="Minutes")["copies"] == 1
     wait_until(lambda: not coop.folder("n2").exists(), "the node that has left has wiped its vault")
     assert (coop.find("n2", "tum"), coop.find("n1", "tum")) == ([], ["Tumaini Wambiro"])
+
+
+def test_two_nodes_keep_the_directory_through_loss_damage_erasure_and_the_end_of_an_office(coop):
+    first, note = fill_at_both_nodes(coop)
+    wipe_one_node_which_recovers_from_the_other(coop, note)
+    damage_a_record_which_is_hidden_and_fetched_again(coop, first)
+    work_and_erase_while_one_node_is_down(coop)
+    check_that_no_block_log_or_other_file_shows_personal_data(coop)
+    dismiss_a_node_which_gets_nothing_more_and_wipes_its_vault(coop)
+    assert coop.find("n1", "zawadi") == []

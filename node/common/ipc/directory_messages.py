@@ -8,7 +8,7 @@ from protocol.params import INT64_MAX
 
 DIRECTORY_ITEMS_MAX: Final = 256
 """Uploads to copy, and accounts to verify, in one request."""
-_NODES_MAX: Final = 128
+DIRECTORY_NODES_MAX: Final = 128
 
 
 @dataclass(frozen=True, slots=True)
@@ -86,7 +86,7 @@ def read_directory_state(value: Value) -> DirectoryState:
         fields.data_up_to(32),
         fields.integer(0, INT64_MAX),
         fields.uint(32),
-        fields.records(_NODES_MAX, _read_node),
+        fields.records(DIRECTORY_NODES_MAX, _read_node),
     )
 
 

@@ -30,7 +30,7 @@ FETCH_SECONDS: Final = 60.0
 ANSWER_BYTES: Final = 1024 * 1024
 """An answer ends with the item that passes this size."""
 QUESTIONS_WAITING_MAX: Final = 16
-_FRAME_BYTES_MAX: Final = ANSWER_BYTES + 2 * ITEM_BYTES_MAX
+DIRECTORY_FRAME_BYTES_MAX: Final = ANSWER_BYTES + 2 * ITEM_BYTES_MAX
 
 
 class Kind(IntEnum):
@@ -140,7 +140,7 @@ class DirectoryPeers:
         """
         if not self._is_fellow(peer):
             return
-        fields = Reader(codec.decode(payload, _FRAME_BYTES_MAX), "directory frame", 4)
+        fields = Reader(codec.decode(payload, DIRECTORY_FRAME_BYTES_MAX), "directory frame", 4)
         kind, number, looked = fields.uint(8), fields.integer(0, INT64_MAX), fields.uint(32)
         match kind:
             case Kind.GET:

@@ -6,9 +6,11 @@ import pytest
 from msgspec.structs import replace
 
 from node.backoffice.directory.details import (
+    BORN_YEAR_MIN,
     FIELD_CHARS_MAX,
     LONG_FIELD_CHARS_MAX,
     PHONE_DIGITS_MAX,
+    PHONE_DIGITS_MIN,
     PHONES_MAX,
     Contacts,
     Details,
@@ -38,11 +40,19 @@ def test_what_is_typed_is_stored_on_one_line_in_composed_form():
         *[("name", text) for text in (" ", "x" * (FIELD_CHARS_MAX + 1), "a\x1b[2J", "a\u202eb", "\ud800")],
         ("address", "x" * (LONG_FIELD_CHARS_MAX + 1)),
         ("id_number", "--"),
-        *[("born", text) for text in ("14/03/1984", "19840314", "1984-02-30", "2026-07-16", "0984-03-14")],
+        *[
+            ("born", text)
+            for text in ("14/03/1984", "19840314", "1984-02-30", "2026-07-16", f"{BORN_YEAR_MIN - 1}-12-31")
+        ],
         ("photo", "photo.png"),
         *[
             ("phones", (text,))
-            for text in ("123456", "1" * (PHONE_DIGITS_MAX + 1), "0700 OOOO10", "=1234567")
+            for text in (
+                "1" * (PHONE_DIGITS_MIN - 1),
+                "1" * (PHONE_DIGITS_MAX + 1),
+                "0700 OOOO10",
+                "=1234567",
+            )
         ],
         ("phones", tuple(f"070000001{n}" for n in range(PHONES_MAX + 1))),
         *[("email", text) for text in ("ada", "ada@example", "a@example.org, b@example.org")],
@@ -58,6 +68,12 @@ def test_a_bad_field_is_named_and_its_value_is_not_repeated(field, value):
     assert refusal.value.entry.slug == "directory.bad_field"
     assert refusal.value.params["field"].lower() == field.replace("_", "")
     assert sorted(refusal.value.params) == ["detail", "field"]
+
+
+def test_values_at_the_limits_are_accepted():
+    details = Details("x" * FIELD_CHARS_MAX, born=f"{BORN_YEAR_MIN}-01-01")
+    contacts = Contacts(("1" * PHONE_DIGITS_MIN, "2" * PHONE_DIGITS_MAX, "0700000010"))
+    assert (clean_details(details, TODAY), clean_contacts(contacts)) == (details, contacts)
 
 
 def test_phones_are_the_same_only_if_they_differ_in_their_prefix():

@@ -7,7 +7,7 @@ from node.backoffice.directory.drafts import draft_note, draft_record
 from node.backoffice.directory.items import Item
 from node.backoffice.directory.reading import is_named
 from node.backoffice.directory.replica import UPLOAD_SECONDS, Replica, collect_items
-from node.backoffice.directory.vault import DirectoryVault
+from node.backoffice.directory.vault import SYNCED_SINGLY_MAX, DirectoryVault
 from protocol.contracts.directory.entries import find_entry, put_file
 from protocol.contracts.directory.records import ENTRIES, Entry, EntryKind
 from protocol.contracts.directory_files import File
@@ -44,8 +44,9 @@ def test_a_named_upload_is_kept_and_the_version_that_it_replaces_is_wiped(shelf)
     assert [is_named(shelf.view, item) for item in (first, second)] == [False, True]
 
 
-def test_an_upload_that_no_transaction_names_is_wiped_after_a_day(shelf):
-    items = draft_note(ADA, "Never signed").items
+@pytest.mark.parametrize("count", [SYNCED_SINGLY_MAX, SYNCED_SINGLY_MAX + 1])
+def test_an_upload_that_no_transaction_names_is_wiped_after_a_day(shelf, count):
+    items = [draft_note(ADA, "Never signed").items[0] for _ in range(count)]
     shelf.vault.add_uploads(items, NOW)
     replica = follow(shelf)
     replica.wipe_old_uploads(NOW + UPLOAD_SECONDS - 1)

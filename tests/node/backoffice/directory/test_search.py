@@ -3,7 +3,7 @@
 import pytest
 
 from node.backoffice.directory.details import Contacts, Details
-from node.backoffice.directory.search import RESULTS_MAX, SearchIndex, read_member_number
+from node.backoffice.directory.search import QUERY_CHARS_MIN, RESULTS_MAX, SearchIndex, read_member_number
 from tests.node.backoffice.directory.shelf import NOW, Shelf, account_of, name_items
 
 PEOPLE = {
@@ -33,7 +33,10 @@ def index(tmp_path_factory):
 @pytest.mark.parametrize(
     ("text", "found"),
     [
-        *[(text, {1, 2}) for text in ("wambiro tum", "TUMAINI", "  Wambiro,  T. ", "ｔｕｍ", "tu")],
+        *[
+            (text, {1, 2})
+            for text in ("wambiro tum", "TUMAINI", "  Wambiro,  T. ", "ｔｕｍ", "tum"[:QUERY_CHARS_MIN])
+        ],
         *[(text, {3}) for text in ("jose nunez", "NÚÑ", "lokke", "Jose\u0301")],
         *[(text, {4}) for text in ("王", "小明", "王 明", "+86 13800138000")],
         *[(text, {5}) for text in ("nganga", "Ng\u2019ang")],
@@ -41,7 +44,23 @@ def index(tmp_path_factory):
         *[(text, {2}) for text in ("0711222333", "(020) 222-3344")],
         ("wa", {1, 2, 5}),
         ("<b>100%", {6}),
-        *[(text, set()) for text in ("", " ", "t", "%", "*", "%%", "t%", ".*", "--", "w*o", "<i>", "\t#")],
+        *[
+            (text, set())
+            for text in (
+                "",
+                " ",
+                "tum"[: QUERY_CHARS_MIN - 1],
+                "%",
+                "*",
+                "%%",
+                "t%",
+                ".*",
+                "--",
+                "w*o",
+                "<i>",
+                "\t#",
+            )
+        ],
         *[(text, set()) for text in ("ambiro", "tum otieno", "0700", "a1234", "#700000010", "m-0006%")],
     ],
 )

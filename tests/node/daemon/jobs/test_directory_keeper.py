@@ -1,6 +1,7 @@
 """When a node touches its vault, and with whom it speaks about the directory."""
 
 from contextlib import contextmanager
+from functools import partial
 from types import SimpleNamespace
 
 import pytest
@@ -9,13 +10,22 @@ import trio.testing
 
 from node.backoffice.directory.details import Contacts, Details
 from node.backoffice.directory.drafts import draft_new_record
+from node.backoffice.directory.items import ITEM_BYTES_MAX
 from node.backoffice.directory.vault import DirectoryVault, derive_vault_key
-from node.common.ipc.directory_messages import AskDirectory
-from node.daemon.jobs.directory_keeper import DIRECTORY_VERSION, DirectoryKeeper
-from node.daemon.jobs.directory_peers import Kind
+from node.common.ipc.directory_messages import (
+    DIRECTORY_ITEMS_MAX,
+    DIRECTORY_NODES_MAX,
+    AskDirectory,
+    DirectoryNode,
+    DirectoryState,
+    read_directory_state,
+)
+from node.daemon.jobs.directory_keeper import DIRECTORY_VERSION, RETRY_SECONDS_MAX, DirectoryKeeper
+from node.daemon.jobs.directory_peers import DIRECTORY_FRAME_BYTES_MAX, QUESTIONS_WAITING_MAX, Kind
 from protocol import codec
 from protocol.contracts import auth
 from protocol.contracts.directory.records import DIRECTORY
+from protocol.contracts.members.records import ROLE_HOLDERS_MAX
 from protocol.contracts.policies import address_of_key
 from protocol.errors import Rejected
 from protocol.vm.view import MemoryState, View
@@ -25,7 +35,13 @@ from tests.node.cli.member.founded_shell import key_of
 ME, FELLOW, OTHER = (key_of(name) for name in ("me", "fellow", "other"))
 ADA = account_of(1)
 ITEMS = draft_new_record(ADA, Details("Ada"), Contacts()).items
-GET = codec.encode((int(Kind.GET), 1, 0, tuple((ADA, item.compute_commitment()) for item in ITEMS)))
+
+
+def make_frame(kind, listed):
+    return codec.encode((int(kind), 1, 0, tuple(listed)))
+
+
+GET = make_frame(Kind.GET, [(ADA, item.compute_commitment()) for item in ITEMS])
 
 
 class Node:
@@ -116,9 +132,6 @@ def test_only_a_holder_of_the_office_is_answered_and_only_until_it_ends(tmp_path
         answer = (Kind.ITEMS, 1, 2, tuple(item.raw for item in ITEMS))
         assert node.list_sent(Kind.ITEMS) == [(FELLOW.public_key, answer)]
         assert OTHER.public_key not in dict(node.sent)
-        for nonsense in (b"", codec.encode((9, 1, 0, ())), codec.encode((int(Kind.PUT), 1, 0, (b"short",)))):
-            with pytest.raises(Rejected):
-                node.keeper.peers.on_frame(FELLOW.public_key, nonsense)
         node.keeper.peers.on_frame(FELLOW.public_key, GET)
         node.commit([ME])
         node.sent.clear()
@@ -154,3 +167,56 @@ def test_a_disk_that_refuses_is_a_warning_and_the_node_goes_on(tmp_path):
         assert (node.keeper.warnings, node.keeper.is_serving) == ([], True)
 
     run(tmp_path, story)
+
+
+def test_a_fellow_is_refused_what_is_too_large_or_too_much(tmp_path):
+    async def story(node):
+        node.commit([ME, FELLOW])
+        await trio.sleep(5)
+        take, largest = (
+            partial(node.keeper.peers.on_frame, FELLOW.public_key),
+            ITEMS[0].raw.ljust(ITEM_BYTES_MAX),
+        )
+        wanted = [(ADA, bytes(32))] * DIRECTORY_ITEMS_MAX
+        for nonsense in (
+            bytes(DIRECTORY_FRAME_BYTES_MAX + 1),
+            make_frame(len(Kind) + 1, ()),
+            make_frame(Kind.PUT, [b"short"]),
+            make_frame(Kind.PUT, [largest + b" "]),
+            make_frame(Kind.GET, [*wanted, wanted[0]]),
+        ):
+            with pytest.raises(Rejected):
+                take(nonsense)
+        take(make_frame(Kind.PUT, [largest]))
+        take(make_frame(Kind.GET, wanted))
+        for _ in range(2 * QUESTIONS_WAITING_MAX):
+            take(GET)
+        await trio.sleep(1)
+        assert (len(node.list_sent(Kind.KEPT)), len(node.list_sent(Kind.ITEMS))) == (1, QUESTIONS_WAITING_MAX)
+
+    run(tmp_path, story)
+
+
+def test_what_nobody_has_is_asked_for_ever_less_often_until_a_fellow_has_news(tmp_path):
+    async def story(node):
+        node.commit([ME, FELLOW], draft_new_record(ADA, Details("Lost"), Contacts()).items)
+        await trio.sleep(6 * RETRY_SECONDS_MAX)
+        node.sent.clear()
+        await trio.sleep(3 * RETRY_SECONDS_MAX)
+        assert 2 <= len(node.list_sent(Kind.GET)) <= 3
+        node.sent.clear()
+        node.keeper.peers.on_frame(FELLOW.public_key, make_frame(Kind.MISSING, ()))
+        await trio.sleep(RETRY_SECONDS_MAX)
+        assert len(node.list_sent(Kind.GET)) > 3
+
+    run(tmp_path, story)
+
+
+def test_the_state_has_room_for_all_holders_of_the_role():
+    def read(count):
+        nodes = (DirectoryNode(ADA, "n1", True, 0),) * count
+        return read_directory_state(DirectoryState(ADA, nodes=nodes).to_value())
+
+    assert len(read(DIRECTORY_NODES_MAX).nodes) >= ROLE_HOLDERS_MAX
+    with pytest.raises(Rejected):
+        read(DIRECTORY_NODES_MAX + 1)

@@ -19,6 +19,15 @@ PUPPETS = [person(f"puppet {n}") for n in range(3)]
 """Keys that anybody could make."""
 
 
+def open_file(coop, member):
+    coop.do(
+        coop.registrar,
+        c("directory.add_record", member, DOC, DOC),
+        c("directory.propose_contacts", member, bytes(32)),
+        c("directory.attach", member, EntryKind.NOTE, DOC),
+    )
+
+
 @cache
 def prepare_examples():
     """Return a co-op with one of everything that an officer can act on, and for each method a call by
@@ -61,12 +70,7 @@ def prepare_examples():
     request, _ = coop.file(coop.directors[-1], [], c("treasury.create_fund", "roof", "a roof", 1, False))
     for puppet in PUPPETS:
         coop.do(coop.registrar, c("auth.open", puppet))
-    coop.do(
-        coop.registrar,
-        c("directory.add_record", member, DOC, DOC),
-        c("directory.propose_contacts", member, bytes(32)),
-        c("directory.attach", member, EntryKind.NOTE, DOC),
-    )
+    open_file(coop, member)
     made = SimpleNamespace(
         loan=loan,
         recent=recent,

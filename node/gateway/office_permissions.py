@@ -66,6 +66,8 @@ TABLE: Final = (
     # Loans and Approvals
     # Accounting, Dashboard, Reports, Audit and System
     # Governance, Products and staff, and All actions
+    Row((ANY_OFFICE,), "gov_rehearse staff_listRoles", Log.NEVER),
+    Row(READ_ALL, "staff_listOffices terms_getForm terms_prepare", Log.NEVER),
     # The member directory
     Row(STAFF, "directory_search", Log.ALWAYS),
     Row(STAFF, "directory_getDocument directory_getRecord directory_listDocuments"),

@@ -48,8 +48,10 @@ def pass_vote(village, proposal, *modules):
 def test_campaigns_on_the_page(village, phone):
     need_axe()
     (proposal,) = village.coop("ada", "propose", "module", "on", "campaigns")["results"]
-    ada = village.let_in(phone(), "ada")
+    ada = phone().open(village.page)
+    ada.see("Welcome to your co-op")
     assert not [url for url in list_fetched(ada) if "later.js" in url]
+    village.let_in(ada, "ada")
     ada.go(f"decide/{proposal}")
     ada.see("Campaigns: run version 1 of the module", 'A vote of the type "budget" may')
     pass_vote(village, proposal, "campaigns")

@@ -6,14 +6,14 @@ from typing import Any, Final, NamedTuple
 
 from node.backoffice.terms.all_forms import FORMS
 from node.backoffice.terms.context import Coop, Currency, Existing
-from node.client.arguments import CallParser, find_method
-from node.client.charges import list_charges
+from node.client.arguments import CallParser
 from node.client.json_values import camel, kind_value
 from node.client.profile import Profile
-from node.client.queries import query_all, run_query
+from node.client.queries import query_all
 from node.common.failure import Failure
 from node.common.i18n.message import _
 from protocol.addresses import format_address
+from protocol.contracts.charging.records import ID as CHARGES
 from protocol.contracts.lending.product_options import OPTIONS_VERSION
 from protocol.contracts.lending.records import ID as LENDING
 from protocol.contracts.members.records import ID as MEMBERS
@@ -21,6 +21,7 @@ from protocol.contracts.members.watching import DORMANCY_VERSION
 from protocol.contracts.restrictions import CONTROLS_ID
 from protocol.contracts.voting.secret_records import BallotKind
 from protocol.types import Address
+from protocol.vm.contract import Registry
 
 KIND: Final = "sacco"
 """Whose templates count where none is named: a chain does not say of what kind its co-op is."""
@@ -52,18 +53,59 @@ LISTS: Final = {
 """Forms of which a co-op has several things, each with a name and a number."""
 
 
+class Chain(NamedTuple):
+    """What the terms are read from: a client, or a gateway's own state.
+
+    Args:
+        ask: returns the value of a query, which is named and answered as by JSON-RPC.
+        ask_all: returns all pages of a query, given the key of its rows and what the first page begins after.
+        find_asset: returns the currency that counts where none is named.
+    """
+
+    ask: Callable[..., Any]
+    ask_all: Callable[[str, str, Any], list[Row]]
+    hrp: str
+    registry: Registry
+    versions: dict[int, int]
+    find_address: Callable[[str], Address]
+    name_of: Callable[[Address], str]
+    find_asset: Callable[[], int] = lambda: 1
+
+
 def open_coop(words: CallParser) -> Coop:
+    """Return what a table can name in the co-op that a client is connected to."""
+    return read_coop(_connect(words))
+
+
+def list_existing(form: str, words: CallParser) -> list[Row]:
+    """List what the co-op has of a form, as the chain answers it."""
+    return _list_existing(form, _connect(words))
+
+
+def _connect(words: CallParser) -> Chain:
+    return Chain(
+        lambda method, **params: words.client.call(method, **params)["value"],
+        partial(query_all, words.client),
+        words.home.chain().hrp,
+        words.contracts.load_registry(),
+        words.contracts.fetch_versions(),
+        partial(_find_address, words.home),
+        partial(_name_address, words.home),
+        lambda: words.asset().number,
+    )
+
+
+def read_coop(chain: Chain) -> Coop:
     """Return what a table can name in the co-op of this chain."""
 
     @cache
     def list_rows(form: str) -> list[Row]:
-        return list_existing(form, words) if form in LISTS else []
+        return _list_existing(form, chain) if form in LISTS else []
 
     def number(form: str) -> dict[str, int]:
         return {str(row["name"]): int(row[LISTS[form].key]) for row in list_rows(form)}
 
-    assets, classes = query_all(words.client, "assets_assets", "asset", 0), list_rows("shares")
-    versions = words.contracts.fetch_versions()
+    assets, classes = chain.ask_all("assets_assets", "asset", 0), list_rows("shares")
     return Coop(
         KIND,
         tuple([Currency(int(row["asset"]), str(row["symbol"]), int(row["decimals"])) for row in assets]),
@@ -71,29 +113,28 @@ def open_coop(words: CallParser) -> Coop:
         funds=number("fund"),
         share_classes=number("shares"),
         votes=number("vote"),
-        find_address=partial(_find_address, words.home),
-        name_of=partial(_name_address, words.home),
-        find_existing=lambda form, name: _find_existing(form, name, list_rows(form), words),
+        find_address=chain.find_address,
+        name_of=chain.name_of,
+        find_existing=lambda form, name: _find_existing(form, name, list_rows(form), chain),
         list_existing=lambda form: tuple(number(form)),
-        registry=words.contracts.load_registry(),
-        has_controls=CONTROLS_ID in versions,
+        registry=chain.registry,
+        has_controls=CONTROLS_ID in chain.versions,
         savings=number("savings"),
-        versions=tuple(sorted(versions.items())),
+        versions=tuple(sorted(chain.versions.items())),
     )
 
 
-def list_existing(form: str, words: CallParser) -> list[Row]:
-    """List what the co-op has of a form, as the chain answers it."""
+def _list_existing(form: str, chain: Chain) -> list[Row]:
     listed = LISTS[form]
     if form == "charge":
-        return list_charges(words.client)
+        return list(chain.ask(listed.query)) if CHARGES in chain.versions else []
     if listed.is_paged:
-        return query_all(words.client, listed.query, listed.key, 0 if form == "fund" else None)
-    rows: list[Row] = words.client.call(listed.query)["value"]
+        return chain.ask_all(listed.query, listed.key, 0 if form == "fund" else None)
+    rows: list[Row] = chain.ask(listed.query)
     return rows
 
 
-def _find_existing(form: str, wanted: str, rows: list[Row], words: CallParser) -> Existing | None:
+def _find_existing(form: str, wanted: str, rows: list[Row], chain: Chain) -> Existing | None:
     """Return what the co-op has of a form by name or number; None: nothing of that name."""
     if form in LISTS:
         key = LISTS[form].key
@@ -102,78 +143,81 @@ def _find_existing(form: str, wanted: str, rows: list[Row], words: CallParser) -
             return None
         # A product that was replaced has the name of the new one, and is closed.
         row = max(same, key=lambda row: (row.get("isOpen", True), row[key]))
-        return _read(form, int(row[key]), str(row["name"]), {**row, **_find_rest(form, row, words)}, words)
+        return _read(form, int(row[key]), str(row["name"]), {**row, **_find_rest(form, row, chain)}, chain)
     query = _SINGLE.get(form)
-    found = None if query is None else query(words, wanted)
+    found = None if query is None else query(chain, wanted)
     return (
-        None if found is None else _read(form, 0, "" if FORMS[form].known_by == "" else wanted, found, words)
+        None if found is None else _read(form, 0, "" if FORMS[form].known_by == "" else wanted, found, chain)
     )
 
 
-def _find_rest(form: str, row: Row, words: CallParser) -> Row:
+def _find_rest(form: str, row: Row, chain: Chain) -> Row:
     """Return what the list of a form does not say."""
     if form == "savings":
-        return {"rates": run_query(words.client, "savings_rates", product=row["product"])[0]["rates"]}
-    if form == "loan" and words.contracts.fetch_versions().get(LENDING, 1) >= OPTIONS_VERSION:
-        options: Row = run_query(words.client, "lending_options", product=row["product"])
+        return {"rates": chain.ask("savings_rates", product=row["product"])[0]["rates"]}
+    if form == "loan" and chain.versions.get(LENDING, 1) >= OPTIONS_VERSION:
+        options: Row = chain.ask("lending_options", product=row["product"])
         return options
     if form == "vote":
-        rest: Row = run_query(words.client, "voting_policy", type=row["type"])
+        rest: Row = chain.ask("voting_policy", type=row["type"])
         return rest
     return {}
 
 
-def _read(form: str, number: int, name: str, row: Row, words: CallParser) -> Existing:
+def _read(form: str, number: int, name: str, row: Row, chain: Chain) -> Existing:
     """Return a row of the chain as the arguments that would make it."""
     is_extended = any(key.off is not None and camel(key.fields[0]) in row for key in FORMS[form].keys)
     called = FORMS[form].extended_by if is_extended else FORMS[form].method
-    method, hrp = find_method(called, words.contracts).method, words.home.chain().hrp
-    values = [kind_value(f.kind, row[camel(f.name)], hrp, f.name) for f in method.arguments]
+    contract, __, wanted = called.partition(".")
+    method = next(one for one in chain.registry.by_name[contract].methods if one.name == wanted)
+    values = [kind_value(f.kind, row[camel(f.name)], chain.hrp, f.name) for f in method.arguments]
     return Existing(number, name, tuple(values))
 
 
-def _fetch_office(words: CallParser, name: str) -> Row | None:
-    row = words.client.call("members_role", role=name)["value"]
+def _fetch_office(chain: Chain, name: str) -> Row | None:
+    row = chain.ask("members_role", role=name)
     return None if row is None else {**row, "role": name}
 
 
-def _fetch_cashier(words: CallParser, name: str) -> Row | None:
-    asset, hrp = words.asset().number, words.home.chain().hrp
-    cashier = format_address(words.home.find_address(name), hrp)
-    row = words.client.call("assets_cashier", cashier=cashier, asset=asset)["value"]
+def _fetch_cashier(chain: Chain, name: str) -> Row | None:
+    try:
+        asset, cashier = chain.find_asset(), format_address(chain.find_address(name), chain.hrp)
+    except ValueError:
+        return None
+    row = chain.ask("assets_cashier", cashier=cashier, asset=asset)
     return None if row is None else {**row, "cashier": cashier, "asset": asset}
 
 
-def _fetch_payments(words: CallParser, _: str) -> Row | None:
-    asset = words.asset().number
-    row = words.client.call("treasury_tiers", asset=asset)["value"]
+def _fetch_payments(chain: Chain, _: str) -> Row | None:
+    asset = chain.find_asset()
+    row = chain.ask("treasury_tiers", asset=asset)
     return None if row is None else {**row, "asset": asset}
 
 
-def _fetch_ballot(words: CallParser, name: str) -> Row | None:
-    found = _find_existing("vote", name, list_existing("vote", words), words)
+def _fetch_ballot(chain: Chain, name: str) -> Row | None:
+    found = _find_existing("vote", name, _list_existing("vote", chain), chain)
     if found is None:
         return None
-    row = words.client.call("voting_secrecy", type=found.number)["value"]
+    row = chain.ask("voting_secrecy", type=found.number)
     kind = BallotKind.NAMED if row is None else BallotKind.SECRET
     return {"type": found.number, "ballot": int(kind), "clerks": row["clerks"] if row else ""}
 
 
-def _fetch_dormancy(words: CallParser, _: str) -> Row | None:
-    if words.contracts.fetch_versions().get(MEMBERS, 1) < DORMANCY_VERSION:
+def _fetch_dormancy(chain: Chain, _: str) -> Row | None:
+    if chain.versions.get(MEMBERS, 1) < DORMANCY_VERSION:
         return None
-    rule: Row = run_query(words.client, "members_dormancyRule")
+    rule: Row = chain.ask("members_dormancyRule")
     return rule
 
 
-_SINGLE: Final[dict[str, Callable[[CallParser, str], Row | None]]] = {
+_SINGLE: Final[dict[str, Callable[[Chain, str], Row | None]]] = {
     "office": _fetch_office,
     "ballot": _fetch_ballot,
     "cashier": _fetch_cashier,
     "payments": _fetch_payments,
-    "admission": lambda words, _: words.client.call("members_rules")["value"],
+    "admission": lambda chain, _: chain.ask("members_rules"),
     "dormancy": _fetch_dormancy,
-    "security": lambda words, _: words.client.call("security_limits")["value"],
+    "security": lambda chain, _: chain.ask("security_limits"),
 }
 """Queries of what a co-op has once, or for each name."""
 

@@ -78,10 +78,22 @@ _MAY_BE_NONE: Final = ("0:", "empty:", "of weight")
 
 EXCEPTIONS: Final[dict[str, tuple[str, ...]]] = {
     "devices": ("auth.set_policy", "auth.rotate", "recovery.attest"),
-    "onboarding": ("members.apply", "members.attest_kyc"),
+    "onboarding": (
+        "directory.add_record",
+        "directory.attach",
+        "directory.detach",
+        "directory.propose_contacts",
+        "directory.set_contacts",
+        "directory.set_identity",
+        "directory.set_pepper",
+        "directory.set_record",
+        "members.apply",
+        "members.attest_kyc",
+    ),
     "approvals": ("controls.approve", "multisig.approve"),
     "outcome": ("controls.request", "voting.propose", "voting.call_hearing"),
     "app": (
+        "directory.set_own_entry",
         "lending.accept",
         "settlement.nominate",
         "voting.ask_token",

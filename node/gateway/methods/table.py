@@ -43,7 +43,7 @@ from node.gateway.methods import (
 )
 from node.gateway.methods.contracts import query_methods
 from node.gateway.methods.param_types import CursorParam, Limit, Params
-from node.gateway.methods.staff import frame
+from node.gateway.methods.staff import frame, governance, products
 from node.gateway.methods.subscribe import SOCKET_METHODS
 from node.gateway.openrpc import describe
 from node.gateway.read_permissions import check_topic, guard
@@ -123,6 +123,8 @@ def build_methods(registry: Registry) -> tuple[Method[Any], ...]:
         *jobs.METHODS,
         *oversight.METHODS,
         *frame.METHODS,
+        *governance.METHODS,
+        *products.METHODS,
         Method(
             "coop_getEvents",
             EventsParams,

@@ -21,7 +21,7 @@ const GAS_SPARE = 10_000;
 const TX_GAS_MAX = 2_000_000;
 const TRIAL_GAS_BOUGHT = 200_000;
 /** The codes of calls that need more officers, or a waiting period. */
-const HELD_BACK = [5201, 5202];
+export const HELD_BACK = [5201, 5202];
 
 /** Run calls without a signature; returns the receipt that they would get, and the terms of their gas. */
 export async function trial(calls) {
@@ -40,10 +40,14 @@ export async function trial(calls) {
   return { receipt, gas, gasPrice, fee: cost > 0n && price(cost, fee.asset) };
 }
 
-async function mustSucceed({ ok, raw }) {
-  if (ok) return;
+/** Why a receipt is a failure, as it is told to a person. */
+export async function explainFailure({ raw }) {
   const error = await call('tx_explainFailure', { receipt: raw, asset: me.asset });
-  throw new Refused(error.data.slug, error);
+  return new Refused(error.data.slug, error);
+}
+
+async function mustSucceed(receipt) {
+  if (!receipt.ok) throw await explainFailure(receipt);
 }
 
 /**

@@ -23,6 +23,7 @@ function localise(field) {
 /**
  * The description of a built-in method, with its title and labels.
  * @param {string} name
+ * @returns {import('../calls.js').Method}
  */
 export const findMethod = (name) => ({
   ...METHODS[name],

@@ -141,7 +141,7 @@ function tell(book, loaded, before) {
       label: t('form.borrower'),
       now: show(book, { form: 'address' }, loan.member, {}),
       was: null,
-      raw: false,
+      raw: '',
       isTold: false,
     });
   const changed = rows.filter(({ was, now }) => was !== null && was !== now);

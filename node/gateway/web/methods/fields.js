@@ -160,7 +160,7 @@ function typedPart(book, field, path, label, scope) {
   const part = { items: [{ ...control, read: boxed }], value: (typed) => typed[path][0] };
   const isDigest = field.form === 'bytes' && field.low === DIGEST_BYTES && field.high === DIGEST_BYTES;
   if (isDigest) part.items.push(fileChooser(path));
-  return book.controls?.replace(field, path, shown, boxed) ?? part;
+  return book.controls?.replace(field, path, shown, boxed, part) ?? part;
 }
 
 /** @returns {Part} */

@@ -21,6 +21,7 @@ addTexts(TABLES);
 export const PPM = { 'basis points': 100, ppm: 1 };
 /** Seconds above this are a time since 1970. */
 export const SPAN_SECONDS_MAX = 10 ** 9;
+const NO_LIMIT = 2n ** 63n - 1n;
 const BOOKKEEPING = ['job', 'cursor', 'hold', 'grant', 'asset'];
 
 export const capital = (text) => text.slice(0, 1).toUpperCase() + text.slice(1);
@@ -118,6 +119,8 @@ export function show(book, field, value, scope) {
   switch (field.form) {
     case 'money': {
       const asset = assetOf(book, field, scope);
+      if (BigInt(value) === NO_LIMIT) return t('form.noLimit');
+      if (scope.duty && !scope.asset.value) return formatNumber(value); // the duty counts calls
       return asset ? price(value, asset) : t('form.minorUnits', { n: value });
     }
     case 'list':

@@ -22,6 +22,7 @@ export const TEXTS = {
   'form.minorUnits': '{n} minor units',
   'form.minutes': '{n} minute|{n} minutes',
   'form.no': 'no',
+  'form.noLimit': 'no limit',
   'form.none': 'none',
   'form.now': 'Now',
   'form.numbered': '{label} {n}',

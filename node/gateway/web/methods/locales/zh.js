@@ -22,6 +22,7 @@ export const TEXTS = {
   'form.minorUnits': '{n} 个最小单位',
   'form.minutes': '{n} 分钟',
   'form.no': '否',
+  'form.noLimit': '不限',
   'form.none': '无',
   'form.now': '现在',
   'form.numbered': '{n} 号{label}',

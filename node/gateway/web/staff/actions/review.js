@@ -1,0 +1,94 @@
+// What the user can do with some calls: sign them, send them for approval, or put them to the members.
+// Each way is tried with the authority that would run the calls, and only those that can work are offered.
+import { HELD_BACK, act, explainFailure, trial } from '../../act.js';
+import { decodeBody, encodeBody } from '../../calls.js';
+import { hex } from '../../codec.js';
+import { button } from '../../controls.js';
+import { h } from '../../dom.js';
+import { t } from '../../i18n.js';
+import { me } from '../../me.js';
+import { encodeProgram } from '../../methods/programs.js';
+import { ask } from '../../rpc.js';
+import { banner } from '../parts.js';
+import { loadPeople, personText } from '../people.js';
+import { describeRequest, describeSigned } from './describe.js';
+import { findVote, openProposal } from './proposal.js';
+
+const NEEDS_ROLE = 38;
+const NOT_REQUESTABLE = 5208;
+
+/** @typedef {{done?: () => void}} Slip */
+
+const passed = () => banner('good', t('actions.passed'));
+
+const voteButton = (vote, slip) =>
+  vote && !vote.failure && button(t('actions.toMembersInstead'), () => openProposal(vote, slip), 'second');
+
+async function offerSigning(calls, vote, slip) {
+  const told = await describeSigned(decodeBody(encodeBody({ calls, until: 0, gas: 0 })).calls);
+  const say = (call, { isDone }) => told.calls.find((one) => isSame(one, call)).say(isDone);
+  return act(calls, {
+    ...slip,
+    say,
+    label: t('actions.sign'),
+    more: () => [told.details(), passed(), voteButton(vote, slip)],
+  });
+}
+
+const write = ({ name, values }) =>
+  JSON.stringify([name, values], (_, one) => (typeof one === 'bigint' ? `${one}` : one));
+const isSame = (a, b) => write(a) === write(b);
+
+function describeNeeds({ missing, eligible, waitDays }) {
+  const who = eligible.map(personText).join(t('staff.comma'));
+  const needs =
+    missing > eligible.length ? t('actions.tooFew', { n: missing }) : t('actions.needs', { n: missing, who });
+  return h('p', missing > 0 && needs, waitDays > 0 && [t('form.space'), t('actions.waits', { n: waitDays })]);
+}
+
+async function offerRequest({ request, program, receipt, directors }, vote, slip) {
+  const pending = receipt.events.findLast(
+    ({ contract, event }) => contract === 'controls' && event === 'pending',
+  )?.fields;
+  const [told] = await Promise.all([describeRequest(hex(program)), loadPeople(pending?.eligible ?? [])]);
+  const to = pending?.eligible.every((one) => directors.includes(one)) ? 'board' : 'approval';
+  const say = (_, { isDone }) =>
+    pending ? t(`actions.${to}.${isDone ? 'done' : 'effect'}`, { what: told.say(false) }) : told.say(isDone);
+  return act(request, {
+    ...slip,
+    say,
+    label: t(pending ? `actions.${to}` : 'actions.sign'),
+    more: () => [told.details(), passed(), pending && describeNeeds(pending), voteButton(vote, slip)],
+  });
+}
+
+/** Try the request that files calls which lack approvals, or which a founder makes for the founding board. */
+async function tryRequest(calls, code, { versions, board }) {
+  const asFoundingBoard = code === NEEDS_ROLE && Boolean(board?.founders.includes(me.address));
+  if (!HELD_BACK.includes(code) && !asFoundingBoard) return null;
+  const program = encodeProgram(calls, versions);
+  /** @type {import('../../calls.js').Call[]} */
+  const request = [['controls.request', { program, asFoundingBoard }]];
+  const { receipt } = await trial(request);
+  if (asFoundingBoard && [NEEDS_ROLE, NOT_REQUESTABLE].includes(receipt.code)) return null;
+  return { request, program, receipt, directors: [...(board?.directors ?? []), ...(board?.founders ?? [])] };
+}
+
+/**
+ * Offer calls in the first way that can work, or say why none can.
+ * @param {import('../../calls.js').Call[]} calls
+ * @param {Slip} [slip]
+ */
+export async function review(calls, slip = {}) {
+  const [{ receipt }, chain] = await Promise.all([
+    trial(calls),
+    ask({ versions: ['registry_versions'], 'board?': ['controls_board'] }),
+  ]);
+  const [filing, vote] = await Promise.all([tryRequest(calls, receipt.code, chain), findVote(calls, chain.versions)]);
+  if (receipt.ok) return offerSigning(calls, vote, slip);
+  if (filing?.receipt.ok) return offerRequest(filing, vote, slip);
+  // What only a vote can do may become possible while the members vote, so its failure is only a warning.
+  const refused = filing?.receipt ?? receipt;
+  if (vote && (!vote.failure || vote.isOnlyWay)) return openProposal(vote, slip);
+  throw refused.code === NEEDS_ROLE && vote ? vote.failure : await explainFailure(refused);
+}

@@ -1,0 +1,106 @@
+// The rules that bind the officers and the votes: the tabs Limits and Voting rules.
+import { button } from '../../controls.js';
+import { h } from '../../dom.js';
+import { formatNumber, t } from '../../i18n.js';
+import { me } from '../../me.js';
+import { findMethod, typeName } from '../../methods/book.js';
+import { capital } from '../../methods/values.js';
+import { amount } from '../../money.js';
+import { ask, call } from '../../rpc.js';
+import { openForm } from '../actions/form.js';
+import { list } from '../list.js';
+import { panel, split } from '../parts.js';
+import { actionsColumn, argumentColumn, changeLink, newLink } from './catalogue.js';
+
+/** A limit that never binds; see protocol/contracts/acts.py. */
+const ANY = 2n ** 63n - 1n;
+const STEPS = ['one', 'two', 'three', 'board'];
+const RULES = ['payments', 'admission', 'dormancy', 'security'];
+
+export const loadLimits = () =>
+  ask({
+    'duties?': ['controls_duties', { asset: me.asset }],
+    'ceiling?': ['controls_cashCeiling', { asset: me.asset }],
+  });
+
+function showLimit(row, step) {
+  const limit = BigInt(row[step]);
+  if (limit === ANY) return t('products.any');
+  return limit ? (row.asset ? amount(limit, row.asset) : formatNumber(limit)) : '–';
+}
+
+/** A duty that counts calls has no currency, and its limits are plain numbers. "Any" can be chosen for each step. */
+function changeLimits(row) {
+  const asLimit = (field) =>
+    STEPS.includes(field.name)
+      ? {
+          ...field,
+          isOptional: true,
+          label: t('products.orAny', field),
+          ...(!row.asset && { form: 'number', kind: 'count' }),
+        }
+      : field;
+  const filled = Object.fromEntries(STEPS.map((step) => [step, BigInt(row[step]) === ANY ? null : row[step]]));
+  return openForm(
+    'controls.set_limits',
+    { duty: row.duty, asset: row.asset },
+    {
+      filled: { ...filled, waitDays: row.waitDays },
+      fields: (method) => method.fields.map(asLimit),
+      calls: (values) => [
+        ['controls.set_limits', { ...values, ...Object.fromEntries(STEPS.map((step) => [step, values[step] ?? ANY])) }],
+      ],
+    },
+  );
+}
+
+export function limitsView({ duties, ceiling }) {
+  const columns = [
+    argumentColumn('controls.set_limits', 'duty'),
+    ...STEPS.map((step) => ({ key: step, label: t(`products.${step}`), value: (row) => showLimit(row, step) })),
+    actionsColumn((row) => button(t('products.change'), () => changeLimits(row), 'link')),
+  ];
+  const [title, rows] = [t('products.duties'), (duties ?? []).filter((row) => row.periodDays)];
+  const changeCeiling = () => openForm('controls.set_cash_ceiling', { asset: me.asset }, { filled: ceiling });
+  const rule = (name, action) => h('li', t(`products.rule.${name}`), action);
+  return split(
+    panel(
+      title,
+      null,
+      h('p.soft', t('products.dutiesNote')),
+      list({ id: 'limits', title, columns, rows, empty: t('products.noControls') }),
+    ),
+    panel(
+      t('products.rules'),
+      null,
+      h(
+        'ul.lines',
+        RULES.map((name) => rule(name, changeLink(name))),
+        ceiling && rule('ceiling', button(t('products.change'), changeCeiling, 'link')),
+      ),
+    ),
+  );
+}
+
+export async function loadVotes() {
+  const withRules = async ({ type }) => ({ ...(await call('voting_policy', { type })), type });
+  return { types: await Promise.all((await call('voting_policies')).map(withRules)) };
+}
+
+export function votesView({ types }) {
+  const { label } = findMethod('voting.set_policy').fields.find(({ name }) => name === 'name');
+  const columns = [
+    { key: 'name', label, value: (row) => capital(typeName(row.name)) },
+    ...['quorumBp', 'approvalBp', 'discussion', 'voting', 'timelock'].map((name) =>
+      argumentColumn('voting.set_policy', name),
+    ),
+    actionsColumn((row) => [changeLink('vote', row.type), changeLink('ballot', row.name, t('products.secrecy'))]),
+  ];
+  const title = t('products.types');
+  const buttons = h(
+    'div.buttons',
+    button(t('products.calendar'), () => openForm('voting.set_calendar'), 'quiet'),
+    newLink('vote'),
+  );
+  return panel(title, buttons, list({ id: 'types', title, columns, rows: types }));
+}

@@ -9,7 +9,7 @@ from typing import Any, Final
 
 from protocol import crypto
 from protocol.codec import decode
-from protocol.contracts import auth, grants
+from protocol.contracts import activity, auth, grants
 from protocol.contracts.ledger import accounts as ledger
 from protocol.contracts.ledger.accounts import HoldState
 from protocol.params import AMOUNT_MAX, STATE_VALUE_BYTES_MAX
@@ -17,7 +17,8 @@ from protocol.transition import Execution
 from protocol.vm.view import JournalRow, MemoryState
 from tests.protocol.ledger_world import list_counters
 
-OWN_TABLES: Final = (auth.ACCOUNT.prefix, auth.SEEN.prefix, grants.GRANTS.prefix)
+OWN_TABLES: Final = (auth.ACCOUNT.prefix, auth.SEEN.prefix, grants.GRANTS.prefix, activity.ACTIVITY.prefix)
+"""Nonces, gas, and the record that a member has signed, which a failed program shows as well."""
 """Tables that an aborted program may write: gas, nonce, and what a sponsor has paid."""
 
 

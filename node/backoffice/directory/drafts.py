@@ -117,24 +117,24 @@ def draft_contacts(account: Address, current: Current[Contacts], contacts: Conta
 
 def _make_version(account: Address, kind: int, value: V, current: Current[V] | None) -> Item:
     """Make a version with its last changes, leaving out the oldest of them while it is too large."""
-    earlier = () if current is None else current.changes
-    made = [] if current is None or current.value is None else _compare(asdict(current.value), asdict(value))
-    changes = (*made, *earlier)[:CHANGES_MAX]
+    changes = () if current is None else _list_changes(current, asdict(value))
     while len((item := make_item(account, kind, Version(value, changes))).raw) > RECORD_BYTES_MAX:
         assert changes, "the limits of the fields keep a record without changes small enough"
         changes = changes[:-1]
     return item
 
 
-def _compare(before: dict[str, Any], after: dict[str, Any]) -> list[Change]:
+def _list_changes(current: Current[Any], after: dict[str, Any]) -> tuple[Change, ...]:
     def write(value: str | tuple[str, ...]) -> str:
         return value if isinstance(value, str) else ", ".join(value)
 
-    return [
+    before = after if current.value is None else asdict(current.value)
+    made = [
         Change(camel(name), write(before[name]), write(value))
         for name, value in after.items()
         if value != before[name]
     ]
+    return (*made, *current.changes)[:CHANGES_MAX]
 
 
 def draft_note(account: Address | None, text: str, topic: str = "") -> Draft:

@@ -119,8 +119,8 @@ _GOVERNANCE_NAMES: Final = """
 approvals_listOfficers controls_acceptedPairs controls_board controls_cashCeiling controls_duties
 controls_getPowers controls_officers controls_stop controls_stops
 """
-FOR_MEMBERS_AND_OFFICERS: Final = frozenset(_GOVERNANCE_NAMES.split())
-"""Who runs the co-op, and within which limits."""
+FOR_MEMBERS_AND_OFFICERS: Final = frozenset({*_GOVERNANCE_NAMES.split(), "member_getAccounts"})
+"""Who runs the co-op, and within which limits; and where a member number is paid."""
 
 _ESTATE_CLOSED: Final = (MemberStatus.EXITED, MemberStatus.DECEASED)
 _Owns: TypeAlias = Callable[[Call, Address, Any], bool]
@@ -245,7 +245,7 @@ OWN: Final[dict[str, tuple[str, _Owns]]] = {
     ),
     **_all_of("address", _is_address, "staff_getSession"),
     **_all_of("address", _is_address, "approvals_list loan_listClosed member_getDue"),
-    **_all_of("address", _is_address, "charges_owed"),
+    **_all_of("address", _is_address, "charges_owed loan_listGuarantees"),
     **_all_of("account", _is_address, "controls_mark controls_requestsAbout"),
     **_all_of("account", _is_address, "directory_file directory_getOwnEntry directory_getRecord"),
     **_all_of("officer", _is_address, "controls_stop"),

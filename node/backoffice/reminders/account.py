@@ -5,6 +5,7 @@ from typing import Final, NamedTuple
 
 from node.backoffice.reminders.cash import list_undone
 from node.backoffice.reminders.debts import list_debts
+from node.backoffice.reminders.guarantee_requests import find_member_to_tell, list_guarantee_requests
 from node.backoffice.reminders.leaving import list_exit
 from node.backoffice.reminders.reminder import Reminder, StateAtTime
 from node.common.i18n.dates import say_day
@@ -22,6 +23,7 @@ from protocol.contracts.members.records import MEMBERS, MemberStatus, get_member
 from protocol.contracts.restrictions import STOPS
 from protocol.contracts.savings import records as savings
 from protocol.contracts.security.records import list_given, list_guarantees
+from protocol.contracts.security.requests import REQUESTS
 from protocol.contracts.surplus import records as surplus
 from protocol.contracts.voting.deposits import DEPOSIT_CLAIMS
 from protocol.contracts.voting.secret_records import ASKERS
@@ -75,6 +77,9 @@ def list_owners(view: View, changed: Iterable[bytes]) -> Iterator[Address]:
                 yield receipt.member
         elif key.startswith(ASKERS.prefix):
             yield get_member(view, ASKERS.parts(key)[1]).account
+        elif key.startswith(REQUESTS.prefix):
+            if member := find_member_to_tell(view, key):
+                yield get_member(view, member).account
         elif key.startswith(surplus.CLAIMS.prefix):
             yield Address(key.removeprefix(surplus.CLAIMS.prefix)[:20])
         elif key.startswith(DEPOSIT_CLAIMS.prefix):
@@ -222,6 +227,10 @@ def _list_guarantees(at: StateAtTime, owner: Owner) -> Iterator[Reminder]:
             yield Reminder("guarantee", subject, stage, text, facts={"loan": number})
 
 
+def _list_guarantee_requests(at: StateAtTime, owner: Owner) -> Iterator[Reminder]:
+    return list_guarantee_requests(at, owner.member)
+
+
 def _list_savings(at: StateAtTime, owner: Owner) -> Iterator[Reminder]:
     if owner.member is None:
         return
@@ -291,6 +300,7 @@ _SOURCES: Final = (
     _list_instalments,
     _list_debts,
     _list_guarantees,
+    _list_guarantee_requests,
     _list_savings,
     _list_exit,
     _list_new_charges,

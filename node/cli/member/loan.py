@@ -11,6 +11,7 @@ from typing import Annotated, Any, Literal, TypeAlias
 from cyclopts import App, Parameter
 
 from node.cli.export_options import save_export
+from node.cli.member import guarantees
 from node.cli.member import loan_output as told
 from node.cli.member.actions import act, act_and_show, show_receipt
 from node.cli.member.actor import open_actor, open_words
@@ -620,7 +621,13 @@ def guarantee(
     if withdraw:
         act_and_show([("security.withdraw_guarantee", [str(loan)])], dry_run=dry_run)
         return
+    guarantees.show_request(loan)
     act_and_show([("security.offer_guarantee", [str(loan), str(account), amount])], dry_run=dry_run)
+
+
+loan_app.command(guarantees.ask_guarantor)
+loan_app.command(guarantees.decline_request)
+loan_app.command(guarantees.list_guarantees, name="guarantees")
 
 
 @loan_app.command(name="pledge-savings")

@@ -102,6 +102,7 @@ def _gather_rows(actor: Actor) -> dict[str, Any]:
         "savings": saved,
         "loans": list(_walk_loans(actor, sorted(named))),
         "guarantees": client.call("security_given", member=member)["value"],
+        "guaranteeRequests": try_asking(client, "loan_listGuarantees", address=address).get("requests", []),
         "credit": client.call("member_getCredit", address=address),
         "nomination": try_asking(client, "settlement_nomination", member=member).get("value"),
         "documents": query_all(client, "docs_byOwner", "document", after=0, owner=address),

@@ -9,6 +9,7 @@ from cyclopts import CycloptsError, Parameter
 
 from node.cli.member.actor import Actor, confirm_and_sign, open_actor, warn_of_equal
 from node.cli.member.member_session import session, tr
+from node.cli.member.payees import Payee, find_payee
 from node.client import Prepared
 from node.client.arguments import parse_memo
 from node.client.payment_uri import BadPaymentUri, PaymentUri, parse_payment_uri
@@ -21,7 +22,6 @@ from node.common.i18n.translation import as_message
 from node.common.journal.memo_text import format_line
 from node.common.parsing import parse_amount
 from protocol.contracts.assets import payments as assets
-from protocol.types import Address
 
 
 def pay(
@@ -36,10 +36,10 @@ def pay(
     currency: str | None = None,
     dry_run: bool = False,
 ) -> None:
-    """Make a payment to a contact or an address, pay a payment request, or pay a list.
+    """Make a payment to a member, a contact or an address, pay a payment request, or pay a list.
 
     Args:
-        who: Contact, address, or coop:... payment request.
+        who: Member number, phone number, contact, address, or coop:... payment request.
         amount: Amount, such as 25, 25.50 or 25CNY.
         list_: CSV file or workbook with the columns payee and amount. After an interruption, the same command
             pays the rest; to pay a list again, give another memo, of up to 16 bytes.
@@ -70,15 +70,15 @@ def pay(
             "cli.usage",
             Exit.USAGE,
         )
-    note, payee, actor = parse_memo(memo), session.home.find_address(who), open_actor()
+    note, payee, actor = parse_memo(memo), find_payee(who), open_actor()
     _check_expiry(expires, actor)
     asset = actor.words.usual_asset = choose_asset(actor.words.list_assets().values(), currency, amount)
     minor, terminal = parse_amount(amount, asset.decimals, asset.symbol), session.terminal
     if private:
         from node.cli.member.memos import seal_for
 
-        note = seal_for(actor.client, actor.name, memo, actor.address, payee, auditor)
-    call = assets.transfer.instruction(actor.address, payee, asset.number, minor, note or None)
+        note = seal_for(actor.client, actor.name, memo, actor.address, payee.address, auditor)
+    call = assets.transfer.instruction(actor.address, payee.address, asset.number, minor, note or None)
     prepared = None if dry_run else actor.prepare(call, gas_limit=GAS_LIMIT)
     if not (terminal.quiet or terminal.json):
         terminal.note(_describe_payment(actor, payee, minor, asset, memo))
@@ -165,18 +165,18 @@ def _check_expiry(expires: int | None, actor: Actor) -> None:
         )
 
 
-def _describe_payment(actor: Actor, payee: Address, minor: int, asset: Asset, memo: str) -> str:
+def _describe_payment(actor: Actor, payee: Payee, minor: int, asset: Asset, memo: str) -> str:
     """Say what is about to be signed: who gets how much, and what for."""
     said = tr(
         "Pay {amount} to {name} ({address})",
         amount=actor.words.format_amount(minor, asset.number),
-        name=session.home.name_of(payee),
-        address=session.home.format_address(payee),
+        name=payee.name,
+        address=session.home.format_address(payee.address),
     )
     if memo:
         said += tr(', memo "{memo}"', memo=format_line(memo))
     balance = actor.client.call("assets_balance", address=actor.account, asset=asset.number)["value"]
-    if balance and payee != actor.address and (left := int(balance["available"]) - minor) >= 0:
+    if balance and payee.address != actor.address and (left := int(balance["available"]) - minor) >= 0:
         said = tr(
             "{payment}\nAvailable balance after this payment: {balance}",
             payment=said,

@@ -5,12 +5,14 @@ from typing import Final
 
 from node.client.errors import Refused, label_of_refusal
 from node.client.json_values import to_hex
+from node.client.lists.lines import MEMBERS_ASKED_MAX
 from node.client.lists.payer import Payer
 from node.client.transactions import Asset
 from node.common.amounts import format_amount
 from node.common.failure import Failure
 from node.common.i18n.message import Message, _
 from node.common.i18n.shared_messages import NOTHING_SIGNED
+from protocol.addresses import parse_address
 from protocol.contracts.assets.pay_list import pay_list
 from protocol.contracts.assets.payments import Payment
 from protocol.contracts.ledger.accounts import Side
@@ -31,6 +33,16 @@ _OF_PAYEE: Final = {
     ),
 }
 """By the rule that fails."""
+
+
+def find_members(account: Payer, numbers: list[int]) -> dict[int, Address]:
+    """Return the accounts of those member numbers that exist."""
+    found: dict[int, Address] = {}
+    for at in range(0, len(numbers), MEMBERS_ASKED_MAX):
+        asked = numbers[at : at + MEMBERS_ASKED_MAX]
+        addresses = account.context.rpc.call("member_getAccounts", members=asked)
+        found |= {n: parse_address(one)[1] for n, one in zip(asked, addresses, strict=True) if one}
+    return found
 
 
 def find_bad_payees(

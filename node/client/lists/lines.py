@@ -1,12 +1,15 @@
 """A line of a payment list, and the error that names all lines that cannot be paid."""
 
 from collections.abc import Iterable
-from typing import NamedTuple
+from typing import Final, NamedTuple
 
 from node.common.failure import Exit, Failure
 from node.common.i18n.message import Message, _, join_messages
 from node.common.i18n.shared_messages import NOTHING_SIGNED
 from protocol.types import Address
+
+MEMBERS_ASKED_MAX: Final = 1_000
+"""Member numbers whose addresses one call asks for."""
 
 
 class Line(NamedTuple):

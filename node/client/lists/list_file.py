@@ -5,7 +5,7 @@ skipped, since somebody would go unpaid.
 """
 
 import re
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator, Mapping
 from functools import cache
 from pathlib import Path
 from typing import Final, NamedTuple
@@ -34,8 +34,12 @@ _PAYEE: Final = (
     ("address", "accountaddress", "payeeaddress", "地址", "账户地址", "收款地址"),
     ("account", "payeeaccount", "账户", "账号", "收款账户", "收款账号"),
     ("payee", "to", "recipient", "beneficiary", "contact", "收款人", "联系人"),
+    ("membernumber", "memberno", "社员号", "社员编号"),
     ("name", "member", "employee", "姓名", "社员"),
 )
+_OF_ACCOUNTS: Final = (*_PAYEE[0], *_PAYEE[1])
+"""Under these headings a number is no member number: it may be an account of another system."""
+_MEMBER_NUMBER: Final = re.compile("[1-9][0-9]{0,8}")
 _AMOUNT: Final = (("amount", "netpay", "netamount", "金额", "付款金额", "实发金额", "实发工资"),)
 _CURRENCY: Final = (("currency", "币种", "货币"),)
 """The headings of a column, the most telling ones first."""
@@ -50,10 +54,16 @@ class _Layout(NamedTuple):
     payee: int
     amount: int
     currency: int | None = None
+    takes_numbers: bool = False
 
 
-def read_list(path: Path, asset: Asset, profile: Profile) -> tuple[list[Line], list[tuple[int, Message]]]:
+def read_list(
+    path: Path, asset: Asset, profile: Profile, find_members: Callable[[list[int]], Mapping[int, Address]]
+) -> tuple[list[Line], list[tuple[int, Message]]]:
     """Return the payments of a file, and the rows that are none, each with the reason.
+
+    Args:
+        find_members: returns the accounts of those member numbers that exist.
 
     Raises:
         Failure: list.bad_file: the file as a whole cannot be read as a list.
@@ -66,6 +76,8 @@ def read_list(path: Path, asset: Asset, profile: Profile) -> tuple[list[Line], l
         do = _("correct it, then run the command again")
         raise Failure(NOTHING_SIGNED, why, do, "list.bad_file", Exit.USAGE) from None
     rows = _Rows(sheet, layout, asset, profile)
+    if wanted := rows.list_member_numbers():
+        rows.members = find_members(wanted)
     return list(rows.read()), rows.problems
 
 
@@ -110,7 +122,9 @@ def _find_layout(sheet: Sheet, asset: Asset) -> _Layout | None:
                 currency=asset.symbol,
             )
             raise Unreadable("file.kind", text)
-        return _Layout(at + 1, payee, amount, _find_column(names, _CURRENCY))
+        return _Layout(
+            at + 1, payee, amount, _find_column(names, _CURRENCY), names[payee] not in _OF_ACCOUNTS
+        )
     is_bare = sheet.rows and len(sheet.rows[0]) == 2 and numbers.is_number(sheet.rows[0][1])
     return _Layout(0, 0, 1) if is_bare and is_address(show(sheet.rows[0][0])) else None
 
@@ -149,20 +163,43 @@ class _Rows:
         self._contacts = profile.contacts()
         self._hrp = profile.chain().hrp
         self._find_payee = cache(self._look_up)
+        self.members: Mapping[int, Address] = {}
         self.problems: list[tuple[int, Message]] = []
+
+    def list_member_numbers(self) -> list[int]:
+        """List the payees who are given by member number."""
+        names = {self._read_payee(row) for row in self._sheet.rows[self._layout.first :]}
+        return sorted([int(name) for name in names if self._is_member_number(name)])
+
+    def _read_payee(self, row: Row) -> str:
+        return numbers.unwrap(show(get_cell(row, self._layout.payee)))
+
+    def _is_member_number(self, name: str) -> bool:
+        return (
+            self._layout.takes_numbers and bool(_MEMBER_NUMBER.fullmatch(name)) and name not in self._contacts
+        )
 
     def read(self) -> Iterator[Line]:
         """Yield the payments."""
         sheet, layout, total = self._sheet, self._layout, 0
         head = sheet.rows[max(layout.first - 1, 0)]
         for at, (number, row) in enumerate(zip(sheet.numbers, sheet.rows, strict=True)):
-            name = numbers.unwrap(show(get_cell(row, layout.payee)))
+            name = self._read_payee(row)
             amount = self._amounts.read(get_cell(row, layout.amount))
             if at < layout.first or (layout.first and row == head):
                 if is_address(name) and isinstance(amount, int):
                     self.problems.append((number, _("this payment is above the headings")))
             elif 0 < at == len(sheet.rows) - 1 and isinstance(amount, int) and self._is_total(name):
                 self._check_total(number, amount, total)
+            elif layout.first + 1 < at == len(sheet.rows) - 1 and (name, amount) == (
+                str(at - layout.first),
+                total,
+            ):
+                text = _(
+                    "it may be the count and total of the rows above; remove it, or move it up if it is a "
+                    "payment"
+                )
+                self.problems.append((number, text))
             else:
                 payee = self._find_payee(name)
                 found = [
@@ -197,6 +234,8 @@ class _Rows:
     def _look_up(self, name: str) -> Address | Message:
         if not name:
             return _("the payee is missing")
+        if self._is_member_number(name):
+            return self.members.get(int(name)) or _("there is no member {number}", number=name)
         plain = fold_name(name if is_address(name) else self._contacts.get(name, "")).replace(" ", "")
         if is_address(plain) and (parsed := parse_address(plain))[0] == self._hrp:
             return parsed[1]  # The usual case, without reading the profile again.

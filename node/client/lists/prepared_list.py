@@ -3,6 +3,7 @@
 import time
 from collections import Counter
 from collections.abc import Callable, Iterable, Sequence
+from functools import partial
 from pathlib import Path
 from typing import Final
 
@@ -235,7 +236,7 @@ def prepare_list(
         )
     asset = find_asset(context.rpc, currency)
     if isinstance(payments, Path):
-        lines, problems = read_list(payments, asset, context.profile)
+        lines, problems = read_list(payments, asset, context.profile, partial(checks.find_members, account))
     else:
         given = [Line(row, *payment) for row, payment in enumerate(payments, 1)]
         why = _("it needs an address of 20 bytes and a whole amount above zero")

@@ -15,6 +15,7 @@ from node.gateway.directory_access import UNAVAILABLE, find_names, load_index, o
 from node.gateway.dispatch import Method, Scope
 from node.gateway.methods.directory import DirectoryName, SearchText, list_named, read_account
 from node.gateway.methods.directory_uploads import DirectoryUpload, find_holders, store_draft
+from node.gateway.methods.guarantees import may_name_borrower
 from node.gateway.methods.param_types import AddressParam, Number, Params
 from node.gateway.read_permissions import find_signed_in, is_admitted
 from node.gateway.schemas import Form
@@ -111,7 +112,11 @@ async def get_parties(call: Call, params: DirectoryPartiesParams) -> list[Direct
 def _list_loan_parties(view: View, number: int, caller: int | None) -> list[int]:
     loan = LOANS.get(view, LOANS.key(number))
     guarantors = [GUARANTEE.parts(key)[1] for key, _row in GUARANTEE.scan(view, number)]
-    if loan is None or caller not in (loan.member, *guarantors):
+    if (
+        loan is None
+        or caller is None
+        or not (caller == loan.member or may_name_borrower(view, number, caller))
+    ):
         raise RpcFailure("rpc.not_yours", method="directory_getParties")
     return [loan.member, *[one for one in guarantors if caller in (loan.member, one)]]
 

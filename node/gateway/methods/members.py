@@ -3,7 +3,7 @@
 import time
 from contextlib import suppress
 from functools import partial
-from typing import Any, Final
+from typing import Annotated, Any, Final
 
 import msgspec
 
@@ -12,6 +12,7 @@ from node.client.describe.labels import say_role
 from node.client.describe.module_formatter import ModuleTexts
 from node.client.exports.descriptions import find_movement
 from node.client.json_values import from_hex, parse_network_address, to_hex
+from node.client.lists.lines import MEMBERS_ASKED_MAX
 from node.common.amounts import format_amount
 from node.common.control_refusals import explain_refusal
 from node.common.i18n.message import Translator
@@ -42,7 +43,7 @@ from protocol.contracts.assets.queries import query_asset, query_assets, query_s
 from protocol.contracts.ledger.accounts import Side, account_key
 from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.ledger.queries import StatementEntry
-from protocol.contracts.members.records import find_by_account
+from protocol.contracts.members.records import find_by_account, find_member
 from protocol.contracts.policies import list_keys
 from protocol.contracts.registry.upgrades import get_versions
 from protocol.params import HEARTBEAT_BLOCK_SECONDS
@@ -144,6 +145,12 @@ class Payee(Form):
 
     is_open: bool
     member: int | None
+
+
+class AccountsParams(Params):
+    """Member numbers."""
+
+    members: Annotated[list[Number], msgspec.Meta(max_length=MEMBERS_ASKED_MAX)]
 
 
 class SignerParams(Params):
@@ -267,6 +274,16 @@ async def get_payee(call: Call, params: PayeeParams) -> Payee:
         return Payee(auth.is_open(view, address), find_by_account(view, address))
 
 
+async def get_accounts(call: Call, params: AccountsParams) -> list[str | None]:
+    """Return the address of each member number, or null where no membership runs under it."""
+    with call.view() as view:
+        rows = [(number, find_member(view, number)) for number in params.members]
+        return [
+            call.name(row.account) if row and find_by_account(view, row.account) == number else None
+            for number, row in rows
+        ]
+
+
 async def find_key(call: Call, params: SignerParams) -> Signer:
     """Return which key signed: a passkey that came to a new phone knows its account, and not its key."""
     digest, signature = from_hex(params.digest, "digest"), from_hex(params.signature, "signature")
@@ -325,6 +342,14 @@ METHODS: tuple[Method[Any], ...] = (
         get_activity,
     ),
     Method("member_getPayee", PayeeParams, Payee, "Whether an address can be paid.", get_payee),
+    Method(
+        "member_getAccounts",
+        AccountsParams,
+        list[str | None],
+        "The addresses of member numbers, for a list of payments.",
+        get_accounts,
+        param_texts={"members": "member numbers"},
+    ),
     Method(
         "member_findKey",
         SignerParams,

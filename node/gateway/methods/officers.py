@@ -8,11 +8,13 @@ from typing import Annotated, Any, Final
 
 import msgspec
 
+from node.backoffice.directory.details import shorten_name
 from node.backoffice.reminders.officers import count_needed, may_approve, may_decide
 from node.client.json_values import parse_network_address, record_json, to_hex
 from node.common.rpc_errors import RpcFailure
 from node.gateway.dispatch import Method
 from node.gateway.methods.contracts import read_query
+from node.gateway.methods.directory import DirectoryName, list_named
 from node.gateway.methods.due import make_moment
 from node.gateway.methods.loan import find_security
 from node.gateway.methods.loan_appraisal import AppraisalForm, show_appraisal
@@ -116,9 +118,10 @@ class CashPage(Form):
 
 
 class Cashiers(Form):
-    """Addresses."""
+    """Addresses; `tellers` are the same, each with a member number and a short name such as "Amani K."."""
 
     items: list[str]
+    tellers: list[DirectoryName]
 
 
 class Person(Form):
@@ -308,7 +311,11 @@ async def get_waiting(call: Call, params: CashParams) -> CashPage:
 async def get_cashiers(call: Call, params: AssetParams) -> Cashiers:
     """List who gives cash."""
     with call.view() as view:
-        return Cashiers([call.name(one) for one, asset in _list_cashiers(view) if asset == params.asset])
+        accounts = [one for one, asset in _list_cashiers(view) if asset == params.asset]
+    tellers = list_named(call, accounts)
+    for teller in tellers:
+        teller.name = teller.name and shorten_name(teller.name)
+    return Cashiers([teller.account for teller in tellers], tellers)
 
 
 def _list_companions(call: Call, account: Address) -> Iterator[tuple[Address, ...]]:

@@ -14,9 +14,11 @@ from node.client.json_values import to_hex
 from node.common.rpc_errors import RpcFailure
 from node.gateway.dispatch import Method
 from node.gateway.methods.books import Day, parse_day
+from node.gateway.methods.directory import list_named
 from node.gateway.methods.param_types import AddressParam, Number, Params
 from node.gateway.schemas import Form
 from node.gateway.service import Call
+from protocol.addresses import parse_address
 from protocol.chain.receipt import decode_receipt
 from protocol.contracts import documents
 from protocol.contracts.audit.records import ENGAGEMENTS
@@ -150,6 +152,8 @@ class ReadingForm(Form):
     engagement: int
     method: str
     calls: int
+    reader_name: str | None = None
+    reader_member: int | None = None
 
 
 class Readings(Form):
@@ -164,9 +168,14 @@ async def list_readings(call: Call, params: ReadingsParams) -> Readings:
     with call.view() as view:
         member = call.member_of(view, params.address)
     try:
-        return await asyncio.to_thread(_search_log, call.service.read_log, member, params.before)
+        found = await asyncio.to_thread(_search_log, call.service.read_log, member, params.before)
     except OSError as failure:
         raise RpcFailure("reader.no_log") from failure
+    accounts = [parse_address(reader)[1] for reader in {one.reader for one in found.items}]
+    readers = {one.account: one for one in list_named(call, accounts)}
+    for one in found.items:
+        one.reader_name, one.reader_member = readers[one.reader].name, readers[one.reader].member
+    return found
 
 
 def _search_log(log: ReadLog, member: int, before: str | None) -> Readings:

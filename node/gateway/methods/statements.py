@@ -11,6 +11,7 @@ from node.common.i18n.message import _
 from node.common.journal.model import Days, ExportContext, format_ref
 from node.common.journal.postings import Posting, class_of, owner_of
 from node.common.rpc_errors import RpcFailure
+from node.gateway.directory_access import find_names
 from node.gateway.dispatch import Method
 from node.gateway.labels import label_posting
 from node.gateway.methods.books import Day, StatementParams, load_period, parse_day
@@ -169,7 +170,9 @@ async def get_period(call: Call, params: PeriodParams) -> PeriodStatement:
         raise RpcFailure("rpc.too_large", asked=count, unit="rows", limit=STATEMENT_ROWS_MAX)
     accounts = [await _show_account(call, key, params) for key in keys]
     used = [one for one in accounts if one.kind == CURRENT or one.rows or int(one.opening)]
-    return PeriodStatement(params.member, None, days[0], days[-1], call.now(), used, loans)
+    await call.service.directory.refresh()
+    name = find_names(call, (coverage.holder.account,)).get(coverage.holder.account)
+    return PeriodStatement(params.member, name, days[0], days[-1], call.now(), used, loans)
 
 
 async def _find_coverage(call: Call, params: PeriodParams, first_day: int) -> Coverage:

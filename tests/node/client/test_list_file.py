@@ -30,7 +30,7 @@ def read(profile, tmp_path):
         path = text if isinstance(text, Path) else tmp_path / "list.csv"
         if isinstance(text, str):
             path.write_bytes(text.replace("@", profile.format_address(CY)).encode(encoding))
-        lines, problems = list_file.read_list(path, KES, profile)
+        lines, problems = list_file.read_list(path, KES, profile, lambda numbers: {2: BO, 3: CY})
         return [line[1:] for line in lines], {row: str(why) for row, why in problems}
 
     return run
@@ -112,3 +112,15 @@ def test_a_workbook_has_one_sheet_of_payments_whose_formulas_have_results(read, 
     monkeypatch.setattr(list_file, "LIST_BYTES_MAX", path.stat().st_size - 1)
     with pytest.raises(BadInput):
         read(path)
+
+
+def test_a_payee_can_be_a_member_number_but_not_a_number_of_another_kind(read):
+    assert read("Name,Member No.,Amount\nB,2,1\nC,3,2") == ([(BO, 100), (CY, 200)], {})
+    lines, problems = read("payee,amount\n2,1\n4,1\n0003,1\nM-0003,1")
+    assert (lines, list(problems), problems[3]) == ([(BO, 100)], [3, 4, 5], "there is no member 4")
+    assert read("account,amount\n2,1")[0] == []
+
+
+def test_a_last_row_with_the_count_and_the_total_pays_no_member(read):
+    lines, problems = read("payee,amount\nbo,1\n3,2\n2,3")
+    assert len(lines) == 2 and "count and total" in problems[4]

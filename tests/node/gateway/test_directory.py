@@ -299,7 +299,10 @@ def test_guarantors_and_candidates_are_shown_by_their_full_names(office):
     coop.do(borrower, c("savings.open", borrower, 4, coop.share))
     loan = coop.do(borrower, c("lending.apply", borrower, 1, coop.share, 6, 10_000 * coop.share, ""))
     savings = coop.do(guarantor, c("savings.open", guarantor, 1, 2 * coop.share))
-    assert names(WANG, loan=loan) == names(WANG, loan=99) == "rpc.not_yours"
+    coop.do(guarantor, c("security.offer_guarantee", guarantor, loan, savings, coop.share))
+    assert names(WANG, loan=loan) == names(WANG, loan=99) == "rpc.not_yours"  # nobody has asked him
+    coop.do(guarantor, c("security.withdraw_guarantee", guarantor, loan))
+    coop.do(borrower, c("security.request_guarantee", borrower, loan, 12, coop.share))
     coop.do(guarantor, c("security.offer_guarantee", guarantor, loan, savings, coop.share))
     assert names(WANG, loan=loan) == names(TUMAINI, loan=loan) == ["Tumaini Wambiro", "王小明"]
     call = c(

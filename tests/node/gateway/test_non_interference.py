@@ -169,6 +169,7 @@ def make_params(village: Village, tx_id: str) -> dict[str, dict[str, Any]]:
             "signature": to_hex(crypto.sign(key, digest)),
         },
         "member_getPeriod": {"member": BO_MEMBER, "fromDay": "2000-01-01", "toDay": day.isoformat()},
+        "member_getAccounts": {"members": [BO_MEMBER]},
         "notify_listDue": {"readers": [{"address": bo}]},
         "proof_get": {"key": to_hex(account_key(BO, Chart.FREE_BALANCE, 1))},
         "tx_get": {"id": tx_id},

@@ -202,3 +202,18 @@ def test_a_list_beyond_the_free_quota_says_so_and_is_finished_on_a_later_day(
     assert code == Exit.REFUSED and "will stop part-way" in text and 4_000 < payroll()["m5"] < 5_000
     town.coop.wait(2 * 86_400)
     assert "part-way" not in town.ok("m4", PAY) and payroll() == {"m5": 5_000}
+
+
+def test_p12_a_list_names_its_payees_by_member_number(town: Town, payroll, monkeypatch) -> None:
+    monkeypatch.setattr(checks, "MEMBERS_ASKED_MAX", 3)
+    rows = [
+        f"{town.coop.number[person(name)]},{paid / 100:.2f}"
+        for name, paid in zip(PAYEES, AMOUNTS, strict=True)
+    ]
+    Path("wages.csv").write_text("\n".join(["member number,amount", *rows, "13,1"]))
+    assert "row 7: there is no member 13" in town.run("m4", PAY).text and payroll() == {}
+    Path("wages.csv").write_text("\n".join(["member number,amount", *rows]))
+    town.ok("m4", PAY)
+    assert payroll() == ONCE
+    with pytest.raises(Failure, match="may not see"):
+        town.sign_in("stranger").call("member_getAccounts", members=[1])

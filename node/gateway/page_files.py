@@ -31,12 +31,14 @@ _STAFF: Final = "staff/"
 _FETCHED_LATER: Final = (
     "charges/",
     "counter/",
+    "guarantees/",
     "leaving/",
     "loans/",
     "methods/",
     "modules/",
     "notifications/",
     "oversight/",
+    "profile/",
     "secret/",
     "statement/",
     "screens/link.js",
@@ -45,7 +47,8 @@ _FETCHED_LATER: Final = (
     "screens/shares.js",
     "screens/teller.js",
 )
-_NOSCRIPT: Final = re.compile(r"'language\.noscript':\s+'(.*)'")
+_NOTICES: Final = {"NOSCRIPT": "noscript", "TOO_OLD": "tooOld"}
+"""The placeholders of a page's HTML for browsers that cannot run the script, and the keys of their texts."""
 
 
 class Page(NamedTuple):
@@ -130,9 +133,12 @@ def load_books_page() -> dict[str, bytes]:
 def _read_texts(folder: Path) -> dict[str, str]:
     paths = sorted(path for path in folder.rglob("*") if path.suffix in MEDIA_TYPES)
     texts = {path.relative_to(folder).as_posix(): path.read_text(encoding="utf-8") for path in paths}
-    # A browser without JavaScript cannot choose a language, so it is told in all of them.
+    # A browser that runs no script cannot choose a language, so it is told in all of them.
     tables = "".join([text for name, text in texts.items() if name.startswith("locales/")])
-    notice = html.escape(" ".join(_NOSCRIPT.findall(tables)))
-    pages = {name: text.replace("NOSCRIPT", notice) for name, text in texts.items() if name.endswith(".html")}
+    for placeholder, key in _NOTICES.items():
+        notice = html.escape(" ".join(re.findall(rf"'language\.{key}':\s+'(.*)'", tables)))
+        texts |= {
+            name: text.replace(placeholder, notice) for name, text in texts.items() if name.endswith(".html")
+        }
     first = [name for name in texts if not name.startswith((*_FETCHED_LATER, _IMPORTER, _STAFF))]
-    return texts | pages | fill_descriptions(texts, first, folder)
+    return texts | fill_descriptions(texts, first, folder)

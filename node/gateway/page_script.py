@@ -39,8 +39,10 @@ Object.assign(MODULES, later && later.make(use));
 if (later) use('./{all}');
 return MODULES[name] && use(name);
 }}
+if ([].at && Object.hasOwn && globalThis.HTMLDialogElement) {{
 if ('./{all}' in MODULES) use('./{all}');
 use('./{entry}');
+}} else document.documentElement.dataset.tooOld = '';
 """
 
 

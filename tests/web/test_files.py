@@ -34,6 +34,7 @@ PARTS = (
     ".",
     "charges",
     "counter",
+    "guarantees",
     "importer",
     "leaving",
     "loans",
@@ -41,6 +42,7 @@ PARTS = (
     "modules",
     "notifications",
     "oversight",
+    "profile",
     "secret",
     "statement",
 )
@@ -95,11 +97,13 @@ def test_roles_are_called_as_coop_calls_them():
     [
         ("charges", set()),
         ("counter", set()),
+        ("guarantees", set()),
         ("importer", {"no.away", "no.bug"}),
         ("loans", set()),
         ("methods", set()),
         ("modules", set()),
         ("notifications", set()),
+        ("profile", set()),
         ("secret", set()),
         ("statement", set()),
     ],
@@ -123,6 +127,29 @@ def test_every_word_that_is_used_exists_and_none_is_left_over():
     used.add(f"loan.{SECURED}")
     assert used - EN.keys() == set()
     assert [key for key in EN if "." not in key and not re.search(rf"'{key}'|\b{key}:", CODE)] == []
+
+
+FORMER_WORDS = {
+    "en": "Come in|You can spend|Movements|Lately|Put in|Take out|Free at once|Stands? for (a )?loan|"
+    "Give back|Ask for this loan|Take it back|All of it|Every instalment|All in, a year|It costs you|"
+    "not a promise|Part of income|Neither|Check, then sign|For a spreadsheet|Finger, face|As the phone|"
+    "Number of the page|sign by sign|64 signs|The desk|counter is free|Cash box|Number of the slip|"
+    "Take cash in|Credit the member|Let in|seen the papers|waits? for a yes|The co-op holds|Still to pay",
+    "zh": "从一小笔|没有别的|请写短|钱包|代币|会员",
+}
+
+
+@pytest.mark.parametrize("language", FORMER_WORDS)
+def test_p21_the_page_has_the_words_that_people_know_from_their_bank(language):
+    texts = [text for part in PARTS for text in read_table(part, language).values()]
+    assert [text for text in texts if re.search(FORMER_WORDS[language], text)] == []
+
+
+def test_o9_the_page_calls_nothing_that_the_oldest_browsers_it_names_lack():
+    newer = (
+        rb"\.(?:toSorted|toReversed|toSpliced|findLast\w*|groupBy|withResolvers|showPicker)\(|structuredClone"
+    )
+    assert re.findall(newer, b"".join(load_page().files.values())) == []
 
 
 def test_numbers_in_the_scripts_are_those_of_the_contracts():

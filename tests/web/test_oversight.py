@@ -91,7 +91,7 @@ def test_a_withdrawal_is_pending_until_it_is_cancelled_and_the_till_is_counted(t
     coop, name = town.coop, town.address("till")[-4:].upper()
     coop.do(coop.till, c("assets.draw", coop.till, coop.bank, 1, 900_00, b"float"))
     member = let_in(town, laptop(), "m4")
-    member.click("Pay", "Withdraw cash", name)
+    member.click("Pay", "Withdraw cash", f"Counter {name}")
     member.fill("Amount", "100")
     member.click("Continue")
     member.sign("Withdraw 100.00 KES in cash", title="Pending", receipt="Ready to collect at the counter")

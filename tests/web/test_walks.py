@@ -207,7 +207,7 @@ def test_cash_takes_two_cashiers_above_the_limit_and_goes_out_again(village, pho
     desk.click("Back office", "Confirm the count")
     desk.sign("Deposit of 5,000.01 CNY")
     mei.see("7,000.01")
-    mei.click("Pay", "Withdraw cash", at("till")[-4:].upper())
+    mei.click("Pay", "Withdraw cash", f"Counter {at('till')[-4:].upper()}")
     mei.fill("Amount", "0.01")
     mei.click("Continue")
     mei.sign("Withdraw 0.01 CNY in cash", title="Pending")
@@ -310,10 +310,9 @@ def test_guarantors_the_committee_and_treasurers(village, phone, laptop):
     ask_for_a_loan(rosa, "1000", "a cart", "loan with guarantors")
     rosa.sign("loan with guarantors")
     (loan,) = village.ask("loan_list", address=at("rosa"))["items"]
-    sol.click("Accounts", "Loans", "Guarantee a loan")
-    sol.fill("Loan number", loan["loan"])
-    sol.fill("Amount", "500")
-    sol.click("Continue")
+    number = village.ask("members_byAccount", account=at("sol"))["member"]
+    village.do("rosa", "security.request_guarantee", ..., loan["loan"], number, 50_000)
+    sol.click("Accounts", "Loans", "Accept", "Continue")
     sol.sign("You lose this money")
     ivo.see("Guarantees and collateral 500.00")
     ivo.click("Approve", near="a cart")

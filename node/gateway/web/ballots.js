@@ -4,13 +4,25 @@ import { CHOICES } from './calls.js';
 import { encode, hex, random, unhex } from './codec.js';
 import { askButton, button, draft, numberField, signButton, write } from './controls.js';
 import { download, h } from './dom.js';
-import { date, t } from './i18n.js';
-import { keep, me } from './me.js';
+import { DAY, date, t } from './i18n.js';
+import { keep, me, visit } from './me.js';
 import { card, hint } from './parts.js';
-import { Refused } from './rpc.js';
+import { nameAndNumber } from './payees.js';
+import { Refused, ask } from './rpc.js';
 import { sha256 } from './sha256.js';
+import { storageWarning } from './storage.js';
 
-export const candidateName = ({ member }) => t('memberNumber', { n: member });
+export const candidateName = nameAndNumber;
+
+/** Give the candidates of an election their names, where the member directory has them. */
+export async function nameCandidates({ one, election, candidates }) {
+  const { named } = await ask({
+    'named?': election && visit.proof && me.member && ['directory_getParties', { election: one.proposal }],
+  });
+  if (!named) return;
+  for (const who of candidates) who.name = named.find(({ member }) => member === who.member)?.name;
+  for (const { account, name } of named) if (name) visit.names[account] = name;
+}
 
 const send = ({ proposal, title }, method, values, names) =>
   act([[method, { proposal, ...values }]], { names: { proposal: () => title, ...names } });
@@ -22,6 +34,9 @@ export const choices = (cast, chosen) =>
       signButton(t(name), () => cast(name), 'second', { 'aria-pressed': String(chosen === name) }),
     ),
   );
+
+/** A ballot has a second step, for which this device keeps a secret until `time`. */
+export const forgetWarning = (time) => time - me.coop.time >= 7 * DAY && storageWarning('mayForgetBallot');
 
 // One salt a proposal, kept before anything is signed: it opens whichever ballot the chain has.
 function seal(one, name) {
@@ -73,6 +88,7 @@ function sealed(one, { isSealed }) {
     choices((name) => seal(one, name)),
     isSealed && h('p.tick', t('isSealed')),
     note,
+    forgetWarning(one.ends + one.policy.quiet),
     isSealed && salt && button(t('keepSalt'), () => download(`ballot-${one.proposal}.txt`, salt), 'quiet'),
   ];
 }

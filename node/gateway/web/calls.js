@@ -149,7 +149,8 @@ export function sentence({ name, values }, { names = {}, asset = values.asset, i
   if (!hasText(text)) return null;
   const say = (field, value) => names[field.name]?.(value) ?? sayValue(field, value, asset);
   const gaps = METHODS[name].fields.map((field) => [field.name, say(field, values[field.name])]);
-  return t(text, { n: values.shares ?? values.rows, ...Object.fromEntries(gaps) });
+  const said = t(text, { n: values.shares ?? values.rows, ...Object.fromEntries(gaps) });
+  return said.replace(/([^.])\.\.$/, '$1.'); // a short name such as "Tumaini W." brings its own full stop
 }
 
 /** Whether a method's contract has a version, by the answer of registry_versions. */

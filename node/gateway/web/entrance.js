@@ -7,6 +7,7 @@ import { DEVICE, PASSKEY, checkNumber, makeKey } from './keys.js';
 import { keep, me, name } from './me.js';
 import { hint } from './parts.js';
 import { leave, meet, signIn } from './session.js';
+import { storageWarning } from './storage.js';
 
 export const preference = (key, options, chosen = me[key]) =>
   choice(t(key), options, chosen, (value) => {
@@ -51,12 +52,15 @@ export const keyFields = (hasPasskeys) => [
       chosenScheme(true),
       (scheme) => write('scheme', scheme),
     ),
-  chosenScheme(hasPasskeys) === DEVICE && hint(t('deviceKeyNote')),
+  chosenScheme(hasPasskeys) === DEVICE && [hint(t('deviceKeyNote')), storageWarning('mayForgetKey')],
 ];
 
 export function keyFor(address, called, hasPasskeys) {
   name(address, called);
-  return makeKey(chosenScheme(hasPasskeys), address, called || me.coop.name);
+  return makeKey(chosenScheme(hasPasskeys), address, called || me.coop.name).catch((problem) => {
+    if (problem.slug === 'passkeyUnfit') write('scheme', DEVICE);
+    throw problem;
+  });
 }
 
 export const ownCheckNumber = () => h('div.answer', h('p.label', t('checkNumber')), h('p.big', checkNumber(me.key)));

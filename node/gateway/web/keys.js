@@ -7,6 +7,8 @@ import { Refused } from './rpc.js';
 import { sha256 } from './sha256.js';
 
 const ORDER = 0xffffffff00000000ffffffffffffffffbce6faada7179e84f3b9cac2fc632551n;
+const CURVE = { name: 'ECDSA', namedCurve: 'P-256' };
+const ECDSA = { name: 'ECDSA', hash: 'SHA-256' };
 export const DEVICE = 1;
 export const PASSKEY = 2;
 
@@ -46,13 +48,26 @@ const authenticator = (verb, publicKey) =>
     throw new Refused(name === 'SecurityError' ? 'domain' : 'touch');
   });
 
-export const hasPasskeys = async () => globalThis.PublicKeyCredential?.isUserVerifyingPlatformAuthenticatorAvailable();
+export const hasPasskeys = async () =>
+  globalThis.AuthenticatorAttestationResponse?.prototype.getPublicKey &&
+  PublicKeyCredential.isUserVerifyingPlatformAuthenticatorAvailable();
+
+/** Sign and verify once. A passkey whose signatures the chain refuses would lock its owner out. */
+async function tryPasskey(exported, passkey) {
+  const isRight = async () => {
+    const { signature, data, client } = await touch(random(32), passkey);
+    const key = await crypto.subtle.importKey('spki', exported, CURVE, false, ['verify']);
+    return crypto.subtle.verify(ECDSA, key, signature.subarray(0, 64), join(data, sha256(client)));
+  };
+  const isFit = await isRight().catch((problem) => (problem.slug === 'touch' ? Promise.reject(problem) : false));
+  if (!isFit) throw new Refused('passkeyUnfit');
+}
 
 /** Make a key for an account; returns what `me` keeps of it. */
 export async function makeKey(scheme, address, name) {
   navigator.storage?.persist?.();
   if (scheme === DEVICE) {
-    const pair = await crypto.subtle.generateKey({ name: 'ECDSA', namedCurve: 'P-256' }, false, ['sign']);
+    const pair = await crypto.subtle.generateKey(CURVE, false, ['sign']);
     const key = nameKey(DEVICE, await crypto.subtle.exportKey('raw', pair.publicKey));
     await vault('put', pair.privateKey, key);
     return { address, key };
@@ -65,7 +80,9 @@ export async function makeKey(scheme, address, name) {
     pubKeyCredParams: [{ type: 'public-key', alg: -7 }],
     authenticatorSelection: { residentKey: 'required', userVerification: 'required' },
   });
-  return { address, key: nameKey(PASSKEY, response.getPublicKey()), passkey: hex(new Uint8Array(rawId)) };
+  const [exported, passkey] = [response.getPublicKey(), hex(new Uint8Array(rawId))];
+  await tryPasskey(exported, passkey);
+  return { address, key: nameKey(PASSKEY, exported), passkey };
 }
 
 /** Let a passkey sign a digest; without `passkey`, the one that the person chooses. */
@@ -86,6 +103,8 @@ export async function touch(challenge, passkey) {
   const signature = lower(number(der.subarray(4, endOfR)), number(der.subarray(endOfR + 2)));
   return {
     signature: join(signature, data, client.subarray(start.length)),
+    data,
+    client,
     account: field('userHandle').subarray(0, 20),
     passkey: hex(new Uint8Array(rawId)),
   };
@@ -96,6 +115,6 @@ export async function sign(content, { key, passkey } = me) {
   if (schemeOf(key) === PASSKEY) return (await touch(sha256(content), passkey)).signature;
   const secret = await vault('get', key);
   if (!secret) throw new Refused('storage');
-  const raw = new Uint8Array(await crypto.subtle.sign({ name: 'ECDSA', hash: 'SHA-256' }, secret, content));
+  const raw = new Uint8Array(await crypto.subtle.sign(ECDSA, secret, content));
   return lower(number(raw.subarray(0, 32)), number(raw.subarray(32)));
 }

@@ -25,7 +25,9 @@ export const obstacle = () =>
 // A browser that has a member's passkey and knows nothing else learns account and key from one signature.
 async function findPasskey() {
   const digest = random(32);
-  const { signature, account, passkey } = await touch(digest);
+  const { signature, account, passkey } = await touch(digest).catch((problem) => {
+    throw problem.slug === 'touch' ? new Refused('noPasskey') : problem;
+  });
   const address = formatAddress(account);
   const { key } = await call('member_findKey', { address, digest: hex(digest), signature: hex(signature) });
   keep({ address, key, passkey });

@@ -5,6 +5,8 @@
 export const TEXTS = {
   'language.name': 'English',
   'language.noscript': 'This page needs JavaScript.',
+  'language.tooOld':
+    'This browser is too old for this page. Please update it, or use Chrome 93, Safari on iOS 15.4, Firefox 98 or a later version.',
 
   // The frame
   'way.home': 'Home',
@@ -56,6 +58,8 @@ export const TEXTS = {
   went: 'Money out',
   member: 'Member number',
   memberNumber: 'Member {n}',
+  namedMember: '{name} (member\u00a0{n})',
+  badMember: 'Enter a member number or a phone number.',
   badAmount: 'Enter an amount above zero, such as {sum}',
   badNumber: 'Enter a whole number, such as 5',
   badAddress: 'This is not an address in our co-op. Scan or paste it again.',
@@ -86,6 +90,8 @@ export const TEXTS = {
   passkey: 'Passkey (fingerprint, face or PIN)',
   deviceKey: 'Browser key',
   deviceKeyNote: 'Anyone who can open this browser can use your account. Keep the device locked.',
+  mayForgetKey:
+    'This browser may delete the key, for example after a week without a visit. You would then need your letter and a teller again. A passkey is safer. Otherwise, first open this page in the phone’s own browser and add it to the home screen.',
   makeKey: 'Use this device',
   checkNumber: 'Verification code',
   atDesk: 'Show this at the counter',
@@ -132,8 +138,9 @@ export const TEXTS = {
   // Payments and their confirmation
   paidLast: 'Contacts',
   forWhom: 'Payee',
-  nameOrAddress: 'Name, address or link',
-  noPeople: 'Ask the payee for their QR code or payment link.',
+  nameOrAddress: 'Member number, phone or contact',
+  badPayee: 'Enter a member number or phone number, choose a contact, or scan the payee’s QR code.',
+  noPeople: 'You can also scan the payee’s QR code, or paste their payment link.',
   scan: 'Scan a QR code',
   theirName: 'Payee’s name (stored only on this device)',
   whatFor: 'Purpose (others may see it)',
@@ -144,6 +151,7 @@ export const TEXTS = {
   cashNote: 'Request cash here, then collect it at the counter.',
   cashWaits: 'Ready to collect at the counter',
   counter: 'Counter',
+  teller: 'Teller',
   letScan: 'Show this QR code to get paid',
   letScanNote: 'Any phone camera can scan it.',
   share: 'Share link',
@@ -169,7 +177,7 @@ export const TEXTS = {
   earned: 'Accrued interest',
   freeAtOnce: 'Available',
   freeFrom: 'Available from {day}',
-  locked: 'Locked for loans',
+  locked: 'Held as a guarantee or security',
   behind: 'Contributions behind',
   onExit: 'paid out {n} days after you resign',
   notifications: 'Notifications',
@@ -179,6 +187,7 @@ export const TEXTS = {
   putIn: 'Deposit',
   takeOut: 'Withdraw',
   giveNotice: 'Give notice',
+  noticeFirst: 'To withdraw, first give {n} days’ notice.',
   rateFixed: 'The rate is fixed until maturity. After that, the current rate applies.',
   rateMoves: 'The rate is variable: the co-op can change it.',
   breakNote: 'If you withdraw before {day}, you forfeit {part} of the interest.',
@@ -214,6 +223,7 @@ export const TEXTS = {
   // Loans
   loan: 'Loans',
   loanFor: 'Loan for {purpose}',
+  loanName: '{productName}, no.\u00a0{loan}',
   closedLoans: 'Closed loans',
   'loan.applied': 'Awaiting a decision',
   'loan.secured': 'Fully secured',
@@ -224,7 +234,6 @@ export const TEXTS = {
   'loan.withdrawn': 'Withdrawn',
   'loan.recovered': 'Repaid',
   'loan.lapsed': 'Offer expired',
-  loanNumber: 'Loan number',
   stillOwe: 'Outstanding principal',
   instalmentsLeft: '{n} instalment left|{n} instalments left',
   prepay: 'Prepay principal',
@@ -253,10 +262,6 @@ export const TEXTS = {
   income: 'Annual income',
   seeTerms: 'View loan offer',
   askDecision: 'Request a decision',
-  guarantors: 'Guarantors',
-  guarantees: 'Your guarantees',
-  guaranteeNote: 'You can use your savings to guarantee another member’s loan.',
-  guarantee: 'Guarantee a loan',
 
   // Votes
   'state.draft': 'Collecting signatures',
@@ -302,6 +307,8 @@ export const TEXTS = {
   isSealed: 'Your ballot is sealed.',
   sealedNote:
     'Ballots are sealed, not secret. Reveal yours here between {from} and {until}, or it counts as an abstention.',
+  mayForgetBallot:
+    'This browser may delete your ballot after a week without a visit. Open this page every few days until you have finished voting.',
   keepSalt: 'Download the reveal code',
   reveal: 'Reveal my ballot',
   salt: 'Reveal code',
@@ -413,6 +420,7 @@ export const TEXTS = {
   committee: 'Loan committee',
   wantsLoan: '{who} applied for {sum} for {purpose}',
   burden: 'Debt service to income',
+  guarantors: 'Guarantors',
   cover: 'Guarantees and collateral',
   instalments: 'Instalments',
   approvals: '{approvals} of {needed} approvals',
@@ -426,6 +434,8 @@ export const TEXTS = {
   begunBy: 'Started by {who}. Takes effect on {time}.',
 
   // Settings
+  profile: 'My details',
+  profileNote: 'See what the co-op has on file about you, and who has opened your file.',
   lang: 'Language',
   size: 'Text size',
   small: 'Normal',
@@ -480,6 +490,10 @@ export const TEXTS = {
   'no.signin.wrong_key':
     'This device is not authorised for the account.\nIt has not been added yet, or was removed.\nAdd it from your other phone, or start again with your activation letter.',
   'no.touch': 'Nothing was signed.\nThe phone did not confirm your fingerprint, face or PIN.\nTry again.',
+  'no.noPasskey':
+    'You are not signed in.\nThis device has no passkey for the co-op, or it was not confirmed. The browser may also have deleted its key.\nTry again, or choose “I have an activation letter” and see a teller.',
+  'no.passkeyUnfit':
+    'This passkey cannot be used.\nThe co-op cannot verify its signatures.\nGo back and continue with a browser key, and delete the passkey from your password manager.',
   'no.domain':
     'Passkeys do not work at this address.\nThey are tied to the co-op’s own domain.\nOpen the address on your activation letter.',
   'no.browser': 'Nothing was sent.\nThis browser’s signature format is not supported.\nUse another browser.',
@@ -492,6 +506,8 @@ export const TEXTS = {
     'Stop: this is not {who}.\nThe address starts and ends the same but is different, which is a common scam.\nAsk for the QR code in person.',
   'no.payee':
     'This address cannot be paid.\nIt is your own, or has no account here.\nAsk the payee for their QR code again.',
+  'no.tillShort':
+    'This teller does not have that much cash.\nNothing was requested.\nChoose another teller or a smaller amount, or ask at the counter.',
   'no.check':
     'The verification code does not match.\nThe pending activation is for a different phone.\nCheck the code. If it still differs, another person has the activation letter.',
   'no.salt':
@@ -502,6 +518,8 @@ export const TEXTS = {
     'Insufficient funds.\n{limit} is available, but {actual} is needed.\nEnter a smaller amount, or make a deposit first.',
   'no.ledger.no_account': 'The account has no funds yet.\nDeposit cash at the counter first.',
   'no.members.member': 'There is no member {actual}.\nCheck the member number.',
+  'no.savings.notice':
+    'This amount needs notice.\nYou can withdraw {limit} today, and asked for {actual}.\nGive notice for the amount first.',
   'no.lending.committee':
     'This loan needs the loan committee’s approval.\nIt cannot be approved automatically.\nThe decision will appear here.',
   'no.lending.months':

@@ -3,23 +3,16 @@ import { act } from '../act.js';
 import { steps } from '../charts.js';
 import { amountField, askButton, signButton } from '../controls.js';
 import { h } from '../dom.js';
-import { date, dateOfDay, percent, t } from '../i18n.js';
+import { dateOfDay, percent, t, today } from '../i18n.js';
 import { inCurrency, me } from '../me.js';
 import { price } from '../money.js';
-import { capitalised, card, change, columns, facts, figure, heading, hint, icon, row, rows, sum } from '../parts.js';
+import { card, columns, facts, figure, heading, hint, icon, row, rows, sum } from '../parts.js';
 import { ask, call } from '../rpc.js';
-import { exportButton } from './activity.js';
+import { newestLines, savingsLine, statementButtons } from './activity.js';
 
 const DEPOSITS = 6;
 const LINES_MAX = 100;
-const INTEREST_OWED = '/2060/';
-
-async function newestLines(account) {
-  const oldest = await call('savings_getStatement', { account, limit: LINES_MAX });
-  return oldest.next
-    ? call('savings_getStatement', { account, limit: LINES_MAX, first: oldest.rowsTotal - LINES_MAX + 1 })
-    : oldest;
-}
+const RECENT_LINES = 6;
 
 export async function load([number]) {
   const found = await ask({
@@ -33,7 +26,7 @@ export async function load([number]) {
     rates: (await call('savings_rates', { product: one.product }))[0].rates,
   });
   const [statement, ...products] = await Promise.all([
-    shown && newestLines(shown.account),
+    shown && newestLines(shown.account, LINES_MAX),
     ...inCurrency(found.products).map(withRates),
   ]);
   return { accounts, shown, statement, products };
@@ -63,6 +56,7 @@ function holding(
       kind,
     );
   const isDeposits = product.kind === DEPOSITS;
+  const lacksNotice = product.noticeDays > 0 && !(noticeDay && noticeDay <= today());
   const more = () => hint(t('breakNote', { day: dateOfDay(matures), part: percent(product.breakBp * 100) }));
   return card(
     productName,
@@ -79,27 +73,23 @@ function holding(
     ),
     matures
       ? signButton(t('takeOut'), () => act([['savings.end_term', { account }]], { names, more }), 'second')
-      : h('div.pair', move(t('putIn'), 'savings.deposit'), !isDeposits && move(t('takeOut'), 'savings.withdraw', 'second')),
+      : h(
+          'div.pair',
+          move(t('putIn'), 'savings.deposit'),
+          !isDeposits && !lacksNotice && move(t('takeOut'), 'savings.withdraw', 'second'),
+        ),
+    lacksNotice && !isDeposits && !noticeDay && hint(t('noticeFirst', { n: product.noticeDays })),
     product.noticeDays > 0 && !isDeposits && move(t('giveNotice'), 'savings.give_notice', 'second'),
   );
 }
 
-function lines({ account }, statement) {
-  const line = ({ contra, side, time, amount, balance, label }) => {
-    const sign = contra.includes(INTEREST_OWED) ? '%' : side === 'credit' ? '↓' : '↑';
-    return row({
-      sign,
-      title: capitalised(label),
-      note: date(time),
-      end: [change(side === 'credit' ? amount : `-${amount}`), h('small', sum(balance))],
-    });
-  };
-  return card(
-    t('statement'),
-    rows(statement.rows.slice(-6).reverse().map(line)),
-    exportButton('savings_export', { account }),
+const lines = ({ account }, statement) =>
+  card(
+    t('lately'),
+    rows(statement.rows.slice(-RECENT_LINES).reverse().map(savingsLine), t('noMovements')),
+    h('a.more', { href: `#activity/0/${account}` }, t('allMovements')),
+    statementButtons(account),
   );
-}
 
 function offered(one) {
   const open = ({ amount }) =>

@@ -1,7 +1,7 @@
 // A secret ballot: choose and ask for the clerks' signatures, hand it in, find it among the counted ones.
 // Who reads what this device keeps of a ballot knows the vote.
 import { act } from '../act.js';
-import { choices, ranking } from '../ballots.js';
+import { choices, forgetWarning, ranking } from '../ballots.js';
 import { CHOICES } from '../calls.js';
 import { encode, hex, number, random, unhex } from '../codec.js';
 import { button, closeSheet, openSheet, signButton } from '../controls.js';
@@ -84,6 +84,7 @@ function paper(one, candidates, clerks) {
       ? ranking(candidates, (order, said) => askToken(one, clerks, order, said))
       : choices((name) => askToken(one, clerks, [CHOICES[name]], t(name))),
     hint(t('secret.twoSteps', { until: date(until, 'hour') })),
+    forgetWarning(one.ends),
   ];
 }
 

@@ -22,6 +22,7 @@ const TX_GAS_MAX = 2_000_000;
 const TRIAL_GAS_BOUGHT = 200_000;
 /** The codes of calls that need more officers, or a waiting period. */
 export const HELD_BACK = [5201, 5202];
+const NO_ROLE = 38;
 
 /** Run calls without a signature; returns the receipt that they would get, and the terms of their gas. */
 export async function trial(calls) {
@@ -60,9 +61,9 @@ export async function act(calls, slip = {}) {
   await meet();
   if (me.unsettled) return askAgain();
   const { receipt, fee, ...gas } = await trial(calls);
-  if (HELD_BACK.includes(receipt.code)) {
+  if ([...HELD_BACK, NO_ROLE].includes(receipt.code)) {
     const part = await import('./oversight/filing.js');
-    if (part) return part.offerFiling(calls, slip);
+    if (await part?.offerFiling(calls, slip, receipt.code === NO_ROLE)) return;
   }
   await mustSucceed(receipt);
   offer(encodeBody({ calls, until: me.coop.time + LIFE_SECONDS, ...gas, memo: slip.memo }), { ...slip, fee });
@@ -107,7 +108,7 @@ export function offer(body, { names, say = sentence, more, label, done, printed,
   ]);
 }
 
-const effects = (said) => said.map((line) => h('p.effect', line));
+const effects = (said) => said.map((line) => line && h('p.effect', line));
 
 async function settle({ id, said, saidDone = said, inWords, isWithdrawal }, receipt, printed) {
   if (!receipt)

@@ -3,11 +3,15 @@ import { act, trial } from '../act.js';
 import { decodeBody, encodeBody, sentence } from '../calls.js';
 import { h } from '../dom.js';
 import { addTexts, t, who } from '../i18n.js';
+import { me } from '../me.js';
 import { encodeProgram } from '../methods/programs.js';
 import { ask } from '../rpc.js';
 import * as TABLES from './locales/*.js';
 
 addTexts(TABLES);
+
+/** The codes of calls for which the founding board lacks the role too, or which it may not make by a request. */
+const NOT_FOR_FOUNDERS = [38, 5208];
 
 function describeNeeds({ missing, eligible, waitDays }, officers) {
   const name = (address) => who(address, officers?.items.find((one) => one.address === address)?.member);
@@ -17,22 +21,40 @@ function describeNeeds({ missing, eligible, waitDays }, officers) {
   ];
 }
 
-export async function offerFiling(calls, { names, say = sentence, done }) {
-  const body = encodeBody({ calls, until: 0, gas: 0 });
+/**
+ * @param {import('../calls.js').Call[]} calls
+ * @param {any} slip as for `act`
+ * @param {boolean} lacksRole the calls need an office that the user does not hold. A founder then files them as the
+ *   founding board; for anybody else nothing is offered.
+ * @returns {Promise<boolean>} whether a request was offered
+ */
+export async function offerFiling(calls, { names, say = sentence, more, done, memo }, lacksRole) {
   const { versions, officers } = await ask({
     versions: ['registry_versions'],
     'officers?': ['approvals_listOfficers'],
   });
-  const request = [['controls.request', { program: encodeProgram(calls, versions), asFoundingBoard: false }]];
+  const own = officers?.items.find((one) => one.address === me.address);
+  if (lacksRole && !own?.roles.includes('founder')) return false;
+  // Notes and attachments go on file at once, since the approvers must be able to read them.
+  const papers = calls.filter(([name]) => name === 'directory.attach');
+  const filed = calls.filter((one) => !papers.includes(one));
+  const request = [
+    ...papers,
+    ['controls.request', { program: encodeProgram(filed, versions), asFoundingBoard: lacksRole }],
+  ];
   const { receipt } = await trial(request);
+  if (lacksRole && NOT_FOR_FOUNDERS.includes(receipt.code)) return false;
   const pending = receipt.events.find(({ contract, event }) => contract === 'controls' && event === 'pending');
-  const what = decodeBody(body)
+  const what = decodeBody(encodeBody({ calls: filed, until: 0, gas: 0 }))
     .calls.map((one) => say(one, { names }))
     .join(' ');
-  return act(request, {
-    say: (_, { isDone }) => t(isDone ? 'filing.done' : 'filing.effect', { what }),
-    more: () => pending && describeNeeds(pending.fields, officers),
+  await act(request, {
+    say: (one, { isDone }) =>
+      one.name === 'controls.request' ? t(isDone ? 'filing.done' : 'filing.effect', { what }) : null,
+    more: () => [more?.(), pending && describeNeeds(pending.fields, officers)],
     label: t('filing.file'),
     done,
+    memo,
   });
+  return true;
 }

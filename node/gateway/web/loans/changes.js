@@ -1,4 +1,4 @@
-// Changes to a running loan: a prepayment, and a top-up. They are fetched when somebody asks for one.
+// Changes to a running loan: a prepayment, a new schedule, and a top-up. They are fetched when somebody asks for one.
 import { act, trial } from '../act.js';
 import { FIRST_RESULT } from '../calls.js';
 import { amountField, choice, draft, form, numberField, openSheet, textField, write } from '../controls.js';
@@ -17,6 +17,13 @@ export function prepay({ loan }) {
   const send = ({ amount }) => act([['lending.prepay', { loan, amount }]]);
   write('amount', '');
   openSheet(t('prepay'), () => form([hint(t('prepay.note')), amountField()], t('continue'), send));
+}
+
+export function askToReschedule({ loan }) {
+  const send = ({ rows }) => act([['lending.ask_plan', { loan, rows }]]);
+  const items = () => [hint(t('reschedule.note')), numberField('rows', t('reschedule.rows'), 1)];
+  write('rows', '');
+  openSheet(t('reschedule'), () => form(items(), t('continue'), send));
 }
 
 const split = (principal, payoff, fee, topUpFee) =>

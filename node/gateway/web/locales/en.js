@@ -238,6 +238,7 @@ export const TEXTS = {
   instalmentsLeft: '{n} instalment left|{n} instalments left',
   prepay: 'Prepay principal',
   topUp: 'Top up',
+  reschedule: 'Ask to reschedule',
   dueNow: 'Due now',
   late: '{n} day overdue|{n} days overdue',
   nextDue: 'Next due: {day}',

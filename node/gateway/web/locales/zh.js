@@ -232,6 +232,7 @@ export const TEXTS = {
   instalmentsLeft: '还剩 {n} 期',
   prepay: '提前还本',
   topUp: '续贷',
+  reschedule: '申请展期',
   dueNow: '现在应还',
   late: '逾期 {n} 天',
   nextDue: '下期：{day}',

@@ -64,6 +64,9 @@ TABLE: Final = (
     Row((ANY_OFFICE,), "staff_exportList", Log.NEVER),  # it logs the members in the list itself
     # Members and Till
     # Loans and Approvals
+    Row(LENDING, "staff_getLoan staff_previewSchedule"),
+    Row(LENDING, "staff_listApplications staff_listArrears"),
+    Row((ANY_OFFICE,), "staff_countApprovals staff_getApproval staff_listApprovals", Log.NEVER),
     # Accounting, Dashboard, Reports, Audit and System
     # Governance, Products and staff, and All actions
     Row((ANY_OFFICE,), "gov_rehearse staff_listRoles", Log.NEVER),

@@ -17,6 +17,8 @@ from typing import Final
 from node.backoffice.audit.access_log import ReadLog
 from node.backoffice.audit.populations import Holding
 from node.backoffice.audit.sampling import Population
+from node.backoffice.controls.trail import Trail
+from node.backoffice.loans.arrears import ArrearsIndex
 from node.client.json_values import parse_network_address, to_hex
 from node.common.fault_reports import FaultReports
 from node.common.i18n.message import _
@@ -127,6 +129,8 @@ class Service:
         self.faults = FaultReports(home)
         self.populations: dict[tuple[Population, int, int], list[Holding]] = {}
         self.waiting = PendingItems()
+        self.trail = Trail()
+        self.arrears = ArrearsIndex()
         self.report_worker = ReportWorker(store, home)
         self.relay = Relay()
         self.directory = DirectoryService(store, daemon, home)

@@ -9,7 +9,7 @@ from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, replace
 from typing import Final
 
-from node.backoffice.reminders.officers import count_needed, may_approve, may_decide
+from node.backoffice.reminders.officers import count_needed, list_journal_approvers, may_approve, may_decide
 from node.backoffice.reminders.reminder import StateAtTime
 from node.client.instructions import list_calls
 from protocol import codec
@@ -76,6 +76,7 @@ class Item:
         expires: 0: never.
         code: the error with which the last attempt to run it ended; 0: none was made.
         objectors: the members who may reject it because it reports their death or changes their contacts.
+        filed: when it began to wait; 0: the state does not say.
     """
 
     source: str
@@ -91,6 +92,17 @@ class Item:
     expires: int = 0
     code: int = 0
     objectors: tuple[Address, ...] = ()
+    filed: int = 0
+
+    @property
+    def name(self) -> str:
+        """Return the name by which people and clients refer to it."""
+        return name_item(self.source, self.number)
+
+
+def name_item(source: str, number: int) -> str:
+    """Return the name of an item: `12` for a request, and otherwise such as `payment-3`."""
+    return str(number) if source == REQUEST else f"{source}-{number}"
 
 
 def list_items(at: StateAtTime, applications_: Iterable[int]) -> list[Item]:
@@ -162,16 +174,17 @@ def read_request(view: View, number: int, row: controls.Request) -> Item:
         row.expires,
         row.code,
         tuple([need.parties[0] for need in needs if need.may_object]),
+        row.filed,
     )
 
 
-def _encode(call: Value) -> bytes:
+def encode_call(call: Value) -> bytes:
+    """Return one call as a program."""
     return codec.encode(((), (call,)))
 
 
-def _list_free(
-    view: View, officers: Iterable[Address], approvals: tuple[Address, ...]
-) -> tuple[Address, ...]:
+def list_free(view: View, officers: Iterable[Address], approvals: tuple[Address, ...]) -> tuple[Address, ...]:
+    """List those officers who have not approved yet and are not suspended from duty."""
     return tuple(sorted(one for one in officers if one not in approvals and not is_stopped(view, one)))
 
 
@@ -200,11 +213,11 @@ def _list_payments(at: StateAtTime) -> Iterator[Item]:
         assert row is not None, "the index names it"
         asset = treasury.get_fund(view, treasury.get_line(view, row.line).fund).asset
         call = spending.request.instruction(row.line, row.payee, row.amount, row.document)
-        eligible = _list_free(
-            view, [one for one in at.officers if may_approve(view, one, row)], row.approvals
-        )
+        eligible = list_free(view, [one for one in at.officers if may_approve(view, one, row)], row.approvals)
         missing = count_needed(view, row) - len(row.approvals)
-        item = Item(PAYMENT, number, row.requester, _encode(call), row.approvals, eligible, max(1, missing))
+        item = Item(
+            PAYMENT, number, row.requester, encode_call(call), row.approvals, eligible, max(1, missing)
+        )
         stake = Stake(DutyKind.PAYMENT, (row.payee, row.requester), asset, row.amount)
         yield _make_spending(at, item, row, stake, row.document)
 
@@ -215,13 +228,13 @@ def _list_journal_entries(at: StateAtTime) -> Iterator[Item]:
         row = table.get(view, table.key(number))
         assert row is not None, "the index names it"
         entry, payee, tiers = row.entry, row.entry.credit.holder, get_tiers(view, row.entry.asset)
-        treasurers = at.list_holders(treasury.TREASURER) - {row.requester, payee}
+        treasurers = list_journal_approvers(at, row)
         missing = spending.count_approvals_needed(entry.amount, tiers.first, tiers.second) - len(
             row.approvals
         )
         program, eligible = (
-            _encode(bookings.book.instruction(entry)),
-            _list_free(view, treasurers, row.approvals),
+            encode_call(bookings.book.instruction(entry)),
+            list_free(view, treasurers, row.approvals),
         )
         item = Item(JOURNAL, number, row.requester, program, row.approvals, eligible, max(1, missing))
         stake = None
@@ -241,11 +254,12 @@ def _read_application(at: StateAtTime, number: int) -> Item:
         LOAN,
         number,
         borrower,
-        _encode(applications.apply.instruction(borrower, *terms)),
+        encode_call(applications.apply.instruction(borrower, *terms)),
         approvals,
-        _list_free(view, committee, approvals),
+        list_free(view, committee, approvals),
         max(1, product.approvals - len(approvals)),
         (Stake(DutyKind.LOAN_APPROVAL, (borrower,), product.asset, loan.principal),),
+        filed=at.begin_of(loan.applied),
     )
 
 
@@ -269,4 +283,5 @@ def _list_programs(at: StateAtTime) -> Iterator[Item]:
             0 if row.ready_at else None,
             ready_at=row.ready_at,
             expires=row.expires,
+            filed=row.created,
         )

@@ -29,7 +29,8 @@ def list_pending_cash(at: StateAtTime) -> Iterator[SharedReminder]:
         yield SharedReminder(Reminder("pending cash", str(row.hold), "", text), frozenset({row.member}))
         tellers = {receipt.teller, *[teller for teller, asset in tills if asset == receipt.asset]}
         text = _("A cash deposit of {sum} has been pending since {day}", **gaps)
-        stage, facts = f"day {at.today}", {"hold": row.hold}
+        stage = f"day {at.today}"
+        facts: dict[str, int | str] = {"hold": row.hold, "item": f"count-{row.hold}"}
         work = Reminder("cash", str(row.hold), stage, text, f"coop cash confirm {row.hold}", facts=facts)
         yield SharedReminder(work, frozenset(tellers))
         if row.day < at.today:

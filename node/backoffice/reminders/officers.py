@@ -26,6 +26,7 @@ from protocol.contracts.multisig import records as multisig
 from protocol.contracts.multisig.signers import find_rule, get_policy
 from protocol.contracts.shares.transfers import TRANSFERS
 from protocol.contracts.surplus import records as surplus
+from protocol.contracts.treasury import bookings
 from protocol.contracts.treasury import records as treasury
 from protocol.contracts.treasury.spending import count_approvals_needed
 from protocol.money import SECONDS_PER_DAY
@@ -102,6 +103,13 @@ def may_approve(view: View, officer: Address, payment: treasury.Payment) -> bool
     return approves and officer not in (payment.requester, payment.payee)
 
 
+def list_journal_approvers(at: StateAtTime, booking: bookings.Booking) -> frozenset[Address]:
+    """List the treasurers who approve a journal entry; none if it takes a vote of the members."""
+    if booking.entry.debit.class_ in bookings.EQUITY:
+        return frozenset()
+    return at.list_holders(treasury.TREASURER) - {booking.requester, booking.entry.credit.holder}
+
+
 def may_decide(view: View, officer: Address, loan: Loan) -> bool:
     """Return whether an officer is one of those who decide on an application."""
     product, borrower = get_product(view, loan.product), get_member(view, loan.member)
@@ -110,10 +118,21 @@ def may_decide(view: View, officer: Address, loan: Loan) -> bool:
 
 
 def _make_work(
-    at: StateAtTime, kind: str, number: int, text: Message, command: str, officers: Iterable[Address]
+    at: StateAtTime,
+    kind: str,
+    number: int,
+    text: Message,
+    command: str,
+    officers: Iterable[Address],
+    source: str = "",
 ) -> SharedReminder:
-    """Return work that waits: its stage is the day, so it is told at once, and then once a day."""
-    matter = Reminder(kind, str(number), f"day {at.today}", text, command, facts={kind: number})
+    """Return work that waits: its stage is the day, so it is told at once, and then once a day.
+
+    Args:
+        source: of the item in the approvals queue, if it is one.
+    """
+    facts: dict[str, int | str] = {kind: number, "item": f"{source}-{number}"} if source else {kind: number}
+    matter = Reminder(kind, str(number), f"day {at.today}", text, command, facts=facts)
     return SharedReminder(matter, frozenset(officers))
 
 
@@ -131,7 +150,24 @@ def _list_payments(at: StateAtTime) -> Iterator[SharedReminder]:
         officers = [
             one for one in at.officers if one not in payment.approvals and may_approve(view, one, payment)
         ]
-        yield _make_work(at, "payment", number, text, f"coop treasury approve {number}", officers)
+        yield _make_work(at, "payment", number, text, f"coop treasury approve {number}", officers, "payment")
+
+
+def _list_journal_entries(at: StateAtTime) -> Iterator[SharedReminder]:
+    table = bookings.BOOKINGS
+    for (number,) in table.scan_index(at.view, bookings.OPEN_BOOKINGS):
+        booking = table.get(at.view, table.key(number))
+        assert booking is not None, "the index names it"
+        if booking.state == treasury.PaymentState.REQUESTED:
+            text = _(
+                "Journal entry {n} of {sum} is awaiting your approval",
+                n=number,
+                sum=at.format_amount(booking.entry.amount, booking.entry.asset),
+            )
+            officers = list_journal_approvers(at, booking) - set(booking.approvals)
+            yield _make_work(
+                at, "journal", number, text, f"coop approvals show journal-{number}", officers, "journal"
+            )
 
 
 def _list_unverified(at: StateAtTime, applicants: Sequence[int]) -> Iterator[SharedReminder]:
@@ -154,7 +190,7 @@ def _list_applications(at: StateAtTime, numbers: Iterable[int]) -> Iterator[Shar
             for one in at.list_holders(get_product(view, loan.product).committee)
             if may_decide(view, one, loan) and not APPROVALS.get(view, APPROVALS.key(number, one))
         ]
-        yield _make_work(at, "loan", number, text, f"coop loan approve {number}", officers)
+        yield _make_work(at, "loan", number, text, f"coop loan approve {number}", officers, "loan")
 
 
 def _list_transfers(at: StateAtTime) -> Iterator[SharedReminder]:
@@ -188,9 +224,14 @@ def _list_pending(at: StateAtTime) -> Iterator[SharedReminder]:
         if version == pending.policy_version:
             rule = find_rule(view, number, pending.account)
             signers = at.list_signers(policies.read_policy(rule.policy) if rule else policy)
-            text = _("Program {n} is awaiting your signature", n=number)
+            if auth.holds_role(view, pending.account, BOARD):
+                source = "program"
+                text = _("Board resolution {n} is awaiting your approval", n=number)
+            else:
+                source = ""
+                text = _("Program {n} is awaiting your signature", n=number)
             command = f"coop multisig show {number}"
-            yield _make_work(at, "pending", number, text, command, signers - set(pending.approvals))
+            yield _make_work(at, "pending", number, text, command, signers - set(pending.approvals), source)
 
 
 def _list_findings(at: StateAtTime) -> Iterator[SharedReminder]:
@@ -279,6 +320,7 @@ _SOURCES: Final = (
     list_recoveries,
     list_pending_cash,
     _list_payments,
+    _list_journal_entries,
     _list_transfers,
     _list_pending,
     _list_findings,

@@ -1,6 +1,7 @@
 """Notices for several accounts: requests for approval, and recoveries of shared accounts."""
 
 from collections.abc import Iterator
+from dataclasses import replace
 
 from node.backoffice.reminders.reminder import Reminder, SharedReminder, StateAtTime
 from node.common.i18n.duties import say_duty
@@ -73,8 +74,10 @@ def _tell_officers(at: StateAtTime, number: int, row: Request, needs: list[Need]
             who=_name_account(at, about.parties[0]),
             duty=_say_duty(about),
         )
-    yield SharedReminder(_make("veto", number, row, text, is_urgent=about is not None), supervisors)
-    command, facts = f"coop approvals show {number}", {"request": number}
+    facts: dict[str, int | str] = {"request": number, "item": str(number)}
+    veto = _make("veto", number, row, text, is_urgent=about is not None)
+    yield SharedReminder(replace(veto, facts=facts), supervisors)
+    command = f"coop approvals show {number}"
     if row.code == ControlsError.SIGNATURES:
         text = _("Request {n} is awaiting your approval", n=number)
         officers = frozenset(one for need in needs for one in need.eligible)

@@ -5,7 +5,7 @@ from typing import Annotated, Any, Final
 
 import msgspec
 
-from node.backoffice.controls.queue import REQUEST, Item, Stake, list_items, select_items
+from node.backoffice.controls.queue import Item, Stake, list_items, select_items
 from node.client.json_values import parse_network_address, to_hex
 from node.gateway.dispatch import Method, NoParams
 from node.gateway.methods.due import open_moment
@@ -102,8 +102,8 @@ async def list_approvals(call: Call, params: QueueParams) -> ApprovalPage:
     with open_moment(call) as at:
         items = select_items(at.view, list_items(at, call.service.waiting.list_applications(at.view)), reader)
     if params.item is not None:
-        found = [one for one in items if _name(one) == params.item]
-        return ApprovalPage([_write(call, one, _list_admitted(call, one, reader)) for one in found], None)
+        found = [one for one in items if one.name == params.item]
+        return ApprovalPage([_write(call, one, list_admitted(call, one, reader)) for one in found], None)
     end = params.skip + ITEMS_MAX
     page = [_write(call, one, []) for one in items[params.skip : end]]
     return ApprovalPage(page, end if len(items) > end else None)
@@ -121,30 +121,27 @@ async def list_officers(call: Call, params: NoParams) -> NamedOfficers:
         )
 
 
-def _name(item: Item) -> str:
-    return str(item.number) if item.source == REQUEST else f"{item.source}-{item.number}"
-
-
 def _write(call: Call, item: Item, admitted: list[int]) -> ApprovalItem:
     return ApprovalItem.of(
         item,
-        item=_name(item),
+        item=item.name,
         maker=call.name(item.maker),
         program=to_hex(item.program),
         approvals=list(map(call.name, item.approvals)),
         eligible=list(map(call.name, item.eligible)),
-        stakes=[_write_stake(call, stake) for stake in item.stakes],
+        stakes=[write_stake(call, stake) for stake in item.stakes],
         objectors=list(map(call.name, item.objectors)),
         admitted=admitted,
     )
 
 
-def _write_stake(call: Call, stake: Stake) -> ApprovalStake:
+def write_stake(call: Call, stake: Stake) -> ApprovalStake:
+    """Write what a call puts at risk."""
     duty = DutyKind.words()[stake.duty].replace(" ", "_")
     return ApprovalStake.of(stake, duty=duty, parties=list(map(call.name, stake.parties)))
 
 
-def _list_admitted(call: Call, item: Item, reader: Address) -> list[int]:
+def list_admitted(call: Call, item: Item, reader: Address) -> list[int]:
     """List whom the maker of an admission has verified alone; the applicant is not shown them."""
     stake = next((one for one in item.stakes if one.duty == DutyKind.ADMISSION), None)
     if stake is None or not stake.since or any(reader in one.parties for one in item.stakes):

@@ -270,7 +270,7 @@ async def get_schedule(call: Call, params: LoanParams) -> ScheduleForm:
     with _open(call, params.at) as (view, height, today):
         get_loan(view, params.loan)
         rows = [row for _, row in INSTALMENTS.scan(view, params.loan)]
-    return ScheduleForm(height, today, params.loan, _show_rows(rows, today))
+    return ScheduleForm(height, today, params.loan, show_rows(rows, today))
 
 
 async def quote(call: Call, params: QuoteParams) -> QuoteForm:
@@ -285,7 +285,7 @@ async def quote(call: Call, params: QuoteParams) -> QuoteForm:
         product = include_charges(view, top_up.include_fee(replace(product, rate_ppm=low)), principal)
         rows = make_rows(product, principal, params.rows, today, get_next_version(view))
         rate, fee = compute_rate(product, principal, rows, today), compute_fee(product, principal)
-    interest, listed = sum([row.interest for row in rows]), _show_rows(list(rows), today)
+    interest, listed = sum([row.interest for row in rows]), show_rows(list(rows), today)
     return QuoteForm(
         height,
         today,
@@ -415,11 +415,17 @@ def find_security(view: View, number: int, today: int) -> tuple[int, int]:
 def _name_status(loan: Loan, product: Product, cover: int, guarantors: int, today: int) -> str:
     if loan.status == LoanStatus.APPLIED and is_secured(product, loan.principal, cover, guarantors):
         return SECURED
+    return name_status(loan, today)
+
+
+def name_status(loan: Loan, today: int) -> str:
+    """Return the status of a loan on a day, on which its approval may have lapsed."""
     has_lapsed = loan.status == LoanStatus.APPROVED and is_lapsed(loan, today)
     return choice_json(LoanStatus, LoanStatus.LAPSED if has_lapsed else loan.status)
 
 
-def _show_rows(rows: list[Instalment], today: int) -> list[RowForm]:
+def show_rows(rows: list[Instalment], today: int) -> list[RowForm]:
+    """Write the rows of a schedule as they stand on a day."""
     return [RowForm.of(row, row=number, is_due=row.due_day <= today) for number, row in enumerate(rows, 1)]
 
 

@@ -4,7 +4,7 @@ from typing import Annotated, Any
 
 import msgspec
 
-from node.backoffice.loan_appraisal import make_appraisal
+from node.backoffice.loans.appraisal import make_appraisal
 from node.backoffice.reminders.reminder import StateAtTime
 from node.common.i18n.translation import translate
 from node.gateway.dispatch import Method

@@ -105,7 +105,7 @@ def approve(
         fail(ControlsError.OTHER_PROGRAM, "controls.hash", row.hash, hash_)
     if signer in (row.maker, *row.approvals):
         fail(ControlsError.NOT_APPROVER, "controls.approved_already", None, signer)
-    if not any(_could_count(officers, need, signer) for need in list_needs(ctx.view, request)):
+    if not any(could_count(officers, need, signer) for need in list_needs(ctx.view, request)):
         fail(ControlsError.NOT_APPROVER, "controls.approver", None, signer)
     if len(row.approvals) == APPROVALS_MAX:
         fail(Code.LIMIT, "controls.approvals", APPROVALS_MAX, APPROVALS_MAX + 1)
@@ -186,7 +186,8 @@ def _get_open(ctx: Context, number: int) -> Request:
     return row
 
 
-def _could_count(officers: Officers, need: Need, signer: Address) -> bool:
+def could_count(officers: Officers, need: Need, signer: Address) -> bool:
+    """Return whether an officer's approval could help a call to pass."""
     if signer in need.parties:
         return False
     helpers = (*officers.list_checkers(need.checkers), *officers.list_voters(need.parties))

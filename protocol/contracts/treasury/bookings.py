@@ -47,7 +47,8 @@ from protocol.vm.tables import Index, Table
 from protocol.vm.values import After, AssetId, Hash, Page, Positive, Time, Uint16, Uint32, Uint48
 from protocol.vm.view import View
 
-_EQUITY: Final = (GeneralClass.RESERVES, GeneralClass.SURPLUS)
+EQUITY: Final = (GeneralClass.RESERVES, GeneralClass.SURPLUS)
+"""Only a vote of the members approves an entry that debits one of these."""
 _CLAIMS: Final = (GeneralClass.INVESTMENTS, GeneralClass.OTHER_CLAIMS)
 _DEBTS: Final = (GeneralClass.TAX, GeneralClass.PAYABLES, GeneralClass.BORROWINGS)
 
@@ -158,7 +159,7 @@ def approve_booking(ctx: Context, booking: BookingId) -> State:
         fail(TreasuryError.STATE, "treasury.approve", PaymentState.REQUESTED, row.state)
     entry, tiers = row.entry, TIERS.get(view, TIERS.key(row.entry.asset)) or Tiers()
     if ctx.environment.system != GOV.name:
-        if entry.debit.class_ in _EQUITY:
+        if entry.debit.class_ in EQUITY:
             fail(Code.ROLE, "treasury.equity", GOV.name, actor)
         if actor is None or not holds_any(ctx, TREASURER):
             fail(Code.ROLE, "treasury.approver", TREASURER, actor)

@@ -118,7 +118,7 @@ class Office:
         device.click("Use this device")
         self.add_key(handle, device)
         device.click("Sign in")
-        device.wait("document.documentElement.dataset.ready === 'home'")
+        device.wait("document.documentElement.dataset.ready?.startsWith('home')")
         return device
 
 

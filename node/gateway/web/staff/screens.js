@@ -25,7 +25,7 @@ export const SCREENS = {
   members: { icon: 'member', offices: STAFF },
   till: { icon: 'till', offices: ['cashier', 'custodian'] },
   loans: { icon: 'loan', offices: [...LENDING, ...READ_ALL] },
-  approvals: { icon: 'approval', except: ['manager', 'engaged'] },
+  approvals: { icon: 'approval', except: ['engaged'] },
   accounting: { icon: 'book', offices: ['treasurer', ...READ_ALL] },
   reports: { icon: 'report', offices: ['treasurer', ...READ_ALL] },
   audit: { icon: 'audit', offices: ['supervisors', 'auditor', 'engaged'] },

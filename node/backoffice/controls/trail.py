@@ -1,0 +1,237 @@
+"""Who filed, signed and decided each item of the worklist, and when.
+
+The state forgets a request once it has run, and keeps no time of a signature. So the trail is read from the
+transactions of the officers, and from the jobs that run items after their waiting periods.
+"""
+
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass, field
+from typing import Final, NamedTuple
+
+from node.backoffice.controls.queue import JOURNAL, LOAN, PAYMENT, PROGRAM, REQUEST, encode_call, name_item
+from node.backoffice.controls.worklist import APPROVING_CALLS, COUNT, RECOVERY
+from node.client.instructions import NamedCall, list_calls, name_call
+from node.store.records import TxPlace
+from node.store.store import Store
+from protocol.chain.receipt import Receipt, decode_receipt
+from protocol.chain.transaction import Transaction, decode_signed
+from protocol.codec import Value
+from protocol.contracts import recovery, sched
+from protocol.contracts.acts import Step
+from protocol.contracts.assets.cash import CashWaits
+from protocol.contracts.assets.deposits import ReceiptIssued
+from protocol.contracts.controls import events as controls
+from protocol.contracts.directory.entries import FileChanged
+from protocol.contracts.lending import events as lending
+from protocol.contracts.lending.records import LoanStatus
+from protocol.contracts.multisig import methods as multisig
+from protocol.contracts.multisig.records import PendingState
+from protocol.contracts.treasury import bookings, spending
+from protocol.contracts.treasury.records import PaymentState
+from protocol.types import Address, Hash32
+from protocol.vm.contract import compute_contract_address
+
+TRAIL_ITEMS_MAX: Final = 2_000
+"""Items that a trail remembers; the oldest is forgotten first."""
+TRAIL_TXS_MAX: Final = 1_000
+"""The newest transactions of one account that a trail reads when it catches up."""
+JOB_OWNERS: Final = tuple(map(compute_contract_address, ("controls", "treasury", "recovery")))
+
+DONE: Final = "done"
+REJECTED: Final = "rejected"
+EXPIRED: Final = "expired"
+
+_PLACES_A_READ: Final = 50
+_FILING_CALLS: Final = {
+    "controls.request": REQUEST,
+    "multisig.propose": PROGRAM,
+    "treasury.request": PAYMENT,
+    "treasury.book": JOURNAL,
+}
+_WITHDRAWING_CALLS: Final = {
+    "controls.withdraw": (REQUEST, "request"),
+    "multisig.revoke": (PROGRAM, "pending"),
+}
+_OF_PAYMENTS: Final = {PaymentState.PAID: DONE, PaymentState.REJECTED: REJECTED}
+_OF_LOANS: Final = {LoanStatus.APPROVED: DONE, LoanStatus.REJECTED: REJECTED}
+_OF_PROGRAMS: Final = {PendingState.EXECUTED: DONE, PendingState.CANCELLED: REJECTED}
+
+
+class Decision(NamedTuple):
+    """How an item ended. `by` is None if the chain ended it, after a waiting period or at its expiry."""
+
+    outcome: str
+    by: Address | None
+    time: int
+
+
+@dataclass(slots=True)
+class Record:
+    """What a trail knows of an item. It lacks the maker and the program if it has not seen the filing.
+
+    Args:
+        memo: of the transaction that filed it.
+        documents: the digests of the notes and attachments that were put on file in that transaction.
+        purpose: what its voucher says that it is for, once that has been read.
+    """
+
+    source: str
+    number: int
+    maker: Address | None = None
+    filed: int = 0
+    program: bytes = b""
+    signed: dict[Address, int] = field(default_factory=dict)
+    decision: Decision | None = None
+    is_resolution: bool = False
+    memo: bytes = b""
+    documents: tuple[bytes, ...] = ()
+    purpose: str | None = None
+
+    def involves(self, account: Address) -> bool:
+        """Return whether an account has filed, signed or decided it."""
+        return account in (self.maker, *self.signed, self.decision and self.decision.by)
+
+
+@dataclass(slots=True)
+class Trail:
+    """The records of the newest items by name, as of a place in the chain."""
+
+    records: dict[str, Record] = field(default_factory=dict)
+    place: tuple[int, int] = (0, 0)
+    recoveries: dict[bytes, int] = field(default_factory=dict)
+
+    def catch_up(
+        self, store: Store, chain: Hash32, height: int, officers: Iterable[Address]
+    ) -> Iterator[None]:
+        """Read on to a height, and yield wherever the caller may pause. Several callers may do this at once.
+
+        Cost: the officers' transactions since the last time.
+        """
+        places: dict[tuple[int, int], TxPlace] = {}
+        for account in (*officers, *JOB_OWNERS):
+            places |= {(one.height, one.index): one for one in self._list_new(store, account, height)}
+            yield
+        for at, place in sorted(places.items()):
+            if at > self.place:
+                self.place = at
+                self._read(store, chain, place)
+                yield
+
+    def _list_new(self, store: Store, account: Address, height: int) -> Iterator[TxPlace]:
+        before = (height + 1, 0)
+        for _ in range(TRAIL_TXS_MAX // _PLACES_A_READ):
+            page = store.account_transactions(account, before, _PLACES_A_READ)
+            new = [one for one in page if (one.height, one.index) > self.place]
+            yield from new
+            if len(new) < _PLACES_A_READ:
+                return
+            before = (new[-1].height, new[-1].index)
+
+    def _read(self, store: Store, chain: Hash32, place: TxPlace) -> None:
+        found, header = store.receipt(place.tx_id), store.header(place.height)
+        if found is None or header is None or not (receipt := decode_receipt(found[2])).is_ok:
+            return
+        signed, time = store.transaction(place.tx_id), header.time_ms // 1_000
+        tx = None if signed is None else decode_signed(signed[2], chain).tx
+        by = None if tx is None else self._note_calls(tx, receipt, time)
+        self._note_waiting(receipt, time)
+        for source, number, outcome in _list_outcomes(receipt):
+            self._open(source, number).decision = Decision(outcome, by, time)
+        steps = [one.step for one in controls.Countersigned.find_all(receipt.events)]
+        for one in controls.Executed.find_all(receipt.events):
+            self._open(REQUEST, one.request).is_resolution = Step.BOARD in steps
+            self._note_carried(self._open(REQUEST, one.request))
+        for ended in recovery.Finished.find_all(receipt.events):
+            if (job := self.recoveries.pop(ended.account, 0)) and not ended.recovered:
+                self._open(RECOVERY, job).decision = Decision(EXPIRED, None, time)
+
+    def _note_calls(self, tx: Transaction, receipt: Receipt, time: int) -> Address | None:
+        """Note the filings and signatures of a transaction; returns who made its last call."""
+        actor = None
+        for instruction, result in zip(list_calls(tx.program), receipt.results, strict=True):
+            match instruction, name_call(instruction):
+                case (_, _, int(at), _), NamedCall() as call if 0 <= at < len(tx.actors):
+                    actor = tx.actors[at]
+                    if record := self._note_filing(instruction, call, result, actor, time):
+                        changes = FileChanged.find_all(receipt.events)
+                        record.memo = tx.memo
+                        record.documents = tuple([one.commitment for one in changes if one.commitment])
+                    self._note_signature(call, actor, time)
+        return actor
+
+    def _note_filing(
+        self, instruction: Value, call: NamedCall, result: Value, by: Address, time: int
+    ) -> Record | None:
+        number = result[0] if isinstance(result, tuple) and result else result
+        if call.name not in _FILING_CALLS or not isinstance(number, int):
+            return None
+        record, program = self._open(_FILING_CALLS[call.name], number), call.arguments.get("program")
+        record.maker, record.filed = by, time
+        record.program = program if isinstance(program, bytes) else encode_call(instruction)
+        if record.source in (REQUEST, PROGRAM):
+            record.signed[by] = time
+        return record
+
+    def _note_signature(self, call: NamedCall, by: Address, time: int) -> None:
+        account = call.arguments.get("account")
+        if call.name == "recovery.confirm" and isinstance(account, bytes) and account in self.recoveries:
+            record = self._open(RECOVERY, self.recoveries[account])
+            record.signed[by], record.decision = time, Decision(DONE, by, time)
+        elif call.name == "assets.refund_cash" and (counted := self._find_count(call)):
+            counted.decision = Decision(REJECTED, by, time)
+        elif APPROVING_CALLS.get(call.name, ("",))[0] == COUNT:
+            if counted := self._find_count(call):
+                counted.signed[by], counted.decision = time, Decision(DONE, by, time)
+        elif found := APPROVING_CALLS.get(call.name) or _WITHDRAWING_CALLS.get(call.name):
+            source, number = found[0], call.arguments[found[1]]
+            if isinstance(number, int) and call.name in APPROVING_CALLS:
+                self._open(source, number).signed[by] = time
+            elif isinstance(number, int):
+                self._open(source, number).signed.pop(by, None)
+
+    def _find_count(self, call: NamedCall) -> Record | None:
+        """Return the pending deposit that a call names. The same methods also serve withdrawals."""
+        hold = call.arguments["hold"]
+        return self.records.get(name_item(COUNT, hold)) if isinstance(hold, int) else None
+
+    def _note_waiting(self, receipt: Receipt, time: int) -> None:
+        """Note the deposits and recoveries that have begun to wait for a second person."""
+        events = receipt.events
+        for cash in CashWaits.find_all(events) if ReceiptIssued.find_all(events) else ():
+            record = self._open(COUNT, cash.hold)
+            record.maker, record.filed, record.signed = cash.cashier, time, {cash.cashier: time}
+        jobs = [one.job for one in sched.Scheduled.find_all(events) if one.owner == JOB_OWNERS[-1]]
+        for begun, job in zip(recovery.Begun.find_all(events), jobs, strict=False):
+            record, self.recoveries[begun.account] = self._open(RECOVERY, job), job
+            record.maker, record.filed, record.signed = begun.begun_by, time, {begun.begun_by: time}
+            record.program = encode_call(recovery.confirm.instruction(begun.account))
+
+    def _note_carried(self, request: Record) -> None:
+        """Credit the signers of a request that has run with the approvals that it carried."""
+        for call in filter(None, map(name_call, list_calls(request.program) if request.program else ())):
+            for signer, signed_at in request.signed.items():
+                self._note_signature(call, signer, signed_at)
+
+    def _open(self, source: str, number: int) -> Record:
+        record = self.records.setdefault(name_item(source, number), Record(source, number))
+        if len(self.records) > TRAIL_ITEMS_MAX:
+            del self.records[next(iter(self.records))]
+        return record
+
+
+def _list_outcomes(receipt: Receipt) -> Iterator[tuple[str, int, str]]:
+    events = receipt.events
+    yield from ((REQUEST, one.request, DONE) for one in controls.Executed.find_all(events))
+    yield from ((REQUEST, one.request, REJECTED) for one in controls.Rejected.find_all(events))
+    yield from ((REQUEST, one.request, EXPIRED) for one in controls.Expired.find_all(events))
+    for closed in multisig.Closed.find_all(events):
+        yield PROGRAM, closed.pending, _OF_PROGRAMS.get(closed.state, EXPIRED)
+    for payment in spending.Decided.find_all(events):
+        if payment.state in _OF_PAYMENTS:
+            yield PAYMENT, payment.payment, _OF_PAYMENTS[payment.state]
+    for entry in bookings.BookingTurned.find_all(events):
+        if entry.state in _OF_PAYMENTS:
+            yield JOURNAL, entry.booking, _OF_PAYMENTS[entry.state]
+    for loan in lending.Decided.find_all(events):
+        if loan.status in _OF_LOANS:
+            yield LOAN, loan.loan, _OF_LOANS[loan.status]

@@ -1,0 +1,1 @@
+"""The loan book as its officers work with it: applications, arrears and new schedules."""

@@ -1,0 +1,29 @@
+"""The preview of a new schedule for a running loan."""
+
+from node.backoffice.reminders.reminder import StateAtTime
+from protocol.contracts.lending.records import ID, INSTALMENTS, Instalment, get_loan
+from protocol.contracts.lending.rescheduling import ask_plan, reschedule
+from protocol.contracts.members.records import get_member
+from protocol.types import Height, Seconds
+from protocol.vm.context import Context, Environment
+from protocol.vm.contract import GOV
+
+
+def preview_schedule(at: StateAtTime, number: int, rows: int) -> list[Instalment]:
+    """Return the schedule that a loan would get today, from the code that grants it. The state is unchanged.
+
+    Raises:
+        CallFailed: NO_LOAN, STATUS, TERMS, TOO_MUCH.
+    """
+    view, lending = at.view, at.registry.by_id[ID]
+    borrower = get_member(view, get_loan(view, number).member).account
+    environment = Environment(
+        Seconds(at.now), at.today, Height(0), 0, bytes(32), (), GOV.name, (), at.utc_offset_seconds
+    )
+    mark = view.mark()
+    try:
+        ask_plan(Context(view, at.registry, environment, lending, borrower), borrower, number, rows)
+        reschedule(Context(view, at.registry, environment, lending, None), number)
+        return [row for _, row in INSTALMENTS.scan(view, number)]
+    finally:
+        view.rewind(mark)

@@ -1,0 +1,393 @@
+"""RPC methods of the screen Approvals: an officer's worklist, one item with its test run, and the history."""
+
+from collections.abc import Iterator
+from typing import Annotated, Any, Final, Literal
+
+import msgspec
+
+from node.backoffice.controls.queue import JOURNAL, LOAN, PAYMENT, PROGRAM, REQUEST, Item, is_overseer
+from node.backoffice.controls.rehearsal import rehearse
+from node.backoffice.controls.trail import Record, Trail
+from node.backoffice.controls.worklist import Task, is_board_program, list_approved, list_tasks
+from node.backoffice.directory.items import Document
+from node.backoffice.directory.reading import find_document
+from node.backoffice.reminders.reminder import StateAtTime
+from node.client.exports.class_names import name_class
+from node.client.instructions import list_calls, name_call, unwrap
+from node.client.json_values import from_hex, parse_network_address, to_hex
+from node.common.i18n.message import Translator
+from node.gateway.dispatch import Method
+from node.gateway.methods.approvals import ApprovalStake, list_admitted, write_stake
+from node.gateway.methods.due import open_moment
+from node.gateway.methods.members import FailureParams, explain_failure
+from node.gateway.methods.param_types import AddressParam, Params
+from node.gateway.office_reads import log_reading
+from node.gateway.offices import MANAGER
+from node.gateway.schemas import Form, read_words
+from node.gateway.service import Call
+from protocol.chain.receipt import Receipt
+from protocol.codec import Value
+from protocol.contracts.acts import DutyKind, Step
+from protocol.contracts.controls.officers import Officers
+from protocol.contracts.controls.requests import list_needs
+from protocol.contracts.directory.entries import Named
+from protocol.contracts.directory.records import COOP
+from protocol.contracts.lending.overrides import REASONS
+from protocol.contracts.members.records import find_by_account
+from protocol.errors import Code
+from protocol.types import Address, Gas, Height, Seconds, TxId
+from protocol.vm.context import Environment
+from protocol.vm.execute import Outcome
+from protocol.vm.kinds import HASH
+from protocol.vm.view import View
+
+PAGE_ITEMS: Final = 50
+
+
+class WorklistParams(Params):
+    """An officer."""
+
+    officer: AddressParam
+
+
+class WorklistPageParams(WorklistParams):
+    """An officer, one of their three lists, and how many of its items to skip."""
+
+    tab: Literal["mine", "others", "history"] = "mine"
+    skip: Annotated[int, msgspec.Meta(ge=0, lt=1 << 31)] = 0
+
+
+class WorkItemParams(WorklistParams):
+    """An officer, and the name of an item."""
+
+    item: Annotated[str, msgspec.Meta(max_length=40)]
+
+
+class WorkCount(Form):
+    """How many items wait for an officer."""
+
+    count: int
+
+
+class WorkDecision(Form):
+    """How an item ended: `done`, `rejected` or `expired`. `by` is null if the chain ended it."""
+
+    outcome: str
+    by: str | None
+    time: int
+
+
+class WorkSignature(Form):
+    """Who has signed, and when; `time` is 0 if this node no longer has that transaction."""
+
+    address: str
+    time: int
+
+
+class WorkItem(Form):
+    """Something that waits for signatures, or has a `decision`.
+
+    `program` holds its calls, and is empty if the reader may not see them. `missing` counts the further
+    signatures that it needs from those who are `eligible`. `actions` are what the reader may do: approve,
+    reject, withdraw, retry or escalate. `carriedBy` is the request in which its last approval waits, or 0.
+    A payment or journal entry has the `purpose` of its voucher, and names for the classes of its accounts.
+    """
+
+    item: str
+    source: str
+    number: int
+    maker: str | None
+    program: str
+    filed: int
+    is_resolution: bool
+    signed: list[WorkSignature]
+    memo: str | None
+    purpose: str | None
+    account_names: dict[int, str]
+    decision: WorkDecision | None = None
+    eligible: list[str] = msgspec.field(default_factory=list)
+    missing: int = 0
+    stakes: list[ApprovalStake] = msgspec.field(default_factory=list)
+    wait_days: int = 0
+    ready_at: int = 0
+    expires: int = 0
+    actions: list[str] = msgspec.field(default_factory=list)
+    carried_by: int = 0
+
+
+class WorkPage(Form):
+    """A page of a list that has `total` items, and the numbers of items that wait for the reader and for
+    others.
+    """
+
+    mine: int
+    others: int
+    total: int
+    items: list[WorkItem]
+
+
+class WorkDocument(Form):
+    """A note, which has a text, or an attachment, which has a name."""
+
+    commitment: str
+    text: str
+    name: str
+
+
+class WorkDetail(Form):
+    """An item with its test run; `found` is null if the reader knows no such item.
+
+    `failure` is the error with which it would end if it had all its signatures now. `carries` are the items
+    that it approves, and `admitted` the members whom a registrar has verified since the last
+    countersignature.
+    """
+
+    found: WorkItem | None
+    is_tested: bool = False
+    failure: dict[str, Any] | None = None
+    carries: list[WorkItem] = msgspec.field(default_factory=list)
+    admitted: list[int] = msgspec.field(default_factory=list)
+    documents: list[WorkDocument] = msgspec.field(default_factory=list)
+
+
+async def count_approvals(call: Call, params: WorklistParams) -> WorkCount:
+    """Count the items that wait for an officer."""
+    reader = parse_network_address(params.officer, call.facts.hrp)
+    with open_moment(call) as at:
+        return WorkCount(sum(task.is_mine for task in list_worklist(call, at, reader)))
+
+
+async def list_page(call: Call, params: WorklistPageParams) -> WorkPage:
+    """List what waits for an officer, what waits for others, or what was decided, newest first."""
+    reader, trail = parse_network_address(params.officer, call.facts.hrp), await _read_trail(call)
+    page = slice(params.skip, params.skip + PAGE_ITEMS)
+    with open_moment(call) as at:
+        tasks = list_worklist(call, at, reader)
+        mine, others = [one for one in tasks if one.is_mine], [one for one in tasks if not one.is_mine]
+        if params.tab == "history":
+            decided = _list_decided(at.view, trail, reader)
+            total, items = len(decided), [_write_record(call, at.view, *one) for one in decided[page]]
+        else:
+            chosen = mine if params.tab == "mine" else others
+            total, items = len(chosen), [_write_task(call, at.view, trail, one) for one in chosen[page]]
+    return WorkPage(len(mine), len(others), total, items)
+
+
+async def get_item(call: Call, params: WorkItemParams) -> WorkDetail:
+    """Show an item with its test run, or say who has decided it."""
+    reader, trail = parse_network_address(params.officer, call.facts.hrp), await _read_trail(call)
+    with open_moment(call) as at:
+        view, tasks = at.view, {one.item.name: one for one in list_worklist(call, at, reader)}
+        if (task := tasks.get(params.item)) is None:
+            detail, outcome = WorkDetail(_find_decided(call, view, trail, params.item, reader)), None
+        else:
+            outcome = rehearse(at, _make_block(call, at), task.item, reader)
+            carries = [_write_task(call, view, trail, one) for one in _list_carried(call, at, task.item)]
+            detail = WorkDetail(_write_task(call, view, trail, task), outcome is not None, carries=carries)
+        shown = [one for one in (detail.found, *detail.carries) if one is not None and one.program != "0x"]
+        filed = [entry for one in shown for entry in _list_filed(view, trail, one)]
+        detail.documents = _read_documents(call, view, filed)
+        members = [find_by_account(view, entry.account) for entry in filed]
+    if task is not None:
+        detail.admitted = list_admitted(call, task.item, reader)
+        detail.failure = await _explain(call, task.item, outcome)
+    if any(members):
+        await log_reading(call, "staff_getApproval", filter(None, members), is_repeated=True)
+    return detail
+
+
+def _list_carried(call: Call, at: StateAtTime, item: Item) -> list[Task]:
+    """List the items whose approval a request holds. Its maker sees them, and so do its approvers."""
+    names = list_approved(item.program) if item.source == REQUEST else []
+    return [one for one in list_worklist(call, at, item.maker) if one.item.name in names] if names else []
+
+
+def _list_filed(view: View, trail: Trail, item: WorkItem) -> list[Named]:
+    """List the notes and attachments that an item's calls name, or that were put on file together with it."""
+    digests = list(trail.records[item.item].documents) if item.item in trail.records else []
+    digests += _walk_digests(list_calls(from_hex(item.program)))
+    if item.source == LOAN:
+        digests += [row.reason for _, row in REASONS.scan(view, item.number)]
+    return [entry for digest in dict.fromkeys(digests) if (entry := find_document(view, digest))]
+
+
+def _walk_digests(value: Value) -> Iterator[bytes]:
+    if isinstance(value, bytes) and HASH.holds(value):
+        yield value
+    elif isinstance(value, tuple):
+        yield from (digest for part in value for digest in _walk_digests(part))
+
+
+def _read_documents(call: Call, view: View, filed: list[Named]) -> list[WorkDocument]:
+    files, documents = call.service.directory.open_files(view), []
+    for entry in dict.fromkeys(filed):
+        item = None if files is None else files.read_item(entry)
+        if body := item and item.read_body(Document):
+            documents.append(WorkDocument(to_hex(entry.commitment), body.text, body.name))
+    return documents
+
+
+async def _explain(call: Call, item: Item, outcome: Outcome | None) -> dict[str, Any] | None:
+    if outcome is None or outcome.code == Code.OK:
+        return None
+    failed, asset = outcome.failed_instruction, next((one.asset for one in item.stakes if one.asset), 1)
+    receipt = Receipt(TxId(bytes(32)), call.height, 0, outcome.code, Gas(0), (), (), failed, outcome.reason)
+    return await explain_failure(call, FailureParams(to_hex(receipt.encode()), asset))
+
+
+def list_worklist(call: Call, at: StateAtTime, reader: Address) -> list[Task]:
+    """List what waits, as an officer sees it."""
+    return list_tasks(at, call.service.waiting.list_applications(at.view), reader, _sees_all(at.view, reader))
+
+
+def _sees_all(view: View, reader: Address) -> bool:
+    officers = Officers(view)
+    return is_overseer(officers, reader) or reader in officers.list_holders(MANAGER)
+
+
+async def _read_trail(call: Call) -> Trail:
+    trail = call.service.trail
+    with call.view() as view:
+        officers = Officers(view)
+        accounts = [*officers.list_persons(), *[one.address for one in officers.founding]]
+    for _ in trail.catch_up(call.store, call.facts.genesis_hash, call.store.head().height, accounts):
+        await call.work.turn()
+    return trail
+
+
+def _make_block(call: Call, at: StateAtTime) -> Environment:
+    height = Height(call.store.head().height + 1)
+    return Environment(
+        Seconds(at.now),
+        at.today,
+        height,
+        0,
+        bytes(32),
+        (),
+        utc_offset_seconds=at.utc_offset_seconds,
+        epoch=call.store.epoch_at(height),
+        genesis_hash=call.facts.genesis_hash,
+    )
+
+
+def _is_private(view: View, record: Record) -> bool:
+    return record.source == PROGRAM and not is_board_program(view, record.number)
+
+
+def _list_decided(view: View, trail: Trail, reader: Address) -> list[tuple[str, Record]]:
+    sees_all = _sees_all(view, reader)
+    decided = [
+        (record.decision.time, name, record)
+        for name, record in trail.records.items()
+        if record.decision and (record.involves(reader) or (sees_all and not _is_private(view, record)))
+    ]
+    return [(name, record) for _, name, record in sorted(decided, key=lambda one: one[0])[::-1]]
+
+
+def _find_decided(call: Call, view: View, trail: Trail, name: str, reader: Address) -> WorkItem | None:
+    """Tell any officer who has decided an item, since they may have been asked; but not what it was."""
+    record = trail.records.get(name)
+    if (
+        record is None
+        or record.decision is None
+        or (_is_private(view, record) and not record.involves(reader))
+    ):
+        return None
+    found = _write_record(call, view, name, record)
+    is_shown = record.involves(reader) or _sees_all(view, reader)
+    return (
+        found
+        if is_shown
+        else msgspec.structs.replace(found, program="0x", memo=None, purpose=None, account_names={})
+    )
+
+
+def _find_purpose(call: Call, view: View, record: Record, program: bytes) -> str | None:
+    """Return the description of a voucher. It is read only once, since a voucher may have megabytes."""
+    if record.source not in (PAYMENT, JOURNAL) or not program:
+        return None
+    entry = find_document(view, next(_walk_digests(list_calls(program)), b""))
+    if entry is None or entry.account != COOP or (files := call.service.directory.open_files(view)) is None:
+        return None
+    if record.purpose is None and (item := files.read_item(entry)) and (body := item.read_body(Document)):
+        record.purpose = body.text or body.topic
+    return record.purpose or None
+
+
+def _name_accounts(call: Call, program: bytes) -> dict[int, str]:
+    names = {}
+    for found in map(name_call, list_calls(program) if program else ()):
+        for side in ("debit", "credit") if found is not None and found.name == "treasury.book" else ():
+            match found and unwrap(found.arguments[side]):
+                case (int(number), *_):
+                    names[number] = name_class(number, Translator(call.language))
+    return names
+
+
+def _write_record(call: Call, view: View, name: str, record: Record) -> WorkItem:
+    assert record.decision is not None, "only decided records are shown"
+    outcome, by, time = record.decision
+    return WorkItem(
+        name,
+        record.source,
+        record.number,
+        None if record.maker is None else call.name(record.maker),
+        to_hex(record.program),
+        record.filed,
+        record.is_resolution or (record.source == PROGRAM and is_board_program(view, record.number)),
+        [WorkSignature(call.name(signer), signed_at) for signer, signed_at in record.signed.items()],
+        read_words(record.memo) or None,
+        _find_purpose(call, view, record, record.program),
+        _name_accounts(call, record.program),
+        WorkDecision(outcome, None if by is None else call.name(by), time),
+    )
+
+
+def _write_task(call: Call, view: View, trail: Trail, task: Task) -> WorkItem:
+    item = task.item
+    record = trail.records.get(item.name) or Record(item.source, item.number)
+    needs = list_needs(view, item.number) if item.source == REQUEST else []
+    is_resolution = any(need.step == Step.BOARD or need.duty == DutyKind.RESOLUTION for need in needs)
+    return WorkItem.of(
+        item,
+        item=item.name,
+        maker=call.name(item.maker),
+        filed=record.filed or item.filed,
+        is_resolution=is_resolution or (item.source == PROGRAM and is_board_program(view, item.number)),
+        signed=[WorkSignature(call.name(one), record.signed.get(one, 0)) for one in task.signed],
+        memo=read_words(record.memo) or None,
+        purpose=_find_purpose(call, view, record, item.program),
+        account_names=_name_accounts(call, item.program),
+        decision=None,
+        eligible=list(map(call.name, item.eligible)),
+        stakes=[write_stake(call, stake) for stake in item.stakes],
+        actions=list(task.actions),
+        carried_by=task.carried_by,
+    )
+
+
+METHODS: tuple[Method[Any], ...] = (
+    Method(
+        "staff_countApprovals",
+        WorklistParams,
+        WorkCount,
+        "How many items wait for an officer.",
+        count_approvals,
+    ),
+    Method(
+        "staff_listApprovals",
+        WorklistPageParams,
+        WorkPage,
+        "What waits for an officer or for others, or what was decided.",
+        list_page,
+        param_texts={"tab": "mine, others or history", "skip": "how many items to leave out"},
+    ),
+    Method(
+        "staff_getApproval",
+        WorkItemParams,
+        WorkDetail,
+        "An item of an officer's worklist with its test run, or who has decided it.",
+        get_item,
+        param_texts={"item": "name of the item, such as 12 or payment-3"},
+    ),
+)

@@ -1,0 +1,336 @@
+"""RPC methods for one loan on the screen Loans: its file, and the preview of a new schedule."""
+
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
+from typing import Annotated, Any
+
+import msgspec
+
+from node.backoffice.controls.queue import list_requests
+from node.backoffice.loans.rescheduling import preview_schedule
+from node.backoffice.reminders.officers import may_decide
+from node.backoffice.reminders.reminder import StateAtTime
+from node.client.instructions import list_calls, name_call
+from node.client.json_values import choice_json
+from node.gateway.dispatch import Method
+from node.gateway.methods.due import open_moment
+from node.gateway.methods.loan import LoanForm, RowForm, show_loan, show_rows
+from node.gateway.methods.loan_appraisal import AppraisalForm, show_appraisal
+from node.gateway.methods.param_types import Number, Params
+from node.gateway.methods.staff.loan_notes import LoanNote, find_contact, list_loan_notes
+from node.gateway.schemas import Form
+from node.gateway.service import Call
+from protocol.contracts import auth
+from protocol.contracts.lending import records as loans
+from protocol.contracts.lending.book import ENFORCE_DAYS_MIN, Book
+from protocol.contracts.lending.decisions import is_for_members
+from protocol.contracts.lending.overrides import get_overridden
+from protocol.contracts.lending.posting import open_book
+from protocol.contracts.lending.product_records import get_product, get_terms
+from protocol.contracts.lending.records import EntryKind, Loan, LoanStatus, get_loan
+from protocol.contracts.lending.terms import make_rows
+from protocol.contracts.members.records import MemberStatus, get_member
+from protocol.contracts.restrictions import CONTROLS_ID
+from protocol.contracts.security import records as security
+from protocol.contracts.security.collateral import find_value
+from protocol.contracts.security.requests import list_requests as list_asked
+from protocol.errors import CallFailed, Rejected
+from protocol.finance.schedule import ROWS_MAX, PeriodUnit
+from protocol.types import Address
+from protocol.vm.view import View
+
+
+class LoanFileParams(Params):
+    """A loan or an application."""
+
+    loan: Number
+
+
+class PreviewParams(LoanFileParams):
+    """A running loan, and a new number of instalments."""
+
+    rows: Annotated[int, msgspec.Meta(ge=1, le=ROWS_MAX)]
+
+
+class LoanBorrower(Form):
+    """The borrower; `repaid` counts their loans that were paid off."""
+
+    status: str
+    phone: str | None
+    joined_day: int
+    repaid: int
+
+
+class LoanTerms(Form):
+    """The rate, the period of an instalment, the range of instalments, and the approvals needed."""
+
+    rate_ppm: int
+    period_unit: str
+    every: int
+    rows_min: int
+    rows_max: int
+    approvals: int
+    is_for_members: bool
+    takes_reasons: bool
+
+
+class LoanEntry(Form):
+    """A repayment, refund or waiver, or money that was taken from security."""
+
+    event: int
+    kind: str
+    day: int
+    amount: str
+    payer: str
+    is_reversed: bool
+    is_reversible: bool
+
+
+class LoanGuarantor(Form):
+    """A guarantee that is `offered`, `active` or `replaced`, or a request that is `asked` or `declined`."""
+
+    member: int
+    amount: str
+    called: str
+    state: str
+    day: int | None
+
+
+class LoanCollateral(Form):
+    """A piece of collateral and its value; `asset` is 0 if a document describes it."""
+
+    piece: int
+    asset: int
+    value: str
+
+
+class LoanDue(Form):
+    """What is due and unpaid, and how much of it one decision may waive."""
+
+    principal: str
+    interest: str
+    penalties: str
+    waivable_interest: str
+    waivable_penalties: str
+
+
+class LoanRequest(Form):
+    """A request in the approvals queue that calls a method of `lending` on this loan."""
+
+    request: int
+    method: str
+    event: int | None
+
+
+class LoanFile(Form):
+    """All about a loan. `schedule` is an estimate until it is paid out, and only then is there a `due`.
+
+    `actions` are what the caller may start now: approve, reject, reschedule, waive, reverse or write_off.
+    `asksRows` are the instalments of the borrower's request for a new schedule, or 0. `overridden` are the
+    rules that its approval overrode.
+    """
+
+    loan: LoanForm
+    borrower: LoanBorrower
+    terms: LoanTerms
+    appraisal: AppraisalForm | None
+    approvers: list[str]
+    overridden: list[str]
+    schedule: list[RowForm]
+    due: LoanDue | None
+    entries: list[LoanEntry]
+    guarantors: list[LoanGuarantor]
+    collateral: list[LoanCollateral]
+    asks_rows: int
+    reschedules: int
+    requests: list[LoanRequest]
+    notes: list[LoanNote]
+    actions: list[str]
+
+
+class SchedulePreview(Form):
+    """The instalments that a loan would have if it were rescheduled today."""
+
+    rows: list[RowForm]
+
+
+@contextmanager
+def _open(call: Call) -> Iterator[StateAtTime]:
+    with open_moment(call) as at:
+        try:
+            yield at
+        except CallFailed as failed:
+            raise Rejected(failed.code, failed.reason.rule) from failed
+
+
+async def get_file(call: Call, params: LoanFileParams) -> LoanFile:
+    """Show a loan or an application with all that an officer decides from."""
+    is_current, number = False, params.loan
+    while not is_current:
+        with call.store.view() as state:
+            is_current = call.service.waiting.loans_by_member.catch_up(View(state))
+        await call.work.turn()
+    with _open(call) as at:
+        view, loan = at.view, get_loan(at.view, number)
+        book, plan = _open_book(at, number, loan), loans.PLANS.get(view, loans.PLANS.key(number))
+        approvers = [loans.APPROVALS.parts(key)[1] for key, _ in loans.APPROVALS.scan(view, number)]
+        proof = call.caller.proof
+        return LoanFile(
+            loan=show_loan(call, view, number, at.today),
+            borrower=_show_borrower(call, view, loan.member),
+            terms=_show_terms(at, loan),
+            appraisal=_appraise(call, at, number, loan),
+            approvers=list(map(call.name, approvers)),
+            overridden=list(get_overridden(view, number)),
+            schedule=_show_schedule(at, loan, book),
+            due=None if book is None else _show_due(book),
+            entries=[] if book is None else list(_list_entries(call, view, number, book)),
+            guarantors=list(_list_guarantors(view, number)),
+            collateral=list(_list_collateral(at, number)),
+            asks_rows=plan.rows if plan and loan.status == LoanStatus.ACTIVE else 0,
+            reschedules=loan.reschedules,
+            requests=list(_list_requests(at, number)),
+            notes=list_loan_notes(call, view, number),
+            actions=[] if proof is None else list(_list_actions(at, loan, book, approvers, proof.address)),
+        )
+
+
+async def get_preview(call: Call, params: PreviewParams) -> SchedulePreview:
+    """Show the schedule that a running loan would get."""
+    with _open(call) as at:
+        return SchedulePreview(show_rows(preview_schedule(at, params.loan, params.rows), at.today))
+
+
+def _open_book(at: StateAtTime, number: int, loan: Loan) -> Book | None:
+    view = at.view
+    if (stored := loans.STATES.get(view, loans.STATES.key(number))) is None:
+        return None
+    product, version = get_product(view, loan.product), loans.get_next_version(view)
+    return open_book(view, number, loan, product, stored.state, at.today, version)
+
+
+def _appraise(call: Call, at: StateAtTime, number: int, loan: Loan) -> AppraisalForm | None:
+    if loan.status in (LoanStatus.APPLIED, LoanStatus.APPROVED):
+        with suppress(CallFailed):  # the product cannot make a schedule for it today
+            return show_appraisal(call, at, number)
+    return None
+
+
+def _show_borrower(call: Call, view: View, member: int) -> LoanBorrower:
+    row, numbers = get_member(view, member), call.service.waiting.loans_by_member.numbers.get(member, [])
+    repaid = sum(get_loan(view, one).status == LoanStatus.CLOSED for one in numbers)
+    phone = find_contact(call, view, member).phone
+    return LoanBorrower(choice_json(MemberStatus, row.status), phone, row.joined_day, repaid)
+
+
+def _show_terms(at: StateAtTime, loan: Loan) -> LoanTerms:
+    product = get_terms(at.view, loan)
+    return LoanTerms.of(
+        product,
+        period_unit=PeriodUnit(product.period_unit).name.lower(),
+        is_for_members=is_for_members(at.view, product, get_member(at.view, loan.member)),
+        takes_reasons=at.registry.by_id[loans.ID].version >= loans.LIEN_VERSION,
+    )
+
+
+def _show_schedule(at: StateAtTime, loan: Loan, book: Book | None) -> list[RowForm]:
+    if book is not None:
+        return show_rows([book.row(n) for n in range(loan.rows)], at.today)
+    with suppress(CallFailed):
+        version = loans.get_next_version(at.view)
+        return show_rows(
+            list(make_rows(get_terms(at.view, loan), loan.principal, loan.rows, at.today, version)), at.today
+        )
+    return []
+
+
+def _show_due(book: Book) -> LoanDue:
+    interest, penalties = book.count_interest(), book.count_penalty()
+    waivable = min(interest, book.product.forgive_max), min(penalties, book.product.waive_max)
+    return LoanDue(*map(str, (book.count_overdue(), interest, penalties, *waivable)))
+
+
+def _list_entries(call: Call, view: View, number: int, book: Book) -> Iterator[LoanEntry]:
+    sealed = book.state.sealed
+    is_replayable = book.state.events - sealed <= loans.REPLAY_EVENTS_MAX
+    for key, entry in loans.EVENTS.scan(view, number):
+        event, is_payment = loans.EVENTS.parts(key)[1], entry.kind == EntryKind.PAID and not entry.is_reversed
+        yield LoanEntry.of(
+            entry,
+            event=event,
+            kind=choice_json(EntryKind, entry.kind),
+            payer=call.name(entry.payer),
+            is_reversible=is_payment and is_replayable and event > sealed,
+        )
+
+
+def _list_guarantors(view: View, number: int) -> Iterator[LoanGuarantor]:
+    given = dict(security.list_guarantees(view, number))
+    for member, row in given.items():
+        yield LoanGuarantor.of(
+            row, member=member, state=choice_json(security.GuaranteeState, row.state), day=None
+        )
+    for member, asked in list_asked(view, number):
+        if member not in given:
+            yield LoanGuarantor(
+                member, str(asked.amount), "0", "declined" if asked.is_declined else "asked", asked.day
+            )
+
+
+def _list_collateral(at: StateAtTime, number: int) -> Iterator[LoanCollateral]:
+    for key, piece in security.COLLATERAL.scan(at.view, number):
+        value = find_value(piece, security.get_case(at.view, number), at.today)
+        yield LoanCollateral(security.COLLATERAL.parts(key)[1], piece.asset, str(value))
+
+
+def _list_requests(at: StateAtTime, number: int) -> Iterator[LoanRequest]:
+    for item in list_requests(at):
+        for found in filter(None, map(name_call, list_calls(item.program))):
+            is_own = found.contract.id == loans.ID and found.arguments.get("loan") == number
+            if is_own and found.method.name != "give_reason":
+                event = found.arguments.get("event")
+                yield LoanRequest(item.number, found.method.name, event if isinstance(event, int) else None)
+
+
+def _list_actions(
+    at: StateAtTime, loan: Loan, book: Book | None, approvers: list[Address], officer: Address
+) -> Iterator[str]:
+    view = at.view
+    if officer == get_member(view, loan.member).account:
+        return
+    is_on_committee = auth.has_role(view, officer, get_product(view, loan.product).committee)
+    if loan.status == LoanStatus.APPLIED and is_on_committee and may_decide(view, officer, loan):
+        yield from ("reject",) if officer in approvers else ("reject", "approve")
+    if auth.has_role(view, officer, loans.LOAN_OFFICER) and loan.status in (
+        LoanStatus.ACTIVE,
+        LoanStatus.CLOSED,
+    ):
+        yield from ("reverse", "waive") if loan.status == LoanStatus.ACTIVE else ("reverse",)
+    if book is not None and loan.status == LoanStatus.ACTIVE and is_on_committee:
+        if loan.reschedules < loans.RESCHEDULES_MAX:
+            yield "reschedule"
+        can_resolve = (
+            CONTROLS_ID in at.registry.by_id and at.registry.by_id[loans.ID].version >= loans.LIEN_VERSION
+        )
+        if can_resolve and book.days_late() >= ENFORCE_DAYS_MIN:
+            yield "write_off"
+
+
+METHODS: tuple[Method[Any], ...] = (
+    Method(
+        "staff_getLoan",
+        LoanFileParams,
+        LoanFile,
+        "The file of a loan or an application, and what the caller may do with it.",
+        get_file,
+        ("lending.no_loan",),
+    ),
+    Method(
+        "staff_previewSchedule",
+        PreviewParams,
+        SchedulePreview,
+        "The instalments that a running loan would have if it were rescheduled today.",
+        get_preview,
+        ("lending.no_loan", "lending.status", "lending.terms", "lending.too_much"),
+    ),
+)

@@ -1,0 +1,127 @@
+// What a signer does with an item: approve, decline, withdraw an approval, try again, or ask for a second count.
+import { HELD_BACK, act } from '../../act.js';
+import { unhex } from '../../codec.js';
+import { button, closeSheet, openSheet, signButton } from '../../controls.js';
+import { h, reload } from '../../dom.js';
+import { date, t } from '../../i18n.js';
+import { me } from '../../me.js';
+import { call } from '../../rpc.js';
+import { sha256 } from '../../sha256.js';
+import { banner } from '../parts.js';
+import { loadPeople, personText } from '../people.js';
+import { OUTCOME_TONES } from './queue.js';
+import { isCount, kindOf, titleOf } from './wording.js';
+
+/** An approval names the digest of the very bytes that were described, so it can approve nothing else. */
+const digest = ({ program }) => sha256(unhex(program));
+const count = ({ told, number }) => [
+  told.calls[0].name === 'teller.confirm' ? 'teller.confirm' : 'assets.confirm_cash',
+  { hold: number },
+];
+
+/** For each source of an item, the call of each action. */
+const CALLS = {
+  request: {
+    approve: (item) => ['controls.approve', { request: item.number, hash: digest(item) }],
+    reject: ({ number }) => ['controls.reject', { request: number }],
+    withdraw: ({ number }) => ['controls.withdraw', { request: number }],
+    retry: ({ number }) => ['controls.execute', { request: number }],
+  },
+  program: {
+    approve: (item) => ['multisig.approve', { pending: item.number, hash: digest(item) }],
+    reject: ({ number }) => ['multisig.cancel', { pending: number }],
+    withdraw: ({ number }) => ['multisig.revoke', { pending: number }],
+    retry: ({ number }) => ['multisig.execute', { pending: number }],
+  },
+  payment: {
+    approve: ({ number }) => ['treasury.approve', { payment: number }],
+    reject: ({ number }) => ['treasury.reject', { payment: number }],
+  },
+  journal: {
+    approve: ({ number }) => ['treasury.approve_booking', { booking: number }],
+    reject: ({ number }) => ['treasury.reject_booking', { booking: number }],
+  },
+  count: { approve: count, escalate: count },
+  recovery: { approve: ({ told }) => ['recovery.confirm', { account: told.calls[0].values.account }] },
+};
+
+/** Who has decided an item, and when. @param {{outcome: string, by: string | null, time: number}} decision */
+export function decisionBanner({ outcome, by, time }) {
+  const gaps = { who: by && personText(by), time: date(time, 'hour') };
+  return banner(OUTCOME_TONES[outcome], t(`approvals.${by ? 'decided' : 'ended'}.${outcome}`, gaps));
+}
+
+/** @param {any} receipt */
+const hasFailed = ({ events }) =>
+  events.some(
+    ({ contract, event, fields }) =>
+      (contract === 'multisig' && event === 'runFailed') ||
+      (contract === 'controls' && event === 'pending' && !HELD_BACK.includes(fields.code)),
+  );
+
+// The item is read and tried again first, since the screen may be some seconds old.
+async function perform(action, item, describe) {
+  const { found, failure } = await call('staff_getApproval', { officer: me.address, item: item.item });
+  if (!found || found.decision) {
+    await loadPeople([found?.decision.by]);
+    reload();
+    const told = () => (found ? decisionBanner(found.decision) : h('p', t('approvals.gone')));
+    return openSheet(t('approvals.alreadyDecided'), () => [told(), button(t('ok'), closeSheet)]);
+  }
+  const what = `${kindOf(item)} · ${titleOf(item)}`;
+  const wouldFail = failure && ['approve', 'retry'].includes(action);
+  await act([CALLS[item.source][action](item)], {
+    say: (_, { isDone = false } = {}) => t(`approvals.${isDone ? 'done' : 'effect'}.${action}`, { what }),
+    more: () => [wouldFail && banner('bad', t('approvals.wouldFail'), failure.message), describe()],
+    printed: (receipt) => hasFailed(receipt) && banner('bad', t('approvals.notCarriedOut')),
+  });
+}
+
+function outlook({ item, failure }) {
+  const { actions, missing, waitDays, readyAt, carriedBy, signed, source, expires } = item;
+  const request = h('a', { href: `#approvals/${carriedBy}` }, t('approvals.seeRequest'));
+  if (carriedBy && !actions.includes('approve')) return banner('warn', t('approvals.carriedBy'), request);
+  if (!missing) {
+    const isLater = readyAt > me.coop.time;
+    const note = isLater
+      ? t('approvals.ready.at', { time: date(readyAt, 'hour') })
+      : failure && t('approvals.ready.retry');
+    return banner('plain', t('approvals.ready'), note);
+  }
+  if (!actions.includes('approve'))
+    return h(
+      'p.soft',
+      t(signed.some(({ address }) => address === me.address) ? 'approvals.youSigned' : 'approvals.notYours'),
+    );
+  const effect = waitDays
+    ? t('approvals.last.waits', { n: waitDays })
+    : source !== 'recovery' &&
+      t(['request', 'count'].includes(source) ? 'approvals.last.atOnce' : 'approvals.last.further');
+  return [
+    missing === 1 && !failure && banner('warn', t('approvals.last'), effect),
+    !actions.includes('reject') && expires > 0 && h('p.soft.small', t('approvals.oppose', { day: date(expires) })),
+  ];
+}
+
+/**
+ * How an item stands for the reader, and a button for each thing that they may do.
+ * @param {any} open what `loadItem` has returned
+ * @param {() => any} describe what the confirmation repeats
+ */
+export function actionButtons(open, describe) {
+  const { item, failure } = open;
+  // A request or a program keeps its signatures until the cause of a failure is removed. Other approvals are refused.
+  const isRefused = failure && !['request', 'program'].includes(item.source);
+  const labels = {
+    approve: failure ? 'approveAnyway' : isCount(item) ? 'approve.count' : 'approve',
+    reject: item.maker === me.address ? 'cancel' : 'reject',
+  };
+  const offer = (action) =>
+    signButton(
+      t(`approvals.do.${labels[action] ?? action}`),
+      () => perform(action, item, describe),
+      ['approve', 'retry'].includes(action) && !failure ? 'main' : 'second',
+    );
+  const offered = item.actions.filter((action) => CALLS[item.source]?.[action] && !(isRefused && action === 'approve'));
+  return [outlook(open), offered.length > 0 && h('div.buttons.decide', offered.map(offer))];
+}

@@ -1,0 +1,62 @@
+// Approvals: one queue for every signer. #approvals/12 opens an item; on a phone it then replaces the list.
+import { h, reload } from '../../dom.js';
+import { t } from '../../i18n.js';
+import { me } from '../../me.js';
+import { call } from '../../rpc.js';
+import { head, split, switcher } from '../parts.js';
+import { mayOpen } from '../screens.js';
+import { holds, user } from '../user.js';
+import { itemCard, loadItem } from './item.js';
+import { queueCard } from './queue.js';
+import { describeItems } from './wording.js';
+
+const TABS = ['mine', 'others', 'history'];
+/** The offices that see the queue and sign nothing in it. */
+const WATCHERS = ['manager', 'auditor', 'engaged'];
+
+/** `suggested` is open without being named in the route. It stays, so that the screen says who has decided it. */
+const state = { tab: null, skip: 0, suggested: null };
+
+export function enter() {
+  state.suggested = null;
+}
+
+export const loadBadge = async () => (await call('staff_countApprovals', { officer: me.address })).count;
+
+/** @param {string[]} rest the name of an item, if one is open */
+export async function load([named]) {
+  state.tab ??= user.offices.every((office) => WATCHERS.includes(office)) ? 'others' : 'mine';
+  const { tab, skip } = state;
+  const page = await call('staff_listApprovals', { officer: me.address, tab, skip });
+  if (skip && !page.items.length) turn({ skip: 0 });
+  if (tab === state.tab) state.suggested ??= page.items[0]?.item;
+  const name = named || state.suggested;
+  const [items, open] = await Promise.all([describeItems(page.items), name && loadItem(name)]);
+  return { ...page, items, open, tab, skip, isNamed: Boolean(named) };
+}
+
+function turn(changes) {
+  Object.assign(state, changes);
+  reload();
+}
+
+export function view(data) {
+  const { open, tab, isNamed } = data;
+  /** @returns {[string, any]} */
+  const label = (one) => [one, [t(`approvals.tab.${one}`), data[one] > 0 && ` ${data[one]}`]];
+  const choose = (chosen) => {
+    turn({ tab: chosen, skip: 0, suggested: null });
+    if (isNamed) location.assign('#approvals');
+  };
+  const queue = queueCard(data, (skip) => turn({ skip }));
+  return h(
+    isNamed ? 'div.approvals.shows-item' : 'div.approvals',
+    head(
+      t('staff.menu.approvals'),
+      switcher(TABS.map(label), tab, choose),
+      h('a.button.quiet.back', { href: '#approvals' }, t('approvals.back')),
+      holds('board') && mayOpen('actions') && h('a.button.second', { href: '#actions' }, t('approvals.newResolution')),
+    ),
+    open ? split(queue, itemCard(open), 'wide') : queue,
+  );
+}

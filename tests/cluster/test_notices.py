@@ -87,7 +87,7 @@ AT_THE_LIMIT = "ada: shares buy 106"
 ONE_UNIT_BEYOND = ["ada: cash out till 0.01 slip-1", "till: cash confirm 1"]
 LIMIT = Told("dan", r"E7 .* 20.00 %, too high", "E7.*20.00%.*偏高", recurs=True)
 PAYMENT = Told("fay", "Payment 1 .* is awaiting", "1 号付款.*等您审批", recurs=True)
-PENDING = Told("fay", "Program 1 is awaiting", "待签事项 1 等您签名", recurs=True)
+PENDING = Told("fay", "Board resolution 1 is awaiting", "1 号理事会决议等您审批", recurs=True)
 FINDING = Told("fay", "Answer finding 1", "答复 1 号审计问题", recurs=True)
 APPLICATION = Told("ivo", "Loan 1 is awaiting", "1 号贷款等您审批", recurs=True)
 VOTE = Told("bo", 'Vote on "Roof"', "“Roof”等您投票")

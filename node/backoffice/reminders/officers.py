@@ -224,7 +224,7 @@ def _list_pending(at: StateAtTime) -> Iterator[SharedReminder]:
         if version == pending.policy_version:
             rule = find_rule(view, number, pending.account)
             signers = at.list_signers(policies.read_policy(rule.policy) if rule else policy)
-            if auth.holds_role(view, pending.account, BOARD):
+            if Officers(view).is_founding(pending.account):
                 source = "program"
                 text = _("Board resolution {n} is awaiting your approval", n=number)
             else:

@@ -172,6 +172,7 @@ def make_params(village: Village, tx_id: str) -> dict[str, dict[str, Any]]:
         "member_getAccounts": {"members": [BO_MEMBER]},
         "notify_listDue": {"readers": [{"address": bo}]},
         "proof_get": {"key": to_hex(account_key(BO, Chart.FREE_BALANCE, 1))},
+        "staff_getApproval": {"officer": bo, "item": f"loan-{APPLICATION}"},
         "tx_get": {"id": tx_id},
         "tx_getReceipt": {"id": tx_id},
         "tx_simulate": {"tx": to_hex(payment.encode())},

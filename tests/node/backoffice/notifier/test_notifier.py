@@ -87,11 +87,15 @@ def test_work_is_told_at_once_and_then_in_one_letter_a_day(post: Post) -> None:
         "dan multisig propose board 'registry.pause assets transfer 1d'",
         "ada loan apply 1 600 12 480000 shed",
     )
-    rows = count_rows(post.work(), "Program 1", "Loan 1 is awaiting")
-    assert rows == {("eve", "Program 1"): 1, ("fay", "Program 1"): 1, ("ivo", "Loan 1 is awaiting"): 1}
+    rows = count_rows(post.work(), "Board resolution 1", "Loan 1 is awaiting")
+    assert rows == {
+        ("eve", "Board resolution 1"): 1,
+        ("fay", "Board resolution 1"): 1,
+        ("ivo", "Loan 1 is awaiting"): 1,
+    }
     post.act("eve multisig approve 1", "ivo loan reject 1")
     ((to, text),) = pass_days(post, 1)
-    assert to == "fay" and "Payment 1" in text and "Program 1" in text
+    assert to == "fay" and "Payment 1" in text and "Board resolution 1" in text
 
 
 @pytest.mark.slow

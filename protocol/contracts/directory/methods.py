@@ -5,6 +5,7 @@ from typing import Annotated
 from protocol.codec import Value
 from protocol.contracts import auth
 from protocol.contracts.acts import Act, Control, DutyKind
+from protocol.contracts.audit.readers import list_holding
 from protocol.contracts.auth import REGISTRAR
 from protocol.contracts.controls.officers import Officers
 from protocol.contracts.directory.entries import (
@@ -174,10 +175,17 @@ def _count(file: File, kind: int, step: int) -> File:
     return replace(file, attachments=file.attachments + step)
 
 
-def _check_officer(ctx: Context) -> None:
-    officers = Officers(ctx.view)
-    if ctx.actor not in officers.list_persons() and not officers.is_founding(ctx.actor):
-        fail(Code.ROLE, "directory.officer", None, ctx.actor)
+def _check_officer(ctx: Context, account: Address | None) -> None:
+    """An engaged auditor files the texts of findings, which go into no member's file."""
+    officers, actor = Officers(ctx.view), ctx.actor
+    if actor in officers.list_persons() or officers.is_founding(actor):
+        return
+    if (
+        account is not None
+        or actor is None
+        or not list_holding(ctx.registry, ctx.view, actor, ctx.environment.time)
+    ):
+        fail(Code.ROLE, "directory.officer", None, actor)
 
 
 @method(ID, 7, Signed(), gas=400, control=Control(DutyKind.ROUTINE, _describe_routine), zh="把一份{kind}归档")
@@ -188,7 +196,7 @@ def attach(
     commitment: Commitment,
 ) -> bool:
     """Put a note or an attachment on file, as an officer."""
-    _check_officer(ctx)
+    _check_officer(ctx, account)
     view, subject = ctx.view, account or COOP
     file = _count(get_or_open_file(ctx, subject), kind, 1)
     if account is not None:

@@ -17,7 +17,7 @@ Rules:
 import hmac
 from collections.abc import Mapping
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from enum import Enum
 from functools import lru_cache
 from ipaddress import IPv4Network, IPv6Address, IPv6Network, ip_address
@@ -57,6 +57,8 @@ class Caller:
     trust: Trust
     proof: Proof | None = None
     is_by_office: bool = False
+    members_shown: set[int] | None = field(default=None, compare=False)
+    """While an auditor reads by an engagement: whose rows the method has shown, for the access log."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -4,6 +4,7 @@ from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
 from typing import Final
 
+from node.backoffice.audit.finding_text import FINDING_TOPIC
 from node.backoffice.directory.items import Document
 from node.backoffice.directory.reading import Files, find_document, list_directory_nodes
 from node.backoffice.directory.search import SearchIndex
@@ -57,13 +58,18 @@ def find_phones(call: Call, accounts: Iterable[Address]) -> dict[Address, str]:
     return {account: phones[0] for account, phones in found.items() if phones}
 
 
-def find_text(call: Call, digest: bytes) -> str | None:
-    """Return the text of the note that an action names by its digest, or None if there is none here."""
+def find_description(call: Call, digest: bytes) -> Document | None:
+    """Return the note, or the attachment without its data, that an action names; None if it is not here."""
     with call.view() as view:
         files, entry = call.service.directory.open_files(view), find_document(view, digest)
         item = None if files is None or entry is None else files.read_item(entry)
-    document = None if item is None else item.read_body(Document)
-    return (document.text or None) if document else None
+    return None if item is None else item.read_body(Document)
+
+
+def find_text(call: Call, digest: bytes) -> str | None:
+    """Return the text of the note that an action names by its digest, or None if there is none here."""
+    document = find_description(call, digest)
+    return (document.text or None) if document and document.topic != FINDING_TOPIC else None
 
 
 @contextmanager

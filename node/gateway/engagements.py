@@ -14,6 +14,8 @@ from typing import Any, Final, NamedTuple, TypeAlias
 from msgspec.structs import replace as replace_form
 
 from node.backoffice.audit.access_log import Reading
+from node.backoffice.audit.pack import REPORT_SCOPES
+from node.backoffice.audit.sampling import find_recorded
 from node.backoffice.directory.reading import find_document
 from node.client.json_values import from_hex, parse_network_address
 from node.common.journal.postings import decode_posting, format_day
@@ -30,9 +32,11 @@ from protocol.contracts.audit.readers import list_holding
 from protocol.contracts.audit.records import Scope, Terms
 from protocol.contracts.directory.records import COOP
 from protocol.contracts.ledger.accounts import ACCOUNT_BYTES, account_key
+from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.lending import records as lending
 from protocol.contracts.members.records import MEMBER, find_by_account
 from protocol.contracts.savings import records as savings
+from protocol.contracts.treasury.general import GENERAL_CLASSES
 from protocol.contracts.treasury.queries import CASH
 from protocol.money import compute_day
 from protocol.types import Address, Seconds
@@ -48,6 +52,15 @@ _SCOPE_OF_CONTRACT: Final = {
     **dict.fromkeys(("voting", "members", "audit"), Scope.VOTES),
 }
 """All others keep accounts of members."""
+_LOAN_CLASSES: Final = (
+    Chart.LOANS,
+    Chart.INTEREST_RECEIVABLE,
+    Chart.PENALTIES_RECEIVABLE,
+    Chart.LOSS_ALLOWANCE,
+    Chart.UNEARNED_FEES,
+    Chart.GUARANTEES,
+    Chart.GUARANTEES_CONTRA,
+)
 
 
 class Need(NamedTuple):
@@ -177,6 +190,43 @@ def _of_transaction(call: Call, parties: Parties, params: Any) -> Need:
     return Need(scope or Scope.BOOKS, _find_days(call, receipt.height), whose)
 
 
+def _of_today(scope: int, param: str = "", kind: Kind = MEMBER) -> _Rule:
+    """Return the rule of a screen of the back office that shows the books as they are now."""
+
+    def rule(call: Call, parties: Parties, params: Any) -> Need:
+        whose = parties.of_value(kind, getattr(params, param)) if param else ()
+        return Need(scope, _find_days(call, call.height), whose)
+
+    return rule
+
+
+def _of_report(call: Call, parties: Parties, params: Any) -> Need:
+    """A report needs what it needs in a regulator's pack, and the names if it has them."""
+    report, names = params.report, Scope.NAMES if getattr(params, "names", False) else 0
+    scope = REPORT_SCOPES.get(report, Scope.ACCOUNTS | (Scope.LOANS if report == "dormant" else 0)) | names
+    if report == "entries":
+        scope = _find_class_scope(params.account_class) | names
+    if report in ("dormant", "plan"):
+        return Need(scope, _find_days(call, call.height))
+    is_of_one_day = report in ("balance-sheet", "balances", "late-loans") and params.to_day
+    return Need(scope, (params.to_day,) * 2) if is_of_one_day else _of_postings(scope, params, ())
+
+
+def _find_class_scope(account_class: int | None) -> int:
+    if account_class in (*GENERAL_CLASSES, *CASH, Chart.FUNDS):
+        return Scope.BOOKS
+    return Scope.BOOKS | (Scope.LOANS if account_class in _LOAN_CLASSES else Scope.ACCOUNTS)
+
+
+def _of_sample(call: Call, parties: Parties, params: Any) -> Need:
+    with call.view() as view:
+        found = find_recorded(view, from_hex(params.secret))
+    if found is None:
+        return Need(Scope.ACCOUNTS, _ALWAYS)
+    __, draw = found
+    return Need(Scope.LOANS if draw.of == "loans" else Scope.ACCOUNTS, (draw.day, draw.day))
+
+
 def _all_of(methods: str, rule: _Rule) -> dict[str, _Rule]:
     return dict.fromkeys(methods.split(), rule)
 
@@ -210,7 +260,20 @@ SCOPED: Final[dict[str, _Rule]] = {
     "members_member": _of_names,
     **_all_of("directory_getRecord directory_listDocuments directory_search", _of_directory),
     "directory_getDocument": _of_document,
+    **_all_of(
+        "staff_getChecklists staff_getVouchers staff_listBankAccounts staff_listEntries",
+        _of_today(Scope.BOOKS),
+    ),
+    **_all_of("staff_exportReport staff_getReport", _of_report),
+    # These screens show names, phone numbers and notes beside the figures.
+    **_all_of("staff_listApplications staff_listArrears", _of_today(Scope.LOANS | Scope.NAMES)),
+    "staff_getLoan": _of_today(Scope.LOANS | Scope.NAMES, "loan", lending.LOAN),
+    "staff_drawSample": _of_sample,
+    "staff_listAccess": lambda call, parties, params: Need(Scope.BOOKS | Scope.ACCOUNTS, (params.day,) * 2),
+    "staff_listOverrides": lambda call, parties, params: _of_postings(Scope.LOANS, params, ()),
 }
+_OF_OPEN_SCREENS: Final = {name for name in SCOPED if name.startswith("staff_")} - {"staff_exportReport"}
+"""An open screen repeats these after each block, so the same call is logged only once in a while."""
 
 
 def list_engagements(call: Call, view: View, reader: Address) -> list[tuple[int, Terms]]:
@@ -232,13 +295,18 @@ async def read_engaged(call: Call, reader: Address, method: Method[Call], params
     engagement = next((number for number, terms in holding if need.is_met_by(terms)), None)
     if engagement is None:
         raise _refuse(method.name, need, holding[-1])
-    trusted = replace(call, caller=Caller(Trust.TRUSTED))
+    shown = set[int]()
+    trusted = replace(call, caller=Caller(Trust.TRUSTED, members_shown=shown))
     result = await method.run(trusted, params)
     if method.name.endswith("_getStatement"):
         if params.first > result.last_row + 1:  # its opening balance is that of a later day
             result = await method.run(trusted, replace_form(params, first=result.last_row + 1))
         result = replace_form(result, rows_total=result.last_row)
-    await append_reading(call, reader, engagement, method.name, _list_members(call, method, need, result))
+    members = tuple(sorted({*shown, *_list_members(call, method, need, result)}))
+    views, reading = call.service.officer_views, (reader, method.name, members)
+    if not (method.name in _OF_OPEN_SCREENS and views.is_repeat(reading, call.now())):
+        await append_reading(call, reader, engagement, method.name, members)
+        views.note_logged(reading, call.now())
     return result
 
 

@@ -68,6 +68,13 @@ TABLE: Final = (
     Row(LENDING, "staff_listApplications staff_listArrears"),
     Row((ANY_OFFICE,), "staff_countApprovals staff_getApproval staff_listApprovals", Log.NEVER),
     # Accounting, Dashboard, Reports, Audit and System
+    Row(ACCOUNTING, "staff_getChecklists staff_getDashboard staff_getVouchers staff_listEntries", Log.NEVER),
+    Row(ACCOUNTING, "staff_exportReport staff_getExposures staff_getReport staff_previewPlan"),
+    Row((CUSTODIAN, *ACCOUNTING), "staff_listBankAccounts", Log.NEVER),
+    Row((TREASURER,), "staff_checkBatch"),
+    Row((ANY_OFFICE,), "staff_listFindings", Log.NEVER),
+    Row((SUPERVISORS,), "staff_drawSample staff_listAccess staff_listOverrides"),
+    Row(READ_ALL, "staff_getSystem", Log.NEVER),
     # Governance, Products and staff, and All actions
     Row((ANY_OFFICE,), "gov_rehearse staff_listRoles", Log.NEVER),
     Row(READ_ALL, "staff_listOffices terms_getForm terms_prepare", Log.NEVER),

@@ -79,6 +79,8 @@ async def log_reading(call: Call, method: str, members: Iterable[int], *, is_rep
     Raises:
         RpcFailure: reader.no_log.
     """
+    if call.caller.members_shown is not None:
+        call.caller.members_shown.update(members)
     if call.caller.proof is None:
         return
     views, now = call.service.officer_views, call.now()

@@ -261,6 +261,7 @@ OWN: Final[dict[str, tuple[str, _Owns]]] = {
     **_all_of("officer", _is_address, "teller_getCustomer teller_listClaims teller_listReceipts"),
     **_all_of("holder", _is_address, "members_offices"),
     **_all_of("officer", _is_address, "staff_countApprovals staff_getApproval staff_listApprovals"),
+    **_all_of("officer", _is_address, "staff_checkBatch"),
     **_all_of("officer", _is_address, "teller_getDay"),
     **_all_of("member", _is_member, "member_getPeriod shares_transfers"),
     **_all_of("payee", _is_address, "treasury_streams"),

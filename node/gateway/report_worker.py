@@ -1,12 +1,12 @@
 """The gateway's thread for oversight: walks of loans and of the journal stay out of the loop that serves."""
 
 import asyncio
-from collections.abc import Callable
+from collections.abc import Callable, Hashable
 from concurrent.futures import CancelledError, Future, ThreadPoolExecutor
 from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
-from typing import Final, TypeVar
+from typing import Any, Final, TypeVar
 
 from node.backoffice.annual_report.build import make_basis, state_year_ends
 from node.backoffice.annual_report.figures import Figures, Stated, read_figures
@@ -15,11 +15,16 @@ from node.backoffice.risk.day_balances import Books
 from node.backoffice.risk.limits import Watch, Watcher, is_young
 from node.common.errors import OperationError
 from node.common.log import get_logger
+from node.common.rpc_errors import RpcFailure
 from node.store.store import Store
 from protocol.contracts.assets.records import ASSETS
 
 SCRAPE_WAIT_SECONDS: Final = 2
 """For which /metrics waits; then it has the indicators of the look before."""
+
+REPORTS_KEPT_MAX: Final = 4
+"""Long reports that are being made, or are kept for their further pages."""
+REPORT_KEPT_SECONDS: Final = 600
 
 T = TypeVar("T")
 
@@ -40,6 +45,8 @@ class ReportWorker:
     def __init__(self, store: Store, home: Path) -> None:
         self._store, self._home, self._is_closed = store, home, False
         self._thread = ThreadPoolExecutor(1, "lookout")
+        self._report_thread = ThreadPoolExecutor(1, "reports")
+        self._reports: dict[Hashable, Future[Any]] = {}
         self._watchers: dict[int, Watcher] = {}
         self._year_ends: dict[tuple[int, int], tuple[Stated, Stated]] = {}
         self._reading: dict[tuple[int, int], Future[tuple[Figures, int]]] = {}
@@ -54,11 +61,11 @@ class ReportWorker:
         """
         return await asyncio.wrap_future(self._thread.submit(self._open, partial(self._look, day=day)))
 
-    async def latest(self) -> IndicatorSnapshot | None:
+    async def latest(self, wait_seconds: float = SCRAPE_WAIT_SECONDS) -> IndicatorSnapshot | None:
         """Return the newest indicators that can be had without a long wait; the look goes on."""
         if self._scraping is None or self._scraping.done():
             self._scraping = self._thread.submit(self._open, self._look)
-        done, _ = await asyncio.wait([asyncio.wrap_future(self._scraping)], timeout=SCRAPE_WAIT_SECONDS)
+        done, _ = await asyncio.wait([asyncio.wrap_future(self._scraping)], timeout=wait_seconds)
         return done.pop().result() if done else self._newest
 
     async def read_year(self, asset: int, year: int) -> tuple[Figures, int]:
@@ -69,19 +76,56 @@ class ReportWorker:
             coming = self._reading[asset, year] = self._thread.submit(self._open, work)
         return await asyncio.shield(asyncio.wrap_future(coming))
 
+    async def make_report(self, key: Hashable, work: Callable[[], T], wait_seconds: float) -> T | None:
+        """Return a long report, or None while it is being made; it is made once for all who ask by its key.
+
+        It has a thread of its own, so that the indicators never wait for it. A failure is raised, and not
+        kept.
+
+        Raises:
+            RpcFailure: report.busy.
+        """
+        if key not in self._reports:
+            self._make_room()
+            self._reports[key] = self._report_thread.submit(work)
+            asyncio.get_running_loop().call_later(REPORT_KEPT_SECONDS, self._forget, key)
+        coming = asyncio.wrap_future(self._reports[key])
+        # Whoever waits may leave first, and asyncio would log a failure that nobody has taken.
+        coming.add_done_callback(lambda done: done.cancelled() or done.exception())
+        await asyncio.wait([coming], timeout=wait_seconds)
+        if coming.done() and coming.exception() is not None:
+            self._reports.pop(key, None)
+        return coming.result() if coming.done() else None
+
+    def _forget(self, key: Hashable) -> None:
+        """Forget a report after a while, since it may hold names. One that is still being made stays."""
+        if key in self._reports and not self._reports[key].done():
+            asyncio.get_running_loop().call_later(REPORT_KEPT_SECONDS, self._forget, key)
+        else:
+            self._reports.pop(key, None)
+
+    def _make_room(self) -> None:
+        if len(self._reports) >= REPORTS_KEPT_MAX:
+            oldest = next((key for key, one in self._reports.items() if one.done()), None)
+            if oldest is None:
+                raise RpcFailure("report.busy")
+            del self._reports[oldest]
+
     def close(self) -> None:
         """End what runs; then the store may be closed."""
         self._is_closed = True
         self._thread.shutdown(cancel_futures=True)
+        self._report_thread.shutdown(cancel_futures=True)
 
     def _open(self, work: Callable[[Books], T]) -> T:
         with self._store.view() as state:
-            return work(Books(self._store, state, self._pulse))
+            return work(Books(self._store, state, self.pulse))
 
     def _find_watcher(self, asset: int) -> Watcher:
         return self._watchers.setdefault(asset, Watcher(asset))
 
-    def _pulse(self) -> None:
+    def pulse(self) -> None:
+        """End a long walk if the gateway is closing."""
         if self._is_closed:
             raise CancelledError
 

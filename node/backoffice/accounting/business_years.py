@@ -60,11 +60,16 @@ def _restart_results(source: Source, posted: Counter[int], first: int) -> Counte
     return opening
 
 
-def _list_adjustments(source: Source, first: int) -> Iterator[_Adjustment]:
-    """Add the late entries of the period, and take out those of earlier years and all closing entries."""
-    for day, sign in ((source.last_day, 1), (first - 1, -1)):
+def list_late_adjustments(source: Source) -> Iterator[_Adjustment]:
+    """Add the entries that were posted later for the period, and take out those of earlier years."""
+    for day, sign in ((source.last_day, 1), (min(source.first_day - 1, source.last_day), -1)):
         for class_, balance in _sum_late(source, day).items():
             yield class_, sign * max(balance, 0), sign * max(-balance, 0)
+
+
+def _list_adjustments(source: Source, first: int) -> Iterator[_Adjustment]:
+    """Move the late entries into their years, and take out all closing entries."""
+    yield from list_late_adjustments(source)
     for posting in source.walk_days(surplus_key(source.asset), first, source.last_day):
         if posting.code == PostingCode.YEAR_CLOSED:
             yield class_of(posting.debit), -posting.amount, 0

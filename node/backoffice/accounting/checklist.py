@@ -59,10 +59,10 @@ def _check_statements(books: Books, asset: int, year: int) -> Iterator[Missing]:
         )
         yield Missing("statements", what, "coop cash attest")
     for key, row in CUSTODIANS.scan(books.view, asset):
-        yield from _compare_statement(books, asset, CUSTODIANS.parts(key)[1], row)
+        yield from compare_statement(books, asset, CUSTODIANS.parts(key)[1], row)
 
 
-def _compare_statement(books: Books, asset: int, keeper: Address, row: Custodian) -> Iterator[Missing]:
+def compare_statement(books: Books, asset: int, keeper: Address, row: Custodian) -> Iterator[Missing]:
     """Compare the newest statement with the books of its time, where this node has their rows."""
     who = format_address(keeper, choose_hrp(books.genesis.is_dev))
     if row.is_short:

@@ -23,7 +23,8 @@ class Written(NamedTuple):
 Writer: TypeAlias = Callable[[Source], Written]
 
 
-def _write_table(tabulate: Callable[[Source], Table], form: str, source: Source) -> Written:
+def write_table(tabulate: Callable[[Source], Table], form: str, source: Source) -> Written:
+    """Write a table as csv or xlsx."""
     table, count = tabulate(source), 0
 
     def walk_rows() -> Iterator[Sequence[Cell]]:
@@ -44,7 +45,7 @@ def _write_table(tabulate: Callable[[Source], Table], form: str, source: Source)
 
 
 def _as_tables(tabulate: Callable[[Source], Table]) -> dict[str, Writer]:
-    return {form: partial(_write_table, tabulate, form) for form in ("csv", "xlsx")}
+    return {form: partial(write_table, tabulate, form) for form in ("csv", "xlsx")}
 
 
 def _tabulate_journal(source: Source) -> Table:
@@ -80,21 +81,28 @@ _OF_ALL_POSTINGS: Final[dict[str, Writer]] = {
     "beancount": _write_beancount,
     "saft": _write_saft,
 }
-REPORTS: Final[dict[str, dict[str, Writer]]] = {
-    "journal": _as_tables(_tabulate_journal) | _OF_ALL_POSTINGS,
-    "ledger": _as_tables(journals.tabulate_ledger) | _OF_ALL_POSTINGS,
+TABLES: Final[dict[str, Callable[[Source], Table]]] = {
+    "journal": _tabulate_journal,
+    "ledger": journals.tabulate_ledger,
+    "trial-balance": lambda source: class_sums.tabulate_trial_balance(source, load_trial_balance(source)),
+    "results": year_results.tabulate_results,
+    "balance-sheet": year_results.tabulate_balance_sheet,
+    "balances": member_lists.tabulate_balances,
+    "dormant": dormant_list.tabulate_dormant,
+    "late-loans": member_lists.tabulate_late_loans,
+    "tax": member_lists.tabulate_tax,
+    "plan": member_lists.tabulate_plan,
+    "statement": _tabulate_statement,
+}
+_OTHER_FORMS: Final[dict[str, dict[str, Writer]]] = {
+    "journal": _OF_ALL_POSTINGS,
+    "ledger": _OF_ALL_POSTINGS,
     "trial-balance": {
-        **_as_tables(lambda source: class_sums.tabulate_trial_balance(source, load_trial_balance(source))),
         "beancount": partial(_write_trial_balance, class_sums.format_beancount),
         "saft": partial(_write_trial_balance, lambda source, classes: saft.format_saft(source, classes)[0]),
     },
-    "results": _as_tables(year_results.tabulate_results),
-    "balance-sheet": _as_tables(year_results.tabulate_balance_sheet),
-    "balances": _as_tables(member_lists.tabulate_balances),
-    "dormant": _as_tables(dormant_list.tabulate_dormant),
-    "late-loans": _as_tables(member_lists.tabulate_late_loans),
-    "tax": _as_tables(member_lists.tabulate_tax),
-    "plan": _as_tables(member_lists.tabulate_plan),
-    "statement": {form: partial(_write_statement, form) for form in formats.FORMS}
-    | _as_tables(_tabulate_statement),
+    "statement": {
+        form: partial(_write_statement, form) for form in formats.FORMS if form not in ("csv", "xlsx")
+    },
 }
+REPORTS: Final = {name: _as_tables(TABLES[name]) | _OTHER_FORMS.get(name, {}) for name in TABLES}

@@ -8,9 +8,10 @@ Cost: about 0.1 ms and 1 KiB of memory for each movement of the days.
 
 import re
 from collections import defaultdict
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
 from functools import cache
+from itertools import islice
 from typing import Final
 
 from node.backoffice.accounting.source import Source, date_of, refuse
@@ -57,16 +58,25 @@ class Journal:
     closings: Mapping[bytes, int]
 
 
-def load_moves(source: Source) -> list[Posting]:
+def load_moves(source: Source, is_wanted: Callable[[Posting], bool] | None = None) -> list[Posting]:
     """Load the movements of the days in order, in all currencies or in the one that was named.
 
     Raises:
-        OperationError: export.incomplete, export.currency.
+        OperationError: export.incomplete, export.currency, export.too_long.
     """
     whole_from = find_first_whole_day(source.books.store)
     if format_day(source.days.first or 0) < whole_from:
         raise _days_missing(whole_from)
-    return _add_remarks(source, sorted(_walk_moves(source, _find_heights(source)), key=by_place))
+    most = source.options.moves_max
+    wanted = filter(is_wanted, _walk_moves(source, _find_heights(source)))
+    moves = sorted(islice(wanted, None if most is None else most + 1), key=by_place)
+    if most is not None and len(moves) > most:
+        raise refuse(
+            "export.too_long",
+            _("the period has more than {most:,} entries.", most=most),
+            _("choose a shorter period"),
+        )
+    return _add_remarks(source, moves)
 
 
 def load_journal(source: Source) -> Journal:
@@ -99,7 +109,10 @@ def _encode_asset(source: Source) -> bytes:
 
 def _walk_moves(source: Source, heights: range) -> Iterator[Posting]:
     asset, moves = _encode_asset(source), walk_moves(source.peek, source.books.state, heights)
-    return (move for move in moves if move.account.startswith(asset, 22))
+    for move in moves:
+        source.books.pulse()
+        if move.account.startswith(asset, 22):
+            yield move
 
 
 def _take_back(balances: dict[bytes, int], moves: Iterable[Posting]) -> dict[bytes, int]:
@@ -122,7 +135,7 @@ def name_owners(source: Source) -> ExportContext:
         number = find_by_account(view, owner)
         if number is None:
             return place.owner(owner)
-        name = find_name(get_member(view, number).kyc_commit) if find_name else ""
+        name = find_name(get_member(view, number)) if find_name else ""
         return f"{place.tr('member {n}', n=number)} {name}".rstrip()
 
     return replace(place, name_of=cache(name_of))

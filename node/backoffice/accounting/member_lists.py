@@ -243,7 +243,5 @@ def tabulate_members(
         if member == NOBODY:
             listed.append((None, source.place.tr("others"), *cells))
         else:
-            listed.append(
-                (numbers[member], find_name(members[member].kyc_commit) if find_name else None, *cells)
-            )
+            listed.append((numbers[member], find_name(members[member]) if find_name else None, *cells))
     return Table(title, (*_WHO, *columns), listed)

@@ -35,21 +35,25 @@ class Options:
 
     Args:
         home: of the node, where the secrets of the years' numbers are.
-        find_name: of a member by the commitment to their papers; None: lists have no names.
+        find_name: returns the name of a member; None: lists have no names.
         plan: 0: the newest.
         year: a business year, in place of the days; 0: none.
         post_closing: the trial balance includes the closing entries of that year.
+        moves_max: the most movements that a report may hold in memory; None: any number.
+        pulse: is called often in a long walk, and may raise to end it.
     """
 
     home: Path = Path()
     currency: str = ""
-    find_name: Callable[[bytes], str] | None = None
+    find_name: Callable[[Member], str] | None = None
     account: str = ""
     plan: int = 0
     budget: Path | None = None
     settings: Path | None = None
     year: int = 0
     post_closing: bool = False
+    moves_max: int | None = None
+    pulse: Callable[[], None] = lambda: None
 
 
 @dataclass(frozen=True)
@@ -137,7 +141,7 @@ def open_source(
         read_days: is given the day of that block.
     """
     with store.journal_walk() as (peek, state):
-        books = Books(store, state)
+        books = Books(store, state, options.pulse)
         genesis, rows = books.genesis, ASSETS.scan(books.view)
         place = ExportContext(
             genesis.name,

@@ -7,6 +7,7 @@ from typing import Any, Final
 
 from node.backoffice.accounting.checklist import Missing, list_missing
 from node.backoffice.accounting.source import Options, Source, open_source
+from node.backoffice.risk.day_balances import Books
 from node.backoffice.surplus.plan_states import find_refusal, find_votes
 from node.common.amounts import format_amount
 from node.common.config import Config
@@ -23,7 +24,8 @@ from protocol.contracts.surplus.notes import find_changed
 from protocol.contracts.surplus.records import DECLARATIONS, PLANS, PLANS_OF_YEAR, Plan, PlanState, get_plan
 from protocol.contracts.treasury.closing import YearsAnswer, query_year, query_years
 from protocol.contracts.treasury.records import ID as TREASURY
-from protocol.contracts.treasury.years import YEARS_VERSION, list_results
+from protocol.contracts.treasury.records import YEARS
+from protocol.contracts.treasury.years import YEARS_VERSION, get_calendar, list_results
 from protocol.types import Seconds
 from protocol.vm.context import QueryContext
 from protocol.vm.view import View
@@ -142,36 +144,51 @@ def load_standing(config: Config, currency: str, to_close: int | None = None) ->
         closing(Store.open(config.store_path, readonly=True)) as store,
         open_source(store, IN_ENGLISH, lambda _: ALL_DAYS, Options(currency=currency)) as source,
     ):
-        view, place = source.books.view, source.place
-        if dict(get_versions(view)).get(TREASURY, 1) < YEARS_VERSION:
-            raise Failure(
-                _("This co-op cannot yet close a year on the basis of its own twelve months."),
-                _("it is running the first version of the treasury contract."),
-                _("ask the members to approve the contract upgrades: coop upgrades propose"),
-                "year.old_rules",
-            )
-        context = QueryContext(view, Seconds(place.time), None, place.utc_offset_seconds)
-        years = query_years(context, source.asset)
-        year = _choose_year(source, years) if to_close is None else _check_closable(years, to_close)
-        answer = query_year(context, source.asset, year)
-        results, asset = list_results(view, source.asset, year, year), place.asset(source.asset)
-        is_closed, result = answer.closed_with is not None, sum_leading(results, 4) - sum_leading(results, 5)
-        plan = _find_plan(view, source.asset, year)
-        return YearEndStatus(
-            source.asset,
-            asset.symbol,
-            year,
-            answer.first_day,
-            answer.last_day,
-            year < years.running,
-            is_closed,
-            result if answer.closed_with is None else answer.closed_with,
-            list_missing(source.books, source.asset, year) if not is_closed and year < years.running else [],
-            plan,
-            find_votes(view).get(plan[0]) if plan else None,
-            find_refusal(view, plan[1]) if plan else 0,
-            lambda minor: format_amount(minor, asset.decimals, asset.symbol),
+        return read_standing(source, to_close)
+
+
+def read_standing(source: Source, to_close: int | None = None) -> YearEndStatus:
+    """Read a year from books that are open, as `load_standing` does."""
+    view, place = source.books.view, source.place
+    if dict(get_versions(view)).get(TREASURY, 1) < YEARS_VERSION:
+        raise Failure(
+            _("This co-op cannot yet close a year on the basis of its own twelve months."),
+            _("it is running the first version of the treasury contract."),
+            _("ask the members to approve the contract upgrades: coop upgrades propose"),
+            "year.old_rules",
         )
+    context = QueryContext(view, Seconds(place.time), None, place.utc_offset_seconds)
+    years = query_years(context, source.asset)
+    year = _choose_year(source, years) if to_close is None else _check_closable(years, to_close)
+    answer = query_year(context, source.asset, year)
+    results, asset = list_results(view, source.asset, year, year), place.asset(source.asset)
+    is_closed, result = answer.closed_with is not None, sum_leading(results, 4) - sum_leading(results, 5)
+    plan = _find_plan(view, source.asset, year)
+    return YearEndStatus(
+        source.asset,
+        asset.symbol,
+        year,
+        answer.first_day,
+        answer.last_day,
+        year < years.running,
+        is_closed,
+        result if answer.closed_with is None else answer.closed_with,
+        list_missing(source.books, source.asset, year) if not is_closed and year < years.running else [],
+        plan,
+        find_votes(view).get(plan[0]) if plan else None,
+        find_refusal(view, plan[1]) if plan else 0,
+        lambda minor: format_amount(minor, asset.decimals, asset.symbol),
+    )
+
+
+def find_open_year(books: Books, asset: int) -> int | None:
+    """Return last year while entries can be posted to it, unless the books have nothing of it."""
+    view, calendar = books.view, get_calendar(books.view)
+    year = calendar.compute_year(books.last_day) - 1
+    if dict(get_versions(view)).get(TREASURY, 1) < YEARS_VERSION or YEARS.get(view, YEARS.key(asset, year)):
+        return None
+    was_running = books.find_day(0) <= calendar.compute_last_day(year)
+    return year if was_running or any(n for __, n in list_results(view, asset, year, year)) else None
 
 
 def _choose_year(source: Source, years: YearsAnswer) -> int:

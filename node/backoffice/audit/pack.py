@@ -29,7 +29,7 @@ from protocol.money import date_from_days, days_from_date
 from protocol.params import UINT32_MAX
 
 _ALL_ROWS: Final = Scope.BOOKS | Scope.ACCOUNTS | Scope.LOANS
-_SCOPES: Final = {
+REPORT_SCOPES: Final = {
     "trial-balance": Scope.BOOKS,
     "results": Scope.BOOKS,
     "balance-sheet": Scope.BOOKS,
@@ -69,7 +69,7 @@ def write_pack(
                 _("the auditor has not published a view key."),
                 _("ask them to run: coop memo publish"),
             )
-        names = [name for name, scope in _SCOPES.items() if not scope & ~terms.scope]
+        names = [name for name, scope in REPORT_SCOPES.items() if not scope & ~terms.scope]
         sealed = seal_envelope(_zip_reports(source, names), key.key)
         whose = tuple(source.members) if terms.scope & (Scope.ACCOUNTS | Scope.LOANS) else ()
         reading = Reading(now, format_address(terms.reader, source.place.hrp), engagement, "pack", whose)

@@ -114,8 +114,7 @@ def draw_sample(auditor: Auditor, out: Path, disclosed: str, currency: str) -> D
         row["row"]: row for row in auditor.list_holdings(draw.of, asset.number, draw.day, found["height"])
     }
     amounts = {number: int(row["amount"]) for number, row in rows.items()}
-    by_amount = sampling.sample_by_amount(seed, amounts, draw.size) if draw.by_amount else None
-    hits = by_amount.hits if by_amount else dict.fromkeys(sampling.sample_by_number(seed, rows, draw.size), 1)
+    hits, by_amount = sampling.draw_rows(seed, amounts, draw)
     sample = Sample(
         draw.engagement,
         draw.of,

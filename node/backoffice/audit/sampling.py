@@ -8,7 +8,9 @@ import re
 from collections.abc import Iterable, Mapping
 from typing import Final, Literal, NamedTuple, Self, TypeAlias, cast, get_args
 
+from protocol.contracts.documents import BY_COMMITMENT, DOCUMENTS
 from protocol.crypto import sha256
+from protocol.vm.view import View
 
 SECRET_BYTES: Final = 32
 SAMPLE_ROWS_MAX: Final = 9_999
@@ -55,9 +57,25 @@ def compute_commitment(secret: bytes) -> bytes:
     return sha256(b"coopd audit secret" + secret)
 
 
+def find_recorded(view: View, secret: bytes) -> tuple[int, Draw] | None:
+    """Return the first document that has the commitment of a secret, and what is drawn by it."""
+    for (number,), row in DOCUMENTS.page(view, BY_COMMITMENT, compute_commitment(secret)):
+        if draw := Draw.read(row.kind):
+            return number, draw
+    return None
+
+
 def compute_seed(secret: bytes, next_block: bytes) -> bytes:
     """Compute the seed, from the id of the block after the one that has the commitment."""
     return sha256(b"coopd audit sample" + secret + next_block)
+
+
+def draw_rows(seed: bytes, amounts: Mapping[int, int], draw: Draw) -> tuple[dict[int, int], ByAmount | None]:
+    """Draw a sample as it was recorded. Returns the hits of each row, and the steps of one by amount."""
+    if draw.by_amount:
+        by_amount = sample_by_amount(seed, amounts, draw.size)
+        return by_amount.hits, by_amount
+    return dict.fromkeys(sample_by_number(seed, amounts, draw.size), 1), None
 
 
 def sample_by_number(seed: bytes, rows: Iterable[int], size: int) -> list[int]:

@@ -5,7 +5,7 @@ from contextlib import AbstractContextManager, closing, contextmanager
 from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
-from typing import Any, Final
+from typing import Any, Final, TypeAlias
 
 from node.backoffice.risk.payout_effect import Crossed, list_crossed
 from node.backoffice.surplus.allocation import compute_list
@@ -47,6 +47,9 @@ from protocol.vm.view import View
 EXAMPLES: Final = 5
 """Members who are shown, from the one who gets least to the one who gets most."""
 
+Refusing: TypeAlias = Callable[[int | None], AbstractContextManager[None]]
+"""Turns a `CallFailed` into the caller's error; it is given the place of the line, or None for the plan."""
+
 _NOTHING_PLANNED: Final = _("No distribution plan was created.")
 _KEYS: Final = {"surplus.cap_ppm": "rate", "surplus.cap_of_pool": "pool", "surplus.kept_bp": "kept"}
 """The key of a line that a rule is about; for other rules the line itself is named."""
@@ -78,26 +81,33 @@ def run_trial(config: Config, path: Path, language: str) -> Trial:
             coop = _open_coop(View(state))
             terms = _read(file, coop)
             money = partial(format_amount, decimals=coop.using(terms.asset).currency.decimals)
-            refusing = partial(_refusing, money, file, language)
-            _check_terms(View(state), terms, refusing)
-            books, calendar = read_books(View(state), terms), get_calendar(View(state))
-        year = Year(calendar.compute_first_day(terms.year), store.genesis().utc_offset_seconds)
-        if find_height_before(store, year.times.start) is None:
-            raise _lacks_rows(terms.year)
-        with refusing(None):
-            payout = compute_list(store, terms, year)
-            sums = payout.summary.sums
-            base = compute_steps(terms, sums, books).base
-            for at, line in enumerate(terms.lines):
-                with refusing(at):
-                    check_line(line, sums[at], books.caps_ppm[at], books, base)
-            steps = check_allocation(terms, sums, books)
-        return Trial(terms, year.days, payout, steps, money, list_crossed(store, terms.asset, sums))
+        return try_terms(store, terms, money, partial(_refusing, money, file, language))
 
 
-def _check_terms(
-    view: View, terms: Terms, refusing: Callable[[int | None], AbstractContextManager[None]]
-) -> None:
+def try_terms(store: Store, terms: Terms, money: Money, refusing: Refusing) -> Trial:
+    """Compute the list of a plan and check the rules.
+
+    Raises:
+        Failure: this node lacks entries of the year.
+    """
+    with store.view() as state:
+        _check_terms(View(state), terms, refusing)
+        books, calendar = read_books(View(state), terms), get_calendar(View(state))
+    year = Year(calendar.compute_first_day(terms.year), store.genesis().utc_offset_seconds)
+    if find_height_before(store, year.times.start) is None:
+        raise _lacks_rows(terms.year)
+    with refusing(None):
+        payout = compute_list(store, terms, year)
+        sums = payout.summary.sums
+        base = compute_steps(terms, sums, books).base
+        for at, line in enumerate(terms.lines):
+            with refusing(at):
+                check_line(line, sums[at], books.caps_ppm[at], books, base)
+        steps = check_allocation(terms, sums, books)
+    return Trial(terms, year.days, payout, steps, money, list_crossed(store, terms.asset, sums))
+
+
+def _check_terms(view: View, terms: Terms, refusing: Refusing) -> None:
     """Check what needs no list, a line at a time so that a refusal can name it."""
     with refusing(None):
         check_terms(view, replace(terms, lines=()))
@@ -124,13 +134,18 @@ def _read(file: TomlFile, coop: Coop) -> Terms:
         ) from None
 
 
-def _refused(failed: CallFailed, money: Money, file: TomlFile, language: str, line: int | None) -> Failure:
-    """Return what the contract would say, and where in the file."""
+def describe_refusal(failed: CallFailed, money: Money, language: str) -> Failure:
+    """Return what the contract would say of a plan."""
     reason = failed.reason
     rule = reason.rule
     limit, actual = (_describe_bound(rule, value, money) for value in (reason.limit, reason.actual))
     params: dict[str, object] = {"rule": rule, "limit": limit, "actual": actual, "asked": actual}
-    said = failure_of_entry(by_code(failed.code), language, params)
+    return failure_of_entry(by_code(failed.code), language, params)
+
+
+def _refused(failed: CallFailed, money: Money, file: TomlFile, language: str, line: int | None) -> Failure:
+    """Return what the contract would say, and where in the file."""
+    rule, said = failed.reason.rule, describe_refusal(failed, money, language)
     path: KeyPath = ("year",) if rule == "surplus.year" else ()
     if line is not None:
         path = ("line", line, _KEYS.get(rule, ""))
@@ -200,7 +215,7 @@ def describe_trial(trial: Trial, tr: Translator) -> str:
         for line, one in zip(terms.lines, sums, strict=True)
     ]
     amounts = [(line.name, compute_amount(line, one)) for line, one in zip(terms.lines, sums, strict=True)]
-    chosen = _choose_examples(trial.payout)
+    chosen = choose_examples(trial.payout)
     examples = [
         [
             tr("member {n}", n=row.member),
@@ -230,7 +245,8 @@ def _describe_breach(one: Crossed, tr: Translator) -> str:
     )
 
 
-def _choose_examples(payout: Payout) -> set[int]:
+def choose_examples(payout: Payout) -> set[int]:
+    """Choose a few members, from the one who gets least to the one who gets most."""
     gets: dict[int, int] = {}
     for row in payout.rows:
         gets[row.member] = gets.get(row.member, 0) + row.gross

@@ -21,6 +21,7 @@ from node.store.journal import find_first_whole_day
 from node.store.store import Store
 from node.wallet.kyc_vault import Vault
 from node.wallet.member_register import ENTRY_FILE, read_entry
+from protocol.contracts.members.records import Member
 
 JOURNAL: Final = "journal"
 _NO_OPTIONS: Final = Options()
@@ -173,7 +174,7 @@ def _misused(why: Message, do: Message) -> BadInput:
     return BadInput("cli.usage", _("Nothing was exported."), why, do)
 
 
-def open_names(vault: Vault) -> Callable[[bytes], str]:
+def open_names(vault: Vault) -> Callable[[Member], str]:
     """Return what finds a name in a registrar's vault; one that is not there, or is erased, is empty.
 
     Raises:
@@ -186,8 +187,8 @@ def open_names(vault: Vault) -> Callable[[bytes], str]:
             _("omit --names, or specify the registrar's wallet and key: --wallet DIR --as NAME"),
         )
 
-    def find_name(commitment: bytes) -> str:
-        record = vault.open(commitment) if vault.has(commitment) else None
+    def find_name(member: Member) -> str:
+        record = vault.open(member.kyc_commit) if vault.has(member.kyc_commit) else None
         return read_entry(record.content).name if record and record.name == ENTRY_FILE else ""
 
     return find_name

@@ -5,8 +5,8 @@ skipped, since somebody would go unpaid.
 """
 
 import re
-from collections.abc import Callable, Iterator, Mapping
-from functools import cache
+from collections.abc import Callable, Container, Iterator, Mapping
+from functools import cache, partial
 from pathlib import Path
 from typing import Final, NamedTuple
 
@@ -57,6 +57,20 @@ class _Layout(NamedTuple):
     takes_numbers: bool = False
 
 
+class Payees(NamedTuple):
+    """How the payees of a list are found.
+
+    Args:
+        find_members: returns the accounts of those member numbers that exist.
+        find_other: returns the account of a payee who is given in another way, or why there is none.
+        names: of contacts, which never stand for a member number or a total.
+    """
+
+    find_members: Callable[[list[int]], Mapping[int, Address]]
+    find_other: Callable[[str], Address | Message]
+    names: Container[str] = ()
+
+
 def read_list(
     path: Path, asset: Asset, profile: Profile, find_members: Callable[[list[int]], Mapping[int, Address]]
 ) -> tuple[list[Line], list[tuple[int, Message]]]:
@@ -69,26 +83,38 @@ def read_list(
         Failure: list.bad_file: the file as a whole cannot be read as a list.
         BadInput: it cannot be opened.
     """
+    contacts = profile.contacts()
+    payees = Payees(find_members, partial(_find_contact, profile, contacts, profile.chain().hrp), contacts)
     try:
-        sheet, layout = _find_list(_load(path), asset)
+        return read_payments(path.name, read_file(path, LIST_BYTES_MAX), asset, payees)
     except Unreadable as bad:
         why = SENTENCE_ABOUT(subject=printable(path.name), text=bad.text)
         do = _("correct it, then run the command again")
         raise Failure(NOTHING_SIGNED, why, do, "list.bad_file", Exit.USAGE) from None
-    rows = _Rows(sheet, layout, asset, profile)
+
+
+def read_payments(
+    name: str, data: bytes, asset: Asset, payees: Payees
+) -> tuple[list[Line], list[tuple[int, Message]]]:
+    """Read the bytes of a file, as `read_list` does.
+
+    Raises:
+        Unreadable: the file as a whole cannot be read as a list.
+    """
+    sheet, layout = _find_list(_load(name, data), asset)
+    rows = _Rows(sheet, layout, asset, payees)
     if wanted := rows.list_member_numbers():
-        rows.members = find_members(wanted)
+        rows.members = payees.find_members(wanted)
     return list(rows.read()), rows.problems
 
 
-def _load(path: Path) -> list[Sheet]:
-    data = read_file(path, LIST_BYTES_MAX)
+def _load(name: str, data: bytes) -> list[Sheet]:
     if workbook_files.is_workbook(data):
-        return [sheet for sheet in workbook_files.open_workbook(path.name, data) if not sheet.is_hidden]
+        return [sheet for sheet in workbook_files.open_workbook(name, data) if not sheet.is_hidden]
     # Addresses and amounts are the same in all likely encodings, and a misread name matches no contact.
     encoding = next(iter(text_files.list_encodings(data)), "utf-8")
     known = {heading for rank in (*_PAYEE, *_AMOUNT) for heading in rank}
-    return [text_files.read_text(path.name, data, encoding, lambda text: _split(text)[0] in known, None)]
+    return [text_files.read_text(name, data, encoding, lambda text: _split(text)[0] in known, None)]
 
 
 def _split(heading: str) -> tuple[str, str]:
@@ -156,12 +182,11 @@ def _find_column(names: list[str], ranks: tuple[tuple[str, ...], ...]) -> int | 
 class _Rows:
     """Reads the rows of one sheet, and collects their problems."""
 
-    def __init__(self, sheet: Sheet, layout: _Layout, asset: Asset, profile: Profile) -> None:
-        self._sheet, self._layout, self._asset, self._profile = sheet, layout, asset, profile
+    def __init__(self, sheet: Sheet, layout: _Layout, asset: Asset, payees: Payees) -> None:
+        self._sheet, self._layout, self._asset = sheet, layout, asset
         cells = [get_cell(row, layout.amount) for row in sheet.rows[layout.first :]]
         self._amounts = Amounts(cells, asset, sheet.separator)
-        self._contacts = profile.contacts()
-        self._hrp = profile.chain().hrp
+        self._contacts, self._find_other = payees.names, payees.find_other
         self._find_payee = cache(self._look_up)
         self.members: Mapping[int, Address] = {}
         self.problems: list[tuple[int, Message]] = []
@@ -236,10 +261,14 @@ class _Rows:
             return _("the payee is missing")
         if self._is_member_number(name):
             return self.members.get(int(name)) or _("there is no member {number}", number=name)
-        plain = fold_name(name if is_address(name) else self._contacts.get(name, "")).replace(" ", "")
-        if is_address(plain) and (parsed := parse_address(plain))[0] == self._hrp:
-            return parsed[1]  # The usual case, without reading the profile again.
-        try:
-            return self._profile.find_address(printable(name))
-        except (Failure, OperationError) as failure:
-            return _("{what} {why}", what=failure.what, why=failure.why)
+        return self._find_other(name)
+
+
+def _find_contact(profile: Profile, contacts: Mapping[str, str], hrp: str, name: str) -> Address | Message:
+    plain = fold_name(name if is_address(name) else contacts.get(name, "")).replace(" ", "")
+    if is_address(plain) and (parsed := parse_address(plain))[0] == hrp:
+        return parsed[1]  # The usual case, without reading the profile again.
+    try:
+        return profile.find_address(printable(name))
+    except (Failure, OperationError) as failure:
+        return _("{what} {why}", what=failure.what, why=failure.why)

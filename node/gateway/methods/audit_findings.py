@@ -109,8 +109,8 @@ async def list_findings(call: Call, params: FindingsParams) -> Findings:
     with call.view() as view:
         walk = FINDINGS.scan(view, start=FINDINGS.key(params.after) + b"\x00")
         rows = [(FINDINGS.parts(key)[0], row) for key, row in islice(walk, QUERY_ITEMS_MAX)]
-        sees_all, roles = _sees_all(call, view, own), auth.list_roles(view, own)
-    items = [_write(call, *one) for one in rows if sees_all or _is_party(one[1], own, roles)]
+        is_overseer, roles = sees_all(call, view, own), auth.list_roles(view, own)
+    items = [write_finding(call, *one) for one in rows if is_overseer or is_party(one[1], own, roles)]
     return Findings(items, rows[-1][0] if len(rows) == QUERY_ITEMS_MAX else None)
 
 
@@ -127,7 +127,7 @@ async def get_finding(call: Call, params: FindingParams) -> FindingFile:
     except OSError as failure:
         raise RpcFailure("reader.no_log") from failure
     recipients = [Recipient(call.name(one), to_hex(key.key) if key else None) for one, key in keys]
-    return FindingFile(_write(call, params.finding, row), recipients, envelopes)
+    return FindingFile(write_finding(call, params.finding, row), recipients, envelopes)
 
 
 async def put_envelope(call: Call, params: EnvelopeParams) -> bool:
@@ -160,16 +160,18 @@ def _find_folder(call: Call, finding: int) -> Path:
 
 def _find(call: Call, view: View, own: Address, number: int) -> Finding:
     row = FINDINGS.get(view, FINDINGS.key(number))
-    if row is None or not (_is_party(row, own, auth.list_roles(view, own)) or _sees_all(call, view, own)):
+    if row is None or not (is_party(row, own, auth.list_roles(view, own)) or sees_all(call, view, own)):
         raise RpcFailure("audit.no_finding", rule="audit.finding", limit="-", actual=number)
     return row
 
 
-def _is_party(row: Finding, own: Address, roles: tuple[str, ...]) -> bool:
+def is_party(row: Finding, own: Address, roles: tuple[str, ...]) -> bool:
+    """Return whether an account has raised a finding, or holds the office that must answer it."""
     return row.raised_by == own or row.owner in roles
 
 
-def _sees_all(call: Call, view: View, own: Address) -> bool:
+def sees_all(call: Call, view: View, own: Address) -> bool:
+    """Return whether an account sees all findings: a supervisor, a director or an engaged auditor."""
     is_officer = auth.holds_role(view, own, SUPERVISORS) or is_on_board(call.facts.registry, view, own)
     return is_officer or bool(list_engagements(call, view, own))
 
@@ -188,7 +190,8 @@ def _list_recipients(call: Call, view: View, row: Finding) -> list[Address]:
     return sorted(found)
 
 
-def _write(call: Call, number: int, row: Finding) -> FindingForm:
+def write_finding(call: Call, number: int, row: Finding) -> FindingForm:
+    """Return a finding as JSON has it."""
     return FindingForm.of(
         row,
         finding=number,

@@ -6,6 +6,7 @@ from typing import Annotated, Any, Final, Literal, TypeAlias
 
 import msgspec
 
+from node.backoffice.audit.finding_text import FINDING_TOPIC
 from node.backoffice.directory.details import FIELD_CHARS_MAX, Contacts, Details
 from node.backoffice.directory.items import CHANGES_MAX, Document
 from node.backoffice.directory.reading import Files, find_document, find_member_number
@@ -311,7 +312,10 @@ async def get_document(call: Call, params: DirectoryDocumentParams) -> Directory
             raise RpcFailure("directory.no_document", rule="directory.document")
         member = find_member_number(view, entry.account)
     await log_reading(call, "directory_getDocument", () if member is None else (member,), is_repeated=True)
-    return _read_document(call, entry, with_data=True)
+    document = _read_document(call, entry, with_data=True)
+    if document.topic == FINDING_TOPIC:  # `staff_listFindings` gives these to their readers alone.
+        raise RpcFailure("rpc.not_yours", method="directory_getDocument")
+    return document
 
 
 # --- the state of the directory

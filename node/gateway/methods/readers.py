@@ -57,13 +57,7 @@ class Holdings(Form):
 
 async def list_holdings(call: Call, params: HoldingsParams) -> Holdings:
     """List a page of what samples are drawn from."""
-    date = parse_day(params.day)
-    midnight = compute_midnight(
-        days_from_date(date.year, date.month, date.day) + 1, call.facts.genesis.utc_offset_seconds
-    )
-    height = min(_find_height(call, midnight), params.before or call.height + 1) - 1
-    if height < call.store.base():
-        raise RpcFailure("reader.unknown_day", day=params.day)
+    height = find_population_height(call, params.day, params.before or call.height + 1)
     wanted, kept = (params.of, params.asset, height), call.service.populations
     if wanted not in kept:
         try:
@@ -77,6 +71,22 @@ async def list_holdings(call: Call, params: HoldingsParams) -> Holdings:
     page = rows[first : first + HOLDINGS_PAGE_ROWS]
     following = page[-1].row if first + len(page) < len(rows) else None
     return Holdings(height, [HoldingForm.of(one) for one in page], following)
+
+
+def find_population_height(call: Call, day: str, before: int) -> int:
+    """Return the height of a day's last block, or the one before another height where that is earlier.
+
+    Raises:
+        RpcFailure: reader.unknown_day.
+    """
+    date = parse_day(day)
+    midnight = compute_midnight(
+        days_from_date(date.year, date.month, date.day) + 1, call.facts.genesis.utc_offset_seconds
+    )
+    height = min(_find_height(call, midnight), before) - 1
+    if height < call.store.base():
+        raise RpcFailure("reader.unknown_day", day=day)
+    return height
 
 
 def _find_height(call: Call, time: int) -> int:

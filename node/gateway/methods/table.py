@@ -44,8 +44,7 @@ from node.gateway.methods import (
 )
 from node.gateway.methods.contracts import query_methods
 from node.gateway.methods.param_types import CursorParam, Limit, Params
-from node.gateway.methods.staff import approvals as staff_approvals
-from node.gateway.methods.staff import frame, governance, loan_file, loans, products
+from node.gateway.methods.staff.screens import STAFF_METHODS
 from node.gateway.methods.subscribe import SOCKET_METHODS
 from node.gateway.openrpc import describe
 from node.gateway.read_permissions import check_topic, guard
@@ -122,15 +121,10 @@ def build_methods(registry: Registry) -> tuple[Method[Any], ...]:
         *teller.METHODS,
         *tills.METHODS,
         *approvals.METHODS,
-        *staff_approvals.METHODS,
-        *loans.METHODS,
-        *loan_file.METHODS,
         *control_reports.METHODS,
         *jobs.METHODS,
         *oversight.METHODS,
-        *frame.METHODS,
-        *governance.METHODS,
-        *products.METHODS,
+        *STAFF_METHODS,
         Method(
             "coop_getEvents",
             EventsParams,

@@ -14,10 +14,13 @@ from node.common.ipc.directory_messages import AskDirectory, DirectoryState
 from node.common.ipc.messages import (
     Accuse,
     Answer,
+    AskNetwork,
     AskPeers,
     AskStatus,
     Done,
     KeepBallot,
+    Network,
+    NodeState,
     Peers,
     PeerState,
     Prove,
@@ -102,6 +105,10 @@ class FakeDaemon:
                     True,
                 )
                 return Status(*status)
+            case AskNetwork():
+                key = self.chain.operators[0].node_key.public_key
+                own = NodeState("n1", key, True, True, "leader", "0.1.0", head.height, head.height, 0)
+                return Network((own,), ())
             case AskPeers():
                 return Peers((PeerState("n2", bytes(33), "127.0.0.1:9402", True),))
             case Prove(key):

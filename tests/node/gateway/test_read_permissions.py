@@ -61,7 +61,7 @@ def ask(gateway: Any, method: str, proof: str | None = None, **params: Any) -> A
     headers = {} if proof is None else {"authorization": f"Member {proof}"}
     body = {"jsonrpc": "2.0", "method": method, "params": params, "id": 1}
     answer = gateway.post(body, client=ELSEWHERE, headers=headers)
-    return answer.get("result") or answer["error"]["data"]["slug"]
+    return answer["result"] if "result" in answer else answer["error"]["data"]["slug"]
 
 
 def test_every_method_is_decided() -> None:

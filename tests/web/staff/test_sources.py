@@ -60,4 +60,8 @@ def test_no_markup_is_made_of_text_and_no_screen_uses_the_browsers_storage():
     whole = b"".join(PAGE.files.values()).decode().replace("http://www.w3.org/2000/svg", "")
     assert re.findall(r"innerHTML|outerHTML|insertAdjacent|\beval\(|style=|\w+://", whole) == []
     storing = re.compile(r"localStorage|sessionStorage|indexedDB|document\.cookie|\bkeep\(")
-    assert {name for name, text in CODE.items() if storing.search(text)} == {"demo.js", "entrance.js"}
+    assert {name for name, text in CODE.items() if storing.search(text)} == {
+        "demo.js",
+        "entrance.js",
+        "audit/samples.js",
+    }

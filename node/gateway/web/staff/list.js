@@ -36,6 +36,7 @@ const PORTRAIT_COLUMNS_MAX = 6;
  * @property {Record<string, any>} [foot] a last line, by the keys of columns
  * @property {string} [empty] what is said if there are no rows
  * @property {string} [note] a line below the title of the printout
+ * @property {boolean} [isFixed] the rows keep their own order, as those of a financial statement do
  * @property {boolean} [hasTools] false if the screen shows `listTools` elsewhere
  */
 
@@ -105,9 +106,14 @@ function turn(spec, changes) {
 
 function heading(spec, column) {
   if (column.kind === 'actions') return h('th', { scope: 'col' }, h('span.unseen', column.label));
+  if (spec.isFixed) return h(`th${classOf(column)}`, { scope: 'col' }, column.label);
   const { sort, isDescending } = listQuery(spec.id, spec.sort);
   const direction = sort === column.key && (isDescending ? 'descending' : 'ascending');
-  const onclick = () => turn(spec, { sort: (direction === 'ascending' ? '-' : '') + column.key, page: 0 });
+  // The order is read at the click: the page of an earlier click may not have come yet.
+  const onclick = () => {
+    const isAscending = (stateOf(spec.id).sort ?? spec.sort) === column.key;
+    turn(spec, { sort: (isAscending ? '-' : '') + column.key, page: 0 });
+  };
   return h(
     `th${classOf(column)}`,
     { scope: 'col', 'aria-sort': direction },

@@ -22,12 +22,12 @@ const STAFF = [...COUNTER, ...LENDING, 'treasurer', 'compliance', ...READ_ALL];
  */
 export const SCREENS = {
   dashboard: { icon: 'dashboard', offices: ['treasurer', ...READ_ALL] },
-  members: { icon: 'member', offices: STAFF },
+  members: { icon: 'member', offices: [...STAFF, 'engaged'] },
   till: { icon: 'till', offices: ['cashier', 'custodian'] },
-  loans: { icon: 'loan', offices: [...LENDING, ...READ_ALL] },
+  loans: { icon: 'loan', offices: [...LENDING, 'engaged', ...READ_ALL] },
   approvals: { icon: 'approval', except: ['engaged'] },
-  accounting: { icon: 'book', offices: ['treasurer', ...READ_ALL] },
-  reports: { icon: 'report', offices: ['treasurer', ...READ_ALL] },
+  accounting: { icon: 'book', offices: ['treasurer', 'custodian', 'engaged', ...READ_ALL] },
+  reports: { icon: 'report', offices: ['treasurer', 'engaged', ...READ_ALL] },
   audit: { icon: 'audit', offices: ['supervisors', 'auditor', 'engaged'] },
   governance: { icon: 'governance', offices: ['board'] },
   products: { icon: 'sliders', offices: ['board'] },

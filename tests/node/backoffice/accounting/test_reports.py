@@ -3,6 +3,7 @@
 from decimal import Decimal
 from itertools import groupby
 from operator import itemgetter
+from types import SimpleNamespace
 
 import pytest
 
@@ -28,7 +29,7 @@ def refusal_of(chain, *asked, **options):
     return raised.value
 
 
-def name_all(commitment):
+def name_all(member):
     return "Ada"
 
 
@@ -224,4 +225,5 @@ def test_names_come_from_a_register_on_this_machine(tmp_path):
         open_names(vault)
     assert raised.value.slug == "export.no_register"
     commitment = vault.keep(Entry("王小明", "passport 7").make_record(1))
-    assert list(map(open_names(vault), (commitment, bytes(32)))) == ["王小明", ""]
+    members = [SimpleNamespace(kyc_commit=one) for one in (commitment, bytes(32))]
+    assert list(map(open_names(vault), members)) == ["王小明", ""]

@@ -108,7 +108,7 @@ def test_the_report_lists_balances_by_years_of_inactivity(town, monkeypatch):
     for one in coop.members[:8]:
         coop.do(one, c("members.stay_active", one))
     coop.wait(200 * DAY)
-    rows = export(town, monkeypatch, find_name=lambda commitment: "Ada")
+    rows = export(town, monkeypatch, find_name=lambda member: "Ada")
     assert [(row["member"] or row["name"], row["years_inactive"], row["free_balance"]) for row in rows] == [
         ("9", "2", "10000.00"),
         ("11", "2", "10500.00"),
@@ -134,6 +134,6 @@ def test_without_the_rule_the_report_finds_cash_deposits_in_the_journal(old_town
     coop.wait(300 * DAY)
     deposit(coop, person("m4"))
     coop.wait(100 * DAY)
-    *rows, _, _ = export(old_town, monkeypatch, find_name=lambda commitment: "Ada")
+    *rows, _, _ = export(old_town, monkeypatch, find_name=lambda member: "Ada")
     assert [int(row["member"]) for row in rows] == [n for n in range(1, 13) if n != 10]
     assert {row["dormant_since"] for row in rows} == {""}

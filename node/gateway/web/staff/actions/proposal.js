@@ -109,11 +109,11 @@ function view(vote, told, slip) {
 /**
  * Ask for the title and the reason of a proposal, and then offer it for signing.
  * @param {Vote} vote
- * @param {{done?: () => void}} [slip]
+ * @param {{done?: () => void, title?: string}} [slip] `title` is the one that is suggested
  */
 export async function openProposal(vote, slip = {}) {
   const told = vote.program !== NO_PROGRAM && (await describeRequest(vote.program));
   for (const name of ['type', 'memo', 'document', 'hearing']) write(PATH + name, '');
-  write(`${PATH}title`, told ? told.title : ''); // It goes into a block, and has nobody's name.
+  write(`${PATH}title`, slip.title ?? (told ? told.title : '')); // It goes into a block, and has nobody's name.
   openSheet(t('actions.toMembers'), () => view(vote, told, slip));
 }

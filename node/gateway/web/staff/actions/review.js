@@ -17,7 +17,7 @@ import { findVote, openProposal } from './proposal.js';
 const NEEDS_ROLE = 38;
 const NOT_REQUESTABLE = 5208;
 
-/** @typedef {{done?: () => void}} Slip */
+/** @typedef {{done?: () => void, title?: string}} Slip */
 
 const passed = () => banner('good', t('actions.passed'));
 

@@ -1,0 +1,34 @@
+"""The methods of all screens of the back office."""
+
+from typing import Any, Final
+
+from node.gateway.dispatch import Method
+from node.gateway.methods.staff import (
+    accounting,
+    approvals,
+    audit,
+    dashboard,
+    frame,
+    governance,
+    loan_file,
+    loans,
+    products,
+    reports,
+    surplus,
+    system,
+)
+
+STAFF_METHODS: Final[tuple[Method[Any], ...]] = (
+    *frame.METHODS,
+    *approvals.METHODS,
+    *loans.METHODS,
+    *loan_file.METHODS,
+    *accounting.METHODS,
+    *surplus.METHODS,
+    *dashboard.METHODS,
+    *reports.METHODS,
+    *audit.METHODS,
+    *system.METHODS,
+    *governance.METHODS,
+    *products.METHODS,
+)

@@ -7,5 +7,6 @@ declare const BarcodeDetector: any;
 
 // The pages look for their own elements, which are all HTML.
 interface ParentNode {
+  querySelector<K extends keyof HTMLElementTagNameMap>(selectors: K): HTMLElementTagNameMap[K] | null;
   querySelector<E extends Element = HTMLElement>(selectors: string): E | null;
 }

@@ -28,12 +28,12 @@ export function closeSheet() {
   redraw();
 }
 
-export const refusal = ({ lines: [what, ...rest] }, ...more) =>
+export const refusal = ({ lines }, ...more) =>
   h(
     'div.refusal',
     { role: 'alert' },
-    h('b', what),
-    rest.map((line) => h('p', line)),
+    h('b', lines[0]),
+    lines.slice(1).map((line) => h('p', line)),
     more,
   );
 

@@ -13,6 +13,7 @@ import * as TABLES from './locales/*.js';
 addTexts(TABLES);
 
 /** Let the page sign the calls of a module. */
+/** @param {Record<string, any>} module */
 export const learnMethods = ({ name, contract, methods }) =>
   learn({ methods: Object.fromEntries(methods.map((one) => [`${name}.${one.name}`, { ...one, contract }])) });
 

@@ -22,8 +22,9 @@ export function enter() {
 }
 
 /** Ask a query of an object; what is not given is the member. */
+/** @returns {[RpcMethod, object]} a module's queries are known only when it runs */
 const question = (kind, query, given) => [
-  `${kind.module}_${camel(query.name)}`,
+  /** @type {RpcMethod} */ (`${kind.module}_${camel(query.name)}`),
   Object.fromEntries(query.arguments.map((name) => [camel(name), name in given ? given[name] : me.address])),
 ];
 
@@ -123,7 +124,10 @@ function list(book, kind) {
       href: `#module/${book.module.name}/${kind.name}/${numberOf(kind, one)}`,
     });
   };
-  const older = () => reload(pagesWanted++);
+  const older = () => {
+    pagesWanted++;
+    reload();
+  };
   return [
     rows(found.map(line), t('module.nothing')),
     found.length === pagesWanted * kind.listed.page && button(t('module.more'), older, 'quiet'),

@@ -17,6 +17,7 @@ const KEY_BYTES = 33;
  */
 
 const drawSecret = () => (number(random(40)) % (N - 1n)) + 1n;
+/** @param {bigint[]} point */
 const compress = ([x, y]) => join([2 + Number(y & 1n)], bytes32(x));
 
 async function useCipher(verb, secret, publicKey, bound, data) {

@@ -22,7 +22,10 @@ const TOKENS_END_SECONDS = DAY;
 const listTries = (proposal) => me.secretBallots?.[proposal] ?? [];
 const keepTries = (proposal, tries) => keep({ secretBallots: { ...me.secretBallots, [proposal]: tries } });
 
-/** For each clerk the modulus, the number that is to be signed, and the factor that hides it. */
+/**
+ * For each clerk the modulus, the number that is to be signed, and the factor that hides it.
+ * @returns {Promise<[bigint, bigint, bigint][]>}
+ */
 function expand(proposal, clerks, { token, marks, secrets }) {
   const message = encode(['secret ballot', unhex(me.coop.genesisHash), proposal, unhex(token), marks]);
   return Promise.all(

@@ -83,6 +83,7 @@ const KINDS = {
   person: { show: (value) => person(value), rank: personText, send: (value) => findPerson(value).name ?? '' },
 };
 const kindOf = (column) => KINDS[column.kind ?? 'text'];
+/** @param {Column} column */
 const classOf = ({ kind }) => (kind === 'number' || kind === 'amount' ? '.num' : `.${kind ?? 'text'}-cell`);
 
 /** @param {List} spec @param {any[]} rows */

@@ -9,7 +9,7 @@ import pytest
 
 from node.client.signers import sign_proof
 from protocol.contracts.savings.records import ProductKind
-from tests.node.cli.member.founded_shell import key_of, open_town
+from tests.node.cli.member.founded_shell import found, key_of, open_town
 from tests.node.cli.member.test_by_number import apply_for_loan
 from tests.node.gateway.filled_directory import fill_directory
 from tests.node.gateway.test_directory import PEOPLE, TUMAINI, WANG, adopted
@@ -87,6 +87,24 @@ def test_p11_an_applicant_asks_a_guarantor_by_number_who_sees_name_amount_and_te
     guarantor.sign()
     assert coop.ask("security", "cover", loan) == 0
     assert "Wambiro" not in guarantor.run(STORED) and "小明" not in borrower.run(STORED)
+
+
+def test_under_rules_without_requests_a_guarantor_types_the_loan_and_is_warned(tmp_path, monkeypatch, laptop):
+    for town in open_town(found(tmp_path / "old", is_staffed=False, form=1), tmp_path, monkeypatch):
+        coop, borrower, guarantor = town.coop, person(TUMAINI), person(WANG)
+        for saver in (borrower, guarantor):
+            coop.do(saver, c("savings.open", saver, 1, 900_00))
+        loan = coop.do(borrower, c("lending.apply", borrower, 1, coop.share, 6, 10_000 * coop.share, ""))
+        assert "version 3 of security" in town.run(TUMAINI, f"--yes loan ask-guarantor {loan} 12 100").text
+        with listen(town) as town.page:
+            page = let_in(town, laptop(), WANG)
+            page.go("loan")
+            page.click("Guarantee a loan")
+            page.fill("Loan number", loan)
+            page.fill("Amount to guarantee", "100")
+            page.click("Continue")
+            page.sign(f"Guarantee loan {loan} with 100.00 KES", "do not show whose loan this is")
+            page.see("Member 10", "Withdraw guarantee")
 
 
 def enter_payment(device, payee):

@@ -268,6 +268,9 @@ SCOPED: Final[dict[str, _Rule]] = {
     # These screens show names, phone numbers and notes beside the figures.
     **_all_of("staff_listApplications staff_listArrears", _of_today(Scope.LOANS | Scope.NAMES)),
     "staff_getLoan": _of_today(Scope.LOANS | Scope.NAMES, "loan", lending.LOAN),
+    **_all_of(
+        "member_getPeriod staff_getMember", _of_today(Scope.ACCOUNTS | Scope.LOANS | Scope.NAMES, "member")
+    ),
     "staff_drawSample": _of_sample,
     "staff_listAccess": lambda call, parties, params: Need(Scope.BOOKS | Scope.ACCOUNTS, (params.day,) * 2),
     "staff_listOverrides": lambda call, parties, params: _of_postings(Scope.LOANS, params, ()),

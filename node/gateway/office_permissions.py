@@ -63,6 +63,11 @@ TABLE: Final = (
     Row((ANY_OFFICE,), "staff_getPeople", Log.NEVER),
     Row((ANY_OFFICE,), "staff_exportList", Log.NEVER),  # it logs the members in the list itself
     # Members and Till
+    Row(STAFF, "member_getPeriod staff_getMember"),
+    Row((REGISTRAR,), "staff_exportMember", Log.ALWAYS),
+    Row((TREASURER, *COUNTER), "staff_getDepositReceipt staff_getReceiptAt"),
+    Row(COUNTER, "settlement_plan", shows_books=True),
+    Row(TILLS, "staff_getCounter staff_listTillEntries", Log.NEVER),
     # Loans and Approvals
     Row(LENDING, "staff_getLoan staff_previewSchedule"),
     Row(LENDING, "staff_listApplications staff_listArrears"),

@@ -262,7 +262,7 @@ OWN: Final[dict[str, tuple[str, _Owns]]] = {
     **_all_of("holder", _is_address, "members_offices"),
     **_all_of("officer", _is_address, "staff_countApprovals staff_getApproval staff_listApprovals"),
     **_all_of("officer", _is_address, "staff_checkBatch"),
-    **_all_of("officer", _is_address, "teller_getDay"),
+    **_all_of("officer", _is_address, "staff_getCounter staff_listTillEntries teller_getDay"),
     **_all_of("member", _is_member, "member_getPeriod shares_transfers"),
     **_all_of("payee", _is_address, "treasury_streams"),
     **_all_of("payment", _is_named_in(PAYMENTS, lambda row: (row.requester, row.payee)), "treasury_payment"),

@@ -22,7 +22,7 @@ from protocol.contracts.member_claims import claim_key
 from protocol.contracts.savings import records as savings
 from protocol.vm.view import View
 
-TRANSACTIONS_MAX: Final = 12
+TRANSACTIONS_MAX: Final = 8
 """Recent transactions in a member's file."""
 POSTINGS_READ_MAX: Final = 60
 """The newest postings of the current account in which they are sought."""

@@ -13,6 +13,7 @@ from node.common.rpc_errors import RpcFailure
 from node.gateway.dispatch import Method
 from node.gateway.methods.books import Day, parse_day
 from node.gateway.methods.param_types import AddressParam, Number, Params
+from node.gateway.offices import MANAGER
 from node.gateway.schemas import Form
 from node.gateway.service import Call
 from protocol.contracts.allocation import LENDING_VERSION, Part, Target, is_target
@@ -255,9 +256,9 @@ async def list_claims(call: Call, params: ClaimsParams) -> MemberClaims:
 
 
 def checks_tills(view: View, account: Address) -> bool:
-    """Return whether an account may read every till: that of a treasurer or an overseer."""
+    """Return whether an account may read every till: that of a treasurer, the manager or an overseer."""
     officers = Officers(view)
-    return account in officers.list_holders(TREASURER) or is_overseer(officers, account)
+    return account in officers.list_holders(TREASURER, MANAGER) or is_overseer(officers, account)
 
 
 def _find_today(call: Call) -> int:

@@ -52,10 +52,21 @@ async function mustSucceed(receipt) {
 }
 
 /**
+ * @typedef {object} Slip
+ * @property {object} [names] what numbers refer to
+ * @property {(call: any, options: any, at?: number) => string | null} [say] how a call is described
+ * @property {() => any} [more] what else to read
+ * @property {string} [label] of the button
+ * @property {() => void} [done] what follows a success
+ * @property {(receipt: any) => any} [printed] what else its receipt shows
+ * @property {(receipt: any) => any} [finish] shows a success in the place of that receipt
+ * @property {string} [memo] of the transaction
+ */
+
+/**
  * Offer calls for signing.
- * @param {{names?: object, say?: typeof sentence, more?: () => Node[], label?: string, done?: () => void,
- *   printed?: (receipt: object) => Node[], memo?: string}} slip what numbers refer to, how a call is described, what else to read,
- *   the label of the button, what follows a success, what else its receipt shows, the memo of the transaction
+ * @param {any[]} calls
+ * @param {Slip} [slip]
  */
 export async function act(calls, slip = {}) {
   await meet();
@@ -69,12 +80,16 @@ export async function act(calls, slip = {}) {
   offer(encodeBody({ calls, until: me.coop.time + LIFE_SECONDS, ...gas, memo: slip.memo }), { ...slip, fee });
 }
 
-/** Offer the bytes of a transaction for signing; others may have signed them already. */
-export function offer(body, { names, say = sentence, more, label, done, printed, fee, signatures = [], reveals = [] }) {
+/**
+ * Offer the bytes of a transaction for signing; others may have signed them already.
+ * @param {Uint8Array} body
+ * @param {Slip & {fee?: any, signatures?: any[], reveals?: any[]}} slip
+ */
+export function offer(body, { names, say = sentence, more, label, done, fee, signatures = [], reveals = [], ...end }) {
   if (me.unsettled) return askAgain();
   if (visit.isHalted) throw new Refused('halted');
   const { actors, calls, until, memo } = decodeBody(body);
-  const describe = (isDone) => calls.map((one) => say(one, { names, isDone }));
+  const describe = (isDone) => calls.map((one, at) => say(one, { names, isDone }, at));
   const said = describe(false);
   const [{ values }] = calls;
   const words = readText(values.memo ?? memo);
@@ -94,7 +109,7 @@ export function offer(body, { names, say = sentence, more, label, done, printed,
       throw refused;
     });
     if (receipt?.ok !== false) done?.(); // also while it is unknown: a form that stays filled is paid twice
-    await settle(sent, receipt, printed);
+    await settle(sent, receipt, end);
   };
   openSheet(t('check'), () => [
     quorumBanner(),
@@ -110,12 +125,14 @@ export function offer(body, { names, say = sentence, more, label, done, printed,
 
 const effects = (said) => said.map((line) => line && h('p.effect', line));
 
-async function settle({ id, said, saidDone = said, inWords, isWithdrawal }, receipt, printed) {
+/** @param {any} sent @param {any} receipt @param {Slip} [slip] */
+async function settle({ id, said, saidDone = said, inWords, isWithdrawal }, receipt, { printed, finish } = {}) {
   if (!receipt)
     return openSheet(t('unknown'), () => [effects(said), h('p', t('unknownNote')), button(t('askAgain'), askAgain)]);
   keep({ unsettled: null });
   reload();
   await mustSucceed(receipt);
+  if (finish) return finish(receipt);
   const { time } = me.coop;
   const has = (name) => receipt.events.some(({ event }) => event === name);
   const isPending = has('cashWaits') && !has('cashedIn') && !has('cashedOut');

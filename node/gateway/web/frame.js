@@ -31,6 +31,6 @@ export function drawPage(page) {
   if (!sheet) dialog.close();
   else if (!dialog.open) dialog.showModal();
   // Never the button: a key that is held down must not sign.
-  if (sheet && sheet !== drawnSheet) (dialog.querySelector('.field input') ?? dialog.querySelector('h2')).focus();
+  if (sheet && sheet !== drawnSheet) (dialog.querySelector('.field :is(input, textarea)') ?? dialog.querySelector('h2')).focus();
   drawnSheet = sheet;
 }

@@ -73,7 +73,10 @@ class FakeDaemon:
         if self.verdict.code == 0 and self.commits:
             from protocol.chain.transaction import decode_signed
 
-            self.commit(decode_signed(raw, self.chain.genesis_hash))
+            signed = decode_signed(raw, self.chain.genesis_hash)
+            if self.chain.store.place_of(signed.id) is not None:
+                return Verdict(Code.EXISTS)
+            self.commit(signed)
         return self.verdict
 
     def commit(self, *transactions: Any) -> None:

@@ -54,3 +54,11 @@ def take_picture(device, name):
         Path(folder, f"{name}.png").write_bytes(
             base64.b64decode(device.send("Page.captureScreenshot")["data"])
         )
+
+
+def take_printout(device, name):
+    """Save the next printout as a PDF file, if pictures are wanted. It stays for `Laptop.printed`."""
+    device.wait("printouts.length")
+    if folder := os.environ.get("PAGE_PICTURES"):
+        printed = device.send("Page.printToPDF", preferCSSPageSize=True)
+        Path(folder, f"{name}.pdf").write_bytes(base64.b64decode(printed["data"]))

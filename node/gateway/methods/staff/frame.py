@@ -6,6 +6,7 @@ from typing import Annotated, Any, Final
 
 import msgspec
 
+from node.backoffice.directory.reading import find_member_number
 from node.backoffice.list_export import ColumnKind, list_members, read_list
 from node.client.json_values import parse_network_address
 from node.common.i18n.message import Translator, _
@@ -104,13 +105,15 @@ async def get_people(call: Call, params: PeopleParams) -> StaffPeople:
     """Return the numbers, accounts and names of the people in a list."""
     accounts = [parse_network_address(text, call.facts.hrp) for text in params.accounts]
     with call.view() as view:
-        accounts += [found.account for number in params.members if (found := find_member(view, number))]
+        numbers = {found.account: number for number in params.members if (found := find_member(view, number))}
+        accounts += numbers
         officers, names = Officers(view), find_names(call, accounts)
 
         def describe(account: Address) -> StaffPerson:
             is_board = account in officers.founders or officers.is_founding(account)
             office = BOARD if is_board else next(iter(officers.roles.get(account, ())), None)
-            return StaffPerson(call.name(account), find_by_account(view, account), names.get(account), office)
+            member = numbers.get(account) or find_member_number(view, account)
+            return StaffPerson(call.name(account), member, names.get(account), office)
 
         return StaffPeople([describe(account) for account in dict.fromkeys(accounts)])
 

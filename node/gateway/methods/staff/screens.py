@@ -12,14 +12,18 @@ from node.gateway.methods.staff import (
     governance,
     loan_file,
     loans,
+    members,
     products,
     reports,
     surplus,
     system,
+    till,
 )
 
 STAFF_METHODS: Final[tuple[Method[Any], ...]] = (
     *frame.METHODS,
+    *members.METHODS,
+    *till.METHODS,
     *approvals.METHODS,
     *loans.METHODS,
     *loan_file.METHODS,

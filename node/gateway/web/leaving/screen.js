@@ -39,7 +39,8 @@ export function load() {
   });
 }
 
-const statement = (one) =>
+/** What the settlement of an exit would pay, in one currency. */
+export const settlementLines = (one) =>
   facts(
     ...Object.entries(LINES)
       .filter(([field]) => field === 'free' || BigInt(one[field]))
@@ -48,7 +49,7 @@ const statement = (one) =>
 
 function exitCard({ status, fromDay, statements }) {
   const day = dateOfDay(fromDay);
-  const amounts = () => statements.map(statement);
+  const amounts = () => statements.map(settlementLines);
   const charges = statements.map((one) => [one.asset, BigInt(one.exitCharge)]).filter(([, amount]) => amount);
   const resign = () => act([['members.exit']], { more: () => [hint(t('leaving.from', { day })), amounts()] });
   const settle = () => act([['settlement.settle', { charges }]], { more: amounts });

@@ -37,6 +37,7 @@ export const TEXTS = {
   'date.months': 'Jan Feb Mar Apr May Jun Jul Aug Sept Oct Nov Dec',
   'date.month': '{month}',
   'date.short': '{day} {month}',
+  'date.clock': '{clock}',
   'date.day': '{day} {month} {year}',
   'date.hour': '{day} {month} {year}, {clock}',
   percent: '{n}\u00a0%',

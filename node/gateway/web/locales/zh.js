@@ -33,6 +33,7 @@ export const TEXTS = {
   'date.months': '1月 2月 3月 4月 5月 6月 7月 8月 9月 10月 11月 12月',
   'date.month': '{month}',
   'date.short': '{month}{day}日',
+  'date.clock': '{clock}',
   'date.day': '{year}年{month}{day}日',
   'date.hour': '{year}年{month}{day}日 {clock}',
   percent: '{n}%',

@@ -23,7 +23,7 @@ function describeNeeds({ missing, eligible, waitDays }, officers) {
 
 /**
  * @param {import('../calls.js').Call[]} calls
- * @param {any} slip as for `act`
+ * @param {import('../act.js').Slip} slip as for `act`
  * @param {boolean} lacksRole the calls need an office that the user does not hold. A founder then files them as the
  *   founding board; for anybody else nothing is offered.
  * @returns {Promise<boolean>} whether a request was offered
@@ -46,7 +46,7 @@ export async function offerFiling(calls, { names, say = sentence, more, done, me
   if (lacksRole && NOT_FOR_FOUNDERS.includes(receipt.code)) return false;
   const pending = receipt.events.find(({ contract, event }) => contract === 'controls' && event === 'pending');
   const what = decodeBody(encodeBody({ calls: filed, until: 0, gas: 0 }))
-    .calls.map((one) => say(one, { names }))
+    .calls.map((one, at) => say(one, { names }, at))
     .join(' ');
   await act(request, {
     say: (one, { isDone }) =>

@@ -64,7 +64,7 @@ export async function loadStatement(member, period) {
 /**
  * The choice of the period, which leads to `route/FIRST/LAST`.
  * @param {string} route
- * @param {{fromDay: string, toDay: string, lines?: string[]}} loaded
+ * @param {any} loaded what `loadStatement` has returned
  */
 export function periodForm(route, { fromDay, toDay, lines }) {
   const read = (typed) => (/^\d{4}-\d\d-\d\d$/.test(typed) && typed >= isoDay(0) ? typed : null);

@@ -1,0 +1,238 @@
+// The registrar's form: onboarding a new member with their letter, and editing the details of a member.
+import { act } from '../../act.js';
+import { parseAddress } from '../../address.js';
+import { random } from '../../codec.js';
+import { attempt, button, clearDraft, closeSheet, draft, input, signButton, write } from '../../controls.js';
+import { go, h, reload } from '../../dom.js';
+import { date, t } from '../../i18n.js';
+import { visit } from '../../me.js';
+import { encodeProgram } from '../../methods/programs.js';
+import { capitalised, facts, hint } from '../../parts.js';
+import { call } from '../../rpc.js';
+import { banner, panel, split } from '../parts.js';
+import { personText } from '../people.js';
+import { saying } from '../till/pending.js';
+import { fileField, readUpload, uploadFile } from './files.js';
+import { drawLetter, keepLetter, printLetter } from './letters.js';
+import { describeId, personOf } from './profile.js';
+
+const PERSON = 1;
+const TEXTS = ['name', 'idType', 'idNumber', 'born', 'address', 'nextOfKin', 'oldNumber', 'branch'];
+const PICTURES = ['photo', 'signature'];
+const PROPS = {
+  name: { class: 'whole' },
+  born: { type: 'date' },
+  phones: { inputmode: 'tel' },
+  email: { inputmode: 'email' },
+};
+const ORDER = ['name', 'idType', 'idNumber', 'phones', 'born', 'email', 'branch', 'address', 'nextOfKin', 'oldNumber'];
+
+/** Fill the form from a record, and remember which version it was. @param {any} record */
+export function fillForm(record) {
+  const { details, contacts } = record;
+  clearDraft();
+  for (const name of TEXTS) draft[name] = details?.[name] ?? '';
+  Object.assign(draft, { phones: contacts?.phones.join(', ') ?? '', email: contacts?.email ?? '', base: record });
+}
+
+const readForm = (base) => ({
+  details: { ...base?.details, ...Object.fromEntries(TEXTS.map((name) => [name, draft[name] ?? ''])) },
+  contacts: { phones: (draft.phones ?? '').normalize('NFKC').split(/[,;]/), email: draft.email ?? '' },
+  previous: base?.commitment ?? null,
+  previousContacts: base?.contactsCommitment ?? null,
+});
+
+function showMistake({ slug, params }) {
+  if (slug === 'directory.stale') return (reload(), true);
+  const isTaken = slug === 'directory.duplicate_id';
+  const field = isTaken ? 'idNumber' : slug === 'directory.bad_field' && params.field;
+  if (!ORDER.includes(field)) return false;
+  write('mistake', { field, value: draft[field], ...params, isTaken });
+  document.getElementById(`field-${field}`).focus();
+  return true;
+}
+
+/** Upload the pictures and the record. Returns null if the screen now shows what is wrong. */
+async function upload(account, base) {
+  const record = { account, ...readForm(base) };
+  const calls = [];
+  for (const name of PICTURES.filter((one) => draft[one])) {
+    const file = await uploadFile(account, draft[name], name);
+    record.details[name] = file.digest;
+    calls.push(...file.calls);
+  }
+  try {
+    const stored = await call('directory_putRecord', record);
+    return { ...stored, record, calls: [...readUpload(stored.calls), ...calls], request: readUpload(stored.request) };
+  } catch (problem) {
+    if (showMistake(problem)) return null;
+    throw problem;
+  }
+}
+
+const warnings = ({ sharedPhones, changesIdentity, copies }) => [
+  sharedPhones.length > 0 &&
+    banner(
+      'warn',
+      t('members.sharedPhone'),
+      sharedPhones.map((one) => personText({ ...one, address: one.account })).join(t('staff.comma')),
+    ),
+  changesIdentity && banner('warn', t('members.newIdentity'), t('members.newIdentity.note')),
+  copies < 2 && hint(t('members.oneCopy')),
+];
+
+/**
+ * Register an application.
+ * @param {string | null} address the account of a newcomer who has drawn their own code; otherwise a letter is made
+ * @param {boolean} hasRecord whether the form is to be stored in the directory
+ */
+async function register(address, hasRecord) {
+  const letter = address ? null : await drawLetter();
+  const account = address ?? letter.address;
+  const stored = hasRecord ? await upload(account, null) : undefined;
+  if (stored === null) return;
+  const { details, contacts } = stored?.record ?? {};
+  const kycCommit = stored?.commitment ?? random(32);
+  const application = ['members.apply', { kind: PERSON, account: parseAddress(account), kycCommit, referrer: null }];
+  const finish = ({ results }) => {
+    closeSheet();
+    go(`members/${results[0]}`);
+    if (letter) printLetter({ address: account, member: Number(results[0]), name: details?.name });
+  };
+  const entered = () =>
+    facts(
+      [t('members.field.idNumber'), describeId(details) || '–'],
+      [t('members.field.phones'), contacts.phones.join(',') || '–'],
+    );
+  await act([application, ...(stored?.calls ?? [])], {
+    ...saying(stored ? 'members.register' : 'members.registerUnnamed', { name: details?.name }),
+    more: () => [stored && [entered(), warnings(stored)], letter && hint(t('members.register.letter'))],
+    done: () => letter && keepLetter(account, letter.code),
+    finish,
+  });
+}
+
+/** The label and value of a change. Pictures are named by digests, which say nothing. @param {any} change */
+export function describeChange({ field, old, new: now }) {
+  const show = (value, word) => (PICTURES.includes(field) && value ? t(word) : value || '–');
+  return {
+    label: t(`members.field.${field}`),
+    old: show(old, 'members.oldPicture'),
+    now: show(now, 'members.newPicture'),
+  };
+}
+
+function listEdits(base, { details, contacts }) {
+  const phones = (list) =>
+    (list ?? [])
+      .map((one) => one.trim())
+      .filter(Boolean)
+      .join(', ');
+  const flatten = (one, other) => ({ ...one, email: other?.email, phones: phones(other?.phones) });
+  const [before, after] = [flatten(base.details, base.contacts), flatten(details, contacts)];
+  return [...ORDER, ...PICTURES]
+    .map((field) => ({ field, old: before[field] ?? '', new: (after[field] ?? '').trim() }))
+    .filter((one) => one.old !== one.new)
+    .map(describeChange);
+}
+
+async function save(file) {
+  const { base } = draft;
+  const stored = await upload(file.address, base);
+  if (!stored) return;
+  const back = `members/${file.member}/details`;
+  if (!stored.calls.length) return go(back);
+  const edits = listEdits(base, stored.record).map(({ label, old, now }) => [
+    label,
+    t('members.oldAndNew', { old, now }),
+  ]);
+  // New contact details are proposed at once, and their change is filed in the same transaction.
+  const isFiled = stored.request.length > 0;
+  const program = isFiled && encodeProgram(stored.request, await call('registry_versions'));
+  await act([...stored.calls, ...(isFiled ? [['controls.request', { program, asFoundingBoard: false }]] : [])], {
+    ...saying('members.edit', { who: personText(personOf(file)) }),
+    more: () => [
+      facts(...edits),
+      warnings(stored),
+      isFiled && banner('warn', t('members.contactsWait'), t('members.contactsWait.note')),
+    ],
+    finish() {
+      closeSheet();
+      go(back);
+    },
+  });
+}
+
+function field(name) {
+  const { mistake } = draft;
+  const isWrong = mistake?.field === name && mistake.value === draft[name];
+  const describe = () =>
+    mistake.isTaken ? t('members.idTaken', { who: personText(Number(mistake.member)) }) : capitalised(mistake.detail);
+  const { class: kind = 'half', ...props } = PROPS[name] ?? {};
+  return h(
+    `div.${kind}`,
+    input({ name, label: t(`members.field.${name}`), 'aria-invalid': isWrong && 'true', ...props }),
+    isWrong && h('p.wrong', { role: 'alert' }, describe()),
+  );
+}
+
+function detailsForm(label, submit, back, details) {
+  const onsubmit = (event) => (event.preventDefault(), attempt(submit));
+  const pictures = PICTURES.map((name) =>
+    fileField(name, t(`members.field.${name}`), t(`members.choose.${name}`), { isPicture: true, old: details?.[name] }),
+  );
+  const buttons = h(
+    'div.buttons.whole',
+    h('button.main', { disabled: visit.isAway || visit.isHalted }, label),
+    h('a.button.quiet', { href: `#${back}` }, t('members.cancel')),
+  );
+  return split(
+    panel(t('members.personal'), t('members.onlyName'), h('form.details', { onsubmit }, ORDER.map(field), buttons)),
+    panel(t('members.pictures'), null, h('div.pictures', pictures), hint(t('members.picturesNote'))),
+  );
+}
+
+/**
+ * @param {string | null} address as for `register`
+ * @param {boolean} hasDirectory
+ */
+export const onboardingForm = (address, hasDirectory) =>
+  hasDirectory
+    ? detailsForm(t('members.register'), () => register(address, true), 'members', null)
+    : panel(
+        t('members.personal'),
+        null,
+        h('p', t('members.noDirectory')),
+        h(
+          'div.buttons',
+          signButton(t('members.register'), () => register(address, false)),
+        ),
+      );
+
+/** What somebody else has changed since the form was filled. */
+function conflictBanner({ record }) {
+  const { base } = draft;
+  if (base.commitment === record.commitment && base.contactsCommitment === record.contactsCommitment) return null;
+  const known = base.changes.map((one) => JSON.stringify(one));
+  const line = (one) => {
+    const { label, old, now } = describeChange(one);
+    return h(
+      'li',
+      t('members.changedBy', { label, old, now, who: personText(one.author), time: date(one.time, 'hour') }),
+    );
+  };
+  return banner(
+    'bad',
+    t('members.conflict'),
+    t('members.conflict.note'),
+    ' ',
+    button(t('members.conflict.restart'), () => fillForm(record), 'link'),
+    h('ul', record.changes.filter((one) => !known.includes(JSON.stringify(one))).map(line)),
+  );
+}
+
+/** @param {any} file the answer of staff_getMember, after `fillForm` */
+export const editForm = (file) => [
+  h('div.outcome', { role: 'alert' }, conflictBanner(file)),
+  detailsForm(t('members.edit.review'), () => save(file), `members/${file.member}/details`, draft.base.details),
+];

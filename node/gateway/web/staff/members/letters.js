@@ -1,0 +1,128 @@
+// Activation letters at the counter: drawing and printing one, and signing with one for a member without a phone.
+import { offer } from '../../act.js';
+import { KEY, ROLE, decodeBody, encodeBody, signedContent } from '../../calls.js';
+import { decode, encode, hex } from '../../codec.js';
+import { button, draft, write } from '../../controls.js';
+import { h } from '../../dom.js';
+import { t } from '../../i18n.js';
+import { drawCode, formatCode, letterKey, readCode } from '../../letter.js';
+import { me } from '../../me.js';
+import { qrPicture } from '../../qr.js';
+import { Refused, call } from '../../rpc.js';
+import { meet } from '../../session.js';
+import { sha256 } from '../../sha256.js';
+import { weave } from '../../weave.js';
+import { banner } from '../parts.js';
+import { printDocument } from '../print.js';
+import { identity } from './profile.js';
+
+/** Nothing can be tried first, since a teller may not simulate in a member's name. */
+const COUNTER_GAS = 100_000;
+const LIFE_SECONDS = 480;
+const RESULT = 1;
+
+/** The policy "letter and teller together". @param {Uint8Array} key */
+export const letterPolicy = (key) => [
+  2,
+  [
+    [KEY, key, 1],
+    [ROLE, 'desk', 1],
+  ],
+];
+
+/** @type {Map<string, string>} The codes that are not handed over yet, by account. They exist nowhere else. */
+const unprinted = new Map();
+
+/**
+ * Draw a code. A teller could use it without the member, so a teller may draw one only as the co-op's sole one.
+ * @returns {Promise<{code: string, key: Uint8Array, address: string}>} `address` is that of a new account
+ */
+export async function drawLetter() {
+  const code = drawCode();
+  const { key } = letterKey(me.coop.chain, code);
+  const { address, officers } = await call('claim_prepare', { key: hex(key) });
+  if (officers.includes(me.address) && officers.length > 1) throw new Refused('members.drawsCode');
+  return { code, key, address };
+}
+
+/** Keep a code in memory until its letter has been handed over. @param {string} address @param {string} code */
+export const keepLetter = (address, code) => void unprinted.set(address, code);
+
+/** @param {{address: string, member: number, name?: string}} person */
+export function printLetter({ address, member, name }) {
+  const [code, page] = [formatCode(me.coop.chain, unprinted.get(address)), `${location.origin}/`];
+  const steps = [t('members.letter.scan', { page }), t('members.letter.weave'), t('members.letter.show')];
+  printDocument(
+    { title: t('members.letter.title') },
+    h(
+      'div.letter',
+      weave(1),
+      h('p', name && h('b', name), t('memberNumber', { n: member })),
+      h('figure', qrPicture(`${page}#claim/${code}/${me.coop.genesisHash}/${member}`), h('figcaption', code)),
+      h(
+        'ol',
+        steps.map((step) => h('li', step)),
+      ),
+      h('p', t('members.letter.keep')),
+    ),
+  );
+}
+
+/** The reminder of a letter that can still be printed. @param {{address: string, member: number, name?: string}} person */
+export const letterBanner = (person) =>
+  unprinted.has(person.address) &&
+  banner(
+    'warn',
+    t('members.letter.ready'),
+    t('members.letter.readyNote'),
+    ' ',
+    button(t('members.letter.print'), () => printLetter(person), 'link'),
+    ' ',
+    button(t('members.letter.handedOver'), () => unprinted.delete(person.address), 'link'),
+  );
+
+/** The field into which the member types their code, unseen. */
+export const codeField = () => ({
+  name: 'code',
+  label: t('members.code'),
+  type: 'password',
+  autocomplete: 'one-time-code',
+  read: (typed) => readCode(me.coop.chain, typed),
+  wrong: t(draft.code ? 'members.code.wrong' : 'members.code.needed'),
+});
+
+/** Make the last call the teller's, with the result of the call before it as its argument. */
+function passToTeller(body) {
+  const fields = decode(body);
+  const [payer, [, steps]] = [fields[3], fields[8]];
+  const [contract, method] = steps.pop();
+  steps.push([contract, method, 1 - payer, [[RESULT, steps.length - 1]]]);
+  return encode(fields);
+}
+
+/**
+ * Offer a member's own calls, signed with their letter, for the teller's signature.
+ * @param {any} file the answer of staff_getMember
+ * @param {string} code as `codeField` has read it
+ * @param {any[]} calls
+ * @param {any} slip as for `act`
+ * @param {{paysCash?: boolean}} [options] the last call requests cash, which the teller pays at once
+ */
+export async function actByLetter(file, code, calls, slip, { paysCash = false } = {}) {
+  write('code', '');
+  const { key, sign } = letterKey(me.coop.chain, code);
+  await meet();
+  const { address, reveals } = await call('claim_prepare', { key: hex(key), member: file.member }).catch((problem) =>
+    Promise.reject(problem.slug === 'claim.dead' ? new Refused('members.otherLetter') : problem),
+  );
+  const terms = { actor: address, others: [me.address], until: me.coop.time + LIFE_SECONDS, gas: COUNTER_GAS };
+  const plain = encodeBody({ calls: paysCash ? [...calls, ['assets.confirm_cash']] : calls, ...terms });
+  const body = paysCash ? passToTeller(plain) : plain;
+  const at = decodeBody(body).actors.indexOf(address);
+  offer(body, {
+    ...slip,
+    more: () => [identity(file), slip.more?.()],
+    signatures: [[at, key, 0, sign(sha256(signedContent(body)))]],
+    reveals: reveals ? [[at, letterPolicy(key)]] : [],
+  });
+}

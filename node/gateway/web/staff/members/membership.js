@@ -1,0 +1,250 @@
+// The steps of a membership: verifying the identity, admission, a lost letter, death and estate, and leaving.
+import { act } from '../../act.js';
+import { parseAddress } from '../../address.js';
+import { unhex, utf8 } from '../../codec.js';
+import { askButton, clearDraft, draft, signButton, write } from '../../controls.js';
+import { h } from '../../dom.js';
+import { date, dateOfDay, t, today } from '../../i18n.js';
+import { vault } from '../../keys.js';
+import { settlementLines } from '../../leaving/screen.js';
+import { me } from '../../me.js';
+import { amount, price } from '../../money.js';
+import { facts, hint } from '../../parts.js';
+import { Refused, call } from '../../rpc.js';
+import { sha256 } from '../../sha256.js';
+import { panel, technical } from '../parts.js';
+import { memberPicker, personText, pickedMember } from '../people.js';
+import { saying } from '../till/pending.js';
+import { issueReceipt } from '../till/receipts.js';
+import { holds } from '../user.js';
+import { fileField, uploadFile } from './files.js';
+import { actByLetter, codeField, drawLetter, keepLetter, letterPolicy } from './letters.js';
+import { hasLeft, identity, personOf } from './profile.js';
+
+const KYC_VALID_DAYS = 3 * 366;
+/** 31 December 9999. A verification that lasts longer has no end to show. */
+const LAST_DAY = 2_932_896;
+const NO_DOCUMENT = new Uint8Array(32);
+const MAY_RESIGN = ['probation', 'active', 'suspended'];
+
+const named = (file) => ({ who: personText(personOf(file)) });
+const slipFor = (file, key, gaps = {}) => ({
+  ...saying(key, { ...named(file), ...gaps }),
+  more: () => identity(file),
+  done: clearDraft,
+});
+
+function attest(file, tag) {
+  const level = Math.max(1, file.admission?.kycLevel ?? 1);
+  const values = { member: file.member, level, until: today() + KYC_VALID_DAYS, evidence: NO_DOCUMENT, tag };
+  return act([['members.attest_kyc', values]], slipFor(file, 'members.verify', { day: dateOfDay(values.until) }));
+}
+
+async function verifyFromRecord(file) {
+  const { idNumber } = file.record.details;
+  if (!idNumber) throw new Refused('members.noId');
+  const [tag] = await call('directory_computeTags', { numbers: [idNumber] });
+  await attest(file, tag);
+}
+
+// Without a directory, the tag of node/wallet/kyc_vault.py is computed here, with a key that cannot be read back.
+async function verifyFromTyped(file, { idNumber, secret }) {
+  if (secret)
+    await vault(
+      'put',
+      await crypto.subtle.importKey('raw', unhex(secret), { name: 'HMAC', hash: 'SHA-256' }, false, ['sign']),
+      'pepper',
+    );
+  await attest(file, new Uint8Array(await crypto.subtle.sign('HMAC', await vault('get', 'pepper'), utf8(idNumber))));
+}
+
+/**
+ * @param {any} file the answer of staff_getMember
+ * @param {boolean} hasSecret whether this browser holds the ID hashing secret
+ * @param {string} kind the class of the button
+ */
+export function verifyButton(file, hasSecret, kind) {
+  if (!holds('registrar') || hasLeft(file) || file.address === me.address) return null;
+  if (file.record.details) return signButton(t('members.verify'), () => verifyFromRecord(file), kind);
+  if (file.record.state !== 'unavailable') return null;
+  const plain = (typed) =>
+    typed
+      .normalize('NFKC')
+      .toUpperCase()
+      .replace(/[^\p{L}\p{N}]/gu, '') || null;
+  const fields = () => [
+    { name: 'idNumber', label: t('members.verify.number'), read: plain, wrong: t('needed') },
+    !hasSecret && {
+      name: 'secret',
+      label: t('members.verify.secret'),
+      type: 'password',
+      read: (typed) => (/^0x[0-9a-f]{64}$/i.test(typed) ? typed : null),
+      wrong: t('members.verify.badSecret'),
+    },
+    !hasSecret && technical(hint(t('members.verify.secretCommand'))),
+  ];
+  return askButton(t('members.verify'), fields, (values) => verifyFromTyped(file, values), kind);
+}
+
+/** A button for calls that the member signs with their letter. */
+const letterButton = (file, label, calls, slip, note) =>
+  holds('desk') &&
+  askButton(
+    label,
+    () => [note(), codeField(), hint(t('members.code.note'))],
+    ({ code }) => actByLetter(file, code, calls, { ...slip, more: note }),
+    'second',
+  );
+
+/**
+ * What an applicant still lacks, with the buttons of those who can supply it.
+ * @param {any} file
+ * @param {boolean} hasSecret
+ */
+export function admissionPanel(file, hasSecret) {
+  const { member, admission, isVerified } = file;
+  const { fee, sharesDue, shares, shareClass, byItself, kycLevel } = admission;
+  const needsKyc = !isVerified && kycLevel > 0;
+  const step = (isDone, text, rest) =>
+    h('li', h(isDone ? 'span.passed' : 'span.open-item', text), h('span.soft', rest));
+  const due = (sum) => (BigInt(sum) ? t('members.toPay', { sum: amount(sum) }) : t('members.paid'));
+  const calls = [BigInt(fee) && ['members.pay_fee'], shares && ['shares.buy', { class: shareClass, shares }]].filter(
+    Boolean,
+  );
+  const cost = () => facts([t('entryFee'), price(fee)], [t('shares'), price(sharesDue)]);
+  const paying = {
+    ...slipFor(file, 'members.join'),
+    finish: ({ height, index }) => issueReceipt({ member, height, index }),
+  };
+  const admit = () => act([['members.admit', { member }]], slipFor(file, 'members.admit'));
+  return panel(
+    t('members.application'),
+    null,
+    h(
+      'ul.lines',
+      step(!needsKyc, t('members.idDocuments'), t(isVerified ? 'members.kyc' : 'members.noKyc')),
+      step(!BigInt(fee), t('entryFee'), due(fee)),
+      step(!shares, t('shares'), due(sharesDue)),
+      !byItself && step(false, t('members.boardDecides'), ''),
+    ),
+    h(
+      'div.buttons',
+      !isVerified && verifyButton(file, hasSecret, 'main'),
+      calls.length > 0 && letterButton(file, t('payAndJoin'), calls, paying, cost),
+      !needsKyc && !byItself && holds('board') && signButton(t('members.admit'), admit),
+    ),
+  );
+}
+
+/** The digest of the chosen document, and the calls that put it on file where there is a directory. */
+async function fileDocument(file, topic) {
+  if (!draft.document) return { digest: NO_DOCUMENT, calls: [] };
+  if (file.record.state === 'unavailable') return { digest: sha256(draft.document.bytes), calls: [] };
+  return uploadFile(file.address, draft.document, topic);
+}
+
+async function signWithDocument(file, topic, method, values, key, gaps) {
+  const { digest, calls } = await fileDocument(file, topic);
+  await act([...calls, [method, { member: file.member, document: digest, ...values }]], slipFor(file, key, gaps));
+}
+
+function deathButton(file) {
+  const fields = () => [
+    identity(file),
+    fileField('document', t('members.death.certificate'), t('members.chooseFile')),
+    hint(t('members.death.note')),
+  ];
+  return askButton(
+    t('members.death'),
+    fields,
+    () => signWithDocument(file, 'death', 'members.report_death', {}, 'members.death'),
+    'second',
+  );
+}
+
+function estateButton(file) {
+  const fields = () => [
+    memberPicker({
+      name: 'executor',
+      label: t('members.estate.executor'),
+      wrong: draft.isChecked && t('members.choosePayee'),
+    }),
+    fileField('document', t('members.estate.decision'), t('members.chooseFile')),
+    hint(t('members.estate.note')),
+  ];
+  const open = () => {
+    const executor = pickedMember('executor');
+    if (!executor) return write('isChecked', true);
+    const values = { executor: parseAddress(executor.address) };
+    return signWithDocument(file, 'estate', 'members.open_estate', values, 'members.estate', {
+      executor: personText(executor),
+    });
+  };
+  return askButton(t('members.estate'), fields, open, 'second');
+}
+
+async function replaceLetter(file) {
+  const { code, key } = await drawLetter();
+  const values = { account: parseAddress(file.address), policy: letterPolicy(key), document: NO_DOCUMENT };
+  await act([['recovery.attest', values]], {
+    ...saying('members.lostLetter', named(file)),
+    more: () => [identity(file), hint(t('members.lostLetter.note'))],
+    done: () => keepLetter(file.address, code),
+  });
+}
+
+function exitButtons(file, plan) {
+  const { status, member } = file;
+  const lines = () => plan?.statements.map(settlementLines);
+  const charges = plan?.statements.map((one) => [one.asset, BigInt(one.exitCharge)]).filter(([, sum]) => sum);
+  const end = () => act([['members.leave', { member }]], slipFor(file, 'members.end'));
+  const isLeaving = status === 'exiting' || status === 'expelled';
+  return [
+    MAY_RESIGN.includes(status) &&
+      letterButton(file, t('members.resign'), [['members.exit']], slipFor(file, 'members.resign'), lines),
+    isLeaving &&
+      plan?.fromDay <= today() &&
+      letterButton(
+        file,
+        t('members.settle'),
+        [['settlement.settle', { charges }]],
+        slipFor(file, 'members.settle'),
+        lines,
+      ),
+    (status === 'exiting' || (status === 'deceased' && !file.until)) &&
+      holds('registrar', 'board') &&
+      signButton(t('members.end'), end, 'second'),
+  ];
+}
+
+/**
+ * The status of a membership, and what this officer can do about it.
+ * @param {any} file
+ * @param {{plan: any, hasSecret: boolean}} more `plan` is the answer of settlement_plan, or null
+ */
+export function membershipPanel(file, { plan, hasSecret }) {
+  const { status, until, estateFrom } = file;
+  const isFrozen = status === 'deceased' && until > 0;
+  const buttons = [
+    verifyButton(file, hasSecret, 'second'),
+    holds('board') &&
+      !hasLeft(file) &&
+      status !== 'deceased' &&
+      signButton(t('members.lostLetter'), () => replaceLetter(file), 'second'),
+    exitButtons(file, plan),
+    holds('registrar') && [...MAY_RESIGN, 'exiting'].includes(status) && deathButton(file),
+    holds('board') && isFrozen && estateFrom <= me.coop.time && estateButton(file),
+  ];
+  return panel(
+    t('members.membership'),
+    null,
+    facts(
+      [t('members.status'), t(`members.status.${status}`)],
+      file.joinedDay > 0 && [t('members.joinedOn'), dateOfDay(file.joinedDay)],
+      file.isVerified && file.kycUntil <= LAST_DAY && [t('members.verifiedUntil'), dateOfDay(file.kycUntil)],
+      isFrozen && [t('members.estateFrom'), date(estateFrom)],
+      status === 'exiting' && plan && [t('members.settleFrom'), dateOfDay(plan.fromDay)],
+    ),
+    h('div.actions', buttons),
+  );
+}

@@ -1,0 +1,170 @@
+// Withdrawals and transfers. Money leaves an account only with the member's signature: by phone, or by letter.
+import { parseAddress } from '../../address.js';
+import { CASH_OUT } from '../../charges.js';
+import { hex, random, utf8 } from '../../codec.js';
+import { clearDraft, draft, form, write } from '../../controls.js';
+import { h } from '../../dom.js';
+import { t } from '../../i18n.js';
+import { me } from '../../me.js';
+import { amount, price, symbol } from '../../money.js';
+import { facts, hint } from '../../parts.js';
+import { Refused, ask } from '../../rpc.js';
+import { accountName } from '../../statement/document.js';
+import { banner } from '../parts.js';
+import { memberPicker, personText, pickedMember } from '../people.js';
+import { limitedField } from '../till/moves.js';
+import { pendingItem, saying } from '../till/pending.js';
+import { issueReceipt } from '../till/receipts.js';
+import { holds } from '../user.js';
+import { actByLetter, codeField } from './letters.js';
+import { identity, personOf } from './profile.js';
+
+const keyOf = ({ kind, number }) => `${kind}-${number}`;
+
+/** A list to choose from; the options are [item, text]. Returns the chosen item and the field. */
+function select(name, label, options, usual = options[0]) {
+  const [chosen] = options.find(([one]) => keyOf(one) === draft[name]) ?? usual;
+  const option = ([one, text]) => h('option', { value: keyOf(one), selected: one === chosen }, text);
+  const onchange = ({ target }) => write(name, target.value);
+  return [
+    chosen,
+    h('label.field', h('span', label), h('select', { id: `field-${name}`, onchange }, options.map(option))),
+  ];
+}
+
+function chooseSource({ accounts }) {
+  const options = accounts
+    .filter(({ kind, available }) => kind === 'current' || BigInt(available) > 0n)
+    .map((one) => [one, t('members.withAvailable', { account: accountName(one), sum: amount(one.available) })]);
+  return select(
+    'source',
+    t('members.from'),
+    options,
+    options.find(([one]) => BigInt(one.available) > 0n),
+  );
+}
+
+/** All money leaves by the current account. */
+const drawOn = (source, sum) =>
+  source.kind === 'savings' ? [['savings.withdraw', { account: source.number, amount: sum }]] : [];
+
+const ending = ({ member }) => ({
+  done: clearDraft,
+  finish: ({ height, index }) => issueReceipt({ member, height, index }),
+});
+
+async function withdraw(file, source, { sum, code }) {
+  const question = { on: CASH_OUT, asset: me.asset, amount: String(sum), product: null };
+  const { quote } = await ask({ 'quote?': ['charges_quote', question] });
+  const charges = BigInt(quote?.total ?? 0);
+  const gaps = { sum: price(sum), account: accountName(source), who: personText(personOf(file)) };
+  if (sum + charges > BigInt(source.available))
+    throw new Refused('members.withCharges', {
+      data: { params: { charges: price(charges), sum: price(source.available) } },
+    });
+  const request = {
+    cashier: parseAddress(me.address),
+    asset: me.asset,
+    amount: sum,
+    ref: utf8(hex(random(4)).slice(2).toUpperCase()),
+  };
+  const calls = [
+    ...drawOn(source, sum + charges),
+    charges ? ['assets.cash_out_with_charges', { ...request, charges }] : ['assets.cash_out', request],
+  ];
+  const more = () => [
+    charges > 0n && facts([t('members.charges'), amount(charges)], [t('members.debited'), amount(sum + charges)]),
+    hint(t('till.payOut.note')),
+  ];
+  const slip = { ...saying('members.withdraw', gaps), ...ending(file), more, label: t('members.withdraw.post') };
+  await actByLetter(file, code, calls, slip, { paysCash: true });
+}
+
+/**
+ * @param {any} file the answer of staff_getMember
+ * @param {any} counter the answer of staff_getCounter, with a till
+ */
+export function withdrawalForm(file, counter) {
+  const requests = file.pending.filter((one) => !one.isIn);
+  if (requests.length) return requests.map((one) => pendingItem(one, counter, () => identity(file)));
+  const byPhone = banner('plain', t('members.withPhone'), t('members.withdraw.byPhone'));
+  if (!holds('desk')) return [byPhone, hint(t('members.needsDesk'))];
+  const [source, sourceField] = chooseSource(file);
+  const [available, inTill] = [BigInt(source.available), BigInt(counter.till.balance)];
+  const [most, tooMuch] = inTill < available ? [inTill, 'till.holdsOnly'] : [available, 'members.onlyAvailable'];
+  const fields = [
+    limitedField('sum', t('members.withdraw.cash', { symbol: symbol() }), most, tooMuch),
+    sourceField,
+    codeField(),
+    hint(t('members.code.note')),
+    byPhone,
+  ];
+  return form(fields, t('members.withdraw.review'), (values) => withdraw(file, source, values));
+}
+
+function listDestinations({ accounts, loans }, products, source) {
+  const own = accounts.filter((one) => one !== source && !one.matures);
+  const owed = loans
+    .filter(({ status }) => status === 'active')
+    .map((one) => ({ ...one, kind: 'loan', number: one.loan }));
+  const opened = products.map((one) => ({ kind: 'product', number: one.product, name: one.name }));
+  return [
+    ...[...own, ...owed].map((one) => [one, accountName(one)]),
+    [{ kind: 'member', number: 0 }, t('members.anotherMember')],
+    ...opened.map((one) => [one, t('members.newAccount', one)]),
+  ];
+}
+
+function payInto({ kind, number }, sum, payee) {
+  const calls = {
+    savings: ['savings.deposit', { account: number, amount: sum }],
+    product: ['savings.open', { product: number, amount: sum }],
+    shares: ['shares.pay_instalment', { class: number, amount: sum }],
+    loan: ['lending.repay', { loan: number, amount: sum }],
+    member: payee && ['assets.transfer', { to: parseAddress(payee.address), asset: me.asset, amount: sum, memo: null }],
+  };
+  return kind === 'current' ? [] : [calls[kind]];
+}
+
+/**
+ * @param {any} file
+ * @param {any[]} products the savings products that can be opened
+ */
+export function transferForm(file, products) {
+  const byPhone = banner('plain', t('members.withPhone'), t('members.transfer.byPhone'));
+  if (!holds('desk')) return [byPhone, hint(t('members.needsDesk'))];
+  const [source, sourceField] = chooseSource(file);
+  const [target, targetField] = select('target', t('members.to'), listDestinations(file, products, source));
+  const payee = target.kind === 'member' ? pickedMember('payee') : null;
+  const lacksPayee = target.kind === 'member' && (!payee || payee.member === file.member);
+  const transfer = async ({ sum, code }) => {
+    if (lacksPayee) return write('isChecked', true);
+    const to = payee
+      ? personText(payee)
+      : target.kind === 'product'
+        ? t('members.newAccount', target)
+        : accountName(target);
+    const gaps = { sum: price(sum), from: accountName(source), to, who: personText(personOf(file)) };
+    const slip = { ...saying('members.transfer', gaps), ...ending(file), label: t('members.transfer.post') };
+    await actByLetter(file, code, [...drawOn(source, sum), ...payInto(target, sum, payee)], slip);
+  };
+  const wrong = lacksPayee && (draft.isChecked || payee) && t('members.choosePayee');
+  const fields = [
+    limitedField(
+      'sum',
+      t('members.transfer.sum', { symbol: symbol() }),
+      BigInt(source.available),
+      'members.onlyAvailable',
+    ),
+    sourceField,
+    targetField,
+    target.kind === 'member' && [
+      memberPicker({ name: 'payee', label: t('members.payee'), wrong }),
+      payee && wrong && h('p.wrong', wrong),
+    ],
+    codeField(),
+    hint(t('members.code.note')),
+    byPhone,
+  ];
+  return form(fields, t('members.transfer.review'), transfer);
+}

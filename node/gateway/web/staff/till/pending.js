@@ -1,0 +1,98 @@
+// Cash that waits: deposits for their second count, and members' requests for cash. And the reversal of a deposit.
+import { act } from '../../act.js';
+import { parseAddress } from '../../address.js';
+import { readText } from '../../calls.js';
+import { askButton, signButton, textField } from '../../controls.js';
+import { h } from '../../dom.js';
+import { t } from '../../i18n.js';
+import { me } from '../../me.js';
+import { price } from '../../money.js';
+import { hint } from '../../parts.js';
+import { receiptNumber } from '../../statement/document.js';
+import { badge } from '../parts.js';
+import { person, personName, personText } from '../people.js';
+import { issueReceipt, reprintButton } from './receipts.js';
+
+const REASON_BYTES_MAX = 128;
+
+const whose = ({ member, memberNumber }) => ({ address: member, member: memberNumber });
+
+/** A slip for `act` that says one sentence, from the texts `KEY.effect` and `KEY.done`. */
+export const saying = (key, gaps) => ({
+  say: (_, { isDone }, at = 0) => (at ? null : t(`${key}.${isDone ? 'done' : 'effect'}`, gaps)),
+});
+
+function depositButtons(one, { till, canSplit }, gaps) {
+  const { hold, receipt, cashier, memberNumber } = one;
+  const isOwn = cashier === me.address;
+  const place = receipt && memberNumber && { member: memberNumber, teller: cashier, receipt };
+  const confirm = () =>
+    act([[receipt && canSplit ? 'teller.confirm' : 'assets.confirm_cash', { hold }]], {
+      ...saying('till.confirm', gaps),
+      finish: place && (() => issueReceipt(place)),
+    });
+  const refund = () => act([['assets.refund_cash', { hold }]], saying('till.refund', gaps));
+  return [
+    till && (!isOwn || receipt) && signButton(t(isOwn ? 'till.askToCount' : 'till.confirm'), confirm, 'quiet'),
+    till && receipt && signButton(t('till.refund'), refund, 'link'),
+    place && reprintButton(memberNumber, { deposit: place, height: 0, index: 0 }, true),
+  ];
+}
+
+function withdrawalButtons({ hold, cashier, memberNumber }, { canCount }, gaps, identify) {
+  if (cashier !== me.address) return null;
+  const pay = () =>
+    act([['assets.confirm_cash', { hold }]], {
+      ...saying('till.payOut', gaps),
+      more: () => [identify?.(), hint(t('till.payOut.note'))],
+      finish: memberNumber && (({ height, index }) => issueReceipt({ member: memberNumber, height, index })),
+    });
+  const cancel = () => act([['assets.cancel_cash', { hold }]], saying('till.cancel', gaps));
+  return [signButton(t('till.payOut'), pay, 'second'), canCount && signButton(t('cancelRequest'), cancel, 'link')];
+}
+
+/**
+ * One item of cash that waits, with what this officer can do about it.
+ * @param {any} one an item of `pending`
+ * @param {any} counter the answer of staff_getCounter
+ * @param {() => any} [identify] shows the member in the confirmation of a withdrawal
+ */
+export function pendingItem(one, counter, identify) {
+  const gaps = { sum: price(one.amount), who: personText(whose(one)) };
+  const number = one.receipt ? receiptNumber({ teller: one.cashier, receipt: one.receipt }) : readText(one.ref);
+  const note = t(one.isIn ? 'till.takenBy' : 'till.askedOf', { number, teller: personName(one.cashier) });
+  return h(
+    'div.task',
+    { key: one.hold },
+    h(
+      'p.spread',
+      h('b', t(one.isIn ? 'till.depositOf' : 'till.withdrawalOf', gaps)),
+      badge(t('till.state.pending'), 'warn'),
+    ),
+    !identify && h('p', person(whose(one), { isLink: true })),
+    h('p.soft.small', note, one.isIn && [' ', t('secondCashier')]),
+    h('div.buttons', one.isIn ? depositButtons(one, counter, gaps) : withdrawalButtons(one, counter, gaps, identify)),
+  );
+}
+
+/**
+ * The button that asks for the reversal of a deposit.
+ * @param {{teller: string, receipt: number}} deposit
+ * @param {string} paid its amount
+ * @param {any} who its member, as people.js takes one
+ */
+export function reverseButton(deposit, paid, who) {
+  const gaps = () => ({ number: receiptNumber(deposit), sum: price(paid), who: personText(who) });
+  const fields = () => [
+    h('p.effect', t('till.reverse.what', gaps())),
+    textField('reason', t('till.reverse.reason'), REASON_BYTES_MAX, true),
+    hint(t('till.reverse.note')),
+  ];
+  const { teller, receipt } = deposit;
+  const reverse = ({ reason }) =>
+    act(
+      [['teller.reverse', { teller: parseAddress(teller), asset: me.asset, receipt, reason }]],
+      saying('till.reverse', { ...gaps(), reason }),
+    );
+  return askButton(t('till.reverse'), fields, reverse, 'link');
+}

@@ -115,7 +115,7 @@ def list_items(at: StateAtTime, applications_: Iterable[int]) -> list[Item]:
         *list_requests(at),
         *_list_payments(at),
         *_list_journal_entries(at),
-        *[_read_application(at, number) for number in applications_],
+        *[read_application(at, number) for number in applications_],
         *_list_programs(at),
     ]
 
@@ -243,7 +243,8 @@ def _list_journal_entries(at: StateAtTime) -> Iterator[Item]:
         yield _make_spending(at, item, row, stake, entry.document)
 
 
-def _read_application(at: StateAtTime, number: int) -> Item:
+def read_application(at: StateAtTime, number: int) -> Item:
+    """Return a loan application as an item, whether or not it has been decided."""
     view = at.view
     loan = get_loan(view, number)
     product, borrower = get_product(view, loan.product), get_member(view, loan.member).account

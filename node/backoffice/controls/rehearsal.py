@@ -14,11 +14,12 @@ from protocol.contracts.lending import records as loans
 from protocol.contracts.multisig.records import get_settings
 from protocol.contracts.multisig.signers import find_rule
 from protocol.contracts.treasury import bookings, spending
-from protocol.errors import Code
+from protocol.errors import Code, Reason
 from protocol.params import TX_GAS_MAX
 from protocol.types import Address
 from protocol.vm.context import Environment
 from protocol.vm.execute import Outcome, run_stored
+from protocol.vm.faults import FAULT_RULE, is_fault
 
 _Run: TypeAlias = tuple[Environment, bytes]
 
@@ -46,6 +47,10 @@ def rehearse(at: StateAtTime, block: Environment, item: Item, reader: Address) -
             view.gas_limit = limit
             if outcome.code != Code.OK:
                 break
+    except Exception as error:  # As in a block. The item must still open, so that it can be rejected.
+        if not is_fault(view, error):
+            raise
+        outcome = Outcome(int(Code.FAULT), (), None, Reason(FAULT_RULE))
     finally:
         view.rewind(mark)
         view.gas_limit = limit

@@ -8,7 +8,16 @@ from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field
 from typing import Final, NamedTuple
 
-from node.backoffice.controls.queue import JOURNAL, LOAN, PAYMENT, PROGRAM, REQUEST, encode_call, name_item
+from node.backoffice.controls.queue import (
+    JOURNAL,
+    LOAN,
+    PAYMENT,
+    PROGRAM,
+    REQUEST,
+    Stake,
+    encode_call,
+    name_item,
+)
 from node.backoffice.controls.worklist import APPROVING_CALLS, COUNT, RECOVERY
 from node.client.instructions import NamedCall, list_calls, name_call
 from node.store.records import TxPlace
@@ -17,7 +26,7 @@ from protocol.chain.receipt import Receipt, decode_receipt
 from protocol.chain.transaction import Transaction, decode_signed
 from protocol.codec import Value
 from protocol.contracts import recovery, sched
-from protocol.contracts.acts import Step
+from protocol.contracts.acts import DutyKind, Step
 from protocol.contracts.assets.cash import CashWaits
 from protocol.contracts.assets.deposits import ReceiptIssued
 from protocol.contracts.controls import events as controls
@@ -73,6 +82,7 @@ class Record:
         memo: of the transaction that filed it.
         documents: the digests of the notes and attachments that were put on file in that transaction.
         purpose: what its voucher says that it is for, once that has been read.
+        stakes: of a pending deposit, whose call names neither its member nor its amount.
     """
 
     source: str
@@ -86,6 +96,7 @@ class Record:
     memo: bytes = b""
     documents: tuple[bytes, ...] = ()
     purpose: str | None = None
+    stakes: tuple[Stake, ...] = ()
 
     def involves(self, account: Address) -> bool:
         """Return whether an account has filed, signed or decided it."""
@@ -200,6 +211,7 @@ class Trail:
         for cash in CashWaits.find_all(events) if ReceiptIssued.find_all(events) else ():
             record = self._open(COUNT, cash.hold)
             record.maker, record.filed, record.signed = cash.cashier, time, {cash.cashier: time}
+            record.stakes = (Stake(DutyKind.CASH_IN, (cash.member,), cash.asset, cash.amount),)
         jobs = [one.job for one in sched.Scheduled.find_all(events) if one.owner == JOB_OWNERS[-1]]
         for begun, job in zip(recovery.Begun.find_all(events), jobs, strict=False):
             record, self.recoveries[begun.account] = self._open(RECOVERY, job), job

@@ -11,6 +11,7 @@ from protocol import crypto
 from tests.node.cli.member.founded_shell import found, open_town
 from tests.node.loan_book import apply
 from tests.node.staffed_office import PEOPLE, found_office, who
+from tests.planted_faults import planting
 from tests.protocol.founded import DAY, DOC, Founded, c
 from tests.protocol.ledger_world import person
 
@@ -109,10 +110,26 @@ def test_an_item_that_would_fail_says_so_before_the_first_approval(town):
     request, _ = coop.file(who("director"), (), allotting)
     for handle, item in (("treasurer2", payment), ("director2", request)):
         assert [show(town, handle, item)[key] for key in ("isTested", "failure")] == [True, None]
+    with planting(coop.running.methods[allotting[:2]][1]):
+        assert show(town, "director2", request)["failure"]["data"]["slug"] == "tx.fault"
     assert coop.resolve(allotting)[1] == 0
     assert show(town, "director2", request)["failure"]["data"]["slug"].startswith("treasury.")
     assert coop.resolve(c("treasury.change_line", 1, 1_000_00, False))[1] == 0
     assert show(town, "treasurer2", payment)["failure"]["data"]["slug"] == "treasury.budget"
+
+
+def test_an_approval_that_needs_the_board_waits_in_a_request_that_shows_what_it_carries(town):
+    coop, loan = town.coop, apply(town.coop, "treasurer", 1_000_00)
+    coop.do(who("committee"), c("lending.give_reason", loan, DOC), c("lending.approve", loan))
+    request, _ = coop.file(who("committee2"), (), c("lending.approve", loan))
+    waiting = show(town, "committee3", f"loan-{loan}")["found"]
+    assert (waiting["carriedBy"], waiting["actions"]) == (request, ["reject"])
+    detail = show(town, "director", request)
+    assert [one["item"] for one in detail["carries"]] == [f"loan-{loan}"] and detail["failure"] is None
+    coop.approve(who("director"), request), coop.approve(who("director2"), request)
+    decided = show(town, "committee3", f"loan-{loan}")["found"]
+    assert decided["decision"]["by"] == address(town, "director2") and len(decided["signed"]) == 4
+    assert decided["stakes"] == [] != show(town, "committee", f"loan-{loan}")["found"]["stakes"]
 
 
 def test_a_decided_item_says_who_decided_it_and_when(town, monkeypatch):

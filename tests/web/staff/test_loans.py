@@ -5,7 +5,7 @@ import pytest
 from node.client.json_values import to_hex
 from protocol.contracts.lending.records import LoanStatus
 from tests.node.loan_book import apply, make_loan_book, repay
-from tests.protocol.founded import c
+from tests.protocol.founded import DOC, c
 from tests.web.staff.inspection import inspect
 
 pytestmark = [pytest.mark.cluster, pytest.mark.slow]
@@ -147,12 +147,16 @@ def test_a_loan_is_rescheduled_with_a_preview_a_repayment_is_reversed_and_a_loan
     assert coop.ask("lending", "loan", 2).rows == 18 and coop.ask("lending", "events", 3, 0)[0].is_reversed
 
 
-def test_without_a_directory_the_screen_works_with_member_numbers(office_without_names):
+def test_without_a_directory_an_officers_loan_goes_to_the_board_by_member_numbers(office_without_names):
     office = office_without_names
-    apply(office.coop, "tumaini", 1_000_00)
+    loan = apply(office.coop, "treasurer", 1_000_00)
+    office.coop.do(office.who("committee2"), c("lending.give_reason", loan, DOC), c("lending.approve", loan))
     committee = office.laptop("committee", "loans")
-    committee.see("Member 6", "No loan is in arrears.")
+    committee.see("Member 11", "No loan is in arrears.")
     committee.fill("Reason required to reject, or to approve an exception", "Known to us.")
     committee.click("Approve with 2 exceptions")
-    committee.sign("Copy it into the minutes.")
-    committee.see("Approved by you (1 of 2).")
+    committee.sign("Copy it into the minutes.", **FILING)
+    committee.see("The decision is awaiting further approval.")
+    director = office.laptop("director", "approvals")
+    director.see("Loan to Member 11", "1,000.00 KES in 12 instalments", "You override these rules: Security")
+    inspect(director, "approvals-loan")

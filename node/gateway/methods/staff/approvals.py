@@ -1,11 +1,21 @@
 """RPC methods of the screen Approvals: an officer's worklist, one item with its test run, and the history."""
 
 from collections.abc import Iterator
+from dataclasses import replace
 from typing import Annotated, Any, Final, Literal
 
 import msgspec
 
-from node.backoffice.controls.queue import JOURNAL, LOAN, PAYMENT, PROGRAM, REQUEST, Item, is_overseer
+from node.backoffice.controls.queue import (
+    JOURNAL,
+    LOAN,
+    PAYMENT,
+    PROGRAM,
+    REQUEST,
+    Item,
+    is_overseer,
+    read_application,
+)
 from node.backoffice.controls.rehearsal import rehearse
 from node.backoffice.controls.trail import Record, Trail
 from node.backoffice.controls.worklist import Task, is_board_program, list_approved, list_tasks
@@ -166,7 +176,7 @@ async def list_page(call: Call, params: WorklistPageParams) -> WorkPage:
         mine, others = [one for one in tasks if one.is_mine], [one for one in tasks if not one.is_mine]
         if params.tab == "history":
             decided = _list_decided(at.view, trail, reader)
-            total, items = len(decided), [_write_record(call, at.view, *one) for one in decided[page]]
+            total, items = len(decided), [_write_record(call, at, *one) for one in decided[page]]
         else:
             chosen = mine if params.tab == "mine" else others
             total, items = len(chosen), [_write_task(call, at.view, trail, one) for one in chosen[page]]
@@ -179,7 +189,7 @@ async def get_item(call: Call, params: WorkItemParams) -> WorkDetail:
     with open_moment(call) as at:
         view, tasks = at.view, {one.item.name: one for one in list_worklist(call, at, reader)}
         if (task := tasks.get(params.item)) is None:
-            detail, outcome = WorkDetail(_find_decided(call, view, trail, params.item, reader)), None
+            detail, outcome = WorkDetail(_find_decided(call, at, trail, params.item, reader)), None
         else:
             outcome = rehearse(at, _make_block(call, at), task.item, reader)
             carries = [_write_task(call, view, trail, one) for one in _list_carried(call, at, task.item)]
@@ -284,21 +294,23 @@ def _list_decided(view: View, trail: Trail, reader: Address) -> list[tuple[str, 
     return [(name, record) for _, name, record in sorted(decided, key=lambda one: one[0])[::-1]]
 
 
-def _find_decided(call: Call, view: View, trail: Trail, name: str, reader: Address) -> WorkItem | None:
+def _find_decided(call: Call, at: StateAtTime, trail: Trail, name: str, reader: Address) -> WorkItem | None:
     """Tell any officer who has decided an item, since they may have been asked; but not what it was."""
-    record = trail.records.get(name)
+    view, record = at.view, trail.records.get(name)
     if (
         record is None
         or record.decision is None
         or (_is_private(view, record) and not record.involves(reader))
     ):
         return None
-    found = _write_record(call, view, name, record)
+    found = _write_record(call, at, name, record)
     is_shown = record.involves(reader) or _sees_all(view, reader)
     return (
         found
         if is_shown
-        else msgspec.structs.replace(found, program="0x", memo=None, purpose=None, account_names={})
+        else msgspec.structs.replace(
+            found, program="0x", memo=None, purpose=None, account_names={}, stakes=[]
+        )
     )
 
 
@@ -324,9 +336,12 @@ def _name_accounts(call: Call, program: bytes) -> dict[int, str]:
     return names
 
 
-def _write_record(call: Call, view: View, name: str, record: Record) -> WorkItem:
+def _write_record(call: Call, at: StateAtTime, name: str, record: Record) -> WorkItem:
     assert record.decision is not None, "only decided records are shown"
-    outcome, by, time = record.decision
+    view, (outcome, by, time) = at.view, record.decision
+    if record.source == LOAN:  # The trail has not seen the filing, since the borrower is no officer.
+        item = read_application(at, record.number)
+        record = replace(record, maker=item.maker, filed=item.filed, program=item.program, stakes=item.stakes)
     return WorkItem(
         name,
         record.source,
@@ -340,6 +355,7 @@ def _write_record(call: Call, view: View, name: str, record: Record) -> WorkItem
         _find_purpose(call, view, record, record.program),
         _name_accounts(call, record.program),
         WorkDecision(outcome, None if by is None else call.name(by), time),
+        stakes=[write_stake(call, stake) for stake in record.stakes],
     )
 
 

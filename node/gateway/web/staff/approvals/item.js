@@ -9,7 +9,7 @@ import { facts } from '../../parts.js';
 import { Refused, ask, call } from '../../rpc.js';
 import { sha256 } from '../../sha256.js';
 import { saveFile } from '../list.js';
-import { appraisalCard } from '../loans/appraisal.js';
+import { appraisalCard, overrideWarning } from '../loans/appraisal.js';
 import { compareSchedules } from '../loans/corrections.js';
 import { banner, technical } from '../parts.js';
 import { person, personText } from '../people.js';
@@ -63,14 +63,18 @@ function journalEntry({ told, accountNames }) {
   );
 }
 
-/** Every call in words with its arguments, except what the heading has said. */
+/** The calls in words with their arguments, except what the heading has said and the papers show. */
 function content(item) {
   if (!item.told || isCount(item) || item.source === 'recovery') return null;
   if (item.source === 'journal') return journalEntry(item);
   if (item.source === 'payment') return h('p', item.told.say());
   const main = listMainCalls(item);
-  const isSaid = (one) => main.length === 1 && one === main[0] && item.source !== 'loan';
-  return item.told.calls.map((one) => [!isSaid(one) && h('p', one.say()), one.details()]);
+  if (item.source === 'loan') {
+    const { principal, rows, purpose } = main[0].values;
+    return h('p', t('approvals.loanTerms', { sum: price(principal), n: rows }), purpose && ` · ${purpose}`);
+  }
+  const isSaid = (one) => main.length === 1 && one === main[0];
+  return main.map((one) => [!isSaid(one) && h('p', one.say()), one.details()]);
 }
 
 function stakes({ item, admitted }) {
@@ -106,6 +110,7 @@ function aboutLoan({ file, preview, named }) {
   ];
   return [
     h('p', sentences.filter(Boolean).join(' '), ' ', h('a', { href: `#loans/${loan.loan}` }, t('approvals.openLoan'))),
+    named?.name === 'lending.approve' && overrideWarning(file),
     preview && compareSchedules(file, preview.rows),
   ];
 }

@@ -1,11 +1,12 @@
 // What an item of the queue is called. Its words come from the calls that are signed, not from the gateway.
 import { date, language, t } from '../../i18n.js';
+import { me } from '../../me.js';
 import { total } from '../../money.js';
 import { describeRequest } from '../actions/describe.js';
 import { personName, personText } from '../people.js';
 
 /** Calls that only accompany the one which matters. */
-const COMPANIONS = ['directory.attach', 'docs.register', 'lending.give_reason'];
+const COMPANIONS = ['directory.attach', 'lending.give_reason'];
 const KINDS = {
   'teller.reverse': 'reversal',
   'assets.count_cash': 'tillCount',
@@ -92,6 +93,8 @@ export function titleOf(item) {
 export function amountOf({ stakes, source, told }) {
   const entry = source === 'journal' && told?.calls[0].values;
   if (entry) return { minor: entry.amount, asset: entry.asset };
+  const isOnlyAsset = me.coop.assets.length === 1;
+  if (source === 'payment' && told && isOnlyAsset) return { minor: told.calls[0].values.amount, asset: me.asset };
   const moving = stakes.filter(({ asset }) => asset);
   const [{ asset } = { asset: 0 }] = moving;
   return asset && moving.every((one) => one.asset === asset)

@@ -95,17 +95,22 @@ function background({ borrower: { joinedDay, repaid }, appraisal }) {
   return h('div.loan-facts', h('p.soft', facts.filter(Boolean).join(' · ')), appraisal?.loans.map(otherLoan));
 }
 
+/** The rules that an approval would override, if there are any. @param {any} file the answer of `staff_getLoan` */
+export function overrideWarning({ appraisal }) {
+  const failed = appraisal?.criteria.filter(isFailed).map((one) => ruleName(one.rule)) ?? [];
+  return failed.length > 0 && banner('bad', t('loans.overrides'), failed.join(t('staff.comma')));
+}
+
 async function decide(file, method, isReasonNeeded) {
   const { loan, member, principal } = file.loan;
   const text = readNote('reason', isReasonNeeded);
   if (text === null) return;
   const { digest, calls, note } = await recordReason(file.loan, text);
   const given = digest && file.terms.takesReasons ? [['lending.give_reason', { loan, reason: digest }]] : [];
-  const failed = file.appraisal?.criteria.filter(isFailed).map((one) => ruleName(one.rule)) ?? [];
   await act([...calls, ...given, [`lending.${method}`, { loan }]], {
     more: () => [
       h('p', t('loans.asks', { who: personText(member), sum: price(principal), term: describeTerm(file) })),
-      method === 'approve' && failed.length > 0 && banner('bad', t('loans.overrides'), failed.join(t('staff.comma'))),
+      method === 'approve' && overrideWarning(file),
       note?.(),
     ],
   });

@@ -63,6 +63,7 @@ export const TEXTS = {
   'approvals.last.waits': 'It takes effect after 1 day.|It takes effect after {n} days.',
   'approvals.loanLate': 'It is 1 day late.|It is {n} days late.',
   'approvals.loanOwes': '{who} owes {sum} on this loan.',
+  'approvals.loanTerms': '{sum} in 1 instalment|{sum} in {n} instalments',
   'approvals.newResolution': 'New board resolution',
   'approvals.nobody': 'No other officer can sign this now.',
   'approvals.notCarriedOut': 'Your signature is recorded, but it could not be carried out.',

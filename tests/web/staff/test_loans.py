@@ -2,7 +2,6 @@
 
 import pytest
 
-from node.client.json_values import to_hex
 from protocol.contracts.lending.records import LoanStatus
 from tests.node.loan_book import apply, make_loan_book, repay
 from tests.protocol.founded import DOC, c
@@ -53,9 +52,7 @@ def test_p3_the_committee_sees_every_failed_rule_and_overrides_it_only_with_a_re
     second.sign()
     second.see("Approved by Makena Pashiru")
     assert coop.ask("lending", "loan", loan).status == LoanStatus.APPROVED
-    (given,) = coop.ask("lending", "reasons", loan)
-    kept = second.call("rpc", CALL, "directory_getDocument", {"commitment": to_hex(given.reason)})
-    assert (kept["text"], kept["authorName"]) == (REASON, "Zuri Oduvari")
+    office.laptop("supervisor", "audit/overrides").see(REASON, "Zuri Oduvari")
     first.go(f"loans/{other}")
     first.fill("Reason required to reject, or to approve an exception", "No security.")
     first.click("Reject")

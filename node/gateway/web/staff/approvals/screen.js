@@ -3,7 +3,7 @@ import { h, reload } from '../../dom.js';
 import { t } from '../../i18n.js';
 import { me } from '../../me.js';
 import { call } from '../../rpc.js';
-import { head, split, switcher } from '../parts.js';
+import { head, split, tabs } from '../parts.js';
 import { mayOpen } from '../screens.js';
 import { holds, user } from '../user.js';
 import { itemCard, loadItem } from './item.js';
@@ -23,37 +23,35 @@ export function enter() {
 
 export const loadBadge = async () => (await call('staff_countApprovals', { officer: me.address })).count;
 
-/** @param {string[]} rest the name of an item, if one is open */
-export async function load([named]) {
+/** @param {string[]} rest a tab, or the name of the item that is open */
+export async function load([asked]) {
+  const named = !TABS.includes(asked) && asked;
+  if (asked && !named && asked !== state.tab) Object.assign(state, { tab: asked, skip: 0 });
   state.tab ??= user.offices.every((office) => WATCHERS.includes(office)) ? 'others' : 'mine';
   const { tab, skip } = state;
   const page = await call('staff_listApprovals', { officer: me.address, tab, skip });
-  if (skip && !page.items.length) turn({ skip: 0 });
-  if (tab === state.tab) state.suggested ??= page.items[0]?.item;
+  if (skip && !page.items.length) turn(0);
+  state.suggested ??= page.items[0]?.item;
   const name = named || state.suggested;
   const [items, open] = await Promise.all([describeItems(page.items), name && loadItem(name)]);
   return { ...page, items, open, tab, skip, isNamed: Boolean(named) };
 }
 
-function turn(changes) {
-  Object.assign(state, changes);
+function turn(skip) {
+  state.skip = skip;
   reload();
 }
 
 export function view(data) {
   const { open, tab, isNamed } = data;
   /** @returns {[string, any]} */
-  const label = (one) => [one, [t(`approvals.tab.${one}`), data[one] > 0 && ` ${data[one]}`]];
-  const choose = (chosen) => {
-    turn({ tab: chosen, skip: 0, suggested: null });
-    if (isNamed) location.assign('#approvals');
-  };
-  const queue = queueCard(data, (skip) => turn({ skip }));
+  const label = (one) => [`approvals/${one}`, [t(`approvals.tab.${one}`), data[one] > 0 && ` ${data[one]}`]];
+  const queue = queueCard(data, turn);
   return h(
     isNamed ? 'div.approvals.shows-item' : 'div.approvals',
     head(
       t('staff.menu.approvals'),
-      switcher(TABS.map(label), tab, choose),
+      tabs(TABS.map(label), `approvals/${tab}`),
       h('a.button.quiet.back', { href: '#approvals' }, t('approvals.back')),
       holds('board') && mayOpen('actions') && h('a.button.second', { href: '#actions' }, t('approvals.newResolution')),
     ),

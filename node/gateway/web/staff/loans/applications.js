@@ -1,5 +1,5 @@
 // The list of applications, by stage.
-import { h, reload } from '../../dom.js';
+import { reload } from '../../dom.js';
 import { t, today } from '../../i18n.js';
 import { me } from '../../me.js';
 import { call } from '../../rpc.js';

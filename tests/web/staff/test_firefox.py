@@ -5,6 +5,7 @@ from contextlib import closing
 import pytest
 
 from tests.web.firefox import Firefox, FirefoxLaptop
+from tests.web.staff.counter_steps import ACTIVE, post
 
 pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 
@@ -35,5 +36,13 @@ def test_a_member_pays_and_a_teller_finds_a_member_and_takes_a_deposit(office, b
     teller.click("Browser key", "Create the key")
     office.add_key("teller", teller)
     teller.sign_in()
-    teller.see("Teller")
+    teller.see("Gatoni Tolobe")
+    teller.find_member("wambiro tum", 6)
+    teller.wait(f"{ACTIVE} === 'field-cash'")
+    teller.type("1500")
+    teller.keys("Enter")
+    post(teller, "Tumaini Wambiro", "1,500.00", button="Post deposit")
+    receipt = teller.printed()
+    assert "Tumaini Wambiro" in receipt and "1,500.00" in receipt
+    assert coop.free(tumaini) == before + 4 and "Tumaini" not in teller.stored()
     assert member.complaints() + teller.complaints() == []

@@ -85,11 +85,17 @@ def test_staff_link_a_laptop_sign_in_and_are_locked_out_when_idle_or_revoked(off
     office.add_key("loan_officer", laptop)
     laptop.sign_in()
     laptop.see("Online", "Yusra Talusi · Loan officer")
+    assert laptop.menu() == ["members", "loans", "approvals", "actions"]
+    laptop.find_member("M-0006", 6)
+    laptop.see("Tumaini Wambiro")
     laptop.run(IDLE_FOR % 570_000)
     laptop.see("Loan officer")
     laptop.run(IDLE_FOR % 30_000)
     laptop.see("Sign in to the back office")
-    assert "Yusra" not in laptop.run("document.documentElement.textContent")
+    assert (
+        re.findall("Yusra|Tumaini|/6", laptop.run("document.documentElement.textContent + location.hash"))
+        == []
+    )
     laptop.sign_in()
     laptop.click("Lock")
     laptop.see("Sign in to the back office")

@@ -5,6 +5,7 @@ import re
 import pytest
 
 from node.gateway.page_files import FOLDER, load_staff_page
+from node.gateway.page_script import strip_layout
 
 STAFF = FOLDER / "staff"
 PAGE = load_staff_page()
@@ -30,7 +31,7 @@ def test_every_import_is_in_the_script():
 
 def test_every_screen_has_its_line_in_the_menu_and_its_folder():
     listed = re.findall(r"^  (\w+): \{ icon", CODE["screens.js"], re.M)
-    assert listed and {path.parent.name for path in STAFF.glob("*/screen.js")} <= set(listed)
+    assert sorted(listed) == sorted(path.parent.name for path in STAFF.glob("*/screen.js"))
 
 
 @pytest.mark.parametrize(
@@ -44,13 +45,8 @@ def test_both_languages_have_the_same_texts_and_placeholders(english):
 
 
 def test_every_text_that_is_used_exists():
-    known = {
-        key
-        for file in FOLDER.rglob("locales/en.js")
-        if "importer" not in file.parts
-        for key in read_table(file)
-    }
-    code = "".join(CODE.values())
+    known = set(re.findall(r"""(?:^|[{,])['"]?([\w.]+)['"]?:""", SCRIPT, re.M))  # some tables are generated
+    code = strip_layout("".join(CODE.values()))
     used = set(re.findall(r"\bt\('([\w.]+)'", code))
     used |= {f"no.{slug}" for slug in re.findall(r"new Refused\('([\w.]+)'[^,]", code)}
     assert used - known == set()

@@ -39,7 +39,8 @@ const isSignedIn = () => Boolean(visit.proof && user.address);
 function findRoute() {
   const route = location.hash.slice(1);
   if (!isSignedIn()) return route.startsWith('link') ? route : 'sign-in';
-  return Object.hasOwn(MODULES, route.split('/')[0]) ? route : (listMenu()[0] ?? 'no-office');
+  if (!listMenu().length) return 'no-office';
+  return Object.hasOwn(MODULES, route.split('/')[0]) ? route : listMenu()[0];
 }
 
 // Old figures must not stay on the screen when a view fails.

@@ -60,6 +60,7 @@ const keptClass = (year, days, classes) => ({
 
 function proposal({ year: { year, plan }, record, choices }) {
   const slip = { title: t('accounting.voteTitle', { year }) };
+  /** @returns {import('../../calls.js').Call} */
   const declare = (kept) => ['surplus.declare', { plan: plan.plan, kept }];
   const label = t('accounting.putToVote');
   if (record.summary.sums.every((one) => one.kept === '0'))

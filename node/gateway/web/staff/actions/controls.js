@@ -74,7 +74,8 @@ export function makeControls(isChecked) {
       isByAccount &&
       !pickedMember(path) &&
       technical(input({ name: `${path}.address`, label: t('actions.address', { label }) }));
-    return { items: [h('div', memberPicker({ name: path, label, wrong }), other)], value: () => value };
+    const picker = memberPicker({ name: path, label, wrong, includesStaff: isByAccount });
+    return { items: [h('div', picker, other)], value: () => value };
   }
 
   function file(path, label, read) {

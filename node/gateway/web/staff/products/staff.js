@@ -99,10 +99,13 @@ function appointTeller({ tellers, par }) {
       title: t('products.appointTeller'),
       filled: { ...usual, ...tellers.find(({ asset }) => asset === me.asset), isDesk: true },
       fields: (method) => [...method.fields, desk],
-      calls: ({ isDesk, ...till }) => [
-        [SET_TILL, till],
-        ...(isDesk ? [['members.grant_role', { holder: till.cashier, role: 'desk', termSeconds: 0 }]] : []),
-      ],
+      calls: ({ isDesk, ...till }) =>
+        isDesk
+          ? [
+              [SET_TILL, till],
+              ['members.grant_role', { holder: till.cashier, role: 'desk', termSeconds: 0 }],
+            ]
+          : [[SET_TILL, till]],
     },
   );
 }

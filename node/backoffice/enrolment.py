@@ -8,11 +8,16 @@ from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import replace
 from pathlib import Path
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
+from msgspec import to_builtins
+
+from node.backoffice.directory.papers import make_details
 from node.backoffice.register import Register
 from node.client.account import Account
+from node.client.directory import call_if_there, is_served, read_upload
 from node.client.errors import RequestFiled
+from node.client.json_values import from_hex
 from node.client.sender import Sender
 from node.common.failure import Exit, Failure
 from node.common.files import write_whole
@@ -122,11 +127,17 @@ def submit_application(
     *further_calls: Value,
     save: Callable[[], None] = lambda: None,
 ) -> int | None:
-    """Submit an application that commits to an entry of the register; return the member number.
+    """Submit an application that commits to a person's record, and return the member number.
+
+    The record goes into the member directory if this gateway has it, and otherwise into the register.
 
     Args:
         save: Saves anything else that must survive a lost answer.
     """
+    if upload := None if sender.dry_run else _upload_record(sender.account, register, account, entry):
+        application = members.apply.instruction(kind, account, from_hex(upload["commitment"]), None)
+        receipt = sender.send(application, *further_calls, *read_upload(sender.account, upload), save=save)
+        return None if receipt is None else int(receipt["results"][0])
     record = entry.make_record()
 
     def save_all() -> None:
@@ -139,6 +150,18 @@ def submit_application(
     member = int(receipt["results"][0])
     register.open_vault().keep(replace(record, member=member))
     return member
+
+
+def _upload_record(registrar: Account, register: Register, account: Address, entry: Entry) -> Any:
+    """Upload an applicant's record; None if there is no name, or no directory for this officer."""
+    details = make_details(entry)
+    if not details.name or not is_served(registrar):
+        return None
+    upload = call_if_there(registrar, "directory_putRecord", account=account, details=to_builtins(details))
+    if upload is not None and register.directory.exists() and register.open_vault().has_pepper():
+        # The node would draw a first ID hashing secret, but the hashes on the chain were made with this one.
+        upload["calls"] = [call for call in upload["calls"] if call["method"] != "directory.set_pepper"]
+    return upload
 
 
 def make_group_policy(holders: Sequence[Holder], threshold: int) -> Value:

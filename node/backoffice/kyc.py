@@ -1,7 +1,8 @@
 """A registrar's KYC records: storing, retention, erasure, and who may receive a copy.
 
-The chain has only commitments and retention dates. The documents stay in the registrar's vault
-(`node/wallet/kyc_vault.py`), and leave it only encrypted for a recipient or decrypted into a private file.
+The chain has only commitments and retention dates. The documents are in the member directory if
+the registrar's gateway has it. Otherwise they stay in the registrar's vault (`node/wallet/kyc_vault.py`), and
+leave it only encrypted for a recipient or decrypted into a private file.
 """
 
 import base64
@@ -13,7 +14,10 @@ from typing import Any, Final, NamedTuple
 import msgspec
 
 from node.backoffice.audit.engagements import list_current_engagements
+from node.backoffice.directory import papers
+from node.backoffice.directory.transfer import send_pepper
 from node.backoffice.register import Register
+from node.client.directory import fetch_record, is_served
 from node.client.json_values import from_hex, to_hex
 from node.client.queries import run_query
 from node.client.reader import Reader
@@ -26,13 +30,14 @@ from node.common.i18n.message import _
 from node.common.i18n.shared_messages import KEEP_THE_PAPERS, NAME_A_NEW_FILE, SENTENCE_ABOUT
 from node.common.i18n.translation import as_message
 from node.wallet.envelopes import seal_envelope
-from node.wallet.kyc_vault import KycRecord, compute_tombstone, shape_name
+from node.wallet.kyc_vault import KycRecord, Vault, check_size, compute_tombstone, plain_number, shape_name
 from node.wallet.member_register import ENTRY_FILE, seal_copy
 from protocol.codec import Value
 from protocol.contracts import documents
 from protocol.contracts.audit import records as audit
+from protocol.contracts.directory.erasure import erase
 from protocol.params import PROGRAM_INSTRUCTIONS_MAX
-from protocol.types import Hash32, PublicKey
+from protocol.types import Address, Hash32, PublicKey
 from protocol.vm.program import TAG_RESULT
 
 KIND: Final = "papers"
@@ -78,15 +83,43 @@ def store_documents(
             _("ask for the original file, and for the salt of that application"),
             "papers.other",
         )
-    if not sender.dry_run:
+    registrar, filing = sender.account, list[Value]()
+    if not sender.dry_run and is_served(registrar):
+        check_size(record)
+        filing = papers.upload_document(
+            registrar, _fetch_account(registrar, member), record, papers.list_parts(record)
+        )
+    elif not sender.dry_run:
         register.open_vault().keep(record)
-    sender.send(documents.register.instruction(sender.account.address, commitment, KIND, keep_until))
+    sender.send(documents.register.instruction(registrar.address, commitment, KIND, keep_until), *filing)
+
+
+def compute_id_hash(sender: Sender, register: Register, number: str) -> str:
+    """Compute the hash of an ID number with the directory's secret, or else with the registrar's own.
+
+    A directory that has no secret yet gets the registrar's, or a new one, by a transaction.
+    """
+    tags = papers.fetch_tags(sender.account, [number])
+    if tags is None and plain_number(number) and not sender.dry_run and is_served(sender.account):
+        send_pepper(sender, register.open_vault())
+        tags = papers.fetch_tags(sender.account, [number])
+    return (tags and tags[0]) or to_hex(register.open_vault().compute_tag(number))
+
+
+def _fetch_originals(reader: Reader, member: int) -> dict[bytes, list[dict[str, Any]]]:
+    """Return the parts of a member's KYC records in the directory; none if this gateway does not have it."""
+    if not is_served(reader):
+        return {}
+    return papers.group_originals(papers.walk_documents(reader, _fetch_account(reader, member)))
 
 
 def decrypt_documents(reader: Reader, register: Register, member: int, file: Path) -> KycRecord:
     """Write a member's latest ID documents to a new file that only its owner can read."""
     commitment = _fetch_commitment(reader, member)
-    record = register.open_vault().open(commitment)
+    parts = _fetch_originals(reader, member).get(commitment)
+    record = (parts and papers.fetch_original(reader, member, parts)) or register.open_vault().open(
+        commitment
+    )
     try:
         with open(os.open(file, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600), "wb") as target:
             target.write(record.content)
@@ -114,12 +147,15 @@ def erase_documents(sender: Sender, register: Register, member: int) -> int:
     The erasure is recorded first, because the ledger refuses it until the retention date has passed. That of
     a record without a retention date is recorded too, so that no restore brings the record back.
 
+    If the member directory has a file of the member, it is erased with them, as by `erase_file`.
+
     Raises:
         Failure: papers.none, docs.retained.
     """
-    account = sender.account
-    latest, vault = _fetch_commitment(account, member), register.open_vault()
-    commitments = [one for one in vault.commitments() if vault.open(one).member == member or one == latest]
+    account, vault = sender.account, register.open_vault()
+    if is_served(account) and _has_file(record := fetch_record(account, member)):
+        return erase_file(sender, register, record)
+    commitments = _list_own(account, vault, member)
     if not commitments:
         raise Failure(
             _("There are no ID documents for this member here."),
@@ -132,6 +168,36 @@ def erase_documents(sender: Sender, register: Register, member: int) -> int:
         for commitment in commitments:
             vault.erase(commitment)
     return len(commitments)
+
+
+def _has_file(record: dict[str, Any]) -> bool:
+    return bool(record["commitment"] or record["notes"] or record["attachments"])
+
+
+def _list_own(reader: Reader, vault: Vault, member: int) -> list[Hash32]:
+    latest = _fetch_commitment(reader, member)
+    return [one for one in vault.commitments() if vault.open(one).member == member or one == latest]
+
+
+def erase_file(sender: Sender, register: Register, record: dict[str, Any]) -> int:
+    """Erase a person's file in the directory, with any copies in the vault; return how many items it had.
+
+    Args:
+        record: As `directory_getRecord` returns it.
+
+    Raises:
+        Failure: directory.in_use, directory.retained; docs.retained, if a document must be kept for longer.
+    """
+    registrar, vault = sender.account, register.open_vault()
+    account = registrar.context.profile.find_address(record["account"])
+    erasure = erase.instruction(account)
+    registrar.simulate(erasure)
+    own = _list_own(registrar, vault, record["member"]) if record["member"] else []
+    filed = papers.group_originals(papers.walk_documents(registrar, account))
+    _record_erasures(sender, sorted({*own, *map(Hash32, filed)}), erasure)
+    for commitment in () if sender.dry_run else own:
+        vault.erase(commitment)
+    return int(bool(record["commitment"]) + record["notes"] + record["attachments"])
 
 
 def share_register(reader: Reader, register: Register, officer: str, file: Path) -> int:
@@ -167,14 +233,17 @@ def export_records(reader: Reader, register: Register, member: str, file: Path) 
     number = reader.call("member_getPayee", address=address)["member"]
     registered = reader.query_all("docs_byOwner", "document", after=0, owner=register.owner)
     retention = {row["commitment"]: row["keepUntil"] for row in registered}
+    held = {one: record for one in vault.commitments() if (record := vault.open(one)).member == number}
+    for commitment, parts in _fetch_originals(reader, number).items() if number else ():
+        if record_there := papers.fetch_original(reader, number, parts):
+            held[Hash32(commitment)] = record_there
     records = [
         {
             "name": record.name,
             "keepUntil": retention.get(to_hex(record.compute_commitment()), 0),
             "base64": base64.b64encode(record.content).decode(),
         }
-        for record in map(vault.open, vault.commitments())
-        if record.member == number
+        for record in held.values()
     ]
     export = {"registrar": profile.format_address(register.owner), "papers": records}
     with disk_errors("papers.file", KEEP_THE_PAPERS):
@@ -182,8 +251,12 @@ def export_records(reader: Reader, register: Register, member: str, file: Path) 
     return len(records)
 
 
-def _record_erasures(sender: Sender, commitments: list[Hash32]) -> None:
-    """Mark records as erased on the ledger, first those whose retention date may forbid it."""
+def _record_erasures(sender: Sender, commitments: list[Hash32], *last: Value) -> None:
+    """Mark records as erased on the ledger, first those whose retention date may forbid it.
+
+    Args:
+        last: Calls that end the last transaction.
+    """
     account, unrecorded = sender.account, list[Hash32]()
     own, calls = account.context.profile.format_address(account.address), list[Value]()
     for commitment in commitments:
@@ -197,14 +270,14 @@ def _record_erasures(sender: Sender, commitments: list[Hash32]) -> None:
         elif not document["erased"]:
             calls.append(documents.erase.instruction(account.address, int(document["document"])))
     for commitment in unrecorded:
-        if len(calls) + 2 > PROGRAM_INSTRUCTIONS_MAX:
+        if len(calls) + 2 + len(last) > PROGRAM_INSTRUCTIONS_MAX:
             sender.send(*calls)
             calls = []
         number = (TAG_RESULT, len(calls))
         calls.append(documents.register.instruction(account.address, commitment, KIND, 0))
         calls.append((documents.erase.contract, documents.erase.id, 0, (account.address, number)))
-    if calls:
-        sender.send(*calls)
+    if calls or last:
+        sender.send(*calls, *last)
 
 
 def _check_retention(reader: Reader, keep_until: int) -> None:
@@ -247,6 +320,12 @@ def _check_may_know_names(reader: Reader, who: str) -> None:
 def _fetch_commitment(reader: Reader, member: int) -> bytes:
     """Return the commitment to the ID documents with which a member has applied."""
     return from_hex(run_query(reader.context.rpc, "members_member", member=member)["kycCommit"])
+
+
+def _fetch_account(reader: Reader, member: int) -> Address:
+    return reader.context.profile.find_address(
+        run_query(reader.context.rpc, "members_member", member=member)["account"]
+    )
 
 
 def _find_document(reader: Reader, commitment: Hash32) -> dict[str, Any] | None:

@@ -6,6 +6,9 @@ from itertools import islice
 from pathlib import Path
 from typing import Final
 
+from node.backoffice.directory.papers import make_entry
+from node.client.directory import call_if_there, is_served
+from node.client.reader import Reader
 from node.common.errors import OperationError, disk_errors
 from node.common.files import write_new, write_over
 from node.common.i18n.shared_messages import KEEP_THE_PAPERS
@@ -46,6 +49,15 @@ class Register:
                 if record.name == ENTRY_FILE:
                     found[record.compute_commitment()] = read_entry(record.content)
         return [found.get(commitment, UNKNOWN) for commitment in commitments]
+
+    def identify(self, officer: Reader, address: str, commitment: bytes) -> Entry:
+        """Return who an account is: by the gateway's member directory, or else by this register."""
+        record = (
+            call_if_there(officer, "directory_getRecord", account=address) if is_served(officer) else None
+        )
+        if record is not None and record["details"] is not None:
+            return make_entry(record["details"])
+        return self.find_entries([commitment])[0]
 
     def import_copy(self, copy: bytes) -> int:
         """Save a registrar's copy in place of that registrar's previous one; return its number of entries.

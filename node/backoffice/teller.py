@@ -7,6 +7,7 @@ from node.backoffice.enrolment import Holder, make_group_policy, submit_applicat
 from node.backoffice.register import Register
 from node.client.account import Account
 from node.client.activation import ActivationLetter, MakeCalls, open_letter
+from node.client.directory import is_served
 from node.client.json_values import from_hex
 from node.client.sender import Sender
 from node.client.transactions import read_clock
@@ -42,7 +43,11 @@ class Customer(NamedTuple):
 def list_activations(teller: Account, register: Register) -> list[dict[str, Any]]:
     """List the requests that wait for a teller, with `name` and `papers` where the register has them."""
     requests = teller.call("claim_list", officer=teller.address)["items"]
-    entries = register.find_entries([from_hex(request["kycCommit"] or "0x") for request in requests])
+    commitments = {request["address"]: from_hex(request["kycCommit"] or "0x") for request in requests}
+    if requests and is_served(teller):
+        entries = [register.identify(teller, one["address"], commitments[one["address"]]) for one in requests]
+    else:
+        entries = register.find_entries([commitments[one["address"]] for one in requests])
     return [request | entry._asdict() for request, entry in zip(requests, entries, strict=True)]
 
 
@@ -111,7 +116,7 @@ def identify_customer(teller: Account, register: Register, code: str, member: in
     if letter.member is None:
         return Customer(letter, None)
     found = teller.call("desk_findMember", officer=teller.address, member=letter.member)
-    return Customer(letter, register.find_entries([from_hex(found["kycCommit"])])[0])
+    return Customer(letter, register.identify(teller, found["address"], from_hex(found["kycCommit"])))
 
 
 def prepare_calls(

@@ -319,10 +319,62 @@ class Account(Reader):
         return self.prepare(make_settlement(self.address, plan))
 
     def prepare_nomination(self, nominees: "NomineeList | None") -> "Prepared":
-        """Prepare to sign a list of nominees, or with None to withdraw it. Save the list first."""
+        """Prepare to sign a list of nominees, or with None to withdraw it.
+
+        The member directory keeps the list if this gateway has it, with a record of the member. Otherwise
+        the list is only in your hands, so save it first.
+        """
+        from node.client.directory import upload_nominees
         from node.client.settlement import make_nomination
 
-        return self.prepare(make_nomination(self.address, self._fetch_member(), nominees))
+        call = make_nomination(self.address, self._fetch_member(), nominees)
+        return self.prepare(call, *upload_nominees(self, None if nominees is None else nominees.to_json()))
+
+    def search_directory(self, text: str) -> dict[str, Any]:
+        """Find people in the member directory, as staff: the first 20 `items`, and their `total`.
+
+        Args:
+            text: Part of a name, or a whole member number, phone number or ID number.
+        """
+        return dict(self.call("directory_search", text=text))
+
+    def fetch_record(self, who: int | Address) -> dict[str, Any]:
+        """Return the record of a member number or an account, as `directory_getRecord` writes it.
+
+        Raises:
+            Failure: this gateway does not serve the directory, or this account may not read that record.
+        """
+        from node.client.directory import fetch_record
+
+        return fetch_record(self, who)
+
+    def prepare_record(self, who: int | Address, **changes: str | Sequence[str]) -> "Prepared":
+        """Upload a person's first or changed record, as a registrar, and prepare to sign it.
+
+        A change of `phones` or `email` is filed, and counts after a second officer's approval or two days.
+
+        Args:
+            changes: Any of name, phones (a list), email, id_type, id_number, born, address, next_of_kin,
+                old_number and branch.
+
+        Raises:
+            Failure: a value is not valid, nothing changes, or another member has that ID number.
+        """
+        from node.client.directory import read_upload, upload_change
+
+        return self.prepare(*read_upload(self, upload_change(self, who, changes)))
+
+    def prepare_erasure(self, who: int | Address) -> "Prepared":
+        """Prepare to erase a person's file on every directory node, as a registrar.
+
+        Raises:
+            Refused: the person is a member or an officer, or the retention period has not ended.
+        """
+        from protocol.contracts.directory.erasure import erase
+
+        return self.prepare(
+            erase.instruction(self.context.profile.find_address(self.fetch_record(who)["account"]))
+        )
 
     def _fetch_member(self) -> int:
         address = self.context.profile.format_address(self.address)

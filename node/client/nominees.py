@@ -88,6 +88,24 @@ class NomineeList(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
         _check_nominees(loaded.nominees)
         return loaded
 
+    @classmethod
+    def from_json(cls, text: str) -> "NomineeList":
+        """Read a list as the member directory keeps it.
+
+        Raises:
+            BadInput: it is not a valid list.
+        """
+        try:
+            loaded = msgspec.json.decode(text, type=cls)
+        except (msgspec.DecodeError, RecursionError):
+            raise refuse_list(_("it is not in the format of a list.")) from None
+        _check_nominees(loaded.nominees)
+        return loaded
+
+    def to_json(self) -> str:
+        """Return the list as the member directory keeps it."""
+        return msgspec.json.encode(self).decode()
+
     def save(self, path: Path) -> None:
         """Write the list to a new file that only its owner can read.
 

@@ -1042,7 +1042,7 @@ OPERATION_NUMBERS: Final = {
     "found.disk": 240, "terms.file": 241, "terms.toml": 242,
     "books.disk": 280, "books.not_made": 281, "books.damaged": 282, "books.chain": 283,
     "books.begun": 284, "books.in_use": 285, "books.misfit": 286, "books.day": 287, "books.refused": 288,
-    "books.stalled": 289, "books.registrar": 279, "desk.draws_code": 278,
+    "books.stalled": 289, "books.directory": 277, "books.registrar": 279, "desk.draws_code": 278,
     "compare.day": 320, "compare.disk": 321, "compare.damaged": 322, "letters.disk": 323,
     "archive.key": 324, "archive.malformed": 325, "archive.size": 326, "archive.disk": 327,
     "compare.empty": 328, "compare.not_loaded": 329,

@@ -110,7 +110,13 @@ _BACKUP_NAMES: Final = """
 backup_findAccounts backup_findErased backup_listRegisters backup_putRegister backup_readRegister
 """
 WRITING: Final = frozenset(
-    {"audit_putEnvelope", "notify_exchange", "notify_exchangeClicks", *_BACKUP_NAMES.split()}
+    {
+        "audit_putEnvelope",
+        "notify_exchange",
+        "notify_exchangeClicks",
+        "notify_listContacts",
+        *_BACKUP_NAMES.split(),
+    }
 )
 """They change what the gateway holds, or serve a registrar's backup, so public books open none of them."""
 FOR_ACTIVE_MEMBERS: Final = frozenset({"treasury_bookings", "treasury_waiting"})

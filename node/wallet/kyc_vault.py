@@ -86,6 +86,22 @@ def compute_tombstone(commitment: bytes) -> Hash32:
     return compute_commitment(b"erased", commitment)
 
 
+def check_size(papers: KycRecord) -> None:
+    """Refuse documents that are too large: papers.too_large."""
+    if len(papers.content) > PAPERS_BYTES_MAX:
+        why = _(
+            "they have {count:,} bytes; the limit is {most:,}.",
+            count=len(papers.content),
+            most=PAPERS_BYTES_MAX,
+        )
+        raise _refused(
+            "too_large",
+            _("The ID documents were not stored."),
+            why,
+            _("scan them at a lower resolution"),
+        )
+
+
 def plain_number(number: str) -> str:
     """Return the digits and letters of a national number, in one width and case."""
     return "".join(c for c in unicodedata.normalize("NFKC", number).upper() if c.isalnum())
@@ -178,18 +194,7 @@ class Vault:
         Raises:
             OperationError: papers.too_large, papers.disk.
         """
-        if len(papers.content) > PAPERS_BYTES_MAX:
-            why = _(
-                "they have {count:,} bytes; the limit is {most:,}.",
-                count=len(papers.content),
-                most=PAPERS_BYTES_MAX,
-            )
-            raise _refused(
-                "too_large",
-                _("The ID documents were not stored."),
-                why,
-                _("scan them at a lower resolution"),
-            )
+        check_size(papers)
         for path, data in self._seal_record(papers):
             self._write(path, data)
         return papers.compute_commitment()

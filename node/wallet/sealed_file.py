@@ -84,7 +84,13 @@ class PrivateFile(msgspec.Struct, frozen=True, tag="file"):
     content: bytes
 
 
-SealedEntry: TypeAlias = PersonalRecord | Pepper | PrivateFile
+class DirectoryItem(msgspec.Struct, frozen=True, tag="item"):
+    """An item of the member directory. Its SHA-256 is the commitment by which the ledger names it."""
+
+    raw: bytes
+
+
+SealedEntry: TypeAlias = PersonalRecord | Pepper | PrivateFile | DirectoryItem
 _DECODER: Final = msgspec.msgpack.Decoder(SealedEntry)
 
 

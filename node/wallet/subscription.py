@@ -25,6 +25,8 @@ CONTACTS_MAX: Final = 100
 """Accounts of one request."""
 ADDRESS_BYTES_MAX: Final = 254
 """Of a mail address, or of what a webhook is told in its place."""
+CONFIRMATION: Final = "confirmation"
+"""The name of the mail that asks to confirm an address, which is deleted with that address."""
 _REQUEST_BYTES: Final = 64 * 1024
 _NONCE: Final = bytes(12)
 """Each key seals one box."""

@@ -3,6 +3,10 @@
 import pytest
 
 from node.client.nominees import NomineeList
+from protocol.contracts.directory.entries import find_entry
+from protocol.contracts.directory.records import EntryKind
+from protocol.vm.view import View
+from tests.node.gateway.filled_directory import adopt_directory, fill_directory
 from tests.protocol.contracts.settlement.leavers import DEPOSITS, balance
 from tests.protocol.founded import c
 from tests.protocol.ledger_world import person
@@ -40,3 +44,26 @@ def test_a_member_names_nominees_and_leaves(town, laptop):  # noqa: F811
     member.click("Settle now")
     member.sign("Your savings repay your debts")
     assert balance(coop, who) == 5_008_22
+
+
+def test_the_directory_keeps_a_members_nominees(town, laptop):  # noqa: F811
+    adopt_directory(town.coop)
+    fill_directory(town.gateway, town.coop, {person("m4"): "Tumaini Wambiro"})
+    member = let_in(town, laptop(), "m4")
+    member.go("leaving")
+    member.click("Add a nominee")
+    member.fill("Full name", "Amina Otieno")
+    member.fill("Share, in per cent", "100")
+    member.click("Continue", "Sign the list")
+    member.sign("You name these nominees", "The co-op keeps this list for you")
+    member.reload()
+    member.see("Amina Otieno", "Save a copy")
+    kept = town.gateway.daemon.directory.vault
+    with town.chain.store.view() as state:
+        entry = find_entry(View(state), person("m4").address, EntryKind.NOMINEES)
+    listed = NomineeList.from_json(kept.find(entry.account, entry.commitment).data.decode())
+    assert listed.compute_digest() == town.coop.ask("settlement", "nomination", 10).digest
+    member.click("Withdraw the list")
+    member.sign("The list is removed from your file")
+    with town.chain.store.view() as state:
+        assert find_entry(View(state), person("m4").address, EntryKind.NOMINEES) is None

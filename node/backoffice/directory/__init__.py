@@ -6,4 +6,5 @@ keeps them, reads them and searches them. The daemon copies them between nodes, 
 *Source*: docs/internals/directory.md.
 
 Read `details.py`, `items.py`, `vault.py`, `reading.py`, `drafts.py`, `replica.py`, `search.py`.
+`papers.py`, `transfer.py` and `backup.py` bring records into the directory and out of it.
 """

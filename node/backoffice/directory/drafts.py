@@ -27,6 +27,7 @@ from node.backoffice.directory.items import (
     Change,
     Document,
     Item,
+    Original,
     V,
     Version,
     make_item,
@@ -142,7 +143,7 @@ def draft_note(account: Address | None, text: str, topic: str = "") -> Draft:
     text = clean_text("text", text, NOTE_CHARS_MAX, keeps_lines=True)
     check_filled("text", text)
     body = Document(clean_text("topic", topic, FIELD_CHARS_MAX), text)
-    return _draft_document(account, EntryKind.NOTE, body, b"")
+    return draft_document(account, EntryKind.NOTE, body, b"")
 
 
 def check_attachment_size(size: int) -> None:
@@ -151,19 +152,26 @@ def check_attachment_size(size: int) -> None:
         raise RpcFailure("rpc.too_large", asked=size, unit="bytes", limit=ATTACHMENT_BYTES_MAX)
 
 
-def draft_attachment(account: Address | None, name: str, data: bytes, topic: str = "") -> Draft:
-    """Draft an attachment about a member, or about nobody."""
+def draft_attachment(
+    account: Address | None, name: str, data: bytes, topic: str = "", original: Original | None = None
+) -> Draft:
+    """Draft an attachment about a member, or about nobody. A KYC record is kept whatever its type."""
     check_attachment_size(len(data))
     media_type = next((found for start, found in _MEDIA_TYPES.items() if data.startswith(start)), None)
+    if original is not None and (media_type is None or original.parts > 1):
+        media_type = "application/octet-stream"
     if media_type is None:
         raise refuse_field("data", _("the file must be a JPEG, a PNG or a PDF"))
     name = clean_text("name", name, FIELD_CHARS_MAX)
     check_filled("name", name)
-    body = Document(clean_text("topic", topic, FIELD_CHARS_MAX), name=name, media_type=media_type)
-    return _draft_document(account, EntryKind.ATTACHMENT, body, data)
+    body = Document(
+        clean_text("topic", topic, FIELD_CHARS_MAX), name=name, media_type=media_type, original=original
+    )
+    return draft_document(account, EntryKind.ATTACHMENT, body, data)
 
 
-def _draft_document(account: Address | None, kind: int, body: Document, data: bytes) -> Draft:
+def draft_document(account: Address | None, kind: int, body: Document, data: bytes) -> Draft:
+    """Draft a note or an attachment whose body has been checked."""
     item = make_item(account or COOP, kind, body, data)
     return Draft([item], [DraftCall(methods.attach, (account, kind, item.compute_commitment()))])
 

@@ -9,14 +9,14 @@ nothing.
 
 import secrets
 from dataclasses import dataclass
-from typing import Final, Generic, TypeVar
+from typing import Annotated, Final, Generic, TypeVar
 
 import msgspec
 
 from node.backoffice.directory.details import Contacts, Details
 from node.wallet.kyc_vault import SALT_BYTES
 from protocol import crypto
-from protocol.contracts.directory.records import EntryKind
+from protocol.contracts.directory.records import ATTACHMENTS_MAX, EntryKind
 from protocol.types import Address, Hash32
 
 B = TypeVar("B")
@@ -54,6 +54,15 @@ class Version(msgspec.Struct, Generic[V], frozen=True):
     changes: tuple[Change, ...] = ()
 
 
+class Original(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    """The KYC record of which a document is a part. The salt and all parts hash to the commitment."""
+
+    commitment: Annotated[str, msgspec.Meta(pattern="^0x[0-9a-f]{64}$")]
+    salt: Annotated[str, msgspec.Meta(pattern="^0x([0-9a-f]{2}){0,32}$")]
+    part: Annotated[int, msgspec.Meta(ge=1, le=ATTACHMENTS_MAX)] = 1
+    parts: Annotated[int, msgspec.Meta(ge=1, le=ATTACHMENTS_MAX)] = 1
+
+
 class Document(msgspec.Struct, frozen=True, omit_defaults=True):
     """The body of a note, which has a text, or of an attachment, whose file is the item's data."""
 
@@ -61,6 +70,7 @@ class Document(msgspec.Struct, frozen=True, omit_defaults=True):
     text: str = ""
     name: str = ""
     media_type: str = ""
+    original: Original | None = None
 
 
 @dataclass(frozen=True, slots=True)

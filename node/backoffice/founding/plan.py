@@ -74,6 +74,7 @@ class Plan:
         offices: who holds each office from the beginning.
         parameters: values of the chain's parameters by name.
         controls: None in a form without internal control.
+        directory: the operators whose nodes hold the member directory.
     """
 
     file: TomlFile
@@ -95,6 +96,7 @@ class Plan:
     offices: dict[str, tuple[str, ...]]
     parameters: dict[str, int]
     controls: Controls | None
+    directory: tuple[str, ...]
 
     @property
     def single_founder(self) -> str | None:
@@ -140,6 +142,7 @@ def read_plan(file: TomlFile, faults: list[Fault]) -> Plan:
         offices=read_keys(file, faults, NO_COOP, offices, holders, sections.OFFICES),
         parameters=read(sections.PARAMETERS),
         controls=Controls(**read(sections.CONTROLS, coop)) if coop.has_controls else None,
+        directory=read(sections.DIRECTORY)["nodes"] or () if sections.DIRECTORY.name in own else (),
     )
     _check_people(plan, faults)
     return plan
@@ -198,6 +201,9 @@ def _check_people(plan: Plan, faults: list[Fault]) -> None:
             members=members,
         )
         refuse("found.threshold", "board", "threshold", why)
+    for name in [name for name in plan.directory if name not in (operators.validators or ())]:
+        why = _("{name} is not one of the operators", name=name[:40])
+        refuse("found.directory", "directory", "nodes", why)
     if not 1 <= count <= VALIDATORS_MAX:
         why = _(
             "a chain needs 1 to {most} operators, but the file lists {count}",

@@ -20,6 +20,7 @@ from protocol.builtins import LATEST
 from protocol.codec import Value
 from protocol.contracts.acts import ANY, DutyKind
 from protocol.contracts.assets.records import AssetKind
+from protocol.contracts.directory.records import DIRECTORY
 from protocol.contracts.members.records import BOARD as BOARD_OFFICE
 from protocol.contracts.policies import address_of_key, compute_address
 from protocol.contracts.registry.records import COUNCIL
@@ -102,6 +103,7 @@ def make_programs(plan: Plan, people: People, bylaws: Hash32 | None, faults: lis
         *_make_votes(plan),
         *_split("parameters", plan.file.locate("parameters"), _make_settings(plan)),
         *_split("controls", plan.file.locate(sections.CONTROLS.name), _make_controls(plan, people)),
+        *_split("directory", plan.file.locate(sections.DIRECTORY.name), _make_directory(plan, people)),
     ]
 
 
@@ -241,6 +243,15 @@ def _make_controls(plan: Plan, people: People) -> list[Value]:
     if plan.single_founder is not None:
         calls.append(call("controls.set_sole", people.address_of(plan.single_founder)))
     return calls
+
+
+def _make_directory(plan: Plan, people: People) -> list[Value]:
+    """Name the directory nodes. Without any, the role stays undefined, and only the members can define it."""
+    if not plan.directory:
+        return []
+    nodes = [address_of_key(people.cards[OPERATOR, name].key) for name in plan.directory]
+    office = read_terms(OFFICE, find_template(OFFICE.name, DIRECTORY, True), plan.coop, is_whole=True)
+    return [office.make_call(), *[call("members.grant_role", node, DIRECTORY, 0) for node in nodes]]
 
 
 def call(name: str, /, *arguments: Value, actor: int = NO_ACTOR, **named: Value) -> Value:

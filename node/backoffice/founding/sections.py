@@ -156,7 +156,15 @@ CONTROLS: Final = _section(
     ),
     ("accepted_pairs", IncompatiblePairs(), "incompatible roles that one person may hold nevertheless"),
 )
-OWN: Final = (CURRENCY, CALENDAR, BOARD, OPERATORS, PARAMETERS, CONTROLS)
+DIRECTORY: Final = _section(
+    "directory",
+    (
+        "nodes",
+        Names(),
+        "operators who keep members' names and phone numbers, best two; none: screens show numbers",
+    ),
+)
+OWN: Final = (CURRENCY, CALENDAR, BOARD, OPERATORS, DIRECTORY, PARAMETERS, CONTROLS)
 """Sections that only a founding has."""
 
 
@@ -167,7 +175,9 @@ def has_controls(form: int) -> bool:
 
 def list_own(form: int) -> tuple[Form, ...]:
     """List those of `OWN` that a file of a form has."""
-    return tuple([section for section in OWN if section is not CONTROLS or has_controls(form)])
+    return tuple(
+        [section for section in OWN if form > 1 or section.name not in (CONTROLS.name, DIRECTORY.name)]
+    )
 
 
 OFFICES: Final = "offices"

@@ -115,6 +115,7 @@ def _say(answers: Answers, who: str, now: datetime, *, trial: bool) -> dict[str,
         "cashiers": {"second_person_above": "200 shares"},
         "board": {"threshold": 1, "members": [who]},
         "operators": {"validators": [who]},
+        "directory": {"nodes": [who]},
         "offices": {office: [who] for office in OFFICES},
         "loans": [{"like": template, "approvals": 1} for template in list_usual("loan", answers.kind)],
     }

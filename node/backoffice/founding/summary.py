@@ -74,6 +74,7 @@ def describe_founding(founding: Founding, language: str) -> list[str]:
         lines += [
             *_describe_officers(plan),
             *_describe_controls(plan, plan.controls),
+            _describe_directory(plan),
             *_describe_powers(founding),
             *_list_warnings(founding),
         ]
@@ -103,6 +104,7 @@ def _select_asked(plan: Plan) -> dict[str, Any]:
     """Return what has no usual value."""
     table = plan.file.table
     asked = {"form": plan.form, "kind": table["kind"], "currency": table["currency"], "board": table["board"]}
+    asked["directory"] = table.get("directory", {})
     return {**asked, "operators": table["operators"], "calendar": table["calendar"]}
 
 
@@ -138,6 +140,19 @@ def _describe_operators(founding: Founding) -> Message:
     )
     return TWO_SENTENCES(
         first=texts.OPERATORS(count=count, names=names, quorum=record.quorum, spare=spare), second=lying
+    )
+
+
+def _describe_directory(plan: Plan) -> Message:
+    if not plan.directory:
+        return _(
+            "There is no member directory, so staff see member numbers instead of names. Name its nodes "
+            "under [directory]; later it takes a members' vote."
+        )
+    return _(
+        "The member directory is kept by {names}. Whoever administers such a node can read names beside "
+        "balances.",
+        names=", ".join(plan.directory),
     )
 
 

@@ -19,6 +19,7 @@ from node.backoffice.importer.opening_balances import (
     remove_book,
     write_book,
 )
+from node.backoffice.importer.people import make_tagger, seal_people
 from node.backoffice.importer.ports import Chain, Progress, Registrar, Step, ignore_progress, name_address
 from node.backoffice.importer.source_data import ImportOptions, SourceData
 from node.backoffice.importer.submit import Stage, check_cut_over, find_state
@@ -72,7 +73,9 @@ def make_book(
         )
         for one in books.members
     }
-    conversion = Conversion(books, genesis.name, facts, founders, addressees, vault)
+    conversion = Conversion(
+        books, genesis.name, facts, founders, addressees, make_tagger(chain, vault, books)
+    )
     book = conversion.make_book(lambda done: progress(Step.MEMBERS, done, len(books.members)))
     if before is not None and before.compute_root() != book.compute_root():
         if not again and (is_printed(folder, genesis) or is_proposed(folder, genesis)):
@@ -82,6 +85,7 @@ def make_book(
             vault.erase(commitment)
     # The book comes last: where there is one, its codes and its register are on the disk.
     seal_codes(folder, genesis, vault, addressees)
+    seal_people(folder, genesis, vault, books, book)
     vault.save_all(_count(conversion.register, progress))
     write_book(folder, genesis, book)
     return book

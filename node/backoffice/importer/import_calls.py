@@ -31,7 +31,7 @@ from node.common.amounts import format_amount
 from node.common.errors import OperationError
 from node.common.i18n.message import Message, _, join_messages
 from node.wallet.activation import derive_letter_key, letter_policy
-from node.wallet.kyc_vault import KycRecord, Vault, plain_number, shape_name
+from node.wallet.kyc_vault import KycRecord, plain_number, shape_name
 from node.wallet.member_register import Entry
 from protocol import crypto
 from protocol.contracts.assets import take_over as assets
@@ -150,12 +150,12 @@ class Conversion:
         facts: CoopFacts,
         founders: Founders,
         addressees: Mapping[str, Addressee],
-        vault: Vault,
+        compute_tag: Callable[[str], bytes],
     ) -> None:
         self.register: list[KycRecord] = []
         self._books, self._chain, self._facts = books, chain, facts
         self._founders, self._addressees = founders, addressees
-        self._compute_tag = vault.make_tagger()
+        self._compute_tag = compute_tag
         self._day = books.given.cut_over
         self._members: dict[str, MovedMember] = {}
         self._loans: list[MovedLoan] = []

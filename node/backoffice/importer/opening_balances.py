@@ -3,6 +3,7 @@
     FOLDER/opening-HASH/       one for each chain, so that a rehearsal never touches the real book
         opening.book           this file's subject; it has balances, but no name and no code
         opening.codes          names and claim codes, sealed (`activation_codes.py`)
+        opening.people         details for the member directory, sealed (`people.py`)
         opening.decision       what the board or the members were asked to decide, if they were
         letters.printed        present once letters were printed from this book
 

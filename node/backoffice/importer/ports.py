@@ -55,6 +55,7 @@ class Step(StrEnum):
     REGISTER = "register"
     TRIAL = "trial"
     PARTS = "parts"
+    DIRECTORY = "directory"
 
 
 Progress: TypeAlias = Callable[[Step, int, int], None]

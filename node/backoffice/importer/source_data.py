@@ -1,9 +1,9 @@
 """The books of the old system at the end of the cut-over day, as they were read from its files.
 
-Amounts are minor units. Numbers of members and loans are the text of the files. Names stay on this machine.
+Amounts are minor units. Numbers of members and loans are the text of the files. Names never reach the ledger.
 """
 
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from datetime import date
 from enum import StrEnum
 from typing import NamedTuple
@@ -66,6 +66,20 @@ class OldDeposit(NamedTuple):
     rate_ppm: int | None = None
 
 
+class Particulars(NamedTuple):
+    """What only the member directory keeps; `born` is an ISO date."""
+
+    phones: tuple[str, ...] = ()
+    email: str = ""
+    address: str = ""
+    branch: str = ""
+    born: str = ""
+
+    def complete(self, other: "Particulars") -> "Particulars":
+        """Return these with the empty fields taken from another row."""
+        return other._replace(**{name: own for name, own in self._asdict().items() if own})
+
+
 @dataclass(frozen=True, slots=True)
 class OldMember:
     """A row of the register, with what the member owns."""
@@ -84,6 +98,7 @@ class OldMember:
     free_balance: int = 0
     owed: int = 0
     """Savings below zero, which became a claim of the co-op."""
+    particulars: Particulars = field(default_factory=Particulars)
 
 
 class OldRow(NamedTuple):

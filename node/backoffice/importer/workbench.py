@@ -24,6 +24,7 @@ from node.backoffice.importer.parsing.loan_preview import LoanPreview, preview_l
 from node.backoffice.importer.parsing.reader import read_books
 from node.backoffice.importer.parsing.result import ParseResult
 from node.backoffice.importer.parsing.result_summary import TotalLine, list_totals
+from node.backoffice.importer.people import fill_directory
 from node.backoffice.importer.ports import Registrar, Step
 from node.backoffice.importer.submit import BookState, Stage, find_state, load_book
 from node.backoffice.importer.uploads import Upload, list_uploads, remove_upload, save_upload
@@ -229,6 +230,7 @@ class Workbench:
             begin_as_board(chain, book, board)
         self.book_state, self.decision = find_state(chain, book), None
         load_book(chain, book, to.registrar, self._count)
+        fill_directory(self.folder, chain, book, to.registrar, self._count)
         self.book_state = find_state(chain, book)
 
     def _need_reading(self) -> Read:

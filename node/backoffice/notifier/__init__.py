@@ -1,7 +1,7 @@
 """The notifier: a process beside a gateway that tells members by mail or webhook what is due.
 
 Read `notifier.py`, then `database.py` (what it keeps), `templates.py`, `channels.py`,
-`outages.py` and `settings.py`. What is due is `node/backoffice/reminders/`; addresses come by
+`addresses.py`, `outages.py` and `settings.py`. What is due is `node/backoffice/reminders/`; addresses come by
 `node/wallet/subscription.py`.
 
 *Source*: docs/staff/notifications.md.

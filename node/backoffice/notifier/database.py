@@ -6,6 +6,7 @@ is overwritten. A change is on disk when `with book.db:` ends.
 """
 
 import fcntl
+import hmac
 import os
 import secrets
 import sqlite3
@@ -21,7 +22,7 @@ from node.common.files import write_new
 from node.common.i18n.message import _
 from node.common.i18n.shared_messages import SENTENCE_ABOUT
 from node.wallet.notice_links import LINK_NAME_BYTES
-from node.wallet.subscription import Consent, Contact, Holding, generate_key, open_box, seal_box
+from node.wallet.subscription import CONFIRMATION, Consent, Contact, Holding, generate_key, open_box, seal_box
 from protocol.crypto import SecretKey
 from protocol.errors import Rejected
 from protocol.money import SECONDS_PER_DAY
@@ -30,8 +31,6 @@ RETRY_SECONDS: Final = (60, 5 * 60, 30 * 60, 3_600)
 """The delays between attempts. The last one repeats for as long as the matter is open."""
 ADDRESSED_SECONDS: Final = 14 * SECONDS_PER_DAY
 """For so long a notification to a particular address is tried."""
-CONFIRMATION: Final = "confirmation"
-"""The name of the mail that asks to confirm an address, which is deleted with that address."""
 KEPT_SECONDS: Final = 30 * SECONDS_PER_DAY
 """A told matter is forgotten once it is so old and no longer listed."""
 
@@ -142,6 +141,7 @@ class NoticeBook:
     def __init__(self, db: sqlite3.Connection, key: SecretKey) -> None:
         self.db = db
         self.key = key
+        self.link_key = hmac.digest(key.reveal(), b"links", "sha256")
         db.executescript(_SCHEMA)
         if db.execute("PRAGMA user_version").fetchone() == (0,):
             db.executescript(_UPGRADE)
@@ -175,6 +175,18 @@ class NoticeBook:
         row = self.db.execute(query, (account,)).fetchone()
         return None if row is None else int(row[0])
 
+    def find_source(self, account: str) -> Source | None:
+        """Return who last gave or withdrew the address of an account."""
+        row = self.db.execute(
+            "SELECT is_from_registrar FROM contacts WHERE account = ?", (account,)
+        ).fetchone()
+        return None if row is None else Source(row[0])
+
+    def forget(self, account: str) -> None:
+        """Delete everything about an account."""
+        self.db.execute("DELETE FROM contacts WHERE account = ?", (account,))
+        self.db.execute("DELETE FROM matters WHERE account = ?", (account,))
+
     def put_contact(
         self,
         account: str,
@@ -192,9 +204,10 @@ class NoticeBook:
         staleness = Staleness.CHANGED if box else Staleness.FRESH
         row = (account, box, time_ms, source, key_version, staleness, consent, link)
         self.db.execute("REPLACE INTO contacts VALUES (?, ?, ?, ?, ?, ?, ?, '', ?)", row)
+        self.db.execute("DELETE FROM matters WHERE account = ? AND name = ?", (account, CONFIRMATION))
         self.db.execute(
-            "DELETE FROM matters WHERE account = ? AND (box IS NULL OR name = ?) AND (? OR state IN (?, ?))",
-            (account, CONFIRMATION, contact is None, State.WAITING, State.UNDELIVERED),
+            "DELETE FROM matters WHERE account = ? AND box IS NULL AND (? OR state IN (?, ?))",
+            (account, contact is None, State.WAITING, State.UNDELIVERED),
         )
 
     def set_consent(self, link: bytes, consent: Consent) -> bool:
@@ -258,18 +271,17 @@ class NoticeBook:
         self.mark([account], Staleness.FRESH)
 
     def add_addressed(self, account: str, name: str, letter: Notification, rank: Rank, now: int) -> None:
-        """Keep a whole notification until it has reached its address, which the account may give up."""
+        """Keep a whole notification until it has reached its address, which the account may give up; once."""
         box, expires = seal_box(letter, self.key.public_key, account), now + ADDRESSED_SECONDS
         self.db.execute(
-            "REPLACE INTO matters (account, name, state, rank, time, channel, box, expires) "
+            "INSERT OR IGNORE INTO matters (account, name, state, rank, time, channel, box, expires) "
             "VALUES (?, ?, ?, ?, ?, ?, ?, ?)",
             (account, name, State.WAITING, rank, now, letter.to.channel, box, expires),
         )
 
     def forget_addressed(self, now: int) -> None:
-        """Delete the whole notifications that have arrived or expired, and with them their addresses."""
-        query = "DELETE FROM matters WHERE expires NOT NULL AND (expires <= ? OR state = ?)"
-        self.db.execute(query, (now, State.TOLD))
+        """Delete the whole notifications that have expired."""
+        self.db.execute("DELETE FROM matters WHERE expires <= ?", (now,))
 
     def find_next(self, now: int, last: Rank, paused: Collection[str]) -> Waiting | None:
         """Return the matter that is next, of those up to a rank on a channel that is not paused."""
@@ -297,9 +309,12 @@ class NoticeBook:
         return self.db.execute(query, (channel, State.TOLD)).fetchone() is not None
 
     def set_state(self, account: str, names: Iterable[str], state: State, why: str = "") -> None:
-        """Note how far some matters are told."""
-        query = "UPDATE matters SET state = ?, why = ? WHERE account = ? AND name = ?"
-        self.db.executemany(query, [(state, why, account, name) for name in names])
+        """Note how far some matters are told. A whole notification that has arrived loses its content."""
+        query = (
+            "UPDATE matters SET state = ?, why = ?, box = iif(? AND box NOT NULL, X'', box) "
+            "WHERE account = ? AND name = ?"
+        )
+        self.db.executemany(query, [(state, why, state is State.TOLD, account, name) for name in names])
 
     def postpone(self, account: str, names: Iterable[str], now: int) -> None:
         """Set the time of the next attempt; a matter that went along before its own time keeps that time."""

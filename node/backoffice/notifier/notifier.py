@@ -6,14 +6,13 @@ a day and when a vote comes to a new stage, 200 a call; otherwise only those tha
 
 import hmac
 import json
-import secrets
 from collections.abc import Callable, Sequence
 from typing import Any, Final, Protocol
 
 from node.backoffice.notifier import outages
+from node.backoffice.notifier.addresses import Addresses
 from node.backoffice.notifier.channels import Outcome, Undelivered
 from node.backoffice.notifier.database import (
-    CONFIRMATION,
     NoticeBook,
     Rank,
     Source,
@@ -22,13 +21,13 @@ from node.backoffice.notifier.database import (
     Subscriber,
 )
 from node.backoffice.notifier.settings import NotifySettings
-from node.backoffice.notifier.templates import Notification, Sender, write_confirmation, write_letter
+from node.backoffice.notifier.templates import Notification, Sender, write_letter
 from node.backoffice.reminders.reminder import ACCOUNTS_MAX, OPERATORS
 from node.client.json_values import from_hex, to_hex
 from node.common.i18n.vocabulary import choose_vocabulary
 from node.common.log import get_logger
 from node.common.notifier_health import NotifierHealth
-from node.wallet.notice_links import LINK_PATH, Action, Link, decode_link
+from node.wallet.notice_links import Action, decode_link
 from node.wallet.subscription import Consent, Contact, Reply, SubscriptionRequest, open_box, seal_box
 from protocol import crypto
 from protocol.addresses import format_address
@@ -74,7 +73,7 @@ class Notifier:
         self._height = 0
         self._few: dict[str, str] = {}
         self._many = ""
-        self._link_key = hmac.digest(book.key.reveal(), b"links", "sha256")
+        self._addresses, self._revision, self._lacks_contacts = Addresses(settings, book), 0, False
 
     def run_round(self, *, answers: bool = True) -> bool:
         """Do a bounded piece of work; returns whether more waits.
@@ -82,7 +81,7 @@ class Notifier:
         Args:
             answers: whether to serve the requests of members.
         """
-        self._read_changes()
+        lags = self._follow_directory(self._read_changes())
         has_answered = answers and self._answer_requests()
         if answers and self._settings.page:
             self._answer_clicks()
@@ -91,14 +90,17 @@ class Notifier:
         is_busy = all(self._send_next() for _ in range(ROUND_LETTERS))
         with self._book.db:
             self._book.forget_addressed(self._sender.now)
-        return has_answered or is_busy or len(stale) == ACCOUNTS_MAX
+        return lags or has_answered or is_busy or len(stale) == ACCOUNTS_MAX
 
     def check_health(self) -> NotifierHealth:
         """Return when the last round was, and which channels take nothing."""
         return NotifierHealth(self._sender.now, outages.list_failing(self._book))
 
-    def _read_changes(self) -> None:
-        """Note whose lists are stale. A notifier that starts knows no stamp, and so asks for all."""
+    def _read_changes(self) -> int:
+        """Note whose lists are stale, and return the revision of the member directory.
+
+        A notifier that starts knows no stamp, and so asks for all.
+        """
         setup = self._gateway.call("page_getSetup")
         changes = self._gateway.call("notify_getChanges", after=self._height)
         choose_vocabulary(setup["chineseWords"])
@@ -112,7 +114,22 @@ class Notifier:
             if changes["accounts"] is None or changes["many"] != self._many:
                 self._book.mark_all()
             self._book.mark([*changed, *(changes["accounts"] or ())], Staleness.CHANGED)
+        if self._lacks_contacts and changes["many"] != self._many:  # That is at least once a day.
+            self._revision, self._lacks_contacts = 0, False
         self._height, self._few, self._many = changes["height"], changes["few"], changes["many"]
+        return int(changes.get("revision", 0))  # An older gateway has no directory.
+
+    def _follow_directory(self, revision: int) -> bool:
+        """Take the contact details of the next files that have changed; returns whether more wait."""
+        if revision <= self._revision:
+            return False
+        page = self._gateway.call("notify_listContacts", after=self._revision)
+        with self._book.db:
+            for file in page["items"]:
+                self._addresses.follow_directory(file, self._sender)
+                self._lacks_contacts |= file["contacts"] is None
+        self._revision = page["revision"]
+        return self._revision < revision
 
     def _save_operator(self, account: str) -> None:
         kept = self._book.find_subscriber(account)
@@ -178,11 +195,8 @@ class Notifier:
             to = Contact(to.channel, to.address, to.language)
         if to == self._settings.operator:  # An operator works with commands, and has no subscription.
             sender = sender._replace(page="")
-        unsubscribe = sender.page and self._make_link(Action.UNSUBSCRIBE, subscriber)
+        unsubscribe = sender.page and self._addresses.make_link(Action.UNSUBSCRIBE, subscriber)
         return write_letter(letter_id, to, [items[name] for name in names], sender, unsubscribe)
-
-    def _make_link(self, action: Action, subscriber: Subscriber) -> str:
-        return self._settings.page + LINK_PATH + Link(action, subscriber.link).encode(self._link_key)
 
     def _send(self, account: str, names: Sequence[str], letter: Notification) -> bool:
         """Send the letter about some matters, and note what became of it; returns False if it failed."""
@@ -224,10 +238,10 @@ class Notifier:
 
     def _answer_clicks(self) -> None:
         """Confirm and unsubscribe the addresses whose links were clicked."""
-        key, answers = to_hex(self._link_key), {}
+        key, answers = to_hex(self._book.link_key), {}
         with self._book.db:
             for token in self._gateway.call("notify_exchangeClicks", linkKey=key, answers={}):
-                link = decode_link(token, self._link_key)
+                link = decode_link(token, self._book.link_key)
                 consent: Consent = "given" if link and link.action is Action.CONFIRM else "withdrawn"
                 answers[token] = link is not None and self._book.set_consent(link.name, consent)
         if answers:
@@ -262,7 +276,9 @@ class Notifier:
             self._warn_old_address(account, key_version)
             contact = next(iter(wish.contacts), None)
             with book.db:
-                self._put_contact(account, contact, request["time"], key_version, Source.OWNER)
+                self._addresses.put(
+                    account, contact, request["time"], key_version, Source.OWNER, self._sender
+                )
         return Reply(book.describe(account))
 
     def _serve_registrar(self, request: dict[str, Any], wish: SubscriptionRequest) -> Reply:
@@ -273,29 +289,12 @@ class Notifier:
         with book.db:
             for account, contact, key_version in given:
                 if book.find_own_word(account) is None:
-                    self._put_contact(account, contact, request["time"], key_version, Source.REGISTRAR)
+                    self._addresses.put(
+                        account, contact, request["time"], key_version, Source.REGISTRAR, self._sender
+                    )
                 else:
                     kept.append(account)
         return Reply(kept=kept)
-
-    def _put_contact(
-        self, account: str, contact: Contact | None, time_ms: int, key_version: int, source: Source
-    ) -> None:
-        """Keep an address, and ask for the confirmation of a new e-mail address if there is a web app."""
-        book, old = self._book, self._book.find_subscriber(account)
-        is_confirmed = old and contact and old.contact.address == contact.address and old.consent != "awaited"
-        consent: Consent = "given"
-        if old and old.consent == "withdrawn" and source is not Source.OWNER:
-            consent = "withdrawn"
-        elif contact and contact.channel == "mail" and self._settings.page and not is_confirmed:
-            consent = "awaited"
-        book.put_contact(account, contact, time_ms, key_version, source, consent)
-        if consent == "awaited" and (new := book.find_subscriber(account)):
-            link = self._make_link(Action.CONFIRM, new)
-            letter = write_confirmation(secrets.token_hex(16), new.contact, self._sender, link)
-            # A member who has just typed the address waits for this mail, even in the quiet hours.
-            rank = Rank.URGENT if source is Source.OWNER else Rank.BY_A_DAY
-            book.add_addressed(account, CONFIRMATION, letter, rank, self._sender.now)
 
     def _warn_old_address(self, account: str, key_version: int) -> None:
         """Keep a change of keys for the address that goes: who took the account would silence it first."""

@@ -26,7 +26,7 @@ SECRET_CHARS_MIN: Final = 16
 LETTERS_A_MINUTE_MAX: Final = 6_000
 _KEYS: Final = {
     (): (
-        *("gateway", "token_file", "mail", "webhook", "page"),
+        *("gateway", "token_file", "mail", "webhook", "page", "from_directory"),
         *("quiet", "letters_a_minute", "operator", "language"),
     ),
     ("mail",): ("host", "port", "user", "password_file", "from", "ca_file"),
@@ -79,6 +79,8 @@ class NotifySettings:
         quiet: first minute of the quiet hours and first one after them, in the co-op's day.
         operator: where the matters of operators go.
         page: the URL of the web app, with a final slash; empty if notifications name commands instead.
+        from_directory: the channels on which addresses are taken from the member directory, the best first.
+        language: for the operator, and for the addresses from the directory.
     """
 
     folder: Path
@@ -90,6 +92,8 @@ class NotifySettings:
     letters_a_minute: int
     operator: Contact | None
     page: str
+    from_directory: tuple[Channel, ...]
+    language: str
 
     @property
     def channels(self) -> list[Channel]:
@@ -123,6 +127,8 @@ def load_notify_settings(path: Path) -> NotifySettings:
         top.number("letters_a_minute", 20, LETTERS_A_MINUTE_MAX),
         _read_operator(top),
         _read_page(top) if "page" in top.values else "",
+        _read_channels(top),
+        top.text("language", "en"),
     )
 
 
@@ -239,6 +245,13 @@ def _read_page(top: _Table) -> str:
         why = _("it must be the web app's URL, such as https://host")
         top.refuse("page", why)
     return f"{url.scheme}://{url.netloc}/"
+
+
+def _read_channels(top: _Table) -> tuple[Channel, ...]:
+    channels = top.values.get("from_directory", ["mail", "webhook"])
+    if not isinstance(channels, list) or any(one not in ("mail", "webhook") for one in channels):
+        top.refuse("from_directory", _('it must be a list such as ["mail", "webhook"]'))
+    return tuple(channels)
 
 
 def _read_quiet(top: _Table) -> tuple[int, int]:

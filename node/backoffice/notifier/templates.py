@@ -80,6 +80,15 @@ def write_confirmation(letter_id: str, to: Contact, sender: Sender, link: str) -
     return Notification(letter_id, to, *[one.render(to.language) for one in (subject, text, footer)])
 
 
+def write_contact_change(letter_id: str, to: Contact, sender: Sender) -> Notification:
+    """Write the warning to a phone number or an address that a registrar replaces."""
+    name = format_line(sender.name)
+    subject = _("Your contact details at {name} are being changed", name=name)
+    text = _("{subject}. If you did not ask for that, tell the co-op at once.", subject=subject)
+    footer = _("We never ask for a key or a recovery phrase.")
+    return Notification(letter_id, to, *[one.render(to.language) for one in (subject, text, footer)])
+
+
 def write_test(letter_id: str, to: Contact, page: str = "") -> Notification:
     """Write the notification by which an operator sees that notifications arrive."""
     said = translate(_("A test of coopd notify"), to.language)

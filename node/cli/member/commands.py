@@ -46,6 +46,7 @@ SECTIONS = {
     },
     "Staff": {
         "teller": "teller:desk_app",
+        "directory": "directory:directory_app",
         "kyc": "kyc:papers_app",
         "member": "membership:show_member",
         "open-account": "open_account:open_account",

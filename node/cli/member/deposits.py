@@ -103,7 +103,7 @@ def take_deposit(
         tr(
             "Cash deposit of {sum} for {who}",
             sum=actor.words.format_amount(minor, asset.number),
-            who=_identify(customer),
+            who=_identify(actor, customer),
         )
     ]
     events = actor.simulate(call)["events"]
@@ -155,11 +155,11 @@ class _PartReader:
         return parts
 
 
-def _identify(customer: dict[str, Any]) -> str:
+def _identify(actor: Actor, customer: dict[str, Any]) -> str:
     """Say what shows a mistyped member number: the name if it is known here, and the account."""
     from node.cli.member.kyc import open_register
 
-    (entry,) = open_register().find_entries([from_hex(customer["kycCommit"])])
+    entry = open_register().identify(actor.signer, customer["address"], from_hex(customer["kycCommit"]))
     facts = [format_line(entry.name)] if entry.name else []
     facts.append(tr("account ending in {letters}", letters=customer["address"][-4:]))
     if customer["joinedDay"]:
@@ -224,7 +224,7 @@ def show_accounts(member: str, /, *, currency: str = "") -> None:
     found = actor.client.call(
         "teller_getCustomer", officer=actor.account, member=words.member(member), asset=asset
     )
-    lines = [_identify(found)]
+    lines = [_identify(actor, found)]
     if int(found["owed"]):
         lines.append(
             tr("  owes {sum} for a reversed deposit", sum=words.format_amount(int(found["owed"]), asset))

@@ -11,12 +11,15 @@ from node.cli.member.formatting import format_day, format_percent
 from node.cli.member.leaving import format_statements, open_settling_actor, show_settlement
 from node.cli.member.member_session import session, tr
 from node.client.arguments import pin_program
+from node.client.directory import fetch_nominees, upload_nominees
 from node.client.nominees import NomineeList, parse_nominee, refuse_list
+from node.client.queries import run_query
 from node.client.settlement import fetch_plan, make_estate_settlement, make_nomination, make_settlement
 from node.common.errors import disk_errors
 from node.common.i18n.message import _
 from node.common.journal.memo_text import format_line
 from protocol.contracts.multisig.methods import propose
+from protocol.types import Address
 
 estate_app = App(name="estate", help="Settle the estate of a deceased member and pay the nominees.")
 
@@ -26,12 +29,12 @@ _PPM_PER_BP: Final = 100
 def nominate(
     *nominees: str, file: Path = Path("nominees.json"), withdraw: bool = False, dry_run: bool = False
 ) -> None:
-    """Name who is paid when you die; without nominees, check that a file is the list that you signed last.
+    """Name who is paid when you die; without nominees, show the list that you signed last.
 
     Args:
         nominees: Up to 8, each in quotes: the share, the name, details after a comma, and an address or a
             contact after an equals sign, as in "50% Amina Otieno, daughter = ADDRESS".
-        file: The file of the list, which your estate will need.
+        file: The file of the list, which your estate needs unless the member directory keeps it.
         withdraw: Withdraw your list, so that an executor settles your estate.
         dry_run: Show what would happen, without signing or sending anything.
     """
@@ -41,11 +44,12 @@ def nominate(
         raise refuse_list(_("--withdraw takes no nominees."))
     if withdraw:
         call, said = make_nomination(actor.address, member, None), tr("You withdraw your list of nominees.")
-        show_receipt(act(actor, (call,), dry_run=dry_run, said=said), actor.words)
+        calls = (call, *upload_nominees(actor.signer, None))
+        show_receipt(act(actor, calls, dry_run=dry_run, said=said), actor.words)
     elif nominees:
         _sign_list(actor, member, nominees, file, dry_run)
     else:
-        listed = _load(actor, file) if file.exists() else None
+        listed = _load(actor, file) if file.exists() else _fetch_list(actor, actor.address)
         nomination = actor.client.call("settlement_nomination", member=member)["value"]
         session.terminal.show(*_describe_nomination(actor, nomination, listed))
 
@@ -66,14 +70,41 @@ def _sign_list(actor: Actor, member: int, typed: tuple[str, ...], file: Path, dr
             listed.save(file)
 
     lines = [tr("You name these nominees, in place of any earlier ones:"), *_format_list(listed)]
-    lines.append(
-        tr(
-            "Give a copy of {file} to the co-op or to a nominee. Without it, nobody can be paid by this "
-            "list.",
-            file=file,
-        )
+    filing = upload_nominees(actor.signer, listed.to_json())
+    in_directory = _(
+        "The member directory keeps the list; officers can read it only after your death. Your own copy is "
+        "{file}."
     )
-    show_receipt(act(actor, (call,), dry_run=dry_run, keep=keep, said="\n".join(lines)), actor.words)
+    in_file = _(
+        "Give a copy of {file} to the co-op or to a nominee. Without it, nobody can be paid by this list."
+    )
+    lines.append(tr(in_directory if filing else in_file, file=file))
+    show_receipt(act(actor, (call, *filing), dry_run=dry_run, keep=keep, said="\n".join(lines)), actor.words)
+
+
+def _fetch_list(actor: Actor, account: Address) -> NomineeList | None:
+    entry = fetch_nominees(actor.signer, account)
+    return NomineeList.from_json(entry["content"]) if entry and entry["content"] else None
+
+
+def _find_list(actor: Actor, file: Path) -> NomineeList:
+    """Return the list in a file, or the one that the member directory keeps under a member number."""
+    if file.exists() or not (str(file).isascii() and str(file).isdigit()):
+        return _load(actor, file)
+    member = actor.words.member(str(file))
+    listed = _fetch_list(
+        actor, session.home.find_address(run_query(actor.client, "members_member", member=member)["account"])
+    )
+    if listed is None or listed.member != member:
+        raise refuse_list(
+            _(
+                "this node's member directory shows you no list of member {member}; it does so only after a "
+                "death.",
+                member=member,
+            ),
+            _("connect to a directory node, or name the member's file"),
+        )
+    return listed
 
 
 def _load(actor: Actor, file: Path) -> NomineeList:
@@ -116,10 +147,10 @@ def show(file: Path, /) -> None:
     """Check a list of nominees against what the member signed, and show what the estate would pay.
 
     Args:
-        file: The member's list of nominees.
+        file: The member's number, if the member directory keeps the list of nominees; or the list's file.
     """
     actor = open_settling_actor()
-    listed, words = _load(actor, file), actor.words
+    listed, words = _find_list(actor, file), actor.words
     plan = fetch_plan(actor.client, listed.member)
     nomination = actor.client.call("settlement_nomination", member=listed.member)["value"]
     held = actor.client.call("settlement_held", member=listed.member)["value"]
@@ -144,11 +175,11 @@ def settle(file: Path, /, *, dry_run: bool = False) -> None:
     """Settle an estate and pay its nominees, as a director; a second director approves.
 
     Args:
-        file: The member's list of nominees.
+        file: The member's number, if the member directory keeps the list of nominees; or the list's file.
         dry_run: Show what would happen, without signing or sending anything.
     """
     actor = open_settling_actor()
-    listed = _load(actor, file)
+    listed = _find_list(actor, file)
     heading = tr("You settle the estate of member {member}, and pay:", member=listed.member)
     said = "\n".join([heading, *_format_list(listed)])
     show_settlement(act(actor, (make_estate_settlement(listed),), dry_run=dry_run, said=said), actor)
@@ -159,13 +190,13 @@ def pay(file: Path, nominee: int, payee: str, /, *, document: str, dry_run: bool
     """Pay the share that is held for a nominee who now has an account, by a resolution of the board.
 
     Args:
-        file: The member's list of nominees.
+        file: The member's number, if the member directory keeps the list of nominees; or the list's file.
         nominee: The nominee's place in the list; see coop estate show.
         payee: The nominee's address, or a contact.
         document: Hash of the evidence of the nominee's identity: @FILE or 0x-hex.
         dry_run: Show what would happen, without signing or sending anything.
     """
-    listed = _load(open_settling_actor(), file)
+    listed = _find_list(open_settling_actor(), file)
     if not 1 <= nominee <= len(listed.nominees):
         raise refuse_list(
             _("it has no nominee {place}.", place=nominee),

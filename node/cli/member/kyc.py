@@ -15,7 +15,9 @@ from node.cli.member.national_id import prompt_national_id
 from node.cli.member.workflows import TerminalSender, open_keys
 from node.client import Client
 from node.client.arguments import NOTHING, CallParser
+from node.client.directory import is_served
 from node.client.json_values import from_hex, to_hex
+from node.client.sender import Sender
 from node.common.errors import disk_errors
 from node.common.failure import Failure
 from node.common.i18n.message import _
@@ -27,7 +29,8 @@ from protocol.contracts.policies import address_of_key
 from protocol.errors import Rejected
 
 papers_app = App(
-    name="kyc", help="Manage members' KYC records, which are encrypted on this machine; for registrars."
+    name="kyc",
+    help="Manage members' KYC records, in the member directory or encrypted on this machine; for registrars.",
 )
 
 
@@ -65,7 +68,7 @@ def attest_member(
     actor = open_actor()
     last = actor.words.seconds(until) if until else actor.words.now + kyc.VERIFICATION_SECONDS
     day = (last + actor.genesis.utc_offset_seconds) // 86_400
-    tag = tag or _prompt_id_hash()
+    tag = tag or _prompt_id_hash(dry_run=dry_run)
     act_and_show([("members.attest_kyc", [member, str(level), str(day), evidence, tag])], dry_run=dry_run)
 
 
@@ -110,6 +113,17 @@ def list_papers() -> None:
         line = tr("member {member}   {name}, {size:,} bytes", **rows[-1], size=len(record.content))
         lines.append(line + (tr(", kept until {day}", day=parser.format_time(until)) if until else ""))
     session.terminal.show(rows, "\n".join(lines) or tr("the vault is empty"))
+    _note_directory(client)
+
+
+def _note_directory(client: Client) -> None:
+    if is_served(client):
+        session.terminal.note(
+            tr(
+                "This covers only the records on this machine. Staff find the others with: coop directory "
+                "search"
+            )
+        )
 
 
 @papers_app.command
@@ -138,7 +152,9 @@ def share(officer: str, file: Path, /) -> None:
         officer: Contact or address.
         file: File to write; it must not already exist.
     """
-    count = kyc.share_register(session.connect(), open_register(), officer, file)
+    client = session.connect()
+    count = kyc.share_register(client, open_register(), officer, file)
+    _note_directory(client)
     session.terminal.show(
         {"entries": count, "file": str(file)},
         tr(
@@ -287,8 +303,11 @@ def _parse_retention(text: str, parser: CallParser) -> int:
     return seconds
 
 
-def _prompt_id_hash() -> str:
-    return to_hex(open_register().open_vault().compute_tag(prompt_national_id()))
+def _prompt_id_hash(*, dry_run: bool = False) -> str:
+    number = prompt_national_id()
+    if not session.home.is_connected():
+        return to_hex(open_register().open_vault().compute_tag(number))
+    return kyc.compute_id_hash(Sender(open_actor().signer, dry_run=dry_run), open_register(), number)
 
 
 def _open_parser(client: Client) -> CallParser:

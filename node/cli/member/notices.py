@@ -19,6 +19,7 @@ from node.common.i18n.shared_messages import SENTENCE, SENTENCE_ABOUT
 from node.common.journal.memo_text import format_line
 from node.common.parsing import BadInput, fold_name, normalise, read_file, read_number
 from node.wallet.subscription import (
+    CONFIRMATION,
     CONTACTS_MAX,
     Channel,
     Contact,
@@ -265,5 +266,6 @@ def _show(actor: Actor, holding: Holding | None) -> None:
     lines += [
         format_line(f"  {actor.words.format_time(at)}  {name}  {state}")
         for name, state, at in holding.letters
+        if name != CONFIRMATION
     ]
     session.terminal.show(msgspec.to_builtins(holding), "\n".join(lines))

@@ -43,7 +43,7 @@ def letter(
     """Enrol an applicant and write the account's activation letter; for registrars.
 
     Args:
-        name: Name for the activation letter and your encrypted register; it is not sent anywhere.
+        name: Name for the activation letter, and for the member directory or else your encrypted register.
         file: HTML file to write; print it and then delete it.
         papers: ID document that the teller should ask to see, such as "ID card 2345678"; encrypted with the
             name.
@@ -69,7 +69,7 @@ def group(
     """Enrol a group for which two of three key holders sign; for registrars.
 
     Args:
-        name: Name for your encrypted register; it is not sent anywhere.
+        name: Name for the member directory, or else for your encrypted register.
         holders: Key holders, each given by member number or by the key card from: coop found card --for
             officer
         needed: Number of key holders who must sign.
@@ -145,7 +145,7 @@ def claim(
     Args:
         check: Six-digit verification code, read from the member's own screen.
         file: File with a remote activation request, as written by `coop activate --out`.
-        name: Name of an applicant who is joining now, for your encrypted register.
+        name: Name of an applicant who is joining now, for the member directory or else your register.
         papers: ID document that the teller should ask to see, such as "ID card 2345678"; encrypted with the
             name.
         dry_run: Show what would happen, without signing or sending anything.

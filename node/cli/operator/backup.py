@@ -10,6 +10,8 @@ from typing import Annotated
 
 from cyclopts import App, Parameter
 
+from node.backoffice.directory.backup import Restored, list_directory_files, restore_directory, save_directory
+from node.cli.operator.directory_vault import holds_directory, open_directory_vault
 from node.cli.operator.init import make_token
 from node.cli.operator.target_node import find_place, read_passphrase
 from node.cli.session import session, tr
@@ -37,7 +39,7 @@ from node.store.backup.create import OnHeight, write_backup
 from node.store.backup.data_directory import UNOPENED
 from node.store.backup.folder import GENESIS, KEYS, SETTINGS, BackupFolder, missing
 from node.store.backup.key_backup import read_passphrase_file, restore_keys, save_keys
-from node.store.backup.last_backup import LastBackup, save_last_backup
+from node.store.backup.last_backup import LastBackup, load_last_backup, save_last_backup
 from node.store.backup.omissions import list_omissions
 from node.store.backup.restore import make_store, open_backup, walk_blocks
 from node.store.bootstrap import load_genesis
@@ -53,7 +55,7 @@ from node.wallet.recovery_key import (
     format_public_half,
     read_public_half,
 )
-from node.wallet.sealed_file import check_intact
+from node.wallet.sealed_file import Header, check_intact
 from protocol.chain.genesis import Genesis
 from protocol.types import Hash32
 
@@ -80,6 +82,7 @@ def run(folder: Path, /, *, keys_passphrase: Path | None = None) -> None:
     with closing(Store.open(config.store_path, readonly=True)) as store:
         added = write_backup(store, backup, _progress(tr("written"))).added
         recovery_key = private_files.save_private_files(config, backup, store.genesis().compute_hash())
+        missing_items = _save_directory(config, store, backup)
         # The private files must not refer to a block that the backup lacks.
         written = write_backup(store, backup)
         added += written.added
@@ -90,7 +93,7 @@ def run(folder: Path, /, *, keys_passphrase: Path | None = None) -> None:
     if passphrase is not None:
         save_keys(backup, config, read_passphrase(config), passphrase)
     sealed_to = compute_fingerprint(recovery_key) if recovery_key else ""
-    last = _record_backup(config, backup, time.time_ns() // 1_000_000, written.last, sealed_to)
+    last = _record_backup(config, backup, time.time_ns() // 1_000_000, written.last, sealed_to, missing_items)
     omissions = list_omissions(config, last)
     for omission in () if session.terminal.json else omissions:
         lines = omission.what, _("Why: {why}", why=omission.why), _("Do:  {do}", do=omission.do)
@@ -113,6 +116,15 @@ def run(folder: Path, /, *, keys_passphrase: Path | None = None) -> None:
             folder=backup.path,
         ),
     )
+
+
+def _save_directory(config: Config, store: Store, backup: BackupFolder) -> int:
+    """Seal the member directory if this node holds it; return how many of its items are missing."""
+    key = find_public_half(config.home)
+    if key is None or not holds_directory(config, store):
+        return 0
+    header = Header(store.genesis().compute_hash(), private_files.find_own_address(config), key)
+    return save_directory(store, open_directory_vault(config), backup, header).missing
 
 
 @backup_app.command(name="key")
@@ -242,38 +254,76 @@ def restore(folder: Path, /, *, keys_passphrase: Path | None = None, accept_rest
 
 @backup_app.command
 def unseal(file: Path | None = None, /) -> None:
-    """Restore the private files after coopd backup restore. A director enters the recovery key.
+    """Restore the private files and the member directory from a backup. A director enters the recovery key.
 
-    KYC records whose erasure the ledger has recorded are left out, and no existing file is overwritten.
+    Whatever the ledger has recorded as erased is left out, and no existing file is overwritten.
 
     Args:
-        file: A node's file from the directory `sealed` of a backup. Default: the one that the restore found.
+        file: A file from the directory `sealed` of a backup; or the whole backup, for the member directory
+            alone. Default: what the restore found.
     """
     config = load(session.home)
-    if file is None and not (config.home / UNOPENED).exists():
-        raise Failure(
-            _("There is nothing to unseal."),
-            MISSING_FILE(path=config.home / UNOPENED),
-            _("run coopd backup restore first, or name a file from the directory `sealed` of the backup"),
-            "cli.nothing",
-            Exit.USAGE,
-        )
+    private, of_directory = _find_sealed(config, file)
     with closing(Store.open(config.store_path, readonly=True)) as store:
         secret = derive_recovery_key(session.terminal.read_secret(_("recovery key")))
-        done = private_files.unseal(config, store, file or config.home / UNOPENED, secret)
-    for name in done.kept:
-        session.terminal.note(
-            tr("{name} is here already with other content, and was left as it is.", name=name)
+        done = private and private_files.unseal(config, store, private, secret)
+        items = (
+            restore_directory(store, open_directory_vault(config), of_directory, secret)
+            if of_directory
+            else None
         )
-    session.terminal.show(
-        done._asdict(),
-        tr(
-            "Private files restored: {restored:,}. KYC records left out because they were erased: "
-            "{erased:,}.",
-            restored=done.restored,
-            erased=done.erased,
-        ),
+    lines = [] if items is None else _describe_items(items)
+    if done:
+        for name in done.kept:
+            session.terminal.note(
+                tr("{name} is here already with other content, and was left as it is.", name=name)
+            )
+        text = _(
+            "Private files restored: {restored:,}. KYC records left out because they were erased: {erased:,}."
+        )
+        lines.insert(0, tr(text, restored=done.restored, erased=done.erased))
+    shown = (done or private_files.Unsealed(0, 0, []))._asdict()
+    session.terminal.show(shown | ({"directory": items._asdict()} if items else {}), "\n".join(lines))
+
+
+def _find_sealed(config: Config, file: Path | None) -> tuple[Path | None, list[Path]]:
+    """Return the node's sealed file and those of the member directory, of which there is at least one."""
+    private, of_directory, last = None, list[Path](), load_last_backup(config)
+    if file is None:
+        private = config.home / UNOPENED if (config.home / UNOPENED).exists() else None
+        of_directory = list_directory_files(BackupFolder(Path(last.place))) if last else []
+    elif file.is_dir():
+        of_directory = list_directory_files(BackupFolder(file))
+    elif "-directory-" in file.name:
+        of_directory = [file]
+    else:
+        private = file
+    if of_directory:
+        with closing(Store.open(config.store_path, readonly=True)) as store:
+            of_directory = of_directory if holds_directory(config, store) else []
+    if private is not None or of_directory:
+        return private, of_directory
+    if file is None:
+        why = MISSING_FILE(path=config.home / UNOPENED)
+        do = _("run coopd backup restore first, or name a file from the directory `sealed` of the backup")
+    else:
+        why = _("the backup has no member directory, or this node does not hold the role directory.")
+        do = _(
+            "use the backup of a directory node, on a node that the board has named: coop directory appoint"
+        )
+    raise Failure(_("There is nothing to unseal."), why, do, "cli.nothing", Exit.USAGE)
+
+
+def _describe_items(items: Restored) -> list[str]:
+    done = tr(
+        "Items of the member directory restored: {restored:,}. Left out because they were erased or "
+        "replaced: {left_out:,}.",
+        **items._asdict(),
     )
+    lacking = tr(
+        "Still missing: {n:,}. The node fetches them if another directory node has them.", n=items.missing
+    )
+    return [done, lacking] if items.missing else [done]
 
 
 def _list_accepted(config: Config, backup: BackupFolder, typed: tuple[str, ...]) -> tuple[Hash32, ...]:
@@ -299,9 +349,11 @@ def _list_accepted(config: Config, backup: BackupFolder, typed: tuple[str, ...])
 
 
 def _record_backup(
-    config: Config, backup: BackupFolder, made_ms: int, height: int, sealed_to: str
+    config: Config, backup: BackupFolder, made_ms: int, height: int, sealed_to: str, missing_items: int = 0
 ) -> LastBackup:
-    last = LastBackup(made_ms, height, str(backup.path), (backup.path / KEYS).exists(), sealed_to)
+    last = LastBackup(
+        made_ms, height, str(backup.path), (backup.path / KEYS).exists(), sealed_to, missing_items
+    )
     save_last_backup(config, last)
     return last
 

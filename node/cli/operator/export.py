@@ -11,8 +11,9 @@ from cyclopts import Parameter
 from node.backoffice.accounting.formats import REPORTS, Writer, Written
 from node.backoffice.accounting.source import Options, open_source, refuse
 from node.cli.export_options import list_cautions, parse_days, parse_format, save_export
+from node.cli.operator.directory_vault import read_directory_names
 from node.cli.operator.import_options import RegistrarOptions, open_registrar
-from node.cli.operator.target_node import find_place
+from node.cli.operator.target_node import TargetNode, find_place
 from node.cli.session import session, tr
 from node.common.i18n.message import Message, Translator, _
 from node.common.i18n.vocabulary import choose_vocabulary
@@ -70,14 +71,14 @@ def export(
         plan: Number of the distribution plan. Default: the declared plan, or else the latest.
         budget: File with the budgeted income, for the income statement.
         settings: File with the company details and standard accounts, for saf-t.
-        names: Show members by name, from the register on this machine.
+        names: Show members by name, from this node's member directory, or else the register on this machine.
         wallet: Directory of your keys, as used by `coop`. Default: the founder's, or else COOP_HOME.
         key: Name of the registrar's key, if there are several keys.
     """
     place = find_place()
     config = place.configs[0]
     choose_vocabulary(config.chinese_words)
-    find_name = open_names(open_registrar(place, RegistrarOptions(wallet, key)).vault) if names else None
+    find_name = _choose_names(place, RegistrarOptions(wallet, key)) if names else None
     options = Options(config.home, currency, find_name, account, plan, budget, settings, year, post_closing)
     export_books(config.store_path, form, out, from_day, to_day, report, options)
 
@@ -172,6 +173,14 @@ def _find_writer(typed: str, report: str, options: Options) -> Writer:
 
 def _misused(why: Message, do: Message) -> BadInput:
     return BadInput("cli.usage", _("Nothing was exported."), why, do)
+
+
+def _choose_names(place: TargetNode, registrar: RegistrarOptions) -> Callable[[Member], str]:
+    """Return what names a member: this node's directory, unless it is empty or a register is asked for."""
+    names = read_directory_names(place.configs[0]) if registrar == RegistrarOptions() else {}
+    if not names:
+        return open_names(open_registrar(place, registrar).vault)
+    return lambda member: names.get(member.account, "")
 
 
 def open_names(vault: Vault) -> Callable[[Member], str]:

@@ -86,6 +86,7 @@ def new(
     board: Annotated[tuple[str, ...], Parameter(negative=())] = (),
     threshold: int = 0,
     operators: Annotated[tuple[str, ...], Parameter(negative=())] = (),
+    directory: Annotated[tuple[str, ...], Parameter(negative=())] = (),
 ) -> None:
     """Start a joint founding: write founding.toml with every value, or complete the existing file.
 
@@ -104,9 +105,10 @@ def new(
         threshold: Number of board members needed for a decision. Default: more than half.
         operators: Name of an operator, as on its key card; repeat for each. Default: all that send a key
             card.
+        directory: Name of an operator whose node keeps the member directory; repeat for each.
     """
     said = Said(name, kind, currency, decimals, zone, offset, share_price, chain)
-    begin(folder, said, board, threshold, operators)
+    begin(folder, said, board, threshold, operators, directory)
 
 
 @found_app.command

@@ -44,7 +44,12 @@ from protocol.types import PublicKey
 
 
 def begin(
-    folder: Path, said: Said, board: tuple[str, ...], threshold: int, operators: tuple[str, ...]
+    folder: Path,
+    said: Said,
+    board: tuple[str, ...],
+    threshold: int,
+    operators: tuple[str, ...],
+    directory: tuple[str, ...],
 ) -> None:
     """Write founding.toml, or fill up the one that is there.
 
@@ -68,6 +73,7 @@ def begin(
                 "members": list(board),
             },
             "operators": {"validators": list(operators)},
+            "directory": {"nodes": list(directory)},
             "offices": {"cashier": [], "custodian": [], "registrar": [], "desk": []},
         }
         text, done, message = _fill_up(known), "written", texts.WRITTEN

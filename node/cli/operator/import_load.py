@@ -16,6 +16,7 @@ from node.backoffice.importer.opening_balances import OpeningBook, read_book
 from node.backoffice.importer.opening_summary import describe_book, summarize
 from node.backoffice.importer.options import GivenOptions
 from node.backoffice.importer.parsing.reader import read_books
+from node.backoffice.importer.people import fill_directory
 from node.backoffice.importer.ports import Step
 from node.backoffice.importer.submit import load_book
 from node.cli.operator.import_options import (
@@ -39,6 +40,7 @@ STEPS: Final = {
     "register": _("register: {done:,} of {total:,}"),
     "trial": _("dry run on a copy: {done:,} of {total:,}"),
     "parts": _("parts imported: {done:,} of {total:,}"),
+    "directory": _("member directory: {done:,} of {total:,}"),
 }
 BEGIN_AS_BOARD: Final = _(
     "Import these records on behalf of the board? Afterwards they can only be corrected by journal entries."
@@ -106,7 +108,7 @@ def load(
 
     Args:
         folder: Directory with the existing records.
-        registrar: Whose key sends the parts; any account may.
+        registrar: Whose key sends the parts; any account may, but only the registrar fills the directory.
         board: Directory of the board's keys.
         gateway: URL of another operator's gateway, used if this node fails; may be repeated.
         dry_run: Simulate the whole import on a copy of this node's state, without signing or sending
@@ -126,11 +128,19 @@ def load(
             return Exit.MORE_SIGNATURES
         _begin(chain, book, decision)
     load_book(chain, book, sender, _show_progress)
+    lines, facts = [describe_book(book)[0]], dict[str, Any]()
+    if entered := fill_directory(folder, chain, book, sender, _show_progress):
+        facts["directory"] = entered._asdict()
+        text = _(
+            "Members entered into the directory: {entered:,}. Already there, or with a closed account: "
+            "{skipped:,}."
+        )
+        lines.append(text(**entered._asdict()))
     then = _(
         "The records have been imported, and all totals agree. Next: coopd import letters {folder} --out DIR",
         folder=_quote(folder),
     )
-    _show({"state": "finished", **summarize(book)}, [describe_book(book)[0], then])
+    _show({"state": "finished", **summarize(book), **facts}, [*lines, then])
     return Exit.OK
 
 

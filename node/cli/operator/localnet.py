@@ -29,7 +29,7 @@ from node.devtools.localnet import faults
 from node.devtools.localnet.cluster import STATE_FILE, LocalNet, is_free
 from node.devtools.localnet.demo_genesis import UTC_OFFSET_SECONDS
 from node.devtools.localnet.processes import is_alive, is_paused, reap, stop_all
-from node.devtools.localnet.scenarios import SCENARIOS
+from node.devtools.localnet.scenarios import PLAIN, SCENARIOS
 from node.devtools.localnet.staff_links import make_staff_links
 from node.devtools.localnet.time_travel import advance as advance_clocks
 from node.devtools.localnet.time_travel import compute_now_ms, send_clock_offset
@@ -104,6 +104,7 @@ def up(
             scenario=scenario,
             founded_ms=begin,
             versions=VERSIONS_BY_FORM[form],
+            has_directory=scenario != PLAIN and form > 1,
         )
     else:
         net = LocalNet.open(home)

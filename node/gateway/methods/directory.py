@@ -8,7 +8,7 @@ import msgspec
 
 from node.backoffice.audit.finding_text import FINDING_TOPIC
 from node.backoffice.directory.details import FIELD_CHARS_MAX, Contacts, Details
-from node.backoffice.directory.items import CHANGES_MAX, Document
+from node.backoffice.directory.items import CHANGES_MAX, Document, Original
 from node.backoffice.directory.reading import Files, find_document, find_member_number
 from node.backoffice.directory.search import read_member_number
 from node.client.json_values import from_hex, parse_network_address, to_hex
@@ -243,6 +243,7 @@ class DirectoryDocument(Form):
     name: str
     media_type: str
     size: int
+    original: Original | None
     data: str | None = None
 
 

@@ -21,6 +21,7 @@ from node.backoffice.directory.details import (
     refuse_field,
 )
 from node.backoffice.directory.drafts import Draft, DraftCall
+from node.backoffice.directory.items import Original
 from node.backoffice.directory.reading import Files, find_member_number
 from node.backoffice.directory.search import RESULTS_MAX, SearchIndex
 from node.client.json_values import camel, from_hex, kind_json, to_hex
@@ -121,7 +122,8 @@ class DirectoryRecordUpload(DirectoryUpload):
     changes_identity: bool
 
 
-def _clean(call: Call, record: DirectoryNewRecord) -> tuple[Address, Details, Contacts]:
+def clean_record(call: Call, record: DirectoryNewRecord) -> tuple[Address, Details, Contacts]:
+    """Return the account, details and contact details of a record as they are stored."""
     today = date(*date_from_days(compute_day(call.now(), call.facts.genesis.utc_offset_seconds)))
     return (
         read_account(call, record.account),
@@ -144,7 +146,7 @@ def _write_tag(pepper: bytes | None, number: str) -> str | None:
 
 async def put_record(call: Call, params: DirectoryPutRecordParams) -> DirectoryRecordUpload:
     """Store a new or a changed record."""
-    (account, details, contacts), index = _clean(call, params), await load_index(call)
+    (account, details, contacts), index = clean_record(call, params), await load_index(call)
     with open_files(call) as files:
         record, current = files.read_record(account), files.read_contacts(account)
         counting = [None if one is None else to_hex(one.commitment) for one in (record, current)]
@@ -199,7 +201,7 @@ async def put_records(call: Call, params: DirectoryPutRecordsParams) -> Director
     """Store the first records of people who are already known, without looking for duplicates."""
     await call.service.directory.refresh()
     return await store_draft(
-        call, sum([drafts.draft_new_record(*_clean(call, one)) for one in params.records], Draft())
+        call, sum([drafts.draft_new_record(*clean_record(call, one)) for one in params.records], Draft())
     )
 
 
@@ -264,11 +266,12 @@ class DirectoryAttachmentParams(Params):
     """A part of a JPEG, PNG or PDF file, and whom it concerns."""
 
     name: str
-    size: Annotated[int, msgspec.Meta(ge=1, lt=1 << 53)]
+    size: Annotated[int, msgspec.Meta(ge=0, lt=1 << 53)]
     data: str
     offset: Annotated[int, msgspec.Meta(ge=0, lt=1 << 53)] = 0
     account: AddressParam | None = None
     topic: str = ""
+    original: Original | None = None
 
 
 async def put_attachment(call: Call, params: DirectoryAttachmentParams) -> DirectoryUpload | None:
@@ -294,7 +297,9 @@ async def put_attachment(call: Call, params: DirectoryAttachmentParams) -> Direc
     if len(received) < params.size:
         directory.parts[officer] = (file, received)
         return None
-    return await store_draft(call, drafts.draft_attachment(subject, params.name, received, params.topic))
+    return await store_draft(
+        call, drafts.draft_attachment(subject, params.name, received, params.topic, params.original)
+    )
 
 
 UPLOAD_ERRORS: Final = (*UNAVAILABLE, "directory.bad_field", "directory.no_space")
@@ -311,6 +316,7 @@ _TEXTS: Final = {
     "name": "of the file",
     "size": "of the whole file, in bytes",
     "offset": "of the part, in bytes",
+    "original": "for a part of a KYC record, which may be of any type: its commitment, salt, part and parts",
     "data": "the part, in base64",
 }
 METHODS: tuple[Method[Any], ...] = (

@@ -27,6 +27,7 @@ from node.wallet.subscription import LanguageName
 from protocol import crypto
 from protocol.contracts.assets.records import get_asset
 from protocol.contracts.auth import holds_role
+from protocol.contracts.directory.records import COUNTER
 from protocol.contracts.members.records import BOARD, find_by_account
 from protocol.contracts.registry.upgrades import get_versions
 from protocol.types import Address
@@ -89,7 +90,8 @@ class DueChanges(Form):
 
     `accounts` are of changes to own rows, null where these are kept no longer. `few` has a stamp for each
     account with shared matters; `many` is that of the day and of what concerns all members. Who kept another
-    stamp asks for those lists again.
+    stamp asks for those lists again. `revision` is that of the member directory, or 0 if this node does not
+    serve it.
     """
 
     height: int
@@ -97,6 +99,7 @@ class DueChanges(Form):
     accounts: list[str] | None
     few: dict[str, str]
     many: str
+    revision: int
 
 
 async def get_due(call: Call, params: DueParams) -> DueList:
@@ -127,7 +130,9 @@ async def get_changes(call: Call, params: ChangesParams) -> DueChanges:
             few.setdefault(account, []).append(one.matter)
     stamps = {call.name(account): _stamp(matters) for account, matters in few.items()}
     many = f"{at.today} {_stamp([one.matter for one in shared if one.concerns])}"
-    return DueChanges(call.height, at.now, accounts, stamps, many)
+    with call.view() as view:
+        counter = COUNTER.get(view, COUNTER.key()) if call.service.directory.find_vault(view) else None
+    return DueChanges(call.height, at.now, accounts, stamps, many, counter.revision if counter else 0)
 
 
 async def _list_changed(call: Call, after: int) -> list[str] | None:

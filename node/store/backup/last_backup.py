@@ -15,6 +15,7 @@ class LastBackup(msgspec.Struct, frozen=True):
         place: folder that it lies in.
         has_keys: whether it has the node's keys; true where an earlier release did not say.
         sealed_to: fingerprint of the recovery key that opens its private files; empty if it has none.
+        directory_missing: how many items of the member directory the node lacked.
     """
 
     made_ms: int
@@ -22,6 +23,7 @@ class LastBackup(msgspec.Struct, frozen=True):
     place: str
     has_keys: bool = True
     sealed_to: str = ""
+    directory_missing: int = 0
 
 
 def load_last_backup(config: Config) -> LastBackup | None:

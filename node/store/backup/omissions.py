@@ -9,7 +9,13 @@ from node.common.config import Config
 from node.common.errors import OperationError
 from node.common.i18n.message import Message, _
 from node.store.backup import private_files
-from node.store.backup.data_directory import REGISTERS, UNOPENED, list_private_files, list_unknown
+from node.store.backup.data_directory import (
+    MEMBER_DIRECTORY,
+    REGISTERS,
+    UNOPENED,
+    list_private_files,
+    list_unknown,
+)
 from node.store.backup.last_backup import LastBackup
 from node.store.backup.sealed_folder import SEALED_DAYS_MAX, DatedFile, SealedFolder
 from node.store.store import Store
@@ -19,6 +25,7 @@ from node.wallet.recovery_key import compute_fingerprint, find_public_half
 from node.wallet.sealed_file import read_header
 from protocol.addresses import choose_hrp, format_address
 from protocol.contracts import auth
+from protocol.contracts.directory.entries import walk_changed
 from protocol.types import Address, PublicKey
 from protocol.vm.view import View
 
@@ -51,6 +58,7 @@ def list_omissions(config: Config, last: LastBackup) -> list[Omission]:
         key = find_public_half(config.home)
         found += _find_unsealed(config, key, last)
         found += _find_registers(config, key)
+        found += _find_directory(config, key, last)
     except OperationError as failure:
         found.append(Omission("unreadable", failure.what, failure.why, failure.do))
     if not last.has_keys:
@@ -92,15 +100,29 @@ def _find_unsealed(config: Config, key: PublicKey | None, last: LastBackup) -> I
         )
 
 
+def _find_directory(config: Config, key: PublicKey | None, last: LastBackup) -> Iterator[Omission]:
+    what = _("The backup lacks the member directory, or a part of it.")
+    if key is None and (config.home / MEMBER_DIRECTORY).exists():
+        why = _("this node has no recovery key to encrypt it to.")
+        yield Omission("directory", what, why, _("install one: coopd backup key FILE"))
+    elif last.directory_missing:
+        why = _("this node lacked {count:,} of its items.", count=last.directory_missing)
+        do = _("start the other directory nodes, or restore the items: coopd backup unseal FOLDER")
+        yield Omission("directory", what, why, do)
+
+
 def _find_registers(config: Config, key: PublicKey | None) -> Iterator[Omission]:
     if not config.store_path.exists():
         return
     with closing(Store.open(config.store_path, readonly=True)) as store, store.view() as state:
         held = [auth.ROLES.parts(row_key) for row_key, __ in auth.ROLES.scan(View(state))]
+        has_directory = any(walk_changed(View(state), 0))
         hrp = choose_hrp(store.genesis().is_dev)
     copies = SealedFolder(config.home / REGISTERS).find_newest("register")
     for registrar in [Address(holder) for holder, role in held if role == auth.REGISTRAR]:
         if key is not None and _works_here(config, registrar):
+            continue
+        if has_directory and registrar not in copies:  # The records are on the directory nodes.
             continue
         if why := _find_fault(copies.get(registrar), key):
             what = _(

@@ -68,7 +68,7 @@ def save_private_files(config: Config, backup: BackupFolder, genesis_hash: Hash3
     key = None if (config.home / UNOPENED).exists() else find_public_half(config.home)
     with disk_errors("backup.disk", _("write the backup")):
         if key is not None:
-            header = Header(genesis_hash, _find_own_address(config), key)
+            header = Header(genesis_hash, find_own_address(config), key)
             write_sealed(backup.sealed.locate_today("node", header.owner), header, _read_files(config))
         registers.delete_expired()
         for file in registers.find_newest("register").values():
@@ -92,7 +92,7 @@ def fetch_sealed_files(config: Config, backup: BackupFolder) -> str:
         for owner, file in backup.sealed.find_newest("register").items():
             if owner not in present:
                 registers.add_copy(file)
-        if (own := backup.sealed.find_newest("node").get(_find_own_address(config))) is None:
+        if (own := backup.sealed.find_newest("node").get(find_own_address(config))) is None:
             return ""
         copy_whole(own.path, config.home / UNOPENED)
     with suppress(OperationError):  # `unseal` reports the damage, which must not hold up the ledger.
@@ -124,7 +124,8 @@ def unseal(config: Config, store: Store, path: Path, secret: SecretKey) -> Unsea
     return Unsealed(len(names) - len(erased) - len(kept), len(records), kept)
 
 
-def _find_own_address(config: Config) -> Address:
+def find_own_address(config: Config) -> Address:
+    """Return the account of this node's key."""
     return address_of_key(Keyring(config.keys_path).entry(NODE_KEY).public_key)
 
 

@@ -2,6 +2,7 @@
 
     2027-01-31-node-ADDRESS.sealed        the private files of a node
     2027-01-31-register-ADDRESS.sealed    the register of a registrar
+    2027-01-31-directory-ADDRESS.sealed   the member directory, as a node has it
 
 The day is the one in UTC on which the content was sealed, and a copy keeps it. So a record that was erased is
 in no such file 30 days later.
@@ -23,9 +24,9 @@ from protocol.types import Address
 SEALED_DAYS_MAX: Final = 30
 UPLOAD_SUFFIX: Final = ".part"
 
-Kind: TypeAlias = Literal["node", "register"]
-_NAME: Final = re.compile(r"(\d{4}-\d\d-\d\d)-(node|register)-([0-9a-f]{40})\.sealed", re.ASCII)
-_DRAFT: Final = re.compile(rf"\.{_NAME.pattern}\.\w+", re.ASCII)
+Kind: TypeAlias = Literal["node", "register", "directory"]
+_NAME: Final = re.compile(r"(\d{4}-\d\d-\d\d)-(node|register|directory)-([0-9a-f]{40})\.sealed", re.ASCII)
+_DRAFT: Final = re.compile(rf"\.+{_NAME.pattern}\.[\w.]+", re.ASCII)
 
 
 class DatedFile(NamedTuple):

@@ -49,12 +49,12 @@ def get_address(who: str) -> str:
     return format_address(address_of_key(derive_key(who).public_key), HRP_MAIN)
 
 
-def set_up(stage: Stage, nodes: int, *, has_members: bool) -> None:
+def set_up(stage: Stage, nodes: int, *, has_members: bool, has_directory: bool = False) -> None:
     """Found the co-op on a stage, and leave its nodes stopped."""
     operators = list(OPERATORS[:nodes])
     stage.set_clock(FOUNDED.timestamp())
     with shifted_clock(FOUNDED):
-        _found(stage, operators)
+        _found(stage, operators, ["north"] if has_directory else [])
         stage.start_all(operators)
         for who in EVERYBODY:
             _coop(stage, who, f"connect https://north.{DOMAIN}")
@@ -96,7 +96,7 @@ def hold_elections(stage: Stage, nodes: int) -> None:
     stage.stop(*operators)
 
 
-def _found(stage: Stage, operators: list[str]) -> None:
+def _found(stage: Stage, operators: list[str], directory: list[str]) -> None:
     folder = stage.get_home("wema") / "founding"
     (folder / "cards").mkdir(parents=True)
     said = {
@@ -109,6 +109,7 @@ def _found(stage: Stage, operators: list[str]) -> None:
         "calendar": {"zone": "Africa/Nairobi"},
         "board": {"threshold": 2, "members": list(DIRECTORS)},
         "operators": {"validators": operators},
+        "directory": {"nodes": directory},
         "offices": OFFICES,
     }
     (folder / "founding.toml").write_text(format_founding(said))

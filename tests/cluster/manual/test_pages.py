@@ -17,6 +17,7 @@ Comments in the English page direct the test. These stand on their own:
 
     <!-- stage: lakeside -->            the co-op of lakeside.py; add `, 3 nodes` or `, no members`
     <!-- stage: lakeside, elected -->   the same on 17 December, with directors, supervisors and contacts
+    <!-- stage: lakeside, directory --> founded with a member directory on north, which is still empty
     <!-- stage: empty -->               nothing but empty home directories, on today's date
     <!-- unseen: bo$ cp ../ada/f . -->  commands that the reader does not see, one on each line
     <!-- until: north$ coopd health --> repeat a command until it succeeds
@@ -70,6 +71,7 @@ pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 
 STAGE = re.compile(
     r"empty|lakeside(?:, (?P<nodes>[2-4]) nodes)?(?P<is_new>, no members)?(?P<elected>, elected)?"
+    r"(?P<directory>, directory)?"
 )
 SECONDS = {"h": 3_600, "d": 86_400}
 PAGES = [page for page in list_pages() if "<!-- stage:" in page.read_text(encoding="utf-8")]
@@ -106,7 +108,9 @@ def open_stage(stages: Path, name: str) -> Iterator[Stage]:
     with closing(Stage(root)) as stage:
         if name != "empty":
             if not kept.exists():
-                lakeside.set_up(stage, nodes, has_members=not kind["is_new"])
+                lakeside.set_up(
+                    stage, nodes, has_members=not kind["is_new"], has_directory=bool(kind["directory"])
+                )
                 if kind["elected"]:
                     lakeside.hold_elections(stage, nodes)
                 shutil.copytree(root, kept, ignore=shutil.ignore_patterns("*.sock"))

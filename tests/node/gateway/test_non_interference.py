@@ -161,6 +161,7 @@ def make_params(village: Village, tx_id: str) -> dict[str, dict[str, Any]]:
         "directory_getRecord": {"account": bo},
         "directory_putOwnEntry": {"kind": "nominees", "content": ""},
         "directory_putRecord": {"account": bo, "details": {"name": "Bo"}},
+        "directory_putRegister": {"people": [{"member": BO_MEMBER}]},
         "directory_putRecords": {"records": []},
         "loan_quote": {"product": 1, "principal": "50000", "rows": 12, "address": bo},
         "member_findKey": {

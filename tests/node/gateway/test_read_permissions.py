@@ -41,7 +41,7 @@ ADA, BO, CY = (format_address(demo_address(name), HRP_TEST) for name in ("ada", 
 ELSEWHERE = "192.0.2.7"
 TRUSTED_ALONE = """
     audit_finding audit_findings audit_unsettled chain_getBlock voting_leaving voting_objections
-    notify_exchange notify_exchangeClicks notify_getChanges notify_listDue
+    notify_exchange notify_exchangeClicks notify_getChanges notify_listContacts notify_listDue
 """
 
 

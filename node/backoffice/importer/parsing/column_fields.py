@@ -37,6 +37,8 @@ class Kind(StrEnum):
 
 
 IGNORE: Final = "ignore"
+CONTACTS: Final = ("contact.phone", "contact.email", "contact.address", "contact.branch")
+"""Fields for the member directory alone. Like ignored columns, they say nothing about a table or a row."""
 OPEN: Final = "?"
 """The field of a column whose meaning is asked for."""
 MONEY: Final = frozenset((
@@ -99,6 +101,7 @@ _FLAGS: Final = frozenset((
     "member.closed", "member.dormant", "member.deceased", "savings.closed", "loan.charged_off", "loan.closed",
 ))  # fmt: skip
 _WITH_STATUS: Final = (Kind.MEMBERS, Kind.SAVINGS, Kind.MEMBERS_AND_LOANS, Kind.LOANS)
+_WITH_CONTACTS: Final = (Kind.MEMBERS, Kind.SAVINGS, Kind.MEMBERS_AND_LOANS)
 _MONTH: Final = re.compile(r"(?:19|20)\d\d[-/]?(?:0[1-9]|1[0-2])")
 _SIDES: Final = ("account.debit", "account.credit")
 _ANSWER_RANK, _LAST_RANK = -10_000, 100
@@ -269,6 +272,9 @@ class _Candidates:
     def close(self, column: Column, kind: Kind | None) -> Column:
         """Return a column about which nothing is asked; list it if it is not read."""
         at = column.index
+        if column.field == IGNORE and kind in _WITH_CONTACTS and at not in self._answered:
+            word = self._inquiry.vocabulary.find_word("contact", column.heading)
+            column = replace(column, field=f"contact.{word}") if f"contact.{word}" in CONTACTS else column
         if column.field == OPEN and at in self._answered and kind is not None:
             text = _(
                 "the answer {field} does not fit this table, or is already used for another column; edit "

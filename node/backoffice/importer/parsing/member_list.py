@@ -13,10 +13,11 @@ from typing import Final
 from node.backoffice.importer.parsing.column_fields import OPEN, Column, Kind
 from node.backoffice.importer.parsing.dates import read_day
 from node.backoffice.importer.parsing.findings import Choice, Finding
+from node.backoffice.importer.parsing.particulars import read_particulars
 from node.backoffice.importer.parsing.questions import Findings
 from node.backoffice.importer.parsing.statuses import read_flags
 from node.backoffice.importer.parsing.typed_table import Table
-from node.backoffice.importer.source_data import OldDeposit, OldMember, OldStanding
+from node.backoffice.importer.source_data import OldDeposit, OldMember, OldStanding, Particulars
 from node.common.i18n.message import _
 from node.common.spreadsheets.cell_refs import CellRef, printable
 from node.common.spreadsheets.numbers import is_damaged
@@ -46,6 +47,7 @@ class Person:
     deposits: list[OldDeposit] = field(default_factory=list)
     free_balance: int = 0
     owed: int = 0
+    particulars: Particulars = field(default_factory=Particulars)
     is_listed: bool = True
     """Whether a register has this person; the others are members only if they own or owe something."""
 
@@ -62,22 +64,19 @@ class Person:
     def freeze(self, cut_over: date) -> OldMember:
         """Return the member of the books."""
         return OldMember(
-            *(
-                self.number,
-                self.name,
-                self.joined or cut_over,
-                self.standing,
-                self.national_number,
-                self.village,
-            ),
-            *(
-                self.card,
-                self.shares,
-                self.share_instalment,
-                tuple(sorted(self.deposits, key=lambda deposit: deposit.product)),
-                self.free_balance,
-                self.owed,
-            ),
+            self.number,
+            self.name,
+            self.joined or cut_over,
+            self.standing,
+            self.national_number,
+            self.village,
+            self.card,
+            self.shares,
+            self.share_instalment,
+            tuple(sorted(self.deposits, key=lambda deposit: deposit.product)),
+            self.free_balance,
+            self.owed,
+            self.particulars,
         )
 
 
@@ -252,6 +251,7 @@ class Register:
             if key and self._ask_same(seen[key], row, key[0]):
                 row.alias, row.person = person.number, seen[key].person
                 row.person.joined = min(filter(None, (row.person.joined, person.joined)), default=None)
+                row.person.particulars = row.person.particulars.complete(person.particulars)
                 if row.alias and row.alias != row.person.number:
                     self._by_number[row.alias.casefold()].append(row.person)
             elif not person.number or (key and key[0] == "number"):
@@ -435,6 +435,7 @@ def add_details(table: Table, people: Sequence[Person | None]) -> None:
     if damaged := [at for at, text in enumerate(national) if is_damaged(text)]:
         text = _("a spreadsheet has dropped digits from these numbers; they are omitted")
         table.inquiry.note("cell.damaged", table.place(national_column, *damaged), text)
+    particulars = read_particulars(table)
     for at, person in enumerate(people):
         day = joined[at]
         if column and day and day > table.inquiry.given.cut_over and not table.is_provisional:
@@ -451,6 +452,7 @@ def add_details(table: Table, people: Sequence[Person | None]) -> None:
                 "" if is_damaged(national[at]) else national[at]
             )
             person.village = person.village or villages[at]
+            person.particulars = person.particulars.complete(particulars[at])
 
 
 def _read_standings(table: Table) -> list[OldStanding | None]:

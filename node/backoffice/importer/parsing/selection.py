@@ -6,7 +6,15 @@ from itertools import islice
 from pathlib import Path
 from typing import Final
 
-from node.backoffice.importer.parsing.column_fields import AMOUNTS, IGNORE, OPEN, Column, Kind, assign_columns
+from node.backoffice.importer.parsing.column_fields import (
+    AMOUNTS,
+    CONTACTS,
+    IGNORE,
+    OPEN,
+    Column,
+    Kind,
+    assign_columns,
+)
 from node.backoffice.importer.parsing.findings import Choice, Finding
 from node.backoffice.importer.parsing.input_files import load_sheets
 from node.backoffice.importer.parsing.layout import Layout, find_layouts
@@ -108,7 +116,7 @@ def _list_topics(table: Table) -> set[object]:
     """Return what a table tells, so that two that tell the same are found."""
     if table.kind in (Kind.ACCOUNTS, Kind.INSTALMENTS, Kind.FUNDS, Kind.BUDGET):
         return {table.kind}
-    fields = {column.field for column in table.columns} - {IGNORE, OPEN, "serial"}
+    fields = {column.field for column in table.columns} - {IGNORE, OPEN, "serial", *CONTACTS}
     if table.kind is Kind.SECURITY:
         return {(table.kind, field) for field in fields & {"guarantor", "guarantor.amount", "collateral"}}
     topics: set[object] = {Kind.LOANS} if table.kind in (Kind.LOANS, Kind.MEMBERS_AND_LOANS) else set()

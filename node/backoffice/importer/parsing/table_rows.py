@@ -7,7 +7,15 @@ from itertools import accumulate
 from typing import Final
 
 from node.backoffice.importer.parsing.account_classes import AccountClasses
-from node.backoffice.importer.parsing.column_fields import AMOUNTS, IGNORE, MONEY, OPEN, Column, Kind
+from node.backoffice.importer.parsing.column_fields import (
+    AMOUNTS,
+    CONTACTS,
+    IGNORE,
+    MONEY,
+    OPEN,
+    Column,
+    Kind,
+)
 from node.backoffice.importer.parsing.findings import Choice, Finding
 from node.backoffice.importer.parsing.synonyms import fold
 from node.backoffice.importer.parsing.typed_table import Table
@@ -96,7 +104,7 @@ class _Sorter:
         self.sorted = SortedRows()
         self._table, self._inquiry, self._sheet = table, table.inquiry, table.sheet
         layout = table.layout
-        self._read = [one.index for one in table.columns if one.field not in (IGNORE, "serial")]
+        self._read = [one.index for one in table.columns if one.field not in (IGNORE, "serial", *CONTACTS)]
         self._keys = [one.index for one in table.list_columns(*_NUMBERS)]
         self._labels = [one.index for one in table.list_columns(*_LABELS)]
         self._money = [one for one in table.columns if one.field in AMOUNTS or one.field == OPEN]

@@ -36,6 +36,7 @@ export function load() {
   return ask({
     'plan?': member && ['settlement_plan', { member }],
     'nomination?': member && ['settlement_nomination', { member }],
+    'kept?': member && ['directory_getOwnEntry', { account: me.address, kind: 'nominees' }],
   });
 }
 
@@ -66,7 +67,7 @@ function exitCard({ status, fromDay, statements }) {
   );
 }
 
-export const view = ({ plan, nomination }) => [
+export const view = ({ plan, nomination, kept }) => [
   h('div.head', h('h1', t('leaving'))),
-  plan ? columns(nomineesCard(nomination), exitCard(plan)) : card(null, hint(t('leaving.unavailable'))),
+  plan ? columns(nomineesCard(nomination, kept), exitCard(plan)) : card(null, hint(t('leaving.unavailable'))),
 ];

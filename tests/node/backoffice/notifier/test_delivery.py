@@ -89,7 +89,7 @@ def test_who_takes_an_account_during_an_outage_cannot_silence_it(
     post.work(seconds)
     post.box.replies.clear()
     assert ["keys of this account" in text for _, text in post.work(DAY)] == [True] * mails
-    assert post.book.db.execute("SELECT count(box) FROM matters").fetchone() == (0,)
+    assert post.book.db.execute("SELECT count(*) FROM matters WHERE length(box)").fetchone() == (0,)
 
 
 def test_an_unanswered_mail_is_not_sent_again_unless_the_operator_asks(

@@ -81,7 +81,7 @@ def test_a_registrar_cannot_undo_an_unsubscription_and_an_old_link_does_nothing(
     click(linked, find_link(first))
     assert find_consent() == "awaited"
     name = linked.book.find_subscriber(linked.village.address("bo")).link
-    click(linked, "/notifications/" + Link(Action.UNSUBSCRIBE, name).encode(linked.notifier._link_key))
+    click(linked, "/notifications/" + Link(Action.UNSUBSCRIBE, name).encode(linked.book.link_key))
     hand_over("new@members.test")
     assert find_consent() == "withdrawn" and linked.work() == []
 
@@ -94,6 +94,6 @@ def test_only_real_links_wait_for_the_notifier_and_only_so_many(
         return linked.village.gateway.request("POST", f"/notifications/{token}").status_code
 
     monkeypatch.setattr(notice_relay, "CLICKS_MAX", 1)
-    key = linked.notifier._link_key
+    key = linked.book.link_key
     assert post_link(b"another key", b"a") == click(linked, "/notifications/é").status_code == 404
     assert [post_link(key, name) for name in (b"a", b"a", b"b")] == [202, 202, 503]

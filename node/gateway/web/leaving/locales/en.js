@@ -9,6 +9,10 @@ export const TEXTS = {
   'leaving.guarantees': 'Settle again to receive what is locked, once the guarantee has ended or been replaced.',
   'leaving.held': 'No account: the co-op holds the share',
   'leaving.ifToday': 'If you resign today, you can settle from {day}.',
+  'leaving.kept': 'The co-op keeps this list for you. Its officers can read it only after your death.',
+  'leaving.files': 'The list goes into your file.',
+  'leaving.unfiles': 'The list is removed from your file.',
+  'leaving.saveCopy': 'Save a copy',
   'leaving.keepFile':
     'The list is saved as a file. Give a copy to the co-op or a nominee, or nobody can be paid by it.',
   'leaving.left': '{share} is still to be given.',

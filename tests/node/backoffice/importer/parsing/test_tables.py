@@ -5,7 +5,7 @@ from datetime import date
 
 import pytest
 
-from node.backoffice.importer.source_data import OldDeposit, OldStanding
+from node.backoffice.importer.source_data import OldDeposit, OldStanding, Particulars
 from node.common.errors import OperationError
 from tests.node.backoffice.importer.parsing.folders import MEMBERS, found, is_open, write_xlsx
 
@@ -270,3 +270,18 @@ def test_a_title_with_one_known_word_is_no_row_of_headings(folder):
 def test_savings_are_a_credit(folder):
     reading = folder.read("members", m="ACCT,SHORT NAME,BALANCE\n1,ADA,100.00 CR\n2,BO,1.00 DR\n")
     assert (reading.totals["savings"], is_open(reading)) == (10000, ["balance.sign C3"])
+
+
+def test_contact_details_are_read_for_the_directory_and_never_stop_an_import(folder):
+    text = (
+        "Member No,Name,Phone,Mobile,Email,Branch,Date of birth,Savings\n"
+        "1,Ada,0700 000001 / 0711 000001,700000002.0,ada@mail.test,Lakeside,25/03/1984,5\n"
+        "2,Bo,none,7.0E+08,bo at home,,04/03/1991,7\n"
+    )
+    reading = folder.read("members", m=text)
+    assert is_open(reading) == [] and found(reading.notes)[:3] == [f"cell.contact {one}3" for one in "CDE"]
+    phones = ("0700 000001", "0711 000001", "700000002")
+    assert [one.particulars for one in reading.members] == [
+        Particulars(phones, "ada@mail.test", "", "Lakeside", "1984-03-25"),
+        Particulars(born="1991-03-04"),
+    ]

@@ -1,0 +1,146 @@
+"""The directory in a backup: a sealed file for each day, from which only what the chain names is restored.
+
+Nothing needs merging, because the chain says which items count. So a restore reads the files from the newest
+to the oldest until nothing is missing, and an erased item never reaches the disk.
+"""
+
+from collections.abc import Iterator, Sequence
+from itertools import islice
+from pathlib import Path
+from typing import Final, NamedTuple
+
+from node.backoffice.directory.items import Item
+from node.backoffice.directory.reading import is_named
+from node.backoffice.directory.vault import DirectoryVault
+from node.common.errors import OperationError, disk_errors
+from node.common.i18n.message import _
+from node.store.backup.folder import BackupFolder
+from node.store.store import Store
+from node.wallet.sealed_file import DirectoryItem, Header, read_sealed, unreadable, write_sealed
+from protocol.contracts.directory.entries import Named, walk_changed, walk_entries
+from protocol.contracts.directory.records import OWN_KINDS
+from protocol.crypto import SecretKey
+from protocol.types import Hash32
+from protocol.vm.view import View
+
+_FILES_AT_ONCE: Final = 500
+"""Read in one transaction, which must be short beside a running node."""
+_ITEMS_AT_ONCE: Final = 2_000
+_BYTES_AT_ONCE: Final = 64 << 20
+
+
+class Saved(NamedTuple):
+    """How many items a backup has written, and how many the node lacks."""
+
+    items: int
+    missing: int
+
+
+class Restored(NamedTuple):
+    """What a restore has done.
+
+    Args:
+        left_out: the items that the chain no longer names, because they were erased or replaced.
+        missing: the items that neither this node nor the backup has.
+    """
+
+    restored: int
+    left_out: int
+    missing: int
+
+
+def _walk_named(store: Store) -> Iterator[Named]:
+    """Walk the entries of all files. A file that changes meanwhile comes again at the end."""
+    revision = 0
+    while True:
+        with store.view() as state:
+            view = View(state)
+            changed = list(islice(walk_changed(view, revision), _FILES_AT_ONCE))
+            entries = [entry for __, account in changed for entry in walk_entries(view, account)]
+        if not changed:
+            return
+        yield from entries
+        revision = changed[-1][0]
+
+
+def save_directory(store: Store, vault: DirectoryVault, backup: BackupFolder, header: Header) -> Saved:
+    """Write today's file. An incomplete directory does not replace an earlier file of the same day.
+
+    Raises:
+        OperationError: backup.disk.
+    """
+    count = missing = 0
+
+    def walk_items() -> Iterator[DirectoryItem]:
+        nonlocal count, missing
+        for entry in _walk_named(store):
+            item = vault.find(entry.account, entry.commitment)
+            count += item is not None
+            missing += item is None and entry.kind not in OWN_KINDS  # A member can name what never existed.
+            yield from () if item is None else (DirectoryItem(item.raw),)
+
+    with disk_errors("backup.disk", _("write the backup")):
+        path = backup.sealed.locate_today("directory", header.owner)
+        draft = path.with_name(f".{path.name}.new")
+        write_sealed(draft, header, walk_items())
+        if missing and path.exists():
+            draft.unlink()
+        else:
+            draft.replace(path)
+    return Saved(count, missing)
+
+
+def list_directory_files(backup: BackupFolder) -> list[Path]:
+    """List the files of all directory nodes in a backup, newest first."""
+    return [file.path for file in reversed(backup.sealed.list_files()) if file.kind == "directory"]
+
+
+def restore_directory(
+    store: Store, vault: DirectoryVault, files: Sequence[Path], secret: SecretKey
+) -> Restored:
+    """Put the items that the vault lacks among its uploads, where the running node finds and files them.
+
+    Raises:
+        OperationError: backup.disk; or that of the first file if none can be read.
+    """
+    lacking = {
+        entry.commitment: entry.kind
+        for entry in _walk_named(store)
+        if vault.find(entry.account, entry.commitment) is None
+    }
+    before, left_out, failures = len(lacking), set[Hash32](), list[OperationError]()
+    for path in files:
+        try:
+            for items in _read_batches(path, store.genesis().compute_hash(), secret):
+                with store.view() as state:
+                    left_out |= {one for one, item in items.items() if not is_named(View(state), item)}
+                wanted = {one: item for one, item in items.items() if one in lacking and one not in left_out}
+                with disk_errors("backup.disk", _("restore the files")):
+                    vault.add_uploads(list(wanted.values()), store.head().time_ms // 1_000)
+                for commitment in wanted:
+                    del lacking[commitment]
+        except OperationError as failure:
+            if failure.slug not in ("backup.sealed", "backup.wrong_key"):
+                raise
+            failures.append(failure)
+            continue
+        if not lacking:
+            break
+    if failures and len(failures) == len(files):
+        raise failures[0]
+    return Restored(
+        before - len(lacking), len(left_out), sum(one not in OWN_KINDS for one in lacking.values())
+    )
+
+
+def _read_batches(path: Path, genesis_hash: Hash32, secret: SecretKey) -> Iterator[dict[Hash32, Item]]:
+    batch, size = dict[Hash32, Item](), 0
+    for entry in read_sealed(path, genesis_hash, secret):
+        if not isinstance(entry, DirectoryItem) or not (item := Item(entry.raw)).is_well_formed():
+            raise unreadable(path, _("it is not a file of the member directory"))
+        batch[item.compute_commitment()] = item
+        size += len(item.raw)
+        if len(batch) == _ITEMS_AT_ONCE or size >= _BYTES_AT_ONCE:
+            yield batch
+            batch, size = {}, 0
+    yield batch

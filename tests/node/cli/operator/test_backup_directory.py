@@ -1,0 +1,119 @@
+"""The member directory in a backup: sealed, restored without what was erased, and gone after 30 days."""
+
+import io
+import shutil
+
+import pytest
+
+from node.backoffice.directory.reading import Files
+from node.store.backup.sealed_folder import SEALED_DAYS_MAX
+from node.store.store import Store
+from node.wallet.keyring import Keyring
+from node.wallet.paper_key import generate_paper_key
+from node.wallet.recovery_key import derive_recovery_key, format_public_half
+from protocol.vm.view import View
+from tests.node.backoffice.notifier.conftest import type_coopd
+from tests.node.cli.member.directory_town import PEOPLE, bare_town, directory_coop, serve  # noqa: F401
+from tests.node.cli.member.founded_shell import key_of
+from tests.node.gateway.filled_directory import LoneKeeper
+from tests.protocol.founded import DAY, c
+from tests.protocol.ledger_world import person
+
+PAPER = generate_paper_key()
+
+
+@pytest.fixture
+def town(bare_town, monkeypatch):  # noqa: F811
+    """The town's folder is the data directory of its node, which also has a record of a visitor."""
+    monkeypatch.setattr("os.nice", lambda by: 0)
+    ring, home = Keyring(bare_town.folder / "keys"), bare_town.folder
+    for name, key in (("node", "node"), ("consensus", "validator")):
+        ring.save(name, key_of(key), None)
+    (home / "genesis.bin").write_bytes(bare_town.coop.genesis.encode())
+    (home / "coopd.toml").write_text('operator = "north"\n')
+    # LMDB allows one handle in a process, and the gateway has it.
+    open_store, store = Store.open, bare_town.chain.store
+    monkeypatch.setattr(
+        Store,
+        "open",
+        lambda path, **how: Shared(store) if path == home / "store" else open_store(path, **how),
+    )
+    bare_town.coop.do(bare_town.coop.registrar, c("auth.open", person("visitor")))
+    return serve(bare_town, PEOPLE | {"visitor": "Zuri Oduvari"})
+
+
+class Shared:
+    def __init__(self, store):
+        self._store = store
+
+    def __getattr__(self, name):
+        return getattr(self._store, name)
+
+    def close(self):
+        """Leave the store to the gateway."""
+
+
+def back_up(town, backup):
+    ran = type_coopd(town.folder, "backup", "run", str(backup))
+    assert ran.code == 0, ran.text
+    return ran.text
+
+
+def unseal(monkeypatch, home, *words, paper=PAPER):
+    monkeypatch.setattr("sys.stdin", io.StringIO(paper + "\n"))
+    return type_coopd(home, "backup", "unseal", *map(str, words)).text
+
+
+def install_key(town):
+    (town.folder / "recovery-key.pub").write_bytes(format_public_half(derive_recovery_key(PAPER).public_key))
+
+
+def test_a_wiped_directory_comes_back_from_the_backup_which_expires(town, tmp_path_factory, monkeypatch):
+    backup = tmp_path_factory.mktemp("backup")
+    assert "lacks the member directory" in back_up(town, backup)
+    install_key(town)
+    said = back_up(town, backup)
+    assert "member directory" not in said and "coop kyc backup" not in said
+    assert not any(b"Wambiro" in file.read_bytes() for file in backup.rglob("*") if file.is_file())
+    (first,) = backup.glob("sealed/*-directory-*")
+
+    town.keeper.vault.wipe_all()
+    assert "lacked 8 of its items" in back_up(town, backup), "and it keeps the complete file of that day"
+    town.coop.run(seconds=DAY)
+    back_up(town, backup)
+    assert "backup.wrong_key" in unseal(monkeypatch, town.folder, backup, paper=generate_paper_key())
+    assert "directory restored: 8." in unseal(monkeypatch, town.folder, backup)
+    assert "Tumaini Wambiro" in town.ok("till", "directory show 4")
+
+    town.coop.run(seconds=(SEALED_DAYS_MAX - 1) * DAY)
+    back_up(town, backup)
+    assert not first.exists() and len(list(backup.glob("sealed/*-directory-*"))) == 2
+
+
+def test_a_restore_leaves_out_who_was_erased_after_the_file_was_sealed(town, tmp_path_factory, monkeypatch):
+    backup, new = tmp_path_factory.mktemp("backup"), tmp_path_factory.mktemp("new")
+    install_key(town)
+    town.coop.run(seconds=1_828 * DAY)
+    back_up(town, backup)
+    town.coop.run(seconds=DAY)
+    town.ok("reg", f"--yes directory erase {town.address('visitor')}")
+    back_up(town, backup)
+    max(backup.glob("sealed/*-directory-*")).write_bytes(b"damaged")
+
+    shutil.copytree(town.folder / "keys", new / "keys")
+    assert "coopd backup unseal" in type_coopd(new, "backup", "restore", str(backup)).text
+    assert "restored: 6. Left out because they were erased or replaced: 2." in unseal(monkeypatch, new)
+    store = Store.open(new / "store")
+    vault = LoneKeeper(store, new).vault
+    with store.view() as state:
+        names = {
+            one: Files(View(state), vault).find_details(person(one).address) for one in ("m0", "visitor")
+        }
+    store.close()
+    assert (names["m0"].name, names["visitor"], len(vault.list_uploads())) == ("Tumaini Wambiro", None, 6)
+
+
+def test_an_export_takes_its_names_from_the_directory(town):
+    out = town.folder / "balances.csv"
+    ran = type_coopd(town.folder, "export", "csv", "--report", "balances", "--names", "--out", str(out))
+    assert ran.code == 0 and "Tumaini Wambiro" in out.read_text(encoding="utf-8"), ran.text

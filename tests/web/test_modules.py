@@ -10,7 +10,7 @@ from node.devtools.localnet.demo_genesis import demo_address
 from protocol.plugin.v2.values import compute_seal
 from tests.cluster.real_cluster import wait_until
 from tests.web.looking import look_at, need_axe
-from tests.web.village import Village, at
+from tests.web.village import Village, at, program
 
 pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 
@@ -85,6 +85,9 @@ def test_campaigns_on_the_page(village, phone):
     pledge_in_chinese(village, village.let_in(phone(), "bo"))
     ada.see("120.50 CNY")
     look_at(ada, "module-object", ["en"], SIGHTS)
+    pledge = "0x" + program("campaigns.pledge", demo_address("bo"), 1, 500).hex()
+    said = ada.call("methods/describe", "async (m, bytes) => (await m.describeProgram(bytes)).say()", pledge)
+    assert said.startswith("Pledge 5.00\xa0CNY to campaign 1."), "a request can hold a module's call"
     ada.go("module/nothing")
     ada.see("This service is not enabled in your co-op.")
 

@@ -76,6 +76,9 @@ _BY_ARGUMENT: Final[dict[str, dict[str, Any]]] = {
 _MAY_BE_NONE: Final = ("0:", "empty:", "of weight")
 """The text of an argument has one of these where zero, or no text, means nothing at all."""
 
+_USUALLY_OFF: Final = ("carry", "deficit")
+"""Flags that a description mentions only when they are set."""
+
 EXCEPTIONS: Final[dict[str, tuple[str, ...]]] = {
     "devices": ("auth.set_policy", "auth.rotate", "recovery.attest"),
     "onboarding": (
@@ -141,6 +144,8 @@ def find_display(method: str, field: Field) -> dict[str, Any]:
     display = _find_by_kind(field.name, kind) | _BY_ARGUMENT.get(f"{method}.{field.name}", {})
     if any(mark in field.doc for mark in _MAY_BE_NONE) or field.name == "deposit_asset":
         display["mayBeNone"] = True
+    if field.name in _USUALLY_OFF:
+        display["isUsuallyOff"] = True
     return display
 
 

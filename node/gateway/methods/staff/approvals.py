@@ -31,6 +31,7 @@ from node.gateway.methods.approvals import ApprovalStake, list_admitted, write_s
 from node.gateway.methods.due import open_moment
 from node.gateway.methods.members import FailureParams, explain_failure
 from node.gateway.methods.param_types import AddressParam, Params
+from node.gateway.next_block import make_block
 from node.gateway.office_reads import log_reading
 from node.gateway.offices import MANAGER
 from node.gateway.schemas import Form, read_words
@@ -45,8 +46,7 @@ from protocol.contracts.directory.records import COOP
 from protocol.contracts.lending.overrides import REASONS
 from protocol.contracts.members.records import find_by_account
 from protocol.errors import Code
-from protocol.types import Address, Gas, Height, Seconds, TxId
-from protocol.vm.context import Environment
+from protocol.types import Address, Gas, TxId
 from protocol.vm.execute import Outcome
 from protocol.vm.kinds import HASH
 from protocol.vm.view import View
@@ -191,7 +191,7 @@ async def get_item(call: Call, params: WorkItemParams) -> WorkDetail:
         if (task := tasks.get(params.item)) is None:
             detail, outcome = WorkDetail(_find_decided(call, at, trail, params.item, reader)), None
         else:
-            outcome = rehearse(at, _make_block(call, at), task.item, reader)
+            outcome = rehearse(at, make_block(call, at), task.item, reader)
             carries = [_write_task(call, view, trail, one) for one in _list_carried(call, at, task.item)]
             detail = WorkDetail(_write_task(call, view, trail, task), outcome is not None, carries=carries)
         shown = [one for one in (detail.found, *detail.carries) if one is not None and one.program != "0x"]
@@ -263,21 +263,6 @@ async def _read_trail(call: Call) -> Trail:
     for _ in trail.catch_up(call.store, call.facts.genesis_hash, call.store.head().height, accounts):
         await call.work.turn()
     return trail
-
-
-def _make_block(call: Call, at: StateAtTime) -> Environment:
-    height = Height(call.store.head().height + 1)
-    return Environment(
-        Seconds(at.now),
-        at.today,
-        height,
-        0,
-        bytes(32),
-        (),
-        utc_offset_seconds=at.utc_offset_seconds,
-        epoch=call.store.epoch_at(height),
-        genesis_hash=call.facts.genesis_hash,
-    )
 
 
 def _is_private(view: View, record: Record) -> bool:

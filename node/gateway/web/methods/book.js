@@ -1,6 +1,7 @@
 // A built-in method in the reader's language, and the names of what the numbers in its arguments refer to.
-import { METHODS } from '../calls.js';
+import { METHODS, learn } from '../calls.js';
 import { hasText, t } from '../i18n.js';
+import { me } from '../me.js';
 import { ask, call } from '../rpc.js';
 import { titleOf } from './values.js';
 
@@ -31,6 +32,21 @@ export const findMethod = (name) => ({
   title: titleOf(name),
   fields: METHODS[name].fields.map(localise),
 });
+
+/** Let the page sign and describe the calls of a module. */
+export function learnModule(module) {
+  const { name, contract, methods } = module;
+  learn({ methods: Object.fromEntries(methods.map((one) => [`${name}.${one.name}`, { ...one, contract, module }])) });
+}
+
+/** The same for all modules that are on. */
+export async function learnModules() {
+  const found = await Promise.all(me.coop.modules.map(({ name }) => call('module_describe', { name })));
+  found.filter(Boolean).forEach(learnModule);
+}
+
+/** Whether a method that the page knows belongs to a module. */
+export const isOfModule = (name) => 'module' in METHODS[name];
 
 /** All rows of a query that takes the key of the last row of the page before. */
 export async function listPaged(method, params, key, first = null) {

@@ -1,15 +1,15 @@
 // Calls in words, from their bytes: for a confirmation, an item of the approvals queue, and a ballot.
 // Every argument is shown: in the sentence, in the table below it, or under the technical details.
-import { sentence } from '../calls.js';
+import { METHODS, sentence } from '../calls.js';
 import { h } from '../dom.js';
 import { t } from '../i18n.js';
 import { me } from '../me.js';
 import { facts, table } from '../parts.js';
 import { ask } from '../rpc.js';
-import { findMethod, loadLists } from './book.js';
+import { findMethod, isOfModule, learnModules, loadLists } from './book.js';
 import { isReplacement, loadCurrent, withOptions } from './current.js';
 import { decodeProgram } from './programs.js';
-import { fill, fromBytes, show } from './values.js';
+import { fill, fromBytes, sayCall, show } from './values.js';
 
 const ROWS_OPEN_MAX = 8;
 const TITLE_CHANGES_MAX = 2;
@@ -31,6 +31,7 @@ const TECHNICAL = ['file', 'bytes', 'other'];
  *
  * @typedef {object} Told
  * @property {ToldCall[]} calls
+ * @property {(string | number)[]} people the accounts and member numbers that the calls name
  * @property {string} title
  * @property {(isDone?: boolean) => string} say the sentences of all calls
  * @property {() => any} details
@@ -52,7 +53,7 @@ async function loadLoan(scope) {
 }
 
 async function loadCall(call, next, isPast) {
-  if (!call.name) return { call };
+  if (!call.name || isOfModule(call.name)) return { call };
   const current = isPast ? null : await loadCurrent(call, next);
   const { name, values } = current && isReplacement(call, next) ? withOptions(call) : call;
   const method = findMethod(name);
@@ -90,7 +91,8 @@ function listRows(book, { call, method, scope, current }, around) {
             }),
       raw:
         !isEmpty(value) && TECHNICAL.includes((field.item ?? field).form) && JSON.stringify(value).replaceAll('"', ''),
-      isTold: isObvious || isEmpty(value) || gaps.includes(`{${field.name}}`),
+      isTold:
+        isObvious || isEmpty(value) || (value === false && field.isUsuallyOff) || gaps.includes(`{${field.name}}`),
     };
   });
 }
@@ -132,6 +134,11 @@ function titleOfChange(name, changed) {
 function tell(book, loaded, before) {
   const { call, method, scope, current, loan, isReplacing } = loaded;
   const plain = (title, text) => ({ ...call, title, say: () => text, details: () => null });
+  if (call.name && isOfModule(call.name)) {
+    const { module, ...own } = METHODS[call.name];
+    const say = (isDone) => sayCall({ ...book, module, objects: {} }, own, call.values, isDone);
+    return { ...plain(module.title), say };
+  }
   if (!method) return plain(t('form.otherAction'), t('form.unknown'));
   if (before?.isReplacing) return plain('', t('form.keepTerms'));
   const around = loan ? { asset: { field: { kind: 'asset' }, value: loan.asset }, ...scope } : scope;
@@ -170,6 +177,7 @@ export async function describeCalls(calls, { isPast = false, person, office, loa
   const told = loaded.map((one, at) => tell({ lists, person, office }, one, loaded[at - 1]));
   return {
     calls: told,
+    people: people.filter(Boolean),
     title: [...new Set(told.map(({ title }) => title))].filter(Boolean).join(t('semicolon')),
     say: (isDone) => told.map((one) => one.say(isDone)).join(t('form.space')),
     details: () => told.map((one) => one.details()),
@@ -181,4 +189,7 @@ export async function describeCalls(calls, { isPast = false, person, office, loa
  * @param {string} program in hex
  * @param {Options} [options]
  */
-export const describeProgram = (program, options) => describeCalls(decodeProgram(program), options);
+export async function describeProgram(program, options) {
+  if (decodeProgram(program).some(({ name }) => !name)) await learnModules();
+  return describeCalls(decodeProgram(program), options);
+}

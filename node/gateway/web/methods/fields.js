@@ -33,7 +33,7 @@ const UNIT_SECONDS = [1, 60, 3_600, DAY, 7 * DAY, 365 * DAY];
 
 function listContracts() {
   const numbers = [...new Set(Object.values(METHODS).map((one) => one.contract))];
-  return numbers.map((number) => [number, t(`topic.${contractName(number)}`)]);
+  return numbers.filter(contractName).map((number) => [number, t(`topic.${contractName(number)}`)]);
 }
 
 /** [value, text] of what is chosen and not typed; null for the rest. */

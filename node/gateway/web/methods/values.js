@@ -63,7 +63,8 @@ export function nameObject(book, name, number) {
 export const titleOf = (name) => (hasText(`title.${name}`) ? t(`title.${name}`) : t('form.otherAction'));
 
 /** The names of the built-in methods of a contract, which is given by its number. */
-export const listMethods = (contract) => Object.keys(METHODS).filter((name) => METHODS[name].contract === contract);
+export const listMethods = (contract) =>
+  Object.keys(METHODS).filter((name) => METHODS[name].contract === contract && !METHODS[name].module);
 
 /** The name of a built-in contract, or undefined. */
 export const contractName = (number) => listMethods(number)[0]?.split('.')[0];
@@ -200,7 +201,11 @@ export function fromBytes(field, value) {
   return Object.fromEntries(field.fields.map((one, at) => [camel(one.name), fromBytes(one, value[at] ?? null)]));
 }
 
-/** The sentence of a module's call with all its arguments, from what is signed. */
+/**
+ * The sentence of a module's call with all its arguments, from what is signed.
+ * @param {Book} book
+ * @param {Record<string, any>} method
+ */
 export function sayCall(book, { sentence, fields, own }, values, isDone) {
   const given = fields.map((field) => ({ field, value: fromBytes(field, values[field.name]) }));
   const scope = Object.fromEntries(given.map((one) => [one.field.name, one]));

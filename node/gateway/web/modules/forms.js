@@ -1,6 +1,5 @@
 // The form of a module's call; what was filled in is signed as one transaction.
 import { act, trial } from '../act.js';
-import { learn } from '../calls.js';
 import { clearDraft, form, openSheet } from '../controls.js';
 import { h } from '../dom.js';
 import { addTexts, t, who } from '../i18n.js';
@@ -11,11 +10,6 @@ import { hint } from '../parts.js';
 import * as TABLES from './locales/*.js';
 
 addTexts(TABLES);
-
-/** Let the page sign the calls of a module. */
-/** @param {Record<string, any>} module */
-export const learnMethods = ({ name, contract, methods }) =>
-  learn({ methods: Object.fromEntries(methods.map((one) => [`${name}.${one.name}`, { ...one, contract }])) });
 
 /** What a method does, in the first clause that names something, with dots for what is still to be filled in. */
 export function purpose(book, { sentence, fields, own }, fixed) {

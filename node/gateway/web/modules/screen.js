@@ -6,11 +6,12 @@ import { button, signButton } from '../controls.js';
 import { h, reload } from '../dom.js';
 import { t } from '../i18n.js';
 import { me } from '../me.js';
+import { learnModule } from '../methods/book.js';
 import { camel, capital, flatten, listFacts, nameObject, numberOf, say, scopeOf, show } from '../methods/values.js';
 import { price } from '../money.js';
 import { card, columns, facts, hint, row, rows } from '../parts.js';
 import { ask, call } from '../rpc.js';
-import { begin, learnMethods, listOpen, purpose } from './forms.js';
+import { begin, listOpen, purpose } from './forms.js';
 
 const TRIAL_GAS = 100_000;
 const TRIAL_SECONDS = 480;
@@ -82,7 +83,7 @@ export async function load([name, kindName, number]) {
     roles: ['auth_roles', { address: me.address }],
   });
   if (!module) return {};
-  learnMethods(module);
+  learnModule(module);
   const lists = await Promise.all(module.objects.map(async (kind) => [kind.name, await listObjects(kind)]));
   const named = { fund: funds.map(({ fund, name }) => ({ number: fund, name })) };
   const book = { module, lists: named, objects: Object.fromEntries(lists) };

@@ -12,7 +12,7 @@ import { banner, keyFigure, panel, split } from '../parts.js';
 import { fileField } from '../reports/fields.js';
 import { awaitReport, forgetReport, loadReport, whenReady } from '../reports/long.js';
 import { user } from '../user.js';
-import { toBase64 } from './vouchers.js';
+import { toBase64 } from '../actions/documents.js';
 
 const FILE_BYTES_MAX = 700_000;
 const REFERENCE_BYTES_MAX = 16;

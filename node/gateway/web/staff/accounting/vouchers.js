@@ -3,29 +3,19 @@ import { hex } from '../../codec.js';
 import { button, draft, textField } from '../../controls.js';
 import { h } from '../../dom.js';
 import { t } from '../../i18n.js';
-import { Refused, call } from '../../rpc.js';
+import { call } from '../../rpc.js';
 import { sha256 } from '../../sha256.js';
+import { uploadFile, uploadNote } from '../actions/documents.js';
 import { saveFile } from '../list.js';
 import { fileField } from '../reports/fields.js';
 import { user } from '../user.js';
 
-const FILE_BYTES_MAX = 2 * 1024 * 1024;
-const PART_BYTES = 512 * 1024;
 const DESCRIPTION_CHARS_MAX = 100;
 const DIGESTS_AT_ONCE = 50;
 const NO_VOUCHER = `0x${'0'.repeat(64)}`;
 
 /** @type {Map<string, {description: string, name: string}>} by digest, which never names anything else */
 const known = new Map();
-
-/** A file, or a part of one, in base64. @param {Blob} blob @returns {Promise<string>} */
-export const toBase64 = (blob) =>
-  new Promise((resolve, reject) => {
-    const reader = new FileReader();
-    reader.onload = () => resolve(String(reader.result).replace(/^data:[^,]*,?/, ''));
-    reader.onerror = () => reject(new Refused('accounting.unreadable'));
-    reader.readAsDataURL(blob);
-  });
 
 /**
  * The fields for a description and a file. Without a directory only the file's digest can be kept.
@@ -40,22 +30,6 @@ export const voucherFields = (fileLabel) => [
   h('p.soft.small', t(user.hasDirectory ? 'accounting.fileNote' : 'accounting.fileNote.noDirectory')),
 ];
 
-async function upload(file, topic) {
-  if (!file.size || file.size > FILE_BYTES_MAX) throw new Refused('accounting.fileSize');
-  let stored = null;
-  for (let offset = 0; !stored; offset += PART_BYTES) {
-    const data = await toBase64(file.slice(offset, offset + PART_BYTES));
-    stored = await call('directory_putAttachment', {
-      name: file.name.slice(-100),
-      size: file.size,
-      topic,
-      offset,
-      data,
-    });
-  }
-  return stored;
-}
-
 /**
  * Keep what `voucherFields` has read. Returns the digest for the entry, and the calls that put it on file.
  * @param {string} [description]
@@ -65,8 +39,8 @@ export async function recordVoucher(description) {
   const file = draft.voucher;
   if (!user.hasDirectory)
     return { document: file ? hex(sha256(new Uint8Array(await file.arrayBuffer()))) : NO_VOUCHER, calls: [] };
-  const stored = file ? await upload(file, description) : await call('directory_putNote', { text: description });
-  return { document: stored.commitment, calls: stored.calls.map((one) => [one.method, one.arguments]) };
+  const { commitment, calls } = await (file ? uploadFile(file, { topic: description }) : uploadNote(description));
+  return { document: commitment, calls };
 }
 
 /** Fetch the descriptions that are not known yet. @param {{document: string}[]} rows */

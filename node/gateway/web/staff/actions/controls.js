@@ -9,6 +9,7 @@ import { price } from '../../money.js';
 import { ask } from '../../rpc.js';
 import { technical } from '../parts.js';
 import { memberPicker, pickedMember } from '../people.js';
+import { uploadChooser } from './documents.js';
 
 /**
  * A list from which one option is chosen.
@@ -38,8 +39,9 @@ export function select(path, label, options, chosen, choose, wrong) {
 /**
  * The controls of one drawing of a form. `listOpen()` names those that are still to be filled in.
  * @param {boolean} isChecked the form was submitted, so what is missing is marked
+ * @param {(field: any) => boolean} [isUploaded] the file of an argument goes to the directory
  */
-export function makeControls(isChecked) {
+export function makeControls(isChecked, isUploaded = () => false) {
   const checks = new Map();
   const need = (path, isFilled, text = t('needed')) => (checks.set(path, isFilled), isChecked && !isFilled && text);
 
@@ -78,11 +80,13 @@ export function makeControls(isChecked) {
     return { items: [h('div', picker, other)], value: () => value };
   }
 
-  function file(path, label, read) {
+  function file(field, path, label, read) {
     const [value] = read((draft[path] ?? '').trim()) ?? [];
     const wrong = need(path, value !== undefined, t('form.badBytes'));
     const checksum = technical(input({ name: path, label: t('actions.checksum', { label }) }));
-    const chooser = fileChooser(path, t('actions.file', { label }));
+    const chooser = isUploaded(field)
+      ? uploadChooser(`${path}.file`, label)
+      : fileChooser(path, t('actions.file', { label }));
     return {
       items: [h('div', chooser, checksum, wrong && h('p.wrong', { role: 'alert' }, wrong))],
       value: () => value,
@@ -93,7 +97,7 @@ export function makeControls(isChecked) {
   function replace(field, path, label, read, typed) {
     if (field.form === 'address' || field.kind === 'member') return person(field, path, label);
     if (field.kind === 'loan') return { ...typed, items: [...typed.items, loanFinder(path)] };
-    return field.form === 'file' ? file(path, label, read) : null;
+    return field.form === 'file' ? file(field, path, label, read) : null;
   }
 
   return { choose, replace, listOpen: () => [...checks].filter(([, isFilled]) => !isFilled).map(([path]) => path) };

@@ -3,6 +3,7 @@
 //   button(t('loans.waive'), () => openForm('lending.waive', { loan: 3 }))
 //
 // The form asks for the other arguments, and review.js then offers what the user can do with the call.
+import { formatAddress } from '../../address.js';
 import { draft, form, openSheet, write } from '../../controls.js';
 import { t } from '../../i18n.js';
 import { findMethod, listLeaves, loadLists } from '../../methods/book.js';
@@ -10,11 +11,13 @@ import { recordParts } from '../../methods/fields.js';
 import { PPM, showSpan } from '../../methods/values.js';
 import { amount } from '../../money.js';
 import { call } from '../../rpc.js';
-import { officeTitle } from '../user.js';
+import { officeTitle, user } from '../user.js';
 import { makeControls } from './controls.js';
+import { findConcerned, uploadFile } from './documents.js';
 import { review } from './review.js';
 
 const PATH = 'form.';
+const PAPERS = ['document', 'statement', 'reason', 'text'];
 const CHECKED = `${PATH}!`;
 
 /**
@@ -49,6 +52,7 @@ export async function loadForm(name, fixed = {}, options = {}) {
     submit: review,
     ...options,
     fixed,
+    isPublic: name.startsWith('voting.'), // the text of a proposal is for all members
     lists: { ...lists, ...(role && { role }) },
     open: fields.filter((field) => field.name !== method.own && !known.includes(field)),
     known: Object.fromEntries(known.map((field) => [field.name, { field, value: fixed[field.name] }])),
@@ -71,21 +75,43 @@ function asTyped({ form, kind }, value, lists) {
   return form === 'number' && !(kind in lists) && !['asset', 'member'].includes(kind) ? String(value) : value;
 }
 
+/** Papers that approvers and auditors read. The checksum of any other file must be the same for whoever gives it. */
+const isUploaded = ({ name, form }) => user.hasDirectory && form === 'file' && PAPERS.includes(name);
+
+/** Upload the chosen papers, and put their commitments among the values. Returns the calls that file them. */
+async function uploadPapers(fields, values) {
+  const chosen = fields.filter((field) => isUploaded(field) && draft[`${PATH}${field.name}.file`]);
+  const named = (field, value) =>
+    value instanceof Uint8Array && field.form === 'address' ? formatAddress(value) : value;
+  const people = fields
+    .filter(({ form, kind }) => form === 'address' || kind === 'member')
+    .map((one) => named(one, values[one.name]));
+  const beside = [];
+  for (const { name } of chosen) {
+    const account = await findConcerned(people.filter(Boolean));
+    const { commitment, calls } = await uploadFile(draft[`${PATH}${name}.file`], { account });
+    values[name] = commitment;
+    beside.push(...calls);
+  }
+  return beside;
+}
+
 /**
  * Draw a form.
  * @param {Awaited<ReturnType<typeof loadForm>>} loaded
  */
-export function formView({ open, known, fixed, lists, calls, submit, done }) {
-  const controls = makeControls(Boolean(draft[CHECKED]));
+export function formView({ open, known, fixed, lists, calls, submit, done, isPublic }) {
+  const controls = makeControls(Boolean(draft[CHECKED]), (field) => !isPublic && isUploaded(field));
   const parts = recordParts({ lists, controls }, open, PATH, '', known);
-  const send = (typed) => {
+  const send = async (typed) => {
     const [missing] = controls.listOpen();
     if (missing) {
       write(CHECKED, true);
       return document.getElementById(`field-${missing}`)?.focus();
     }
-    const values = Object.fromEntries(open.map(({ name }, at) => [name, parts[at].value(typed)]));
-    return submit(calls({ ...fixed, ...values }), { done: () => (clearForm(), done?.()) });
+    const values = { ...fixed, ...Object.fromEntries(open.map(({ name }, at) => [name, parts[at].value(typed)])) };
+    const beside = await uploadPapers([...Object.values(known).map(({ field }) => field), ...open], values);
+    return submit(calls(values), { beside, done: () => (clearForm(), done?.()) });
   };
   return form(
     parts.flatMap((one) => one.items),

@@ -1,6 +1,6 @@
 // Put calls to the members: the proposal types that may decide them, the proposal's form, and its confirmation.
 import { act, explainFailure } from '../../act.js';
-import { METHODS } from '../../calls.js';
+import { METHODS, sentence } from '../../calls.js';
 import { hex, unhex } from '../../codec.js';
 import { draft, form, openSheet, textField, write } from '../../controls.js';
 import { h } from '../../dom.js';
@@ -14,6 +14,7 @@ import { call } from '../../rpc.js';
 import { banner } from '../parts.js';
 import { makeControls, select } from './controls.js';
 import { describeRequest } from './describe.js';
+import { sayBeside } from './documents.js';
 
 const PATH = 'proposal.';
 const TITLE_BYTES_MAX = 128;
@@ -27,6 +28,7 @@ const NO_PROGRAM = '0x';
  * @property {boolean} isTested
  * @property {import('../../rpc.js').Refused | null} failure why it would fail if it passed today
  * @property {boolean} isOnlyWay no office can make these calls
+ * @property {import('../../rpc.js').Refused | false} [notForBoard] why the officers cannot make them this time
  */
 
 /**
@@ -75,7 +77,15 @@ async function confirm(vote, type, values, memo, slip) {
   ];
   const names = { hearing: (time) => date(time, 'hour') };
   const given = { ...values, type: type.type, program: unhex(vote.program) };
-  return act([[name, given]], { ...slip, names, memo, more, label: t('actions.toMembers') });
+  const say = (made, options) => (made.name === name ? sentence : sayBeside)(made, options);
+  return act([[name, given], ...(slip.beside ?? [])], {
+    ...slip,
+    names,
+    say,
+    memo,
+    more,
+    label: t('actions.toMembers'),
+  });
 }
 
 function view(vote, told, slip) {
@@ -102,6 +112,7 @@ function view(vote, told, slip) {
   return [
     told && h('p.effect', told.say(false)),
     vote.failure && testRun(vote),
+    vote.notForBoard && banner('warn', t('actions.notForBoard'), vote.notForBoard.lines[0]),
     form(items, t('actions.review'), send),
   ];
 }
@@ -109,7 +120,7 @@ function view(vote, told, slip) {
 /**
  * Ask for the title and the reason of a proposal, and then offer it for signing.
  * @param {Vote} vote
- * @param {{done?: () => void, title?: string}} [slip] `title` is the one that is suggested
+ * @param {import('./review.js').Slip} [slip]
  */
 export async function openProposal(vote, slip = {}) {
   const told = vote.program !== NO_PROGRAM && (await describeRequest(vote.program));

@@ -11,33 +11,42 @@ import { encodeProgram } from '../../methods/programs.js';
 import { ask } from '../../rpc.js';
 import { banner } from '../parts.js';
 import { loadPeople, personText } from '../people.js';
+import { user } from '../user.js';
 import { describeRequest, describeSigned } from './describe.js';
+import { askReason, sayBeside } from './documents.js';
 import { findVote, openProposal } from './proposal.js';
 
 const NEEDS_ROLE = 38;
 const NOT_REQUESTABLE = 5208;
 
-/** @typedef {{done?: () => void, title?: string}} Slip */
+/**
+ * @typedef {object} Slip
+ * @property {() => void} [done] follows a success
+ * @property {string} [title] the one that is suggested for a proposal
+ * @property {import('../../calls.js').Call[]} [beside] put notes and files on file, in the same transaction
+ */
 
 const passed = () => banner('good', t('actions.passed'));
 
 const voteButton = (vote, slip) =>
   vote && !vote.failure && button(t('actions.toMembersInstead'), () => openProposal(vote, slip), 'second');
 
+/** @param {import('../../calls.js').ReadCall} call */
+const identify = ({ name, values }) =>
+  JSON.stringify([name, values], (_, one) => (typeof one === 'bigint' ? `${one}` : one));
+
 async function offerSigning(calls, vote, slip) {
-  const told = await describeSigned(decodeBody(encodeBody({ calls, until: 0, gas: 0 })).calls);
-  const say = (call, { isDone }) => told.calls.find((one) => isSame(one, call)).say(isDone);
-  return act(calls, {
+  const all = [...calls, ...(slip.beside ?? [])];
+  const told = await describeSigned(decodeBody(encodeBody({ calls: all, until: 0, gas: 0 })).calls);
+  const say = (call, { isDone }) => told.calls.find((one) => identify(one) === identify(call)).say(isDone);
+  const details = () => told.calls.slice(0, calls.length).map((one) => one.details());
+  return act(all, {
     ...slip,
     say,
     label: t('actions.sign'),
-    more: () => [told.details(), passed(), voteButton(vote, slip)],
+    more: () => [details(), passed(), voteButton(vote, slip)],
   });
 }
-
-const write = ({ name, values }) =>
-  JSON.stringify([name, values], (_, one) => (typeof one === 'bigint' ? `${one}` : one));
-const isSame = (a, b) => write(a) === write(b);
 
 function describeNeeds({ missing, eligible, waitDays }) {
   const who = eligible.map(personText).join(t('staff.comma'));
@@ -46,19 +55,34 @@ function describeNeeds({ missing, eligible, waitDays }) {
   return h('p', missing > 0 && needs, waitDays > 0 && [t('form.space'), t('actions.waits', { n: waitDays })]);
 }
 
-async function offerRequest({ request, program, receipt, directors }, vote, slip) {
-  const pending = receipt.events.findLast(
-    ({ contract, event }) => contract === 'controls' && event === 'pending',
-  )?.fields;
+/** @param {string[]} [reason] what was put on file as the reason, once that was asked for */
+async function offerRequest(filing, vote, slip, reason) {
+  const { request, program, receipt, directors } = filing;
+  const isPending = ({ contract, event }) => contract === 'controls' && event === 'pending';
+  const pending = receipt.events.findLast(isPending)?.fields;
   const [told] = await Promise.all([describeRequest(hex(program)), loadPeople(pending?.eligible ?? [])]);
   const to = pending?.eligible.every((one) => directors.includes(one)) ? 'board' : 'approval';
-  const say = (_, { isDone }) =>
-    pending ? t(`actions.${to}.${isDone ? 'done' : 'effect'}`, { what: told.say(false) }) : told.say(isDone);
-  return act(request, {
+  const say = (call, { isDone }) => {
+    if (call.name !== 'controls.request') return sayBeside(call, { isDone });
+    return pending ? t(`actions.${to}.${isDone ? 'done' : 'effect'}`, { what: told.say(false) }) : told.say(isDone);
+  };
+  const withReason = (calls, said) =>
+    offerRequest(filing, vote, { ...slip, beside: [...(slip.beside ?? []), ...calls] }, said);
+  const more = () => [
+    told.details(),
+    reason?.map((line) => h('p.said', line)),
+    passed(),
+    pending && describeNeeds(pending),
+    user.hasDirectory &&
+      !reason?.length &&
+      button(t('actions.addReason'), () => askReason(told.people, withReason), 'link'),
+    voteButton(vote, slip),
+  ];
+  return act([...request, ...(slip.beside ?? [])], {
     ...slip,
     say,
+    more,
     label: t(pending ? `actions.${to}` : 'actions.sign'),
-    more: () => [told.details(), passed(), pending && describeNeeds(pending), voteButton(vote, slip)],
   });
 }
 
@@ -89,6 +113,10 @@ export async function review(calls, slip = {}) {
   if (filing?.receipt.ok) return offerRequest(filing, vote, slip);
   // What only a vote can do may become possible while the members vote, so its failure is only a warning.
   const refused = filing?.receipt ?? receipt;
-  if (vote && (!vote.failure || vote.isOnlyWay)) return openProposal(vote, slip);
+  if (vote && (!vote.failure || vote.isOnlyWay))
+    return openProposal(
+      { ...vote, notForBoard: refused.code !== NEEDS_ROLE && !vote.failure && (await explainFailure(refused)) },
+      slip,
+    );
   throw refused.code === NEEDS_ROLE && vote ? vote.failure : await explainFailure(refused);
 }

@@ -3,6 +3,7 @@ import { METHODS } from '../../calls.js';
 import { draft, input, write } from '../../controls.js';
 import { h } from '../../dom.js';
 import { t } from '../../i18n.js';
+import { isOfModule } from '../../methods/book.js';
 import { titleOf } from '../../methods/values.js';
 import { banner, head, panel, split, switcher } from '../parts.js';
 import { holds, officeTitle, user } from '../user.js';
@@ -19,6 +20,7 @@ const WITH_TERMS = {
   'voting.set_policy': 'vote',
 };
 
+const listBuiltIn = () => Object.keys(METHODS).filter((name) => !isOfModule(name));
 const isOfMyOffice = ({ offices }) => offices.some((one) => user.offices.includes(one));
 const isForVote = ({ offices, isVoted, isForAnybody }) => isVoted && !offices.length && !isForAnybody;
 const FILTERS = { mine: isOfMyOffice, votes: isForVote, all: () => true };
@@ -27,7 +29,7 @@ const FILTERS = { mine: isOfMyOffice, votes: isForVote, all: () => true };
 const wanted = { filter: 'mine', text: '' };
 
 export async function load([name]) {
-  if (!Object.hasOwn(METHODS, name ?? '')) return {};
+  if (!listBuiltIn().includes(name)) return {};
   return { name, form: !METHODS[name].exception && (await loadForm(name)) };
 }
 
@@ -47,7 +49,7 @@ const topicOf = (name) => t(`topic.${name.split('.')[0]}`);
 function listFound() {
   const words = wanted.text.toLowerCase().split(/\s+/).filter(Boolean);
   const fits = (name) => words.every((word) => `${titleOf(name)} ${topicOf(name)}`.toLowerCase().includes(word));
-  return Object.keys(METHODS).filter((name) => (words.length ? fits(name) : FILTERS[wanted.filter](METHODS[name])));
+  return listBuiltIn().filter((name) => (words.length ? fits(name) : FILTERS[wanted.filter](METHODS[name])));
 }
 
 function actions(open) {

@@ -88,6 +88,9 @@ export async function loadTills() {
   };
 }
 
+/** @returns {import('../../calls.js').Call} */
+const giveDesk = (holder) => ['members.grant_role', { holder, role: 'desk', termSeconds: 0 }];
+
 /** A new teller gets the limits of the present ones, and as a rule also serves members at the desk. */
 function appointTeller({ tellers, par }) {
   const usual = Object.fromEntries(Object.entries(USUAL_LIMITS).map(([name, shares]) => [name, shares * BigInt(par)]));
@@ -99,13 +102,7 @@ function appointTeller({ tellers, par }) {
       title: t('products.appointTeller'),
       filled: { ...usual, ...tellers.find(({ asset }) => asset === me.asset), isDesk: true },
       fields: (method) => [...method.fields, desk],
-      calls: ({ isDesk, ...till }) =>
-        isDesk
-          ? [
-              [SET_TILL, till],
-              ['members.grant_role', { holder: till.cashier, role: 'desk', termSeconds: 0 }],
-            ]
-          : [[SET_TILL, till]],
+      calls: ({ isDesk, ...till }) => (isDesk ? [[SET_TILL, till], giveDesk(till.cashier)] : [[SET_TILL, till]]),
     },
   );
 }

@@ -58,9 +58,6 @@ export const TEXTS = {
   'accounting.done.payment': 'Requested {sum} for {who} from the budget line {line}.',
   'accounting.effect.voucher': 'Put its voucher on file.',
   'accounting.done.voucher': 'Its voucher is on file.',
-  'no.accounting.fileSize':
-    'The file cannot be attached.\nIt is empty, or larger than 2 MB.\nScan it again at a lower resolution.',
-  'no.accounting.unreadable': 'The file cannot be read.\nIt may have been moved or changed.\nChoose it again.',
   'no.accounting.listSize':
     'The file is too large.\nA payment list can have 700 KB and 10,000 rows.\nSplit it, or save it as CSV with only the two columns.',
   'accounting.newList': 'New payment list',

@@ -57,8 +57,6 @@ export const TEXTS = {
   'accounting.done.payment': '已申请从预算项目“{line}”付给{who} {sum}。',
   'accounting.effect.voucher': '将把凭证归档。',
   'accounting.done.voucher': '凭证已归档。',
-  'no.accounting.fileSize': '无法附上这个文件。\n文件是空的，或超过 2 MB。\n请用较低的分辨率重新扫描。',
-  'no.accounting.unreadable': '无法读取这个文件。\n文件可能已被移动或修改。\n请重新选择。',
   'no.accounting.listSize': '文件太大。\n付款名单最多 700 KB、10,000 行。\n请拆分，或只保留两列并另存为 CSV。',
   'accounting.newList': '新的付款名单',
   'accounting.listFile': '名单',

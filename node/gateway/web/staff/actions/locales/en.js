@@ -56,4 +56,10 @@ export const TEXTS = {
   'actions.toMembersInstead': 'Put to the members instead',
   'actions.proposalTitle': 'Title (public; name nobody)',
   'actions.proposalReason': 'Reason (optional and public)',
+  'actions.addReason': 'Add a reason or minutes',
+  'actions.minutes': 'Minutes or other paper',
+  'actions.upload': '{label} (PDF, JPEG or PNG, up to 2 MB)',
+  'actions.notForBoard': 'The officers cannot decide this.',
+  'no.actions.file':
+    'The file cannot be uploaded.\nIt is empty, larger than 2 MB, or no longer readable.\nChoose a smaller PDF, JPEG or PNG file.',
 };

@@ -50,4 +50,9 @@ export const TEXTS = {
   'actions.toMembersInstead': '改为提交社员表决',
   'actions.proposalTitle': '标题（公开，请勿写姓名）',
   'actions.proposalReason': '理由（公开，可不填）',
+  'actions.addReason': '附上理由或会议记录',
+  'actions.minutes': '会议记录或其他材料',
+  'actions.upload': '{label}（PDF、JPEG 或 PNG，最大 2 MB）',
+  'actions.notForBoard': '这件事不能由任职人员决定。',
+  'no.actions.file': '这个文件无法上传。\n它是空的、超过了 2 MB，或已无法读取。\n请选择较小的 PDF、JPEG 或 PNG 文件。',
 };

@@ -1,0 +1,102 @@
+"""Products and staff: a director changes a product, appoints a teller, and puts a rule to the members."""
+
+import pytest
+
+from tests.protocol.founded import DAY
+from tests.web.staff.counter_steps import take_cash
+from tests.web.staff.inspection import inspect
+
+pytestmark = [pytest.mark.cluster, pytest.mark.slow]
+
+CHOOSE_MINUTES = """document.querySelector('dialog [type=file]')
+  .onchange({ target: { files: [new File(['%PDF-1.4 minutes'], 'Minutes.pdf')] } })"""
+
+
+def approve_newest(office, handle="director2"):
+    items = office.town.json("d1", "approvals")
+    office.coop.approve(office.who(handle), max(one["number"] for one in items))
+
+
+def test_step_22_a_director_proposes_a_new_loan_rate_with_old_and_new_values(office):
+    director = office.laptop("director", "products")
+    inspect(director, "products")
+    director.go("products/change/loan/2")
+    inspect(director, "products-terms")
+    director.click("Review")
+    director.see("Nothing has changed.")
+    director.fill("Interest rate", "14")
+    director.click("Review")
+    director.see('Expected: "14 %"')
+    director.fill("Interest rate", "14 %")
+    director.fill("Largest loan (KES)", "750,000")
+    director.click("Review")
+    director.see(
+        "Ask the board to approve: Change the loan product “Normal Loan”. Existing loans keep their terms."
+    )
+    director.see(
+        "Interest rate 12 % 14 %", "750,000.00 KES", "It needs 1 more signature, from:", "Bakari Oduvari"
+    )
+    inspect(director, "products-review")
+    director.click("Add a reason or minutes")
+    director.fill("Reason", "Covers the higher rate on savings.")
+    director.run(CHOOSE_MINUTES)
+    director.click("Review")
+    director.see("“Covers the higher rate on savings.”", "Minutes.pdf", "Put the attachment on file.")
+    director.sign("The test run succeeded.", button="Send to the board", receipt="not yet in effect")
+
+    director.go("governance")
+    director.see("Change Normal Loan: largest loan, interest rate", "1 of 2 signed")
+    inspect(director, "governance")
+    approve_newest(office)
+    director.go("products")
+    director.see("Normal Loan 14 %")
+
+    director.go("products/new/charge/withdrawal")
+    director.fill("Name", "Counter fee")
+    director.click("Review")
+    director.sign("Introduce the charge “Counter fee”.", button="Send to the board")
+    approve_newest(office)
+    director.go("products/charges")
+    director.see("Counter fee Cash withdrawal")
+    inspect(director, "products-charges")
+
+
+def test_step_23_the_board_appoints_a_teller_who_serves_a_member(office):
+    director = office.laptop("director", "products/tills")
+    inspect(director, "products-tills")
+    director.click("Appoint a teller")
+    director.fill("Teller", "subira")
+    director.keys("Enter")
+    director.see("Subira Mutwendo no. 5 Change")
+    director.fill("Till limit (KES)", "9,000,000")
+    inspect(director, "products-appoint")
+    director.click("Review")
+    director.see("That did not work", "cash ceiling")  # A resolution that would fail says so first.
+    director.click("Back")
+    director.fill("Till limit (KES)", "100,000")
+    director.click("Review")
+    appointed = "Appoint Subira Mutwendo (no. 5) to the role “Member service”."
+    director.sign(
+        "a till that may hold 100,000.00 KES", appointed, "then waits 2 days", button="Send to the board"
+    )
+    approve_newest(office)
+    office.coop.wait(2 * DAY + 60)
+    director.see("Sign in to the back office")  # A sign-in lasts 12 hours.
+    director.sign_in()
+    director.go("products/tills")
+    director.see("Subira Mutwendo no. 5 0.00 100,000.00")
+    assert "desk" in office.coop.offices(office.who("subira"))
+    assert "Subira Mutwendo" in take_cash(office.laptop("subira"), 6, "700", "Tumaini Wambiro")
+
+
+def test_a_limit_that_only_the_members_set_is_put_to_them(office):
+    director = office.laptop("director")
+    for tab in ("officers", "votes", "limits"):
+        director.go(f"products/{tab}")
+        inspect(director, f"products-{tab}")
+    director.click("Change", near="Cash ceiling for tellers", selector="button")
+    director.fill("Cash in the till (KES)", "2,000,000")
+    director.click("Review")
+    director.see("Put to the members", "Limit every till to 2,000,000.00 KES", "Quorum")
+    director.click("Review")
+    director.sign("Cash in the till 1,250,000.00 KES 2,000,000.00 KES", "Bylaw", button="Put to the members")

@@ -77,7 +77,7 @@ class ExportColumn(Params):
     kind: ColumnKind = "text"
 
 
-class ExportParams(Params):
+class ListExportParams(Params):
     """A list as a screen shows it."""
 
     title: _Label
@@ -118,7 +118,7 @@ async def get_people(call: Call, params: PeopleParams) -> StaffPeople:
         return StaffPeople([describe(account) for account in dict.fromkeys(accounts)])
 
 
-async def export_list(call: Call, params: ExportParams) -> Workbook:
+async def export_list(call: Call, params: ListExportParams) -> Workbook:
     """Make a workbook of a list, and log whose rows it has."""
     columns = [(column.heading, column.kind) for column in params.columns]
     table = await asyncio.to_thread(read_list, params.title, columns, params.rows)
@@ -155,7 +155,7 @@ METHODS: tuple[Method[Any], ...] = (
     ),
     Method(
         "staff_exportList",
-        ExportParams,
+        ListExportParams,
         Workbook,
         "A list of the back office as an xlsx workbook.",
         export_list,

@@ -7,7 +7,6 @@ from node.client.profile import Connection
 from node.client.rpc import RpcClient
 from node.common.failure import Failure
 from node.common.i18n.message import _, join_messages
-from node.gateway.page_files import load_page, load_staff_page
 
 
 def verify_page(*urls: str) -> None:
@@ -16,6 +15,8 @@ def verify_page(*urls: str) -> None:
     Args:
         urls: Gateway URLs. Default: those set with coop connect.
     """
+    from node.gateway.page_files import load_page, load_staff_page  # It loads all contracts.
+
     if not urls:
         connection = Connection(session.rpc) if session.rpc else session.home.connection()
         urls = (connection.url, *connection.others)

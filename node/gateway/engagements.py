@@ -267,10 +267,11 @@ SCOPED: Final[dict[str, _Rule]] = {
     **_all_of("staff_exportReport staff_getReport", _of_report),
     # These screens show names, phone numbers and notes beside the figures.
     **_all_of("staff_listApplications staff_listArrears", _of_today(Scope.LOANS | Scope.NAMES)),
-    "staff_getLoan": _of_today(Scope.LOANS | Scope.NAMES, "loan", lending.LOAN),
-    **_all_of(
-        "member_getPeriod staff_getMember", _of_today(Scope.ACCOUNTS | Scope.LOANS | Scope.NAMES, "member")
+    "staff_getMember": _of_today(Scope.ACCOUNTS | Scope.LOANS | Scope.NAMES, "member"),
+    "member_getPeriod": lambda call, parties, params: _of_postings(
+        Scope.ACCOUNTS | Scope.LOANS | Scope.NAMES, params, parties.of_value(MEMBER, params.member)
     ),
+    "staff_getLoan": _of_today(Scope.LOANS | Scope.NAMES, "loan", lending.LOAN),
     "staff_drawSample": _of_sample,
     "staff_listAccess": lambda call, parties, params: Need(Scope.BOOKS | Scope.ACCOUNTS, (params.day,) * 2),
     "staff_listOverrides": lambda call, parties, params: _of_postings(Scope.LOANS, params, ()),

@@ -220,6 +220,12 @@ def test_an_auditor_gets_only_the_reports_and_days_of_the_engagement(town):
     assert report(town, "trial-balance", AUDITOR, **YEAR) == report(town, "trial-balance", AUDITOR) == OUTSIDE
     assert read(town, AUDITOR, "staff_listEntries") == OUTSIDE
     assert read(town, AUDITOR, "staff_exportReport", report="tax", names=True, **days) == OUTSIDE
+    assert (
+        read(town, AUDITOR, "staff_getMember", member=6)
+        == read(town, AUDITOR, "staff_listArrears")
+        == OUTSIDE
+    )
+    assert read(town, AUDITOR, "member_getPeriod", member=6, **days) == OUTSIDE
     assert read(town, AUDITOR, "staff_getDashboard") == NOT_YOURS
     report(town, "entries", AUDITOR, accountClass=3010, **days)
     today = format_day(town.coop.today)

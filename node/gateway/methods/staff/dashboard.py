@@ -22,6 +22,7 @@ from node.gateway.methods.staff.long_reports import (
     await_report,
     open_books,
 )
+from node.gateway.office_reads import log_reading
 from node.gateway.schemas import Form
 from node.gateway.service import Call
 from protocol.contracts.assets.records import get_asset
@@ -162,7 +163,10 @@ async def get_exposures(call: Call, params: TicketParams) -> Exposures:
         tables = tabulate_indicators(call.store, call.service.home, "", tr, is_private=True)
         return next(one.value for one in tables if one.value["currency"] == symbol)
 
-    return Exposures(*await await_report(call, params, "exposures", tabulate))
+    ticket, tables = await await_report(call, params, "exposures", tabulate)
+    if tables is not None:
+        await log_reading(call, "staff_getExposures", [int(one["member"]) for one in tables["large"]])
+    return Exposures(ticket, tables)
 
 
 METHODS: tuple[Method[Any], ...] = (

@@ -6,7 +6,6 @@ from typing import Final
 from node.backoffice.accounting.business_years import list_late_adjustments, load_trial_balance
 from node.backoffice.accounting.journals import load_moves
 from node.backoffice.accounting.source import Source, date_of
-from node.client.exports.class_names import name_class
 from node.client.exports.descriptions import describe, describe_memo
 from node.client.exports.report_table import Cell, Table, make_columns
 from node.common.i18n.message import _
@@ -42,7 +41,7 @@ def tabulate_class(source: Source, class_: int) -> Table:
         rows.append((*cells, *sides, source.figure(opening + debits - credits)))
     sums = map(source.figure, (debits, credits, opening + debits - credits))
     rows.append((None, tr("total"), None, None, *sums))
-    return Table(f"{class_} {name_class(class_, tr)}", _COLUMNS, rows)
+    return Table(str(class_), _COLUMNS, rows)
 
 
 def _walk_entries(source: Source, class_: int) -> Iterator[tuple[tuple[Cell, ...], int, int]]:

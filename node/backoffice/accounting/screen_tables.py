@@ -78,11 +78,14 @@ class ShownTable:
         """Return the rows by a column, with empty cells last; in the report's own order for any other key."""
         at = next((at for at, column in enumerate(self.columns) if column.key == key), None)
         name = f"-{key}" if is_descending else key
-        if at is not None and name not in self._orders:
+        if at is None:
+            return self.rows
+        if (ordered := self._orders.get(name)) is None:
             filled = [row for row in self.rows if row[at] is not None]
             filled.sort(key=lambda row: _rank(row[at]), reverse=is_descending)
-            self._orders = {name: filled + [row for row in self.rows if row[at] is None]}
-        return self.rows if at is None else self._orders[name]
+            ordered = filled + [row for row in self.rows if row[at] is None]
+            self._orders = {name: ordered}
+        return ordered
 
     def list_members(self, rows: Sequence[Sequence[ShownCell]]) -> set[int]:
         """List the members whose business some rows show."""

@@ -19,6 +19,14 @@ def select(device, name, text):
     device.wait(f"({SELECT})({json.dumps(name)}, {json.dumps(text)})")
 
 
+def enter(device, name, value):
+    """Set a field whose control the browser draws, such as a date."""
+    field = f"document.getElementById('field-{name}')"
+    device.wait(
+        f"{field} && (({field}.value = {json.dumps(value)}), {field}.dispatchEvent(new Event('input')))"
+    )
+
+
 def attach(device, name, path):
     """Choose a file in a field."""
     device.wait(f"document.getElementById('field-{name}') !== null")

@@ -8,7 +8,7 @@ from openpyxl import load_workbook
 from node.common.journal.postings import format_day
 from tests.node.busy_books import confirm_plan, go_to, pay_plan, post_entry, save
 from tests.protocol.founded import DAY, DOC, c
-from tests.web.staff.books import PDF, approve_request, attach, select
+from tests.web.staff.books import PDF, approve_request, attach, enter, select
 from tests.web.staff.inspection import inspect
 
 pytestmark = [pytest.mark.cluster, pytest.mark.slow]
@@ -18,8 +18,11 @@ LINES = """[...document.querySelectorAll('tbody tr')]
   .map((row) => [row.querySelector('a').hash, row.lastChild.innerText])"""
 
 
-def approve_entry(office, number):
-    office.coop.checked(office.who("treasurer2"), c("treasury.approve_booking", number))
+def approve_entry(office, number, *shown):
+    checker = office.laptop("treasurer2", f"approvals/journal-{number}")
+    checker.see(*shown)
+    checker.click("Approve and sign")
+    checker.sign()
 
 
 def pay_rent(office, treasurer, folder):
@@ -34,7 +37,7 @@ def pay_rent(office, treasurer, folder):
         "900.00 KES: debit 5020 Other expenses, credit 1010 Bank · Juma Zubasha", RENT, "invoice.pdf"
     )
     treasurer.see(RENT, "Awaiting approval")
-    approve_entry(office, 1)
+    approve_entry(office, 1, "900.00", "invoice.pdf")
     treasurer.see("Posted")
     assert treasurer.download("invoice.pdf", "invoice.pdf").read_bytes() == PDF
 
@@ -69,7 +72,7 @@ def test_step_21_rent_is_paid_an_entry_is_approved_and_each_trial_balance_line_o
     treasurer.fill("Amount", "120.50")
     treasurer.click("Request entry")
     treasurer.sign("120.50 KES: debit 1010 Bank · Juma Zubasha, credit 4090 Other income.")
-    approve_entry(office, 2)
+    approve_entry(office, 2, "Interest for the quarter")
     treasurer.wait("!document.querySelector('tbody').innerText.includes('Awaiting')")
     inspect(treasurer, "accounting-journal")
 
@@ -107,13 +110,22 @@ def test_a_payment_list_shows_its_bad_rows_and_is_paid_once(office, tmp_path):
 def close_year(office, director):
     director.see("2026 year end", "Ended, not closed", "1 bank account has no statement")
     inspect(director, "accounting-closing")
-    custodian, books = office.who("custodian"), office.coop.ask("assets", "custodians", 1)[0].books
-    office.coop.do(custodian, c("assets.attest", custodian, 1, books, DOC, office.coop.time))
+    custodian = office.laptop("custodian", "accounting")
+    custodian.click("Record a statement")
+    custodian.fill("Amount (KES)", "241,500")
+    enter(custodian, "form.statement", f"0x{DOC.hex()}")
+    enter(custodian, "form.asOf", "2027-01-04T18:00")
+    custodian.click("Review")
+    custodian.sign("241,500.00", button="Sign")
+    custodian.see("The statement agrees with the books.")
     director.wait("!document.body.innerText.includes('has no statement')")
     director.click("Close 2026")
     director.sign("2026", button="Send to the board")
     director.see("is awaiting the board’s approval")
     approve_request(office.coop, "director2")
+    director.click("Post-closing trial balance")
+    director.see("4090 Other income 0.00 4,000.00 4,000.00 0.00")
+    director.go("accounting/closing")
     director.click("Distribute the surplus")
 
 
@@ -123,6 +135,7 @@ def submit_plan(office, director):
     director.see("Change line 1.")
     director.fill("Rate (%)", "5")
     director.fill("Withholding tax (%)", "5")
+    director.fill("Kept as shares (%)", "10")
     director.fill("Indivisible reserve", "500")
     director.click("Preview")
     director.see("Net result 4,000.00", "To funds 500.00")
@@ -143,6 +156,7 @@ def test_step_26_the_year_is_closed_the_surplus_planned_voted_and_paid_and_the_r
     close_year(office, director)
     submit_plan(office, director)
     confirm_plan(coop, tmp_path / "lists", 1)
+    director.fill("Days until the kept shares can be redeemed", "1826")
     director.click("Put to the members")
     director.click("Review")
     director.sign("Surplus of 2026", button="Put to the members")

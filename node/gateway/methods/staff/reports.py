@@ -1,5 +1,6 @@
 """RPC methods for the reports of `coopd export`: a page on screen, or the whole as a workbook."""
 
+import asyncio
 import base64
 import datetime
 from collections.abc import Callable, Iterator, Sequence
@@ -14,6 +15,7 @@ from node.backoffice.accounting.class_entries import tabulate_class
 from node.backoffice.accounting.formats import TABLES, write_table
 from node.backoffice.accounting.screen_tables import AccountCell, ShownCell, ShownTable, show_table
 from node.backoffice.accounting.source import Options, Source, open_source
+from node.client.exports.class_names import name_class
 from node.client.exports.report_table import Figure, Table
 from node.common.i18n.message import Translator, _
 from node.common.journal.model import Days
@@ -134,11 +136,11 @@ async def get_report(call: Call, params: ReportPageParams) -> ReportPage:
     ticket, table = await await_report(call, params, ("screen", *_identify(params)), make)
     if table is None:
         return ReportPage(ticket, None)
-    rows = table.sort(params.sort, is_descending=params.is_descending)[
-        params.skip : params.skip + params.limit
-    ]
+    ordered = await asyncio.to_thread(table.sort, params.sort, is_descending=params.is_descending)
+    rows, code = ordered[params.skip : params.skip + params.limit], params.account_class
     page = ReportTable.of(
         table,
+        title=table.title if code is None else f"{code} {name_class(code, Translator(call.language))}",
         columns=[ReportColumn.of(one) for one in table.columns],
         rows=list(map(_write_row, rows)),
         foot=None if table.foot is None else _write_row(table.foot),

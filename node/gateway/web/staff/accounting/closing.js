@@ -58,10 +58,12 @@ function yearChecks({ missing }) {
   return h('ul.lines.checks', Object.entries(YEAR_CHECKS).map(line));
 }
 
-function statements({ firstDay, lastDay }) {
-  const link = (name) =>
-    h('a', { href: `#reports/${name}/${isoDay(firstDay)}/${isoDay(lastDay)}` }, t(`reports.name.${name}`));
-  return h('div.buttons', ['results', 'balance-sheet', 'trial-balance'].map(link));
+function statements({ firstDay, lastDay, isClosed }) {
+  const route = (name) => `#reports/${name}/${isoDay(firstDay)}/${isoDay(lastDay)}`;
+  const link = (name) => h('a', { href: route(name) }, t(`reports.name.${name}`));
+  const closed =
+    isClosed && !holds('engaged') && h('a', { href: `${route('trial-balance')}/closed` }, t('reports.postClosing'));
+  return h('div.buttons', ['results', 'balance-sheet', 'trial-balance'].map(link), closed);
 }
 
 function closeButton({ year, missing, result }) {

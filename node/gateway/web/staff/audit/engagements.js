@@ -27,6 +27,26 @@ export function ownEngagement({ terms }) {
   );
 }
 
+// The scope is a sum of bits, so the form asks for each of its parts.
+function engage() {
+  const parts = Object.keys(SCOPE);
+  const flags = parts.map((name) => ({
+    name,
+    form: 'flag',
+    label: t('audit.mayRead', { what: t(`audit.scope.${name}`) }),
+  }));
+  const scopeOf = (values) => parts.reduce((sum, name) => sum + (values[name] ? SCOPE[name] : 0), 0);
+  return openForm(
+    'audit.engage',
+    {},
+    {
+      fields: ({ fields }) => fields.flatMap((one) => (one.name === 'scope' ? flags : one)),
+      filled: Object.fromEntries(parts.map((name) => [name, true])),
+      calls: (values) => [['audit.engage', { ...values, scope: scopeOf(values) }]],
+    },
+  );
+}
+
 export function engagementsTab({ engagements }) {
   const status = (one) => (one.isRunning ? t('audit.runsUntil', { day: date(one.terms.until) }) : t('audit.ended'));
   const mayEnd = (one) => one.isRunning && (holds('supervisors') || one.terms.reader === user.address);
@@ -34,7 +54,7 @@ export function engagementsTab({ engagements }) {
     mayEnd(one) && signButton(t('audit.end'), () => openForm('audit.end', { engagement: one.engagement }), 'link');
   return panel(
     t('audit.tab.engagements'),
-    holds('supervisors') && signButton(t('audit.engage'), () => openForm('audit.engage', { scope: 31 }), 'second'),
+    holds('supervisors') && signButton(t('audit.engage'), engage, 'second'),
     list({
       id: 'engagements',
       title: t('audit.tab.engagements'),

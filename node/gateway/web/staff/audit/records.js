@@ -141,6 +141,7 @@ const READINGS = [
   [/export/i, 'export'],
   [/Report|Exposures|Plan|Holdings|Sample|Overrides|Access/, 'report'],
   [/Document|Voucher/, 'document'],
+  [/Entries|BankAccounts|Checklists|Batch/, 'books'],
   [/Statement|Period|Transactions|Activity/i, 'statement'],
   [/loan|lending|Arrears|Applications|credit|security/i, 'loans'],
   [/Member|Record|Customer|balance|savings|shares/i, 'member'],
@@ -165,6 +166,7 @@ export function accessTab({ period, params, log }) {
   return [
     periodForm(period, routeOf, {
       isOneDay: true,
+      dayLabel: t('accounting.date'),
       more: memberPicker({ name: 'member', label: t('audit.onlyMember') }),
     }),
     panel(

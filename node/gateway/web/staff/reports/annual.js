@@ -9,6 +9,8 @@ import { printDocument } from '../print.js';
 
 const YEARS_SHOWN = 6;
 const STYLES = { total: 'b', warning: 'span.bad' };
+// Remarks that end in a command are for readers of the report's files, which this page does not issue.
+const COMMAND = /[:\uff1a] ?coop [a-z ]+$/;
 
 /** @param {string} [year] the newest that has ended, if it is left out */
 export const loadAnnual = (year) =>
@@ -30,13 +32,13 @@ function section({ title, heads, rows, text }) {
     'section',
     h('h2', title),
     rows.length > 0 && h('table', h('thead', h('tr', first, headings)), h('tbody', rows.map(line))),
-    text && h('p.soft', text),
+    text && !COMMAND.test(text) && h('p.soft', text),
   );
 }
 
 const body = ({ sections, notes }) => [
   h('div.annual', sections.map(section)),
-  notes.map((note) => h('p.soft.small', note)),
+  notes.filter((note) => !COMMAND.test(note)).map((note) => h('p.soft.small', note)),
 ];
 
 const print = (report) =>

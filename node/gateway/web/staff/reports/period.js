@@ -20,9 +20,9 @@ export const readPeriod = ([first, last], usual) =>
  * The fields of a period, and the button that shows it.
  * @param {Period} period
  * @param {(period: Period) => string | null} routeOf null if something else is missing
- * @param {{isOneDay?: boolean, more?: any}} [options] `more` are fields in front of the days
+ * @param {{isOneDay?: boolean, dayLabel?: string, more?: any}} [options] `more` are fields in front of the days
  */
-export function periodForm(period, routeOf, { isOneDay = false, more = null } = {}) {
+export function periodForm(period, routeOf, { isOneDay = false, dayLabel = t('reports.day'), more = null } = {}) {
   draft.first ??= period.first;
   draft.last ??= period.last;
   function show(typed) {
@@ -32,7 +32,7 @@ export function periodForm(period, routeOf, { isOneDay = false, more = null } = 
     else reload();
   }
   const days = isOneDay
-    ? [dayField('last', t('reports.day'))]
+    ? [dayField('last', dayLabel)]
     : [dayField('first', t('reports.from')), dayField('last', t('reports.to'))];
   return h('div.filters', form([more, ...days], t('reports.show'), show, 'second'));
 }

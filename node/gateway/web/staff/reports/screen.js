@@ -1,4 +1,5 @@
-// Reports: `#reports/NAME/FIRST DAY/LAST DAY`, followed by a member's number for a statement.
+// Reports: `#reports/NAME/FIRST DAY/LAST DAY`, followed by a member's number for a statement, or by
+// `closed` for the trial balance of a year after its closing entries.
 import { draft } from '../../controls.js';
 import { h } from '../../dom.js';
 import { t } from '../../i18n.js';
@@ -52,12 +53,15 @@ export async function load([wanted, ...rest]) {
   if (name === 'annual') return { ...data, annual: await loadAnnual(rest[0]) };
   const { of } = REPORTS[name];
   const member = /^[1-9]\d{0,8}$/.test(rest[2] ?? '') ? Number(rest[2]) : null;
-  const asked = {
-    report: name,
-    ...(of === 'period' && { fromDay: period.first }),
-    ...(of !== 'today' && { toDay: period.last }),
-    ...(name === 'statement' && { member }),
-  };
+  const isClosed = name === 'trial-balance' && rest[2] === 'closed';
+  const asked = isClosed
+    ? { report: name, closedYear: Number(period.last.slice(0, 4)) }
+    : {
+        report: name,
+        ...(of === 'period' && { fromDay: period.first }),
+        ...(of !== 'today' && { toDay: period.last }),
+        ...(name === 'statement' && { member }),
+      };
   return { ...data, asked, outcome: name === 'statement' && !member ? null : await loadTable(asked) };
 }
 
@@ -96,8 +100,8 @@ function report(data) {
   const toEntries = ([code]) => `accounting/ledger/${period.first}/${period.last}/${code}`;
   const options = {
     hasNames: access.covers('names'),
-    route: name === 'trial-balance' ? toEntries : undefined,
-    subject: asked.member && personText(asked.member),
+    route: name === 'trial-balance' && !asked.closedYear ? toEntries : undefined,
+    subject: asked.closedYear ? t('reports.postClosing') : asked.member && personText(asked.member),
   };
   return [
     filters(data),

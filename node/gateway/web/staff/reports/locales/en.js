@@ -54,6 +54,7 @@ export const TEXTS = {
   'reports.column.days_late': 'Days overdue',
   'reports.column.points': 'Patronage',
   'reports.column.kept': 'As shares',
+  'reports.postClosing': 'Post-closing trial balance',
   'reports.item': 'Item',
   'reports.draft': 'Draft',
   'reports.noYear': 'There will be an annual report once the first business year has ended.',

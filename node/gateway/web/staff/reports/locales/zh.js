@@ -54,6 +54,7 @@ export const TEXTS = {
   'reports.column.days_late': '逾期天数',
   'reports.column.points': '计算基数',
   'reports.column.kept': '转为股金',
+  'reports.postClosing': '结账后的科目余额表',
   'reports.item': '项目',
   'reports.draft': '草案',
   'reports.noYear': '第一个会计年度结束后才有年度报告。',

@@ -238,6 +238,13 @@ def test_an_auditor_gets_only_the_reports_and_days_of_the_engagement(town):
     )
 
 
+def test_an_auditor_gets_a_members_statement_only_for_the_days_of_the_engagement(town):
+    engage(town.coop)
+    statement = {"member": 6, "toDay": format_day(town.coop.today)}
+    assert isinstance(read(town, AUDITOR, "member_getPeriod", fromDay="2026-01-01", **statement), dict)
+    assert read(town, AUDITOR, "member_getPeriod", fromDay="2025-12-31", **statement) == OUTSIDE
+
+
 def test_the_text_of_a_finding_is_for_its_readers_and_not_for_the_board(town):
     coop, auditor = town.coop, who(AUDITOR)
     assert coop.send(auditor, c("directory.attach", None, EntryKind.NOTE, bytes(32))).code == Code.ROLE

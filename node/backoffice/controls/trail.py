@@ -150,7 +150,7 @@ class Trail:
             self._open(source, number).decision = Decision(outcome, by, time)
         steps = [one.step for one in controls.Countersigned.find_all(receipt.events)]
         for one in controls.Executed.find_all(receipt.events):
-            self._open(REQUEST, one.request).is_resolution = Step.BOARD in steps
+            self._open(REQUEST, one.request).is_resolution |= Step.BOARD in steps
             self._note_carried(self._open(REQUEST, one.request))
         for ended in recovery.Finished.find_all(receipt.events):
             if (job := self.recoveries.pop(ended.account, 0)) and not ended.recovered:
@@ -178,6 +178,7 @@ class Trail:
             return None
         record, program = self._open(_FILING_CALLS[call.name], number), call.arguments.get("program")
         record.maker, record.filed = by, time
+        record.is_resolution = call.arguments.get("as_founding_board") is True
         record.program = program if isinstance(program, bytes) else encode_call(instruction)
         if record.source in (REQUEST, PROGRAM):
             record.signed[by] = time

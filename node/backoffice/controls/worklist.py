@@ -27,6 +27,7 @@ from protocol.contracts.allocation import LENDING_VERSION
 from protocol.contracts.assets import deposits, receipts
 from protocol.contracts.controls.errors import ControlsError
 from protocol.contracts.controls.officers import Officers
+from protocol.contracts.controls.records import REQUESTS
 from protocol.contracts.controls.requests import could_count, list_needs
 from protocol.contracts.controls.roles import SUPERVISORS
 from protocol.contracts.lending import records as loans
@@ -133,6 +134,15 @@ def get_pending(view: View, number: int) -> multisig.Pending:
 def is_board_program(view: View, number: int) -> bool:
     """Return whether a program of `multisig` is the founding board's, and not that of a private group."""
     return Officers(view).is_founding(get_pending(view, number).account)
+
+
+def is_resolution(view: View, item: Item) -> bool:
+    """Return whether the board decides an item, or the founders in its place."""
+    if item.source != REQUEST:
+        return item.source == PROGRAM and is_board_program(view, item.number)
+    request = REQUESTS.get(view, REQUESTS.key(item.number))
+    is_for_founders = request is not None and request.account != request.maker
+    return is_for_founders or any(need.step == Step.BOARD for need in list_needs(view, item.number))
 
 
 def make_count(at: StateAtTime, hold: int) -> Value:

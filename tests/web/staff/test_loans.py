@@ -58,7 +58,11 @@ def test_p3_the_committee_sees_every_failed_rule_and_overrides_it_only_with_a_re
     first.click("Reject")
     first.sign("No security.")
     first.see("Rejected")
+    follow_up_arrears(first)
 
+
+def follow_up_arrears(first):
+    """The arrears list agrees with the portfolio at risk, keeps a note, and prints with phone numbers."""
     risk = first.call("rpc", CALL, "loan_getRisk", {})
     first.see(f"{risk['loans']} active", f"{risk['atRisk'][1]['partBp'] / 100:g} %", "3 loans")
     assert first.text("tfoot").endswith(f"{int(risk['atRisk'][0]['principal']) / 100:,.2f}")
@@ -75,6 +79,26 @@ def test_p3_the_committee_sees_every_failed_rule_and_overrides_it_only_with_a_re
         text in printed for text in ("Tumaini Wambiro", "0700 000010", "72", "Promised to pay by Friday")
     )
     assert "Rehema" not in printed and "Tumaini" not in first.stored()
+
+
+def reverse_and_waive(officer):
+    """File the reversal of the repayment on the open loan, and waive penalties on loan 1 alone."""
+    officer.click("Reverse")
+    officer.fill("Reason", "Paid on the wrong loan.")
+    officer.click("Continue")
+    officer.sign("The 200.00 KES repaid", **FILING)
+    officer.see("A reversal is awaiting approval.")
+    inspect(officer, "loan-file")
+    officer.go("loans/1")
+    officer.click("Waive")
+    officer.fill("Amount", "5,000")
+    officer.fill("Reason", "In hospital.")
+    officer.click("Continue")
+    officer.see("Enter an amount of up to")
+    officer.fill("Amount", "10")
+    officer.click("Continue")
+    officer.sign("Waive 10.00 KES on loan 1.")
+    officer.see("Penalties waived 10.00")
 
 
 def test_a_loan_is_rescheduled_with_a_preview_a_repayment_is_reversed_and_a_loan_is_written_off(
@@ -102,24 +126,7 @@ def test_a_loan_is_rescheduled_with_a_preview_a_repayment_is_reversed_and_a_loan
     committee.click("Grant the new schedule")
     committee.sign("Instalments left 12 18", **FILING)
     committee.see("The new schedule is awaiting approval.")
-
-    officer.click("Reverse")
-    officer.fill("Reason", "Paid on the wrong loan.")
-    officer.click("Continue")
-    officer.sign("The 200.00 KES repaid", **FILING)
-    officer.see("A reversal is awaiting approval.")
-    inspect(officer, "loan-file")
-    officer.go("loans/1")
-    officer.click("Waive")
-    officer.fill("Amount", "5,000")
-    officer.fill("Reason", "In hospital.")
-    officer.click("Continue")
-    officer.see("Enter an amount of up to")
-    officer.fill("Amount", "10")
-    officer.click("Continue")
-    officer.sign("Waive 10.00 KES on loan 1.")
-    officer.see("Penalties waived 10.00")
-
+    reverse_and_waive(officer)
     committee.go("loans/1")
     committee.click("Write off")
     committee.fill("Reason", "She has left the district.")

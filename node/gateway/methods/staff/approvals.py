@@ -18,7 +18,7 @@ from node.backoffice.controls.queue import (
 )
 from node.backoffice.controls.rehearsal import rehearse
 from node.backoffice.controls.trail import Record, Trail
-from node.backoffice.controls.worklist import Task, is_board_program, list_approved, list_tasks
+from node.backoffice.controls.worklist import Task, is_board_program, is_resolution, list_approved, list_tasks
 from node.backoffice.directory.items import Document
 from node.backoffice.directory.reading import find_document
 from node.backoffice.reminders.reminder import StateAtTime
@@ -38,9 +38,7 @@ from node.gateway.schemas import Form, read_words
 from node.gateway.service import Call
 from protocol.chain.receipt import Receipt
 from protocol.codec import Value
-from protocol.contracts.acts import DutyKind, Step
 from protocol.contracts.controls.officers import Officers
-from protocol.contracts.controls.requests import list_needs
 from protocol.contracts.directory.entries import Named
 from protocol.contracts.directory.records import COOP
 from protocol.contracts.lending.overrides import REASONS
@@ -347,14 +345,12 @@ def _write_record(call: Call, at: StateAtTime, name: str, record: Record) -> Wor
 def _write_task(call: Call, view: View, trail: Trail, task: Task) -> WorkItem:
     item = task.item
     record = trail.records.get(item.name) or Record(item.source, item.number)
-    needs = list_needs(view, item.number) if item.source == REQUEST else []
-    is_resolution = any(need.step == Step.BOARD or need.duty == DutyKind.RESOLUTION for need in needs)
     return WorkItem.of(
         item,
         item=item.name,
         maker=call.name(item.maker),
         filed=record.filed or item.filed,
-        is_resolution=is_resolution or (item.source == PROGRAM and is_board_program(view, item.number)),
+        is_resolution=is_resolution(view, item),
         signed=[WorkSignature(call.name(one), record.signed.get(one, 0)) for one in task.signed],
         memo=read_words(record.memo) or None,
         purpose=_find_purpose(call, view, record, item.program),

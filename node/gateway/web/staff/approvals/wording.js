@@ -70,8 +70,9 @@ export function titleOf(item) {
   if (isCount(item))
     return subject ? t('approvals.title.count', { who: personText(subject) }) : t('approvals.title.count.unknown');
   if (!calls.length) return kindOf(item);
-  const [{ values, say }] = calls;
-  if (item.source === 'recovery') return t('approvals.title.recovery', { who: personText(values.account) });
+  const [{ name, values, say }] = calls;
+  const isRecovery = item.source === 'recovery' || (name === 'recovery.attest' && calls.length === 1);
+  if (isRecovery) return t('approvals.title.recovery', { who: personText(values.account) });
   if (item.source === 'loan') return t('approvals.title.loan', { who: personText(values.from) });
   if (item.source === 'payment')
     return t(item.purpose ? 'approvals.title.paymentFor' : 'approvals.title.payment', {

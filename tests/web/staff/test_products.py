@@ -1,13 +1,19 @@
 """Products and staff: a director changes a product, appoints a teller, and puts a rule to the members."""
 
+import datetime
+
 import pytest
 
+from node.gateway.page_files import FOLDER
+from protocol.contracts.controls.duties import DUTIES
 from tests.protocol.founded import DAY
-from tests.web.staff.counter_steps import take_cash
+from tests.web.staff.counter_steps import set_value, take_cash
 from tests.web.staff.inspection import inspect
 
 pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 
+CLICK_IN_ROW = """[...document.querySelectorAll('tr button')]
+  .find((one) => one.closest('tr').innerText.includes('%s') && one.innerText === '%s').click()"""
 CHOOSE_MINUTES = """document.querySelector('dialog [type=file]')
   .onchange({ target: { files: [new File(['%PDF-1.4 minutes'], 'Minutes.pdf')] } })"""
 
@@ -89,7 +95,7 @@ def test_step_23_the_board_appoints_a_teller_who_serves_a_member(office):
     assert "Subira Mutwendo" in take_cash(office.laptop("subira"), 6, "700", "Tumaini Wambiro")
 
 
-def test_a_limit_that_only_the_members_set_is_put_to_them(office):
+def test_limits_and_a_recall_are_put_to_the_members(office):
     director = office.laptop("director")
     for tab in ("officers", "votes", "limits"):
         director.go(f"products/{tab}")
@@ -100,3 +106,31 @@ def test_a_limit_that_only_the_members_set_is_put_to_them(office):
     director.see("Put to the members", "Limit every till to 2,000,000.00 KES", "Quorum")
     director.click("Review")
     director.sign("Cash in the till 1,250,000.00 KES 2,000,000.00 KES", "Bylaw", button="Put to the members")
+
+    director.run(CLICK_IN_ROW % ("Admission", "Change"))
+    director.fill("Limit for one officer, if there is one (optional)", "25")
+    director.click("Review", "Review")
+    director.sign("Limit for one officer 10 25", button="Put to the members")
+
+    director.go("products/votes")
+    director.click("Days of rest", "Public holidays: Add")
+    set_value(director, "form.holidays.0", "2026-10-20")
+    director.click("Review")
+    director.see("Set the days on which no vote ends.")
+    director.click("Close")
+
+    director.go("products/officers")
+    director.run(CLICK_IN_ROW % ("Chiku Talusi", "Remove"))
+    director.see("The officers cannot decide this.", "Remove Chiku Talusi (no. 3) from the role “Board”.")
+    assert "Chiku" not in director.run("document.getElementById('field-proposal.title').value")
+    now = office.coop.time_ms // 1_000 + office.town.chain.genesis.utc_offset_seconds
+    hearing = datetime.datetime.fromtimestamp(now + 5 * DAY // 2, datetime.UTC)
+    set_value(director, "proposal.hearing", f"{hearing:%Y-%m-%dT%H:%M}")
+    set_value(director, "proposal.document", "0x" + "ab" * 32)
+    director.click("Review")
+    director.sign("with a hearing on", "Recall", button="Put to the members")
+
+
+def test_the_limits_leave_out_exactly_the_duties_that_have_none():
+    fixed = [int(number) for number, duty in DUTIES.items() if not duty.is_adjustable]
+    assert f"FIXED_DUTIES = {fixed};" in (FOLDER / "staff/products/rules.js").read_text(encoding="utf-8")

@@ -49,7 +49,7 @@ export const TEXTS = {
   'office.credit': '贷款审批小组',
   'office.custodian': '存款银行',
   'office.desk': '柜台',
-  'office.directory': '名册节点',
+  'office.directory': '名录节点',
   'office.manager': '经理',
   'office.recorder': '记录员',
   'office.scheduler': '定时任务管理员',

@@ -5,7 +5,7 @@
 // The form asks for the other arguments, and review.js then offers what the user can do with the call.
 import { formatAddress } from '../../address.js';
 import { draft, form, openSheet, write } from '../../controls.js';
-import { t } from '../../i18n.js';
+import { DAY, t } from '../../i18n.js';
 import { findMethod, listLeaves, loadLists } from '../../methods/book.js';
 import { recordParts } from '../../methods/fields.js';
 import { PPM, showSpan } from '../../methods/values.js';
@@ -71,8 +71,14 @@ export function clearForm() {
 function asTyped({ form, kind }, value, lists) {
   if (form === 'money') return amount(value);
   if (kind in PPM) return String((value * PPM[kind]) / 10_000);
+  if (kind === 'day') return new Date(value * DAY * 1000).toISOString().slice(0, 10);
   if (kind === 'span') return showSpan(value);
   return form === 'number' && !(kind in lists) && !['asset', 'member'].includes(kind) ? String(value) : value;
+}
+
+function fillIn(path, field, value, lists) {
+  draft[path] = field.form === 'list' ? value.length : asTyped(field, value, lists);
+  if (field.form === 'list') value.forEach((item, at) => fillIn(`${path}.${at}`, field.item, item, lists));
 }
 
 /** Papers that approvers and auditors read. The checksum of any other file must be the same for whoever gives it. */
@@ -131,6 +137,6 @@ export async function openForm(name, fixed = {}, options = {}) {
   if (!loaded.open.length) return loaded.submit(loaded.calls(fixed), { done: loaded.done });
   clearForm();
   for (const field of loaded.open.filter((one) => (options.filled?.[one.name] ?? null) !== null))
-    draft[PATH + field.name] = asTyped(field, options.filled[field.name], loaded.lists);
+    fillIn(PATH + field.name, field, options.filled[field.name], loaded.lists);
   openSheet(loaded.title, () => formView(loaded));
 }

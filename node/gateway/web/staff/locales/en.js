@@ -20,6 +20,7 @@ export const TEXTS = {
   'staff.office.credit': 'Credit committee',
   'staff.office.custodian': 'Custodian',
   'staff.office.desk': 'Member service',
+  'staff.office.directory': 'Directory node',
   'staff.office.engaged': 'Auditor',
   'staff.office.loan_officer': 'Loan officer',
   'staff.office.manager': 'Manager',

@@ -20,6 +20,7 @@ export const TEXTS = {
   'staff.office.credit': '贷款审批小组',
   'staff.office.custodian': '资金保管方',
   'staff.office.desk': '柜员',
+  'staff.office.directory': '名录节点',
   'staff.office.engaged': '审计员',
   'staff.office.loan_officer': '信贷员',
   'staff.office.manager': '经理',

@@ -14,6 +14,8 @@ import { actionsColumn, argumentColumn, changeLink, newLink } from './catalogue.
 
 /** A limit that never binds; see protocol/contracts/acts.py. */
 const ANY = 2n ** 63n - 1n;
+/** The duties that have no limits to set. */
+const FIXED_DUTIES = [1, 2, 3, 10];
 const STEPS = ['one', 'two', 'three', 'board'];
 const RULES = ['payments', 'admission', 'dormancy', 'security'];
 
@@ -60,7 +62,7 @@ export function limitsView({ duties, ceiling }) {
     ...STEPS.map((step) => ({ key: step, label: t(`products.${step}`), value: (row) => showLimit(row, step) })),
     actionsColumn((row) => button(t('products.change'), () => changeLimits(row), 'link')),
   ];
-  const [title, rows] = [t('products.duties'), (duties ?? []).filter((row) => row.periodDays)];
+  const [title, rows] = [t('products.duties'), (duties ?? []).filter(({ duty }) => !FIXED_DUTIES.includes(duty))];
   const changeCeiling = () => openForm('controls.set_cash_ceiling', { asset: me.asset }, { filled: ceiling });
   const rule = (name, action) => h('li', t(`products.rule.${name}`), action);
   return split(
@@ -87,6 +89,11 @@ export async function loadVotes() {
   return { types: await Promise.all((await call('voting_policies')).map(withRules)) };
 }
 
+async function changeCalendar() {
+  const { filled } = await ask({ 'filled?': ['voting_calendar'] });
+  return openForm('voting.set_calendar', {}, { filled });
+}
+
 export function votesView({ types }) {
   const { label } = findMethod('voting.set_policy').fields.find(({ name }) => name === 'name');
   const columns = [
@@ -97,10 +104,6 @@ export function votesView({ types }) {
     actionsColumn((row) => [changeLink('vote', row.type), changeLink('ballot', row.name, t('products.secrecy'))]),
   ];
   const title = t('products.types');
-  const buttons = h(
-    'div.buttons',
-    button(t('products.calendar'), () => openForm('voting.set_calendar'), 'quiet'),
-    newLink('vote'),
-  );
+  const buttons = h('div.buttons', button(t('products.calendar'), changeCalendar, 'quiet'), newLink('vote'));
   return panel(title, buttons, list({ id: 'types', title, columns, rows: types }));
 }

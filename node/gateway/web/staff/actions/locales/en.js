@@ -26,7 +26,7 @@ export const TEXTS = {
   'actions.exception.command': 'It takes keys or data that only the command line prepares. The manual describes it.',
   'actions.exception.administrator':
     'The system administrator prepares it. The board or the members then approve it as usual.',
-  'actions.exception.importer': 'The import of the old books does this.',
+  'actions.exception.importer': 'The import of existing records does this.',
   'actions.exception.node': 'The co-op’s servers do this by themselves.',
   'actions.choose': 'Choose…',
   'actions.nothingToChoose': 'There is nothing to choose from yet.',

@@ -27,7 +27,7 @@ export const TEXTS = {
   'actions.nothingToChoose': '目前没有可选的项目。',
   'actions.pickMember': '请查找社员，并从列表中选择。',
   'actions.noMember': '这位不是社员。',
-  'actions.address': '{label}：不在名册中的，请填写账号',
+  'actions.address': '{label}：不在名录中的，请填写账号',
   'actions.file': '{label}（文件留在本机，只登记校验码）',
   'actions.checksum': '{label}：校验码',
   'actions.findLoan': '按借款人查找贷款',

@@ -77,7 +77,7 @@ export const TEXTS = {
   'products.unchanged': 'Nothing has changed. Edit at least one term.',
   'products.back': 'Back',
   'products.missing': 'There is no such item, or the co-op has not adopted these rules yet.',
-  'products.orAny': '{label}; empty for any',
+  'products.orAny': '{label}, if there is one',
   'products.elected': 'elected',
   'products.template.book': 'Instant access',
   'products.template.notice': 'With notice',

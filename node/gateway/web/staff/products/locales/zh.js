@@ -76,7 +76,7 @@ export const TEXTS = {
   'products.unchanged': '没有任何变化，请至少修改一项条款。',
   'products.back': '返回',
   'products.missing': '没有这一项，或本社还没有启用这些规则。',
-  'products.orAny': '{label}，留空为不限',
+  'products.orAny': '{label}，不限则留空',
   'products.elected': '由选举产生',
   'products.template.book': '活期',
   'products.template.notice': '提前通知',

@@ -110,5 +110,6 @@ def test_step_27_an_auditor_reads_a_file_raises_a_finding_gets_an_answer_and_is_
     supervisor.click("End")
     supervisor.sign(button="Sign")
     supervisor.see("Ended")
-    auditor.see("Your roles do not allow you to see this.")
+    # Which of the two she is told depends on whether her roles or her screen are read again first.
+    auditor.wait("/holds no office|roles do not allow you/.test(document.body.innerText)")
     assert auditor.menu() == []

@@ -17,6 +17,7 @@ from node.backoffice.audit.engagements import list_current_engagements
 from node.backoffice.directory import papers
 from node.backoffice.directory.transfer import send_pepper
 from node.backoffice.register import Register
+from node.client.approvals import make_request
 from node.client.directory import fetch_record, is_served
 from node.client.json_values import from_hex, to_hex
 from node.client.queries import run_query
@@ -36,6 +37,7 @@ from protocol.codec import Value
 from protocol.contracts import documents
 from protocol.contracts.audit import records as audit
 from protocol.contracts.directory.erasure import erase
+from protocol.contracts.directory.methods import detach
 from protocol.params import PROGRAM_INSTRUCTIONS_MAX
 from protocol.types import Address, Hash32, PublicKey
 from protocol.vm.program import TAG_RESULT
@@ -47,9 +49,11 @@ VERIFICATION_SECONDS: Final = 3 * 366 * 86_400
 
 
 class RetainedRecord(NamedTuple):
-    """A record of the vault and its retention date in Unix seconds, which is 0 if there is none."""
+    """A KYC record, its size in bytes, and its retention date in Unix seconds, or 0 if there is none."""
 
-    record: KycRecord
+    member: int
+    name: str
+    size: int
     keep_until: int
 
 
@@ -134,11 +138,19 @@ def decrypt_documents(reader: Reader, register: Register, member: int, file: Pat
 
 
 def list_records(reader: Reader, register: Register) -> Iterator[RetainedRecord]:
-    """Decrypt the records of the vault one at a time, each with the retention date that the ledger has."""
+    """List the records of the vault and the directory's ID documents, with the ledger's retention dates."""
     vault = register.open_vault()
+    found: dict[Hash32, tuple[int, str, int]] = {}
+    for scan in papers.walk_scans(reader):
+        commitment = Hash32(from_hex(scan["original"]["commitment"]))
+        size = found.get(commitment, (0, "", 0))[2] + scan["size"]
+        found[commitment] = scan["member"] or 0, scan["name"], size
     for commitment in vault.commitments():
-        record, document = vault.open(commitment), _find_document(reader, commitment)
-        yield RetainedRecord(record, 0 if document is None else int(document["keepUntil"]))
+        record = vault.open(commitment)
+        found[commitment] = record.member, record.name, len(record.content)
+    for commitment in sorted(found):
+        document = _find_document(reader, commitment)
+        yield RetainedRecord(*found[commitment], 0 if document is None else int(document["keepUntil"]))
 
 
 def erase_documents(sender: Sender, register: Register, member: int) -> int:
@@ -147,15 +159,20 @@ def erase_documents(sender: Sender, register: Register, member: int) -> int:
     The erasure is recorded first, because the ledger refuses it until the retention date has passed. That of
     a record without a retention date is recorded too, so that no restore brings the record back.
 
-    If the member directory has a file of the member, it is erased with them, as by `erase_file`.
+    If the member's file in the directory may be erased too, it is. Otherwise the removal of the documents
+    from that file is filed for a second officer.
 
     Raises:
         Failure: papers.none, docs.retained.
     """
     account, vault = sender.account, register.open_vault()
-    if is_served(account) and _has_file(record := fetch_record(account, member)):
+    if is_served(account) and _may_erase_file(account, record := fetch_record(account, member)):
         return erase_file(sender, register, record)
-    commitments = _list_own(account, vault, member)
+    filed = _fetch_originals(account, member)
+    commitments = sorted({*_list_own(account, vault, member), *map(Hash32, filed)})
+    removals = [
+        detach.instruction(from_hex(part["commitment"])) for parts in filed.values() for part in parts
+    ]
     if not commitments:
         raise Failure(
             _("There are no ID documents for this member here."),
@@ -163,15 +180,16 @@ def erase_documents(sender: Sender, register: Register, member: int) -> int:
             _("see: coop kyc list"),
             "papers.none",
         )
-    _record_erasures(sender, commitments)
+    _record_erasures(sender, commitments, *([make_request(account, removals)] if removals else []))
     if not sender.dry_run:
         for commitment in commitments:
             vault.erase(commitment)
     return len(commitments)
 
 
-def _has_file(record: dict[str, Any]) -> bool:
-    return bool(record["commitment"] or record["notes"] or record["attachments"])
+def _may_erase_file(registrar: Reader, record: dict[str, Any]) -> bool:
+    now = read_clock(registrar.context.rpc, registrar.context.genesis)
+    return record["keepUntil"] is not None and now > record["keepUntil"]
 
 
 def _list_own(reader: Reader, vault: Vault, member: int) -> list[Hash32]:

@@ -89,7 +89,7 @@ TABLE: Final = (
     Row(STAFF, "directory_file", shows_books=True),
     Row((REGISTRAR, TREASURER, BOARD), "directory_getOwnEntry"),
     Row((REGISTRAR,), "directory_computeTags directory_putPepper directory_putRecord directory_putRecords"),
-    Row((REGISTRAR,), "directory_putRegister"),
+    Row((REGISTRAR,), "directory_listScans directory_putRegister"),
     Row(
         (ANY_OFFICE,),
         "directory_getNames directory_getStatus directory_putAttachment directory_putNote",

@@ -49,8 +49,8 @@ class Step:
 
 
 def run_village(home: Path, *options: str) -> Iterator[LocalNet]:
-    """Run the demo for a fixture, in a folder and on ports of its own."""
-    coopd("localnet", "up", "--detach", "--port", str(own_port()), *options, home=home)
+    """Run the demo for a fixture, in a folder and on ports of its own, without a member directory."""
+    coopd("localnet", "up", "--detach", "--no-directory", "--port", str(own_port()), *options, home=home)
     try:
         yield LocalNet.open(home)
     finally:

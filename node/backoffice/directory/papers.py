@@ -97,6 +97,14 @@ def walk_documents(officer: Reader, account: Address) -> Iterator[dict[str, Any]
         offset += len(items)
 
 
+def walk_scans(registrar: Reader) -> Iterator[dict[str, Any]]:
+    """Walk the parts of all ID documents; there are none without a directory, or for another officer."""
+    after = 0
+    while after is not None and (page := call_if_there(registrar, "directory_listScans", after=after)):
+        yield from page["items"]
+        after = page["next"]
+
+
 def group_originals(documents: Iterable[dict[str, Any]]) -> dict[bytes, list[dict[str, Any]]]:
     """Return the parts of each KYC record, in order, by the record's commitment."""
     found: dict[bytes, dict[int, dict[str, Any]]] = {}

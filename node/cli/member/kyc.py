@@ -108,12 +108,11 @@ def list_papers() -> None:
     """List the KYC records in the vault and their retention dates."""
     client = session.connect()
     parser, rows, lines = _open_parser(client), [], []
-    for record, until in kyc.list_records(client, open_register()):
-        rows.append({"member": record.member, "name": record.name, "keepUntil": until})
-        line = tr("member {member}   {name}, {size:,} bytes", **rows[-1], size=len(record.content))
+    for member, name, size, until in kyc.list_records(client, open_register()):
+        rows.append({"member": member, "name": name, "keepUntil": until})
+        line = tr("member {member}   {name}, {size:,} bytes", **rows[-1], size=size)
         lines.append(line + (tr(", kept until {day}", day=parser.format_time(until)) if until else ""))
     session.terminal.show(rows, "\n".join(lines) or tr("the vault is empty"))
-    _note_directory(client)
 
 
 def _note_directory(client: Client) -> None:

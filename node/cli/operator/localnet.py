@@ -62,6 +62,7 @@ def up(
     raft: Annotated[bool, Parameter(negative=())] = False,
     bft: Annotated[bool, Parameter(negative=())] = False,
     scenario: Literal["village", "plain"] = "village",
+    directory: Annotated[bool, Parameter(negative="--no-directory")] = True,
     founded: str = "",
     form: Literal[1, 2] = 2,
 ) -> None:
@@ -76,6 +77,7 @@ def up(
         raft: Create the cluster with Raft consensus (the default).
         bft: Create the cluster with BFT consensus.
         scenario: Scenario to start with: village (fifty members) or plain (three members and a teller).
+        directory: Give the village a member directory with everybody's name.
         founded: Found the co-op at a future date, such as 2046-01-31T09:00, and run its clocks from there.
         form: Founding form whose rules the co-op begins with. Form 1 has no internal control.
     """
@@ -104,7 +106,7 @@ def up(
             scenario=scenario,
             founded_ms=begin,
             versions=VERSIONS_BY_FORM[form],
-            has_directory=scenario != PLAIN and form > 1,
+            has_directory=directory and scenario != PLAIN and form > 1,
         )
     else:
         net = LocalNet.open(home)

@@ -1,8 +1,9 @@
-"""The RPC method by which a registrar's register, or an import, enters the member directory.
+"""RPC methods by which a registrar's register, or an import, enters the member directory, and is listed.
 
-It returns only the calls that are still needed, so a transfer can be interrupted and repeated.
+An upload returns only the calls that are still needed, so a transfer can be interrupted and repeated.
 """
 
+from itertools import islice
 from typing import Annotated, Any, Final
 
 import msgspec
@@ -11,9 +12,9 @@ from node.backoffice.directory import drafts
 from node.backoffice.directory.details import Contacts, Details
 from node.backoffice.directory.drafts import Draft
 from node.backoffice.directory.items import NOTE_CHARS_MAX, Document, Original
-from node.backoffice.directory.reading import Files
+from node.backoffice.directory.reading import Files, find_member_number
 from node.client.json_values import from_hex, to_hex
-from node.gateway.directory_access import open_files
+from node.gateway.directory_access import UNAVAILABLE, open_files
 from node.gateway.dispatch import Method, Scope
 from node.gateway.methods.directory import Digest
 from node.gateway.methods.directory_uploads import (
@@ -29,13 +30,15 @@ from node.gateway.schemas import Form
 from node.gateway.service import Call
 from node.wallet.kyc_vault import compute_commitment
 from protocol.contracts import auth
-from protocol.contracts.directory.entries import find_entry, find_file, walk_entries
+from protocol.contracts.directory.entries import find_entry, find_file, walk_changed, walk_entries
 from protocol.contracts.directory.records import DOCUMENT_KINDS, EntryKind
 from protocol.contracts.members.records import find_member
 from protocol.types import Address
 from protocol.vm.view import View
 
 _TOPIC: Final = "register"
+_FILES_AT_ONCE: Final = 1_000
+_ATTACHMENTS_AT_ONCE: Final = 20
 
 
 class RegisterEntry(Params):
@@ -121,6 +124,45 @@ async def put_register(call: Call, params: RegisterParams) -> RegisterUpload:
     return RegisterUpload.of(await store_draft(call, draft), files=listed)
 
 
+class ScansParams(Params):
+    """Where the list goes on."""
+
+    after: Annotated[int, msgspec.Meta(ge=0, lt=1 << 48)] = 0
+
+
+class Scan(Form):
+    """A part of an ID document that a registrar has stored, and whose it is."""
+
+    member: int | None
+    name: str
+    size: int
+    original: Original
+
+
+class Scans(Form):
+    """The ID documents of some files, and the value of `after` for the next ones; nil at the end."""
+
+    items: list[Scan]
+    next: int | None
+
+
+async def list_scans(call: Call, params: ScansParams) -> Scans:
+    """List ID documents without their content. A page ends once it has opened some attachments."""
+    await call.service.directory.refresh()
+    scans, opened, last = list[Scan](), 0, None
+    with open_files(call) as files:
+        for revision, account in islice(walk_changed(files.view, params.after), _FILES_AT_ONCE):
+            last = revision
+            for entry in walk_entries(files.view, account, EntryKind.ATTACHMENT):
+                item, opened = files.read_item(entry), opened + 1
+                if item is not None and (body := item.read_body(Document)) and body.original:
+                    member = find_member_number(files.view, account)
+                    scans.append(Scan(member, body.name, len(item.data), body.original))
+            if opened >= _ATTACHMENTS_AT_ONCE:
+                break
+    return Scans(scans, last)
+
+
 METHODS: tuple[Method[Any], ...] = (
     Method(
         "directory_putRegister",
@@ -131,5 +173,14 @@ METHODS: tuple[Method[Any], ...] = (
         UPLOAD_ERRORS,
         Scope.SUBMIT,
         {"people": "each with member, and optionally details, contacts and the entry of the register"},
+    ),
+    Method(
+        "directory_listScans",
+        ScansParams,
+        Scans,
+        "For a registrar: the ID documents that were stored with a commitment, without their content.",
+        list_scans,
+        UNAVAILABLE,
+        param_texts={"after": "`next` of the last answer"},
     ),
 )

@@ -89,10 +89,17 @@ def test_enrolment_and_kyc_commands_leave_nothing_on_the_registrars_machine(town
     assert "duplicate_id" in town.run("reg", "--yes teller enrol Twin other.html --id-document 2345678").text
     Path("scan.tiff").write_bytes(SCAN)
     commit_to(town, "m0", KycRecord(4, "", SALT, SCAN))
-    town.ok("reg", f"--yes kyc store 4 scan.tiff --salt {to_hex(SALT)} --keep-until 2040-01-01")
+    town.ok("reg", f"--yes kyc store 4 scan.tiff --salt {to_hex(SALT)} --keep-until +10d")
     town.ok("reg", "kyc show 4 back.tiff")
     assert Path("back.tiff").read_bytes() == SCAN
     assert (open_vault(town).commitments(), open_vault(town).has_pepper()) == ((), False)
+
+    assert "member 4   scan.tiff, 2,560 bytes, kept until" in town.ok("reg", "kyc list")
+    assert "docs.retained" in town.run("reg", "--yes kyc erase 4").text
+    town.coop.wait(11 * DAY)
+    assert "Request 1 is pending" in town.ok("reg", "--yes kyc erase 4")
+    town.ok("d0", "--yes approvals approve 1")
+    assert town.json("reg", "kyc list") == [] and "Tumaini Wambiro" in town.ok("m0", "directory show")
 
 
 def test_the_register_moves_once_without_loss(bare_town, monkeypatch):
@@ -143,7 +150,7 @@ def test_erasing_respects_a_documents_date_and_removes_the_registrars_copy_too(t
     town.ok("reg", f"--yes kyc store 9 scan.tiff --salt {to_hex(SALT)} --keep-until +2000d")
     open_vault(town).keep(record)
     coop.do(leaver, c("members.decline", 9))
-    assert "directory.retained" in town.run("reg", "--yes kyc erase 9").text
+    assert "directory.retained" in town.run("reg", "--yes directory erase 9").text
     coop.run(seconds=1_828 * DAY)
     assert "docs.retained" in town.run("reg", "--yes directory erase 9").text
     coop.run(seconds=200 * DAY)

@@ -7,10 +7,11 @@ import pytest
 from node.client.module_versions import list_newest
 from node.devtools.localnet.demo_coop import NAMES
 from node.devtools.localnet.demo_genesis import demo_address
+from protocol import codec
 from protocol.plugin.v2.values import compute_seal
 from tests.cluster.real_cluster import wait_until
 from tests.web.looking import look_at, need_axe
-from tests.web.village import Village, at, program
+from tests.web.village import Village, at
 
 pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 
@@ -32,6 +33,13 @@ def choose_time(device, label, text):
     device.click(label, selector="label.field")
     script = f"field.value = {text!r}, field.oninput({{ target: field }})"
     device.run(f"((field) => ({script}))(document.activeElement)")
+
+
+def write_pledge(*arguments):
+    module = list_newest()["campaigns"]
+    method = next(one for one in module.methods if one.name == "pledge")
+    assert all(holds(value) for holds, value in zip(method.holds, arguments, strict=True))
+    return "0x" + codec.encode(((), ((module.id, method.id, 0, arguments),))).hex()
 
 
 def pass_vote(village, proposal, *modules):
@@ -85,7 +93,7 @@ def test_campaigns_on_the_page(village, phone):
     pledge_in_chinese(village, village.let_in(phone(), "bo"))
     ada.see("120.50 CNY")
     look_at(ada, "module-object", ["en"], SIGHTS)
-    pledge = "0x" + program("campaigns.pledge", demo_address("bo"), 1, 500).hex()
+    pledge = write_pledge(demo_address("bo"), 1, 500)
     said = ada.call("methods/describe", "async (m, bytes) => (await m.describeProgram(bytes)).say()", pledge)
     assert said.startswith("Pledge 5.00\xa0CNY to campaign 1."), "a request can hold a module's call"
     ada.go("module/nothing")

@@ -30,7 +30,6 @@ _IMPORTER: Final = "importer/"
 _STAFF: Final = "staff/"
 _FETCHED_LATER: Final = (
     "charges/",
-    "counter/",
     "guarantees/",
     "leaving/",
     "loans/",
@@ -45,7 +44,6 @@ _FETCHED_LATER: Final = (
     "screens/loan.js",
     "screens/report.js",
     "screens/shares.js",
-    "screens/teller.js",
 )
 _NOTICES: Final = {"NOSCRIPT": "noscript", "TOO_OLD": "tooOld"}
 """The placeholders of a page's HTML for browsers that cannot run the script, and the keys of their texts."""

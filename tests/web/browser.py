@@ -234,6 +234,15 @@ class Device(Line):
         assert receipt in self.text()
         self.click("OK")
 
+    def printed(self):
+        """Wait for the next printout, and return its text."""
+        self.wait("printouts.length")
+        return self.run("""{
+          const walker = document.createTreeWalker(printouts.shift(), NodeFilter.SHOW_TEXT), texts = [];
+          while (walker.nextNode()) texts.push(walker.currentNode.data);
+          texts.join(' ').replace(/\\s+/g, ' ').trim();
+        }""")
+
     def download(self, button, name):
         self.click(button)
         file = self.downloads / name

@@ -33,7 +33,6 @@ def read_table(part, language):
 PARTS = (
     ".",
     "charges",
-    "counter",
     "guarantees",
     "importer",
     "leaving",
@@ -96,7 +95,6 @@ def test_roles_are_called_as_coop_calls_them():
     ("part", "replaced"),
     [
         ("charges", set()),
-        ("counter", set()),
         ("guarantees", set()),
         ("importer", {"no.away", "no.bug"}),
         ("loans", set()),

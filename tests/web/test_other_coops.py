@@ -11,8 +11,9 @@ from node.devtools.localnet.demo_genesis import demo_address
 from protocol.builtins import NEWEST
 from tests.cluster.real_cluster import coop, coopd, wait_until
 from tests.cluster.test_found_alone import environ_of, running
+from tests.web.staff.counter_steps import enter_back_office, take_cash
 from tests.web.test_screens import OF_A_MEMBER
-from tests.web.test_walks import confirm, show_at_the_counter, take_cash
+from tests.web.test_walks import confirm, show_at_the_counter
 from tests.web.village import Village
 
 pytestmark = pytest.mark.cluster
@@ -25,7 +26,8 @@ def open_every_screen(device):
 
 
 def test_a_founder_serves_the_first_member(phone, laptop, tmp_path, monkeypatch):
-    for name, value in {**environ_of(tmp_path), "COOPD_GATEWAY_OPEN": "true"}.items():
+    settings = {"COOPD_GATEWAY_OPEN": "true", "COOPD_STAFF_BROWSER_KEYS": "true"}
+    for name, value in {**environ_of(tmp_path), **settings}.items():
         monkeypatch.setenv(name, value)
     home = tmp_path / "coopd"
     answers = ("--name", "Lakeside <SACCO>", "--currency", "UGX", "--decimals", "0", "--share-price", "5000")
@@ -43,9 +45,9 @@ def test_a_founder_serves_the_first_member(phone, laptop, tmp_path, monkeypatch)
         open_every_screen(wema)
         nia = phone().open(founder("teller", "enrol", "Nia", str(tmp_path / "letter.html"))["link"])
         founder("kyc", "verify", "1", "--tag", "0x" + "11" * 32)
-        confirm(wema, show_at_the_counter(nia), nia)
+        confirm(enter_back_office(wema), show_at_the_counter(nia), nia)
         open_every_screen(nia)
-        take_cash(wema, 1, "30,000", "R-1", "30,000 UGX")
+        take_cash(wema, 1, "USh 30,000", "30,000 UGX", slip="R-1")
         nia.click("Home", "Pay and join")
         nia.sign("25,000 UGX")
         nia.see("Available balance 5,000 UGX", "Nothing needs your attention")
@@ -59,8 +61,10 @@ def test_a_board_admits_where_the_rules_do_not(laptop, tmp_path, monkeypatch):
     village = Village(tmp_path / "ln", nodes=1)
     try:
         member = village.do("ren", "members.apply", 1, demo_address("nia"), bytes(32), None)
-        village.let_in(dan, "dan").click("Back office", "Admit")
+        village.let_in(dan, "dan")
+        enter_back_office(dan).click("Members", f"Member {member}", "Admit")
         dan.sign(f"Admit Member {member}")
+        dan.go("members")
         dan.see("Nothing is waiting")
     finally:
         village.net.stop()

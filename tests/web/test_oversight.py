@@ -14,6 +14,8 @@ from tests.node.cli.member.founded_shell import found, open_town
 from tests.protocol.founded import DAY, DOC, c
 from tests.protocol.ledger_world import person
 from tests.web.looking import look_at, need_axe
+from tests.web.staff.counter_steps import enter_back_office, post, set_value
+from tests.web.staff.inspection import inspect
 
 pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 
@@ -67,19 +69,19 @@ def test_a_member_rejects_and_refutes_a_report_of_their_death(town, laptop):
     assert coop.ask("members", "member", 10).until == 0
 
 
-def test_p1_a_pending_deposit_says_so_stays_on_the_desk_and_is_filed_for_its_count(town, laptop):
+def test_p1_a_pending_deposit_says_so_stays_on_the_screen_and_is_filed_for_its_count(town, laptop):
     coop, member = town.coop, person("m4")
     coop.do(coop.till, c("assets.cash_in", coop.till, member, 1, 40 * coop.share, b"first"))
     before, till = coop.free(member), let_in(town, laptop(), "till")
-    till.click("Back office")
-    for label, text in (("Member number", 10), ("Amount", 40 * coop.share // 100)):
-        till.fill(label, text)
-    till.click("Choose loans, savings or shares", "Post deposit")
-    till.fill("Shares of class 1 · Member Share", coop.share // 100)
-    look_at(till, "split deposit", ["en"])
-    till.click("Continue")
-    till.sign(f"their account ends in {town.address('m4')[-4:]}", title="Pending", receipt="Receipt 14")
-    till.see("Deposit of 20,000.00 KES by Member 10")
+    enter_back_office(till).go("members/10")
+    till.type(40 * coop.share // 100)
+    set_value(till, "part-shares-1", str(coop.share // 100))
+    inspect(till, "split-deposit", ["en"])
+    till.click("Review deposit")
+    post(till, f"their account ends in {town.address('m4')[-4:]}", button="Post deposit")
+    assert f"Pending Receipt number {town.address('till')[-4:].upper()}-000014" in till.printed()
+    till.go("till")
+    till.see("Deposit of 20,000.00 KES Pending Member 10")
     till.click("Ask a treasurer to count")
     till.sign("filed for approval", "the approval of one of", "Member 7", button="File for approval")
     (filed,) = coop.ask("controls", "requests", None)
@@ -99,10 +101,10 @@ def test_a_withdrawal_is_pending_until_it_is_cancelled_and_the_till_is_counted(t
     member.sign("Cancel the withdrawal of 100.00 KES")
     assert coop.ask("assets", "balance", person("m4").address, 1).outgoing == 0
     till = let_in(town, laptop(), "till")
-    till.click("Back office", "Record the count")
+    enter_back_office(till).click("Close till")
     till.fill("Cash in the till", "880")
     till.click("Continue")
-    till.sign("You owe the shortage of 20.00 KES", button="File for approval")
+    till.sign("The teller owes the shortage of 20.00 KES", button="File for approval")
     (filed,) = coop.ask("controls", "requests", None)
     assert coop.approve(person("m1"), filed.request).code == 0
     assert coop.ask("assets", "cashier", coop.till.address, 1).float == 880_00
@@ -143,8 +145,7 @@ def test_a_dormant_member_reactivates_the_account_and_a_teller_files_that_for_an
     assert not coop.ask("members", "dormancy", person("m4").address).is_dormant
     town.ok("nia", f"activate --plain {letter['code']}")
     till = let_in(town, laptop(), "till")
-    till.click("Back office")
-    till.click("Reactivate")
+    enter_back_office(till).click(f"Member {letter['member']}", "Reactivate", selector="a b, button")
     till.sign("filed for approval", "Reactivate the dormant account of", button="File for approval")
     (filed,) = coop.ask("controls", "requests", None)
     assert coop.approve(coop.registrar, filed.request).code == 0

@@ -5,6 +5,8 @@ import pytest
 from node.devtools.localnet.demo_genesis import demo_address
 from node.gateway.page_files import FOLDER
 from tests.web.looking import look_at, need_axe, prefer
+from tests.web.staff.counter_steps import enter_back_office
+from tests.web.staff.inspection import inspect
 from tests.web.village import at
 
 pytestmark = pytest.mark.cluster
@@ -60,7 +62,6 @@ def test_no_screen_is_left_out():
         "welcome",
         "claim",
         "link",
-        "teller",
     }
 
 
@@ -110,7 +111,7 @@ def test_a_mutual_fund_reads_its_own_words(lively, phone):
     ]
 
 
-def test_getting_in_and_the_desk(lively, phone, laptop, tmp_path):
+def test_getting_in_and_the_link_to_the_back_office(lively, phone, laptop, tmp_path):
     new, other = phone().open(lively.page), phone().open(f"{lively.page}#link/{at('bo')}")
     look_at(new, "welcome")
     new.click("Apply for membership")
@@ -121,7 +122,6 @@ def test_getting_in_and_the_desk(lively, phone, laptop, tmp_path):
         device.see("Verification code")
         look_at(device, name)
     for who in ("till", "ivo", "eve"):
-        officer = lively.let_in(laptop(), who)
-        officer.click("Back office")
-        assert ("coopd import ui" in officer.text()) == (who == "eve")
-        look_at(officer, f"desk-{who}")
+        officer = enter_back_office(lively.let_in(laptop(), who))
+        assert "coopd import ui" not in officer.text()  # P20: the desk showed it for ever
+        inspect(officer, f"first-screen-{who}")

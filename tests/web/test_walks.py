@@ -7,11 +7,14 @@ import pytest
 
 from node.devtools.localnet.demo_coop import COOP, NAMES
 from node.devtools.localnet.demo_genesis import demo_address
+from tests.web.staff.counter_steps import activate, enter_back_office, post, take_cash
 from tests.web.village import at, program
 
 pytestmark = pytest.mark.cluster
 
 NAME, WORDS = "Your name (stored only on this device)", "Purpose (others may see it)"
+REASON = "Reason required to reject, or to approve an exception"
+LIST_RULES = "[...document.querySelectorAll('.appraisal .%s')].map((one) => one.firstChild.data)"
 
 
 def enter(device, button, amount, near=""):
@@ -35,21 +38,21 @@ def show_at_the_counter(device):
     return device.text(".big")
 
 
+def staff_laptop(village, laptop, who):
+    return enter_back_office(village.let_in(laptop(), who))
+
+
+def open_activation(till):
+    """Open the file of the member whose phone waits; returns the member number."""
+    till.go("members")
+    return int(till.wait("document.querySelector('.items a')?.hash.split('/')[1]"))
+
+
 def confirm(till, check, device):
-    till.click("Back office", "Activate")
-    till.fill("Verification code on the member’s phone", check)
-    till.click("Continue")
+    activate(till, open_activation(till), check)
     till.sign(f"Activate phone {check} for", receipt=f"Activated phone {check} for")
     device.click("Sign in")
     device.see("Hello, Nia")
-
-
-def take_cash(till, member, amount, slip, *said, title="Done"):
-    till.click("Back office")
-    for label, text in (("Member number", member), ("Amount", amount), ("Slip number (optional)", slip)):
-        till.fill(label, text)
-    till.click("Post deposit")
-    till.sign(*said, title=title)
 
 
 def ask_for_a_loan(device, amount, purpose, kind="small loan"):
@@ -80,24 +83,24 @@ def save_and_borrow(village, nia, letter):
 
 
 def test_a_newcomer_gets_in_pays_borrows_votes_and_proves_it(village, phone, laptop, tmp_path):
-    till, ren, bo = (village.let_in(laptop(), who) for who in ("till", "ren", "bo"))
+    till, ren = (staff_laptop(village, laptop, who) for who in ("till", "ren"))
+    bo = village.let_in(laptop(), "bo")
     letter = village.coop("ren", "teller", "enrol", "Nia", tmp_path / "letter.html")
     nia = phone().open(letter["link"])
     confirm(till, show_at_the_counter(nia), nia)
     assert letter["code"] not in nia.run("location.href + JSON.stringify(localStorage)")
 
     nia.see("Show your ID documents at the counter")
-    ren.click("Back office")
-    ren.click("Verify identity", near=f"Member {letter['member']}")
+    ren.click(f"Member {letter['member']}", "Verify identity")
     ren.fill("National ID number (does not leave this device)", "ab-１２３ 4")
     pepper = village.coop("ren", "kyc", "secret")["pepper"]
-    ren.fill("ID hashing secret (first time only), from “coop kyc secret”", pepper)
+    ren.fill("ID hashing secret (first time only)", pepper)
     ren.click("Continue")
     ren.sign("Confirm the identity of Member")
     tag = hmac.digest(bytes.fromhex(pepper[2:]), b"AB1234", "sha256")
     assert village.ask("members_member", member=letter["member"])["tag"] == "0x" + tag.hex()
-    deposit = f"Cash deposit of 4,000.00 CNY for Member {letter['member']}, slip R-1."
-    take_cash(till, letter["member"], "4000", "R-1", deposit)
+    deposit = f"Deposit 4,000.00 CNY in cash for Member {letter['member']}, slip R-1."
+    assert "Deposited 4,000.00 CNY" in take_cash(till, letter["member"], "4000", deposit, slip="R-1")
     nia.see("4,000.00")
     nia.click("Pay and join")
     nia.sign("Pay the entry fee", "Buy 5 shares", receipt="Paid the entry fee. Bought 5 shares")
@@ -131,15 +134,14 @@ def test_a_newcomer_gets_in_pays_borrows_votes_and_proves_it(village, phone, lap
 
 
 def test_who_joined_without_a_letter_and_lost_the_phone_gets_back_in(village, phone, laptop):
-    till, ren = (village.let_in(laptop(), who) for who in ("till", "ren"))
+    till, ren = (staff_laptop(village, laptop, who) for who in ("till", "ren"))
     lost = phone().open(village.page)
     lost.click("Apply for membership")
     lost.see("Write it down")
     code, check = lost.text(".code"), show_at_the_counter(lost)
     lost.reload()
-    ren.click("Back office")
-    ren.click("Register application", near=check)
-    ren.sign("Register a membership application")
+    ren.click(f"New applicant, verification code {check}", "Register application")
+    post(ren, "Register a membership application")
     confirm(till, check, lost)
 
     new = phone().open(village.page)
@@ -149,12 +151,10 @@ def test_who_joined_without_a_letter_and_lost_the_phone_gets_back_in(village, ph
     new.fill("Activation code", code.lower().replace("-", " "))
     new.click("Activate my account")
     check = show_at_the_counter(new)
-    till.see("replaces all the member’s earlier devices")
-    till.click("Activate")
-    till.fill("Verification code on the member’s phone", (int(check) + 1) % 1_000_000)
-    till.click("Continue")
+    activate(till, open_activation(till), (int(check) + 1) % 1_000_000)
     till.see("The verification code does not match")
     till.click("Close")
+    till.see("replaces all the member’s earlier devices")
     confirm(till, check, new)
     lost.click("Sign in")
     lost.see("This device is not authorised for the account")
@@ -188,32 +188,25 @@ def test_a_phone_adds_another_and_a_passkey_finds_its_account(village, phone):
 
 
 def test_cash_takes_two_cashiers_above_the_limit_and_goes_out_again(village, phone, laptop):
-    till, desk, mei = (
-        village.let_in(laptop(), "till"),
-        village.let_in(laptop(), "desk"),
-        village.let_in(phone(), "mei"),
-    )
-    till.click("Back office")
-    till.see(
-        "Room in the till (limit", "Left to take in today (limit", "Deposits that your free quota covers"
-    )
-    for label, text in (("Member number", 9999), ("Amount", 1), ("Slip number (optional)", "R-2")):
-        till.fill(label, text)
-    till.click("Post deposit")
+    till, desk = (staff_laptop(village, laptop, who) for who in ("till", "desk"))
+    mei = village.let_in(phone(), "mei")
+    till.go("till")
+    till.see("Room in the till", "Left to take in today", "Limit", "Deposits that your free quota covers")
+    till.go("members/9999")
     till.see("There is no member 9999.")
-    till.click("Back")
-    take_cash(till, 13, "5,000.01", "R-2", "once a second officer has counted the cash", title="Pending")
+    receipt = take_cash(till, 13, "5,000.01", "once a second officer has counted the cash", slip="R-2")
+    assert "Cash deposit Pending" in receipt
     assert village.balance("mei") == 200_000
-    desk.click("Back office", "Confirm the count")
-    desk.sign("Deposit of 5,000.01 CNY")
+    desk.click("Till", "Confirm the count")
+    post(desk, "the deposit of 5,000.01 CNY")
     mei.see("7,000.01")
     mei.click("Pay", "Withdraw cash", f"Counter {at('till')[-4:].upper()}")
     mei.fill("Amount", "0.01")
     mei.click("Continue")
     mei.sign("Withdraw 0.01 CNY in cash", title="Pending")
     mei.see("Ready to collect at the counter")
-    till.click("Confirm cash paid out")
-    till.sign("Withdrawal of 0.01 CNY by Member 13")
+    till.click("Till", "Pay out")
+    post(till, "Pay 0.01 CNY in cash to Member 13")
     assert village.balance("mei") == 700_000
 
 
@@ -290,19 +283,23 @@ def test_guarantors_the_committee_and_treasurers(village, phone, laptop):
     rosa, sol, ivo = (
         village.let_in(phone(), "rosa"),
         village.let_in(phone(), "sol"),
-        village.let_in(laptop(), "ivo"),
+        staff_laptop(village, laptop, "ivo"),
     )
     village.do("sol", "savings.open", ..., 1, 200_000)
     ask_for_a_loan(rosa, "9000", "a tractor")
     rosa.sign()
-    ivo.click("Back office")
-    ivo.click("Reject", near="a tractor")
-    ivo.sign("applied for 9,000.00 CNY for a tractor")
+    (tractor,) = village.ask("loan_list", address=at("rosa"))["items"]
+    ivo.go(f"loans/{tractor['loan']}")
+    ivo.see("a tractor")
+    ivo.fill(REASON, "The income is too low.")
+    ivo.click("Reject")
+    ivo.sign("9,000.00 CNY")
     plough = village.do("rosa", "lending.apply", ..., 1, 900_000, 12, 48_000_000, "a plough")
-    ivo.see("✗ Debt to savings", "✓ Days in arrears on another loan: 0")
-    ivo.click("Approve", near="a plough")
-    ivo.fill("Reason, also for the minutes", "She has always paid.")
-    ivo.click("Continue")
+    ivo.go(f"loans/{plough}")
+    failed, passed = (ivo.run(LIST_RULES % mark) for mark in ("failed", "passed"))
+    assert "Total debt to savings" in failed and "Days in arrears" in passed
+    ivo.fill(REASON, "She has always paid.")
+    ivo.click(ivo.text(".loan-choices button:last-child"))
     ivo.sign("Record your reason")
     (given,) = village.ask("lending_reasons", loan=int(plough))
     assert given["reason"] == "0x" + hashlib.sha256(b"She has always paid.").hexdigest()
@@ -314,10 +311,11 @@ def test_guarantors_the_committee_and_treasurers(village, phone, laptop):
     village.do("rosa", "security.request_guarantee", ..., loan["loan"], number, 50_000)
     sol.click("Accounts", "Loans", "Accept", "Continue")
     sol.sign("You lose this money")
-    ivo.see("Guarantees and collateral 500.00")
-    ivo.click("Approve", near="a cart")
+    ivo.go(f"loans/{loan['loan']}")
+    ivo.see("a cart", "Security 500.00")
+    ivo.click("Approve")
     ivo.sign()
-    ivo.see("1 of 2 approvals", "You have approved")
+    ivo.see("Approved by you (1 of 2).")
     rosa.click("Request a decision")
     rosa.see("needs the loan committee’s approval")
     rosa.click("Back")
@@ -326,24 +324,28 @@ def test_guarantors_the_committee_and_treasurers(village, phone, laptop):
     rosa.click("Withdraw application")
     rosa.sign("Withdraw the application")
 
-    eve, before = village.let_in(laptop(), "eve"), village.balance("tao")
-    for amount in (1_100, 2_200):
+    eve, before = staff_laptop(village, laptop, "eve"), village.balance("tao")
+    paid, declined = (
         village.do("fay", "treasury.request", 1, demo_address("tao"), amount, bytes(32))
+        for amount in (1_100, 2_200)
+    )
     rosa.click("Our co-op")
     rosa.see("Payments awaiting approval", "22.00")
-    eve.click("Back office")
-    for button, amount in (("Approve", "11.00"), ("Reject", "22.00")):
-        eve.click(button, near=amount)
+    for payment, button, amount in ((paid, "Approve and sign", "11.00"), (declined, "Decline", "22.00")):
+        eve.go(f"approvals/payment-{payment}")
+        eve.click(button)
         eve.sign(amount)
     assert village.balance("tao") == before + 1_100
 
 
-def test_a_recovery_is_confirmed_at_the_desk_and_stopped_by_its_owner(village, phone, laptop, tmp_path):
-    uma, eve = village.let_in(phone(), "uma"), village.let_in(laptop(), "eve")
+def test_a_recovery_is_confirmed_in_the_back_office_and_stopped_by_its_owner(
+    village, phone, laptop, tmp_path
+):
+    uma, eve = village.let_in(phone(), "uma"), staff_laptop(village, laptop, "eve")
     village.coop("dan", "teller", "reissue", 21, "Uma", tmp_path / "letter.html")
-    eve.click("Back office")
-    eve.click("Approve", near="Member 21")
-    eve.sign("Confirm new keys")
+    eve.go("approvals")
+    eve.click("Approve and sign")
+    eve.sign("Replace the activation letter or key of Member 21")
     assert village.ask("recovery_recovery", account=at("uma"))["confirmed"]
     uma.click("Settings", "Home", "I did not request this")
     uma.sign()

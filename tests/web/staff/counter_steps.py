@@ -4,9 +4,18 @@ import struct
 import zlib
 
 from tests.node.staffed_office import who
+from tests.web.staff.office import CATCH_PRINTS
 
 ACTIVE = "document.activeElement.id"
 CODE = "Activation code on the member’s letter"
+
+
+def enter_back_office(device):
+    """Follow the link from the members' page, with the browser key that the device has there."""
+    device.click("Back office", "Sign in")
+    device.wait("document.querySelector('nav.menu') !== null")
+    device.run(CATCH_PRINTS)
+    return device
 
 
 def post(device, *said, button="Confirm"):
@@ -21,8 +30,7 @@ def post(device, *said, button="Confirm"):
 def take_cash(teller, member, amount, *said, slip=None):
     """Post a deposit without a split; returns the text of its receipt."""
     teller.go(f"members/{member}")
-    teller.wait(f"{ACTIVE} === 'field-cash'")
-    teller.type(amount)
+    teller.fill(teller.text(".field:has(#field-cash) span"), amount)
     if slip:
         teller.fill("Paper slip number (optional)", slip)
     teller.click("Review deposit")

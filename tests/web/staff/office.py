@@ -63,15 +63,6 @@ class Laptop(Device):
     def menu(self):
         return self.run("[...document.querySelectorAll('.menu .links a')].map((one) => one.hash.slice(1))")
 
-    def printed(self):
-        """Wait for the next printout, and return its text."""
-        self.wait("printouts.length")
-        return self.run("""{
-          const walker = document.createTreeWalker(printouts.shift(), NodeFilter.SHOW_TEXT), texts = [];
-          while (walker.nextNode()) texts.push(walker.currentNode.data);
-          texts.join(' ').replace(/\\s+/g, ' ').trim();
-        }""")
-
     def stored(self):
         """Return all that the browser has stored as text."""
         return self.run(STORED)

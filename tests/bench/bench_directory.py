@@ -114,7 +114,9 @@ async def time_calls(web, genesis_hash, calls):
                 answer = await http.post("/rpc", json=body, headers={"authorization": f"Member {proof}"})
                 times.append(time.process_time() - began)
             result = answer.json()["result"]
-            found = f"{result['total']:,} found" if "total" in result else result["state"]
+            found = (
+                f"{result['total']:,} found" if "total" in result else result.get("record", result)["state"]
+            )
             print(f"{what:<44}{sorted(times)[ROUNDS // 2] * 1_000:8.1f} ms of CPU, {found}")
 
 
@@ -143,6 +145,7 @@ def measure(home, members):
         "search by phone": ("directory_search", {"text": f"+254 7{members:08}"}),
         "search by member number": ("directory_search", {"text": f"M-{members:06}"}),
         "reading a record": ("directory_getRecord", {"member": members}),
+        "opening a member's file": ("staff_getMember", {"member": members}),
     }
     asyncio.run(time_calls(web, facts.genesis_hash, calls))
     print(f"{'memory added to daemon and gateway':<44}{count_private_mb() - before:8.1f} MB")

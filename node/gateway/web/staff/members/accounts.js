@@ -120,7 +120,8 @@ function transactionLine(line, file) {
   const { kind, deposit } = line;
   const isDeposit = kind === 'deposit' && Boolean(deposit);
   const state = isDeposit && stateBadge(deposit);
-  const hasReceipt = isDeposit || kind === 'withdrawal';
+  const hasReceipt =
+    isDeposit || kind === 'withdrawal' || kind === 'transfer' || (line.member && BigInt(line.amount) < 0n);
   const sign = kind !== 'transfer' && BigInt(line.amount) > 0n ? '+' : '';
   return h(
     'tr',

@@ -77,16 +77,16 @@ export const letterBanner = (person) =>
     t('members.letter.readyNote'),
     ' ',
     button(t('members.letter.print'), () => printLetter(person), 'link'),
-    ' ',
+    ' · ',
     button(t('members.letter.handedOver'), () => unprinted.delete(person.address), 'link'),
   );
 
-/** The field into which the member types their code, unseen. */
+/** The field into which the member types their code, unseen. A browser would offer to save a password field. */
 export const codeField = () => ({
   name: 'code',
   label: t('members.code'),
-  type: 'password',
-  autocomplete: 'one-time-code',
+  class: 'masked',
+  spellcheck: 'false',
   read: (typed) => readCode(me.coop.chain, typed),
   wrong: t(draft.code ? 'members.code.wrong' : 'members.code.needed'),
 });

@@ -65,7 +65,8 @@ async function verifyFromTyped(file, { idNumber, secret }) {
  */
 export function verifyButton(file, hasSecret, kind) {
   if (!holds('registrar') || hasLeft(file) || file.address === me.address) return null;
-  if (file.record.details) return signButton(t('members.verify'), () => verifyFromRecord(file), kind);
+  const label = t(file.isVerified ? 'members.verifyAgain' : 'members.verify');
+  if (file.record.details) return signButton(label, () => verifyFromRecord(file), kind);
   if (file.record.state !== 'unavailable') return null;
   const plain = (typed) =>
     typed
@@ -77,13 +78,14 @@ export function verifyButton(file, hasSecret, kind) {
     !hasSecret && {
       name: 'secret',
       label: t('members.verify.secret'),
-      type: 'password',
+      class: 'masked',
+      spellcheck: 'false',
       read: (typed) => (/^0x[0-9a-f]{64}$/i.test(typed) ? typed : null),
       wrong: t('members.verify.badSecret'),
     },
     !hasSecret && technical(hint(t('members.verify.secretCommand'))),
   ];
-  return askButton(t('members.verify'), fields, (values) => verifyFromTyped(file, values), kind);
+  return askButton(label, fields, (values) => verifyFromTyped(file, values), kind);
 }
 
 /** A button for calls that the member signs with their letter. */

@@ -197,6 +197,7 @@ export const TEXTS = {
   'members.paid': 'Paid',
   'members.boardDecides': 'Admission by the board',
   'members.verify': 'Verify identity',
+  'members.verifyAgain': 'Verify identity again',
   'members.verify.effect': 'Confirm the identity of {who}, valid until {day}.',
   'members.verify.done': 'Confirmed the identity of {who}, valid until {day}.',
   'members.verify.number': 'National ID number (does not leave this device)',

@@ -191,6 +191,7 @@ export const TEXTS = {
   'members.paid': '已缴',
   'members.boardDecides': '理事会批准',
   'members.verify': '核对身份',
+  'members.verifyAgain': '重新核对身份',
   'members.verify.effect': '确认 {who} 的身份核对无误，有效至{day}。',
   'members.verify.done': '已确认 {who} 的身份，有效至{day}。',
   'members.verify.number': '证件号码（不会离开这台设备）',

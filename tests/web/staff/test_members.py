@@ -7,7 +7,6 @@ import pytest
 
 from node.client.directory_calls import read_calls
 from node.wallet.activation import derive_letter_key, letter_policy, parse_code
-from protocol import codec
 from tests.node.counter_scene import SAVINGS_BOOK
 from tests.node.staffed_office import MEMBERS, who
 from tests.protocol.founded import DAY, c
@@ -224,7 +223,7 @@ def test_a_death_is_recorded_the_teller_sees_it_and_the_estate_is_opened(office,
     director.click("Print letter")
     code = re.search(CODE_PATTERN, director.printed())[0]
     policy = letter_policy(derive_letter_key("test-1", parse_code("test-1", code)).public_key)
-    assert coop.ask("recovery", "recovery", who("faraji2").address).policy == codec.encode(policy)
+    assert coop.ask("recovery", "recovery", who("faraji2").address).policy == policy
     director.click("The member has the letter", "Attach a document")
     director.choose("Choose a file", certificate)
     director.see("certificate.pdf")

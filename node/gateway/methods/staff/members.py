@@ -109,9 +109,10 @@ class MemberFile(Form):
 
 async def get_file(call: Call, params: MemberParams) -> MemberFile:
     """Return a member's file. Cost: that member's own rows, however many members there are."""
-    record = await get_record(call, DirectoryRecordParams(member=params.member))
     with call.view() as view:
         holder, today = find_holder(view, params.member, params.asset), find_today(call)
+    record = await get_record(call, DirectoryRecordParams(member=params.member))
+    with call.view() as view:
         row, books = get_member(view, params.member), open_books(call, view)
         accounts, loans = list_accounts(view, holder, today), list_loans(view, holder, today)
         return MemberFile.of(

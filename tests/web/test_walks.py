@@ -312,7 +312,7 @@ def test_guarantors_the_committee_and_treasurers(village, phone, laptop):
     sol.click("Accounts", "Loans", "Accept", "Continue")
     sol.sign("You lose this money")
     ivo.go(f"loans/{loan['loan']}")
-    ivo.see("a cart", "Security 500.00")
+    ivo.see("a cart", "Security (met) 500.00")
     ivo.click("Approve")
     ivo.sign()
     ivo.see("Approved by you (1 of 2).")

@@ -131,6 +131,12 @@ def open_parser(office):
     return CallParser(RpcClient("http://localhost:1"), town.open_home("d0"), 0, offset)
 
 
+def change_period(parser, number):
+    """Return the program that `coop propose` makes of a longer voting period."""
+    decisions = read_decisions(parser, Asked(None, "", f"vote {number}", Options(voting="11 days")))
+    return "0x" + make_program(parser, decisions, NO_ACTOR).hex()
+
+
 def test_step_29_every_form_writes_the_bytes_of_coop_or_is_an_exception(office):
     town, parser = office.town, open_parser(office)
     charge = town.file("d0", 'approvals request --new charge --like account --name "Ledger fee"')
@@ -150,6 +156,8 @@ def test_step_29_every_form_writes_the_bytes_of_coop_or_is_an_exception(office):
             ]
             call = parser.parse_call(name, texts, office.who("director").address)
             plans[name], expected[name] = sampler.steps, "0x" + pin_program((call,), parser.contracts).hex()
+    types = parser.client.call("voting_policies")["value"]
+    of_types = {one["type"]: change_period(parser, one["type"]) for one in types}
     director = office.laptop("director", "actions")
     director.fill("Find an action", "none at all")  # so that little is drawn behind the forms
     modules = "codec controls methods/programs staff/actions/form"
@@ -159,12 +167,12 @@ def test_step_29_every_form_writes_the_bytes_of_coop_or_is_an_exception(office):
     assert {name: (text, expected[name]) for name, text in written.items() if text != expected[name]} == {}
     assert len(written) > 220
 
-    for one in parser.client.call("voting_policies")["value"]:
-        director.go(f"products/change/vote/{one['type']}")
+    for number, program in of_types.items():
+        director.go(f"products/change/vote/{number}")
         director.fill("Voting period", "11 days")
-        decisions = read_decisions(parser, Asked(None, "", f"vote {one['type']}", Options(voting="11 days")))
-        written = director.call("codec methods/programs staff/products/terms", PREPARE_TERMS, versions)
-        assert written == "0x" + make_program(parser, decisions, NO_ACTOR).hex(), one["name"]
+        assert (
+            director.call("codec methods/programs staff/products/terms", PREPARE_TERMS, versions) == program
+        )
 
     director.go("actions/auth.rotate")
     director.see("Replace an account’s key", "This action has no form here.")

@@ -3,6 +3,7 @@
 import pytest
 
 from tests.node.cli.member.founded_shell import StoredCoop
+from tests.web.staff.counter_steps import ask
 
 pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 
@@ -24,6 +25,7 @@ def test_a_founder_sends_a_resolution_to_the_founding_board(office_without_names
     founder.sign("Create the fund “Hall”", "It needs 1 more signature", button="Send to the board")
     founder.go("governance")
     founder.see("The founding board", "Create a fund", "1 of 2 signed")
-    office.coop.approve(office.who("director2"), office.town.json("d1", "approvals")[-1]["number"])
+    [item] = ask(founder, "approvals_list", address=office.address("director"))["items"]
+    office.coop.approve(office.who("director2"), item["number"])
     founder.go("governance/budgets")
     founder.see("Hall a new roof")

@@ -7,7 +7,7 @@ import pytest
 from node.gateway.page_files import FOLDER
 from protocol.contracts.controls.duties import DUTIES
 from tests.protocol.founded import DAY
-from tests.web.staff.counter_steps import set_value, take_cash
+from tests.web.staff.counter_steps import ask, set_value, take_cash
 from tests.web.staff.inspection import inspect
 
 pytestmark = [pytest.mark.cluster, pytest.mark.slow]
@@ -19,7 +19,7 @@ CHOOSE_MINUTES = """document.querySelector('dialog [type=file]')
 
 
 def approve_newest(office, handle="director2"):
-    items = office.town.json("d1", "approvals")
+    items = ask(office.laptop("director"), "approvals_list", address=office.address("director"))["items"]
     office.coop.approve(office.who(handle), max(one["number"] for one in items))
 
 

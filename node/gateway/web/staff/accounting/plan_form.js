@@ -48,7 +48,7 @@ const percentField = (name, label, decimals, isNeeded) => ({
   label,
   inputmode: 'decimal',
   read(typed) {
-    const value = typed ? parseDecimal(typed.replace(/\s*[%％]$/, ''), decimals) : 0n;
+    const value = typed ? parseDecimal(typed.normalize('NFKC').replace(/\s*%$/, ''), decimals) : 0n;
     return value === null || value > 100n * 10n ** BigInt(decimals) || (isNeeded && !value) ? null : Number(value);
   },
   wrong: t('accounting.badPercent'),

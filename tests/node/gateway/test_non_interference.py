@@ -18,7 +18,7 @@ from node.devtools.localnet.demo_coop import CREDIT, YUAN
 from node.devtools.localnet.demo_genesis import demo_address, demo_key
 from node.gateway.methods.table import build_methods
 from node.gateway.read_permissions import OWN
-from protocol import crypto
+from protocol import codec, crypto
 from protocol.addresses import HRP_TEST
 from protocol.builtins import REGISTRY
 from protocol.chain.receipt import decode_receipt
@@ -28,7 +28,7 @@ from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.registry.upgrades import get_versions
 from protocol.vm.contract import Method, Owner
 from protocol.vm.kinds import Field, Integer
-from protocol.vm.program import literal
+from protocol.vm.program import NO_ACTOR, literal
 from protocol.vm.view import View
 from tests.node.cli.member.member_shell import Village, open_village
 from tests.node.operators import make_operators
@@ -145,6 +145,7 @@ def make_params(village: Village, tx_id: str) -> dict[str, dict[str, Any]]:
     payment = build_transaction(
         village.chain.genesis, BO, (assets.transfer(BO, demo_address("cy"), 1, 8_000, None),), 9_000
     )
+    write_off = lending.write_off(RUNNING_LOAN, digest, actor=NO_ACTOR)
     return {
         "audit_explain": {"id": tx_id},
         "audit_listHoldings": {"of": "loans", "day": day.isoformat()},
@@ -163,6 +164,7 @@ def make_params(village: Village, tx_id: str) -> dict[str, dict[str, Any]]:
         "directory_putRecord": {"account": bo, "details": {"name": "Bo"}},
         "directory_putRegister": {"people": [{"member": BO_MEMBER}]},
         "directory_putRecords": {"records": []},
+        "gov_rehearse": {"program": to_hex(codec.encode(((), (write_off,))))},
         "loan_quote": {"product": 1, "principal": "50000", "rows": 12, "address": bo},
         "member_findKey": {
             "address": bo,
@@ -182,6 +184,8 @@ def make_params(village: Village, tx_id: str) -> dict[str, dict[str, Any]]:
         "staff_listAccess": {"day": day.isoformat(), "member": BO_MEMBER},
         "staff_listOverrides": {"fromDay": "2000-01-01", "toDay": day.isoformat()},
         "staff_previewPlan": {"year": day.year, "lines": []},
+        "terms_getForm": {"form": "loan", "changes": "1"},
+        "terms_prepare": {"form": "loan", "changes": "1", "values": {"rate": "14 %"}},
         "tx_get": {"id": tx_id},
         "tx_getReceipt": {"id": tx_id},
         "tx_simulate": {"tx": to_hex(payment.encode())},

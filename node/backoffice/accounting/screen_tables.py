@@ -145,7 +145,9 @@ def _read_account(source: Source, text: str) -> AccountCell:
 
 
 def _find_kind(key: str, at: int, rows: Sequence[Sequence[ShownCell]]) -> ColumnKind:
-    match _KINDS.get(key) or next((row[at] for row in rows if row[at] is not None), None):
+    if key in _KINDS:
+        return _KINDS[key]
+    match next((row[at] for row in rows if row[at] is not None), None):
         case AccountCell():
             return "account"
         case Figure():
@@ -154,7 +156,7 @@ def _find_kind(key: str, at: int, rows: Sequence[Sequence[ShownCell]]) -> Column
             return "day"
         case int():
             return "number"
-    return _KINDS.get(key, "text")
+    return "text"
 
 
 def _rank(cell: ShownCell) -> tuple[int, str, int]:

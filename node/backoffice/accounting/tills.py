@@ -55,7 +55,8 @@ def list_tills(books: Books, at: StateAtTime, asset: int) -> list[Till]:
             state, (request, difference) = "counted", waiting[teller]
         elif newest is not None and newest.code in (PostingCode.CASH_SHORT, PostingCode.CASH_OVER):
             difference = newest.signed
-        owed, day = 0 if shortages is None else shortages.debit_balance, newest and books.day_of(newest.time)
+        owed = 0 if shortages is None else shortages.debit_balance
+        day = None if newest is None else books.day_of(newest.time)
         if limits.float_limit or account.debit_balance or owed:
             cash, pending = account.debit_balance, account.debits_pending
             tills.append(Till(teller, cash, pending, state, difference, request, day, owed))

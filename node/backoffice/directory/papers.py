@@ -99,7 +99,7 @@ def walk_documents(officer: Reader, account: Address) -> Iterator[dict[str, Any]
 
 def walk_scans(registrar: Reader) -> Iterator[dict[str, Any]]:
     """Walk the parts of all ID documents; there are none without a directory, or for another officer."""
-    after = 0
+    after: int | None = 0
     while after is not None and (page := call_if_there(registrar, "directory_listScans", after=after)):
         yield from page["items"]
         after = page["next"]

@@ -58,18 +58,24 @@ def find_phones(call: Call, accounts: Iterable[Address]) -> dict[Address, str]:
     return {account: phones[0] for account, phones in found.items() if phones}
 
 
-def find_description(call: Call, digest: bytes) -> Document | None:
-    """Return the note, or the attachment without its data, that an action names; None if it is not here."""
+def find_description(call: Call, digest: bytes, *, of_finding: bool = False) -> Document | None:
+    """Return the note, or the attachment without its data, that an action names; None if it is not here.
+
+    Args:
+        of_finding: return only the text of an audit finding, which is otherwise withheld. It has readers of
+            its own, and any officer can name its digest in an action.
+    """
     with call.view() as view:
         files, entry = call.service.directory.open_files(view), find_document(view, digest)
         item = None if files is None or entry is None else files.read_item(entry)
-    return None if item is None else item.read_body(Document)
+    document = None if item is None else item.read_body(Document)
+    return document if document and (document.topic == FINDING_TOPIC) == of_finding else None
 
 
 def find_text(call: Call, digest: bytes) -> str | None:
     """Return the text of the note that an action names by its digest, or None if there is none here."""
     document = find_description(call, digest)
-    return (document.text or None) if document and document.topic != FINDING_TOPIC else None
+    return (document.text or None) if document else None
 
 
 @contextmanager

@@ -28,7 +28,7 @@ from protocol.errors import Code
 from tests.node.busy_books import AUDITOR, engage, go_to, post_entry, save
 from tests.node.cli.member.founded_shell import open_town
 from tests.node.gateway.test_office_permissions import NOT_YOURS, at, list_logged, list_readers, read
-from tests.node.staffed_office import enter_people, found_office, who
+from tests.node.staffed_office import PEOPLE, enter_people, found_office, who
 from tests.protocol.founded import c
 
 YEAR = {"fromDay": "2026-01-01", "toDay": "2026-12-31"}
@@ -264,6 +264,27 @@ def test_the_text_of_a_finding_is_for_its_readers_and_not_for_the_board(town):
     readers = {handle: [None, "No voucher."] for handle in (AUDITOR, "supervisor", "treasurer")}
     assert texts == {**readers, "director": [None, None], "teller": []}
     assert read(town, "director", "directory_getDocument", commitment=digest) == NOT_YOURS
+
+
+def test_an_item_of_the_approvals_queue_does_not_show_the_finding_that_it_names(town):
+    coop, engagement = town.coop, engage(town.coop)
+
+    def show(handle, item):
+        return read(
+            town, handle, "staff_getApproval", officer=town.address(PEOPLE[handle].key_name), item=item
+        )
+
+    def raise_(digest):
+        return c("audit.raise", who(AUDITOR), engagement, 2, "treasurer", 0, digest)
+
+    notes = file_note(town, AUDITOR, "No voucher.", raise_), file_note(town, "treasurer", "Rent.", topic="")
+    for note, texts in zip(notes, ([], ["Rent."]), strict=True):
+        digest = bytes.fromhex(note[2:])
+        request, _ = coop.file(who("registrar"), [], c("directory.detach", digest))
+        assert [one["text"] for one in show("registrar", str(request))["documents"]] == texts
+        entry = c("treasury.book", 1, (5020, 0, None), (2110, 0, None), 100_00, digest, 0)
+        journal = show("director", f"journal-{coop.do(who('treasurer'), entry)}")
+        assert journal["found"]["purpose"] == next(iter(texts), None)
 
 
 def test_a_sample_is_drawn_from_its_secret_within_the_engagement(town):

@@ -13,7 +13,6 @@ from node.backoffice.accounting.payment_lists import Batch, check_batch, count_p
 from node.backoffice.accounting.source import Options, open_source
 from node.backoffice.accounting.tills import list_tills
 from node.backoffice.accounting.year_end import YearEndStatus, find_open_year, read_standing
-from node.backoffice.audit.finding_text import FINDING_TOPIC
 from node.backoffice.directory.reading import find_document
 from node.client.exports.class_names import CLASS_NAMES, name_class
 from node.client.json_values import choice_json, from_hex, parse_network_address
@@ -268,7 +267,7 @@ async def get_vouchers(call: Call, params: VouchersParams) -> list[Voucher]:
         with call.view() as view:
             entry = find_document(view, from_hex(digest))
         one = find_description(call, entry.commitment) if entry and entry.account == COOP else None
-        if one is not None and one.topic != FINDING_TOPIC:
+        if one is not None:
             found.append(Voucher(digest, one.text or one.topic, one.name))
         await call.work.turn()
     return found

@@ -19,13 +19,13 @@ from node.backoffice.controls.queue import (
 from node.backoffice.controls.rehearsal import rehearse
 from node.backoffice.controls.trail import Record, Trail
 from node.backoffice.controls.worklist import Task, is_board_program, is_resolution, list_approved, list_tasks
-from node.backoffice.directory.items import Document
 from node.backoffice.directory.reading import find_document
 from node.backoffice.reminders.reminder import StateAtTime
 from node.client.exports.class_names import name_class
 from node.client.instructions import list_calls, name_call, unwrap
 from node.client.json_values import from_hex, parse_network_address, to_hex
 from node.common.i18n.message import Translator
+from node.gateway.directory_access import find_description
 from node.gateway.dispatch import Method
 from node.gateway.methods.approvals import ApprovalStake, list_admitted, write_stake
 from node.gateway.methods.due import open_moment
@@ -194,7 +194,7 @@ async def get_item(call: Call, params: WorkItemParams) -> WorkDetail:
             detail = WorkDetail(_write_task(call, view, trail, task), outcome is not None, carries=carries)
         shown = [one for one in (detail.found, *detail.carries) if one is not None and one.program != "0x"]
         filed = [entry for one in shown for entry in _list_filed(view, trail, one)]
-        detail.documents = _read_documents(call, view, filed)
+        detail.documents = _read_documents(call, filed)
         members = [find_by_account(view, entry.account) for entry in filed]
     if task is not None:
         detail.admitted = list_admitted(call, task.item, reader)
@@ -226,13 +226,12 @@ def _walk_digests(value: Value) -> Iterator[bytes]:
         yield from (digest for part in value for digest in _walk_digests(part))
 
 
-def _read_documents(call: Call, view: View, filed: list[Named]) -> list[WorkDocument]:
-    files, documents = call.service.directory.open_files(view), []
-    for entry in dict.fromkeys(filed):
-        item = None if files is None else files.read_item(entry)
-        if body := item and item.read_body(Document):
-            documents.append(WorkDocument(to_hex(entry.commitment), body.text, body.name))
-    return documents
+def _read_documents(call: Call, filed: list[Named]) -> list[WorkDocument]:
+    return [
+        WorkDocument(to_hex(entry.commitment), body.text, body.name)
+        for entry in dict.fromkeys(filed)
+        if (body := find_description(call, entry.commitment))
+    ]
 
 
 async def _explain(call: Call, item: Item, outcome: Outcome | None) -> dict[str, Any] | None:
@@ -302,9 +301,9 @@ def _find_purpose(call: Call, view: View, record: Record, program: bytes) -> str
     if record.source not in (PAYMENT, JOURNAL) or not program:
         return None
     entry = find_document(view, next(_walk_digests(list_calls(program)), b""))
-    if entry is None or entry.account != COOP or (files := call.service.directory.open_files(view)) is None:
+    if entry is None or entry.account != COOP or call.service.directory.open_files(view) is None:
         return None
-    if record.purpose is None and (item := files.read_item(entry)) and (body := item.read_body(Document)):
+    if record.purpose is None and (body := find_description(call, entry.commitment)):
         record.purpose = body.text or body.topic
     return record.purpose or None
 

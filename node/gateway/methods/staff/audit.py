@@ -10,7 +10,6 @@ import msgspec
 
 from node.backoffice.audit import sampling
 from node.backoffice.audit.access_log import Reading, ReadLog
-from node.backoffice.audit.finding_text import FINDING_TOPIC
 from node.backoffice.audit.populations import BroughtInLater, list_population
 from node.client.json_values import from_hex
 from node.common.i18n.message import _
@@ -153,8 +152,8 @@ async def list_findings(call: Call, params: NoParams) -> list[FindingWithTexts]:
 def _read_texts(call: Call, row: Finding) -> Iterator[str | None]:
     """Read only notes that were filed for a finding, since a finding can name any digest."""
     for digest in (row.text, row.answer):
-        note = find_description(call, digest)
-        yield note.text if note is not None and note.topic == FINDING_TOPIC else None
+        note = find_description(call, digest, of_finding=True)
+        yield None if note is None else note.text
 
 
 async def list_overrides(call: Call, params: OverridesParams) -> list[Override]:

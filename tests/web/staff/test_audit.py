@@ -110,6 +110,5 @@ def test_step_27_an_auditor_reads_a_file_raises_a_finding_gets_an_answer_and_is_
     supervisor.click("End")
     supervisor.sign(button="Sign")
     supervisor.see("Ended")
-    # Which of the two she is told depends on whether her roles or her screen are read again first.
-    auditor.wait("/holds no office|roles do not allow you/.test(document.body.innerText)")
+    auditor.see("This account holds no office")
     assert auditor.menu() == []

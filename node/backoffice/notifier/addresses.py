@@ -43,7 +43,7 @@ class Addresses:
         book, old = self._book, self._book.find_subscriber(account)
         is_confirmed = old and contact and old.contact.address == contact.address and old.consent != "awaited"
         consent: Consent = "given"
-        if old and old.consent == "withdrawn" and source is not Source.OWNER:
+        if source is not Source.OWNER and book.is_unsubscribed(account):
             consent = "withdrawn"
         elif contact and contact.channel == "mail" and self._settings.page and not is_confirmed:
             consent = "awaited"
@@ -63,7 +63,8 @@ class Addresses:
             return
         old = book.find_subscriber(account)
         language = old.contact.language if old else self._settings.language
-        for change in [one for one in file["changes"] if sender.now - one["time"] < CHANGE_SECONDS]:
+        changes = file["changes"] if self._settings.from_directory and not book.is_turned_off(account) else ()
+        for change in [one for one in changes if sender.now - one["time"] < CHANGE_SECONDS]:
             for to in _list_contacts(change["old"], self._settings.channels, language):
                 letter = write_contact_change(secrets.token_hex(16), to, sender)
                 name = f"contacts {change['commitment'][2:18]}: {to.channel}"

@@ -182,6 +182,15 @@ class NoticeBook:
         ).fetchone()
         return None if row is None else Source(row[0])
 
+    def is_turned_off(self, account: str) -> bool:
+        """Return whether an account has itself turned all notifications off."""
+        return self.find_source(account) is Source.OWNER and self.find_subscriber(account) is None
+
+    def is_unsubscribed(self, account: str) -> bool:
+        """Return whether an account has unsubscribed by a link, also if that address is no longer kept."""
+        query = "SELECT 1 FROM contacts WHERE account = ? AND consent = 'withdrawn'"
+        return self.db.execute(query, (account,)).fetchone() is not None
+
     def forget(self, account: str) -> None:
         """Delete everything about an account."""
         self.db.execute("DELETE FROM contacts WHERE account = ?", (account,))

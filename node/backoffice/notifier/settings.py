@@ -248,7 +248,7 @@ def _read_page(top: _Table) -> str:
 
 
 def _read_channels(top: _Table) -> tuple[Channel, ...]:
-    channels = top.values.get("from_directory", ["mail", "webhook"])
+    channels = top.values.get("from_directory", [])
     if not isinstance(channels, list) or any(one not in ("mail", "webhook") for one in channels):
         top.refuse("from_directory", _('it must be a list such as ["mail", "webhook"]'))
     return tuple(channels)

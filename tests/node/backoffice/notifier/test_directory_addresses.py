@@ -10,12 +10,22 @@ from tests.node.cli.member.directory_town import bare_town, directory_coop, town
 from tests.protocol.founded import c
 from tests.protocol.ledger_world import person
 
+FROM_DIRECTORY = 'from_directory = ["mail", "webhook"]'
+
 
 @pytest.fixture
-def post(town, tmp_path, monkeypatch):  # noqa: F811
+def earlier_post(town, tmp_path, monkeypatch):  # noqa: F811
+    """A notifier whose settings were written before there was a directory."""
     town.advance = town.coop.wait
     with open_post(town, tmp_path, monkeypatch) as made:
         yield made
+
+
+@pytest.fixture
+def post(earlier_post):
+    earlier_post.start(FROM_DIRECTORY)
+    earlier_post.work()
+    return earlier_post
 
 
 def find_address(post, name):
@@ -29,6 +39,28 @@ def count_warnings(post):
     posts = [json.loads(body) for _, body in post.hook.posts]
     post.hook.posts.clear()
     return mails, [one["to"] for one in posts if "are being changed" in one["text"]]
+
+
+def test_settings_that_do_not_name_the_directory_send_nothing_to_its_addresses(earlier_post):
+    earlier_post.village.ok("reg", "--yes directory edit 4 --phone 0799000000 --email other@members.test")
+    assert (earlier_post.work(), earlier_post.hook.posts) == ([], [])
+    assert earlier_post.book.summarise()["addresses"] == 0
+
+
+def test_whoever_has_turned_notifications_off_is_not_told_of_a_change(post):
+    post.village.ok("m0", "notify off")
+    post.village.ok("reg", "--yes directory edit 4 --phone 0799000000 --email other@members.test")
+    assert count_warnings(post) == ([], [])
+
+
+def test_an_address_stays_unsubscribed_when_it_leaves_and_returns(post):
+    account = post.village.address("m0")
+    with post.book.db:
+        post.book.set_consent(post.book.find_subscriber(account).link, "withdrawn")
+    for settings in ("from_directory = []", FROM_DIRECTORY):
+        post.start(settings)
+        post.work()
+    assert post.book.find_subscriber(account).consent == "withdrawn"
 
 
 def test_addresses_follow_the_directory_unless_the_member_has_chosen(post):
@@ -55,7 +87,7 @@ def test_the_old_phone_and_email_hear_once_of_a_change_before_it_counts(post):
     assert count_warnings(post) == (["tumaini"], ["0700000010"])
     assert find_address(post, "m0") == "tumaini@members.test"
     post.village.advance(2 * DAY + 60)
-    post.start()
+    post.start(FROM_DIRECTORY)
     assert count_warnings(post) == ([], []) and find_address(post, "m0") == "other@members.test"
 
 

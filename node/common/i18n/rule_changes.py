@@ -212,6 +212,7 @@ CHANGES: Final[dict[tuple[str, int], tuple[Message, ...]]] = {
         _("No penalties are charged while the account of a deceased borrower is frozen."),
         _("Arrears send a new application to the committee, which must give a reason to override a rule."),
         _("The committee, with the board, can write a loan off early."),
+        _("The approval of a new schedule can name its number of instalments."),
     ),
     ("settlement", 1): (
         _("A member who leaves is settled in one step: savings repay the debts, and the rest is paid out."),

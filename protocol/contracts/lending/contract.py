@@ -197,7 +197,7 @@ VERSION_3: Final = dataclasses.replace(
     "The co-op has a lien on the money of a member who is in arrears or owes a charged-off loan, and sets it "
     "off before any guarantee. A frozen estate pays no penalties. Arrears refer an application, and an "
     "approval that overrides a rule needs a reason. The committee, with the board, can write a loan off "
-    "early.",
+    "early. The approval of a new schedule can name its number of instalments.",
     tables=(
         *VERSION_2.tables,
         deferrals.LOAN.table,
@@ -226,6 +226,7 @@ VERSION_3: Final = dataclasses.replace(
         repayments.prepay,
         decisions.give_reason,
         write_off.write_off,
+        rescheduling.grant_plan,
         applications.apply_for_top_up,
     ),
     queries=(

@@ -103,6 +103,10 @@ class DecisionError(ContractError):
          "Wait until the borrower has had the notices and the chance to pay. Open an estate first."),
         ("这笔贷款还不能核销。", "逾期不满 30 天，或者因遗产未开始处理、停机而暂缓催收。",
          "请等借款人收到通知并有机会还款之后再办。借款人已故的，请先指定遗产管理人。"))
+    OTHER_PLAN = (3153, Retry.CHANGE,
+        ("The borrower does not ask for this number of instalments now.",
+         "Look at the borrower's present request, and approve that one if you agree with it."),
+        ("借款人现在申请的不是这个期数。", "请查看借款人现在的申请，同意的话再按该期数批准。"))
     # fmt: on
 
 

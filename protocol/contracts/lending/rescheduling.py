@@ -7,12 +7,13 @@ reschedule makes no income. The class of the loan stays for a while what it was,
 """
 
 from protocol.contracts import deferrals
+from protocol.contracts.acts import Act, Control, DutyKind
 from protocol.contracts.lending.applications import get_own
 from protocol.contracts.lending.book import Book, is_held_back
 from protocol.contracts.lending.book_2 import Book2, cut_interest
 from protocol.contracts.lending.decisions import get_committee_actor
 from protocol.contracts.lending.due_days import find_due_day
-from protocol.contracts.lending.errors import LendingError
+from protocol.contracts.lending.errors import DecisionError, LendingError
 from protocol.contracts.lending.events import Rescheduled
 from protocol.contracts.lending.notify import report_change
 from protocol.contracts.lending.posting import begin_book, load_book, post_change, write_rows
@@ -23,6 +24,7 @@ from protocol.contracts.lending.records import (
     HELD_DAYS,
     ID,
     INSTALMENTS,
+    LOANS,
     PLANS,
     RESCHEDULES_MAX,
     Instalment,
@@ -107,6 +109,44 @@ def reschedule(ctx: Context, loan: LoanId) -> RowCount:
     report_change(ctx, loan, new, before)
     ctx.emit(Rescheduled(loan, record.member, plan.rows))
     return plan.rows
+
+
+def _describe_grant(ctx: Context, loan: int, _rows: int) -> Act:
+    """Ask for the signatures that `reschedule` needs."""
+    if LOANS.peek(ctx.view, LOANS.key(loan)) is None:
+        return Act(DutyKind.LOAN_CORRECTION)  # the method refuses it
+    check_concerned(ctx, loan)
+    record = get_loan(ctx.view, loan)
+    borrower, product = get_member(ctx.view, record.member), get_product(ctx.view, record.product)
+    return Act(DutyKind.LOAN_CORRECTION, (borrower.account,), checkers=(product.committee,))
+
+
+@method(
+    ID,
+    52,
+    Signed(),
+    GOV,
+    gas=2_000,
+    control=Control(DutyKind.LOAN_CORRECTION, _describe_grant, ("credit",)),
+    voted_like=reschedule,
+    zh="同意把{loan}的欠款改分{rows}期",
+)
+def grant_plan(ctx: Context, loan: LoanId, rows: Rows) -> RowCount:
+    """Approve a rescheduling request for exactly this number of instalments; returns them.
+
+    *Rule*: it is `reschedule`, except that it fails if the borrower has replaced the request meanwhile.
+
+    Raises:
+        CallFailed: COMMITTEE, OTHER_PLAN.
+    """
+    check_concerned(ctx, loan)
+    view = ctx.view
+    record = get_loan(view, loan, LoanStatus.ACTIVE)
+    get_committee_actor(ctx, get_terms(view, record), get_member(view, record.member))
+    plan = PLANS.get(view, PLANS.key(loan))
+    if plan is None or plan.rows != rows:
+        fail(DecisionError.OTHER_PLAN, "lending.plan", None if plan is None else plan.rows, rows)
+    return reschedule(ctx, loan)
 
 
 def _make_rows(ctx: Context, product: Product, book: Book, count: int) -> list[Instalment]:

@@ -191,13 +191,18 @@ def correct(history):
         )
 
 
-@moves.add("ask_plan", "reschedule")
+@moves.add("ask_plan", "reschedule", "grant_plan")
 def reschedule(history):
     if found := _pick_loan(history, LoanStatus.ACTIVE):
         number, _, borrower = found
-        history.call("lending.ask_plan", from_=borrower, loan=number, rows=history.pick(1, 2, 4, 12))
+        rows = history.pick(1, 2, 4, 12)
+        history.call("lending.ask_plan", from_=borrower, loan=number, rows=rows)
         for approver in list_holders(history, "credit"):
-            if (number,) in history.rows(PLANS, number):
+            if (number,) not in history.rows(PLANS, number):
+                break
+            if rows > 2 and history.has_method("lending.grant_plan"):
+                history.call("lending.grant_plan", by=approver, loan=number, rows=rows)
+            else:
                 history.call("lending.reschedule", by=approver, loan=number)
 
 

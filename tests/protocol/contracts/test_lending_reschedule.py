@@ -2,12 +2,13 @@
 
 from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.lending import records as l
-from protocol.contracts.lending.errors import LendingError
+from protocol.contracts.lending.errors import DecisionError, LendingError
 from protocol.vm.view import View
+from tests.bench.gas_cases import by, keep_gas_case
 from tests.protocol.answers import pick
 from tests.protocol.calls import lending
 from tests.protocol.contracts.lending_world import COMMITTEE1, OFFICER, Lender, check_lending
-from tests.protocol.ledger_world import ALICE, BOB
+from tests.protocol.ledger_world import ALICE, BOB, LATER_RULES
 
 
 def test_what_is_owed_gets_another_schedule_and_keeps_its_class() -> None:
@@ -68,3 +69,14 @@ def test_the_class_is_held_for_so_many_days_and_not_one_more() -> None:
     bank.days(1)
     assert bank.stored(loan).loan_class == 0 and not bank.stored(loan).is_suspended
     check_lending(bank)
+
+
+def test_the_committee_grants_a_named_number_of_instalments() -> None:
+    bank = Lender()
+    bank.take(*LATER_RULES)
+    loan = bank.borrow(ALICE)
+    bank.do(ALICE, lending.ask_plan(ALICE, loan, rows=24))
+    assert bank.code(ALICE, lending.grant_plan(loan, 24)) == LendingError.COMMITTEE
+    assert bank.code(COMMITTEE1, lending.grant_plan(loan, 23)) == DecisionError.OTHER_PLAN
+    keep_gas_case(bank, by(COMMITTEE1, lending.grant_plan(loan, 24)))
+    assert bank.do(COMMITTEE1, lending.grant_plan(loan, 24)) == (24,)

@@ -289,7 +289,8 @@ def _list_requests(at: StateAtTime, number: int) -> Iterator[LoanRequest]:
             is_own = found.contract.id == loans.ID and found.arguments.get("loan") == number
             if is_own and found.method.name != "give_reason":
                 event = found.arguments.get("event")
-                yield LoanRequest(item.number, found.method.name, event if isinstance(event, int) else None)
+                action = "reschedule" if found.method.name == "grant_plan" else found.method.name
+                yield LoanRequest(item.number, action, event if isinstance(event, int) else None)
 
 
 def _list_actions(

@@ -30,7 +30,7 @@ RANKS = {
     Loss.WITHIN_THE_BYLAWS: """
         assets.create assets.set_status assets.set_cashier assets.set_custodian assets.lift_freeze
         lending.approve lending.reject lending.reschedule lending.create_product lending.close_product
-        lending.waive_outage lending.create_product_with_options lending.write_off
+        lending.waive_outage lending.create_product_with_options lending.write_off lending.grant_plan
         charges.create_charge charges.set_price charges.end_charge charges.waive
         savings.create_product savings.set_rates credit.set_table security.set_limits security.set_kind
         audit.engage audit.end audit.settle audit.set_limit surplus.declare

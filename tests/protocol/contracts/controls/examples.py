@@ -119,6 +119,7 @@ def list_examples(coop, made, who):
         "lending.approve": (made.application,),
         "lending.backdate": (made.loan, made.recent, coop.today - 5),
         "lending.give_reason": (made.application, DOC),
+        "lending.grant_plan": (made.loan, 1),
         "lending.reject": (made.application,),
         "lending.reschedule": (made.loan,),
         "lending.reverse": (made.loan, made.recent),

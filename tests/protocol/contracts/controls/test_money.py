@@ -6,7 +6,7 @@ from hypothesis import strategies as st
 
 from protocol.contracts.acts import ANY, DutyKind, Step
 from protocol.contracts.controls.errors import ControlsError
-from protocol.contracts.lending.errors import LendingError
+from protocol.contracts.lending.errors import DecisionError, LendingError, PrivacyError
 from tests.protocol.contracts.controls.jobs import (
     accept,
     apply_for_loan,
@@ -205,6 +205,25 @@ def test_g16_rescheduling_takes_two(coop):
     coop.do(borrower, c("lending.ask_plan", borrower, loan, coop.ask("lending", "product", 1).rows_max))
     assert coop.send(first, c("lending.reschedule", loan)).code == SIGNATURES
     assert coop.file(first, [second], c("lending.reschedule", loan))[1] == 0
+
+
+def test_a_rescheduling_is_approved_only_for_the_instalments_that_were_filed(sacco):
+    coop = sacco
+    borrower, (first, second, _) = coop.members[20], coop.committee
+    loan, most = lend(coop, borrower), coop.ask("lending", "product", 1).rows_max
+    grant, rows = c("lending.grant_plan", loan, most - 1), coop.ask("lending", "loan", loan).rows
+    assert coop.send(first, grant).code == DecisionError.OTHER_PLAN
+    coop.do(borrower, c("lending.ask_plan", borrower, loan, most - 1))
+    assert coop.send(coop.members[21], grant).code == PrivacyError.NOT_CONCERNED
+    assert coop.send(first, grant).code == SIGNATURES
+    request, _ = coop.file(first, [], grant)
+    changed = coop.fork()
+    changed.do(borrower, c("lending.ask_plan", borrower, loan, most))
+    changed.approve(second, request)
+    assert changed.ask("controls", "request", request).code == DecisionError.OTHER_PLAN
+    assert changed.ask("lending", "loan", loan).rows == rows
+    assert coop.approve(second, request).code == 0
+    assert coop.ask("lending", "loan", loan).rows == most - 1 != rows
 
 
 def test_the_last_approval_of_an_officers_loan_takes_the_board(coop):

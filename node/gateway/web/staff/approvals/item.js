@@ -22,7 +22,7 @@ async function loadLoan(item) {
   const named = listMainCalls(item).find(({ name, values }) => name?.startsWith('lending.') && values.loan > 0);
   const loan = item.source === 'loan' ? item.number : named?.values.loan;
   const { file } = await ask({ 'file?': loan && mayOpen('loans') && ['staff_getLoan', { loan }] });
-  const rows = named?.name === 'lending.reschedule' && !item.decision && file?.asksRows;
+  const rows = named?.name === 'lending.grant_plan' && !item.decision && file?.asksRows && Number(named.values.rows);
   const { preview } = await ask({ 'preview?': rows && ['staff_previewSchedule', { loan, rows }] });
   return file && { file, preview, named };
 }

@@ -14,6 +14,7 @@ const KINDS = {
   'assets.confirm_cash': 'count',
   'lending.reverse': 'correction',
   'lending.backdate': 'correction',
+  'lending.grant_plan': 'correction',
   'lending.reschedule': 'correction',
   'lending.waive': 'correction',
 };

@@ -61,8 +61,11 @@ export async function askToReschedule(file) {
   let rows = asksRows ? await loadPreview(asksRows) : null;
   const field = numberField('rows', t('loans.newRows', { least: terms.rowsMin, most: terms.rowsMax }), 1);
   const preview = async (values) => void (rows = await loadPreview(values.rows));
-  const grant = () =>
-    sign(file, () => ['lending.reschedule', { loan: loan.loan }], { more: () => compareSchedules(file, rows) });
+  // The version of the rules that takes reasons is also the first whose approval names the instalments.
+  const approval = terms.takesReasons
+    ? ['lending.grant_plan', { loan: loan.loan, rows: asksRows }]
+    : ['lending.reschedule', { loan: loan.loan }];
+  const grant = () => sign(file, () => approval, { more: () => compareSchedules(file, rows) });
   write('rows', asksRows ? String(asksRows) : '');
   openForm(t('loans.do.reschedule'), () => [
     describeLoan(loan),

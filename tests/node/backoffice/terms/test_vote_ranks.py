@@ -44,6 +44,7 @@ RANKS = {
     Loss.THE_CODE: "registry.upgrade registry.cancel_upgrade registry.propose registry.cancel",
     Loss.THE_RULES: """
         voting.set_policy voting.set_retention voting.set_ballot members.set_rules members.define_role
+        directory.set_retention
         members.set_dormancy
         members.delay_role surplus.set_rules auth.set_fee registry.return_to_raft registry.cancel_return
         registry.take_over controls.set_limits controls.reset_limits controls.set_cash_ceiling

@@ -27,13 +27,13 @@ from node.gateway.directory_access import find_description
 from node.gateway.dispatch import Method
 from node.gateway.methods.directory import Digest
 from node.gateway.methods.due import make_moment
+from node.gateway.methods.officers import AssetParams
 from node.gateway.methods.param_types import AddressParam, Params
 from node.gateway.methods.staff.dashboard import MonthChecklist, TillStatus, write_month_end, write_till
 from node.gateway.methods.staff.long_reports import (
     BOOKS_ERRORS,
     REPORT_ERRORS,
     TICKET_TEXT,
-    AssetParams,
     TicketParams,
     await_report,
     open_books,

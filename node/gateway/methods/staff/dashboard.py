@@ -13,11 +13,11 @@ from node.common.errors import OperationError
 from node.common.i18n.message import Translator
 from node.gateway.dispatch import Method
 from node.gateway.methods.due import make_moment
+from node.gateway.methods.officers import AssetParams
 from node.gateway.methods.staff.long_reports import (
     BOOKS_ERRORS,
     REPORT_ERRORS,
     TICKET_TEXT,
-    AssetParams,
     TicketParams,
     await_report,
     open_books,

@@ -13,7 +13,8 @@ from node.common.errors import OperationError
 from node.common.failure import Failure
 from node.common.i18n.message import _
 from node.common.rpc_errors import RpcFailure
-from node.gateway.methods.param_types import HeightParam, Number, Params
+from node.gateway.methods.officers import AssetParams
+from node.gateway.methods.param_types import HeightParam
 from node.gateway.service import Call
 from protocol.contracts.assets.records import ASSETS
 
@@ -23,12 +24,6 @@ REPORT_ERRORS: Final = (*BOOKS_ERRORS, "report.busy")
 TICKET_TEXT: Final = {"ticket": "of an earlier answer, to get the same report; a new one is made without it"}
 
 T = TypeVar("T")
-
-
-class AssetParams(Params):
-    """A currency."""
-
-    asset: Number = 1
 
 
 class TicketParams(AssetParams):

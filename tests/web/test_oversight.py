@@ -1,21 +1,17 @@
 """Internal control on the page: a teller files a deposit, and a member rejects their death."""
 
-import socket
-import threading
 
 import pytest
-import uvicorn
 
-from node.gateway.app import configure_server
 from node.gateway.page_files import Site
 from protocol.contracts.policies import LeafTag
-from tests.cluster.real_cluster import wait_until
 from tests.node.cli.member.founded_shell import found, open_town
 from tests.protocol.founded import DAY, DOC, c
 from tests.protocol.ledger_world import person
 from tests.web.looking import look_at, need_axe
 from tests.web.staff.counter_steps import enter_back_office, post, set_value
 from tests.web.staff.inspection import inspect
+from tests.web.staff.office import listen
 
 pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 
@@ -24,18 +20,9 @@ pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 def town(tmp_path, monkeypatch):
     """A founded co-op whose gateway listens, in a thread of this process."""
     for opened in open_town(found(tmp_path / "founded", is_staffed=True), tmp_path, monkeypatch):
-        opened.coop.on_block = lambda height: None  # The gateway's events belong to its own thread.
         opened.gateway.service.site = Site(staff_browser_keys=True)
-        with socket.create_server(("127.0.0.1", 0)) as listener:
-            port = listener.getsockname()[1]
-            server = uvicorn.Server(configure_server(opened.gateway.app, "127.0.0.1", port))
-            thread = threading.Thread(target=server.run, args=([listener],))
-            thread.start()
-            wait_until(lambda server=server: server.started, "the gateway listens")
-            opened.page = f"http://localhost:{port}/"
+        with listen(opened) as opened.page:
             yield opened
-            server.should_exit = True
-            thread.join()
 
 
 def let_in(town, device, name):

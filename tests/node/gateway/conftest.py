@@ -138,6 +138,8 @@ class Caller:
         self.chain = chain
         self.daemon = daemon
         self.service = service
+        # While the gateway listens in another thread, its locks and queues belong to that thread's loop.
+        self.loop: asyncio.AbstractEventLoop | None = None
 
     def request(self, method: str, path: str, **options: Any) -> httpx.Response:
         client = options.pop("client", "127.0.0.1")
@@ -147,7 +149,7 @@ class Caller:
             async with httpx.AsyncClient(transport=transport, base_url="http://localhost") as http:
                 return await http.request(method, path, **options)
 
-        return asyncio.run(go())
+        return asyncio.run_coroutine_threadsafe(go(), self.loop).result() if self.loop else asyncio.run(go())
 
     def post(self, body: Any, **options: Any) -> Any:
         headers = {"content-type": "application/json", **options.pop("headers", {})}

@@ -132,7 +132,9 @@ def listen(town):
         thread.start()
         try:
             wait_until(lambda: server.started, "the gateway listens")
+            town.gateway.loop = loop
             yield f"http://localhost:{port}/"
         finally:
+            town.gateway.loop = None
             server.should_exit = True
             thread.join()

@@ -57,6 +57,11 @@ class Row(NamedTuple):
     log: Log = Log.VIEW
     shows_books: bool = False
 
+    @property
+    def is_sensitive(self) -> bool:
+        """Return whether the methods show a member's file, or anything that is not in the ledger."""
+        return self.log is not Log.NEVER or not self.shows_books
+
 
 TABLE: Final = (
     # The frame of the back office

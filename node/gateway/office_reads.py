@@ -30,11 +30,11 @@ _NUMBER_PARAMS: Final = {"member": MEMBER, "loan": LOAN, "account": ACCOUNT}
 
 
 def is_open_to(call: Call, account: Address, method: str) -> bool:
-    """Return whether an account's offices open a method. A stopped officer opens no member's file."""
+    """Return whether an account's offices open a method. A stopped officer opens no sensitive one."""
     if (row := BY_METHOD.get(method)) is None:
         return False
     with call.view() as view:
-        if row.log is not Log.NEVER and is_stopped(view, account):
+        if row.is_sensitive and is_stopped(view, account):
             return False
         return any(
             office in row.offices or ANY_OFFICE in row.offices for office in list_offices(call, view, account)
@@ -48,7 +48,7 @@ async def read_by_office(call: Call, officer: Address, method: Method[Call], par
         RpcFailure: `ERRORS`, and those of the method.
     """
     row, call = BY_METHOD[method.name], replace(call, caller=replace(call.caller, is_by_office=True))
-    if row.log is not Log.NEVER or not row.shows_books:
+    if row.is_sensitive:
         check_key(call)
     if row.log is Log.NEVER:
         return await method.run(call, params)

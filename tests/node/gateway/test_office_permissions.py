@@ -96,7 +96,9 @@ def test_a_revoked_or_stopped_officer_is_refused_at_the_next_request(town):
     assert read(town, "loan_officer", "members_member", member=6) != NOT_YOURS
     town.coop.checked(who("director"), c("members.revoke_role", who("loan_officer"), "loan_officer"))
     assert read(town, "loan_officer", "members_member", member=6) == NOT_YOURS
+    assert read(town, "teller", "directory_getNames", members=[6]) != NOT_YOURS
     town.ok("m0", f"-y officers stop {at(town, 'teller')}")
+    assert read(town, "teller", "directory_getNames", members=[6]) == NOT_YOURS
     assert list_readers(town, "members_member", member=6) & {"teller", "registrar"} == {"registrar"}
 
 

@@ -10,8 +10,11 @@ The caller verifies all that it reads here (`protocol/sync/snapshot.py`). No key
 guard is ever written here.
 """
 
+import fcntl
+import os
 import shutil
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
+from contextlib import contextmanager, suppress
 from pathlib import Path
 from typing import Final
 
@@ -100,9 +103,27 @@ class SnapshotFolder:
     ) -> Manifest:
         """Write a snapshot, whole or not at all, over an older one of its height; forget the oldest ones.
 
+        It waits while another process writes one: an operator may ask for the snapshot that is due anyway.
+
         Args:
             rows: number of keys.
         """
+        with self._lock(fcntl.LOCK_EX):
+            return self._write(anchor, rows, chunks, salting)
+
+    @contextmanager
+    def _lock(self, operation: int) -> Iterator[None]:
+        self.path.mkdir(mode=0o700, parents=True, exist_ok=True)
+        handle = os.open(self.path, os.O_RDONLY)
+        try:
+            fcntl.flock(handle, operation)
+            yield
+        finally:
+            os.close(handle)
+
+    def _write(
+        self, anchor: Anchor, rows: int, chunks: Iterable[tuple[ChunkEntry, bytes]], salting: Salting
+    ) -> Manifest:
         header = anchor.header
         draft = self.path / f"{_DRAFT}{header.height}"
         shutil.rmtree(draft, ignore_errors=True)
@@ -133,9 +154,11 @@ class SnapshotFolder:
         return manifest
 
     def clear_drafts(self) -> None:
-        """Remove what stopped processes left half written."""
-        for draft in self.path.glob(_DRAFT + "*"):
-            shutil.rmtree(draft, ignore_errors=True)
+        """Remove what stopped processes left half written, unless a snapshot is being written."""
+        if drafts := list(self.path.glob(_DRAFT + "*")):
+            with suppress(BlockingIOError), self._lock(fcntl.LOCK_EX | fcntl.LOCK_NB):
+                for draft in drafts:
+                    shutil.rmtree(draft, ignore_errors=True)
 
     # --- what is being fetched
 

@@ -2,6 +2,7 @@
 
 import hashlib
 import shutil
+import subprocess
 import time
 from pathlib import Path
 
@@ -9,6 +10,7 @@ import pytest
 
 from node.backoffice.accounting.invariants import find_money_faults
 from node.common.errors import OperationError
+from node.store import snapshot_files
 from node.store.executor import Executor
 from node.store.integrity import check_store
 from node.store.snapshot_files import SNAPSHOTS_KEPT, SnapshotFolder
@@ -62,6 +64,23 @@ def test_the_newest_are_kept(tmp_path: Path) -> None:
     assert folder.heights() == (3, 4)[-SNAPSHOTS_KEPT:]
     create_snapshot(chain.store, folder, 1)
     assert folder.heights() == (1, 3, 4), "one that was asked for is there"
+
+
+def test_a_snapshot_that_is_being_written_keeps_other_processes_out(tmp_path, monkeypatch):
+    chain, folder = chain_of(tmp_path / "store"), SnapshotFolder(tmp_path / "s")
+    (folder.path / ".draft-1").mkdir(parents=True)
+    honest, lockers = snapshot_files.write_part, []
+
+    def write_part(path, data):
+        honest(path, data)
+        SnapshotFolder(folder.path).clear_drafts()
+        lockers.append(subprocess.run(["flock", "--nonblock", folder.path, "true"], check=False).returncode)
+
+    monkeypatch.setattr(snapshot_files, "write_part", write_part)
+    create_snapshot(chain.store, folder)
+    assert open_snapshot(folder, 4, chain.genesis) and set(lockers) == {1}
+    folder.clear_drafts()
+    assert [path.name for path in folder.path.iterdir()] == ["4"]
 
 
 def test_a_chain_goes_on_from_a_snapshot(tmp_path: Path) -> None:

@@ -16,6 +16,7 @@ from node.backoffice.directory.replica import collect_items
 from node.backoffice.directory.vault import DirectoryVault
 from node.common.errors import OperationError
 from node.common.ipc.directory_messages import DIRECTORY_ITEMS_MAX
+from node.daemon.net.peer_scoring import LATE_BYTES_A_POINT
 from node.daemon.net.transport import Channel, PeerId, Transport
 from node.daemon.net.wire import FrameKind, frame
 from protocol import codec
@@ -136,9 +137,11 @@ class DirectoryPeers:
         """Take a frame. That of a node without the role is dropped: it may not have seen the block yet.
 
         Raises:
-            Rejected: it does not decode; the peer is at fault.
+            Rejected: it does not decode, or is large and comes from such a node; the peer is at fault.
         """
         if not self._is_fellow(peer):
+            if len(payload) > LATE_BYTES_A_POINT:
+                raise Rejected(Code.TOO_LARGE, "directory items from a node without the role", retry=True)
             return
         fields = Reader(codec.decode(payload, DIRECTORY_FRAME_BYTES_MAX), "directory frame", 4)
         kind, number, looked = fields.uint(8), fields.integer(0, INT64_MAX), fields.uint(32)

@@ -46,7 +46,7 @@ class LoanFileParams(Params):
     loan: Number
 
 
-class PreviewParams(LoanFileParams):
+class SchedulePreviewParams(LoanFileParams):
     """A running loan, and a new number of instalments."""
 
     rows: Annotated[int, msgspec.Meta(ge=1, le=ROWS_MAX)]
@@ -195,7 +195,7 @@ async def get_file(call: Call, params: LoanFileParams) -> LoanFile:
         )
 
 
-async def get_preview(call: Call, params: PreviewParams) -> SchedulePreview:
+async def get_preview(call: Call, params: SchedulePreviewParams) -> SchedulePreview:
     """Show the schedule that a running loan would get."""
     with _open(call) as at:
         return SchedulePreview(show_rows(preview_schedule(at, params.loan, params.rows), at.today))
@@ -328,7 +328,7 @@ METHODS: tuple[Method[Any], ...] = (
     ),
     Method(
         "staff_previewSchedule",
-        PreviewParams,
+        SchedulePreviewParams,
         SchedulePreview,
         "The instalments that a running loan would have if it were rescheduled today.",
         get_preview,

@@ -41,7 +41,7 @@ class ApplicationsParams(Params):
     stage: Literal["guarantors", "committee", "approved", "rescheduling", "decided"] | None = None
 
 
-class ArrearsParams(Params):
+class LoansInArrearsParams(Params):
     """A currency, a band of age or all of them, an order, and a page."""
 
     asset: Number = 1
@@ -154,7 +154,7 @@ def _write_application(at: StateAtTime, application: Application) -> Application
     )
 
 
-async def list_arrears(call: Call, params: ArrearsParams) -> ArrearsPage:
+async def list_arrears(call: Call, params: LoansInArrearsParams) -> ArrearsPage:
     """List the loans in arrears. Cost: their number, once the gateway has read every loan one time."""
     today, late = await _find_late(call, params.asset)
     chosen = [one for one in late if params.band in (None, one.band)]
@@ -235,7 +235,7 @@ METHODS: tuple[Method[Any], ...] = (
     ),
     Method(
         "staff_listArrears",
-        ArrearsParams,
+        LoansInArrearsParams,
         ArrearsPage,
         "The loans in arrears by age, with phone numbers and the last follow-up.",
         list_arrears,

@@ -29,7 +29,7 @@ from protocol.errors import CallFailed
 from protocol.vm.records import from_value, shape_of
 
 
-class PreviewParams(TicketParams, kw_only=True):
+class PlanPreviewParams(TicketParams, kw_only=True):
     """The arguments of `surplus.plan`, as the query `surplus_plan` writes them."""
 
     year: int
@@ -101,7 +101,7 @@ def _refusing(line: int | None) -> Iterator[None]:
         raise _Refused(failed, line) from None
 
 
-async def preview_plan(call: Call, params: PreviewParams) -> PlanPreview:
+async def preview_plan(call: Call, params: PlanPreviewParams) -> PlanPreview:
     """Calculate every member's part of a plan, and check the rules."""
     given = {"asset": params.asset, "year": params.year, "lines": params.lines, "funds": params.funds}
     terms, tr = (
@@ -144,7 +144,7 @@ def _write_outcome(trial: Trial, tr: Translator) -> PlanOutcome:
 METHODS: tuple[Method[Any], ...] = (
     Method(
         "staff_previewPlan",
-        PreviewParams,
+        PlanPreviewParams,
         PlanPreview,
         "What a distribution plan would give, or why the rules refuse it.",
         preview_plan,

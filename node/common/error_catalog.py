@@ -760,7 +760,7 @@ _MONEY: Final = (
         Retry.CHANGE,
         _("The file is not a payment list."),
         _("{detail}."),
-        _("Use a CSV file or a workbook with the columns “member no” and “amount”."),
+        _("Use a CSV file or a workbook with the columns 'member no' and 'amount'."),
     ),
     Entry(
         1920,

@@ -3,7 +3,7 @@
 Each repayment is compared with the same amount paid on the next due day instead. Without further payments,
 the loan must not have cost more, nor be later, when the grace of that instalment and of the next is over.
 
-The one exception is the flat penalty of a loan in arrears. Money that comes near a due day counts for that
+An exception is the flat penalty of a loan in arrears. Money that comes near a due day counts for that
 instalment and spares it the penalty, while money that came earlier was a late payment of the one before.
 Without the exception, a member who pays every instalment late would owe no more penalties than one who skips
 a single instalment. So such a loan may cost one flat penalty more for each instalment that is compared.
@@ -14,6 +14,10 @@ from protocol.contracts.lending.posting import open_book
 from protocol.contracts.lending.product_records import get_product
 from protocol.contracts.lending.records import LOANS, LoanStatus, get_next_version, get_state
 from protocol.finance.schedule import round_interest
+
+ROUNDING = 1
+"""A schedule carries fractions of interest from one instalment to the next. A prepayment renews the schedule,
+so a minor unit may fall into an earlier instalment than before."""
 
 
 def _open(view, number, today):
@@ -57,6 +61,6 @@ def find_punishment(view, number, today, later):
     book = _open(view, number, today) if later else None
     for day, (cost, days_late) in later.items():
         found = _measure(book, day)
-        if found[0] > cost or found[1] > days_late:
+        if found[0] > cost + ROUNDING or found[1] > days_late:
             return number, day, found, (cost, days_late)
     return None

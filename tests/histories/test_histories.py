@@ -7,13 +7,14 @@ import pytest
 
 from protocol.contracts.ledger import legs
 from protocol.contracts.lending import collection, repayments
+from protocol.contracts.lending.records import LOANS
 from protocol.errors import Code
 from protocol.vm.context import fail
 from protocol.vm.contract import System
 from tests.histories import findings
 from tests.histories.history import KINDS, History, choose_setup
 from tests.histories.moves import ALL_MOVES, INVARIANTS
-from tests.histories.moves.lending import create_strict_product, default
+from tests.histories.moves.lending import default
 from tests.histories.moves.savings import find_savings_book
 from tests.histories.world import METHODS, Audit, Call, Finding, Send, Setup, Wait, World
 from tests.planted_faults import planting, replacing
@@ -101,8 +102,9 @@ def test_a_bug_in_the_books_is_found_and_shrunk(monkeypatch):
 def test_a_guarantor_who_pays_before_the_debtor_is_a_finding(monkeypatch):
     history = History(0)
     history._edge_share = 0
-    create_strict_product(history)
-    default(history)
+    for _ in range(20):  # a move may come to nothing, as when nobody approves the product
+        if not history.rows(LOANS):
+            default(history)
     steps = [*history.steps, Wait(33 * DAY)]
     assert findings.replay(history.setup, steps) is None
     monkeypatch.setattr(collection, "take_from_account", lambda *_: 0)

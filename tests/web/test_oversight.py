@@ -1,6 +1,5 @@
 """Internal control on the page: a teller files a deposit, and a member rejects their death."""
 
-
 import pytest
 
 from node.gateway.page_files import Site

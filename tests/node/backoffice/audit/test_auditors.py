@@ -22,7 +22,9 @@ def statement(village, who="audit", days=JANUARY, **more):
 
 def test_every_method_of_a_scope_exists_and_tells_its_day():
     methods = {method.name: method.params.__struct_fields__ for method in build_methods(REGISTRY)}
-    assert [name for name in SCOPED if not {"at", "id", "day"} & set(methods[name])] == []
+    undated = [name for name in SCOPED if not {"at", "id", "day"} & set(methods[name])]
+    of_screens = ("staff_", "directory_", "member_getPeriod")  # these show today, or name a period
+    assert [name for name in undated if not name.startswith(of_screens)] == []
 
 
 def test_rows_of_his_days_and_of_no_other(village):
@@ -74,9 +76,11 @@ def test_nothing_after_his_time_or_once_he_holds_an_office(village):
     assert statement(village) == NOT_YOURS
     village.idle_seconds = 0
     village.engage(who="lin")
+    assert "items" in village.ask("lin", "audit_listHoldings", of="balances", day="2040-02-01")
     assert "rows" in statement(village, "lin")
     village.ok("--as dan -y call members grant_role lin registrar 0")
-    assert statement(village, "lin") == NOT_YOURS
+    # A registrar reads one member's statement by that office, but not the balances of all.
+    assert village.ask("lin", "audit_listHoldings", of="balances", day="2040-02-01") == NOT_YOURS
     refused = village(
         "--as sol -y audit engage eve --scope books --from-day today --to-day today --until +1d"
     )

@@ -29,7 +29,7 @@ rate = "11 %"
 def test_a_short_file_is_filled_up_and_kept_beside(tmp_path: Path) -> None:
     file = tmp_path / "founding.toml"
     file.write_text(SHORT)
-    begin(tmp_path, NOTHING_SAID, (), 0, ())
+    begin(tmp_path, NOTHING_SAID, (), 0, (), ())
     table = tomllib.loads(file.read_text())
     assert (table["shares"]["least"], table["shares"]["most"]) == (4, 2_000)
     assert table["admission"]["entry_fee"] == "200.00"
@@ -38,7 +38,7 @@ def test_a_short_file_is_filled_up_and_kept_beside(tmp_path: Path) -> None:
     ]
     assert (tmp_path / "founding.before.toml").read_text() == SHORT
     full = file.read_text()
-    begin(tmp_path, NOTHING_SAID, (), 0, ())
+    begin(tmp_path, NOTHING_SAID, (), 0, (), ())
     assert file.read_text() == full
 
 
@@ -46,18 +46,18 @@ def test_a_key_that_is_not_known_is_named_and_nothing_is_written(tmp_path: Path)
     file = tmp_path / "founding.toml"
     file.write_text(f"motto = 'one for all'\n{SHORT}")
     with pytest.raises(Failure) as refused:
-        begin(tmp_path, NOTHING_SAID, (), 0, ())
+        begin(tmp_path, NOTHING_SAID, (), 0, (), ())
     assert "motto" in refused.value.why and file.read_text().startswith("motto")
 
 
 def test_a_kind_in_capitals_is_filled_up_and_an_unknown_one_is_refused(tmp_path: Path) -> None:
     file = tmp_path / "founding.toml"
     file.write_text(SHORT.replace("sacco", "SACCO").replace("decimals = 2", 'decimals = "2"'))
-    begin(tmp_path, NOTHING_SAID, (), 0, ())
+    begin(tmp_path, NOTHING_SAID, (), 0, (), ())
     assert tomllib.loads(file.read_text())["shares"]["most"] == 2_000
     file.write_text(SHORT.replace("sacco", "bank"))
     with pytest.raises(Failure) as refused:
-        begin(tmp_path, NOTHING_SAID, (), 0, ())
+        begin(tmp_path, NOTHING_SAID, (), 0, (), ())
     assert "credit-union" in refused.value.why
 
 
@@ -65,7 +65,7 @@ def test_the_names_come_from_the_cards_and_a_majority_decides(tmp_path: Path, ca
     answers = {"name": "Lakeside", "kind": "sacco", "currency": "KES", "zone": "Africa/Nairobi"}
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(session, "terminal", Terminal(yes=True))
-        begin(tmp_path / "empty", NOTHING_SAID._replace(**answers), (), 0, ())
+        begin(tmp_path / "empty", NOTHING_SAID._replace(**answers), (), 0, (), ())
     with pytest.raises(Failure) as refused:
         make_document(tmp_path / "empty", dry_run=False)
     assert "no director is named, and cards/ has no director's key card" in refused.value.why

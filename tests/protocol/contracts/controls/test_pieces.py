@@ -45,4 +45,5 @@ def test_pieces_need_at_least_what_their_sum_needs(duty, steps, count, amount):
 @pytest.mark.parametrize("duty", DUTIES, ids=[duty.name for duty in DUTIES.values()])
 def test_the_second_piece_needs_a_second_officer(duty):
     limits = Limits(1, 2, 0, 0, 0)
-    assert [find_highest_step(duty, limits, [1] * count) for count in (1, 2)] == [Step.ONE, Step.TWO]
+    first = Step.TWO if DUTIES[duty].waits_alone else Step.ONE  # a willing officer ends the wait
+    assert [find_highest_step(duty, limits, [1] * count) for count in (1, 2)] == [first, Step.TWO]

@@ -130,18 +130,21 @@ class Both:
     def __init__(self, office, old):
         self.office, self.old, self.codes, self.slips = office, old, print_codes(office), 0
 
-    def enter(self, member, amount, call):
+    def take_cash(self, member, amount, options=""):
         """Enter cash that a member has brought on the chain."""
         self.slips += 1
         address = self.office.home.format_address(self.office.chain.book.members[member - 1].address)
-        self.office.ok(f"--as wema -y cash in {address} {money(amount)} R-{self.slips}")
+        self.office.ok(f"--as wema -y cash in {address} {money(amount)} R-{self.slips} {options}")
+
+    def enter(self, member, amount, call):
+        self.take_cash(member, amount)
         self.office.ok(f"--as wema -y teller call '{call}'", self.codes[member].encode())
 
     def deposit(self, member, amount):
         self.enter(member, amount, f"savings.deposit {member} {money(amount)}")
 
     def repay(self, member, amount):
-        self.enter(member, amount, f"lending.repay {member} {money(amount)}")
+        self.take_cash(member, amount, f"--loan {member}={money(amount)}")
 
     def compare(self, day, options=""):
         return self.office.books(f"compare books --export exports/{day} {options}")

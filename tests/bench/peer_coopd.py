@@ -65,6 +65,11 @@ def load_transfers(net, seconds):
     return report
 
 
+def draw_reference():
+    """Each list needs a reference that its payer has not used."""
+    return secrets.token_bytes(5)
+
+
 def load_lists(net, seconds):
     members = net.state.load_members
 
@@ -72,7 +77,7 @@ def load_lists(net, seconds):
         first = at * PAYEES % members
         payees = [one for one in (addresses * 2)[first : first + PAYEES + 1] if one != payer][:PAYEES]
         return pay_list.instruction(
-            payer, CURRENCY_NUMBER, tuple(Payment(one, 5) for one in payees), b"wages"
+            payer, CURRENCY_NUMBER, tuple(Payment(one, 5) for one in payees), draw_reference(), 0
         )
 
     signed = sign(net, members, LISTS_A_SECOND_MAX * seconds, spread, 250_000)
@@ -96,7 +101,7 @@ def measure_burst(net):
         payments = tuple(Payment(one, 1) for one in addresses[BURST : BURST + PAYEES])
         if at % 2:
             return transfer_many.instruction(payer, CURRENCY_NUMBER, payments)
-        return pay_list.instruction(payer, CURRENCY_NUMBER, payments, b"burst")
+        return pay_list.instruction(payer, CURRENCY_NUMBER, payments, draw_reference(), 0)
 
     def find_key(number):  # The payers of the other loads have used some of their free gas.
         return load_key(members - 1 - number)

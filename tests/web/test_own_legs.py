@@ -17,7 +17,7 @@ def test_a_payment_to_many_shows_the_own_leg(village, phone):
     zara.see("70.01", "Your device verified this")
     assert "80.02" not in zara.text("main")
     wages = ((demo_address("zara"), 6_003), (demo_address("yusuf"), 9_004))
-    village.do("ada", "assets.pay_list", ..., 1, wages, b"May wages")
+    village.do("ada", "assets.pay_list", ..., 1, wages, b"May wages", 0)
     zara.go("activity")
     zara.see("May wages", "60.03")
     paid = village.ask("tx_list", address=at("zara"), limit=1)["items"][0]

@@ -1,5 +1,6 @@
 """What a gateway is asked about a list before anything is signed."""
 
+import secrets
 from collections.abc import Iterator, Sequence
 from typing import Final
 
@@ -15,7 +16,7 @@ from node.common.i18n.shared_messages import NOTHING_SIGNED
 from protocol.addresses import parse_address
 from protocol.contracts.assets.pay_list import pay_list
 from protocol.contracts.assets.payments import Payment
-from protocol.contracts.ledger.accounts import Side
+from protocol.contracts.ledger.accounts import REF_BYTES_MAX, Side
 from protocol.contracts.ledger.chart import Chart
 from protocol.params import ARGUMENT_LIST_ITEMS_MAX, QUERY_ITEMS_MAX
 from protocol.types import Address
@@ -53,12 +54,12 @@ def find_bad_payees(
     Raises:
         Refused: no list of this account would succeed.
     """
-    step = ARGUMENT_LIST_ITEMS_MAX
+    step, unused_reference = ARGUMENT_LIST_ITEMS_MAX, secrets.token_bytes(REF_BYTES_MAX)
     groups = [payees[at : at + step] for at in range(0, len(payees), step)]
     while groups:
         group = groups.pop()
         call = pay_list.instruction(
-            account.address, asset.number, tuple(Payment(one, 1) for one in group), b""
+            account.address, asset.number, tuple(Payment(one, 1) for one in group), unused_reference, 0
         )
         try:
             account.simulate(call, sponsor=sponsor)

@@ -179,9 +179,10 @@ class PreparedList:
     def _prepare_part(self, left: Sequence[Line]) -> tuple[int, Part]:
         """Prepare as many of the first lines as one transaction has gas for; returns their number, too."""
         account, size = self._account, min(len(left), ARGUMENT_LIST_ITEMS_MAX)
+        paid = self.count - len(left)
         while True:
             payments = tuple(Payment(line.payee, line.amount) for line in left[:size])
-            call = pay_list.instruction(account.address, self.asset.number, payments, self._reference)
+            call = pay_list.instruction(account.address, self.asset.number, payments, self._reference, paid)
             try:
                 return size, account.prepare(call, sponsor=self._sponsor)
             except Refused as refusal:

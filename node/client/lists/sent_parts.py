@@ -45,7 +45,8 @@ class SentParts(Outbox):
     def count_payments(self) -> Counter[tuple[Address, int]]:
         """Count the payments of those parts by payee and amount."""
         calls: list[Any] = [list_calls(part.signed.tx.program)[0] for part in self._list()]
-        return Counter((payee, amount) for *__, (__, __, rows, __) in calls for __, payee, amount in rows[1:])
+        lists = [arguments[2][1:] for *__, arguments in calls]
+        return Counter((payee, amount) for rows in lists for __, payee, amount in rows)
 
     def settle(self, *, may_send: bool) -> None:
         """Find out what became of the parts without a receipt.

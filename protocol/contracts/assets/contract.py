@@ -15,8 +15,8 @@ from protocol.contracts.assets import (
     take_over,
     till_work,
 )
-from protocol.contracts.assets.errors import AssetsError, DepositError, TillError
-from protocol.contracts.assets.pay_list import ListPaid, pay_list
+from protocol.contracts.assets.errors import AssetsError, DepositError, ListError, TillError
+from protocol.contracts.assets.pay_list import LISTS, ListPaid, pay_list
 from protocol.contracts.assets.receipts import RECEIPT_COUNTERS, RECEIPTS
 from protocol.contracts.assets.records import (
     ASSETS,
@@ -101,11 +101,12 @@ _REPLACED: Final = {method.id: method for method in (deposits.cash_in, deposits.
 VERSION_3: Final = replace(
     VERSION_2,
     version=3,
-    doc="Payment lists and counter work. Each cash deposit gets the next receipt number of its till, and "
+    doc="Payment lists, each of which is paid once under its reference, and counter work. "
+    "Each cash deposit gets the next receipt number of its till, and "
     "first repays what the member owes for a reversed one. Slip numbers ignore case. A deposit that needs a "
     "second count is posted to the till at once, and stays pending until it is confirmed or refunded. "
     "Tills are counted and hand cash to each other, and a request for cash can be cancelled.",
-    tables=(*VERSION_2.tables, RECEIPTS, RECEIPT_COUNTERS, till_work.COUNTS),
+    tables=(*VERSION_2.tables, RECEIPTS, RECEIPT_COUNTERS, till_work.COUNTS, LISTS),
     methods=(
         *[_REPLACED.get(method.id, method) for method in VERSION_2.methods],
         cash.cash_out_with_charges,
@@ -121,5 +122,5 @@ VERSION_3: Final = replace(
         *event_types(deposits.ReceiptIssued, deposits.SlipUsedElsewhere, deposits.CashRefunded),
         *event_types(till_work.CashCounted, till_work.CashHandedOver, till_work.WithdrawalCancelled),
     ),
-    errors=(*VERSION_2.errors, *DepositError.types(), *TillError.types()),
+    errors=(*VERSION_2.errors, *DepositError.types(), *TillError.types(), *ListError.types()),
 )

@@ -140,3 +140,17 @@ class TillError(ContractError):
         ("盘点与账面不符时，须由另一名任职人员登记。",
          "本社没有审批队列，请财务运行：coop cash count 金额 --teller"))
     # fmt: on
+
+
+class ListError(ContractError):
+    """Why a list of payments is refused as a whole (version 3)."""
+
+    # fmt: off
+    LIST_PAID = (1680, Retry.CHANGE,
+        ("This list does not continue what has been paid under its reference, so it might pay twice.",
+         "payments under this reference: {limit}; the list expected {actual}.",
+         "Check the list again to see what is left to pay. Give a new list a new reference."),
+        ("这份名单同这个单据号下已付的款项接不上，可能重复付款。",
+         "这个单据号下已付 {limit} 笔，名单按已付 {actual} 笔计算。",
+         "请重新检查名单，看还有哪些没有付。新的名单请用新的单据号。"))
+    # fmt: on

@@ -8,7 +8,12 @@ from tests.protocol.founded import DAY, DOC
 from tests.protocol.ledger_world import person
 
 moves = Moves("assets", weight=3)
-moves.add_drawn("transfer", "transfer_many", "pay_list", weight=3)
+moves.add_drawn("transfer", "transfer_many", weight=3)
+
+
+@moves.add("pay_list", weight=3)
+def pay_list(history):
+    history.call("assets.pay_list", ref=history.random.randbytes(history.pick(0, 8, 8, 16)), paid_before=0)
 
 
 @moves.add("cash_in", "settle", weight=4)

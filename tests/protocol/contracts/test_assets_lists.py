@@ -1,10 +1,12 @@
 """`assets.pay_list`: one debit and many credits, under every rule that holds for a single payment."""
 
+import itertools
+
 import pytest
 
 from node.common.journal.postings import check_statement, read_record
 from protocol.contracts.assets import pay_list as assets
-from protocol.contracts.assets.errors import AssetsError
+from protocol.contracts.assets.errors import AssetsError, ListError
 from protocol.contracts.assets.payments import Payment
 from protocol.contracts.assets.records import AssetStatus
 from protocol.contracts.ledger import accounts
@@ -43,9 +45,9 @@ def world():
     return made
 
 
-def listed(*payments, actor=0):
+def listed(*payments, actor=0, ref=b"wages", paid_before=0):
     rows = tuple(Payment(who.address, amount) for who, amount in payments)
-    contract, method, _, arguments = assets.pay_list.instruction(ALICE.address, COOP, rows, b"wages")
+    contract, method, _, arguments = assets.pay_list.instruction(ALICE.address, COOP, rows, ref, paid_before)
     return contract, method, actor, arguments
 
 
@@ -98,14 +100,26 @@ def test_the_payer_is_debited_once_and_each_payee_has_a_row_that_names_the_payer
 
 def test_the_longest_list_is_paid_at_one_price_a_payment_and_a_longer_one_is_refused(world):
     world.ok(world.tx(listed((BOB, 1))))
-    keep_gas_case(world, by(ALICE, calls.assets.pay_list(ALICE, COOP, listed(*[(BOB, 1)] * 8)[3][2], b"")))
+    keep_gas_case(world, by(ALICE, calls.assets.pay_list(ALICE, COOP, listed(*[(BOB, 1)] * 8)[3][2], b"", 0)))
     world.run(seconds=5 * 86_400)
-    (receipt,) = world.ok(world.tx(listed(*[(BOB, 1)] * ARGUMENT_LIST_ITEMS_MAX), gas=300_000))
+    (receipt,) = world.ok(world.tx(listed(*[(BOB, 1)] * ARGUMENT_LIST_ITEMS_MAX, paid_before=1), gas=300_000))
     assert CREDIT_GAS < receipt.gas / ARGUMENT_LIST_ITEMS_MAX < CREDIT_GAS + 10
     for count in (0, ARGUMENT_LIST_ITEMS_MAX + 1):
         rows = (0, *[(0, BOB.address, 1)] * count)
         with pytest.raises(Rejected):
-            world.run(world.tx(calls.assets.pay_list(ALICE, COOP, rows, b"")))
+            world.run(world.tx(calls.assets.pay_list(ALICE, COOP, rows, b"", 0)))
+
+
+def test_each_part_of_a_list_is_paid_once_under_its_reference(world):
+    world.ok(world.tx(listed((BOB, 5), (CAROL, 7))))
+    for paid_before in (0, 1, 3):
+        assert world.failed(world.tx(listed((BOB, 5), paid_before=paid_before))).code == ListError.LIST_PAID
+    assert balances(world) == [9_988, 105, 7]
+    world.ok(world.tx(listed((BOB, 5), paid_before=2)))
+    world.ok(world.tx(listed((BOB, 5), ref=b"bonus")))
+    own = calls.assets.pay_list(BOB, COOP, (0, (0, CAROL.address, 1)), b"wages", 0)
+    world.ok(world.tx(own, actors=(BOB,)))
+    assert balances(world) == [9_978, 114, 8]
 
 
 TROUBLES = {
@@ -140,14 +154,16 @@ def test_unknown_payees_the_payer_a_sum_beyond_all_bounds_and_a_paused_currency_
 
 def test_gas_does_not_tell_the_payer_that_a_payee_is_in_debt(world):
     world.ok(world.tx(listed((BOB, 1))))
-    (before,) = world.ok(world.tx(listed((BOB, 1))))
+    (before,) = world.ok(world.tx(listed((BOB, 1), paid_before=1)))
     place_lien(world, BOB, 500)
-    assert world.ok(world.tx(listed((BOB, 1))))[0].gas == before.gas
+    assert world.ok(world.tx(listed((BOB, 1), paid_before=2)))[0].gas == before.gas
 
 
 def test_a_grant_is_checked_against_every_payee_and_charged_with_the_total(world):
+    refs = (b"%d" % number for number in itertools.count())
+
     def use(*payments):
-        return world.tx(listed(*payments, actor=(0, 1)), actors=(BOB,))
+        return world.tx(listed(*payments, actor=(0, 1), ref=next(refs)), actors=(BOB,))
 
     world.ok(world.tx(grant_call(methods=(calls.assets.pay_list.key,), parties=(CAROL.address,))))
     assert world.failed(use((CAROL, 1), (BOB, 1))).reason.rule == "grants.counterparty"
@@ -163,7 +179,7 @@ def test_on_a_founded_coop_a_member_pays_a_list_and_no_officer_pays_one_for_a_me
     coop = Founded(members=7)
     payer, *payees = coop.members[4:]
     before = [coop.free(one) for one in payees]
-    call = c("assets.pay_list", payer, 1, tuple((one.address, coop.share) for one in payees), b"")
+    call = c("assets.pay_list", payer, 1, tuple((one.address, coop.share) for one in payees), b"", 0)
     for officer in (coop.till, coop.bank, coop.directors[0]):
         assert coop.send(officer, call).code == Code.POLICY_UNMET
     assert coop.do(payer, call) == 2 * coop.share

@@ -69,7 +69,7 @@ WAYS_OUT = {
         "assets.transfer_many", coop.lin, 1, ((coop.bo.address, 1), (coop.friend.address, n - 1))
     ),
     "payment list": lambda coop, n: c(
-        "assets.pay_list", coop.lin, 1, ((coop.bo.address, 1), (coop.friend.address, n - 1)), b"wages"
+        "assets.pay_list", coop.lin, 1, ((coop.bo.address, 1), (coop.friend.address, n - 1)), b"wages", 0
     ),
     "cash": lambda coop, n: c("assets.cash_out", coop.lin, coop.till, 1, n, b"out"),
     "escrow": lambda coop, n: c("assets.escrow", coop.lin, coop.friend, 1, n, coop.bo, coop.time + DAY, DOC),
@@ -224,7 +224,7 @@ def test_set_off_takes_no_more_than_the_claim():
 def test_a_payment_from_a_list_is_set_off_against_a_claim():
     coop = _charged_off().fork()
     owed = left_of(coop)
-    coop.do(coop.friend, c("assets.pay_list", coop.friend, 1, ((coop.lin.address, SPARE),), b"wages"))
+    coop.do(coop.friend, c("assets.pay_list", coop.friend, 1, ((coop.lin.address, SPARE),), b"wages", 0))
     coop.wait(DAY)
     assert (balance(coop, coop.lin).posted, left_of(coop)) == (0, owed - SPARE)
 

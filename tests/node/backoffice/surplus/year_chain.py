@@ -1,5 +1,6 @@
 """A co-op in a real store whose members deposit, buy, borrow and pay on a clock that the test moves."""
 
+import secrets
 from contextlib import closing
 from datetime import date
 from pathlib import Path
@@ -173,7 +174,7 @@ class YearChain(SmallChain):
 
     def pay_list(self, payer: int | str, amounts: dict[int | str, int]) -> None:
         payments = tuple((address_of(payee), amount) for payee, amount in amounts.items())
-        self.own(payer, "assets.pay_list", ASSET, payments, b"")
+        self.own(payer, "assets.pay_list", ASSET, payments, secrets.token_bytes(8), 0)
 
     def sell_shares(self, member: int, count: int) -> None:
         self.own(member, "shares.request", 1, count)

@@ -22,7 +22,7 @@ from tests.protocol.ledger_world import person
 def pay(town: Town, **amounts: int) -> str:
     """Have m4 pay a list; returns the id of the transaction."""
     rows = tuple((person(name).address, amount) for name, amount in amounts.items())
-    receipt = town.coop.send(person("m4"), c("assets.pay_list", person("m4"), 1, rows, b"wages 3"))
+    receipt = town.coop.send(person("m4"), c("assets.pay_list", person("m4"), 1, rows, b"wages 3", 0))
     assert receipt.is_ok
     return format_tx_id(receipt.tx_id)
 

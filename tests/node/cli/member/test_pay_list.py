@@ -217,3 +217,15 @@ def test_p12_a_list_names_its_payees_by_member_number(town: Town, payroll, monke
     assert payroll() == ONCE
     with pytest.raises(Failure, match="may not see"):
         town.sign_in("stranger").call("member_getAccounts", members=[1])
+
+
+def test_a_list_that_two_computers_have_checked_is_paid_once(town: Town, payroll, tmp_path: Path) -> None:
+    def prepare(computer: str) -> prepared_list.PreparedList:
+        client = Client.connect("http://localhost:1", genesis=town.chain.genesis, profile=tmp_path / computer)
+        return client.account(key_of("m4")).prepare_list(Path("wages.csv"), reference="wages")
+
+    first, second = prepare("first"), prepare("second")
+    first.pay()
+    with pytest.raises(Failure, match="reference") as refused:
+        second.pay()
+    assert refused.value.label.endswith("assets.list_paid") and payroll() == ONCE

@@ -41,6 +41,7 @@ function checkAgain() {
 }
 
 // The books are asked once more before each part, since another tab or computer may have paid it.
+// If that happens while the confirmation is open, the ledger refuses the part.
 async function pay() {
   forgetReport();
   const { batch } = await awaitReport('staff_checkBatch', draft.checked, (answer) => answer.batch);
@@ -53,7 +54,8 @@ async function pay() {
       sum: price(total(values.payments.map(([, sum]) => sum))),
       reference: readText(values.ref),
     });
-  await act([['assets.pay_list', { asset: me.asset, payments, ref: reference }]], { say, done: checkAgain });
+  const part = { asset: me.asset, payments, ref: reference, paidBefore: batch.paid };
+  await act([['assets.pay_list', part]], { say, done: checkAgain });
 }
 
 function verdict({ problems, others, left, leftAmount, next }, available) {

@@ -91,6 +91,7 @@ class Reply(msgspec.Struct):
 
     Args:
         is_outdated: a later request of the account was here first, and this one has changed nothing.
+        is_too_often: the account has caused too many confirmation mails today, and nothing has changed.
         kept: accounts whose own word stands against that of a registrar.
         suspended: for a registrar, the accounts whose addresses do not exist, each with the server's reply.
     """
@@ -99,6 +100,7 @@ class Reply(msgspec.Struct):
     is_outdated: bool = False
     kept: list[str] = []
     suspended: list[tuple[str, str]] | None = None
+    is_too_often: bool = False
 
 
 class Request(NamedTuple):

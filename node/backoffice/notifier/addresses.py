@@ -4,6 +4,7 @@ A member's own choice prevails over a registrar's import, and that over the memb
 """
 
 import secrets
+from collections import deque
 from collections.abc import Iterable, Mapping
 from typing import Any, Final
 
@@ -18,6 +19,8 @@ from protocol.money import SECONDS_PER_DAY
 
 CHANGE_SECONDS: Final = 7 * SECONDS_PER_DAY
 """An older change of contact details is no news, as for a notifier that runs for the first time."""
+CONFIRMATIONS_MAX: Final = 5
+"""Confirmation mails that one account can cause within a day, since it can name anybody's address."""
 
 
 class Addresses:
@@ -25,10 +28,28 @@ class Addresses:
 
     def __init__(self, settings: NotifySettings, book: NoticeBook) -> None:
         self._settings, self._book = settings, book
+        self._confirmations: deque[tuple[int, str]] = deque()
 
     def make_link(self, action: Action, subscriber: Subscriber) -> str:
         """Return the URL that confirms or unsubscribes an address."""
         return self._settings.page + LINK_PATH + Link(action, subscriber.link).encode(self._book.link_key)
+
+    def allow_confirmation(self, account: str, contact: Contact | None, now: int) -> bool:
+        """Count the mail that a member's own choice causes, if any; returns False if it is one too many."""
+        if not self._needs_confirmation(account, contact):
+            return True
+        while self._confirmations and self._confirmations[0][0] <= now - SECONDS_PER_DAY:
+            self._confirmations.popleft()
+        if sum(one == account for _, one in self._confirmations) >= CONFIRMATIONS_MAX:
+            return False
+        self._confirmations.append((now, account))
+        return True
+
+    def _needs_confirmation(self, account: str, contact: Contact | None) -> bool:
+        if contact is None or contact.channel != "mail" or not self._settings.page:
+            return False
+        old = self._book.find_subscriber(account)
+        return old is None or old.contact.address != contact.address or old.consent == "awaited"
 
     def put(
         self,
@@ -40,12 +61,11 @@ class Addresses:
         sender: Sender,
     ) -> None:
         """Keep an address, and ask for the confirmation of a new e-mail address if there is a web app."""
-        book, old = self._book, self._book.find_subscriber(account)
-        is_confirmed = old and contact and old.contact.address == contact.address and old.consent != "awaited"
+        book = self._book
         consent: Consent = "given"
         if source is not Source.OWNER and book.is_unsubscribed(account):
             consent = "withdrawn"
-        elif contact and contact.channel == "mail" and self._settings.page and not is_confirmed:
+        elif self._needs_confirmation(account, contact):
             consent = "awaited"
         book.put_contact(account, contact, time_ms, key_version, source, consent)
         if consent == "awaited" and (new := book.find_subscriber(account)):

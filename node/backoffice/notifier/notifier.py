@@ -273,8 +273,10 @@ class Notifier:
         if wish.verb != "show":
             if request["time"] < (book.find_own_word(account) or 0):
                 return Reply(is_outdated=True)
-            self._warn_old_address(account, key_version)
             contact = next(iter(wish.contacts), None)
+            if not self._addresses.allow_confirmation(account, contact, self._sender.now):
+                return Reply(book.describe(account), is_too_often=True)
+            self._warn_old_address(account, key_version)
             with book.db:
                 self._addresses.put(
                     account, contact, request["time"], key_version, Source.OWNER, self._sender

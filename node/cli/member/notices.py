@@ -232,6 +232,13 @@ def _send_request(actor: Actor, verb: Verb, contacts: dict[str, Contact] | None 
         sleep(POLL_SECONDS)
         if box := actor.client.call("notify_getAnswer", address=actor.account, digest=digest):
             reply = open_box(bytes.fromhex(box.removeprefix("0x")), Reply, reply_key, actor.account)
+            if reply is not None and reply.is_too_often:
+                raise Failure(
+                    _("The address was not changed."),
+                    _("you have asked for too many confirmation mails within a day."),
+                    _("open the link in the newest one, or try again tomorrow"),
+                    "notify.too_many",
+                )
             if reply is not None and not reply.is_outdated:
                 return reply
             break

@@ -229,6 +229,7 @@ CHANGES: Final[dict[tuple[str, int], tuple[Message, ...]]] = {
     ),
     ("assets", 3): (
         _("One signature pays a list of up to 1,024 accounts."),
+        _("A list is paid only once under its reference."),
         _("Each cash deposit gets the next receipt number of its till."),
         _("Cash that waits for a second count stays in the books until it is confirmed or refunded."),
         _("Tills are counted by two officers, and a teller owes what is missing."),
@@ -264,6 +265,7 @@ CHANGES: Final[dict[tuple[str, int], tuple[Message, ...]]] = {
             "An applicant can ask you for a guarantee. You see the loan's amount and term, and accept or "
             "decline."
         ),
+        _("You can be asked at most three times for one loan."),
     ),
     ("members", 3): (
         _("The day of a resignation or expulsion is recorded, and notice periods count from it."),

@@ -107,8 +107,8 @@ VERSION_3: Final = replace(
     version=PRIVATE_VERSION,
     doc="A refusal shows neither the borrower of a loan nor whether a payment has paid it off. "
     "A guarantor of a top-up can promise the savings that the replaced loan locks. "
-    "An applicant can ask a member for a guarantee.",
-    tables=(*VERSION_2.tables, HIDDEN_PAYMENT, requests.REQUESTS),
+    "An applicant can ask a member for a guarantee, up to three times for one loan.",
+    tables=(*VERSION_2.tables, HIDDEN_PAYMENT, requests.REQUESTS, requests.ASKED),
     methods=tuple([refuse_after_hidden_payment(method) for method in (*VERSION_2.methods, *_OF_REQUESTS)]),
     events=(
         *VERSION_2.events,

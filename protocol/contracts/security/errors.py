@@ -74,4 +74,8 @@ class RequestError(ContractError):
         ("This loan has been disbursed, or its product takes no guarantors.",
          "Ask for guarantees while you apply for a product that takes them."),
         ("这笔贷款已经发放，或这种贷款不设担保人。", "请在申请设有担保人的贷款时邀请担保人。"))
+    ASKED_TOO_OFTEN = (3323, Retry.CHANGE,
+        ("You have asked too often for a guarantee of this loan.",
+         "Ask another member, or speak to this one, who can still offer a guarantee without a request."),
+        ("为这笔贷款请人担保的次数已达上限。", "请改请别的社员，或当面商量；没有请求，对方也可以主动担保。"))
     # fmt: on

@@ -22,13 +22,17 @@ from protocol.vm.contract import Owner
 from protocol.vm.declare import method
 from protocol.vm.events import EventRecord, event
 from protocol.vm.keys import uint_key
-from protocol.vm.records import Record, replace
+from protocol.vm.records import AtMost, Record, replace
 from protocol.vm.tables import Index, Table
 from protocol.vm.values import Amount, Positive, Uint32
 from protocol.vm.view import View
 
 REQUESTS_MAX: Final = GUARANTEES_MAX
 """Requests for one loan, including those that were answered."""
+TIMES_ASKED_MAX: Final = 3
+"""How often one member can be asked for one loan."""
+ASKINGS_MAX: Final = REQUESTS_MAX * TIMES_ASKED_MAX
+"""How often anybody can be asked for one loan, including requests that were replaced or cancelled."""
 
 
 class GuaranteeRequest(Record):
@@ -48,6 +52,15 @@ BY_ASKED: Final = Index(
 REQUESTS: Final = Table(
     ID, 10, "request", (uint_key("loan", 40), uint_key("guarantor", 32)), GuaranteeRequest, (BY_ASKED,)
 )
+
+
+class Asked(Record):
+    """Whom the applicant has asked for each loan, once for every request."""
+
+    members: Annotated[tuple[MemberId, ...], AtMost(ASKINGS_MAX)]
+
+
+ASKED: Final = Table(ID, 12, "asked", (uint_key("loan", 40),), Asked)
 
 
 @event(ID, 10, zh="已请{guarantor}为{loan}担保{amount}")
@@ -82,8 +95,8 @@ def request_guarantee(
     """Ask a member to guarantee one's loan, which lets them see its amount, term and purpose.
 
     Rules: 1. only before the loan is disbursed, and if its product takes guarantors. 2. a new request to the
-        same member replaces the earlier one. 3. nothing but their existence is checked of that member, so the
-        applicant learns neither their status nor their savings.
+        same member replaces the earlier one, and they are asked at most three times. 3. nothing but their
+        existence is checked of that member, so the applicant learns neither their status nor their savings.
     """
     view = ctx.view
     case = get_case(view, loan)
@@ -98,9 +111,19 @@ def request_guarantee(
     others = [number for number, _ in list_requests(view, loan) if number != guarantor]
     if len(others) >= REQUESTS_MAX:
         fail(SecurityError.TOO_MANY, "security.requests", REQUESTS_MAX, len(others) + 1)
+    _count_asking(view, loan, guarantor)
     REQUESTS.put(view, REQUESTS.key(loan, guarantor), GuaranteeRequest(amount, ctx.environment.day))
     ctx.emit(Requested(loan, guarantor, amount))
     return True
+
+
+def _count_asking(view: View, loan: int, guarantor: int) -> None:
+    asked = (ASKED.get(view, ASKED.key(loan)) or Asked(())).members
+    if asked.count(guarantor) >= TIMES_ASKED_MAX:
+        fail(RequestError.ASKED_TOO_OFTEN, "security.times_asked", TIMES_ASKED_MAX, TIMES_ASKED_MAX + 1)
+    if len(asked) >= ASKINGS_MAX:
+        fail(RequestError.ASKED_TOO_OFTEN, "security.askings", ASKINGS_MAX, ASKINGS_MAX + 1)
+    ASKED.put(view, ASKED.key(loan), Asked((*asked, guarantor)))
 
 
 @method(ID, 14, Owner("owner"), gas=40, zh="谢绝为{loan}担保")
@@ -148,3 +171,5 @@ def delete_requests(view: View, loan: int) -> None:
     """Delete the requests of a loan. Finding none counts no gas, so earlier versions cost what they did."""
     for key in [key for key, _ in view.scan(REQUESTS.key(loan))]:
         REQUESTS.delete(view, key)
+    if ASKED.peek(view, ASKED.key(loan)) is not None:
+        ASKED.delete(view, ASKED.key(loan))

@@ -4,6 +4,7 @@ import pytest
 
 from protocol.contracts.members.errors import MembersError
 from protocol.contracts.savings.records import ProductKind
+from protocol.contracts.security import requests
 from protocol.contracts.security.errors import RequestError, SecurityError
 from protocol.contracts.security.requests import REQUESTS_MAX, list_requests, list_unanswered
 from protocol.vm.view import View
@@ -81,3 +82,25 @@ def test_nobody_is_asked_for_a_product_without_guarantors(coop):
     coop.product = offer_product(coop, name="Unsecured", guarantors=0)
     coop.loan = apply(coop, 1_000_00)
     assert ask(coop, 3) == RequestError.NO_GUARANTORS
+
+
+def test_a_member_is_asked_only_so_often_for_one_loan(coop):
+    number = coop.number[coop.friend]
+    cancel = c("security.cancel_request", coop.borrower, coop.loan, number)
+    for _ in range(requests.TIMES_ASKED_MAX - 1):
+        assert decline(coop, coop.friend) == 0
+        coop.do(coop.borrower, cancel)
+        assert ask(coop, number) == 0
+    assert decline(coop, coop.friend) == 0 and ask(coop, number) == RequestError.ASKED_TOO_OFTEN
+    coop.do(coop.borrower, cancel)
+    assert (ask(coop, number), ask(coop, 3)) == (RequestError.ASKED_TOO_OFTEN, 0)
+
+
+def test_cancelled_requests_count_until_the_application_ends(coop):
+    others = [number for number in range(1, 21) if number != coop.number[coop.borrower]]
+    for number in (others * requests.TIMES_ASKED_MAX)[: requests.ASKINGS_MAX - 1]:
+        assert ask(coop, number) == 0
+        coop.do(coop.borrower, c("security.cancel_request", coop.borrower, coop.loan, number))
+    assert ask(coop, coop.number[coop.friend]) == RequestError.ASKED_TOO_OFTEN
+    coop.do(coop.borrower, c("lending.withdraw", coop.borrower, coop.loan))
+    assert list(requests.ASKED.scan(View(coop.state))) == []

@@ -61,5 +61,6 @@ export async function askNotifier(verb, contact) {
   const [sender, sealed] = [answer.subarray(0, KEY_BYTES), answer.subarray(KEY_BYTES)];
   const reply = JSON.parse(new TextDecoder().decode(await useCipher('decrypt', secret, sender, me.address, sealed)));
   if (reply.is_outdated) throw new Refused('notifier');
+  if (reply.is_too_often) throw new Refused('tooManyMails');
   return reply.holding;
 }

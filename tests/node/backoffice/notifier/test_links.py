@@ -6,6 +6,7 @@ from typing import Any
 
 import pytest
 
+from node.backoffice.notifier import addresses
 from node.gateway import notice_link_page, notice_relay
 from node.wallet.notice_links import Action, Link
 from tests.node.backoffice.notifier.conftest import DAY, Post
@@ -97,3 +98,19 @@ def test_only_real_links_wait_for_the_notifier_and_only_so_many(
     key = linked.book.link_key
     assert post_link(b"another key", b"a") == click(linked, "/notifications/é").status_code == 404
     assert [post_link(key, name) for name in (b"a", b"a", b"b")] == [202, 202, 503]
+
+
+def test_a_member_has_only_so_many_addresses_confirmed_in_a_day(linked: Post) -> None:
+    linked.give_key("fay")
+    for number in range(addresses.CONFIRMATIONS_MAX):
+        linked.village.ok(f"--as fay notify on mail stranger{number}@members.test")
+        assert len(linked.work(60)) == 1
+        linked.village.ok("--as fay notify off")
+    code, text = linked.village("--as fay notify on mail fay@members.test")
+    assert code and "notify.too_many" in text and linked.work(60) == []
+    assert "no address for you" in linked.village.ok("--as fay notify show")
+    linked.subscribe("cy")
+    assert len(linked.work(60)) == 1
+    linked.work(DAY)
+    linked.subscribe("fay")
+    assert len(linked.work(60)) == 1

@@ -26,5 +26,7 @@ export const TEXTS = {
   'notifications.consent.withdrawn': 'You have unsubscribed, so you get only security warnings.',
   'notifications.refused': 'This address does not exist, so we send nothing. Check it, and save it again.',
   'notifications.fromCoop': 'This address comes from the co-op’s records.',
+  'no.tooManyMails':
+    'The address was not changed.\nYou have asked for too many confirmation mails within a day.\nOpen the link in the newest one, or try again tomorrow.',
   'no.notifier': 'The notification service has not confirmed this.\nIt is not responding.\nTry again in a few minutes.',
 };

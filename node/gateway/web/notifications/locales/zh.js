@@ -24,5 +24,6 @@ export const TEXTS = {
   'notifications.consent.withdrawn': '您已退订，只会收到安全警告。',
   'notifications.refused': '这个联系方式不存在，所以不再发送。请核对后重新保存。',
   'notifications.fromCoop': '这个联系方式来自本社的档案。',
+  'no.tooManyMails': '联系方式没有更改。\n您一天之内要求发送的确认邮件太多了。\n请打开最新一封里的链接，或明天再试。',
   'no.notifier': '通知服务没有确认这项操作。\n它现在没有响应。\n请过几分钟再试。',
 };

@@ -1,12 +1,12 @@
 """A member's accounts, loans and guarantees in one currency. Cost: a few rows for each of them."""
 
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Final
 
 from protocol.contracts.ledger.accounts import account_key, get_account
 from protocol.contracts.ledger.chart import Chart
-from protocol.contracts.ledger.liens import compute_spendable
+from protocol.contracts.ledger.liens import compute_spendable, count_held_of_proceeds
 from protocol.contracts.lending import records as lending
 from protocol.contracts.lending.posting import open_book
 from protocol.contracts.lending.product_records import get_product
@@ -47,6 +47,7 @@ class MemberAccount:
     Args:
         key: its ledger account. All classes of shares have the same one.
         available: what can be withdrawn today.
+        under_lien: what else could be moved to the current account today, where a lien would hold it.
         rates: of interest, ppm a year for each band.
         matures: the day on which a term deposit ends; 0: it is none.
         locked: what is held for guarantees and for the member's own loans.
@@ -66,6 +67,7 @@ class MemberAccount:
     is_kept_until_exit: bool = False
     shares: int = 0
     par: int = 0
+    under_lien: int = 0
 
 
 @dataclass(frozen=True, slots=True)
@@ -103,7 +105,7 @@ def list_accounts(view: View, holder: Holder, today: int) -> list[MemberAccount]
     )
     return [
         MemberAccount(CURRENT, 0, "", holder.current_key, *amounts),
-        *_list_savings(view, holder, today),
+        *[_apply_lien(view, holder, one) for one in _list_savings(view, holder, today)],
         *_list_shares(view, holder),
     ]
 
@@ -128,6 +130,11 @@ def _list_savings(view: View, holder: Holder, today: int) -> Iterator[MemberAcco
             row.locked,
             product.kind == ProductKind.DEPOSITS,
         )
+
+
+def _apply_lien(view: View, holder: Holder, account: MemberAccount) -> MemberAccount:
+    held = count_held_of_proceeds(view, holder.current_key, account.available)
+    return replace(account, available=account.available - held, under_lien=held)
 
 
 def _limit_by_kind(product: savings.Product, row: savings.Account, free: int, today: int) -> int:

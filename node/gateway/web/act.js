@@ -55,7 +55,7 @@ async function mustSucceed(receipt) {
  * @typedef {object} Slip
  * @property {object} [names] what numbers refer to
  * @property {(call: any, options: any, at?: number) => string | null} [say] how a call is described
- * @property {() => any} [more] what else to read
+ * @property {(calls: any[]) => any} [more] what else to read
  * @property {string} [label] of the button
  * @property {() => void} [done] what follows a success
  * @property {(receipt: any) => any} [printed] what else its receipt shows
@@ -89,7 +89,7 @@ export function offer(body, { names, say = sentence, more, label, done, fee, sig
   if (me.unsettled) return askAgain();
   if (visit.isHalted) throw new Refused('halted');
   const { actors, calls, until, memo } = decodeBody(body);
-  const describe = (isDone) => calls.map((one, at) => say(one, { names, isDone }, at));
+  const describe = (isDone) => calls.map((one, at) => say(one, { names, isDone, calls }, at));
   const said = describe(false);
   const [{ values }] = calls;
   const words = readText(values.memo ?? memo);
@@ -116,7 +116,7 @@ export function offer(body, { names, say = sentence, more, label, done, fee, sig
     hint(t('signed')),
     effects(said),
     words && h('p.said', t('quoted', { text: words })),
-    more?.(),
+    more?.(calls),
     fee && facts([t('fee'), fee]),
     signButton([icon('phone'), label ?? t('sign')], confirm),
     hint(t('never')),

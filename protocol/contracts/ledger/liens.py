@@ -101,6 +101,16 @@ def compute_spendable(view: View, account: bytes, row: Account) -> int:
     return max(row.available - _count_held(view, account), 0)
 
 
+def count_held_of_proceeds(view: View, account: bytes, amount: int) -> int:
+    """Count how much a lien would hold of savings that are paid into a current account."""
+    row = ACCOUNT.peek(view, ACCOUNT.prefix + account)
+    if row is None or not row.flags & UNDER_LIEN:
+        return 0
+    lien = get_lien(view, account)
+    held = min(lien.held + amount, lien.owed) + _count_reversed(view, account)
+    return min(max(held - row.available, 0), amount)
+
+
 def check_lien(view: View, account: bytes, row: Account, amount: int, released: int = 0) -> None:
     """Check that a debit leaves what a lien holds: UNDER_LIEN.
 

@@ -6,6 +6,7 @@ from node.backoffice.counter.transactions import POSTINGS_READ_MAX, TRANSACTIONS
 from node.gateway.methods.staff import till
 from node.gateway.methods.staff.till import ENTRIES_MAX
 from node.store.store import Store
+from protocol.contracts.ledger.liens import LienError
 from protocol.vm.view import View
 from tests.node.cli.member.founded_shell import open_town
 from tests.node.counter_scene import DAYS_LATE, deposit, fall_behind
@@ -141,3 +142,23 @@ def test_a_file_costs_the_same_however_many_members_and_transactions_there_are(t
     )
     count_reads()
     assert count_reads() == before
+
+
+def test_what_is_available_of_savings_leaves_out_locks_and_what_a_lien_would_hold(town):
+    coop, tumaini, (book, _) = town.coop, who("tumaini"), fall_behind(town.coop)
+    (account,) = [one for one in open_file(town)["accounts"] if one["name"] == "Savings Book"]
+    free = int(account["balance"]) - int(account["locked"])
+
+    def take_out(amount):
+        payment = c("assets.transfer", tumaini, who("rehema"), 1, amount, None)
+        return coop.send(tumaini, c("savings.withdraw", tumaini, book, free), payment).code
+
+    available = int(account["available"])
+    assert (take_out(available + 1), take_out(available)) == (LienError.UNDER_LIEN, 0)
+    assert int(account["underLien"]) == free - available > 0
+
+
+def test_coop_says_that_the_till_lacks_the_cash(town):
+    code, text = town.run("m2", f"--yes cash out {at(town, 'teller')} 100 R1")
+    assert code and "ledger.exceeds_debits" in text
+    assert "till" in text and "It holds 0.00 KES; you asked for 100.00 KES" in text and "repay" not in text

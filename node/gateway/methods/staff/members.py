@@ -38,7 +38,8 @@ class FileAccount(Form):
     """The current account, a savings account, or the shares of one class.
 
     `available` can be withdrawn today. `rates` are ppm a year for each band, `matures` is the day on which a
-    term deposit ends or 0, and `locked` is held for guarantees and the member's own loans.
+    term deposit ends or 0, and `locked` is held for guarantees and the member's own loans. `underLien`
+    is not available either, but can repay the debt for which it is held.
     """
 
     kind: str
@@ -53,6 +54,7 @@ class FileAccount(Form):
     is_kept_until_exit: bool
     shares: int
     par: str
+    under_lien: str
 
 
 class FileGuarantee(Form):

@@ -24,14 +24,15 @@ const NO_DIRECTORY = ['directory.not_here', 'directory.no_file', 'rpc.not_yours'
 let entered = [];
 let offered = null;
 
-function computeDigest({ member, salt, nominees }) {
-  const reveal = ({ name, details, shareBp, account }, place) => [
+/** A list as the ledger learns it when the estate is settled, without any name. @param {any} list */
+export const reveal = ({ salt, nominees }) =>
+  nominees.map(({ name, details, shareBp, account }, place) => [
     digest('nominee', encode([unhex(salt), place, name, details])),
     shareBp,
     account && parseAddress(account),
-  ];
-  return digest('nominees', encode([member, nominees.map(reveal)]));
-}
+  ]);
+
+const computeDigest = (list) => digest('nominees', encode([list.member, reveal(list)]));
 
 const countLeft = () => entered.reduce((left, one) => left - one.shareBp, WHOLE_BP);
 const oneLine = (text) => text.replace(/[\s\p{Cc}]+/gu, ' ').trim();
@@ -86,7 +87,7 @@ async function upload(list) {
 const file = (previous, commitment) => ['directory.set_own_entry', { kind: NOMINEES, previous, commitment }];
 
 /** The list in the directory, if it is the one that is signed. */
-function readKept(nomination, kept) {
+export function readKept(nomination, kept) {
   try {
     const list = JSON.parse(kept.content);
     return hex(computeDigest(list)) === nomination.digest ? list : null;

@@ -45,13 +45,12 @@ export async function offerFiling(calls, { names, say = sentence, more, done, me
   const { receipt } = await trial(request);
   if (lacksRole && NOT_FOR_FOUNDERS.includes(receipt.code)) return false;
   const pending = receipt.events.find(({ contract, event }) => contract === 'controls' && event === 'pending');
-  const what = decodeBody(encodeBody({ calls: filed, until: 0, gas: 0 }))
-    .calls.map((one, at) => say(one, { names }, at))
-    .join(' ');
+  const read = decodeBody(encodeBody({ calls: filed, until: 0, gas: 0 })).calls;
+  const what = read.map((one, at) => say(one, { names, calls: read }, at)).join(' ');
   await act(request, {
     say: (one, { isDone }) =>
       one.name === 'controls.request' ? t(isDone ? 'filing.done' : 'filing.effect', { what }) : null,
-    more: () => [more?.(), pending && describeNeeds(pending.fields, officers)],
+    more: () => [more?.(read), pending && describeNeeds(pending.fields, officers)],
     label: t('filing.file'),
     done,
     memo,

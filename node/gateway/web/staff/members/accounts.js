@@ -31,6 +31,7 @@ function describeAccount(one, { guarantees, member }) {
     one.matures > 0 && t('members.matures', { day: dateOfDay(one.matures) }),
     one.isKeptUntilExit ? t('members.untilExit') : one.noticeDays > 0 && t('members.notice', { n: one.noticeDays }),
     BigInt(one.locked) > 0n && t(isGuarantor ? 'members.heldAsGuarantee' : 'members.held', { sum: amount(one.locked) }),
+    BigInt(one.underLien) > 0n && t('members.underLien', { sum: amount(one.underLien) }),
   );
 }
 

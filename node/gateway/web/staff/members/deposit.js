@@ -1,6 +1,7 @@
 // A cash deposit, and its split between loans, savings, shares and the current account.
 import { act, trial } from '../../act.js';
 import { parseAddress } from '../../address.js';
+import { readText } from '../../calls.js';
 import { utf8 } from '../../codec.js';
 import { attempt, clearDraft, draft, write } from '../../controls.js';
 import { h } from '../../dom.js';
@@ -10,10 +11,9 @@ import { amount, parseAmount, price, symbol, total } from '../../money.js';
 import { facts } from '../../parts.js';
 import { accountName, receiptNumber } from '../../statement/document.js';
 import { banner, keyHint } from '../parts.js';
-import { personText } from '../people.js';
 import { SLIP_BYTES_MAX } from '../till/moves.js';
 import { issueReceipt, listEvents } from '../till/receipts.js';
-import { identity, personOf } from './profile.js';
+import { identity, subjectOf } from './profile.js';
 
 /** In the order of the contract's targets, which it counts from 1. */
 const TARGETS = ['loan', 'savings', 'shares', 'current', 'claim', 'charges'];
@@ -82,15 +82,18 @@ function listParts({ rows, rest }) {
     .map((one) => [TARGETS.indexOf(one.kind) + 1, one.number, one.value]);
 }
 
-/** Where the cash goes: as the ledger has just tried it, or for a pending deposit as it is planned. */
-function describeSplit(receipt, { cash, rows, claim, rest }) {
+/** Where the cash goes: as the ledger has just tried it, or for a pending deposit as its call names it. */
+function describeSplit(receipt, { rows, claim }, { amount: cash, parts = [] }) {
   const find = (kind, number) =>
     rows.find((one) => one.kind === kind && one.number === Number(number)) ?? { kind, number };
   const tried = listEvents(receipt, 'allocated').map((one) => ({
     ...find(TARGETS[one.target - 1], one.number),
     value: one.amount,
   }));
-  const planned = [{ kind: 'claim', value: claim }, ...rows, { kind: 'current', value: rest }];
+  const named = parts.map(([target, number, value]) => ({ ...find(TARGETS[target - 1], number), value }));
+  const due = rows.some((one) => one.kind === 'loan' && one.isTyped) ? [] : rows.filter((one) => one.kind === 'loan');
+  const placed = [{ kind: 'claim', value: claim }, ...due, ...named];
+  const planned = [...placed, { kind: 'current', value: BigInt(cash) - total(placed.map((one) => one.value)) }];
   const isPending = listEvents(receipt, 'cashWaits').length > 0;
   const moves = tried.length ? tried : isPending ? planned : [{ kind: 'current', value: cash }];
   return facts(...moves.filter((one) => BigInt(one.value) > 0n).map((one) => [accountName(one), amount(one.value)]));
@@ -106,7 +109,11 @@ async function review(file, { canSplit }, read) {
   ];
   const { receipt } = await trial(calls);
   const has = (event) => listEvents(receipt, event).length > 0;
-  const gaps = { sum: price(read.cash), who: personText(personOf(file)), slip };
+  const say = ({ values }, { isDone }) => {
+    const signedSlip = readText(values.slip ?? values.ref);
+    const gaps = { sum: price(values.amount, values.asset), who: subjectOf(file, values), slip: signedSlip };
+    return t(`members.deposit.${isDone ? 'done' : signedSlip ? 'withSlip' : 'effect'}`, gaps);
+  };
   const finish = (posted) =>
     issueReceipt({
       member: file.member,
@@ -114,12 +121,13 @@ async function review(file, { canSplit }, read) {
       receipt: Number(listEvents(posted, 'receiptIssued')[0].receipt),
     });
   await act(calls, {
-    say: (_, { isDone }) => t(`members.deposit.${isDone ? 'done' : slip ? 'withSlip' : 'effect'}`, gaps),
-    more: () => [
+    say,
+    more: ([{ values }]) => [
       identity(file),
-      describeSplit(receipt, read),
+      describeSplit(receipt, read, values),
       has('cashWaits') && banner('warn', t('till.state.pending'), t('secondCashier')),
-      has('slipUsedElsewhere') && banner('warn', t('members.deposit.slipUsed', gaps), t('members.deposit.slipNote')),
+      has('slipUsedElsewhere') &&
+        banner('warn', t('members.deposit.slipUsed', { slip }), t('members.deposit.slipNote')),
     ],
     label: t('members.deposit.post'),
     done: clearDraft,

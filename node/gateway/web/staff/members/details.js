@@ -6,19 +6,22 @@ import { attempt, button, clearDraft, closeSheet, draft, input, signButton, writ
 import { go, h, reload } from '../../dom.js';
 import { date, t } from '../../i18n.js';
 import { visit } from '../../me.js';
-import { encodeProgram } from '../../methods/programs.js';
+import { decodeProgram, encodeProgram } from '../../methods/programs.js';
 import { capitalised, facts, hint } from '../../parts.js';
 import { call } from '../../rpc.js';
 import { banner, panel, split } from '../parts.js';
 import { personText } from '../people.js';
-import { saying } from '../till/pending.js';
+import { saying } from '../till/saying.js';
 import { fileField, readUpload, uploadFile } from './files.js';
 import { drawLetter, keepLetter, printLetter } from './letters.js';
-import { describeId, personOf } from './profile.js';
+import { describeId, subjectOf } from './profile.js';
 
 const PERSON = 1;
 const TEXTS = ['name', 'idType', 'idNumber', 'born', 'address', 'nextOfKin', 'oldNumber', 'branch'];
 const PICTURES = ['photo', 'signature'];
+const RECORD_METHODS = ['add_record', 'set_record', 'set_identity', 'propose_contacts', 'set_contacts', 'attach'].map(
+  (name) => `directory.${name}`,
+);
 const PROPS = {
   name: { class: 'whole' },
   born: { type: 'date' },
@@ -81,6 +84,17 @@ const warnings = ({ sharedPhones, changesIdentity, copies }) => [
   copies < 2 && hint(t('members.oneCopy')),
 ];
 
+/** Whether a call changes nothing but one person's record, or files such a change. */
+function changesRecordOf(account, { name, values }) {
+  if (name === 'controls.request') return decodeProgram(values.program).every((one) => changesRecordOf(account, one));
+  return (
+    (RECORD_METHODS.includes(name) || (name === 'directory.set_pepper' && !values.previous)) &&
+    (values.account ?? account) === account
+  );
+}
+
+const coversRecord = (other, { values }) => changesRecordOf(values.account, other);
+
 /**
  * Register an application.
  * @param {string | null} address the account of a newcomer who has drawn their own code; otherwise a letter is made
@@ -104,8 +118,11 @@ async function register(address, hasRecord) {
       [t('members.field.idNumber'), describeId(details) || '–'],
       [t('members.field.phones'), contacts.phones.join(',') || '–'],
     );
+  const key = stored ? 'members.register' : 'members.registerUnnamed';
+  const word = ({ values }, _, tense) =>
+    values.account === account ? t(`${key}.${tense}`, { name: details?.name }) : null;
   await act([application, ...(stored?.calls ?? [])], {
-    ...saying(stored ? 'members.register' : 'members.registerUnnamed', { name: details?.name }),
+    say: saying({ method: 'members.apply', word, covers: coversRecord }),
     more: () => [stored && [entered(), warnings(stored)], letter && hint(t('members.register.letter'))],
     done: () => letter && keepLetter(account, letter.code),
     finish,
@@ -149,8 +166,12 @@ async function save(file) {
   // New contact details are proposed at once, and their change is filed in the same transaction.
   const isFiled = stored.request.length > 0;
   const program = isFiled && encodeProgram(stored.request, await call('registry_versions'));
+  const word = (one, _, tense) =>
+    one.values.account && changesRecordOf(one.values.account, one)
+      ? t(`members.edit.${tense}`, { who: subjectOf(file, one.values) })
+      : null;
   await act([...stored.calls, ...(isFiled ? [['controls.request', { program, asFoundingBoard: false }]] : [])], {
-    ...saying('members.edit', { who: personText(personOf(file)) }),
+    say: saying({ method: 'directory.', word, covers: coversRecord }),
     more: () => [
       facts(...edits),
       warnings(stored),

@@ -13,13 +13,14 @@ import { facts, hint } from '../../parts.js';
 import { Refused, call } from '../../rpc.js';
 import { sha256 } from '../../sha256.js';
 import { panel, technical } from '../parts.js';
-import { memberPicker, personText, pickedMember } from '../people.js';
-import { saying } from '../till/pending.js';
+import { memberPicker, pickedMember } from '../people.js';
 import { issueReceipt } from '../till/receipts.js';
+import { nameIn, saying } from '../till/saying.js';
 import { holds } from '../user.js';
 import { fileField, uploadFile } from './files.js';
 import { actByLetter, codeField, drawLetter, keepLetter, letterPolicy } from './letters.js';
-import { hasLeft, identity, personOf } from './profile.js';
+import { nomineesButton } from './nominees.js';
+import { hasLeft, identity, personOf, sayAbout } from './profile.js';
 
 const KYC_VALID_DAYS = 3 * 366;
 /** 31 December 9999. A verification that lasts longer has no end to show. */
@@ -27,9 +28,9 @@ const LAST_DAY = 2_932_896;
 const NO_DOCUMENT = new Uint8Array(32);
 const MAY_RESIGN = ['probation', 'active', 'suspended'];
 
-const named = (file) => ({ who: personText(personOf(file)) });
-const slipFor = (file, key, gaps = {}) => ({
-  ...saying(key, { ...named(file), ...gaps }),
+/** @param {(values: any) => object} [readGaps] */
+const slipFor = (file, method, key, readGaps) => ({
+  say: sayAbout(file, method, key, readGaps),
   more: () => identity(file),
   done: clearDraft,
 });
@@ -37,7 +38,8 @@ const slipFor = (file, key, gaps = {}) => ({
 function attest(file, tag) {
   const level = Math.max(1, file.admission?.kycLevel ?? 1);
   const values = { member: file.member, level, until: today() + KYC_VALID_DAYS, evidence: NO_DOCUMENT, tag };
-  return act([['members.attest_kyc', values]], slipFor(file, 'members.verify', { day: dateOfDay(values.until) }));
+  const slip = slipFor(file, 'members.attest_kyc', 'members.verify', ({ until }) => ({ day: dateOfDay(until) }));
+  return act([['members.attest_kyc', values]], slip);
 }
 
 async function verifyFromRecord(file) {
@@ -115,10 +117,15 @@ export function admissionPanel(file, hasSecret) {
   );
   const cost = () => facts([t('entryFee'), price(fee)], [t('shares'), price(sharesDue)]);
   const paying = {
-    ...slipFor(file, 'members.join'),
+    say: saying({
+      method: BigInt(fee) ? 'members.pay_fee' : 'shares.buy',
+      word: ({ actor }, _, tense) => t(`members.join.${tense}`, { who: nameIn(actor, personOf(file)) }),
+      covers: ({ name }) => name === 'shares.buy',
+    }),
+    done: clearDraft,
     finish: ({ height, index }) => issueReceipt({ member, height, index }),
   };
-  const admit = () => act([['members.admit', { member }]], slipFor(file, 'members.admit'));
+  const admit = () => act([['members.admit', { member }]], slipFor(file, 'members.admit', 'members.admit'));
   return panel(
     t('members.application'),
     null,
@@ -145,9 +152,12 @@ async function fileDocument(file, topic) {
   return uploadFile(file.address, draft.document, topic);
 }
 
-async function signWithDocument(file, topic, method, values, key, gaps) {
+async function signWithDocument(file, topic, method, values, key, readGaps) {
   const { digest, calls } = await fileDocument(file, topic);
-  await act([...calls, [method, { member: file.member, document: digest, ...values }]], slipFor(file, key, gaps));
+  await act(
+    [...calls, [method, { member: file.member, document: digest, ...values }]],
+    slipFor(file, method, key, readGaps),
+  );
 }
 
 function deathButton(file) {
@@ -178,9 +188,9 @@ function estateButton(file) {
     const executor = pickedMember('executor');
     if (!executor) return write('isChecked', true);
     const values = { executor: parseAddress(executor.address) };
-    return signWithDocument(file, 'estate', 'members.open_estate', values, 'members.estate', {
-      executor: personText(executor),
-    });
+    return signWithDocument(file, 'estate', 'members.open_estate', values, 'members.estate', (signed) => ({
+      executor: nameIn(signed.executor, executor),
+    }));
   };
   return askButton(t('members.estate'), fields, open, 'second');
 }
@@ -189,7 +199,7 @@ async function replaceLetter(file) {
   const { code, key } = await drawLetter();
   const values = { account: parseAddress(file.address), policy: letterPolicy(key), document: NO_DOCUMENT };
   await act([['recovery.attest', values]], {
-    ...saying('members.lostLetter', named(file)),
+    say: sayAbout(file, 'recovery.attest', 'members.lostLetter'),
     more: () => [identity(file), hint(t('members.lostLetter.note'))],
     done: () => keepLetter(file.address, code),
   });
@@ -199,18 +209,24 @@ function exitButtons(file, plan) {
   const { status, member } = file;
   const lines = () => plan?.statements.map(settlementLines);
   const charges = plan?.statements.map((one) => [one.asset, BigInt(one.exitCharge)]).filter(([, sum]) => sum);
-  const end = () => act([['members.leave', { member }]], slipFor(file, 'members.end'));
+  const end = () => act([['members.leave', { member }]], slipFor(file, 'members.leave', 'members.end'));
   const isLeaving = status === 'exiting' || status === 'expelled';
   return [
     MAY_RESIGN.includes(status) &&
-      letterButton(file, t('members.resign'), [['members.exit']], slipFor(file, 'members.resign'), lines),
+      letterButton(
+        file,
+        t('members.resign'),
+        [['members.exit']],
+        slipFor(file, 'members.exit', 'members.resign'),
+        lines,
+      ),
     isLeaving &&
       plan?.fromDay <= today() &&
       letterButton(
         file,
         t('members.settle'),
         [['settlement.settle', { charges }]],
-        slipFor(file, 'members.settle'),
+        slipFor(file, 'settlement.settle', 'members.settle'),
         lines,
       ),
     (status === 'exiting' || (status === 'deceased' && !file.until)) &&
@@ -222,9 +238,10 @@ function exitButtons(file, plan) {
 /**
  * The status of a membership, and what this officer can do about it.
  * @param {any} file
- * @param {{plan: any, hasSecret: boolean}} more `plan` is the answer of settlement_plan, or null
+ * @param {{plan: any, hasSecret: boolean, nomination: any}} more the answers of settlement_plan and
+ *   settlement_nomination, or null
  */
-export function membershipPanel(file, { plan, hasSecret }) {
+export function membershipPanel(file, { plan, hasSecret, nomination }) {
   const { status, until, estateFrom } = file;
   const isFrozen = status === 'deceased' && until > 0;
   const buttons = [
@@ -235,7 +252,9 @@ export function membershipPanel(file, { plan, hasSecret }) {
       signButton(t('members.lostLetter'), () => replaceLetter(file), 'second'),
     exitButtons(file, plan),
     holds('registrar') && [...MAY_RESIGN, 'exiting'].includes(status) && deathButton(file),
-    holds('board') && isFrozen && estateFrom <= me.coop.time && estateButton(file),
+    holds('board') &&
+      isFrozen &&
+      estateFrom <= me.coop.time && [nomination && nomineesButton(file, nomination, plan), estateButton(file)],
   ];
   return panel(
     t('members.membership'),

@@ -7,14 +7,15 @@ import { h } from '../../dom.js';
 import { t } from '../../i18n.js';
 import { me } from '../../me.js';
 import { amount, price, symbol } from '../../money.js';
-import { facts, hint } from '../../parts.js';
+import { hint } from '../../parts.js';
 import { Refused, ask } from '../../rpc.js';
 import { accountName } from '../../statement/document.js';
 import { banner } from '../parts.js';
-import { memberPicker, personText, pickedMember } from '../people.js';
+import { memberPicker, pickedMember } from '../people.js';
 import { limitedField } from '../till/moves.js';
-import { pendingItem, saying } from '../till/pending.js';
+import { pendingItem } from '../till/pending.js';
 import { issueReceipt } from '../till/receipts.js';
+import { nameIn, saying } from '../till/saying.js';
 import { holds } from '../user.js';
 import { actByLetter, codeField } from './letters.js';
 import { identity, personOf } from './profile.js';
@@ -32,9 +33,11 @@ function select(name, label, options, usual = options[0]) {
   ];
 }
 
+const countMovable = ({ available, underLien }) => BigInt(available) + BigInt(underLien);
+
 function chooseSource({ accounts }) {
   const options = accounts
-    .filter(({ kind, available }) => kind === 'current' || BigInt(available) > 0n)
+    .filter((one) => one.kind === 'current' || countMovable(one) > 0n)
     .map((one) => [one, t('members.withAvailable', { account: accountName(one), sum: amount(one.available) })]);
   return select(
     'source',
@@ -44,9 +47,65 @@ function chooseSource({ accounts }) {
   );
 }
 
-/** All money leaves by the current account. */
+/** All money leaves by the current account, in which a lien must be covered before any can. */
 const drawOn = (source, sum) =>
   source.kind === 'savings' ? [['savings.withdraw', { account: source.number, amount: sum }]] : [];
+
+const findDrawing = (calls) => calls.find(({ name }) => name === 'savings.withdraw');
+
+function nameAccount({ accounts, loans }, kind, number) {
+  const found = [...accounts, ...loans.map((one) => ({ ...one, kind: 'loan', number: one.loan }))].find(
+    (one) => one.kind === kind && one.number === number,
+  );
+  return accountName(found ?? { kind, number });
+}
+
+/** The account on which some calls draw, and what more they move to the current account than they pay. */
+function readSource(file, calls, paid) {
+  const drawing = findDrawing(calls)?.values;
+  if (!drawing) return { account: accountName({ kind: 'current' }), note: '' };
+  const rest = BigInt(drawing.amount) - paid;
+  return {
+    account: nameAccount(file, 'savings', drawing.account),
+    note: rest > 0n ? ` ${t('members.movesForLien', { sum: price(rest) })}` : '',
+  };
+}
+
+const sayWithdrawal = (file) =>
+  saying({
+    method: 'assets.cash_out',
+    word({ values }, calls, tense) {
+      const { account, note } = readSource(file, calls, BigInt(values.amount) + BigInt(values.charges ?? 0));
+      const gaps = { sum: price(values.amount, values.asset), account, who: nameIn(values.member, personOf(file)) };
+      const charged = values.charges ? ` ${t('members.chargesAre', { sum: price(values.charges, values.asset) })}` : '';
+      return t(`members.withdraw.${tense}`, gaps) + charged + note;
+    },
+    covers: (other, _, calls) => other === findDrawing(calls) || other.name === 'assets.confirm_cash',
+  });
+
+/** @param {string} method of the last call, which pays the money in */
+const sayTransfer = (file, method, products, payee) =>
+  saying({
+    method,
+    word({ name, values, actor }, calls, tense) {
+      const targets = {
+        'savings.withdraw': () => accountName({ kind: 'current' }),
+        'savings.deposit': () => nameAccount(file, 'savings', values.account),
+        'savings.open': () =>
+          t(
+            'members.newAccount',
+            products.find((one) => one.product === values.product),
+          ),
+        'shares.pay_instalment': () => nameAccount(file, 'shares', values.class),
+        'lending.repay': () => nameAccount(file, 'loan', values.loan),
+        'assets.transfer': () => nameIn(values.to, payee),
+      };
+      const { account, note } = readSource(file, calls, BigInt(values.amount));
+      const gaps = { sum: price(values.amount, values.asset), from: account, to: targets[name]() };
+      return t(`members.transfer.${tense}`, { ...gaps, who: nameIn(actor, personOf(file)) }) + note;
+    },
+    covers: (other, _, calls) => other === findDrawing(calls),
+  });
 
 const ending = ({ member }) => ({
   done: clearDraft,
@@ -57,7 +116,6 @@ async function withdraw(file, source, { sum, code }) {
   const question = { on: CASH_OUT, asset: me.asset, amount: String(sum), product: null };
   const { quote } = await ask({ 'quote?': ['charges_quote', question] });
   const charges = BigInt(quote?.total ?? 0);
-  const gaps = { sum: price(sum), account: accountName(source), who: personText(personOf(file)) };
   if (sum + charges > BigInt(source.available))
     throw new Refused('members.withCharges', {
       data: { params: { charges: price(charges), sum: price(source.available) } },
@@ -69,14 +127,11 @@ async function withdraw(file, source, { sum, code }) {
     ref: utf8(hex(random(4)).slice(2).toUpperCase()),
   };
   const calls = [
-    ...drawOn(source, sum + charges),
+    ...drawOn(source, sum + charges + BigInt(source.underLien)),
     charges ? ['assets.cash_out_with_charges', { ...request, charges }] : ['assets.cash_out', request],
   ];
-  const more = () => [
-    charges > 0n && facts([t('members.charges'), amount(charges)], [t('members.debited'), amount(sum + charges)]),
-    hint(t('till.payOut.note')),
-  ];
-  const slip = { ...saying('members.withdraw', gaps), ...ending(file), more, label: t('members.withdraw.post') };
+  const more = () => hint(t('till.payOut.note'));
+  const slip = { say: sayWithdrawal(file), ...ending(file), more, label: t('members.withdraw.post') };
   await actByLetter(file, code, calls, slip, { paysCash: true });
 }
 
@@ -137,23 +192,20 @@ export function transferForm(file, products) {
   const [target, targetField] = select('target', t('members.to'), listDestinations(file, products, source));
   const payee = target.kind === 'member' ? pickedMember('payee') : null;
   const lacksPayee = target.kind === 'member' && (!payee || payee.member === file.member);
+  const passesLien = ['current', 'loan'].includes(target.kind);
   const transfer = async ({ sum, code }) => {
     if (lacksPayee) return write('isChecked', true);
-    const to = payee
-      ? personText(payee)
-      : target.kind === 'product'
-        ? t('members.newAccount', target)
-        : accountName(target);
-    const gaps = { sum: price(sum), from: accountName(source), to, who: personText(personOf(file)) };
-    const slip = { ...saying('members.transfer', gaps), ...ending(file), label: t('members.transfer.post') };
-    await actByLetter(file, code, [...drawOn(source, sum), ...payInto(target, sum, payee)], slip);
+    const drawn = passesLien ? sum : sum + BigInt(source.underLien);
+    const calls = [...drawOn(source, drawn), ...payInto(target, sum, payee)];
+    const say = sayTransfer(file, calls.at(-1)[0], products, payee);
+    await actByLetter(file, code, calls, { say, ...ending(file), label: t('members.transfer.post') });
   };
   const wrong = lacksPayee && (draft.isChecked || payee) && t('members.choosePayee');
   const fields = [
     limitedField(
       'sum',
       t('members.transfer.sum', { symbol: symbol() }),
-      BigInt(source.available),
+      passesLien ? countMovable(source) : BigInt(source.available),
       'members.onlyAvailable',
     ),
     sourceField,

@@ -11,9 +11,7 @@ import { me } from '../../me.js';
 import { hint } from '../../parts.js';
 import { Refused } from '../../rpc.js';
 import { banner } from '../parts.js';
-import { personText } from '../people.js';
-import { saying } from '../till/pending.js';
-import { identity, personOf } from './profile.js';
+import { identity, sayAbout } from './profile.js';
 
 const warning = ({ isFirst }) => hint(t(isFirst ? 'members.phone.first' : 'members.phone.later'));
 
@@ -27,7 +25,7 @@ function confirmClaim(file, claim, typed) {
     key && !more.length && [payer, actor, values.address].every((one) => one === file.address && one !== me.address);
   if (!isClaim || Number(checkNumber(key)) !== typed) throw new Refused('check');
   return offer(body, {
-    ...saying('members.phone', { n: checkNumber(key), who: personText(personOf(file)) }),
+    say: sayAbout(file, name, 'members.phone', () => ({ n: checkNumber(key) })),
     more: () => [identity(file), warning(claim)],
     signatures,
     reveals,
@@ -40,7 +38,7 @@ export const reactivateButton = (file) =>
     t('members.reactivate'),
     () =>
       act([['members.reactivate', { account: parseAddress(file.address) }]], {
-        ...saying('members.reactivate', { who: personText(personOf(file)) }),
+        say: sayAbout(file, 'members.reactivate', 'members.reactivate'),
         more: () => identity(file),
       }),
     'quiet',

@@ -4,6 +4,7 @@ import { h } from '../../dom.js';
 import { date, dateOfDay, t } from '../../i18n.js';
 import { facts } from '../../parts.js';
 import { avatar, badge, banner } from '../parts.js';
+import { nameIn, saying } from '../till/saying.js';
 import { findPicture, showPicture } from './files.js';
 
 const ID_SHOWN = 4;
@@ -12,6 +13,26 @@ const UNREMARKABLE = ['active', 'probation', 'applicant'];
 
 /** The member as people.js takes one. @param {any} file the answer of staff_getMember */
 export const personOf = ({ address, member, record }) => ({ address, member, name: record.details?.name });
+
+/** The person whom a call names, who is normally the one of the file. @param {any} file @param {any} values */
+export const subjectOf = (file, values) => nameIn(values.member ?? values.account ?? values.from, personOf(file));
+
+/**
+ * The `say` of a call about one member, from the texts `KEY.effect` and `KEY.done`. The sentence also covers the
+ * documents that go into the same file.
+ * @param {any} file
+ * @param {string} method
+ * @param {string} key
+ * @param {(values: any) => object} [readGaps]
+ */
+export const sayAbout = (file, method, key, readGaps) =>
+  saying({
+    method,
+    word: ({ values, actor }, _, tense) =>
+      t(`${key}.${tense}`, { who: subjectOf(file, { from: actor, ...values }), ...readGaps?.(values) }),
+    covers: ({ name, values }) =>
+      name === 'directory.attach' && method !== 'directory.attach' && values.account === file.address,
+  });
 
 const nameOf = ({ member, record }) => record.details?.name ?? t('memberNumber', { n: member });
 

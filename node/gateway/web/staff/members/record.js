@@ -11,11 +11,10 @@ import { isoDay } from '../../statement/document.js';
 import { list } from '../list.js';
 import { banner, panel } from '../parts.js';
 import { personText, refreshPeople } from '../people.js';
-import { saying } from '../till/pending.js';
 import { holds } from '../user.js';
 import { describeChange } from './details.js';
 import { decodeBase64, fileField, readUpload, uploadFile } from './files.js';
-import { describeBorn, describeId, personOf } from './profile.js';
+import { describeBorn, describeId, personOf, sayAbout } from './profile.js';
 
 const NOTE_CHARS_MAX = 2_000;
 
@@ -88,7 +87,7 @@ function noteButton(file) {
     const text = draft.note;
     const { calls } = await call('directory_putNote', { account: file.address, text });
     await act(readUpload(calls), {
-      ...saying('members.note', named(file)),
+      say: sayAbout(file, 'directory.attach', 'members.note'),
       more: () => h('p.note-text', text),
       done: clearDraft,
     });
@@ -103,9 +102,10 @@ function attachButton(file) {
   ];
   const add = async () => {
     if (!draft.document) return write('isChecked', true);
+    const { name } = draft.document;
     const { calls } = await uploadFile(file.address, draft.document, '');
     await act(calls, {
-      ...saying('members.document', { ...named(file), name: draft.document.name }),
+      say: sayAbout(file, 'directory.attach', 'members.document', () => ({ name })),
       done: clearDraft,
     });
   };
@@ -177,7 +177,7 @@ export function privacyPanel(file) {
   const { keepUntil } = file.record;
   const erase = () =>
     act([['directory.erase', { account: parseAddress(file.address) }]], {
-      ...saying('members.erase', named(file)),
+      say: sayAbout(file, 'directory.erase', 'members.erase'),
       more: () => banner('bad', t('members.erase.final'), t('members.erase.note')),
       done: refreshPeople,
     });

@@ -36,15 +36,19 @@ async function loadFile(member, page, period) {
     'plan?': page === 'details' && ['settlement_plan', { member }],
   });
   const { address, record } = found.file;
-  const [{ documents }, statement, secret] = await Promise.all([
-    ask({ 'documents?': page === 'details' && user.hasDirectory && ['directory_listDocuments', { account: address }] }),
+  const isEstate = page === 'details' && found.file.status === 'deceased' && holds('board');
+  const [{ documents, nomination }, statement, secret] = await Promise.all([
+    ask({
+      'documents?': page === 'details' && user.hasDirectory && ['directory_listDocuments', { account: address }],
+      'nomination?': isEstate && ['settlement_nomination', { member }],
+    }),
     page === 'statement' && loadStatement(member, period),
     holds('registrar') && record.state === 'unavailable' && vault('get', 'pepper'),
     loadPicture(record.details?.photo),
     loadPicture(record.details?.signature),
   ]);
   if (page === 'edit' && !draft.base) fillForm(record);
-  return { page, ...found, documents, period: statement, hasSecret: Boolean(secret) };
+  return { page, ...found, documents, nomination, period: statement, hasSecret: Boolean(secret) };
 }
 
 /** @param {string[]} rest */

@@ -1,6 +1,7 @@
 // Work on a till as a whole: cash to and from the bank, the hand-over to another till, and the closing count.
 import { act } from '../../act.js';
 import { parseAddress } from '../../address.js';
+import { readText } from '../../calls.js';
 import { utf8 } from '../../codec.js';
 import { amountField, askButton, choice, clearDraft, draft, textField, write } from '../../controls.js';
 import { t } from '../../i18n.js';
@@ -9,7 +10,7 @@ import { parseAmount, price } from '../../money.js';
 import { facts, hint } from '../../parts.js';
 import { tillCode } from '../../statement/document.js';
 import { findPerson, personName } from '../people.js';
-import { saying } from './pending.js';
+import { saying } from './saying.js';
 
 export const SLIP_BYTES_MAX = 16;
 
@@ -46,7 +47,27 @@ function chooser(name, legend, accounts, describe) {
 }
 
 const slipField = () => textField('bankSlip', t('till.bankSlip'), SLIP_BYTES_MAX, true);
-const sign = (call, key, gaps) => act([call], { ...saying(key, gaps), done: clearDraft });
+
+function sign(call, key) {
+  const word = ({ values: { amount, asset, ref, cashier, receiver } }, _, tense) =>
+    t(`${key}.${tense}`, {
+      sum: price(amount, asset),
+      slip: readText(ref),
+      till: tillName(cashier),
+      from: tillName(cashier),
+      to: receiver && tillName(receiver),
+    });
+  return act([call], { say: saying({ method: call[0], word }), done: clearDraft });
+}
+
+function describeCount({ values }) {
+  const [counted, books] = [BigInt(values.counted), BigInt(values.books)];
+  return t(`till.result.${counted < books ? 'short' : counted > books ? 'over' : 'agrees'}`, {
+    till: tillName(values.cashier),
+    counted: price(counted, values.asset),
+    sum: price(counted < books ? books - counted : counted - books, values.asset),
+  });
+}
 
 /** A teller confirms cash that has come from the bank. @param {any} counter */
 export function drawButton({ till, custodians }) {
@@ -56,7 +77,7 @@ export function drawButton({ till, custodians }) {
   const fields = () => [bank.field(), limitedField('amount', t('amount'), room, 'till.noRoom'), slipField()];
   const draw = ({ amount, bankSlip }) => {
     const values = { custodian: parseAddress(bank.chosen()), asset: me.asset, amount, ref: utf8(bankSlip) };
-    return sign(['assets.draw', values], 'till.draw', { sum: price(amount), slip: bankSlip });
+    return sign(['assets.draw', values], 'till.draw');
   };
   return askButton(t('till.draw'), fields, draw, 'quiet');
 }
@@ -70,7 +91,7 @@ export function bankButton({ teller, balance }) {
   ];
   const settle = ({ amount, bankSlip }) => {
     const values = { cashier: parseAddress(teller), asset: me.asset, amount, ref: utf8(bankSlip) };
-    return sign(['assets.settle', values], 'till.bank', { sum: price(amount), till: tillName(teller), slip: bankSlip });
+    return sign(['assets.settle', values], 'till.bank');
   };
   return askButton(t('till.bank'), fields, settle, 'link');
 }
@@ -90,11 +111,7 @@ export function handOverButton({ till, tills, canCount }, isTaking) {
   const move = ({ amount }) => {
     const [from, to] = isTaking ? [other.chosen(), me.address] : [me.address, other.chosen()];
     const values = { cashier: parseAddress(from), receiver: parseAddress(to), asset: me.asset, amount };
-    return sign(['assets.hand_over', values], 'till.handOver', {
-      sum: price(amount),
-      from: tillName(from),
-      to: tillName(to),
-    });
+    return sign(['assets.hand_over', values], 'till.handOver');
   };
   return askButton(t(isTaking ? 'till.takeOver' : 'till.handOver'), fields, move, 'quiet');
 }
@@ -112,11 +129,8 @@ export function countButton(teller, balance, kind) {
     hint(t('till.countNote')),
   ];
   const record = ({ counted }) => {
-    const difference = counted < books ? books - counted : counted - books;
-    const gaps = { till: tillName(teller), counted: price(counted), sum: price(difference) };
-    const say = () => t(`till.result.${counted < books ? 'short' : counted > books ? 'over' : 'agrees'}`, gaps);
     const values = { cashier: parseAddress(teller), asset: me.asset, counted, books };
-    return act([['assets.count_cash', values]], { say, done: clearDraft });
+    return act([['assets.count_cash', values]], { say: describeCount, done: clearDraft });
   };
   return askButton(t(teller === me.address ? 'till.close' : 'till.count'), fields, record, kind);
 }

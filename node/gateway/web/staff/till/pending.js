@@ -12,26 +12,28 @@ import { receiptNumber } from '../../statement/document.js';
 import { badge } from '../parts.js';
 import { person, personName, personText } from '../people.js';
 import { issueReceipt, reprintButton } from './receipts.js';
+import { saying } from './saying.js';
 
 const REASON_BYTES_MAX = 128;
 
 const whose = ({ member, memberNumber }) => ({ address: member, member: memberNumber });
 
-/** A slip for `act` that says one sentence, from the texts `KEY.effect` and `KEY.done`. */
-export const saying = (key, gaps) => ({
-  say: (_, { isDone }, at = 0) => (at ? null : t(`${key}.${isDone ? 'done' : 'effect'}`, gaps)),
-});
+/** A call names pending cash only by its hold, so the rest comes from the item that has this hold. */
+const sayPending = (method, key, hold, gaps) =>
+  saying({ method, word: ({ values }, _, tense) => (values.hold === hold ? t(`${key}.${tense}`, gaps) : null) });
 
 function depositButtons(one, { till, canSplit }, gaps) {
   const { hold, receipt, cashier, memberNumber } = one;
   const isOwn = cashier === me.address;
   const place = receipt && memberNumber && { member: memberNumber, teller: cashier, receipt };
+  const method = receipt && canSplit ? 'teller.confirm' : 'assets.confirm_cash';
   const confirm = () =>
-    act([[receipt && canSplit ? 'teller.confirm' : 'assets.confirm_cash', { hold }]], {
-      ...saying('till.confirm', gaps),
+    act([[method, { hold }]], {
+      say: sayPending(method, 'till.confirm', hold, gaps),
       finish: place && (() => issueReceipt(place)),
     });
-  const refund = () => act([['assets.refund_cash', { hold }]], saying('till.refund', gaps));
+  const refund = () =>
+    act([['assets.refund_cash', { hold }]], { say: sayPending('assets.refund_cash', 'till.refund', hold, gaps) });
   return [
     till && (!isOwn || receipt) && signButton(t(isOwn ? 'till.askToCount' : 'till.confirm'), confirm, 'quiet'),
     till && receipt && signButton(t('till.refund'), refund, 'link'),
@@ -43,11 +45,12 @@ function withdrawalButtons({ hold, cashier, memberNumber }, { canCount }, gaps, 
   if (cashier !== me.address) return null;
   const pay = () =>
     act([['assets.confirm_cash', { hold }]], {
-      ...saying('till.payOut', gaps),
+      say: sayPending('assets.confirm_cash', 'till.payOut', hold, gaps),
       more: () => [identify?.(), hint(t('till.payOut.note'))],
       finish: memberNumber && (({ height, index }) => issueReceipt({ member: memberNumber, height, index })),
     });
-  const cancel = () => act([['assets.cancel_cash', { hold }]], saying('till.cancel', gaps));
+  const cancel = () =>
+    act([['assets.cancel_cash', { hold }]], { say: sayPending('assets.cancel_cash', 'till.cancel', hold, gaps) });
   return [signButton(t('till.payOut'), pay, 'second'), canCount && signButton(t('cancelRequest'), cancel, 'link')];
 }
 
@@ -89,10 +92,13 @@ export function reverseButton(deposit, paid, who) {
     hint(t('till.reverse.note')),
   ];
   const { teller, receipt } = deposit;
+  const word = ({ values }, _, tense) =>
+    values.teller === teller && values.receipt === receipt && values.asset === me.asset
+      ? t(`till.reverse.${tense}`, { ...gaps(), reason: values.reason })
+      : null;
   const reverse = ({ reason }) =>
-    act(
-      [['teller.reverse', { teller: parseAddress(teller), asset: me.asset, receipt, reason }]],
-      saying('till.reverse', { ...gaps(), reason }),
-    );
+    act([['teller.reverse', { teller: parseAddress(teller), asset: me.asset, receipt, reason }]], {
+      say: saying({ method: 'teller.reverse', word }),
+    });
   return askButton(t('till.reverse'), fields, reverse, 'link');
 }

@@ -652,9 +652,9 @@ _MONEY: Final = (
         1237,
         "ledger.exceeds_debits",
         Retry.CHANGE,
-        _("The repayment is more than is owed."),
-        _("The amount owed is {limit}; you asked to repay {actual}."),
-        _("Use a smaller amount."),
+        _("The till, bank account or claim holds too little for this."),
+        _("It holds {limit}; you asked for {actual}."),
+        _("Use a smaller amount. For cash, ask the teller to draw more from the bank."),
     ),
     Entry(
         1238,
@@ -945,6 +945,14 @@ _MONEY: Final = (
         Retry.LATER,
         _("You have changed your entries too often."),
         _("A member can upload {limit} entries within a day."),
+        _("Try again tomorrow."),
+    ),
+    Entry(
+        3660,
+        "directory.upload_quota",
+        Retry.LATER,
+        _("You have uploaded too much to the member directory."),
+        _("Your role can upload {limit} MB within a day at each gateway."),
         _("Try again tomorrow."),
     ),
     Entry(

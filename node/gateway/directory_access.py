@@ -5,7 +5,7 @@ from contextlib import contextmanager
 from typing import Final
 
 from node.backoffice.audit.finding_text import FINDING_TOPIC
-from node.backoffice.directory.items import Document
+from node.backoffice.directory.items import Document, Item
 from node.backoffice.directory.reading import Files, find_document, list_directory_nodes
 from node.backoffice.directory.search import SearchIndex
 from node.common.rpc_errors import RpcFailure
@@ -59,7 +59,13 @@ def find_phones(call: Call, accounts: Iterable[Address]) -> dict[Address, str]:
 
 
 def find_description(call: Call, digest: bytes, *, of_finding: bool = False) -> Document | None:
-    """Return the note, or the attachment without its data, that an action names; None if it is not here.
+    """Return the note, or the attachment without its data, that an action names; None if it is not here."""
+    item = find_item(call, digest, of_finding=of_finding)
+    return None if item is None else item.read_body(Document)
+
+
+def find_item(call: Call, digest: bytes, *, of_finding: bool = False) -> Item | None:
+    """Return the item of a note or an attachment; None if it is not here.
 
     Args:
         of_finding: return only the text of an audit finding, which is otherwise withheld. It has readers of
@@ -69,7 +75,7 @@ def find_description(call: Call, digest: bytes, *, of_finding: bool = False) -> 
         files, entry = call.service.directory.open_files(view), find_document(view, digest)
         item = None if files is None or entry is None else files.read_item(entry)
     document = None if item is None else item.read_body(Document)
-    return document if document and (document.topic == FINDING_TOPIC) == of_finding else None
+    return item if document and (document.topic == FINDING_TOPIC) == of_finding else None
 
 
 def find_text(call: Call, digest: bytes) -> str | None:

@@ -1,16 +1,17 @@
-"""The gateway's part of the member directory: the vault's key, the search index, and the members' quota.
+"""The gateway's part of the member directory: the vault's key, the search index, and the quotas.
 
 The gateway never has the node's key. The daemon gives it the key of the vault, and only while the node may
 serve the directory.
 """
 
 import asyncio
-from collections.abc import Awaitable, Callable
+from collections.abc import Awaitable, Callable, Iterable
 from contextlib import suppress
 from itertools import islice
 from pathlib import Path
 from typing import Final
 
+from node.backoffice.directory.items import Item
 from node.backoffice.directory.reading import Files, list_directory_nodes
 from node.backoffice.directory.search import SearchIndex
 from node.backoffice.directory.vault import DirectoryVault
@@ -18,6 +19,7 @@ from node.common.ipc.directory_messages import DIRECTORY_ITEMS_MAX, AskDirectory
 from node.common.rpc_errors import RpcFailure
 from node.gateway.daemon_client import DaemonClient, DaemonUnreachable
 from node.store.store import Store
+from node.wallet.memo import derive_view_key
 from protocol.contracts import auth
 from protocol.contracts.directory.records import DIRECTORY
 from protocol.crypto import SecretKey
@@ -30,6 +32,12 @@ PAYEE_LOOKUPS_MAX: Final = 20
 """Different numbers that one member may look up within a day."""
 OWN_UPLOADS_MAX: Final = 20
 """Entries that one member may upload within a day."""
+OFFICER_UPLOAD_BYTES_MAX: Final = 256 << 20
+"""What one officer may upload within a day."""
+REGISTRAR_UPLOAD_BYTES_MAX: Final = 4 << 30
+"""The same for a registrar, who also uploads a whole register with its ID documents."""
+ITEM_BYTES_MIN: Final = 4_096
+"""A smaller item counts as so many bytes, since it takes a block of the disk."""
 REFRESH_SECONDS: Final = 1.0
 PAUSE_SECONDS: Final = 0.002
 """Between two steps of loading the index in the background."""
@@ -55,6 +63,28 @@ class DailyQuota:
         self._done[member] = {thing: now} | recent
 
 
+class UploadQuota:
+    """Limits how much each account uploads at this gateway, in a day that begins with its first upload."""
+
+    def __init__(self) -> None:
+        self._used: dict[Address, tuple[int, int]] = {}
+
+    def count(self, account: Address, items: Iterable[Item], now: int, *, is_registrar: bool) -> None:
+        """Count some items.
+
+        Raises:
+            RpcFailure: directory.upload_quota.
+        """
+        limit = REGISTRAR_UPLOAD_BYTES_MAX if is_registrar else OFFICER_UPLOAD_BYTES_MAX
+        since, used = self._used.get(account, (now, 0))
+        if now >= since + SECONDS_PER_DAY:
+            since, used = now, 0
+        used += sum(max(len(item.raw), ITEM_BYTES_MIN) for item in items)
+        if used > limit:
+            raise RpcFailure("directory.upload_quota", limit=limit >> 20)
+        self._used[account] = (since, used)
+
+
 class DirectoryService:
     """What the methods of one gateway share of the directory.
 
@@ -69,6 +99,7 @@ class DirectoryService:
         self.parts: dict[Address | None, tuple[object, bytes]] = {}
         self.lookups = DailyQuota(PAYEE_LOOKUPS_MAX, "directory.too_many_lookups")
         self.own_uploads = DailyQuota(OWN_UPLOADS_MAX, "directory.too_many_uploads")
+        self.uploads = UploadQuota()
         self._store, self._daemon, self._home = store, daemon, home
         self._vault: DirectoryVault | None = None
         self._suspects: set[Address] = set()
@@ -103,6 +134,12 @@ class DirectoryService:
         if self.state is None or self._vault is None:
             return None
         return self._vault if auth.holds_role(view, Address(self.state.account), DIRECTORY) else None
+
+    def find_view_key(self, view: View) -> SecretKey | None:
+        """Return the key that opens what is sealed for this node, or None as `find_vault` does."""
+        if self.state is None or self.find_vault(view) is None:
+            return None
+        return derive_view_key(SecretKey(self.state.key))
 
     def open_files(self, view: View) -> Files | None:
         """Return the files that a state names, or None as `find_vault` does."""

@@ -5,10 +5,11 @@ from contextlib import suppress
 from dataclasses import replace
 from typing import Any, Final
 
-from node.backoffice.audit.access_log import BY_OFFICE
+from node.backoffice.audit.access_log import BY_OFFICE, TOKEN_HOLDER
 from node.backoffice.directory.reading import find_member_number
 from node.client.json_values import from_hex, parse_network_address
 from node.common.rpc_errors import RpcFailure
+from node.gateway.access import Trust
 from node.gateway.dispatch import Method
 from node.gateway.engagements import append_reading
 from node.gateway.office_permissions import BY_METHOD, Log
@@ -26,6 +27,8 @@ from protocol.types import Address
 
 ERRORS: Final = ("reader.no_log", "staff.needs_passkey", "staff.too_many_views")
 _ADDRESS_PARAMS: Final = ("address", "account", "owner", "holder", "payee")
+_NAMING_METHODS: Final = ("directory_getNames", "staff_getPeople")
+"""Every screen calls them, so only calls with the token are logged."""
 _NUMBER_PARAMS: Final = {"member": MEMBER, "loan": LOAN, "account": ACCOUNT}
 
 
@@ -71,7 +74,7 @@ def check_key(call: Call) -> None:
 
 
 async def log_reading(call: Call, method: str, members: Iterable[int], *, is_repeated: bool = False) -> None:
-    """Log that the calling officer gets rows of some members. A method calls it for those in its answer.
+    """Log that an officer or the token gets rows of some members. A method calls it for those in its answer.
 
     Args:
         is_repeated: an open screen repeats the call, so it is logged only once in a while.
@@ -81,13 +84,39 @@ async def log_reading(call: Call, method: str, members: Iterable[int], *, is_rep
     """
     if call.caller.members_shown is not None:
         call.caller.members_shown.update(members)
-    if call.caller.proof is None:
+    if call.caller.proof is None and not _is_token_logged(call):
         return
-    views, now = call.service.officer_views, call.now()
-    officer, numbers = call.caller.proof.address, tuple(sorted(set(members)))
+    officer = TOKEN_HOLDER if call.caller.proof is None else call.caller.proof.address
+    views, now, numbers = call.service.officer_views, call.now(), tuple(sorted(set(members)))
     if not (is_repeated and views.is_repeat((officer, method, numbers), now)):
         await append_reading(call, officer, BY_OFFICE, method, numbers)
         views.note_logged((officer, method, numbers), now)
+
+
+async def log_token_call(call: Call, method: str, params: Any) -> None:
+    """Log a call with the token as that of an officer, unless it shows nothing but the ledger.
+
+    Raises:
+        RpcFailure: reader.no_log.
+    """
+    row = BY_METHOD.get(method)
+    if row is None or row.shows_books or not _is_token_logged(call):
+        return
+    if method in _NAMING_METHODS:
+        accounts = [parse_network_address(one, call.facts.hrp) for one in params.accounts]
+        with call.view() as view:
+            members = [find_member_number(view, one) for one in accounts]
+        await log_reading(call, method, filter(None, [*params.members, *members]), is_repeated=True)
+    elif row.log is not Log.NEVER:
+        await log_reading(call, method, _list_members(call, params), is_repeated=row.log is Log.VIEW)
+
+
+def _is_token_logged(call: Call) -> bool:
+    """The token is logged where it opens the directory. On a chain of development, no token is shown."""
+    if call.caller.trust is not Trust.TRUSTED or call.facts.genesis.is_dev:
+        return False
+    with call.view() as view:
+        return call.service.directory.find_vault(view) is not None
 
 
 def _list_members(call: Call, params: Any) -> tuple[int, ...]:

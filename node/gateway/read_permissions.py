@@ -31,7 +31,7 @@ from node.gateway.engagements import SCOPED, list_engagements, read_engaged
 from node.gateway.events import Topic, parse_topic
 from node.gateway.office_permissions import BY_METHOD
 from node.gateway.office_reads import ERRORS as OFFICE_ERRORS
-from node.gateway.office_reads import is_open_to, read_by_office
+from node.gateway.office_reads import is_open_to, log_token_call, read_by_office
 from node.gateway.service import Call
 from node.gateway.sign_in import check_now
 from node.gateway.small_groups import TOTALS, hide_small_groups
@@ -321,6 +321,7 @@ def guard(method: Method[Call]) -> Method[Call]:
         if reader := check_reader(call, method.name, params):
             read = read_by_office if is_open_to(call, reader, method.name) else read_engaged
             return await read(call, reader, method, params)
+        await log_token_call(call, method.name, params)
         result = await run(call, params)
         if method.name in TOTALS and not _sees_small_groups(call):
             return hide_small_groups(call, method.name, params, result)

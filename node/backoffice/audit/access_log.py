@@ -14,6 +14,7 @@ from typing import Final
 import msgspec
 
 from node.common.files import sync
+from protocol.types import Address
 
 FOLDER: Final = "readers"
 """In the node's folder."""
@@ -21,6 +22,8 @@ KIND: Final = "readers {day}"
 """Of the document by which a day is on record."""
 BY_OFFICE: Final = 0
 """In the place of an engagement's number: the reader is an officer."""
+TOKEN_HOLDER: Final = Address(bytes(20))
+"""In the place of a reader's account: a program that has shown the gateway token."""
 
 
 class Reading(msgspec.Struct, frozen=True):

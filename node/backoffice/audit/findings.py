@@ -1,7 +1,8 @@
 """Audit findings, from raising to closing.
 
 The chain has only the hash of a text. The text itself is saved in the profile before its hash is sent, and is
-then left at the gateways, encrypted for each person who must read it.
+then left at the gateways, encrypted for each person who must read it. A text that was written in the back
+office is a note of the member directory instead.
 """
 
 from collections.abc import Callable, Iterator
@@ -10,6 +11,7 @@ from typing import Any, Final, NamedTuple
 
 from node.backoffice.audit.engagements import list_current_engagements
 from node.backoffice.audit.finding_text import read_words, salt_words
+from node.backoffice.directory.items import Document, Item
 from node.client.account import Account
 from node.client.json_values import from_hex, to_hex
 from node.client.sender import Sender
@@ -97,10 +99,11 @@ def list_findings(account: Account) -> Iterator[dict[str, Any]]:
 def read_finding(account: Account, mailbox: Mailbox, finding: int) -> Finding:
     """Return a finding with those of its texts that match the hashes on the chain."""
     found, known = _fetch(account, mailbox, finding)
-    row = found["finding"]
-    return Finding(
-        row, {part: read_words(known[row[part]]) if row[part] in known else None for part in PARTS}
-    )
+    texts = {digest: read_words(salted) for digest, salted in known.items()}
+    for item in [Item(from_hex(note)) for note in found.get("notes", ())]:  # An older gateway has none.
+        if note := item.read_body(Document):
+            texts[to_hex(item.compute_commitment())] = note.text
+    return Finding(found["finding"], {part: texts.get(found["finding"][part]) for part in PARTS})
 
 
 def share_texts(account: Account, mailbox: Mailbox, finding: int) -> int:

@@ -170,14 +170,20 @@ def readers() -> None:
     lines = [
         (
             row["day"],
-            name_of(parse_address(row["reader"])[1]),
-            tr("engagement {engagement}", **row) if row["engagement"] else tr("officer"),
+            *_describe_reader(row),
             tr("{method}, {calls:,} x", **row),
             row["node"],
         )
         for row in rows
     ]
     session.terminal.show(rows, line_up(lines) or tr("No auditor or officer has accessed your records."))
+
+
+def _describe_reader(row: dict[str, Any]) -> tuple[str, str]:
+    if row.get("isToken"):  # An older gateway does not say.
+        return tr("a program with the gateway token"), ""
+    role = tr("engagement {engagement}", **row) if row["engagement"] else tr("officer")
+    return name_of(parse_address(row["reader"])[1]), role
 
 
 def walk_readings() -> Iterator[dict[str, Any]]:

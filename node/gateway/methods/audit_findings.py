@@ -3,25 +3,33 @@
 The chain has only the digest of words. A gateway keeps them sealed, once for each who must know: who raised
 the finding, the holders of the office that owns it, supervisors and readers. The board sees findings without
 their words.
+
+A node that serves the member directory is a recipient too, so that the back office can show the words. What
+is written in the back office is a note of the directory instead, which the same readers get from here.
 """
 
 import asyncio
+import time
 from itertools import islice
 from pathlib import Path
 from typing import Annotated, Any, Final
 
 import msgspec
 
-from node.backoffice.audit.finding_text import SALT_BYTES, WORDS_BYTES_MAX
+from node.backoffice.audit.finding_text import SALT_BYTES, WORDS_BYTES_MAX, read_words
 from node.client.json_values import choice_json, from_hex, parse_network_address, to_hex
 from node.common.files import write_whole
 from node.common.rpc_errors import RpcFailure
+from node.gateway.access import Trust
+from node.gateway.directory_access import find_description, find_item
 from node.gateway.dispatch import Method, Scope
 from node.gateway.engagements import list_engagements
 from node.gateway.methods.param_types import AddressParam, Hex, Number, Params
+from node.gateway.office_reads import check_key
 from node.gateway.schemas import Form
 from node.gateway.service import Call
-from node.wallet.envelopes import OVERHEAD_BYTES
+from node.gateway.sign_in import check_now
+from node.wallet.envelopes import OVERHEAD_BYTES, open_envelope
 from protocol.contracts import auth
 from protocol.contracts.audit.readers import is_on_board
 from protocol.contracts.audit.records import (
@@ -35,6 +43,8 @@ from protocol.contracts.audit.records import (
 )
 from protocol.contracts.documents import VIEW_KEYS
 from protocol.contracts.policies import address_of_key, list_keys
+from protocol.contracts.restrictions import is_stopped
+from protocol.crypto import SecretKey, sha256
 from protocol.params import QUERY_ITEMS_MAX
 from protocol.types import Address
 from protocol.vm.view import View
@@ -96,11 +106,15 @@ class Recipient(Form):
 
 
 class FindingFile(Form):
-    """A finding, who must know its words, and the envelopes that this gateway has for the account."""
+    """A finding, who must know its words, and the envelopes that this gateway has for the account.
+
+    `notes` are its texts that the member directory keeps, as the bytes that hash to their digests.
+    """
 
     finding: FindingForm
     recipients: list[Recipient]
     envelopes: list[str]
+    notes: list[str]
 
 
 async def list_findings(call: Call, params: FindingsParams) -> Findings:
@@ -120,14 +134,63 @@ async def get_finding(call: Call, params: FindingParams) -> FindingFile:
     with call.view() as view:
         row = _find(call, view, own, params.finding)
         keys = [(one, VIEW_KEYS.get(view, VIEW_KEYS.key(one))) for one in _list_recipients(call, view, row)]
-    names = [f"{digest.hex()}-{own.hex()}-*" for digest in (row.text, row.answer)]
+        recipients = [Recipient(call.name(one), to_hex(key.key) if key else None) for one, key in keys]
+        if node := _find_node(call, view):
+            recipients.append(Recipient(call.name(node[0]), to_hex(node[1].public_key)))
+        notes = _list_notes(call, view, row)
+    envelopes = [
+        to_hex(one)
+        for digest in (row.text, row.answer)
+        for one in _read_envelopes(call, params.finding, digest, own)
+    ]
+    return FindingFile(write_finding(call, params.finding, row), recipients, envelopes, notes)
+
+
+def _list_notes(call: Call, view: View, row: Finding) -> list[str]:
+    """The caller decides, and not the account that is named: anybody can ask where the books are public."""
+    proof = call.caller.proof
+    if call.caller.trust is not Trust.TRUSTED:
+        if (
+            proof is None
+            or is_stopped(view, proof.address)
+            or not reads_words(call, view, row, proof.address)
+        ):
+            return []
+        check_now(proof, view, int(time.time()))
+    items = [item for one in (row.text, row.answer) if (item := find_item(call, one, of_finding=True))]
+    if items:
+        check_key(call)
+    return [to_hex(item.raw) for item in items]
+
+
+def find_words(call: Call, finding: int, digest: bytes) -> str | None:
+    """Return a text from the member directory, or from an envelope for this node; checks no permission.
+
+    Raises:
+        RpcFailure: reader.no_log.
+    """
+    if note := find_description(call, digest, of_finding=True):
+        return note.text
+    with call.view() as view:
+        if (node := _find_node(call, view)) is None:
+            return None
+    opened = (open_envelope(one, node[1]) for one in _read_envelopes(call, finding, digest, node[0]))
+    return next((read_words(salted) for salted in opened if salted and sha256(salted) == digest), None)
+
+
+def _find_node(call: Call, view: View) -> tuple[Address, SecretKey] | None:
+    """Return the account and the view key of this node, if it serves the member directory."""
+    state, key = call.service.directory.state, call.service.directory.find_view_key(view)
+    return None if state is None or key is None else (Address(state.account), key)
+
+
+def _read_envelopes(call: Call, finding: int, digest: bytes, to: Address) -> list[bytes]:
     try:
-        files = [file for name in names for file in _find_folder(call, params.finding).glob(name)]
-        envelopes = [to_hex(file.read_bytes()) for file in files]
+        return [
+            file.read_bytes() for file in _find_folder(call, finding).glob(f"{digest.hex()}-{to.hex()}-*")
+        ]
     except OSError as failure:
         raise RpcFailure("reader.no_log") from failure
-    recipients = [Recipient(call.name(one), to_hex(key.key) if key else None) for one, key in keys]
-    return FindingFile(write_finding(call, params.finding, row), recipients, envelopes)
 
 
 async def put_envelope(call: Call, params: EnvelopeParams) -> bool:
@@ -139,11 +202,9 @@ async def put_envelope(call: Call, params: EnvelopeParams) -> bool:
         raise RpcFailure("rpc.too_large", asked=size, unit="bytes", limit=WORDS_BYTES_MAX)
     with call.view() as view:
         row = _find(call, view, own, params.finding)
-        if (
-            digest == NO_TEXT
-            or digest not in (row.text, row.answer)
-            or to not in _list_recipients(call, view, row)
-        ):
+        node = _find_node(call, view)
+        is_recipient = to in _list_recipients(call, view, row) or (node is not None and to == node[0])
+        if digest == NO_TEXT or digest not in (row.text, row.answer) or not is_recipient:
             raise RpcFailure("rpc.not_yours", method="audit_putEnvelope")
     folder = _find_folder(call, params.finding)
     try:
@@ -168,6 +229,12 @@ def _find(call: Call, view: View, own: Address, number: int) -> Finding:
 def is_party(row: Finding, own: Address, roles: tuple[str, ...]) -> bool:
     """Return whether an account has raised a finding, or holds the office that must answer it."""
     return row.raised_by == own or row.owner in roles
+
+
+def reads_words(call: Call, view: View, row: Finding, own: Address) -> bool:
+    """Return whether an account reads the texts of a finding: a party, a supervisor or an engaged auditor."""
+    roles = auth.list_roles(view, own)
+    return is_party(row, own, roles) or SUPERVISORS in roles or bool(list_engagements(call, view, own))
 
 
 def sees_all(call: Call, view: View, own: Address) -> bool:
@@ -215,7 +282,7 @@ METHODS: tuple[Method[Any], ...] = (
         FindingFile,
         "A finding with its sealed words.",
         get_finding,
-        _ERRORS,
+        (*_ERRORS, "staff.needs_passkey"),
     ),
     Method(
         "audit_putEnvelope",

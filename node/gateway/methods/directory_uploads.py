@@ -35,6 +35,7 @@ from node.gateway.methods.param_types import AddressParam, Params
 from node.gateway.schemas import Form
 from node.gateway.service import Call
 from node.wallet.kyc_vault import PEPPER_BYTES, plain_number
+from protocol.contracts import auth
 from protocol.contracts.directory.entries import find_entry
 from protocol.contracts.directory.records import COOP, EntryKind
 from protocol.contracts.members.records import find_by_account
@@ -77,10 +78,15 @@ async def store_draft(call: Call, draft: Draft) -> DirectoryUpload:
     """Keep the items of a draft here and on the other directory nodes that answer.
 
     Raises:
-        RpcFailure: `UNAVAILABLE`, directory.no_space.
+        RpcFailure: `UNAVAILABLE`, directory.no_space, directory.upload_quota.
     """
     with open_files(call) as files:
         vault = files.vault
+        if (proof := call.caller.proof) is not None:
+            is_registrar = auth.has_role(files.view, proof.address, auth.REGISTRAR)
+            call.service.directory.uploads.count(
+                proof.address, draft.items, call.now(), is_registrar=is_registrar
+            )
     commitments, copied = tuple([item.compute_commitment() for item in draft.items]), 0
     if commitments:
         try:
@@ -302,7 +308,7 @@ async def put_attachment(call: Call, params: DirectoryAttachmentParams) -> Direc
     )
 
 
-UPLOAD_ERRORS: Final = (*UNAVAILABLE, "directory.bad_field", "directory.no_space")
+UPLOAD_ERRORS: Final = (*UNAVAILABLE, "directory.bad_field", "directory.no_space", "directory.upload_quota")
 _TEXTS: Final = {
     "details": "name, ID and the other fields of the record",
     "contacts": "phone numbers and email address",
@@ -346,7 +352,7 @@ METHODS: tuple[Method[Any], ...] = (
         DirectoryUpload,
         "For a registrar: store the secret of the duplicate check, and return the call to sign.",
         put_pepper,
-        (*UNAVAILABLE, "directory.no_space"),
+        (*UNAVAILABLE, "directory.no_space", "directory.upload_quota"),
         Scope.SUBMIT,
         _TEXTS,
     ),

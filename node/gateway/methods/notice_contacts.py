@@ -7,13 +7,14 @@ import msgspec
 from msgspec.structs import replace
 
 from node.backoffice.directory.details import Contacts
-from node.backoffice.directory.reading import Current, Files
+from node.backoffice.directory.reading import Current, Files, find_member_number
 from node.backoffice.reminders.account import get_key_version
 from node.backoffice.reminders.reminder import ACCOUNTS_MAX
 from node.client.json_values import to_hex
 from node.gateway.directory_access import UNAVAILABLE, open_files
 from node.gateway.dispatch import Method
 from node.gateway.methods.param_types import Params
+from node.gateway.office_reads import log_reading
 from node.gateway.schemas import Form
 from node.gateway.service import Call
 from protocol.contracts import auth
@@ -94,6 +95,9 @@ async def list_contacts(call: Call, params: ContactsParams) -> ContactsPage:
     with open_files(call) as files:
         changed = list(islice(walk_changed(files.view, params.after), ACCOUNTS_MAX))
         items = [_describe(call, files, account) for _, account in changed if account != COOP]
+        members = [find_member_number(files.view, account) for _, account in changed]
+    if items:
+        await log_reading(call, "notify_listContacts", filter(None, members))
     return ContactsPage(changed[-1][0] if changed else params.after, items)
 
 
@@ -104,7 +108,7 @@ METHODS: tuple[Method[Any], ...] = (
         ContactsPage,
         "For a notifier: the contact details in the files of the member directory that have changed.",
         list_contacts,
-        UNAVAILABLE,
+        (*UNAVAILABLE, "reader.no_log"),
         param_texts={"after": "revision of the last answer"},
     ),
 )

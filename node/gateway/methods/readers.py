@@ -7,7 +7,7 @@ from typing import Annotated, Any, Final
 
 import msgspec
 
-from node.backoffice.audit.access_log import ReadLog
+from node.backoffice.audit.access_log import TOKEN_HOLDER, ReadLog
 from node.backoffice.audit.populations import BroughtInLater, Holding, list_population
 from node.backoffice.audit.sampling import Draw, Population
 from node.client.json_values import to_hex
@@ -155,7 +155,10 @@ class ReadingsParams(Params):
 
 
 class ReadingForm(Form):
-    """How often a reader got rows of the member by a method on a day; `engagement` is 0 for an officer."""
+    """How often a reader got rows of the member by a method on a day; `engagement` is 0 for an officer.
+
+    `isToken` says that the reader was a program with the gateway token, which has no account.
+    """
 
     day: str
     reader: str
@@ -164,6 +167,7 @@ class ReadingForm(Form):
     calls: int
     reader_name: str | None = None
     reader_member: int | None = None
+    is_token: bool = False
 
 
 class Readings(Form):
@@ -185,6 +189,7 @@ async def list_readings(call: Call, params: ReadingsParams) -> Readings:
     readers = {one.account: one for one in list_named(call, accounts)}
     for one in found.items:
         one.reader_name, one.reader_member = readers[one.reader].name, readers[one.reader].member
+        one.is_token = one.reader == call.name(TOKEN_HOLDER)
     return found
 
 

@@ -36,4 +36,9 @@ class DirectoryError(ContractError):
     RETAINED = (3608, Retry.LATER,
         ("The file's retention period has not ended.", "Wait for the date that the member's file shows."),
         ("这份档案的保存期还没有届满。", "请等到档案上显示的日期。"))
+    PERMANENT = (3609, Retry.NEVER,
+        ("A note in the co-op's own file, such as the text of an audit finding, cannot be removed.",
+         "Add a note that corrects it, or answer the finding."),
+        ("合作社自己档案里的备注（例如审计问题的原文）不能删除。",
+         "请另写一条备注更正，或答复这项审计问题。"))
     # fmt: on

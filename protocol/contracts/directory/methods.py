@@ -230,10 +230,15 @@ def _describe_removal(ctx: Context, commitment: bytes) -> Act:
     zh="从社员名录中删除一条备注或一份附件",
 )
 def detach(ctx: Context, commitment: Commitment) -> bool:
-    """Remove a note or an attachment from the member directory."""
+    """Remove a note or an attachment from the member directory.
+
+    *Rule*: the co-op's own notes stay, because they include the texts of audit findings and their answers.
+    """
     view, key = ctx.view, DOCUMENTS.key(commitment)
     document = DOCUMENTS.need(view, key, DirectoryError.NO_DOCUMENT, "directory.document", commitment)
     account, kind = document.account, document.kind
+    if account == COOP and kind == EntryKind.NOTE:
+        fail(DirectoryError.PERMANENT, "directory.permanent")
     DOCUMENTS.delete(view, key)
     ENTRIES.delete(view, ENTRIES.key(account, kind, commitment))
     put_file(view, account, _count(get_or_open_file(ctx, account), kind, -1))

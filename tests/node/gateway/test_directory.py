@@ -10,7 +10,7 @@ from node.backoffice.directory.items import ATTACHMENT_BYTES_MAX, NOTE_CHARS_MAX
 from node.client.directory_calls import read_calls
 from node.client.json_values import from_hex, to_hex
 from node.client.signers import sign_proof
-from node.gateway import directory_access, officer_views
+from node.gateway import directory_access, directory_service, officer_views
 from node.gateway.directory_service import OWN_UPLOADS_MAX, PAYEE_LOOKUPS_MAX
 from node.gateway.methods.directory import DOCUMENTS_PAGE_ROWS, NAMES_MAX
 from node.gateway.methods.directory_uploads import PART_BYTES_MAX, RECORDS_AT_ONCE_MAX, TAGS_AT_ONCE_MAX
@@ -454,3 +454,23 @@ def test_many_records_are_uploaded_at_once_unless_the_disk_is_almost_full(office
     assert (len(found["items"]), found["total"]) == (20, RECORDS_AT_ONCE_MAX)
     monkeypatch.setattr("node.backoffice.directory.vault.free_disk_bytes", lambda _: 1_000)
     assert office.ask("reg", "directory_putRecords", records=records[-1:]) == "directory.no_space"
+
+
+def test_an_officer_uploads_only_so_much_in_a_day(office, monkeypatch):
+    def put_note(who):
+        return office.ask(who, "directory_putNote", text="Called")
+
+    limits = (directory_service.OFFICER_UPLOAD_BYTES_MAX, directory_service.REGISTRAR_UPLOAD_BYTES_MAX)
+    assert limits == (256 << 20, 4 << 30)
+    monkeypatch.setattr(directory_service, "OFFICER_UPLOAD_BYTES_MAX", 3 * directory_service.ITEM_BYTES_MIN)
+    monkeypatch.setattr(directory_service, "REGISTRAR_UPLOAD_BYTES_MAX", 4 * directory_service.ITEM_BYTES_MIN)
+    for who, count in (("till", 3), ("reg", 4)):
+        assert [put_note(who) == "directory.upload_quota" for _ in range(count + 1)] == [False] * count + [
+            True
+        ]
+    assert (
+        office.attach("till2", PNG + bytes(3 * directory_service.ITEM_BYTES_MIN)) == "directory.upload_quota"
+    )
+    assert put_note("till2")["calls"]
+    office.coop.run(seconds=DAY)
+    assert put_note("till")["calls"]

@@ -16,6 +16,7 @@ from node.backoffice.accounting.month_end import CLOSING_DAYS
 from node.backoffice.audit import sampling
 from node.common.journal.postings import format_day
 from node.common.rpc_errors import RpcFailure
+from node.gateway import read_permissions
 from node.gateway.methods.staff import accounting, reports
 from node.gateway.methods.staff.audit import LOG_PAGE_ROWS_MAX
 from node.gateway.report_worker import REPORTS_KEPT_MAX
@@ -28,6 +29,7 @@ from protocol.errors import Code
 from tests.node.busy_books import AUDITOR, engage, go_to, post_entry, save
 from tests.node.cli.member.founded_shell import open_town
 from tests.node.gateway.test_office_permissions import NOT_YOURS, at, list_logged, list_readers, read
+from tests.node.gateway.test_read_permissions import ask
 from tests.node.staffed_office import PEOPLE, enter_people, found_office, who
 from tests.protocol.founded import c
 
@@ -190,7 +192,7 @@ def test_a_payment_list_names_its_bad_rows_and_pays_nobody_twice(town, monkeypat
     assert [one["row"] for one in bad["problems"]] == [3, 4, 5, 6] and bad["next"] == []
     rows, payer = "member no,amount\n6,10\n6,10\n5,20\n", who("treasurer")
     assert [one["row"] for one in check_list(town, rows)["next"]] == [2, 3, 4]
-    town.coop.do(payer, c("assets.pay_list", payer, 1, ((who("tumaini").address, 1_000),), b"wages"))
+    town.coop.do(payer, c("assets.pay_list", payer, 1, ((who("tumaini").address, 1_000),), b"wages", 0))
     rest = check_list(town, rows)
     assert ([one["row"] for one in rest["next"]], rest["paidAmount"], rest["leftAmount"]) == (
         [3, 4],
@@ -280,7 +282,7 @@ def test_an_item_of_the_approvals_queue_does_not_show_the_finding_that_it_names(
     notes = file_note(town, AUDITOR, "No voucher.", raise_), file_note(town, "treasurer", "Rent.", topic="")
     for note, texts in zip(notes, ([], ["Rent."]), strict=True):
         digest = bytes.fromhex(note[2:])
-        request, _ = coop.file(who("registrar"), [], c("directory.detach", digest))
+        request, _ = coop.file(who("registrar"), [], c("members.report_death", 8 + len(texts), digest))
         assert [one["text"] for one in show("registrar", str(request))["documents"]] == texts
         entry = c("treasury.book", 1, (5020, 0, None), (2110, 0, None), 100_00, digest, 0)
         journal = show("director", f"journal-{coop.do(who('treasurer'), entry)}")
@@ -330,3 +332,88 @@ def test_long_reports_wait_in_turn_and_never_hold_up_the_indicators(gateway):
         assert asyncio.run(ask()) == [1, 1, REPORTS_KEPT_MAX + 1]
     finally:
         is_released.set()
+
+
+def test_naming_a_note_in_the_approvals_queue_shows_it_only_to_those_who_may_read_it(town):
+    coop, custodian = town.coop, who("custodian")
+    coop.join(custodian)
+
+    def show(handle, item):
+        return read(town, handle, "staff_getApproval", officer=at(town, handle), item=item)
+
+    for author, texts in (("teller", []), ("custodian", ["Private."])):
+        digest = bytes.fromhex(file_note(town, author, "Private.", topic="")[2:])
+        number = coop.do(custodian, c("treasury.request", 1, who("rehema"), 100_00, digest))
+        own = show("custodian", f"payment-{number}")
+        assert [one["text"] for one in own["documents"]] == texts
+        assert own["found"]["purpose"] == next(iter(texts), None)
+        assert show("treasurer", f"payment-{number}")["found"]["purpose"] == "Private."
+        assert show("custodian", f"payment-{number}")["found"]["purpose"] == next(iter(texts), None)
+
+
+def test_findings_are_read_with_coop_and_in_the_back_office_wherever_they_were_written(town):
+    auditor, engagement = who(AUDITOR), engage(town.coop)
+
+    def show(handle, finding):
+        return town.json(PEOPLE[handle].key_name, f"audit show {finding}")["words"]
+
+    def list_texts(handle):
+        return [(one["text"], one["answer"]) for one in read(town, handle, "staff_listFindings")]
+
+    file_note(
+        town,
+        AUDITOR,
+        "No voucher.",
+        lambda text: c("audit.raise", auditor, engagement, 2, "treasurer", 0, text),
+    )
+    assert show("treasurer", 1)["text"] == show("supervisor", 1)["text"] == "No voucher."
+    assert show("director", 1)["text"] is None
+    town.ok(PEOPLE["treasurer"].key_name, "--yes audit answer 1 'It is filed now.'")
+    town.ok(PEOPLE["tumaini"].key_name, "--yes audit raise 'My balance is wrong.'")
+    assert list_texts(AUDITOR) == [("My balance is wrong.", None), ("No voucher.", "It is filed now.")]
+    assert list_texts("director") == [(None, None)] * 2
+    file_note(town, "treasurer", "Corrected.", lambda text: c("audit.answer", who("treasurer"), 2, text))
+    assert show("tumaini", 2) == {"text": "My balance is wrong.", "answer": "Corrected."}
+    kept = [file.read_bytes() for file in (town.gateway.service.home / "findings").glob("*/*")]
+    assert kept and not any(b"balance" in one for one in kept)
+
+
+def test_public_books_do_not_open_the_text_of_a_finding(town, monkeypatch):
+    auditor, engagement = who(AUDITOR), engage(town.coop)
+    file_note(
+        town,
+        AUDITOR,
+        "No voucher.",
+        lambda text: c("audit.raise", auditor, engagement, 2, "treasurer", 0, text),
+    )
+    monkeypatch.setattr(read_permissions, "_are_books_public", lambda call: True)
+    params = {"address": at(town, AUDITOR), "finding": 1}
+    assert len(read(town, AUDITOR, "audit_getFinding", **params)["notes"]) == 1
+    assert read(town, "subira", "audit_getFinding", **params)["notes"] == []
+    assert ask(town.gateway, "audit_getFinding", **params)["notes"] == []
+
+
+def test_reading_the_directory_with_the_token_is_logged_and_the_member_sees_it(town):
+    def call(method, **params):
+        body = {"jsonrpc": "2.0", "method": method, "params": params, "id": 1}
+        return town.gateway.post(body, headers={"authorization": "Bearer token"})["result"]
+
+    call("directory_getStatus")
+    call("members_member", member=6)
+    assert list_logged(town) == []
+    for _ in range(2):
+        call("directory_getRecord", member=6)
+    call("directory_search", text="tum")
+    call("directory_getNames", members=[5], accounts=[at(town, "rehema")])
+    call("staff_getMember", member=7)
+    call("notify_listContacts")
+    assert [entry[1:] for entry in list_logged(town)] == [
+        ("directory_getRecord", (6,)),
+        ("directory_search", ()),
+        ("directory_getNames", (5, 7)),
+        ("staff_getMember", (7,)),
+        ("notify_listContacts", tuple(range(1, 20))),
+    ]
+    assert "a program with the gateway token" in town.ok(PEOPLE["tumaini"].key_name, "audit access-log")
+    entries = read(town, "supervisor", "staff_listAccess", day=format_day(town.coop.today))["items"]
+    assert [one["isToken"] for one in entries] == [False] + [True] * 5

@@ -32,7 +32,7 @@ from node.gateway.methods.due import open_moment
 from node.gateway.methods.members import FailureParams, explain_failure
 from node.gateway.methods.param_types import AddressParam, Params
 from node.gateway.next_block import make_block
-from node.gateway.office_reads import log_reading
+from node.gateway.office_reads import is_open_to, log_reading
 from node.gateway.offices import MANAGER
 from node.gateway.schemas import Form, read_words
 from node.gateway.service import Call
@@ -193,7 +193,7 @@ async def get_item(call: Call, params: WorkItemParams) -> WorkDetail:
             carries = [_write_task(call, view, trail, one) for one in _list_carried(call, at, task.item)]
             detail = WorkDetail(_write_task(call, view, trail, task), outcome is not None, carries=carries)
         shown = [one for one in (detail.found, *detail.carries) if one is not None and one.program != "0x"]
-        filed = [entry for one in shown for entry in _list_filed(view, trail, one)]
+        filed = [entry for one in shown for entry in _list_filed(call, view, trail, one)]
         detail.documents = _read_documents(call, filed)
         members = [find_by_account(view, entry.account) for entry in filed]
     if task is not None:
@@ -210,13 +210,21 @@ def _list_carried(call: Call, at: StateAtTime, item: Item) -> list[Task]:
     return [one for one in list_worklist(call, at, item.maker) if one.item.name in names] if names else []
 
 
-def _list_filed(view: View, trail: Trail, item: WorkItem) -> list[Named]:
+def _list_filed(call: Call, view: View, trail: Trail, item: WorkItem) -> list[Named]:
     """List the notes and attachments that an item's calls name, or that were put on file together with it."""
     digests = list(trail.records[item.item].documents) if item.item in trail.records else []
     digests += _walk_digests(list_calls(from_hex(item.program)))
     if item.source == LOAN:
         digests += [row.reason for _, row in REASONS.scan(view, item.number)]
-    return [entry for digest in dict.fromkeys(digests) if (entry := find_document(view, digest))]
+    maker = None if item.maker is None else parse_network_address(item.maker, call.facts.hrp)
+    entries = [find_document(view, digest) for digest in dict.fromkeys(digests)]
+    return [entry for entry in entries if entry and _may_read(call, entry, maker)]
+
+
+def _may_read(call: Call, entry: Named, maker: Address | None) -> bool:
+    """A maker shows their own notes to the approvers. Naming another one opens it to no further office."""
+    proof = call.caller.proof
+    return proof is None or entry.author == maker or is_open_to(call, proof.address, "directory_getDocument")
 
 
 def _walk_digests(value: Value) -> Iterator[bytes]:
@@ -302,6 +310,8 @@ def _find_purpose(call: Call, view: View, record: Record, program: bytes) -> str
         return None
     entry = find_document(view, next(_walk_digests(list_calls(program)), b""))
     if entry is None or entry.account != COOP or call.service.directory.open_files(view) is None:
+        return None
+    if not _may_read(call, entry, record.maker):
         return None
     if record.purpose is None and (body := find_description(call, entry.commitment)):
         record.purpose = body.text or body.topic

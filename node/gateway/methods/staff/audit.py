@@ -3,21 +3,19 @@ log.
 """
 
 import asyncio
-from collections.abc import Iterator
 from typing import Annotated, Any, Final
 
 import msgspec
 
 from node.backoffice.audit import sampling
-from node.backoffice.audit.access_log import Reading, ReadLog
+from node.backoffice.audit.access_log import TOKEN_HOLDER, Reading, ReadLog
 from node.backoffice.audit.populations import BroughtInLater, list_population
 from node.client.json_values import from_hex
 from node.common.i18n.message import _
 from node.common.journal.model import Days
 from node.common.rpc_errors import RpcFailure
-from node.gateway.directory_access import find_description, find_text
+from node.gateway.directory_access import find_text
 from node.gateway.dispatch import Method, NoParams
-from node.gateway.engagements import list_engagements
 from node.gateway.methods import audit_findings, readers
 from node.gateway.methods.books import Day, parse_day
 from node.gateway.methods.directory import Digest
@@ -26,8 +24,7 @@ from node.gateway.methods.staff.long_reports import REPORT_ERRORS, TICKET_TEXT, 
 from node.gateway.office_reads import log_reading
 from node.gateway.schemas import Form
 from node.gateway.service import Call
-from protocol.contracts import auth
-from protocol.contracts.audit.records import FINDINGS, SUPERVISORS, Finding
+from protocol.contracts.audit.records import FINDINGS
 from protocol.contracts.lending.overrides import OVERRIDDEN, REASONS
 from protocol.contracts.lending.product_records import get_product
 from protocol.contracts.lending.records import get_loan
@@ -60,7 +57,7 @@ class AccessParams(Params):
 
 
 class FindingWithTexts(Form):
-    """A finding. A text is null unless the directory has it here, and the caller is among its readers."""
+    """A finding. A text is null unless this node can read it, and the caller is among its readers."""
 
     finding: audit_findings.FindingForm
     text: str | None
@@ -112,7 +109,10 @@ class DrawnSample(Form):
 
 
 class AccessEntry(Form):
-    """One call, with the first of the `count` members whom it showed. `engagement` is 0 for an officer."""
+    """One call, with the first of the `count` members whom it showed. `engagement` is 0 for an officer.
+
+    `isToken` says that the reader was a program with the gateway token, which has no account.
+    """
 
     time: int
     reader: str
@@ -120,6 +120,7 @@ class AccessEntry(Form):
     method: str
     members: list[int]
     count: int
+    is_token: bool
 
 
 class AccessPage(Form):
@@ -134,26 +135,19 @@ async def list_findings(call: Call, params: NoParams) -> list[FindingWithTexts]:
     proof = call.caller.proof
     with call.view() as view:
         rows = [(FINDINGS.parts(key)[0], row) for key, row in FINDINGS.scan(view)]
-        roles = () if proof is None else auth.list_roles(view, proof.address)
         sees_all = proof is None or audit_findings.sees_all(call, view, proof.address)
-        reads_all = proof is None or SUPERVISORS in roles or bool(list_engagements(call, view, proof.address))
     found = []
     for number, row in reversed(rows):
-        if reads_all or (proof is not None and audit_findings.is_party(row, proof.address, roles)):
-            found.append(
-                FindingWithTexts(audit_findings.write_finding(call, number, row), *_read_texts(call, row))
+        with call.view() as view:
+            is_reader = proof is None or audit_findings.reads_words(call, view, row, proof.address)
+        if is_reader or sees_all:
+            text, answer = (
+                audit_findings.find_words(call, number, digest) if is_reader else None
+                for digest in (row.text, row.answer)
             )
-            await call.work.turn()
-        elif sees_all:
-            found.append(FindingWithTexts(audit_findings.write_finding(call, number, row), None, None))
+            found.append(FindingWithTexts(audit_findings.write_finding(call, number, row), text, answer))
+        await call.work.turn()
     return found
-
-
-def _read_texts(call: Call, row: Finding) -> Iterator[str | None]:
-    """Read only notes that were filed for a finding, since a finding can name any digest."""
-    for digest in (row.text, row.answer):
-        note = find_description(call, digest, of_finding=True)
-        yield None if note is None else note.text
 
 
 async def list_overrides(call: Call, params: OverridesParams) -> list[Override]:
@@ -221,7 +215,12 @@ async def list_access(call: Call, params: AccessParams) -> AccessPage:
         raise RpcFailure("reader.no_log") from failure
     page = readings[params.skip : params.skip + params.limit]
     items = [
-        AccessEntry.of(one, members=list(one.members[:LOG_MEMBERS_SHOWN]), count=len(one.members))
+        AccessEntry.of(
+            one,
+            members=list(one.members[:LOG_MEMBERS_SHOWN]),
+            count=len(one.members),
+            is_token=one.reader == call.name(TOKEN_HOLDER),
+        )
         for one in page
     ]
     return AccessPage(items, len(readings))
@@ -237,8 +236,9 @@ METHODS: tuple[Method[Any], ...] = (
         "staff_listFindings",
         NoParams,
         list[FindingWithTexts],
-        "The findings that concern an officer or an auditor, with their texts from the directory.",
+        "The findings that concern an officer or an auditor, with their texts.",
         list_findings,
+        ("reader.no_log",),
     ),
     Method(
         "staff_listOverrides",

@@ -46,8 +46,8 @@ function changeRow({ time, authorName, field, old, new: now }) {
   });
 }
 
-function readerRow({ day, readerName, readerMember, engagement }) {
-  const role = engagement === BY_OFFICE ? t('profile.officer') : t('profile.auditor');
+function readerRow({ day, readerName, readerMember, engagement, isToken }) {
+  const role = t(isToken ? 'profile.program' : engagement === BY_OFFICE ? 'profile.officer' : 'profile.auditor');
   const title = readerName ?? (readerMember ? t('memberNumber', { n: readerMember }) : role);
   return row({ sign: initial(title), title, note: [writeDay(day), title !== role && ` · ${role}`] });
 }

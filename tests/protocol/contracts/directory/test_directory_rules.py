@@ -227,3 +227,17 @@ def test_the_fullest_file_is_erased_once_the_retention_period_after_leaving_has_
     assert list(walk_changed(View(coop.state), before)) == [(before + 1, who.address)]
     assert coop.ask("directory", "file", who.address).former_member == coop.number[who]
     assert coop.send(coop.registrar, erase).code == DirectoryError.NO_FILE
+
+
+def test_the_co_ops_own_notes_such_as_the_text_of_a_finding_are_never_removed(coop):
+    finding = c("audit.raise", coop.supervisor, 0, 2, "treasurer", 0, NEW)
+    papers = [c("directory.attach", None, kind, one) for kind, one in ((NOTE, NEW), (ATTACHMENT, NEWER))]
+    coop.do(coop.supervisor, finding, *papers)
+    by_two = coop.send(coop.registrar, c("directory.detach", NEW), beside=coop.directors[:1])
+    assert (
+        by_two.code
+        == coop.request(coop.registrar, c("directory.detach", NEW)).code
+        == DirectoryError.PERMANENT
+    )
+    assert coop.file(coop.registrar, coop.directors[:1], c("directory.detach", NEWER))[1] == 0
+    assert [entry.commitment for entry in walk_entries(View(coop.state), COOP)] == [NEW]

@@ -20,6 +20,7 @@ export const TEXTS = {
   'profile.noReaders': 'Nobody has opened your file in this period.',
   'profile.officer': 'Staff',
   'profile.onFile': 'On file at the co-op',
+  'profile.program': 'A program of the co-op, such as the notification service',
   'profile.proposed':
     'A change to these contact details is waiting to take effect. If you did not ask for it, tell a teller at once.',
   'profile.readers': 'Who opened your file',

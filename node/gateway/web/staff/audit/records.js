@@ -182,11 +182,16 @@ export function accessTab({ period, params, log }) {
         isFixed: true,
         columns: [
           { key: 'time', label: t('audit.time'), kind: 'time' },
-          { key: 'reader', label: t('audit.reader'), kind: 'person' },
+          {
+            key: 'reader',
+            label: t('audit.reader'),
+            kind: 'person',
+            value: (one) => (one.isToken ? null : one.reader),
+          },
           {
             key: 'engagement',
             label: t('audit.as'),
-            value: (one) => t(one.engagement ? 'audit.asAuditor' : 'audit.asOfficer'),
+            value: (one) => t(one.isToken ? 'audit.asToken' : one.engagement ? 'audit.asAuditor' : 'audit.asOfficer'),
           },
           { key: 'method', label: t('audit.what'), value: readingText },
           { key: 'members', label: t('audit.whose'), value: whose },

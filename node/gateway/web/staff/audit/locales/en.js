@@ -130,6 +130,7 @@ export const TEXTS = {
   'audit.as': 'As',
   'audit.asOfficer': 'Officer',
   'audit.asAuditor': 'Auditor',
+  'audit.asToken': 'Program with the gateway token',
   'audit.what': 'What',
   'audit.whose': 'Whose records',
   'audit.andMore': '{names} and {n} more',

@@ -129,6 +129,7 @@ export const TEXTS = {
   'audit.as': '身份',
   'audit.asOfficer': '任职人员',
   'audit.asAuditor': '审计员',
+  'audit.asToken': '持有网关令牌的程序',
   'audit.what': '内容',
   'audit.whose': '涉及的社员',
   'audit.andMore': '{names}及另外 {n} 位',

@@ -84,7 +84,11 @@ const warnings = ({ sharedPhones, changesIdentity, copies }) => [
   copies < 2 && hint(t('members.oneCopy')),
 ];
 
-/** Whether a call changes nothing but one person's record, or files such a change. */
+/**
+ * Whether a call changes nothing but one person's record, or files such a change.
+ * @param {string} account
+ * @param {import('../../calls.js').ReadCall} call
+ */
 function changesRecordOf(account, { name, values }) {
   if (name === 'controls.request') return decodeProgram(values.program).every((one) => changesRecordOf(account, one));
   return (

@@ -19,10 +19,10 @@ from tests.protocol.founded import c
 from tests.protocol.ledger_world import person
 
 
-def pay(town: Town, **amounts: int) -> str:
+def pay(town: Town, ref: bytes = b"wages 3", **amounts: int) -> str:
     """Have m4 pay a list; returns the id of the transaction."""
     rows = tuple((person(name).address, amount) for name, amount in amounts.items())
-    receipt = town.coop.send(person("m4"), c("assets.pay_list", person("m4"), 1, rows, b"wages 3", 0))
+    receipt = town.coop.send(person("m4"), c("assets.pay_list", person("m4"), 1, rows, ref, 0))
     assert receipt.is_ok
     return format_tx_id(receipt.tx_id)
 
@@ -101,7 +101,7 @@ def test_the_accountants_exports_balance_with_a_list_in_them(town: Town) -> None
 
 def test_the_exceptions_report_shows_a_list_that_pays_an_officer_and_names_no_other_payee(town: Town) -> None:
     pay(town, m5=1, m6=1)
-    ref = pay(town, m5=1, m1=1)
+    ref = pay(town, b"bonus", m5=1, m1=1)
     month = time.strftime("%Y-%m", time.gmtime(town.coop.time + town.coop.genesis.utc_offset_seconds))
     items = town.json("m0", f"controls exceptions {month}")["items"]
     (item,) = [one for one in items if one["event"]["event"] == "listPaid"]

@@ -13,7 +13,7 @@ moves.add_drawn("transfer", "transfer_many", weight=3)
 
 @moves.add("pay_list", weight=3)
 def pay_list(history):
-    history.call("assets.pay_list", ref=history.random.randbytes(history.pick(0, 8, 8, 16)), paid_before=0)
+    history.call("assets.pay_list", paid_before=0)
 
 
 @moves.add("cash_in", "settle", weight=4)

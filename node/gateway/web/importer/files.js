@@ -89,6 +89,9 @@ export function watchDrops() {
   });
 }
 
+/** @type {any} The latest file input. A browser may discard one that nothing refers to while its dialog is open. */
+let fileInput;
+
 function pick(props, old) {
   const depth = (file) => file.webkitRelativePath.split('/').length;
   const onchange = ({ target }) => {
@@ -97,7 +100,8 @@ function pick(props, old) {
     const files = chosen.filter((file) => depth(file) <= 2);
     if (chosen.length) attempt(() => take(files, old, [...new Set(folders)]));
   };
-  h('input', { type: 'file', onchange, ...props }).click();
+  fileInput = h('input', { type: 'file', onchange, ...props });
+  fileInput.click();
 }
 
 function fileRow({ name, bytes }, disabled) {

@@ -64,11 +64,15 @@ async function readFile(file) {
   return { name: file.name, bytes: new Uint8Array(await file.arrayBuffer()) };
 }
 
+/** @type {any} The latest file input. A browser may discard one that nothing refers to while its dialog is open. */
+let fileInput;
+
 function pickFile(name, isPicture) {
   const read = async (file) => (isPicture ? { name: `${name}.jpg`, ...(await readPicture(file)) } : readFile(file));
   const onchange = ({ target }) => target.files[0] && attempt(async () => write(name, await read(target.files[0])));
   const accept = isPicture ? 'image/*' : 'image/jpeg,image/png,application/pdf';
-  /** @type {any} */ (h('input', { type: 'file', accept, onchange })).click();
+  fileInput = h('input', { type: 'file', accept, onchange });
+  fileInput.click();
 }
 
 /**

@@ -29,6 +29,7 @@ from node.common.i18n.message import _
 from node.wallet.kyc_vault import Vault, plain_number
 from node.wallet.member_register import Entry
 from protocol.chain.genesis import Genesis
+from protocol.contracts.directory.records import DIRECTORY
 from protocol.types import Hash32
 
 PEOPLE_FILE: Final = "opening.people"
@@ -119,10 +120,12 @@ def fill_directory(
         OperationError: books.directory; repeating the load continues.
     """
     path = _locate(folder, chain.genesis)
-    if not path.exists() or not chain.call("directory_getStatus")["isAdopted"]:
+    # The gateway of another operator tells whether the role exists, but not who holds it.
+    if not path.exists() or chain.call("members_role", role=DIRECTORY)["value"] is None:
         return None
     try:
-        _serves_directory(chain)
+        if not _serves_directory(chain):
+            return None
         people = msgspec.json.decode(registrar.vault.unseal_file(path, book.compute_root()))
         client = trust_gateway(chain.find_client(), chain.genesis)
         sender = Sender(client.account(registrar.secret, address=registrar.address))

@@ -7,12 +7,16 @@ An exception is the flat penalty of a loan in arrears. Money that comes near a d
 instalment and spares it the penalty, while money that came earlier was a late payment of the one before.
 Without the exception, a member who pays every instalment late would owe no more penalties than one who skips
 a single instalment. So such a loan may cost one flat penalty more for each instalment that is compared.
+
+A loan in arrears is not compared if its product pays today's instalment before older ones. Money on the due
+day then repays principal, which saves interest, while earlier money can only pay the overdue interest.
 """
 
 from protocol.contracts.lending.early_payments import WAITING_VERSION, Excess
 from protocol.contracts.lending.posting import open_book
 from protocol.contracts.lending.product_records import get_product
 from protocol.contracts.lending.records import LOANS, LoanStatus, get_next_version, get_state
+from protocol.finance.allocation import KINDS, Bucket
 from protocol.finance.schedule import round_interest
 
 ROUNDING = 1
@@ -39,6 +43,10 @@ def _measure(book, day):
     return state.interest_charged + round_interest(state.undue) + state.penalty_charged, book.days_late()
 
 
+def _pays_arrears_first(product):
+    return max(product.order[:KINDS]) == Bucket.PAST_DUE_PRINCIPAL
+
+
 def project_later_payment(view, number, amount, today):
     """Return, by the day of looking, the cost and days overdue that paying on the next due day allows."""
     loan = LOANS.get(view, LOANS.key(number))
@@ -46,7 +54,7 @@ def project_later_payment(view, number, amount, today):
         return {}
     book = _open(view, number, today)
     due_days = [book.row(n).due_day for n in range(book.state.due_n, loan.rows)][:2]
-    if not due_days:
+    if not due_days or (book.count_due() and not _pays_arrears_first(book.product)):
         return {}
     spared = book.product.penalty_flat if book.count_due() else 0
     book.settle(due_days[0])

@@ -29,6 +29,8 @@ HEADERS: Final = {
     ),
     "Vary": "Accept-Encoding",
 }
+_LARGE_FILE_BYTES: Final = 750_000
+"""For the back office's script, Brotli's best quality saves a tenth but takes seconds."""
 RELATED_ORIGINS: Final = "/.well-known/webauthn"
 MANIFEST: Final = "/page.webmanifest"
 ICON: Final = "/apple-touch-icon.png"
@@ -106,8 +108,10 @@ def _write_manifest(name: str) -> bytes:
 
 @cache
 def pack(content: bytes, coding: str) -> bytes:
-    """Pack a file of the page as tightly as a coding can."""
-    return bytes(brotli.compress(content)) if coding == "br" else gzip.compress(content, mtime=0)
+    """Pack a file of the page as tightly as a coding can without keeping its first visitor waiting."""
+    if coding != "br":
+        return gzip.compress(content, mtime=0)
+    return bytes(brotli.compress(content, quality=9 if len(content) > _LARGE_FILE_BYTES else 11))
 
 
 def takes(request: Request, coding: str) -> bool:

@@ -49,7 +49,7 @@ DAEMON_METRICS: Final = (
     Metric("jobs_quarantined_total", "counter", "Jobs that failed too often and wait for help."),
     Metric("blocks_repaired_total", "counter", "Damaged blocks that were fetched again from a peer."),
     Metric("signing", "gauge", "1: this validator signs; 0: it does not. Left out on an observer."),
-    Metric("quorum", "gauge", "1: this validator sees enough others for the next block; 0: it does not."),
+    Metric("quorum", "gauge", "1: this node sees enough validators for the next block; 0: it does not."),
     Metric("leading", "gauge", "1: this validator leads, or proposes the next block; 0: another one does."),
     Metric("warnings", "gauge", "Warnings of this node by kind; 0 when there is none.", ("kind",)),
     Metric("certificate_signers", "gauge", "Signatures under the last block."),

@@ -208,7 +208,7 @@ class Daemon:
         self.ipc = IpcServer(config.socket_path, self.handlers)
         self.offences = PeerScores(FRAME_RATES)
         self._repeats = Repeats()
-        self._down: set[PeerId] = set()
+        self.lost_peers: set[PeerId] = set()
         self._logged: dict[PeerId, float] = {}
         self.stopping = trio.Event()
 
@@ -450,14 +450,14 @@ class Daemon:
                     self._read(received)
                 case PeerUp(peer):
                     self.log.info("peer.up", peer=peer.hex())
-                    self._down.discard(peer)
+                    self.lost_peers.discard(peer)
                     self._report_lost_peers()
                     self.intake.offer_again()
                     self.sync.greet(peer)
                     self.snapshots.greet(peer)
                 case PeerDown(peer, reason):
                     self.log.info("peer.down", peer=peer.hex(), why=reason)
-                    self._down.add(peer)
+                    self.lost_peers.add(peer)
                     self._report_lost_peers()
                     self.sync.lose(peer)
                     self.snapshots.lose(peer)
@@ -503,7 +503,9 @@ class Daemon:
         self._report_lost_peers()
 
     def _report_lost_peers(self) -> None:
-        self.driver.on_peers_lost(frozenset(self._down | self.offences.list_suspects(trio.current_time())))
+        self.driver.on_peers_lost(
+            frozenset(self.lost_peers | self.offences.list_suspects(trio.current_time()))
+        )
 
     def _refuse(self, peer: PeerId, refusal: Rejected, points: int = WRONG_POINTS) -> None:
         now = trio.current_time()

@@ -64,9 +64,9 @@ def _measure_condition(parts: Parts, warnings: list[Warned]) -> Iterator[Sample]
         yield _sample("warnings", found[kind], kind=kind)
     for state in STATES:
         yield _sample("jobs_stalled", parts.stalled.count(state), state=state)
+    yield _sample("quorum", has_quorum(parts))
     if is_named_validator(parts):
         yield _sample("signing", is_signing(parts))
-        yield _sample("quorum", has_quorum(parts))
         yield _sample("leading", parts.driver.is_leading)
     if parts.signatures.blocks:
         yield _sample("certificate_signers", len(parts.signatures.blocks[-1].signers))

@@ -129,11 +129,15 @@ def count_validators_up(parts: Parts) -> int:
 
 
 def has_quorum(parts: Parts) -> bool:
-    """Return whether enough validators are there for the next block, as far as this one can see.
+    """Return whether enough validators are there for the next block, as far as this node can see.
 
-    A Raft follower that hears its leader needs no other peer.
+    A Raft follower that hears its leader needs no other peer. An observer counts only the validators that it
+    has lost, because it may never have had a link to some.
     """
     machine = parts.driver.machine
+    if not is_named_validator(parts):
+        remaining = [one for one in machine.record.validators if PeerId(one.node_key) not in parts.lost_peers]
+        return len(remaining) >= machine.record.quorum
     if machine.is_validating and machine.leader is None:
         return False
     is_raft = machine.record.engine is EngineKind.RAFT

@@ -21,6 +21,7 @@ from node.daemon.monitoring.stalled_work import StalledWork
 from node.daemon.monitoring.upcoming_changes import UpcomingChanges
 from node.daemon.net.links import Links
 from node.daemon.net.partitions import PartitionableTransport
+from node.daemon.net.transport import PeerId
 from node.daemon.sync.block_sync import BlockSync
 from node.daemon.sync.snapshot_sync import SnapshotSync
 from node.store.executor import Executor
@@ -43,6 +44,7 @@ class Parts(Protocol):
     snapshots: SnapshotSync
     links: Links
     network: PartitionableTransport
+    lost_peers: set[PeerId]
     permission: SigningPermission
     restart: ChainRestart
     upcoming: UpcomingChanges

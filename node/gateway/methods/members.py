@@ -62,7 +62,7 @@ _CODES_A_CONTRACT: Final = 100
 _LIVE_BLOCKS: Final = 5
 """A node that is further behind shows old figures."""
 SILENCE_SECONDS_MAX: Final = HEARTBEAT_BLOCK_SECONDS + 60
-"""A follower that has had no block for longer takes the quorum for lost."""
+"""An observer that has had no block for longer takes the quorum for lost."""
 
 
 class Setup(Form):
@@ -213,11 +213,15 @@ async def get_setup(call: Call, params: NoParams) -> Setup:
 
 
 def sees_quorum(status: Status) -> bool:
-    """Return whether a node expects further blocks. A follower can only tell by the age of the last one."""
-    seen = next((sample for sample in status.samples if sample.name == "quorum"), None)
-    if seen is not None:
-        return seen.micro > 0
-    return status.clock_ms - status.time_ms <= SILENCE_SECONDS_MAX * 1_000
+    """Return whether a node expects further blocks.
+
+    An observer sees validators go away, but not whether the others agree, so it also goes by the last block's
+    age.
+    """
+    samples = {sample.name: sample.micro for sample in status.samples}
+    is_validator = "signing" in samples
+    is_silent = status.clock_ms - status.time_ms > SILENCE_SECONDS_MAX * 1_000
+    return samples.get("quorum") != 0 and (is_validator or not is_silent)
 
 
 async def get_activity(call: Call, params: ActivityParams) -> Activity:

@@ -1,19 +1,37 @@
 """Whether a page is told that transactions can be confirmed."""
 
+import re
 from dataclasses import replace
 
 from node.common.ipc.messages import MICRO, Sample
+from node.daemon.consensus.adaptive_timeouts import EXTRA_SECONDS_MAX
+from node.daemon.net.connection import Keepalive
 from node.gateway.methods.members import SILENCE_SECONDS_MAX, sees_quorum
+from node.gateway.page_files import FOLDER
+from protocol.consensus.timeouts import WAN
 from tests.node.common.ipc.test_messages import STATUS
 
 
+def report(age_ms, **samples):
+    measured = [Sample(name, value * MICRO) for name, value in samples.items()]
+    return replace(STATUS, samples=(*STATUS.samples, *measured), clock_ms=STATUS.time_ms + age_ms)
+
+
 def test_a_validator_reports_what_it_sees_however_old_its_last_block_is():
-    for has_quorum, age_ms in ((True, 10**9), (False, 0)):
-        samples = (*STATUS.samples, Sample("quorum", has_quorum * MICRO))
-        assert sees_quorum(replace(STATUS, samples=samples, clock_ms=STATUS.time_ms + age_ms)) is has_quorum
+    assert sees_quorum(report(10**9, signing=1, quorum=1))
+    assert not sees_quorum(report(0, signing=1, quorum=0))
 
 
-def test_a_follower_goes_by_the_age_of_its_last_block():
-    limit_ms = STATUS.time_ms + SILENCE_SECONDS_MAX * 1_000
-    assert sees_quorum(replace(STATUS, clock_ms=limit_ms))
-    assert not sees_quorum(replace(STATUS, clock_ms=limit_ms + 1))
+def test_an_observer_goes_by_the_validators_that_it_has_lost_and_by_the_age_of_its_last_block():
+    limit_ms = SILENCE_SECONDS_MAX * 1_000
+    assert sees_quorum(report(limit_ms, quorum=1))
+    assert not sees_quorum(report(limit_ms + 1, quorum=1))
+    assert not sees_quorum(report(0, quorum=0))
+
+
+def test_the_settings_let_a_page_show_a_lost_quorum_within_30_seconds():
+    page = dict(re.findall(r"const (\w+)_MS = ([\d_]+);", (FOLDER / "quorum.js").read_text(encoding="utf-8")))
+    page_seconds = (int(page["CHECK"]) + int(page["GRACE"]) + int(page["RECHECK"])) / 1_000
+    link_seconds = Keepalive().interval_s + Keepalive().silence_s
+    leader_seconds = WAN.election_ms_max / 1_000 + EXTRA_SECONDS_MAX
+    assert page_seconds + max(link_seconds, leader_seconds) <= 30

@@ -93,7 +93,6 @@ function notices() {
     'div.notices',
     { role: 'status' },
     visit.isAway && banner('bad', t('staff.away'), t('staff.away.note')),
-    visit.isHalted && !visit.isAway && banner('bad', t('halted'), t('haltedNote')),
     quorumBanner(),
     me.coop && me.coop.staffPage !== DIGEST && banner('warn', t('staff.newVersion'), update),
     isUnsettled && banner('warn', t('staff.unsettled'), t('unknownNote'), ' ', button(t('askAgain'), askAgain, 'link')),

@@ -156,6 +156,19 @@ async def test_a_missing_quorum_is_seen(tmp_path: Path, engine: EngineKind) -> N
         )
 
 
+async def test_an_observer_sees_the_quorum_go_and_come_back(tmp_path: Path) -> None:
+    async with cluster(tmp_path, observers=1) as net:
+        observer = net.nodes[3]
+        await net.until(lambda: len(observer.network.peers()) == 3)
+        await net.kill(0)
+        await net.until(lambda: len(observer.network.peers()) == 2)
+        assert Seen(net, 3).samples["quorum",] == 1
+        await net.kill(1)
+        await net.until(lambda: Seen(net, 3).samples["quorum",] == 0)
+        await net.start(1)
+        await net.until(lambda: Seen(net, 3).samples["quorum",] == 1)
+
+
 async def test_an_old_backup_is_seen_and_ends_nothing(tmp_path: Path) -> None:
     async with cluster(tmp_path, validators_count=1) as net:
         await height_everywhere(net, 1)

@@ -199,7 +199,7 @@ def _bring_up_to_date(at: StateAtTime, officers: Officers, item: Item) -> Item:
     helpers = {
         one
         for need in list_needs(at.view, item.number)
-        if not need.is_signed
+        if not need.is_signed or need.eligible  # An approval may also end a waiting period.
         for one in (officers.list_voters(need.parties) if need.step == Step.BOARD else need.eligible)
         if could_count(officers, need, one)
     }

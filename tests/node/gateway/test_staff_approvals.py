@@ -197,3 +197,17 @@ def test_p13_a_program_of_the_founding_board_is_a_resolution_and_a_groups_stays_
         own = coop.stored(c("assets.transfer", member, first, 1, 1_00, None))
         private, *_ = coop.do(person("m5"), c("multisig.propose", person("m5"), member, own, coop.time + DAY))
         assert show(town, "d1", f"program-{private}")["found"] is None
+
+
+def test_a_change_of_contact_details_waits_for_the_officers_who_can_end_its_waiting_period(town):
+    coop, registrar, member = town.coop, who("registrar"), who("tumaini")
+    old, new = crypto.sha256(b"old"), crypto.sha256(b"new")
+    coop.do(
+        registrar, c("directory.add_record", member, DOC, old), c("directory.propose_contacts", member, new)
+    )
+    coop.file(registrar, (), c("directory.set_contacts", member, old, new))
+    waiting = [handle for handle in OFFICERS if ask(town, handle, "staff_countApprovals")["count"]]
+    assert waiting == ["director", "director2", "director3", "teller", "teller2", "supervisor"]
+    (item,) = ask(town, "supervisor", "staff_listApprovals")["items"]
+    assert approve(coop, "supervisor", item) == 0
+    assert show(town, "supervisor", item["item"])["found"]["decision"]["outcome"] == "done"

@@ -11,6 +11,7 @@ from protocol.contracts.assets.receipts import count_receipts
 from protocol.vm.view import View
 from tests.protocol.founded import DAY, DOC, c
 from tests.protocol.ledger_world import person
+from tests.web.staff.counter_steps import post, set_value
 from tests.web.staff.inspection import inspect
 
 pytestmark = [pytest.mark.cluster, pytest.mark.slow]
@@ -131,3 +132,17 @@ def test_p13_a_director_follows_a_link_to_old_and_new_values_on_a_phone_and_a_fa
     director.click("Approve and sign")
     director.sign("Tumaini Wambiro (no. 6)")
     assert coop.ask("recovery", "recovery", office.who("tumaini").address).confirmed
+
+
+def test_a_second_officer_compares_a_changed_phone_number_and_ends_its_waiting_period(office):
+    registrar = office.laptop("registrar", "members/6/edit")
+    set_value(registrar, "phones", "0722 000111")
+    registrar.click("Review changes")
+    post(registrar, "await a second officer, or 48 hours")
+    supervisor = office.laptop("supervisor", "approvals")
+    compared = "On file now 0700 000010 New contact details 0722 000111"
+    supervisor.see("Tumaini Wambiro (no. 6)", compared, "Your approval would put it into effect at once.")
+    inspect(supervisor, "approvals-contacts", ["en"])
+    supervisor.click("Approve and sign")
+    supervisor.sign(compared)
+    registrar.see("Phone numbers 0700 000010 0722 000111 Salma Kiptavo")

@@ -83,6 +83,10 @@ function outlook({ item, failure }) {
   if (carriedBy && !actions.includes('approve')) return banner('warn', t('approvals.carriedBy'), request);
   if (!missing) {
     const isLater = readyAt > me.coop.time;
+    if (isLater && actions.includes('approve')) {
+      const otherwise = t('approvals.ready.otherwise', { time: date(readyAt, 'hour') });
+      return banner('warn', t('approvals.ready.sooner'), otherwise);
+    }
     const note = isLater
       ? t('approvals.ready.at', { time: date(readyAt, 'hour') })
       : failure && t('approvals.ready.retry');

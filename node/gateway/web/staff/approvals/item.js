@@ -27,12 +27,21 @@ async function loadLoan(item) {
   return file && { file, preview, named };
 }
 
+/** The record whose proposed contact details an item would put into effect. The test run fails for any others. */
+async function loadContactChange(item, { isTested, failure }) {
+  const [made, ...more] = listMainCalls(item);
+  const isChange = made?.name === 'directory.set_contacts' && !more.length && isTested && !failure;
+  const { record } = await ask({ 'record?': isChange && ['directory_getRecord', { account: made.values.account }] });
+  return record?.proposedContacts && record;
+}
+
 /** @param {string} name such as 12 or payment-3 */
 export async function loadItem(name) {
   const detail = await call('staff_getApproval', { officer: me.address, item: name });
   if (!detail.found) return { name };
   const [item, ...carries] = await Promise.all([detail.found, ...detail.carries].map(describeItem));
-  return { ...detail, name, item, carries, loan: await loadLoan(item) };
+  const [loan, contactChange] = await Promise.all([loadLoan(item), loadContactChange(item, detail)]);
+  return { ...detail, name, item: { ...item, contactChange }, carries, loan };
 }
 
 function papers({ item, documents }) {
@@ -63,9 +72,15 @@ function journalEntry({ told, accountNames }) {
   );
 }
 
+function compareContacts({ contacts, proposedContacts }) {
+  const list = ({ phones, email }) => [...phones, email].filter(Boolean).join(t('staff.comma')) || '–';
+  return facts([t('approvals.contacts.old'), list(contacts)], [t('approvals.contacts.new'), list(proposedContacts)]);
+}
+
 /** The calls in words with their arguments, except what the heading has said and the papers show. */
 function content(item) {
   if (!item.told || isCount(item) || item.source === 'recovery') return null;
+  if (item.contactChange) return compareContacts(item.contactChange);
   if (item.source === 'journal') return journalEntry(item);
   if (item.source === 'payment') return h('p', item.told.say());
   const main = listMainCalls(item);

@@ -10,6 +10,8 @@ export const TEXTS = {
   'approvals.carries': 'It completes this item:',
   'approvals.command': 'Command',
   'approvals.concerns': 'Concerns',
+  'approvals.contacts.new': 'New contact details',
+  'approvals.contacts.old': 'On file now',
   'approvals.count.note': 'Count the cash yourself before you confirm. The member is credited only then.',
   'approvals.credit': 'Credit',
   'approvals.debit': 'Debit',
@@ -81,6 +83,8 @@ export const TEXTS = {
   'approvals.proposedBy': 'proposed by {who} on {day}',
   'approvals.ready': 'It has all its signatures.',
   'approvals.ready.at': 'It takes effect on {time}.',
+  'approvals.ready.sooner': 'Your approval would put it into effect at once.',
+  'approvals.ready.otherwise': 'Otherwise it takes effect on {time}.',
   'approvals.ready.retry': 'Remove the cause of the failure, then try again.',
   'approvals.recovery.note':
     'Confirm only if you have checked the member’s identity yourself. The new letter or key works from {day}; until then any old key can stop it.',

@@ -7,6 +7,8 @@ import { Refused } from './rpc.js';
 
 /** What was typed or chosen on this screen, by the name of its field: no renewal loses it. */
 export const draft = {};
+/** How a refusal shows its reason and advice. The back office has a way of its own. */
+export const refusals = { explain: (lines, _params) => lines.map((line) => h('p', line)) };
 let sheet = null;
 let isBusy = false;
 let mistakes = {};
@@ -28,12 +30,12 @@ export function closeSheet() {
   redraw();
 }
 
-export const refusal = ({ lines }, ...more) =>
+export const refusal = ({ lines, params = {} }, ...more) =>
   h(
     'div.refusal',
     { role: 'alert' },
     h('b', lines[0]),
-    lines.slice(1).map((line) => h('p', line)),
+    refusals.explain(lines.slice(1), params),
     more,
   );
 

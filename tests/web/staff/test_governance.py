@@ -23,7 +23,8 @@ def test_step_24_the_board_puts_a_budget_to_the_vote_and_calls_an_election(offic
         director.fill(f"Line {label}", text)
     inspect(director, "governance-budget-form")
     director.click("Review")
-    director.see("That did not work")  # The fund has less.
+    director.see("That did not work", "The limit is ", "and here it is ")  # The fund has less.
+    inspect(director, "governance-refused", ["en"])
     director.click("Back")
     director.fill("Line 2: Amount (KES)", "1,500")
     director.click("Review", "Put to the members instead")

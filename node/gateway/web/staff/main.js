@@ -1,5 +1,5 @@
 // The back office: which screen is shown, and when it is loaded again. screens.js says what a screen is.
-import { button, clearDraft, closeSheet, refusal } from '../controls.js';
+import { button, clearDraft, closeSheet, refusal, refusals } from '../controls.js';
 import { h } from '../dom.js';
 import { drawPage } from '../frame.js';
 import { applyPreferences, t } from '../i18n.js';
@@ -11,7 +11,8 @@ import { entrance } from './entrance.js';
 import { frame, onSlash } from './frame.js';
 import { forgetLists } from './list.js';
 import { lock, startGuarding } from './lock.js';
-import { forgetSearches, loadWanted, refreshPeople } from './people.js';
+import { explainRefusal } from './parts.js';
+import { forgetSearches, loadWanted, refreshNameless, refreshPeople } from './people.js';
 import { SCREENS, mayOpen } from './screens.js';
 import { addStaffTexts } from './texts.js';
 import { user } from './user.js';
@@ -109,6 +110,7 @@ async function load() {
   if (location.hash.startsWith('#demo/')) await takeDemoKey();
   const [session] = await Promise.all([visit.proof && call('staff_getSession', { address: me.address }), meet()]);
   Object.assign(user, session);
+  if (user.hasDirectory) refreshNameless();
   if (findRoute() !== shown.route) turnTo(findRoute());
   const screen = shown;
   const [data] = await Promise.all([MODULES[screen.name]?.load(screen.rest), loadExtras()]);
@@ -163,6 +165,7 @@ function start() {
   visit.isStaff = true;
   addStaffTexts();
   applyPreferences();
+  refusals.explain = explainRefusal;
   startGuarding();
   addEventListener('redraw', draw);
   addEventListener('keydown', onSlash);

@@ -94,6 +94,25 @@ export const keyHint = (name) => h('kbd', { 'aria-hidden': 'true' }, name);
 export const technical = (...content) => h('details.technical', h('summary', t('staff.technical')), content);
 
 /**
+ * The reason and advice of a refusal. Lines that name a rule or a command go under the technical details.
+ * @param {string[]} lines
+ * @param {{rule?: string, limit?: string, actual?: string}} [params]
+ */
+export function explainRefusal(lines, { rule, limit, actual } = {}) {
+  const namesRule = (line) => Boolean(rule) && line.includes(rule);
+  const isTechnical = (line) => namesRule(line) || /\bcoopd? [a-z]/.test(line);
+  const given = lines.filter(Boolean);
+  const hasFigures = given.some(namesRule) && [limit, actual].every((one) => (one ?? '-') !== '-');
+  const [plain, hidden] = [given.filter((line) => !isTechnical(line)), given.filter(isTechnical)];
+  const paragraphs = (texts) => texts.map((text) => h('p', text));
+  return [
+    hasFigures && h('p', t('staff.overLimit', { limit, actual })),
+    paragraphs(plain),
+    hidden.length > 0 && technical(paragraphs(hidden)),
+  ];
+}
+
+/**
  * Two letters that stand for a person without a photo.
  * @param {string} name
  */

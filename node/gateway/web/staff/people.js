@@ -58,6 +58,11 @@ export function loadWanted() {
 /** Have names fetched again when they are next used, since a record may have changed. */
 export const refreshPeople = () => fresh.clear();
 
+/** Have missing names asked for again: a node that has just started, or is being restored, gets them later. */
+export function refreshNameless() {
+  for (const key of fresh) if (!known.get(key)?.name) fresh.delete(key);
+}
+
 /**
  * What is known of a person now.
  * @param {Reference} who

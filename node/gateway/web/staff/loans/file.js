@@ -76,6 +76,7 @@ function entriesCard(file) {
     return isOffered && signButton(t('loans.reverse'), () => askToReverse(file, entry), 'link');
   };
   const kind = (entry) => t(`loans.entry.${entry.kind}`);
+  const isByOther = (entry) => entry.kind !== 'taken_from_security' && entry.payer !== loan.address;
   return panel(
     t('loans.history'),
     null,
@@ -89,7 +90,7 @@ function entriesCard(file) {
           key: 'kind',
           label: t('loans.entry'),
           value: (entry) => (entry.isReversed ? `${kind(entry)} (${t('loans.reversed')})` : kind(entry)),
-          cell: (entry) => [kind(entry), entry.payer !== loan.address && [' · ', person(entry.payer)]],
+          cell: (entry) => [kind(entry), isByOther(entry) && [' · ', person(entry.payer)]],
         },
         {
           key: 'amount',

@@ -88,7 +88,7 @@ def test_the_members_adopt_the_directory_and_the_founder_uploads_the_released_re
         vote_at_the_counter(town, reading)
     coop.wait(35 * DAY)
     assert coop.ask("members", "role", "directory") is not None
-    town.ok(FOUNDER, "--as board --yes directory appoint wema")
+    town.file(FOUNDER, "--as board directory appoint wema")
     coop.wait(2 * DAY + 60)
     town.daemon.directory = LoneKeeper(town.chain.store, town.gateway.service.home, coop.node_key)
 

@@ -104,7 +104,7 @@ export function guaranteesPanel({ guarantees, member }) {
   };
   const headings = [
     [t('members.loan'), 'text-cell'],
-    [t('member'), 'text-cell'],
+    [t('loans.member'), 'text-cell'],
     [t('members.promised'), 'num'],
     [t('members.heldNow'), 'num'],
   ];

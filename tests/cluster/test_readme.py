@@ -78,9 +78,9 @@ def test_a_newcomer_founds_a_co_op_with_the_guide_alone(tmp_path: Path) -> None:
             second.answer(question, PASSPHRASE)
         for who in ("wema", "omari"):
             _sign(second, who)
-        second.answer("passphrase of wema: ", PASSPHRASE)
         for question in ("national ID number: ", "again: "):
             second.answer(question, "12345678")
+        second.answer("passphrase of wema: ", PASSPHRASE)
         second.answer("Sign and send? [y/N] ", "y")
         for who in ("omari", "omari"):
             _sign(second, who)

@@ -72,6 +72,7 @@ def test_a_node_tells_its_manager_how_it_is_and_reads_its_settings_again(
         messages.append(ear.recv(4_096).decode().split("\n"))
     assert "WATCHDOG=1" in messages[-1] and any(line.startswith("STATUS=height") for line in messages[-1])
     ear.close()
+    node.wait_for("gateway_started")
 
     config = load(node.home, environ={})
     stranger = Peer("salt", public_key_of(SecretKey(b"\7" * 32)), "127.0.0.1", 9)

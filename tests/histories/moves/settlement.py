@@ -9,6 +9,7 @@ from protocol.contracts.savings.records import ACCOUNTS
 from protocol.contracts.security.records import GUARANTEE
 from protocol.contracts.settlement.plan import query_plan
 from protocol.contracts.settlement.records import HELD, Nominee, compute_list_digest, held_key
+from protocol.errors import CallFailed, Code
 from protocol.vm.records import to_value
 from tests.histories.declare import Moves
 from tests.protocol.founded import DAY
@@ -48,7 +49,11 @@ def leave(history):
     history.call("members.exit", account=account)
     for days in (history.pick(0, 60, 60), 3, 40) if member else ():
         yield days * DAY
-        statements = history.coop.read(query_plan.question(member)).statements
+        try:
+            statements = history.coop.read(query_plan.question(member)).statements
+        except CallFailed as refusal:  # Drawn charges may add up to more than an amount can be.
+            assert refusal.code == Code.OVERFLOW
+            continue
         charges = tuple((one.asset, one.exit_charge) for one in statements)
         history.call("settlement.settle", account=account, charges=charges)
 

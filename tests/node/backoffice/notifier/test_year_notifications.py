@@ -6,6 +6,7 @@ from pathlib import Path
 import pytest
 
 from node.backoffice.founding.programs import call
+from node.backoffice.notifier.database import Source
 from node.backoffice.notifier.notifier import BULK_SECONDS
 from node.backoffice.reminders.officers import list_shared
 from node.backoffice.reminders.reminder import OPERATORS, StateAtTime
@@ -72,7 +73,7 @@ def test_a_warning_reaches_the_whole_board_within_a_minute_behind_any_queue(
         for name in NAMES:
             contact = Contact("mail", f"{name}@members.test", has_detail=True)
             account = post.village.home.format_address(demo_address(name))
-            post.book.put_contact(account, contact, 0, 0, by_registrar=True)
+            post.book.put_contact(account, contact, 0, 0, Source.REGISTRAR)
     post.act("ada propose budget Courses 'treasury.transfer 1 2 5'")
     assert len(post.work(DAY + 60) + post.work(BULK_SECONDS)) == 20
     post.act("ada loan apply 1 600 12 480000 shed")

@@ -88,6 +88,7 @@ class Domain(Enum):
     FOUNDING_SLIP = "coopd/founding_slip/1"
     NOMINEES = "coopd/nominees/1"
     NOMINEE = "coopd/nominee/1"
+    DESTINATION = "coopd/destination/1"
     DIRECTORY_VAULT = "coopd/directory_vault/1"
 
     def __init__(self, text: str) -> None:

@@ -9,6 +9,7 @@ from msgspec.structs import replace
 from node.backoffice.directory.details import Contacts, Details
 from node.backoffice.directory.items import Change, Item, V, Version
 from node.backoffice.directory.vault import DirectoryVault
+from node.client.destinations import Destination, read_destinations
 from protocol.contracts import auth
 from protocol.contracts.directory.entries import Named, find_entry, find_file, walk_changed, walk_entries
 from protocol.contracts.directory.records import COOP, DIRECTORY, DOCUMENTS, ENTRIES, EntryKind
@@ -71,6 +72,12 @@ class Files:
         """Return a person's contact details, which are empty if there are none here."""
         current = self.read_contacts(account)
         return Contacts() if current is None or current.value is None else current.value
+
+    def list_destinations(self, account: Address) -> list[Destination]:
+        """List the outside accounts that a member has named as their own; none if this node lacks them."""
+        entry = find_entry(self.view, account, EntryKind.DESTINATIONS)
+        item = None if entry is None else self.read_item(entry)
+        return [] if item is None else read_destinations(item.data)
 
     def read_pepper(self) -> bytes | None:
         """Return the secret of the duplicate check, or None if it is not set or this node lacks it."""

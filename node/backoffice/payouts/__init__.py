@@ -1,0 +1,1 @@
+"""Pay-outs as officers work with them: collecting requests into a batch, and writing the bank's file."""

@@ -9,7 +9,7 @@ signer and accounts, so it cannot be copied into the request of somebody else.
 
 import re
 import secrets
-from typing import Annotated, Final, Literal, NamedTuple, TypeAlias, TypeVar
+from typing import Annotated, Final, Literal, NamedTuple, TypeAlias, TypeVar, get_args
 
 import msgspec
 from cryptography.exceptions import InvalidTag
@@ -35,10 +35,12 @@ _ADDRESSES: Final = {
     "mail": re.compile(
         rf"(?!.*=\?){_LOCAL_PART}(\.{_LOCAL_PART})*@[a-zA-Z0-9-]+(\.[a-zA-Z0-9-]+)*", re.ASCII
     ),
+    "sms": re.compile(r"\+?[0-9]{6,15}"),
     "webhook": re.compile(r"[\w+@.:-]+", re.ASCII),
 }
 
-Channel: TypeAlias = Literal["mail", "webhook"]
+Channel: TypeAlias = Literal["mail", "sms", "webhook"]
+CHANNELS: Final[tuple[Channel, ...]] = get_args(Channel)
 Consent: TypeAlias = Literal["given", "awaited", "withdrawn"]
 """Whether the owner of an address wants reminders. Security warnings are sent in every case."""
 Verb: TypeAlias = Literal["on", "off", "show", "suspended"]

@@ -101,8 +101,6 @@ class Addresses:
 def _list_contacts(contacts: Mapping[str, Any], channels: Iterable[Channel], language: str) -> list[Contact]:
     """List the email address and the main phone number, as far as some channels can reach them."""
     phone = next(iter(contacts["phones"]), "")
-    addresses = {
-        "mail": encode_mail_domain(contacts["email"]),
-        "webhook": "+" * ("+" in phone) + read_phone(phone),
-    }
+    number = "+" * ("+" in phone) + read_phone(phone)
+    addresses = {"mail": encode_mail_domain(contacts["email"]), "sms": number, "webhook": number}
     return [one for channel in channels if (one := Contact(channel, addresses[channel], language)).is_valid]

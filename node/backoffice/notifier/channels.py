@@ -1,6 +1,6 @@
-"""Deliver a notification by SMTP or to a webhook, and say what kind of failure prevented it.
+"""Deliver a notification by SMTP, SMS or webhook, and say what kind of failure prevented it.
 
-Both call `before_handing_over` at the last moment at which the other side cannot have the notification yet.
+All call `before_handing_over` at the last moment at which the other side cannot have the notification yet.
 *Source*: RFC 5321 (SMTP), RFC 3463 (enhanced status codes), RFC 8314 (port 465), RFC 3834 (Auto-Submitted),
 RFC 8058 (one-click unsubscribe), Standard Webhooks 1.0.
 """
@@ -13,18 +13,20 @@ import re
 import smtplib
 import ssl
 import time
-from collections.abc import Callable
-from contextlib import closing, suppress
+from collections.abc import Callable, Iterator, Mapping
+from contextlib import closing, contextmanager, suppress
 from email.headerregistry import Address
 from email.message import EmailMessage
 from email.policy import SMTP
 from email.utils import formatdate, parsedate_to_datetime
 from enum import Enum, auto
 from typing import Final
-from urllib.parse import urljoin, urlsplit
+from urllib.parse import SplitResult, urljoin, urlsplit
 
 from node.backoffice.notifier.settings import MailServer, NotifySettings, Webhook
+from node.backoffice.notifier.sms import SmsGateway
 from node.backoffice.notifier.templates import Notification
+from node.common.i18n.message import _
 
 ANSWER_SECONDS: Final = 30
 """How long a server may be silent."""
@@ -32,6 +34,8 @@ ACCEPTANCE_SECONDS: Final = 600
 """How long a mail server may take to confirm a mail that it has received (RFC 5321, 4.5.3.2.6)."""
 RETRY_AFTER_SECONDS_MAX: Final = 86_400
 """A webhook that asks for a longer pause gets this one."""
+ANSWER_BYTES_MAX: Final = 64 * 1024
+"""So much of an SMS gateway's answer is searched for the text that means acceptance."""
 _IMPLICIT_TLS_PORT: Final = 465
 _UNFOLDED: Final = SMTP.clone(max_line_length=998)
 """Folding would encode a long link in a header, which mail programs then no longer recognise."""
@@ -55,6 +59,16 @@ class Outcome(Enum):
     """Nothing will ever reach this address."""
     UNKNOWN = auto()
     """The server may have the notification."""
+
+
+_WEBHOOK_OUTCOMES: Final = {410: Outcome.SERVER_GONE, 422: Outcome.BAD_ADDRESS}
+_SMS_OUTCOMES: Final = {
+    400: Outcome.REJECTED,
+    402: Outcome.SERVER_DOWN,
+    422: Outcome.REJECTED,
+    504: Outcome.UNKNOWN,
+}
+"""Gateways do not agree on a status for an unknown number, so none suspends one."""
 
 
 class Undelivered(Exception):
@@ -85,6 +99,8 @@ def deliver(settings: NotifySettings, letter: Notification, before_handing_over:
     try:
         if letter.to.channel == "mail" and settings.mail:
             _send_mail(settings.mail, letter, hand_over)
+        elif letter.to.channel == "sms" and settings.sms:
+            _send_sms(settings.sms, letter, hand_over)
         elif letter.to.channel == "webhook" and settings.webhook:
             _post(settings.webhook, letter, hand_over)
         else:
@@ -171,41 +187,67 @@ def _post(hook: Webhook, letter: Notification, before_handing_over: Callable[[],
         "webhook-signature": f"v1,{base64.b64encode(signature).decode()}",
         **({"Authorization": hook.authorization} if hook.authorization else {}),
     }
+    with _request(hook.url, hook.tls, body, headers, before_handing_over) as response:
+        _check_response(hook.url, response, _WEBHOOK_OUTCOMES)
+
+
+def _send_sms(gateway: SmsGateway, letter: Notification, before_handing_over: Callable[[], None]) -> None:
+    number = gateway.format_number(letter.to.address)
+    if number is None:
+        raise Undelivered(_("no valid phone number"), Outcome.BAD_ADDRESS)
+    url, body, headers = gateway.write_request(letter.id, number, letter.text)
+    with _request(url, gateway.tls, body, headers, before_handing_over) as response:
+        _check_response(gateway.url, response, _SMS_OUTCOMES)
+        answer = response.read(ANSWER_BYTES_MAX) if gateway.accepted else b""
+    if not gateway.is_accepted(answer):
+        # No retry by itself: if `accepted` is mistyped, every attempt reaches the phone and is billed.
+        raise Undelivered(_("the answer lacks the text of `accepted`"), Outcome.REJECTED)
+
+
+@contextmanager
+def _request(
+    url: SplitResult,
+    tls: ssl.SSLContext | None,
+    body: bytes | None,
+    headers: Mapping[str, str],
+    before_handing_over: Callable[[], None],
+) -> Iterator[http.client.HTTPResponse]:
+    """Post a body, or get the URL if there is none."""
     connection = (
-        http.client.HTTPSConnection(hook.url.netloc, timeout=ANSWER_SECONDS, context=hook.tls)
-        if hook.tls
-        else http.client.HTTPConnection(hook.url.netloc, timeout=ANSWER_SECONDS)
+        http.client.HTTPSConnection(url.netloc, timeout=ANSWER_SECONDS, context=tls)
+        if tls
+        else http.client.HTTPConnection(url.netloc, timeout=ANSWER_SECONDS)
     )
     with closing(connection):
         connection.connect()
         before_handing_over()
-        path = "?".join(filter(None, (hook.url.path or "/", hook.url.query)))
-        connection.request("POST", path, body, headers)
+        path = "?".join(filter(None, (url.path or "/", url.query)))
+        connection.request("GET" if body is None else "POST", path, body, headers)
         with connection.getresponse() as response:
-            _check_response(hook, response)
+            yield response
 
 
-def _check_response(hook: Webhook, response: http.client.HTTPResponse) -> None:
+def _check_response(
+    url: SplitResult, response: http.client.HTTPResponse, outcomes: Mapping[int, Outcome]
+) -> None:
     status, why = response.status, f"HTTP {response.status}"
     if status // 100 == 2:
         return
     if status // 100 == 3:
-        raise Undelivered(why + _name_redirect(hook, response.getheader("Location", "")))
+        raise Undelivered(why + _name_redirect(url, response.getheader("Location", "")))
     wait_seconds = _read_retry_after(response.getheader("Retry-After", ""))
-    if status == 410:
-        raise Undelivered(why, Outcome.SERVER_GONE)
-    if status == 422:
-        raise Undelivered(why, Outcome.BAD_ADDRESS)
+    if status in outcomes:
+        raise Undelivered(why, outcomes[status], wait_seconds)
     if wait_seconds or status in (401, 403, 404, 405, 429):
         raise Undelivered(why, Outcome.SERVER_DOWN, wait_seconds)
     raise Undelivered(why, Outcome.TEMPORARY)
 
 
-def _name_redirect(hook: Webhook, location: str) -> str:
+def _name_redirect(url: SplitResult, location: str) -> str:
     """Return where a redirect leads, without the query, which may hold a secret. It is never followed."""
     with suppress(ValueError):
         if re.fullmatch("[!-~]{1,200}", location):
-            target = urlsplit(urljoin(hook.url.geturl(), location))
+            target = urlsplit(urljoin(url.geturl(), location))
             return f" -> {target._replace(query='', fragment='').geturl()}"
     return ""
 

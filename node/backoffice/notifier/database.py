@@ -10,7 +10,7 @@ import hmac
 import os
 import secrets
 import sqlite3
-from collections.abc import Collection, Iterable, Iterator
+from collections.abc import Callable, Collection, Iterable, Iterator
 from contextlib import ExitStack, closing, contextmanager, suppress
 from enum import IntEnum, StrEnum
 from pathlib import Path
@@ -156,6 +156,16 @@ class NoticeBook:
         if self.get_note(name) != value:
             self.db.execute("REPLACE INTO notes VALUES (?, ?)", (name, value))
 
+    def get_sms_count(self) -> tuple[int, int]:
+        """Return the last day on which text messages were handed over, and how many."""
+        day, count = map(int, (self.get_note("sms") or "0 0").split())
+        return day, count
+
+    def count_sms(self, today: int) -> None:
+        """Note that a text message is handed over."""
+        day, count = self.get_sms_count()
+        self.put_note("sms", f"{today} {count + 1 if day == today else 1}")
+
     def find_subscriber(self, account: str) -> Subscriber | None:
         """Return where the letters of an account go."""
         query = (
@@ -292,13 +302,16 @@ class NoticeBook:
         """Delete the whole notifications that have expired."""
         self.db.execute("DELETE FROM matters WHERE expires <= ?", (now,))
 
-    def find_next(self, now: int, last: Rank, paused: Collection[str]) -> Waiting | None:
-        """Return the matter that is next, of those up to a rank on a channel that is not paused."""
-        query = (
-            "SELECT account, name, box FROM matters WHERE state = 'waiting' AND rank = ? AND time <= ? "
-            f"AND channel NOT IN ({', '.join('?' * len(paused))}) ORDER BY time LIMIT 1"
-        )
-        for rank in range(last + 1):
+    def find_next(
+        self, now: int, last: Rank, list_paused: Callable[[Rank], Collection[str]]
+    ) -> Waiting | None:
+        """Return the matter that is next, of those up to a rank on a channel that is not paused for them."""
+        for rank in map(Rank, range(last + 1)):
+            paused = list_paused(rank)
+            query = (
+                "SELECT account, name, box FROM matters WHERE state = 'waiting' AND rank = ? AND time <= ? "
+                f"AND channel NOT IN ({', '.join('?' * len(paused))}) ORDER BY time LIMIT 1"
+            )
             if row := self.db.execute(query, (rank, now, *paused)).fetchone():
                 account, name, box = row
                 letter = box and open_box(box, Notification, self.key, account)

@@ -170,7 +170,7 @@ class Notifier:
         if len(self._list_recent(BULK_SECONDS)) * RATE_SECONDS >= rate * BULK_SECONDS:
             last_rank = min(last_rank, Rank.WARNING)
         book, now = self._book, self._sender.now
-        waiting = book.find_next(now, last_rank, outages.list_paused(book, now))
+        waiting = book.find_next(now, last_rank, self._list_paused)
         if waiting is None:
             return False
         if waiting.letter is not None:
@@ -180,6 +180,14 @@ class Notifier:
         (items,) = self._read_lists([subscriber])
         names = book.list_waiting(waiting.account)
         return not names or self._send(waiting.account, names, self._write(subscriber, names, items))
+
+    def _list_paused(self, rank: Rank) -> list[str]:
+        """List the channels that take no letter of a rank now."""
+        paused, sms = outages.list_paused(self._book, self._sender.now), self._settings.sms
+        day, count = self._book.get_sms_count()
+        if sms and day == self._sender.today and count >= sms.get_allowance(is_urgent=rank is Rank.URGENT):
+            paused.append("sms")
+        return paused
 
     def _list_recent(self, seconds: int = RATE_SECONDS) -> list[int]:
         """List when the letters of the last seconds were tried."""
@@ -205,6 +213,8 @@ class Notifier:
         def write_down() -> None:
             with book.db:
                 book.set_state(account, names, State.UNSURE)
+                if channel == "sms":
+                    book.count_sms(self._sender.today)
 
         with book.db:
             book.put_note("tried", json.dumps([*self._list_recent(), now]))

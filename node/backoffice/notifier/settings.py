@@ -4,39 +4,36 @@ import base64
 import binascii
 import re
 import ssl
-import stat
+from collections.abc import Collection
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import Any, Final, NoReturn
-from urllib.parse import SplitResult, urlsplit
+from typing import Final
+from urllib.parse import SplitResult
 
+from node.backoffice.notifier.sms import SMS_KEYS, SmsGateway, read_sms_gateway
 from node.common.config import is_loopback
-from node.common.errors import OperationError
 from node.common.host_names import encode_mail_domain
 from node.common.i18n.catalogue import list_languages
 from node.common.i18n.message import _, join_messages
-from node.common.i18n.shared_messages import CORRECT_THE_LINE, SENTENCE_ABOUT
 from node.common.notifier_health import FOLDER
-from node.common.parsing import BadInput, normalise, read_number, read_passphrase_text
-from node.common.toml_file import TomlFile, read_toml_file
-from node.wallet.subscription import Channel, Contact
+from node.common.parsing import normalise
+from node.common.settings_table import HOST, SettingsTable
+from node.common.toml_file import read_toml_file
+from node.wallet.subscription import CHANNELS, Channel, Contact
 
 SECRET_CHARS_MIN: Final = 16
 """Of the secret that signs for a webhook."""
 LETTERS_A_MINUTE_MAX: Final = 6_000
-_KEYS: Final = {
-    (): (
-        *("gateway", "token_file", "mail", "webhook", "page", "from_directory"),
-        *("quiet", "letters_a_minute", "operator", "language"),
-    ),
-    ("mail",): ("host", "port", "user", "password_file", "from", "ca_file"),
-    ("webhook",): ("url", "secret_file", "authorization_file", "ca_file"),
-}
+_KEYS: Final = (
+    *("gateway", "token_file", "mail", "sms", "webhook", "page", "from_directory"),
+    *("quiet", "letters_a_minute", "operator", "language"),
+)
+_MAIL_KEYS: Final = ("host", "port", "user", "password_file", "from", "ca_file")
+_WEBHOOK_KEYS: Final = ("url", "secret_file", "authorization_file", "ca_file")
 _NAMED_ADDRESS: Final = re.compile(r'"?(.*?)"? *<([^<>]*)>')
 _STANDARD_SECRET: Final = "whsec_"
 """Standard Webhooks writes a key as this prefix and Base64."""
 _CLOCK: Final = r"([01]?[0-9]|2[0-3]):([0-5][0-9])"
-_HOST: Final = re.compile(r"[\w-]{1,63}(\.[\w-]{1,63})*\.?|[0-9a-fA-F:]+", re.ASCII)
 
 
 @dataclass(frozen=True, slots=True)
@@ -87,6 +84,7 @@ class NotifySettings:
     gateway: str
     token: str | None = field(repr=False)
     mail: MailServer | None
+    sms: SmsGateway | None
     webhook: Webhook | None
     quiet: tuple[int, int]
     letters_a_minute: int
@@ -98,8 +96,8 @@ class NotifySettings:
     @property
     def channels(self) -> list[Channel]:
         """List how it can send."""
-        both: dict[Channel, object] = {"mail": self.mail, "webhook": self.webhook}
-        return [channel for channel, setting in both.items() if setting]
+        servers: dict[Channel, object] = {"mail": self.mail, "sms": self.sms, "webhook": self.webhook}
+        return [channel for channel, server in servers.items() if server]
 
     def is_quiet(self, minute: int) -> bool:
         """Return whether a minute of the day lies in the quiet hours."""
@@ -113,15 +111,17 @@ def load_notify_settings(path: Path) -> NotifySettings:
     Raises:
         OperationError: notify.settings; terms.file, terms.toml.
     """
-    top = _Table(read_toml_file(path), path.parent)
-    mail, webhook = top.table("mail"), top.table("webhook")
-    if mail is None and webhook is None:
-        top.refuse("mail", _("it needs `mail`, `webhook` or both"))
+    top = SettingsTable(read_toml_file(path), path.parent, "notify.settings", _KEYS)
+    mail, sms = top.table("mail", _MAIL_KEYS), top.table("sms", SMS_KEYS)
+    webhook = top.table("webhook", _WEBHOOK_KEYS)
+    if not (mail or sms or webhook):
+        top.refuse("mail", _("it needs at least one of `mail`, `sms` and `webhook`"))
     return NotifySettings(
         path.parent / FOLDER,
         top.url("gateway").geturl() if "gateway" in top.values else "",
         top.secret("token_file") if "token_file" in top.values else None,
         _read_mail(mail) if mail else None,
+        read_sms_gateway(sms) if sms else None,
         _read_webhook(webhook) if webhook else None,
         _read_quiet(top),
         top.number("letters_a_minute", 20, LETTERS_A_MINUTE_MAX),
@@ -132,87 +132,11 @@ def load_notify_settings(path: Path) -> NotifySettings:
     )
 
 
-class _Table:
-    """A table of the file, without unknown keys."""
-
-    def __init__(self, file: TomlFile, folder: Path, *path: str) -> None:
-        self._file, self._folder, self._path = file, folder, path
-        self.values: dict[str, Any] = file.table[path[0]] if path else file.table
-        for key in self.values:
-            if key not in _KEYS[path]:
-                known = ", ".join(_KEYS[path])
-                self.refuse(key, _("it must be one of {known}", known=known))
-
-    def refuse(self, key: str, why: str) -> NoReturn:
-        path = (*self._path, key)
-        raise OperationError(
-            "notify.settings",
-            _("{place} cannot be used.", place=self._file.locate(*path)),
-            SENTENCE_ABOUT(subject=repr(".".join(path)[:60]), text=why),
-            CORRECT_THE_LINE,
-        )
-
-    def table(self, key: str) -> "_Table | None":
-        if key not in self.values:
-            return None
-        if not isinstance(self.values[key], dict):
-            self.refuse(key, _("it must be a table, such as {{ ... }}"))
-        return _Table(self._file, self._folder, key)
-
-    def text(self, key: str, default: str | None = None) -> str:
-        value = self.values.get(key, default)
-        if value is None:
-            self.refuse(key, _("it is missing"))
-        if not isinstance(value, str) or not value.isprintable():
-            self.refuse(key, _("it must be a line of text in quotation marks"))
-        return value.strip()
-
-    def number(self, key: str, default: int, most: int) -> int:
-        try:
-            return read_number(str(self.values.get(key, default)), 1, most)
-        except BadInput as bad:
-            self.refuse(key, bad.why.without_stop())
-
-    def secret(self, key: str) -> str:
-        path = self._folder / self.text(key)
-        try:
-            secret = read_passphrase_text(path).strip()
-        except BadInput as bad:
-            self.refuse(key, bad.what + " " + bad.why.without_stop())
-        if stat.S_IMODE(path.stat().st_mode) & 0o077:
-            why = _("others can read it: chmod 600 {path}", path=path)
-            self.refuse(key, why)
-        if not (secret and secret.isascii() and secret.isprintable()):
-            self.refuse(key, _("{path} must contain one line of ASCII", path=path))
-        return secret
-
-    def url(self, key: str) -> SplitResult:
-        text = self.text(key)
-        try:
-            url = urlsplit(text)
-            is_plain = re.fullmatch("[!-~]+", text) and url.username is None and url.port != 0
-        except ValueError:
-            is_plain = False
-        if not (is_plain and url.scheme in ("http", "https") and _HOST.fullmatch(url.hostname or "")):
-            self.refuse(key, _("it must be a URL such as https://host/path"))
-        if url.scheme == "http" and not is_loopback(url.hostname or ""):
-            self.refuse(key, _("https is required to reach another machine"))
-        return url
-
-    def tls(self) -> ssl.SSLContext:
-        """Return what checks the server's certificate: by `ca_file`, or by this machine's authorities."""
-        name = self.text("ca_file", "")
-        try:
-            return ssl.create_default_context(cafile=self._folder / name if name else None)
-        except OSError:
-            self.refuse("ca_file", _("it is not a PEM certificate file"))
-
-
-def _read_mail(table: _Table) -> MailServer:
+def _read_mail(table: SettingsTable) -> MailServer:
     host, sender, user = table.text("host"), table.text("from"), table.text("user", "")
     named = _NAMED_ADDRESS.fullmatch(sender)
     name, sender = (named[1], encode_mail_domain(named[2])) if named else ("", encode_mail_domain(sender))
-    if not _HOST.fullmatch(host):
+    if not HOST.fullmatch(host):
         table.refuse("host", _("it must be a host name such as mail.example"))
     if not Contact("mail", sender).is_valid:
         table.refuse("from", _("it is not an e-mail address"))
@@ -223,7 +147,7 @@ def _read_mail(table: _Table) -> MailServer:
     return MailServer(host, table.number("port", 587, 65_535), sender, tls, user, password, name)
 
 
-def _read_webhook(table: _Table) -> Webhook:
+def _read_webhook(table: SettingsTable) -> Webhook:
     url, secret = table.url("url"), table.secret("secret_file")
     if len(secret) < SECRET_CHARS_MIN:
         why = _("a secret must have at least {n} characters", n=SECRET_CHARS_MIN)
@@ -239,7 +163,7 @@ def _read_webhook(table: _Table) -> Webhook:
     return Webhook(url, tls, secret.encode(), signing_key, authorization)
 
 
-def _read_page(top: _Table) -> str:
+def _read_page(top: SettingsTable) -> str:
     url = top.url("page")
     if url.path not in ("", "/") or url.query or url.fragment:
         why = _("it must be the web app's URL, such as https://host")
@@ -247,14 +171,14 @@ def _read_page(top: _Table) -> str:
     return f"{url.scheme}://{url.netloc}/"
 
 
-def _read_channels(top: _Table) -> tuple[Channel, ...]:
+def _read_channels(top: SettingsTable) -> tuple[Channel, ...]:
     channels = top.values.get("from_directory", [])
-    if not isinstance(channels, list) or any(one not in ("mail", "webhook") for one in channels):
-        top.refuse("from_directory", _('it must be a list such as ["mail", "webhook"]'))
+    if not isinstance(channels, list) or any(one not in CHANNELS for one in channels):
+        top.refuse("from_directory", _('it must be a list such as ["mail", "sms"]'))
     return tuple(channels)
 
 
-def _read_quiet(top: _Table) -> tuple[int, int]:
+def _read_quiet(top: SettingsTable) -> tuple[int, int]:
     found = re.fullmatch(rf"{_CLOCK} *[-\u2013\u2014~] *{_CLOCK}", normalise(top.text("quiet", "0:00-0:00")))
     if found is None:
         top.refuse("quiet", _("it must be a range such as 20:00-07:00"))
@@ -262,14 +186,14 @@ def _read_quiet(top: _Table) -> tuple[int, int]:
     return first_hour * 60 + first_minute, end_hour * 60 + end_minute
 
 
-def _read_operator(top: _Table) -> Contact | None:
+def _read_operator(top: SettingsTable) -> Contact | None:
     address, language = encode_mail_domain(top.text("operator", "")), top.text("language", "en")
     if language not in list_languages():
         top.refuse(
             "language",
             _("it must be one of {languages}", languages=join_messages(list_languages())),
         )
-    contact = Contact(guess_channel(address), address, language, has_detail=True)
+    contact = Contact(guess_channel(address, top.values), address, language, has_detail=True)
     if address and not (contact.is_valid and contact.channel in top.values):
         top.refuse(
             "operator",
@@ -278,6 +202,9 @@ def _read_operator(top: _Table) -> Contact | None:
     return contact if address else None
 
 
-def guess_channel(address: str) -> Channel:
-    """Return the channel of an address that an operator has typed."""
-    return "mail" if "@" in address else "webhook"
+def guess_channel(address: str, channels: Collection[str]) -> Channel:
+    """Return the channel for an address that an operator has typed, given those that are set up."""
+    if "@" in address:
+        return "mail"
+    is_phone = Contact("sms", address).is_valid
+    return "sms" if "sms" in channels and (is_phone or "webhook" not in channels) else "webhook"

@@ -3,6 +3,7 @@
 from collections.abc import Sequence
 from typing import Any, NamedTuple
 
+from node.backoffice.notifier.sms import fits_in_sms
 from node.common.i18n.dates import say_day
 from node.common.i18n.message import Message, _, join_messages
 from node.common.i18n.translation import translate
@@ -15,7 +16,7 @@ class Notification(NamedTuple):
     """A notification; `id` stays the same when delivery is retried.
 
     Args:
-        footer: what stands below a mail; a webhook does not get it.
+        footer: what stands below a mail; the other channels do not get it.
         unsubscribe: the link that stops such notifications; a security warning has none.
     """
 
@@ -35,6 +36,11 @@ class Sender(NamedTuple):
     utc_offset_seconds: int
     page: str = ""
 
+    @property
+    def today(self) -> int:
+        """Return the day of the co-op's calendar."""
+        return compute_day(self.now, self.utc_offset_seconds)
+
 
 def write_letter(
     letter_id: str, to: Contact, items: Sequence[dict[str, Any]], sender: Sender, unsubscribe: str = ""
@@ -51,8 +57,25 @@ def write_letter(
     lines = [_add_action(subject, "coop due", sender)]
     lines += [_add_action(item["text"], item["command"], sender) for item in items if to.has_detail]
     text = "\n".join(line.render(to.language) for line in lines)
+    if to.channel == "sms" and to.has_detail:
+        text = _write_short(items, sender, to.language) or lines[0].render(to.language)
     footer = _write_footer(sender, unsubscribe).render(to.language)
     return Notification(letter_id, to, subject.render(to.language), text, footer, unsubscribe)
+
+
+def _write_short(items: Sequence[dict[str, Any]], sender: Sender, language: str) -> str:
+    """Write as many whole items as a text message holds, the urgent ones first; empty if none fits."""
+    lines: list[str] = []
+    text = ""
+    for item in sorted(items, key=lambda item: not item["isUrgent"]):
+        lines.append(_add_action(item["text"], item["command"], sender).render(language))
+        more = _add_action(_("And {n} more", n=len(items) - len(lines)), "coop due", sender)
+        rest = [more.render(language)] if len(lines) < len(items) else []
+        longer = "\n".join([format_line(sender.name), *lines, *rest])
+        if not fits_in_sms(longer):
+            break
+        text = longer
+    return text
 
 
 def _add_action(text: str, command: str, sender: Sender) -> Message:

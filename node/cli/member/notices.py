@@ -1,5 +1,6 @@
 """`coop notify`: give a notifier your address, take it back, and see what it holds."""
 
+import re
 import time
 from pathlib import Path
 from time import sleep
@@ -19,6 +20,7 @@ from node.common.i18n.shared_messages import SENTENCE, SENTENCE_ABOUT
 from node.common.journal.memo_text import format_line
 from node.common.parsing import BadInput, fold_name, normalise, read_file, read_number
 from node.wallet.subscription import (
+    CHANNELS,
     CONFIRMATION,
     CONTACTS_MAX,
     Channel,
@@ -51,7 +53,7 @@ def turn_on(channel: Channel, address: str, /, *, detail: bool = False) -> None:
     """Send your contact address, encrypted, to this node's notifier; it is never stored on the ledger.
 
     Args:
-        channel: mail, or webhook for a channel that the operator has set up, such as text messages.
+        channel: mail, sms for text messages, or webhook for another service that the operator has set up.
         address: Your e-mail address or phone number.
         detail: Include amounts and titles in notifications; other people may be able to read them.
     """
@@ -174,18 +176,20 @@ def _add_contact(contacts: dict[int, Contact], head: list[str], row: list[str]) 
 
 def _make_contact(channel: str, address: str, language: str, *, has_detail: bool = False) -> Contact:
     address = normalise(address).strip()
-    if channel == "webhook":
+    if channel == "sms":
+        address = re.sub(r"[ ()-]", "", address)
+    elif channel == "webhook":
         address = address.replace(" ", "")
     else:
         address = encode_mail_domain(address)
-    if channel not in ("mail", "webhook") or language not in list_languages():
+    if channel not in CHANNELS or language not in list_languages():
         raise _bad_row(
             _(
-                "the channel must be mail or webhook, and the language one of {languages}",
+                "the channel must be mail, sms or webhook, and the language one of {languages}",
                 languages=", ".join(list_languages()),
             )
         )
-    contact = Contact("mail" if channel == "mail" else "webhook", address, language, has_detail)
+    contact = Contact(channel, address, language, has_detail)
     domain = address.rpartition("@")[2]
     lacks_dot = (
         channel == "mail" and "." not in domain and not is_loopback(domain)

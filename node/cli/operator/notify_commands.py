@@ -31,6 +31,7 @@ from node.common.config import find_home, load
 from node.common.errors import disk_errors
 from node.common.failure import Exit, Failure, slug_of
 from node.common.host_names import encode_mail_domain
+from node.common.i18n.dates import say_day
 from node.common.i18n.message import _
 from node.common.i18n.shared_messages import SENTENCE
 from node.common.log import get_logger, set_up
@@ -43,7 +44,8 @@ HEALTH_SECONDS: Final = 60
 """How often the notifier reports to its node."""
 
 notify_app = App(
-    name="notify", help="Notify members by e-mail or webhook of what is due; the settings are in notify.toml."
+    name="notify",
+    help="Notify members by e-mail, SMS or webhook of what is due; the settings are in notify.toml.",
 )
 
 
@@ -99,7 +101,8 @@ def _show_waiting(settings: NotifySettings) -> None:
     def collect(letter: Notification, _: Callable[[], None]) -> None:
         letters.append({"channel": letter.to.channel, "subject": letter.subject})
 
-    unbounded = replace(settings, quiet=(0, 0), letters_a_minute=sys.maxsize)
+    sms = settings.sms and replace(settings.sms, maximum_a_day=sys.maxsize)
+    unbounded = replace(settings, sms=sms, quiet=(0, 0), letters_a_minute=sys.maxsize)
     with open_notice_book(settings.folder, is_copy=True) as book:
         notifier = Notifier(unbounded, book, _connect(settings), collect)
         while notifier.run_round(answers=False):
@@ -115,13 +118,14 @@ def send_test(address: str, /) -> None:
     """Send one notification now to test the settings.
 
     Args:
-        address: Recipient; an address with @ is sent by e-mail, and any other to the webhook.
+        address: Recipient; an e-mail address, or a phone number for SMS or else the webhook.
     """
-    contact = Contact(guess_channel(address), encode_mail_domain(address), session.terminal.language)
+    settings = _load_settings()
+    channel = guess_channel(address, settings.channels)
+    contact = Contact(channel, encode_mail_domain(address), session.terminal.language)
     try:
         if not contact.is_valid:
             raise Undelivered(_("{text!r} is not a valid address", text=address[:60]))
-        settings = _load_settings()
         deliver(settings, write_test(secrets.token_hex(16), contact, settings.page), lambda: None)
     except Undelivered as failure:
         unknown = _("The server did not confirm the notification, which may still arrive.")
@@ -139,13 +143,18 @@ def show_status() -> None:
     """Count addresses and notifications, and list those that may not have arrived; exits with 1 if there are
     any.
     """
-    with open_notice_book(_load_settings().folder, is_copy=True) as book:
+    settings = _load_settings()
+    with open_notice_book(settings.folder, is_copy=True) as book:
+        day, count = book.get_sms_count()
         found = book.summarise() | {"outages": msgspec.to_builtins(outages.list_failing(book))}
     head = tr(
         "addresses {addresses:,}   pending {waiting:,}   delivered {told:,}   undelivered {undelivered:,}   "
         "unconfirmed {unsure:,}",
         **found,
     )
+    if settings.sms and count:
+        found["sms"] = {"day": str(say_day(day)), "count": count, "maximum": settings.sms.maximum_a_day}
+        head += "\n" + tr("Text messages on {day}: {count:,} of at most {maximum:,}", **found["sms"])
     lines = [tr("Nothing is being delivered by {channel}: {why}", **one) for one in found["outages"]]
     lines += [tr("The address of {account} is suspended: {why}", **one) for one in found["suspended"]]
     lines += ["   ".join(one.values()) for one in found["failed"]]

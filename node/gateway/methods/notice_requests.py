@@ -14,7 +14,7 @@ from node.gateway.notice_relay import CLICKS_MAX, REQUEST_SECONDS, REQUESTS_MAX
 from node.gateway.schemas import Form
 from node.gateway.service import Call
 from node.gateway.sign_in import Proof, check_now
-from node.wallet.subscription import Channel, decode_request
+from node.wallet.subscription import CHANNELS, Channel, decode_request
 from protocol.contracts import auth
 
 
@@ -35,7 +35,7 @@ class ExchangeParams(Params):
     """A notifier, and its answers by the digests of their requests."""
 
     key: Hex
-    channels: Annotated[list[Channel], msgspec.Meta(max_length=2)]
+    channels: Annotated[list[Channel], msgspec.Meta(max_length=len(CHANNELS))]
     answers: Annotated[dict[str, Hex], msgspec.Meta(max_length=REQUESTS_MAX)]
 
 
@@ -169,7 +169,7 @@ METHODS: tuple[Method[Any], ...] = (
         exchange,
         param_texts={
             "key": "public key of the notifier",
-            "channels": "how it sends: mail, webhook",
+            "channels": "how it sends: mail, sms, webhook",
             "answers": "sealed, by the digests of their requests",
         },
     ),

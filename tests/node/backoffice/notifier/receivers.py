@@ -69,9 +69,10 @@ def serve_mail(**options: Any) -> Iterator[Mailbox]:
 
 
 class Hook(HTTPServer):
-    """Keeps headers and body of each post, and answers with `status` and `answer_headers`."""
+    """Keeps headers and body of each post, and answers with `status`, `answer_headers` and `answer`."""
 
     status = 204
+    answer = b""
     answer_headers: dict[str, str]
     posts: list[tuple[Any, bytes]]
 
@@ -80,12 +81,18 @@ class _Handler(BaseHTTPRequestHandler):
     server: Hook
 
     def do_POST(self) -> None:
-        body = self.rfile.read(int(self.headers["Content-Length"]))
+        self._take(self.rfile.read(int(self.headers["Content-Length"])))
+
+    def do_GET(self) -> None:
+        self._take(self.path.encode())
+
+    def _take(self, body: bytes) -> None:
         self.server.posts.append((self.headers, body))
         self.send_response(self.server.status)
         for name, value in self.server.answer_headers.items():
             self.send_header(name, value)
         self.end_headers()
+        self.wfile.write(self.server.answer)
 
     def log_message(self, *_: Any) -> None:
         pass

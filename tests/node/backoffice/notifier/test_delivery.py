@@ -2,13 +2,11 @@
 
 import base64
 import hmac
-import runpy
 import sqlite3
 import threading
 from contextlib import closing
 from email.utils import formatdate
 from pathlib import Path
-from urllib.parse import parse_qs
 
 import pytest
 
@@ -234,30 +232,6 @@ def test_a_webhook_gets_the_standard_headers_and_its_authorization(tmp_path: Pat
     signed = hmac.digest(key, f"id-1.{headers['webhook-timestamp']}.".encode() + body, "sha256")
     assert headers["webhook-signature"] == "v1," + base64.b64encode(signed).decode()
     assert (headers["webhook-id"], headers["Authorization"]) == ("id-1", "Bearer abc")
-
-
-def test_the_adapter_of_the_guide_passes_on_what_is_signed_once(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    monkeypatch.setenv("no_proxy", "127.0.0.1")
-    make = runpy.run_path(str(Path(__file__).parents[4] / "docs/staff/sms_adapter.py"))["Adapter"]
-    with (
-        serve_hook() as provider,
-        make(0, SECRET, f"http://127.0.0.1:{provider.server_port}", "k") as adapter,
-    ):
-        thread = threading.Thread(target=adapter.serve_forever, args=(0.01,))
-        thread.start()
-        try:
-            with pytest.raises(Undelivered, match="HTTP 401"):
-                send(write_hook_settings(tmp_path, adapter.server_port, secret="another secret of 16 b"))
-            for _ in range(2):
-                send(write_hook_settings(tmp_path, adapter.server_port))
-        finally:
-            adapter.shutdown()
-            thread.join()
-    assert [parse_qs(body.decode()) for _, body in provider.posts] == [
-        {"to": ["+1555"], "message": ["Hello"]}
-    ]
 
 
 def test_a_book_of_the_last_release_keeps_its_addresses_and_what_was_told(tmp_path: Path) -> None:

@@ -109,3 +109,15 @@ def test_an_erasure_reaches_the_notifier(post):
     town.ok("reg", f"--yes directory erase {town.address('visitor')}")
     post.work()
     assert post.book.find_source(town.address("visitor")) is None
+
+
+def test_a_text_message_goes_to_the_number_in_the_directory(post):
+    url = f"http://127.0.0.1:{post.hook.server_port}/"
+    gateway = f'sms = {{ url = "{url}", country = "KE", json = {{ sms = "{{to}} {{text}}" }} }}'
+    post.start(f'from_directory = ["sms"]\n{gateway}')
+    post.work()
+    assert post.book.find_subscriber(post.village.address("m0")).contact.channel == "sms"
+    post.village.ok("reg", "--yes directory edit 4 --phone 0799000000")
+    post.work()
+    texts = [json.loads(body).get("sms", "") for _, body in post.hook.posts]
+    assert sum(text.startswith("+254700000010 Your contact details") for text in texts) == 1

@@ -7,9 +7,9 @@ from urllib.parse import parse_qsl, urlsplit
 
 import pytest
 
-from node.backoffice.notifier.channels import Outcome, Undelivered, deliver
+from node.backoffice.notifier.channels import ANSWER_BYTES_MAX, Outcome, Undelivered, deliver
 from node.backoffice.notifier.settings import NotifySettings, load_notify_settings
-from node.backoffice.notifier.sms import MESSAGES_A_DAY_MAX, fits_in_sms, shorten
+from node.backoffice.notifier.sms import MESSAGES_A_DAY_MAX, SEGMENTS_MAX, fits_in_sms, shorten
 from node.backoffice.notifier.templates import Sender, write_letter, write_test
 from node.common.errors import OperationError
 from node.common.files import write_whole
@@ -100,6 +100,16 @@ def test_what_an_answer_of_a_gateway_means(tmp_path: Path, status: int, outcome:
     assert (failure.value.outcome, len(hook.posts)) == (outcome, 1)
 
 
+def test_only_the_beginning_of_a_long_answer_is_read(tmp_path: Path) -> None:
+    with serve_hook() as hook:
+        settings = load(tmp_path, hook.server_port, FORM + '\naccepted = "OK"')
+        hook.status, hook.answer = 200, b"OK".rjust(ANSWER_BYTES_MAX, b".")
+        send(settings)
+        hook.answer = b"." + hook.answer
+        with pytest.raises(Undelivered, match="lacks the text"):
+            send(settings)
+
+
 def test_numbers_get_their_international_form_and_an_impossible_one_is_not_sent(tmp_path: Path) -> None:
     with serve_hook() as hook:
         settings = load(tmp_path, hook.server_port, FORM)
@@ -112,7 +122,9 @@ def test_numbers_get_their_international_form_and_an_impossible_one_is_not_sent(
     assert [one["to"] for one in take(hook)] == ["+254712345678", "+254712345678", "+8613800000000"]
 
 
-@pytest.mark.parametrize("longest", ["a" * 306, "é" * 306, "€" * 152, "社" * 134, "a" * 133 + "’", "😀" * 66])
+@pytest.mark.parametrize(
+    "longest", ["a" * 153 * SEGMENTS_MAX, "é" * 306, "€" * 152, "社" * 134, "a" * 133 + "’", "😀" * 66]
+)
 def test_a_text_has_two_segments_at_most(longest: str) -> None:
     longer = longest + longest[0]
     assert shorten(longest) == longest and not fits_in_sms(longer)

@@ -8,6 +8,7 @@ from typing import Final
 from protocol.contracts import auth, documents, grants, job_recovery, opening, privacy, recovery, sched
 from protocol.contracts.assets import contract as assets
 from protocol.contracts.audit import contract as audit
+from protocol.contracts.bank import contract as bank
 from protocol.contracts.charges import contract as charges
 from protocol.contracts.controls import contract as controls
 from protocol.contracts.credit import contract as credit
@@ -83,6 +84,7 @@ LATER_VERSIONS: Final[tuple[Contract, ...]] = (
     charges.CONTRACT,
     teller.CONTRACT,
     directory.CONTRACT,
+    bank.CONTRACT,
 )
 """Oldest first; also the first version of a contract that the first release lacked. A chain runs one when its
 founding document pins it, or once it has decided it."""

@@ -19,7 +19,7 @@ BUILTIN_NAMES: Final = {
     20: "treasury", 21: "multisig", 22: "voting", 23: "shares", 24: "surplus", 25: "recovery",
     26: "charges",
     30: "savings", 31: "lending", 32: "credit", 33: "security", 34: "teller", 35: "settlement",
-    36: "directory",
+    36: "directory", 37: "bank",
     49: "opening", 50: "audit", 51: "docs", 52: "controls", 53: "privacy",
 }  # fmt: skip
 """By number; a test holds it to `protocol/builtins.py`."""

@@ -39,6 +39,8 @@ from protocol.vm.view import View
 
 PARTS_MAX: Final = 16
 """Parts of one amount."""
+MOVES_MAX: Final = PARTS_MAX + loans.LOANS_OPEN_MAX + 3
+"""One for each part and each loan, and one each for the claim, charges and the current account."""
 STEP_GAS_MAX: Final = 400_000
 """A step that needs more gas counts as refused."""
 LENDING_VERSION: Final = 3
@@ -78,8 +80,7 @@ class Move(Record):
 
 
 Parts: TypeAlias = Annotated[tuple[Part, ...], AtMost(PARTS_MAX)]
-Moves: TypeAlias = Annotated[tuple[Move, ...], AtMost(PARTS_MAX + loans.LOANS_OPEN_MAX + 3)]
-"""One for each part and each loan, and one each for the claim, charges and the current account."""
+Moves: TypeAlias = Annotated[tuple[Move, ...], AtMost(MOVES_MAX)]
 
 
 def is_target(view: View, member: int, asset: int, part: Part) -> bool:

@@ -68,6 +68,7 @@ _NEWEST = {contract.name: Calls(contract) for contract in (*BUILTINS, *LATER_VER
 assets = _NEWEST["assets"]
 audit = _NEWEST["audit"]
 auth = _NEWEST["auth"]
+bank = _NEWEST["bank"]
 charges = _NEWEST["charges"]
 controls = _NEWEST["controls"]
 credit = _NEWEST["credit"]

@@ -72,6 +72,7 @@ _FORM_2: Final = {
     "assets": 3,
     "teller": 1,
     "directory": 1,
+    "bank": 1,
 }
 VERSIONS_BY_FORM: Final[dict[int, Versions]] = {
     form: tuple(sorted([(LATEST.by_name[name].id, version) for name, version in versions.items()]))

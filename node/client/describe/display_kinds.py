@@ -104,6 +104,10 @@ EXCEPTIONS: Final[dict[str, tuple[str, ...]]] = {
         "voting.reveal",
     ),
     "command": (
+        "bank.assign",
+        "bank.change_account",
+        "bank.import_statement",
+        "bank.link_account",
         "docs.set_view_key",
         "members.update_kyc",
         "multisig.propose",
@@ -124,6 +128,7 @@ EXCEPTIONS: Final[dict[str, tuple[str, ...]]] = {
     ),
     "importer": ("opening.begin", "opening.begin_with_offices", "opening.put"),
     "node": (
+        "bank.post",
         "privacy.contribute",
         "registry.installed",
         "registry.ready",

@@ -19,6 +19,7 @@ _ROLES: Final = (
     _("assessor", "office"),
     _("auditor", "office"),
     _("board", "office"),
+    _("bookkeeper", "office"),
     _("cashier", "office"),
     _("compliance", "office"),
     _("council", "office"),

@@ -8,6 +8,7 @@ from protocol.contracts.ledger.chart import Chart
 CLASS_NAMES: Final = {
     Chart.BANK: _("bank"),
     Chart.CASH: _("cash"),
+    Chart.IN_TRANSIT: _("money in transit"),
     Chart.LOANS: _("loans to members"),
     Chart.INTEREST_RECEIVABLE: _("interest receivable"),
     Chart.PENALTIES_RECEIVABLE: _("penalties receivable"),
@@ -15,6 +16,7 @@ CLASS_NAMES: Final = {
     Chart.INVESTMENTS: _("investments"),
     Chart.EQUIPMENT: _("equipment and buildings"),
     Chart.OTHER_CLAIMS: _("prepaid, other claims"),
+    Chart.UNEXPLAINED_DEBITS: _("unexplained debits"),
     Chart.OWED_BY_MEMBERS: _("owed by members"),
     Chart.FREE_BALANCE: _("current accounts", "class names"),
     Chart.SAVINGS: _("savings"),

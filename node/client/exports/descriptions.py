@@ -98,6 +98,10 @@ CODES: Final = {
     PostingCode.CLAIM_WRITTEN_OFF: _("claim on a member written off", "posting"),
     PostingCode.NOMINEE_PAID: _("share of an estate paid to a nominee", "posting"),
     PostingCode.NOMINEE_HELD: _("share of an estate held for a nominee", "posting"),
+    PostingCode.BANK_RECEIPT: _("received through the bank", "posting"),
+    PostingCode.BANK_DEBIT: _("paid through the bank", "posting"),
+    PostingCode.BANK_REVERSED: _("bank payment reversed", "posting"),
+    PostingCode.BANK_OPENING: _("opening balance of a linked bank account", "posting"),
     PostingCode.BROUGHT_IN: _("balance of the old books", "posting"),
 }
 _TAKEN_BACK: Final = {

@@ -36,6 +36,7 @@ SUBJECTS: Final = {
     "settlement": _("Leaving and nominees"),
     "teller": _("Deposits at the counter"),
     "directory": _("Member directory"),
+    "bank": _("Bank statements"),
 }
 CHANGES: Final[dict[tuple[str, int], tuple[Message, ...]]] = {
     ("controls", 1): (
@@ -234,6 +235,19 @@ CHANGES: Final[dict[tuple[str, int], tuple[Message, ...]]] = {
         _("Cash that waits for a second count stays in the books until it is confirmed or refunded."),
         _("Tills are counted by two officers, and a teller owes what is missing."),
         _("You can cancel a request for cash until it is paid."),
+        _("A bank statement is compared with the books of its day, so a correct one never stops deposits."),
+    ),
+    ("bank", 1): (
+        _(
+            "Money that you pay into the co-op's bank account with your payment reference is credited once "
+            "two officers have approved the statement. A loan payment counts from the bank's booking day."
+        ),
+        _(
+            "For 180 days, a payment that the bank reverses or that was credited to you by mistake can be "
+            "taken back without your signature. You owe what you had already spent of it."
+        ),
+        _("Every member can see whether the books agree with the bank's latest statement."),
+        _("The board links the bank accounts, and can appoint bookkeepers to prepare their statements."),
     ),
     ("directory", 1): (
         _(

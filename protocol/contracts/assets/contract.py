@@ -15,7 +15,8 @@ from protocol.contracts.assets import (
     take_over,
     till_work,
 )
-from protocol.contracts.assets.errors import AssetsError, DepositError, ListError, TillError
+from protocol.contracts.assets.bank_accounts import BANK_DAYS
+from protocol.contracts.assets.errors import AssetsError, CustodyError, DepositError, ListError, TillError
 from protocol.contracts.assets.pay_list import LISTS, ListPaid, pay_list
 from protocol.contracts.assets.receipts import RECEIPT_COUNTERS, RECEIPTS
 from protocol.contracts.assets.records import (
@@ -105,8 +106,17 @@ VERSION_3: Final = replace(
     "Each cash deposit gets the next receipt number of its till, and "
     "first repays what the member owes for a reversed one. Slip numbers ignore case. A deposit that needs a "
     "second count is posted to the till at once, and stays pending until it is confirmed or refunded. "
-    "Tills are counted and hand cash to each other, and a request for cash can be cancelled.",
-    tables=(*VERSION_2.tables, RECEIPTS, RECEIPT_COUNTERS, till_work.COUNTS, LISTS),
+    "Tills are counted and hand cash to each other, and a request for cash can be cancelled. "
+    "An attestation is compared with the books at the end of its statement's day.",
+    tables=(
+        *VERSION_2.tables,
+        RECEIPTS,
+        RECEIPT_COUNTERS,
+        till_work.COUNTS,
+        LISTS,
+        BANK_DAYS,
+        custody.COMPARED,
+    ),
     methods=(
         *[_REPLACED.get(method.id, method) for method in VERSION_2.methods],
         cash.cash_out_with_charges,
@@ -122,5 +132,11 @@ VERSION_3: Final = replace(
         *event_types(deposits.ReceiptIssued, deposits.SlipUsedElsewhere, deposits.CashRefunded),
         *event_types(till_work.CashCounted, till_work.CashHandedOver, till_work.WithdrawalCancelled),
     ),
-    errors=(*VERSION_2.errors, *DepositError.types(), *TillError.types(), *ListError.types()),
+    errors=(
+        *VERSION_2.errors,
+        *DepositError.types(),
+        *TillError.types(),
+        *ListError.types(),
+        *CustodyError.types(),
+    ),
 )

@@ -3,13 +3,25 @@
 The receiver signs: a custodian for what a teller brings, a teller for what he draws. An attestation
 below the books, less the tolerance, stops issuing at once, on the custodian's own word; one that is enough
 lets it go on only when an auditor has seen the statement.
+
+From version 3 on, a statement is compared with the books at the end of its own day, and the cash of a linked
+custodian passes through class 1030 (`bank_accounts.py`).
 """
 
-from typing import Annotated
+from dataclasses import dataclass
+from typing import Annotated, Final
 
 from protocol.contracts import auth
+from protocol.contracts.assets.bank_accounts import (
+    DAYS_VERSION,
+    compute_books_on,
+    is_linked,
+    list_days_after,
+    note_posting,
+    post_in_transit,
+)
 from protocol.contracts.assets.cash import check_float, compute_float, use_ref
-from protocol.contracts.assets.errors import AssetsError
+from protocol.contracts.assets.errors import AssetsError, CustodyError
 from protocol.contracts.assets.records import (
     AUDITOR,
     CUSTODIANS,
@@ -24,18 +36,42 @@ from protocol.contracts.assets.records import (
     get_moving,
     put_status,
 )
+from protocol.contracts.bank_links import find_link
 from protocol.contracts.ledger.accounts import account_key, get_account, open_account
 from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.ledger.legs import leg
 from protocol.errors import Code
+from protocol.money import compute_day
+from protocol.params import AMOUNT_MAX
 from protocol.types import Address
 from protocol.vm.context import Context, fail
 from protocol.vm.contract import GOV, Owner, Role
 from protocol.vm.declare import method
 from protocol.vm.events import EventRecord, event
-from protocol.vm.records import replace
+from protocol.vm.keys import data_key, uint_key
+from protocol.vm.records import Record, replace
+from protocol.vm.tables import Table
 from protocol.vm.values import Amount, AssetId, Hash, Positive, Time
 from protocol.vm.view import View
+
+
+@dataclass(frozen=True, slots=True)
+class Attestation:
+    """A statement's balance, hash and time, with the books that it is compared with."""
+
+    amount: int
+    statement: bytes
+    as_of: int
+    books: int
+
+
+class Compared(Record):
+    """The books with which each custodian's newest attestation was compared (version 3)."""
+
+    books: Amount
+
+
+COMPARED: Final = Table(ID, 51, "compared", (uint_key("asset", 32), data_key("custodian", 20)), Compared)
 
 
 @event(ID, 7, zh="{custodian}已收到出纳{cashier}送存的{amount}")
@@ -111,7 +147,7 @@ def settle(
     _get_custodian(view, custodian, asset)
     use_ref(view, custodian, ref)
     kept = account_key(custodian, Chart.BANK, asset)
-    leg(ctx, kept, account_key(cashier, Chart.CASH, asset), amount, PostingCode.CASH_TO_BANK, ref)
+    _move_cash(ctx, kept, account_key(cashier, Chart.CASH, asset), amount, PostingCode.CASH_TO_BANK, ref)
     ctx.emit(Settled(custodian, cashier, asset, amount))
     return amount
 
@@ -133,9 +169,22 @@ def draw(
     use_ref(view, cashier, ref)
     floating = account_key(cashier, Chart.CASH, asset)
     check_float(compute_float(view, floating), limits.float_limit, amount)
-    leg(ctx, floating, account_key(custodian, Chart.BANK, asset), amount, PostingCode.CASH_FROM_BANK, ref)
+    _move_cash(
+        ctx, floating, account_key(custodian, Chart.BANK, asset), amount, PostingCode.CASH_FROM_BANK, ref
+    )
     ctx.emit(Drawn(custodian, cashier, asset, amount))
     return amount
+
+
+def _move_cash(ctx: Context, debit: bytes, credit: bytes, amount: int, code: int, ref: bytes) -> None:
+    """Post cash between a till and a bank account, for the owner of the debited one."""
+    if is_linked(ctx.view, debit) or is_linked(ctx.view, credit):
+        post_in_transit(ctx, debit, credit, amount, code, ref)
+        ctx.spend(debit[:20], int.from_bytes(debit[22:26], "big"), amount, credit[:20])
+        ctx.view.touched[Address(credit[:20])] = None
+    else:
+        leg(ctx, debit, credit, amount, code, ref)
+        note_posting(ctx, debit, credit, amount, is_journal_entry=False)
 
 
 @method(ID, 12, Owner("custodian"), gas=20, pause_seconds_max=0, zh="出具余额证明：截至{as_of}存有{amount}")
@@ -150,14 +199,29 @@ def attest(
     """Attest the amount in custody; returns whether it is sufficient. A shortfall stops issuance."""
     view, now = ctx.view, ctx.environment.time
     row = _get_custodian(view, custodian, asset)
+    if find_link(view, custodian, asset) is not None:
+        fail(CustodyError.LINKED, "assets.linked", None, custodian)
     if not row.as_of < as_of <= now:
         fail(AssetsError.NOT_NEWER, "assets.as_of", now if as_of > now else row.as_of + 1, as_of)
-    books = compute_books(view, custodian, asset)
-    is_short = amount < books - row.tolerance
-    new = Custodian(
-        row.tolerance, attested=amount, statement=statement, as_of=as_of, is_short=is_short or row.is_short
+    books = _compute_expected(ctx, custodian, asset, as_of)
+    return record_attestation(ctx, custodian, asset, Attestation(amount, statement, as_of, books))
+
+
+def record_attestation(ctx: Context, custodian: Address, asset: int, attestation: Attestation) -> bool:
+    """Record an attestation, and stop issuance if it falls short; returns whether it is sufficient."""
+    view, key, amount, books = (
+        ctx.view,
+        CUSTODIANS.key(asset, custodian),
+        attestation.amount,
+        attestation.books,
     )
-    CUSTODIANS.put(view, CUSTODIANS.key(asset, custodian), new)
+    row = CUSTODIANS.peek(view, key)
+    assert row is not None, "the caller has found the custodian"
+    is_short = amount < books - row.tolerance
+    new = Custodian(row.tolerance, amount, attestation.statement, attestation.as_of, is_short or row.is_short)
+    CUSTODIANS.put(view, key, new)
+    if ctx.registry.by_id[ID].version >= DAYS_VERSION:
+        COMPARED.put(view, COMPARED.key(asset, custodian), Compared(books))
     if not is_short:
         ctx.emit(Attested(custodian, asset, attested=amount, books=books, is_confirmed=False))
         return True
@@ -186,7 +250,7 @@ def confirm_attestation(
         fail(AssetsError.NOT_PARTY, "assets.auditor", None, auditor)
     if not row.as_of or row.is_confirmed or statement != row.statement:
         fail(AssetsError.NO_ATTESTATION, "assets.attestation", row.statement, statement)
-    books = compute_books(view, custodian, asset)
+    books = _compute_confirmed(ctx, custodian, asset, row)
     is_short = row.attested < books - row.tolerance
     CUSTODIANS.put(view, CUSTODIANS.key(asset, custodian), replace(row, is_short=is_short, is_confirmed=True))
     ctx.emit(Attested(custodian, asset, row.attested, books, is_confirmed=True))
@@ -197,6 +261,31 @@ def confirm_attestation(
         return False
     put_status(view, asset, asset_row, AssetStatus.ACTIVE)
     return True
+
+
+def _compute_expected(ctx: Context, custodian: Address, asset: int, as_of: int) -> int:
+    """Compute the least that a correct statement of a time can show.
+
+    That is the books at the end of its day, less what later journal entries have taken out: a bank's charge
+    is only booked after the statement that reports it. Earlier versions take today's books.
+    """
+    view = ctx.view
+    if ctx.contract.version < DAYS_VERSION:
+        return compute_books(view, custodian, asset)
+    day = max(0, compute_day(as_of, ctx.environment.utc_offset_seconds))
+    booked_later = sum([row.booked_out for _, row in list_days_after(view, asset, custodian, day)])
+    return min(max(0, compute_books_on(view, asset, custodian, day) - booked_later), AMOUNT_MAX)
+
+
+def _compute_confirmed(ctx: Context, custodian: Address, asset: int, row: Custodian) -> int:
+    """Compute the books for an auditor. Cash that was banked after the attestation does not count."""
+    view = ctx.view
+    has_days = ctx.contract.version >= DAYS_VERSION
+    compared = COMPARED.get(view, COMPARED.key(asset, custodian)) if has_days else None
+    if compared is not None and find_link(view, custodian, asset) is not None:
+        return compared.books
+    books = _compute_expected(ctx, custodian, asset, row.as_of)
+    return books if compared is None else min(books, compared.books)
 
 
 def compute_books(view: View, custodian: Address, asset: int) -> int:

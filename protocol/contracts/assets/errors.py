@@ -142,6 +142,17 @@ class TillError(ContractError):
     # fmt: on
 
 
+class CustodyError(ContractError):
+    """Why an attestation is refused (version 3)."""
+
+    # fmt: off
+    LINKED = (1690, Retry.NEVER,
+        ("This bank account is linked, so its reconciliation is its attestation.",
+         "Ask the bookkeeper to import the statement."),
+        ("这个银行账户已经关联，以对账结果作为余额证明。", "请记账员导入对账单。"))
+    # fmt: on
+
+
 class ListError(ContractError):
     """Why a list of payments is refused as a whole (version 3)."""
 

@@ -11,6 +11,7 @@ from typing import Final
 
 from protocol.contracts import auth
 from protocol.contracts.assets.records import CASHIERS, CUSTODIANS
+from protocol.contracts.bank_links import find_link
 from protocol.contracts.controls.records import BOARD_STATE, Board
 from protocol.contracts.controls.roles import CASHIER, CUSTODIAN, ELECTED, NOT_PERSONS, SUPERVISORS
 from protocol.contracts.members.records import BOARD, OFFICES
@@ -59,6 +60,12 @@ class FoundingAccount:
         return max(0, self.threshold - sum([self.weights.get(signer, 0) for signer in signers]))
 
 
+def _list_custodians(view: View) -> list[Address]:
+    """List the custodians who are people. A linked account may have one for which nobody signs."""
+    rows = [CUSTODIANS.parts(key) for key, _ in CUSTODIANS.scan(view)]
+    return [one for asset, one in rows if (link := find_link(view, one, asset)) is None or link.has_keys]
+
+
 class Officers:
     """The holders of all roles at one moment. An officer who is stopped permanently holds none.
 
@@ -71,7 +78,7 @@ class Officers:
         held: list[tuple[Address, str]] = [auth.ROLES.parts(key) for key, _ in auth.ROLES.scan(view)]
         self.founding = [FoundingAccount(view, account) for account, role in held if role == COUNCIL]
         held += [(CASHIERS.parts(key)[0], CASHIER) for key, row in CASHIERS.scan(view) if row.float_limit]
-        held += [(CUSTODIANS.parts(key)[1], CUSTODIAN) for key, _ in CUSTODIANS.scan(view)]
+        held += [(custodian, CUSTODIAN) for custodian in _list_custodians(view)]
         dismissed = [STOPS.parts(key)[0] for key, stop in STOPS.scan(view) if not stop.until]
         self.roles: dict[Address, list[str]] = {}
         for account, role in held:

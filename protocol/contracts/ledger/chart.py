@@ -13,6 +13,8 @@ class Chart(Choice):
 
     BANK: Final = 1010
     CASH: Final = 1020
+    IN_TRANSIT: Final = 1030
+    """Money that the co-op has paid into or drawn from a linked account, until the bank reports it."""
     LOANS: Final = 1110
     INTEREST_RECEIVABLE: Final = 1120
     PENALTIES_RECEIVABLE: Final = 1130
@@ -20,6 +22,8 @@ class Chart(Choice):
     INVESTMENTS: Final = 1410
     EQUIPMENT: Final = 1510
     OTHER_CLAIMS: Final = 1610
+    UNEXPLAINED_DEBITS: Final = 1620
+    """Money that a bank has paid out, and that nothing has matched yet."""
     OWED_BY_MEMBERS: Final = 1630
     """Reversed payments that the member had already spent."""
 
@@ -154,5 +158,10 @@ class PostingCode(Choice):
 
     NOMINEE_PAID: Final = 3502
     NOMINEE_HELD: Final = 3504
+
+    BANK_RECEIPT: Final = 3702
+    BANK_DEBIT: Final = 3704
+    BANK_REVERSED: Final = 3706
+    BANK_OPENING: Final = 3708
 
     BROUGHT_IN: Final = 4902

@@ -67,7 +67,7 @@ def compute_budget(view: View, asset: int, reserve_bp: int) -> int:
     """Compute how much can leave savings so that enough stays liquid: the largest x for which
     liquid - x is at least its part of savings - x."""
     balances = list_balances(view, asset)
-    liquid = find_class(balances, Chart.BANK) + find_class(balances, Chart.CASH)
+    liquid = sum([find_class(balances, one) for one in (Chart.BANK, Chart.CASH, Chart.IN_TRANSIT)])
     liquid -= find_class(balances, Chart.FREE_BALANCE) + find_class(balances, Chart.UNIDENTIFIED_RECEIPTS)
     saved = find_class(balances, Chart.SAVINGS) + find_class(balances, Chart.TERM_DEPOSITS)
     return max(0, (WHOLE_BP * liquid - reserve_bp * saved) // (WHOLE_BP - reserve_bp))

@@ -13,7 +13,7 @@ from protocol.contracts.member_claims import count_claim, credit_claim, repay_cl
 from protocol.contracts.periods import Unit
 from protocol.contracts.registry.records import DECIDERS
 from protocol.contracts.teller.errors import TellerError
-from protocol.contracts.teller.records import DEBTORS, ID, Debtor
+from protocol.contracts.teller.records import DEBTORS, DEBTORS_BY_AGE, ID, Debtor
 from protocol.contracts.treasury.bookings import approve_booking
 from protocol.contracts.treasury.general import general_key, open_general
 from protocol.money import compute_midnight
@@ -24,6 +24,7 @@ from protocol.vm.contract import System
 from protocol.vm.declare import method
 from protocol.vm.events import EventRecord, event
 from protocol.vm.values import Amount, AssetId, Positive
+from protocol.vm.view import View
 
 COLLECTION_GAS: Final = 20_000
 
@@ -44,7 +45,13 @@ def start_collection(ctx: Context, member: Address, asset: int) -> None:
         due = compute_midnight(environment.day + 1, environment.utc_offset_seconds)
         program = ((), (collect_claim.instruction(member, asset),))
         job = sched.schedule(ctx, program, (), due, (Unit.DAYS, 1), catches_up=False, gas=COLLECTION_GAS)
-        DEBTORS.put(ctx.view, key, Debtor(job))
+        DEBTORS.put(ctx.view, key, Debtor(job, environment.day))
+
+
+def find_oldest_claim(view: View, asset: int) -> int:
+    """Return the day of the oldest claim, or 0. One that was repaid counts until midnight."""
+    oldest = next(DEBTORS.scan_index(view, DEBTORS_BY_AGE, asset), None)
+    return 0 if oldest is None else int(oldest[1])
 
 
 @method(ID, 5, System("sched:teller"), gas=60, zh="从{member}的可用余额扣收因冲正所欠的款项")

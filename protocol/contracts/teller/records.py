@@ -8,8 +8,8 @@ from protocol.types import Address, ContractId
 from protocol.vm.keys import data_key, uint_key
 from protocol.vm.kinds import Text
 from protocol.vm.records import Record
-from protocol.vm.tables import Table
-from protocol.vm.values import Amount, Uint48
+from protocol.vm.tables import Index, Table
+from protocol.vm.values import Amount, Uint32, Uint48
 
 ID: Final = ContractId(34)
 
@@ -39,8 +39,14 @@ class Debtor(Record):
     """Members whom a reversal has left with a claim. The amount is that of their account in class 1630."""
 
     job: Annotated[Uint48, "that collects it every night"]
+    since: Annotated[Uint32, "the day on which the claim arose"]
 
 
 SPLITS: Final = Table(ID, 1, "split", RECEIPT_KEY, Split)
 REVERSALS: Final = Table(ID, 2, "reversal", RECEIPT_KEY, Reversal)
-DEBTORS: Final = Table(ID, 3, "debtor", (uint_key("asset", 32), data_key("member", 20)), Debtor)
+DEBTORS_BY_AGE: Final = Index(
+    4, "debtor_by_age", (uint_key("asset", 32), uint_key("since", 32)), lambda key, row: (key[0], row.since)
+)
+DEBTORS: Final = Table(
+    ID, 3, "debtor", (uint_key("asset", 32), data_key("member", 20)), Debtor, (DEBTORS_BY_AGE,)
+)

@@ -14,8 +14,7 @@ from protocol.contracts.ledger.accounts import (
     get_account,
 )
 from protocol.contracts.ledger.books import find_balance, list_balances
-from protocol.contracts.ledger.chart import Chart, PostingCode
-from protocol.contracts.ledger.legs import post
+from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.members.records import BOARD
 from protocol.contracts.treasury import cash_entries
 from protocol.contracts.treasury.errors import TreasuryError
@@ -263,8 +262,7 @@ def _post(ctx: Context, number: int, row: Booking) -> int:
     debit, credit = _find_key(ctx, entry.asset, entry.debit), _find_key(ctx, entry.asset, entry.credit)
     open_general(view, debit)
     open_general(view, credit)
-    post(view, ctx.environment, debit, credit, entry.amount, PostingCode.BOOKED, number.to_bytes(6, "big"))
-    cash_entries.follow_issued(view, entry.asset, entry.debit.class_, entry.credit.class_, entry.amount)
+    cash_entries.post_entry(ctx, debit, credit, entry.amount, number.to_bytes(6, "big"))
     if entry.year:
         note_late(ctx, entry.asset, entry.debit.class_, entry.credit.class_, entry.amount)
     return _put(ctx, number, replace(row, state=PaymentState.PAID))

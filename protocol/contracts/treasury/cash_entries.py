@@ -8,14 +8,16 @@ issued is the money at banks and in tills, so it follows every entry against one
 
 from typing import Final
 
+from protocol.contracts.assets.bank_accounts import is_linked, note_posting, post_in_transit
 from protocol.contracts.assets.cash import add_issued, check_float, compute_float
 from protocol.contracts.assets.errors import AssetsError
 from protocol.contracts.assets.records import get_cashier, get_moving
 from protocol.contracts.ledger.accounts import AccountName, account_key, get_account
-from protocol.contracts.ledger.chart import Chart
+from protocol.contracts.ledger.chart import Chart, PostingCode
+from protocol.contracts.ledger.legs import post
 from protocol.contracts.treasury.errors import CashEntryError
 from protocol.types import Address
-from protocol.vm.context import fail
+from protocol.vm.context import Context, fail
 from protocol.vm.view import View
 
 CASH_ENTRIES_VERSION: Final = 3
@@ -59,7 +61,8 @@ def check_money(view: View, debit: AccountName, credit: AccountName, amount: int
     if credit.class_ in MONEY_CLASSES:
         account = get_account(view, credit.key)
         available = 0 if account is None else account.owed
-        if amount > available:
+        # The books of a linked account are only as recent as its last statement.
+        if amount > available and not is_linked(view, credit.key):
             fail(CashEntryError.TOO_LITTLE, "treasury.money", available, amount)
     elif asset.issued + amount > asset.cap:
         fail(AssetsError.SUPPLY_CAP, "assets.cap", asset.cap - asset.issued, amount)
@@ -68,8 +71,17 @@ def check_money(view: View, debit: AccountName, credit: AccountName, amount: int
         check_float(compute_float(view, debit.key), limit, amount)
 
 
-def follow_issued(view: View, asset: int, debit_class: int, credit_class: int, amount: int) -> None:
-    """Keep the issued total equal to the money at banks and in tills."""
-    more = amount * ((debit_class in MONEY_CLASSES) - (credit_class in MONEY_CLASSES))
+def post_entry(ctx: Context, debit: bytes, credit: bytes, amount: int, ref: bytes) -> None:
+    """Post a journal entry, and keep the issued total equal to the money at banks and in tills.
+
+    A side that is a linked bank account goes to class 1030, until the bank reports it.
+    """
+    view, names = ctx.view, (AccountName.from_key(debit), AccountName.from_key(credit))
+    note_posting(ctx, debit, credit, amount, is_journal_entry=True)
+    if is_linked(view, debit) or is_linked(view, credit):
+        post_in_transit(ctx, debit, credit, amount, PostingCode.BOOKED, ref)
+        return
+    post(view, ctx.environment, debit, credit, amount, PostingCode.BOOKED, ref)
+    more = amount * ((names[0].class_ in MONEY_CLASSES) - (names[1].class_ in MONEY_CLASSES))
     if more:
-        add_issued(view, asset, get_moving(view, asset), more)
+        add_issued(view, names[0].asset, get_moving(view, names[0].asset), more)

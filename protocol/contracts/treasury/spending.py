@@ -3,6 +3,8 @@
 Funds and lines are `funds.py`.
 """
 
+from collections.abc import Callable
+from functools import partial
 from typing import Annotated, Final
 
 from protocol.contracts import auth, sched
@@ -204,19 +206,38 @@ def pay_due(ctx: Context, payment: PaymentId) -> State:
     return pay(ctx, payment) if state == PaymentState.APPROVED else state
 
 
+def spend_at_once(ctx: Context, number: int, credit: bytes, amount: int, code: int, ref: bytes) -> None:
+    """Charge a budget line with money that has already left an account, for a contract that has approved it.
+
+    Raises:
+        CallFailed: LINE_YEAR, BUDGET.
+    """
+    line = get_line(ctx.view, number)
+    _check_line(ctx, line, amount)
+    LINES.put(ctx.view, LINES.key(number), replace(line, committed=line.committed + amount))
+    _book_cost(ctx, number, lambda _asset: credit, amount, code, ref)
+
+
 def _spend(ctx: Context, number: int, payee: Address, amount: int) -> None:
-    """Book a committed cost, and free the fund's reserve for it."""
+    """Pay a committed cost into a current account."""
+    _book_cost(ctx, number, partial(account_key, payee, Chart.FREE_BALANCE), amount, PostingCode.COOP_PAID)
+
+
+def _book_cost(
+    ctx: Context, number: int, find_credit: Callable[[int], bytes], amount: int, code: int, ref: bytes = b""
+) -> None:
+    """Book a committed cost against the account for the line's asset, and free the fund's reserve for it."""
     view = ctx.view
     line = get_line(view, number)
     fund = get_fund(view, line.fund)
     asset = fund.asset
     cost = account_key(ADDRESS_OF, Chart.EXPENSES, asset, number)
-    claim = account_key(payee, Chart.FREE_BALANCE, asset)
+    claim = find_credit(asset)
     open_account(view, cost)
     open_account(view, claim)
     leg(ctx, reserve_key(line.fund, asset), surplus_key(asset), amount, PostingCode.FUND_USED)
     note_released(ctx, asset, amount)
-    leg(ctx, cost, claim, amount, PostingCode.COOP_PAID)
+    leg(ctx, cost, claim, amount, code, ref)
     LINES.put(
         view, LINES.key(number), replace(line, spent=line.spent + amount, committed=line.committed - amount)
     )

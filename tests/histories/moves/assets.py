@@ -1,7 +1,7 @@
 """Cash, payments, custody, escrow and freezes."""
 
 from protocol.contracts.assets.records import ASSETS, AssetKind, AssetStatus
-from protocol.contracts.ledger.books import find_balance, list_balances
+from protocol.contracts.ledger.accounts import ACCOUNT
 from protocol.contracts.ledger.chart import Chart
 from tests.histories.declare import Moves
 from tests.protocol.founded import DAY, DOC
@@ -34,8 +34,9 @@ def withdraw(history):
 @moves.invariant
 def check_issued(world):
     for (number,), asset in world.rows(ASSETS).items():
-        balances = list_balances(world.view, number)
-        assert asset.issued == find_balance(balances, Chart.BANK) + find_balance(balances, Chart.CASH)
+        money = (Chart.BANK, Chart.CASH, Chart.IN_TRANSIT)
+        rows = [row for key, row in world.rows(ACCOUNT).items() if key[1] in money and key[2] == number]
+        assert asset.issued == sum(max(0, row.debit_balance) for row in rows)
 
 
 @moves.add("cancel_cash")

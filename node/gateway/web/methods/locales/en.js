@@ -50,6 +50,7 @@ export const TEXTS = {
   'office.custodian': 'custodian',
   'office.desk': 'member service',
   'office.directory': 'directory node',
+  'office.bookkeeper': 'bookkeeper',
   'office.manager': 'manager',
   'office.recorder': 'recorder',
   'office.scheduler': 'scheduler',

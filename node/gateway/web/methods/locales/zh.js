@@ -50,6 +50,7 @@ export const TEXTS = {
   'office.custodian': '存款银行',
   'office.desk': '柜台',
   'office.directory': '名录节点',
+  'office.bookkeeper': '记账员',
   'office.manager': '经理',
   'office.recorder': '记录员',
   'office.scheduler': '定时任务管理员',

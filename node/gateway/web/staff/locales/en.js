@@ -23,6 +23,7 @@ export const TEXTS = {
   'staff.office.directory': 'Directory node',
   'staff.office.engaged': 'Auditor',
   'staff.office.loan_officer': 'Loan officer',
+  'staff.office.bookkeeper': 'Bookkeeper',
   'staff.office.manager': 'Manager',
   'staff.office.recorder': 'Recorder',
   'staff.office.registrar': 'Registrar',

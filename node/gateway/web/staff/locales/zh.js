@@ -23,6 +23,7 @@ export const TEXTS = {
   'staff.office.directory': '名录节点',
   'staff.office.engaged': '审计员',
   'staff.office.loan_officer': '信贷员',
+  'staff.office.bookkeeper': '记账员',
   'staff.office.manager': '经理',
   'staff.office.recorder': '记录员',
   'staff.office.registrar': '登记员',

@@ -1,0 +1,158 @@
+"""Statements, assignments and reversals; the books follow the bank, and every open amount has its item."""
+
+from collections import Counter
+
+from protocol.contracts.assets.bank_accounts import compute_books_on
+from protocol.contracts.bank.keys import key_by_position
+from protocol.contracts.bank.lists import PART_ROWS, make_list
+from protocol.contracts.bank.records import (
+    ACCOUNTS,
+    BATCHES,
+    ENTRIES,
+    ITEMS,
+    AccountKind,
+    BatchState,
+    Row,
+    Target,
+    TargetKind,
+)
+from protocol.contracts.bank_links import waiting_key
+from protocol.contracts.ledger.accounts import get_account
+from protocol.contracts.ledger.chart import Chart
+from protocol.contracts.lending.records import LOANS
+from protocol.contracts.savings.records import ACCOUNTS as SAVINGS_ACCOUNTS
+from protocol.vm.records import to_value
+from tests.histories.declare import Moves
+from tests.protocol.founded import DAY
+
+moves = Moves("bank", weight=2)
+
+_NO_LIMITS = {"rules": (), "entry_maximum": 0, "daily_maximum": 0, "automatic_up_to": 0}
+
+
+@moves.invariant
+def check_items_make_up_their_entries(world):
+    sums = Counter()
+    for item in world.rows(ITEMS).values():
+        sums[item.account, item.key] += item.amount
+        assert item.settled <= abs(item.amount)
+    assert {key: amount for key, amount in sums.items() if key[1]} == {
+        key: entry.amount for key, entry in world.rows(ENTRIES).items()
+    }
+
+
+@moves.invariant
+def check_open_items_make_up_their_classes(world):
+    sums = Counter()
+    for item in world.rows(ITEMS).values():
+        sums[item.asset, item.open_class] += item.left
+    for linked in world.rows(ACCOUNTS).values():
+        for class_ in (Chart.IN_TRANSIT, Chart.UNEXPLAINED_DEBITS, Chart.UNIDENTIFIED_RECEIPTS):
+            account = get_account(world.view, waiting_key(class_, linked.terms.asset))
+            assert account.credit_balance == sums[linked.terms.asset, class_]
+
+
+@moves.invariant
+def check_only_entries_move_a_linked_account(world):
+    for (number,), linked in world.rows(ACCOUNTS).items():
+        terms, entries = linked.terms, world.rows(ENTRIES, number).values()
+        opening = compute_books_on(world.view, terms.asset, linked.holder, terms.start_day)
+        balance = get_account(world.view, linked.ledger_key).debit_balance
+        assert balance == opening + sum(entry.amount for entry in entries)
+
+
+@moves.add("link_account", at_first=1, weight=0.5)
+def link(history):
+    history.call(
+        "bank.link_account",
+        name=f"account {len(history.rows(ACCOUNTS))}",
+        kind=AccountKind.BANK,
+        asset=1,
+        custodian=history.pick(history.coop.bank.address, None),
+        numbers=(),
+        start_day=history.today - history.pick(1, 30),
+        opening=history.pick(None, None, history.amount()),
+        **_NO_LIMITS,
+    )
+
+
+@moves.add("change_account", weight=0.3)
+def change(history):
+    if found := history.pick_row(ACCOUNTS):
+        terms = found[1].terms
+        fixed = {name: getattr(terms, name) for name in ("kind", "asset", "custodian", "start_day")}
+        history.call("bank.change_account", account=found[0], numbers=(), **fixed, **_NO_LIMITS)
+
+
+def _draw_target(history, account):
+    """Return a target, and a signed amount that it would take."""
+    member, amount = history.number_of(history.member()), history.amount()
+    choices = [
+        (Target(TargetKind.SUSPENSE), history.pick(amount, -amount)),
+        (Target(TargetKind.TRANSIT), history.pick(amount, -amount)),
+        (Target(TargetKind.GENERAL, Chart.EXPENSES), -amount),
+        (Target(TargetKind.BUDGET_LINE, 1), -amount),
+        (Target(TargetKind.MEMBER, member), amount),
+        (Target(TargetKind.SHARES, member), amount),
+    ]
+    for kind, table in ((TargetKind.LOAN, LOANS), (TargetKind.SAVINGS, SAVINGS_ACCOUNTS)):
+        if found := history.pick_row(table):
+            choices += 2 * [(Target(kind, found[0]), amount)]
+    if found := history.pick_row(ITEMS, where=lambda item: item.is_open):
+        choices.append((Target(TargetKind.TRANSIT, found[0]), -found[1].left))
+    if found := history.pick_row(ENTRIES, account):
+        whole = -found[2].amount
+        choices += 2 * [
+            (Target(TargetKind.REVERSAL, original=found[1]), history.pick(whole, whole // 2 or 1))
+        ]
+    return history.pick(*choices)
+
+
+@moves.add("import_statement", "post", weight=6)
+def import_statement(history):
+    """Import a statement. Some entries are known, and some batches wait until another replaces them."""
+    if not (found := history.pick_row(ACCOUNTS)):
+        return
+    account, linked = found
+    rows, today, known = {}, history.today, history.rows(ENTRIES, account)
+    for _ in range(history.pick(0, 1, 3, 8)):
+        target, amount = _draw_target(history, account)
+        day = max(linked.terms.start_day + 1, today - history.pick(0, 0, 1, 9))
+        key = key_by_position(day, amount, 1)
+        rows[key] = Row(key, day, amount, target)
+    new = [row.amount for key, row in rows.items() if (account, key) not in known]
+    listing, parts = make_list(list(rows.values()))
+    history.call(
+        "bank.import_statement",
+        by=history.officer("treasurer"),
+        account=account,
+        root=listing.root,
+        rows=listing.rows,
+        credits=sum(max(amount, 0) for amount in new),
+        debits=sum(max(-amount, 0) for amount in new),
+        last_day=today,
+        closing=compute_books_on(history.view, linked.terms.asset, linked.holder, today) + sum(new),
+        difference=0,
+    )
+    for _ in range(2 if parts else 0):
+        yield history.pick(0, 0, DAY)
+        if found := history.pick_row(BATCHES, where=lambda batch: batch.listing == listing):
+            part = parts[found[1].done // PART_ROWS if found[1].state == BatchState.POSTING else 0]
+            plain = tuple(map(to_value, part.rows))
+            history.call("bank.post", batch=found[0], part=part.number, rows=plain, proof=part.proof)
+
+
+@moves.add("assign", weight=3)
+def assign(history):
+    if found := history.pick_row(ITEMS, where=lambda item: item.is_open):
+        number, item = found
+        target, amount = _draw_target(history, item.account)
+        amount = min(abs(item.left), history.pick(abs(amount), abs(item.left)))
+        by = history.officer("treasurer")
+        history.call("bank.assign", by=by, item=number, target=to_value(target), amount=amount)
+
+
+@moves.add("reopen")
+def reopen(history):
+    if found := history.pick_row(ITEMS, where=lambda item: not item.open_class):
+        history.call("bank.reopen", by=history.officer("treasurer"), item=found[0])

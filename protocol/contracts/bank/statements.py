@@ -3,6 +3,7 @@
 from functools import partial
 from typing import Annotated
 
+from protocol.codec import Value
 from protocol.contracts.acts import Act, Control, DutyKind, Step
 from protocol.contracts.assets.bank_accounts import compute_books_on
 from protocol.contracts.bank.accounts import PREPARERS, check_preparer, check_rules
@@ -38,7 +39,7 @@ from protocol.vm.values import Uint32
 from protocol.vm.view import View
 
 
-def _describe_import(ctx: Context, account: int, *fields: object) -> Act:
+def _describe_import(ctx: Context, account: int, *fields: Value) -> Act:
     """Ask for two officers. A difference that is new is judged like a journal entry of that amount."""
     view, difference = ctx.view, from_value(Statement, fields).difference
     linked, newest = get_linked(view, account), RECONCILIATIONS.get(view, RECONCILIATIONS.key(account))

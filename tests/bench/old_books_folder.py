@@ -11,8 +11,8 @@ from datetime import date, timedelta
 from pathlib import Path
 from xml.sax.saxutils import escape
 
-from node.backoffice.importer.parsing.dates import add_months
 from node.backoffice.importer.source_data import ImportOptions
+from node.common.spreadsheets.dates import add_months
 from node.common.spreadsheets.sheets import name_cell
 
 SHARE_PRICE = 500

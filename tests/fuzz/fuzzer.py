@@ -14,6 +14,8 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass, replace
 from typing import Any
 
+from node.client.statements.model import Options
+from node.client.statements.reading import read_statements
 from node.common.ipc.framing import FrameReader
 from node.common.ipc.messages import decode_message as decode_ipc
 from node.daemon.net.frames import FRAME_BYTES_MAX, FrameSplitter
@@ -50,6 +52,8 @@ from protocol.transition import check_admission
 from protocol.types import EpochNumber, Height, PublicKey, Seconds
 from protocol.vm.view import MemoryState
 from tests.fuzz.corpus import GENESIS_HASH, Corpus, build
+from tests.node.client.statements import written
+from tests.node.client.statements.samples import SAMPLES
 from tests.planted_faults import fail_on_faults
 
 fail_on_faults()  # or a fault would pass for a refusal
@@ -137,6 +141,17 @@ def _mux(data: bytes) -> object:
     return mux.take_output(1 << 16)
 
 
+def _statement(data: bytes) -> object:
+    """Read a bank statement. Its readers raise nothing at all: they answer with problems."""
+    return read_statements(data, Options("EUR")).to_json()
+
+
+def _list_statements() -> tuple[bytes, ...]:
+    samples = [*sorted(SAMPLES.glob("invented/*")), SAMPLES / "payroll/bank-04-12.csv"]
+    texts = [write(3) for kind, write in written.WRITERS.items() if kind != "xlsx"]
+    return (*texts, *(path.read_bytes() for path in samples))
+
+
 class _Rpc:
     """The dispatcher with every real method and its params; only what a method does is left out."""
 
@@ -172,6 +187,7 @@ def targets(corpus: Corpus) -> dict[str, tuple[Target, tuple[bytes, ...]]]:
         "ipc": (_ipc, corpus.ipc),
         "mux": (_mux, corpus.mux),
         "rpc": (_Rpc(), corpus.rpc),
+        "statement": (_statement, _list_statements()),
     }
 
 

@@ -2,7 +2,7 @@
 
 from cyclopts import App
 
-from node.cli.command_table import CommandTable
+from node.cli.command_table import CommandTable, Subcommands
 
 SECTIONS = {
     "Everyday banking": {
@@ -12,6 +12,7 @@ SECTIONS = {
         "request": "pay:request_payment",
         "standing-order": "cash:order_app",
         "cash": "cash:cash_app",
+        "bank": Subcommands("Read bank statements.", {"read": "bank_read:read"}),
         "statement": "statements:show_statement",
         "export": "statements:export_statement",
         "savings": "savings:savings_app",

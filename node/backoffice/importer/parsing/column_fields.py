@@ -8,7 +8,6 @@ from itertools import islice
 from typing import Final
 
 from node.backoffice.importer.parsing.account_classes import AccountClasses
-from node.backoffice.importer.parsing.dates import read_day
 from node.backoffice.importer.parsing.field_labels import FIELD_LABELS
 from node.backoffice.importer.parsing.findings import Choice, Finding
 from node.backoffice.importer.parsing.layout import Layout
@@ -17,6 +16,7 @@ from node.backoffice.importer.parsing.synonyms import Meaning, fold
 from node.backoffice.importer.parsing.time_units import parse_unit
 from node.common.i18n.message import _
 from node.common.spreadsheets.cell_refs import CellRef
+from node.common.spreadsheets.dates import read_day
 from node.common.spreadsheets.numbers import is_damaged, split_number
 from node.common.spreadsheets.sheets import UNCALCULATED, Cell, get_cell, name_cell, show
 

@@ -6,8 +6,8 @@ from datetime import date, timedelta
 from functools import lru_cache
 from typing import Final, NamedTuple
 
-from node.backoffice.importer.parsing.dates import add_months
 from node.backoffice.importer.source_data import OldRow, RepaymentMethod
+from node.common.spreadsheets.dates import add_months
 
 _MILLION: Final = 1_000_000
 _YEAR_DAYS: Final = 365

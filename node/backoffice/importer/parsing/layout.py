@@ -6,8 +6,8 @@ from dataclasses import dataclass
 from datetime import date
 from typing import Final
 
-from node.backoffice.importer.parsing.dates import find_days, read_day
 from node.backoffice.importer.parsing.synonyms import Vocabulary
+from node.common.spreadsheets.dates import find_days, read_day
 from node.common.spreadsheets.numbers import is_number
 from node.common.spreadsheets.sheets import Row, Sheet, get_cell, show
 

@@ -9,7 +9,6 @@ from dataclasses import replace
 from datetime import date
 from typing import Final, NamedTuple
 
-from node.backoffice.importer.parsing.dates import add_months, move_to_day
 from node.backoffice.importer.parsing.findings import Choice, Finding
 from node.backoffice.importer.parsing.instalments import Terms, build_rows, compute_simple_interest, is_crumb
 from node.backoffice.importer.parsing.loan_columns import METHODS
@@ -20,6 +19,7 @@ from node.backoffice.importer.parsing.time_units import PERIODS, ask_or_refuse
 from node.backoffice.importer.source_data import OldRow, ProductTerms
 from node.backoffice.importer.source_data import RepaymentMethod as Method
 from node.common.i18n.message import Message, _
+from node.common.spreadsheets.dates import add_months, move_to_day
 
 ROUNDING_PPM: Final = 1_000
 """Two amounts agree if they differ by no more than this share, or by one unit of the currency."""

@@ -8,7 +8,6 @@ from dataclasses import replace
 from datetime import date
 from typing import Final, NamedTuple
 
-from node.backoffice.importer.parsing.dates import move_to_day
 from node.backoffice.importer.parsing.findings import Choice, Finding
 from node.backoffice.importer.parsing.instalments import (
     Terms,
@@ -27,6 +26,7 @@ from node.backoffice.importer.parsing.loan_lines import YEARS_MAX, LoanLine
 from node.backoffice.importer.source_data import OldRow, ProductTerms
 from node.backoffice.importer.source_data import RepaymentMethod as Method
 from node.common.i18n.message import Message, _
+from node.common.spreadsheets.dates import move_to_day
 from protocol.finance.schedule import ROWS_MAX
 
 NO_TERMS: Final = "loan.no_terms"

@@ -11,7 +11,6 @@ from functools import cached_property
 from typing import Final
 
 from node.backoffice.importer.parsing.column_fields import OPEN, Column, Kind
-from node.backoffice.importer.parsing.dates import read_day
 from node.backoffice.importer.parsing.findings import Choice, Finding
 from node.backoffice.importer.parsing.particulars import read_particulars
 from node.backoffice.importer.parsing.questions import Findings
@@ -20,6 +19,7 @@ from node.backoffice.importer.parsing.typed_table import Table
 from node.backoffice.importer.source_data import OldDeposit, OldMember, OldStanding, Particulars
 from node.common.i18n.message import _
 from node.common.spreadsheets.cell_refs import CellRef, printable
+from node.common.spreadsheets.dates import read_day
 from node.common.spreadsheets.numbers import is_damaged
 
 NAME_FIELDS: Final = ("member.first", "member.middle", "member.name", "member.last")

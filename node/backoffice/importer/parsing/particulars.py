@@ -8,11 +8,11 @@ from collections.abc import Callable
 from typing import Final
 
 from node.backoffice.directory.details import BORN_YEAR_MIN, PHONES_MAX, Contacts, clean_contacts
-from node.backoffice.importer.parsing.dates import CERTAIN, read_day
 from node.backoffice.importer.parsing.typed_table import Table
 from node.backoffice.importer.source_data import Particulars
 from node.common.i18n.message import _
 from node.common.rpc_errors import RpcFailure
+from node.common.spreadsheets.dates import CERTAIN, read_day
 from node.common.spreadsheets.numbers import is_damaged
 
 _SEPARATOR: Final = re.compile(r"[/,;，；、]")

@@ -3,10 +3,10 @@
 from typing import Final
 
 from node.backoffice.importer.parsing.column_fields import Column
-from node.backoffice.importer.parsing.dates import read_day
 from node.backoffice.importer.parsing.findings import Choice, Finding
 from node.backoffice.importer.parsing.typed_table import Table
 from node.common.i18n.message import Message, _
+from node.common.spreadsheets.dates import read_day
 from node.common.spreadsheets.sheets import Cell, get_cell, show
 
 WRONG: Final = Choice("wrong", _("a mistake; it will be corrected in the file"))

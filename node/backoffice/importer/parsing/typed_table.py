@@ -9,7 +9,6 @@ from datetime import date
 from typing import Final
 
 from node.backoffice.importer.parsing.column_fields import Column, Kind
-from node.backoffice.importer.parsing.dates import CERTAIN, DAY_FIRST, MONTH_FIRST, read_day
 from node.backoffice.importer.parsing.findings import Choice, Finding
 from node.backoffice.importer.parsing.instalments import Period
 from node.backoffice.importer.parsing.layout import Layout, find_scale
@@ -28,6 +27,7 @@ from node.common.i18n.dates import say_long_date
 from node.common.i18n.message import Message, _
 from node.common.parsing import normalise
 from node.common.spreadsheets.cell_refs import CellRef
+from node.common.spreadsheets.dates import CERTAIN, DAY_FIRST, MONTH_FIRST, read_day
 from node.common.spreadsheets.numbers import (
     Written,
     compute_units,

@@ -1,12 +1,12 @@
 """Days as people and spreadsheets write them."""
 
 import re
+import unicodedata
 from calendar import monthrange
 from collections.abc import Iterator
 from datetime import date
 from typing import Final
 
-from node.backoffice.importer.parsing.synonyms import fold
 from node.common.parsing import normalise
 from node.common.spreadsheets.numbers import unwrap
 from node.common.spreadsheets.sheets import SERIAL_END, Cell, from_serial
@@ -107,5 +107,6 @@ def _list_days(found: re.Match[str], this_year: int) -> dict[str, date]:
 def _number_month(text: str) -> int:
     if text.isdecimal():
         return int(text)
-    fitting = [number for number, names in enumerate(_MONTHS, 1) if f" {fold(text)}" in f" {names}"]
+    plain = re.sub(r"[\W_]", "", unicodedata.normalize("NFKD", text).casefold())
+    fitting = [number for number, names in enumerate(_MONTHS, 1) if f" {plain}" in f" {names}"]
     return fitting[0] if len(fitting) == 1 else 0

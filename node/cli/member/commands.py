@@ -4,7 +4,7 @@ from cyclopts import App
 
 from node.cli.command_table import CommandTable, Subcommands
 
-SECTIONS = {
+SECTIONS: dict[str, dict[str, str | Subcommands]] = {
     "Everyday banking": {
         "me": "overview:me",
         "due": "due_list:show_due",

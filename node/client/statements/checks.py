@@ -20,6 +20,9 @@ DECIMALS_MAX: Final = 8
 PROBLEMS_MAX: Final = 20
 """Problems of one code that are reported."""
 
+FIRST_SHORT_YEAR: Final = 1980
+"""A year of two digits lies in the hundred years from this one."""
+
 _AMOUNT: Final = re.compile(r"[-+]?(?=\.?[0-9])([0-9]*)(?:\.([0-9]*))?")
 _SHOWN_CHARACTERS: Final = 40
 

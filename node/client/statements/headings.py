@@ -9,7 +9,7 @@ from functools import cache
 from importlib.resources import files
 from typing import Final
 
-from node.client.statements.checks import Refusal, quote
+from node.client.statements.checks import FIRST_SHORT_YEAR, Refusal, quote
 from node.common.i18n.message import _
 from node.common.spreadsheets.dates import read_day
 from node.common.spreadsheets.numbers import split_number, unwrap
@@ -22,8 +22,8 @@ COLUMN_NAMES: Final = (
     "day", *MONEY, "side", "currency", "text", "reference", "party", "party_account", "status", "skip",
 )  # fmt: skip
 """What `--columns` may call a column."""
-PIVOT_YEAR: Final = 2060
-"""With this as the present year, a year of two digits lies between 1980 and 2079, as in MT940."""
+PIVOT_YEAR: Final = FIRST_SHORT_YEAR + 80
+"""The reader of dates puts a year of two digits at most 80 years before this one."""
 
 _BRACKETS: Final = re.compile(r"[(\[]([^()\[\]]*)[)\]]")
 _TRAILING_CODE: Final = re.compile(r"(?:^| )(?:in )?([A-Z]{3})$|^([A-Z]{3}) ")

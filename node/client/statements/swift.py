@@ -34,8 +34,6 @@ _SUBFIELD: Final = re.compile(r"\?([0-9]{2})")
 _NAME: Final = re.compile(r"/NAME/([^/]*)")
 _COUNTERPARTY: Final = re.compile(r"/CNTP/([^/]*)/[^/]*/([^/]*)")
 _IBAN: Final = re.compile(r"/IBAN/([^/]*)")
-_LAST_CENTURY: Final = 80
-"""A year of two digits from this one on is in the twentieth century."""
 
 
 @dataclass(slots=True)
@@ -118,8 +116,7 @@ def _read_amount(field: _Field, found: re.Match[str]) -> Decimal:
 
 
 def _read_year(found: re.Match[str]) -> int:
-    year = int(found["year"])
-    return year + (1900 if year >= _LAST_CENTURY else 2000)
+    return checks.FIRST_SHORT_YEAR + (int(found["year"]) - checks.FIRST_SHORT_YEAR) % 100
 
 
 def _read_balance(field: _Field) -> tuple[Decimal, str, date | None]:

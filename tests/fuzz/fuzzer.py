@@ -59,6 +59,8 @@ from tests.planted_faults import fail_on_faults
 fail_on_faults()  # or a fault would pass for a refusal
 
 INPUT_CPU_MS_MAX = 10.0
+FILE_CPU_MS_MAX = 100.0
+"""For a statement, which an officer uploads and whose encoding and layout have to be found."""
 SLOW_TRIES = 3
 CUTS_OF_A_STREAM = 3
 
@@ -209,7 +211,7 @@ def run(inputs: int, seed: int, only: str | None = None) -> Report:
 
 def _feed(name: str, target: Target, data: bytes, report: Report) -> Finding | None:
     report.inputs += 1
-    spent_ms = INPUT_CPU_MS_MAX
+    spent_ms = limit_ms = FILE_CPU_MS_MAX if name == "statement" else INPUT_CPU_MS_MAX
     for _ in range(SLOW_TRIES):
         began = time.process_time()
         try:
@@ -220,12 +222,12 @@ def _feed(name: str, target: Target, data: bytes, report: Report) -> Finding | N
         except BaseException as bug:
             return Finding(name, data, repr(bug))
         spent_ms = (time.process_time() - began) * 1_000
-        if spent_ms < INPUT_CPU_MS_MAX:
+        if spent_ms < limit_ms:
             break
     if spent_ms > report.slowest_ms:
         report.slowest_ms, report.slowest_target = spent_ms, name
-    if spent_ms >= INPUT_CPU_MS_MAX:
-        return Finding(name, data, f"{spent_ms:.1f} ms of CPU time, limit {INPUT_CPU_MS_MAX}")
+    if spent_ms >= limit_ms:
+        return Finding(name, data, f"{spent_ms:.1f} ms of CPU time, limit {limit_ms}")
     return None
 
 

@@ -41,11 +41,20 @@ _TEXTS: Final = (
 _DETAIL_IDS: Final = ("/Refs/EndToEndId", "/Refs/InstrId", "/Refs/PmtInfId", "/Refs/MsgId")
 _ENTRY_IDS: Final = ("/NtryRef", "/NtryDtls/Btch/PmtInfId", "/NtryDtls/Btch/MsgId")
 _DETAIL_AMOUNTS: Final = ("/Amt", "/AmtDtls/TxAmt/Amt", "/AmtDtls/InstdAmt/Amt")
+_PARTY_PATHS: Final = ("/Nm", "/Pty/Nm", "Acct/Id/IBAN", "Acct/Id/Othr/Id")
+_KEPT: Final = frozenset((
+    *_TEXTS, *_DETAIL_IDS, *_ENTRY_IDS, *_DETAIL_AMOUNTS,
+    *(f"/RltdPties/{role}{path}" for role in ("Dbtr", "Cdtr") for path in _PARTY_PATHS),
+    "/Acct/Id/IBAN", "/Acct/Id/Othr/Id", "/Acct/Ccy", "/Tp/CdOrPrtry/Cd", "/Dt/Dt", "/Dt/DtTm", "/CdtDbtInd",
+    "/Sts", "/Sts/Cd", "/Sts/Prtry", "/BookgDt/Dt", "/BookgDt/DtTm", "/ValDt/Dt", "/ValDt/DtTm", "/RvslInd",
+    "/RtrInf", "/AcctSvcrRef", "/AddtlNtryInf",
+))  # fmt: skip
+"""The paths that are read. Nothing else is kept, so unknown elements cost no memory."""
 
 
 @dataclass(slots=True)
 class _Record:
-    """An element with the texts of all that it contains, by their paths."""
+    """An element with the texts that are read from it, by their paths."""
 
     name: str
     line: int
@@ -134,14 +143,13 @@ class _Document:
         if len(path) > PATH_CHARACTERS_MAX or name == "Ntry":
             raise refuse_field(name_line(self._parser.CurrentLineNumber), "XML", path)
         self._paths.append(path)
-        if "Ccy" in attributes:
+        if "Ccy" in attributes and path in _KEPT:
             record.texts[f"{path}@Ccy"] = [attributes["Ccy"].strip()]
 
     def _end(self, __: str) -> None:
         if path := self._paths.pop():
-            text = "".join(self._text).strip()
-            if text or path == "/RtrInf":
-                self._records[-1].texts.setdefault(path, []).append(text)
+            if path in _KEPT:
+                self._records[-1].texts.setdefault(path, []).append("".join(self._text).strip())
             self._text.clear()
             return
         record = self._records.pop()

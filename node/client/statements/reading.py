@@ -6,7 +6,7 @@ from pathlib import Path
 from typing import Final
 
 from node.client.statements import camt, headings, ofx, swift, tables
-from node.client.statements.checks import Findings, Refusal, refuse_cut_off, refuse_doctype
+from node.client.statements.checks import Findings, Refusal, name_line, refuse_cut_off, refuse_doctype
 from node.client.statements.model import Options, Problem, Reading
 from node.common.i18n.message import Message, _
 from node.common.spreadsheets import text_files, workbook_files
@@ -81,7 +81,7 @@ def _read(data: bytes, findings: Findings) -> None:
     _check_is_table(head)
     is_ended = text.endswith(("\n", "\r", "\x1a"))
     del text
-    encoding = max(encodings, key=lambda one: _count_headings(data, one))
+    encoding = max(encodings, key=lambda one: _count_headings(data, one)) if encodings[1:] else encodings[0]
     sheet = text_files.read_text("", data, encoding, headings.is_heading, None)
     return tables.read_tables([sheet], findings, is_ended=is_ended)
 
@@ -117,5 +117,8 @@ def _check_is_table(head: str) -> None:
         raise refuse_doctype()
     if head.startswith((":20:", "{1:")) or (head.startswith("<") and re.search(r"camt\.05[234]", head)):
         raise refuse_cut_off()
-    if not head or head.startswith(("<", "{")) or re.search("[\x00-\x08]", head):
+    if not head or head.startswith(("<", "{")) or len(re.findall("[\x00-\x08]", head)) > len(head) // 50:
         raise _refuse_format(_("This file is not a statement."))
+    if "\0" in head:
+        text = _("The file contains a NUL character, which does not belong in a text. Download it again.")
+        raise Refusal("damaged", name_line(head.count("\n", 0, head.index("\0")) + 1), text)

@@ -24,6 +24,8 @@ from node.common.i18n.message import _
 _OPTIONS: Final = mt940.Options.all()
 _ENTRY: Final = mt940.tags.StatementGLS().re
 """The variant that takes a customer's reference of any length, such as the IBAN that ASN Bank puts there."""
+_ENTRY_CHARACTERS: Final = 1_000
+"""So much of a line is matched. The standard allows 80, and the pattern needs memory for each character."""
 _BALANCE: Final = mt940.tags.OpeningBalance().re
 
 _FIELD: Final = re.compile(r"(?:\{[1-4]:.*?)?:(20)(?=:)|:([0-9]{2}[A-Z]?|NS)(?=:)")
@@ -143,7 +145,7 @@ def _read_day(found: re.Match[str]) -> date | None:
 
 
 def _read_entry(field: _Field, notes: list[_Field]) -> Entry:
-    found = _ENTRY.match(field.lines[0].strip())
+    found = _ENTRY.match(field.lines[0].strip()[:_ENTRY_CHARACTERS])
     day = _read_day(found) if found else None
     # Without a transaction type, the rest of a damaged amount would pass for the customer's reference.
     if not found or not day or not (found["id"] or re.match("[A-Z]|$", found["customer_reference"])):

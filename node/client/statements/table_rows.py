@@ -8,7 +8,7 @@ from decimal import Decimal
 from typing import Final, NamedTuple
 
 from node.client.statements.cells import Amounts, Days, is_amount
-from node.client.statements.checks import Refusal, quote, refuse_cut_off
+from node.client.statements.checks import Refusal, parse_decimal, quote, refuse_cut_off
 from node.client.statements.headings import (
     MONEY,
     Layout,
@@ -159,9 +159,9 @@ class Rows:
 
     def _is_skipped(self, at: int, row: Row) -> bool:
         status = read_text(self._get(row, "status"))
-        if self._layout.format == "mpesa" and status:
-            return status.casefold() != "completed"
         meaning = load_words("statuses").get(fold(status)) if status else "booked"
+        if meaning is None and self._layout.format == "mpesa" and self._get(row, "balance") is None:
+            return True
         if meaning is None:
             text = _(
                 "It is not known whether an entry with the status {status} is booked. If all entries are, "
@@ -224,7 +224,8 @@ class Rows:
             text = _("A second table with other headings begins here. Save each table in a file of its own.")
             raise Refusal("columns", name_row(self._sheet, at), text)
         written = read_text(self._get(row, "day"))
-        if self._has_amount(row) and self._is_skipped(at, row):
+        status = load_words("statuses").get(fold(read_text(self._get(row, "status"))))
+        if self._has_amount(row) and status == "skipped":
             self._contents.skipped += 1
         elif self._has_amount(row) and all(one is None or is_amount(one) for one in row) and not written:
             self._state_unlabelled(at, row)
@@ -307,6 +308,7 @@ class Rows:
             self._state_balance(label, at, row)
             return
         if isinstance(value, str) and _COUNT_AND_SUM.match(value):
-            value = value.partition("共")[2]
-        if is_amount(value):
+            # A sentence keeps its decimal point when a spreadsheet changes that of the amounts.
+            self._state(label, parse_decimal(value.partition("共")[2].strip(" 元")), at)
+        elif is_amount(value):
             self._state(label, self._amounts.read(value, at), at)

@@ -61,6 +61,20 @@ def test_camt_details_are_parts_only_if_they_add_up():
     assert (other.parts, other.references) == ((), ("RF60P0000002",))
 
 
+def test_camt_gives_the_payer_and_the_text():
+    payer = "<RltdPties><Dbtr><Nm>Ann</Nm></Dbtr><DbtrAcct><Id><IBAN>DE12</IBAN></Id></DbtrAcct></RltdPties>"
+    inside = details(f"{payer}<RmtInf><Ustrd>March</Ustrd></RmtInf>") + "<AddtlNtryInf>SEPA</AddtlNtryInf>"
+    (entry,) = read_one(
+        camt_document(camt_entry("7", inside=f"<AcctSvcrRef>B7</AcctSvcrRef>{inside}"))
+    ).entries
+    assert (entry.party, entry.party_account, entry.text, entry.bank_ref) == (
+        "Ann",
+        "DE12",
+        "March SEPA",
+        "B7",
+    )
+
+
 def test_a_camt_return_is_a_reversal_whose_party_is_the_original_creditor():
     parties = "<RltdPties><Dbtr><Nm>Our co-op</Nm></Dbtr><Cdtr><Pty><Nm>Ann</Nm></Pty></Cdtr></RltdPties>"
     returned = camt_entry("7", inside=details(parties + "<RtrInf><Rsn><Cd>AC04</Cd></Rsn></RtrInf>"))

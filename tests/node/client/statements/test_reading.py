@@ -55,7 +55,7 @@ def test_a_changed_byte_never_changes_an_amount_between_two_balances_silently(ki
     middle = read_one(data).entries[1].amount  # The others can pass for a different opening balance.
     for at in range(len(data)):
         found = read(data[:at] + b'7x,"\n'[at % 5 :][:1] + data[at + 1 :])
-        if not found.problems and not found.statements[0].skipped:
+        if not found.problems:
             amounts = [entry.amount for one in found.statements for entry in one.entries]
             assert len(amounts) == 3 and middle in amounts, data[max(at - 30, 0) : at + 1]
 

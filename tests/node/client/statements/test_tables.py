@@ -53,6 +53,7 @@ PROBLEMS = {
     "damaged: row 3: This row looks like an entry": HEAD + FIRST + SECOND.replace(",", ";"),
     "damaged: row 3: The file is cut off": HEAD + FIRST + "2027-03-15,Rent,3",
     "damaged: row 4: The file is cut off": "Date,Amount\n2027-03-04,1.50\n2027-03-04,2.50\n2027-03-15,12",
+    "damaged: line 3: The file contains a NUL": TABLE.replace("Rent", "Rent\0"),
     "damaged: row 1: This entry is above": FIRST + HEAD + SECOND,
     "damaged: row 3: It is not clear": "Date,Debit,Credit\n2027-03-04,5,\n2027-03-05,-5,\n",
     "damaged: row 2: It is not clear": "Date,Amount\n2027-03-04,5.00\n2027-03-05,5.00 CR\n",
@@ -147,6 +148,11 @@ def test_mpesa_gives_receipts_charges_reversals_and_payers():
     charges = [(entry.bank_ref, entry.amount) for entry in statement.entries if entry.charge]
     assert charges == [("XCA0000005", -9), ("XCA0000006", -11)]
     assert [entry.linked_ref for entry in statement.entries if entry.reversal] == ["XCA0000004"]
+
+
+def test_the_newest_mpesa_entry_is_not_left_out_for_an_odd_status():
+    assert len(list_entries(MPESA.replace("Completed", "Ｃompleted.", 1), currency=None)) == 11
+    assert "the status 'Compleet'" in find_problem(MPESA.replace("Completed", "Compleet", 1), currency=None)
 
 
 def test_mpesa_dates_must_lie_in_the_period_of_the_statement():

@@ -50,6 +50,7 @@ class DutyKind(Choice):
     STAFF_STOP: Final = 14
     ELECTED_STOP: Final = 15
     CONTACT_CHANGE: Final = 16
+    PAY_OUT: Final = 17
 
 
 class Limits(Record):

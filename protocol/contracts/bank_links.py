@@ -42,6 +42,8 @@ class TargetKind(Choice):
     LOAN: Final = 7
     SAVINGS: Final = 8
     REVERSAL: Final = 9
+    PAYOUT: Final = 10
+    PAYOUT_BATCH: Final = 11
 
 
 WAITING_KINDS: Final = (TargetKind.SUSPENSE,)

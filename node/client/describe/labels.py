@@ -47,6 +47,8 @@ NUMBERED: Final = {
     "loan": _("{n}", "number of a loan"),
     "loan product": _("{n}", "number of a loan product"),
     "member": _("{n}", "number of a member"),
+    "pay-out": _("{n}", "number of a pay-out"),
+    "pay-out batch": _("{n}", "number of a pay-out batch"),
     "plan": _("{n}", "number of a plan"),
     "proposal": _("{n}", "number of a proposal"),
     "proposal type": _("{n}", "number of a proposal type"),

@@ -96,6 +96,8 @@ CODES: Final = {
     PostingCode.CASH_REVERSED: _("cash deposit reversed", "posting"),
     PostingCode.SAVINGS_REVERSED: _("deposit to savings account {savings} reversed", "posting"),
     PostingCode.CLAIM_WRITTEN_OFF: _("claim on a member written off", "posting"),
+    PostingCode.PAYOUT: _("pay-out to an outside account", "posting"),
+    PostingCode.PAYOUT_RETURNED: _("pay-out returned by the bank", "posting"),
     PostingCode.NOMINEE_PAID: _("share of an estate paid to a nominee", "posting"),
     PostingCode.NOMINEE_HELD: _("share of an estate held for a nominee", "posting"),
     PostingCode.BANK_RECEIPT: _("received through the bank", "posting"),

@@ -21,6 +21,7 @@ DUTY_NAMES: Final = {
     "staff_stop": _("stop of an employee", "duty"),
     "elected_stop": _("stop of an elected officer", "duty"),
     "contact_change": _("change of phone or email", "duty"),
+    "pay_out": _("batch of pay-outs", "duty"),
 }
 
 

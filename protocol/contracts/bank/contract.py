@@ -2,8 +2,19 @@
 
 from typing import Final
 
-from protocol.contracts.bank import accounts, assignments, events, queries, records, statements
+from protocol.contracts.bank import (
+    accounts,
+    assignments,
+    events,
+    payout_batches,
+    payout_records,
+    payout_requests,
+    queries,
+    records,
+    statements,
+)
 from protocol.contracts.bank.errors import BankError
+from protocol.contracts.bank.payout_errors import PayoutError
 from protocol.contracts.bank_links import LINKS
 from protocol.vm.contract import Contract
 from protocol.vm.events import event_types
@@ -26,6 +37,10 @@ CONTRACT: Final = Contract(
         records.STATEMENTS,
         records.RECONCILIATIONS,
         records.PAST_RECONCILIATIONS,
+        payout_records.DESTINATIONS,
+        payout_records.PAYOUTS,
+        payout_records.PAYOUT_BATCHES,
+        payout_records.PAYOUT_COUNTER,
     ),
     methods=(
         accounts.link_account,
@@ -34,6 +49,15 @@ CONTRACT: Final = Contract(
         statements.post,
         assignments.assign,
         assignments.reopen,
+        payout_requests.add_destination,
+        payout_requests.remove_destination,
+        payout_requests.request_payout,
+        payout_requests.cancel_payout,
+        payout_requests.expire_payout,
+        payout_batches.make_payout_batch,
+        payout_batches.approve_payout_batch,
+        payout_batches.send_payout_batch,
+        payout_batches.fail_payout,
     ),
     queries=(
         queries.query_accounts,
@@ -48,10 +72,16 @@ CONTRACT: Final = Contract(
         queries.query_batch,
         queries.query_reconciliation,
         queries.query_reconciliations,
+        payout_requests.query_destinations,
+        payout_requests.query_payouts,
+        payout_requests.query_payout,
+        payout_batches.query_payout_batch,
     ),
     events=(
         *event_types(events.AccountSet, events.StatementApproved, events.Reconciled),
         *event_types(events.Received, events.TakenBack, events.Assigned, events.Reopened),
+        *event_types(payout_records.DestinationAdded, payout_records.DestinationRemoved),
+        *event_types(payout_records.PayoutChanged, payout_records.PayoutBatchChanged),
     ),
-    errors=(*BankError.types(),),
+    errors=(*BankError.types(), *PayoutError.types()),
 )

@@ -3,6 +3,7 @@
 from protocol.contracts.assets.bank_accounts import compute_books_on
 from protocol.contracts.assets.custody import Attestation, record_attestation
 from protocol.contracts.bank.events import Reconciled
+from protocol.contracts.bank.payout_records import sum_under_way
 from protocol.contracts.bank.records import (
     ITEMS,
     OPEN_ITEMS,
@@ -47,6 +48,7 @@ def reconcile(ctx: Context, number: int, batch: Batch, statement: Statement) -> 
         unidentified=summarise_open_items(view, asset, Chart.UNIDENTIFIED_RECEIPTS),
         signers=batch.signers,
         recorded=int(environment.time),
+        payouts=sum_under_way(view, asset, linked.terms.kind),
     )
     PAST_RECONCILIATIONS.put(view, PAST_RECONCILIATIONS.key(account, number), row)
     ctx.emit(Reconciled(account, number, day, asset, row.difference))

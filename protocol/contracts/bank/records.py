@@ -199,6 +199,7 @@ class Reconciliation(Record):
     unidentified: Annotated[Waiting, "class 2180, likewise, without cash that awaits a second count"]
     signers: Signers
     recorded: Time
+    payouts: Annotated[Amount, "on hold for pay-outs to this kind of account, when it was recorded"] = 0
 
     def is_overdue(self, today: int) -> bool:
         """Return whether it is so old that members should be warned."""

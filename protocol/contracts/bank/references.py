@@ -16,6 +16,8 @@ KINDS: Final = {
     "C": TargetKind.SHARES,
     "L": TargetKind.LOAN,
     "S": TargetKind.SAVINGS,
+    "P": TargetKind.PAYOUT,
+    "B": TargetKind.PAYOUT_BATCH,
 }
 NUMBER_MAX: Final = 9_999_999
 

@@ -4,6 +4,7 @@ from typing import Final
 
 from protocol.contracts import allocation
 from protocol.contracts.allocation import Move
+from protocol.contracts.bank import payout_entries
 from protocol.contracts.bank.errors import BankError
 from protocol.contracts.bank.movements import (
     Handler,
@@ -169,6 +170,8 @@ HANDLERS: Final[dict[int, Handler]] = {
     TargetKind.SHARES: _FOR_MEMBERS,
     TargetKind.LOAN: _FOR_MEMBERS,
     TargetKind.SAVINGS: _FOR_MEMBERS,
+    TargetKind.PAYOUT: payout_entries.HANDLER,
+    TargetKind.PAYOUT_BATCH: payout_entries.HANDLER,
 }
 
 

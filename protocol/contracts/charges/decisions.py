@@ -41,6 +41,7 @@ NOTICE_DAYS: Final = 30
 
 _TAKEN_BY: Final[dict[int, tuple[str, int]]] = {
     Occasion.CASH_OUT: ("assets", 3),
+    Occasion.PAY_OUT: ("bank", 1),
     Occasion.DISBURSEMENT: ("lending", 3),
     Occasion.EXIT: ("settlement", 1),
 }

@@ -109,6 +109,11 @@ def _journal_limits(view: View, asset: int) -> Limits:
     return Limits(tiers.first, tiers.second, three, board, wait_days=3)
 
 
+def _payout_limits(view: View, asset: int) -> Limits:
+    """Return limits by which two officers approve 1,000 share prices a day for one account."""
+    return Limits(0, multiply(get_tiers(view, asset).second, 100), ANY, ANY)
+
+
 def _waiver_limits(view: View, asset: int) -> Limits:
     """Return limits by which one officer waives in a period what a product allows for one decision."""
     products = [get_product(view, PRODUCTS.parts(key)[0]) for key, _ in PRODUCTS.scan(view)]
@@ -160,5 +165,6 @@ _DUTIES: Final = (
         (REGISTRAR, CASHIER, SUPERVISORS),
         waits_alone=True,
     ),
+    Duty(DutyKind.PAY_OUT, _payout_limits, (TREASURER,), period_days=1, is_money=True),
 )
 DUTIES: Final = {duty.number: duty for duty in _DUTIES}

@@ -163,5 +163,7 @@ class PostingCode(Choice):
     BANK_DEBIT: Final = 3704
     BANK_REVERSED: Final = 3706
     BANK_OPENING: Final = 3708
+    PAYOUT: Final = 3720
+    PAYOUT_RETURNED: Final = 3722
 
     BROUGHT_IN: Final = 4902

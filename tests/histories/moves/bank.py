@@ -5,6 +5,16 @@ from collections import Counter
 from protocol.contracts.assets.bank_accounts import compute_books_on
 from protocol.contracts.bank.keys import key_by_position
 from protocol.contracts.bank.lists import PART_ROWS, make_list
+from protocol.contracts.bank.payout_records import (
+    DESTINATION_WAIT_SECONDS,
+    DESTINATIONS,
+    PAYOUT_BATCHES,
+    PAYOUTS,
+    REQUEST_SECONDS,
+    PayoutBatchState,
+    PayoutState,
+    clearing_key,
+)
 from protocol.contracts.bank.records import (
     ACCOUNTS,
     BATCHES,
@@ -17,8 +27,11 @@ from protocol.contracts.bank.records import (
     TargetKind,
 )
 from protocol.contracts.bank_links import waiting_key
+from protocol.contracts.charging.actions import quote_charges
+from protocol.contracts.charging.records import Occasion, sum_items
 from protocol.contracts.ledger.accounts import get_account
 from protocol.contracts.ledger.chart import Chart
+from protocol.contracts.ledger.holds import get_hold
 from protocol.contracts.lending.records import LOANS
 from protocol.contracts.savings.records import ACCOUNTS as SAVINGS_ACCOUNTS
 from protocol.vm.records import to_value
@@ -98,6 +111,11 @@ def _draw_target(history, account):
     for kind, table in ((TargetKind.LOAN, LOANS), (TargetKind.SAVINGS, SAVINGS_ACCOUNTS)):
         if found := history.pick_row(table):
             choices += 2 * [(Target(kind, found[0]), amount)]
+    if found := history.pick_row(PAYOUTS, where=lambda payout: payout.sent):
+        amount = found[1].amount
+        choices += 6 * [(Target(TargetKind.PAYOUT, found[0]), history.pick(-amount, -amount, amount))]
+    if found := history.pick_row(PAYOUT_BATCHES, where=lambda batch: batch.total):
+        choices += 4 * [(Target(TargetKind.PAYOUT_BATCH, found[0]), -found[1].total)]
     if found := history.pick_row(ITEMS, where=lambda item: item.is_open):
         choices.append((Target(TargetKind.TRANSIT, found[0]), -found[1].left))
     if found := history.pick_row(ENTRIES, account):
@@ -156,3 +174,71 @@ def assign(history):
 def reopen(history):
     if found := history.pick_row(ITEMS, where=lambda item: not item.open_class):
         history.call("bank.reopen", by=history.officer("treasurer"), item=found[0])
+
+
+# --- pay-outs
+
+moves.leave_out("expire_payout", reason="the chain runs it")
+
+
+@moves.invariant
+def check_exactly_the_payouts_under_way_are_on_hold(world):
+    held = Counter()
+    for payout in world.rows(PAYOUTS).values():
+        assert get_hold(world.view, payout.hold).is_pending == payout.is_under_way
+        assert bool(payout.job) == (payout.state == PayoutState.REQUESTED)
+        assert bool(payout.sent) == (PayoutState.SENT <= payout.state <= PayoutState.RETURNED)
+        held[clearing_key(payout.asset, payout.kind)] += payout.amount * payout.is_under_way
+    for key, amount in held.items():
+        account = get_account(world.view, key)
+        assert (account.credits_pending, account.credit_balance) == (amount, 0)
+
+
+@moves.invariant
+def check_no_payout_is_in_two_files(world):
+    sent = [number for batch in world.rows(PAYOUT_BATCHES).values() if batch.sent for number in batch.payouts]
+    assert len(sent) == len(set(sent))
+
+
+@moves.add("add_destination", "request_payout", "cancel_payout", weight=4, at_first=2)
+def request_payouts(history):
+    owner, digest = history.member(), history.random.randbytes(32)
+    history.call("bank.add_destination", owner=owner, kind=AccountKind.BANK, digest=digest)
+    yield DESTINATION_WAIT_SECONDS
+    for _ in range(3):
+        amount = history.amount()
+        charges = sum_items(quote_charges(history.view, Occasion.PAY_OUT, 1, amount))
+        number = history.call(
+            "bank.request_payout", owner=owner, asset=1, amount=amount, destination=digest, charges=charges
+        )
+        if number and history.chance(0.2):
+            history.call("bank.cancel_payout", owner=owner, payout=number)
+    yield history.pick(0, 0, DAY, REQUEST_SECONDS)
+    yield from pay_out(history)
+
+
+@moves.add("remove_destination", weight=0.5)
+def remove_destination(history):
+    if found := history.pick_row(DESTINATIONS):
+        history.call("bank.remove_destination", owner=found[0], digest=found[1])
+
+
+@moves.add("make_payout_batch", "approve_payout_batch", "send_payout_batch")
+def pay_out(history):
+    wanted = tuple(number for (number,), row in history.rows(PAYOUTS).items() if row.job)
+    by, linked = history.officer("treasurer"), history.pick_row(ACCOUNTS)
+    if linked and wanted:
+        history.call("bank.make_payout_batch", by=by, account=linked[0], payouts=wanted[:8])
+    if found := history.pick_row(PAYOUT_BATCHES, where=lambda batch: batch.state == PayoutBatchState.MADE):
+        history.call("bank.approve_payout_batch", by=by, batch=found[0], asset=1, total=found[1].total)
+    yield history.pick(0, DAY, 3 * DAY)
+    if found := history.pick_row(
+        PAYOUT_BATCHES, where=lambda batch: batch.state == PayoutBatchState.APPROVED
+    ):
+        history.call("bank.send_payout_batch", by=by, batch=found[0])
+
+
+@moves.add("fail_payout")
+def fail_payout(history):
+    if found := history.pick_row(PAYOUTS, where=lambda payout: payout.is_under_way and not payout.job):
+        history.call("bank.fail_payout", by=history.officer("treasurer"), payout=found[0])

@@ -101,10 +101,8 @@ def test_at_most_32_charges_are_in_force_and_their_names_differ():
 
 
 def test_no_charge_is_decided_on_an_action_that_would_not_take_it():
-    coop = staffed()
-    assert coop.send(coop.directors[0], make(Occasion.PAY_OUT)).code == ChargesError.NO_SERVICE
     older = staffed(form=1)
     older.take(CONTRACT)
-    for on in (Occasion.CASH_OUT, Occasion.DISBURSEMENT, Occasion.EXIT):
+    for on in (Occasion.CASH_OUT, Occasion.PAY_OUT, Occasion.DISBURSEMENT, Occasion.EXIT):
         assert older.by_founders(make(on)) == ChargesError.NO_SERVICE
     assert older.by_founders(make(Occasion.MONTH)) == 0

@@ -20,6 +20,7 @@ ROWS = (
     DutyKind.STAFF_STOP,
     DutyKind.ELECTED_STOP,
     DutyKind.CONTACT_CHANGE,
+    DutyKind.PAY_OUT,
 )
 
 

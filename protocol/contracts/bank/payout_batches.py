@@ -1,0 +1,165 @@
+"""What officers do with pay-outs: make a batch, approve it, send it, and declare that a pay-out has failed.
+
+Making a batch binds nothing. A pay-out that stands in two batches is paid by the one that is approved first.
+"""
+
+from typing import Annotated
+
+from protocol.contracts.acts import Act, Control, DutyKind, Step
+from protocol.contracts.bank import payouts
+from protocol.contracts.bank.accounts import PREPARERS, check_preparer
+from protocol.contracts.bank.payout_errors import PayoutError
+from protocol.contracts.bank.payout_records import (
+    AWAITING_BANK,
+    PAYOUT_BATCHES,
+    Payout,
+    PayoutBatch,
+    PayoutBatchChanged,
+    PayoutBatchId,
+    PayoutBatchState,
+    PayoutId,
+    PayoutIds,
+    PayoutState,
+    get_payout,
+    get_payout_batch,
+)
+from protocol.contracts.bank.payout_requests import count_up
+from protocol.contracts.bank.payouts import change_state, get_in_state, is_payable
+from protocol.contracts.bank.records import ID, RECONCILIATIONS, AccountId, get_linked
+from protocol.contracts.treasury.records import TREASURER
+from protocol.money import check_amount, compute_day
+from protocol.vm.context import Context, QueryContext, fail
+from protocol.vm.declare import method, query
+from protocol.vm.records import replace
+from protocol.vm.values import Amount, AssetId
+
+
+def _get_batch(ctx: Context, number: int, state: int) -> PayoutBatch:
+    batch, words = get_payout_batch(ctx.view, number), PayoutBatchState.words()
+    if batch.state != state:
+        fail(PayoutError.PAYOUT_STATE, "bank.payout_batch_state", words[state], words[batch.state])
+    return batch
+
+
+def _list_payable(ctx: Context, batch: PayoutBatch, state: int) -> list[tuple[int, Payout]]:
+    view, now = ctx.view, ctx.environment.time
+    terms = get_linked(view, batch.account).terms
+    rows = [(number, get_payout(view, number)) for number in batch.payouts]
+    return [(number, row) for number, row in rows if row.state == state and is_payable(view, row, terms, now)]
+
+
+def _put_batch(ctx: Context, number: int, batch: PayoutBatch, rows: list[tuple[int, Payout]]) -> int:
+    """Store a batch with the pay-outs that remain in it; returns their total."""
+    total = check_amount(sum([row.amount for _, row in rows]))
+    batch = replace(batch, payouts=tuple([one for one, _ in rows]), total=total)
+    PAYOUT_BATCHES.put(ctx.view, PAYOUT_BATCHES.key(number), batch)
+    ctx.emit(PayoutBatchChanged(number, get_linked(ctx.view, batch.account).terms.asset, total, batch.state))
+    return total
+
+
+@method(
+    ID,
+    35,
+    *PREPARERS,
+    gas=200,
+    control=Control(DutyKind.ROUTINE),
+    zh="把{payouts}编成一批，从{account}号银行账户付出",
+)
+def make_payout_batch(ctx: Context, account: AccountId, payouts: PayoutIds) -> PayoutBatchId:
+    """Collect requested pay-outs into a batch that is paid from one account; returns its number."""
+    check_preparer(ctx)
+    batch = PayoutBatch(account, tuple(sorted(dict.fromkeys(payouts))), 0)
+    rows = _list_payable(ctx, batch, PayoutState.REQUESTED)
+    if not rows or len(rows) != len(payouts):
+        fail(PayoutError.NOT_PAYABLE, "bank.payable", len(payouts), len(rows))
+    number = count_up(ctx.view, "batches")
+    _put_batch(ctx, number, batch, rows)
+    return number
+
+
+def _describe_approval(ctx: Context, batch: int, asset: int, total: int) -> Act:
+    """Add the batch to its account's sum of the day. An officer's own pay-out in it is no interest."""
+    holder = get_linked(ctx.view, get_payout_batch(ctx.view, batch).account).holder
+    return Act(DutyKind.PAY_OUT, (), total, asset, holder, Step.TWO)
+
+
+@method(
+    ID,
+    36,
+    *PREPARERS,
+    gas=200,
+    control=Control(DutyKind.PAY_OUT, _describe_approval),
+    zh="批准{batch}，合计{total}",
+)
+def approve_payout_batch(
+    ctx: Context,
+    batch: PayoutBatchId,
+    asset: AssetId,
+    total: Annotated[Amount, "of the batch as it was made"],
+) -> Amount:
+    """Approve a batch of pay-outs, with a second officer; returns the total of those still wanted."""
+    check_preparer(ctx)
+    made = _get_batch(ctx, batch, PayoutBatchState.MADE)
+    if (asset, total) != (get_linked(ctx.view, made.account).terms.asset, made.total):
+        fail(PayoutError.BATCH_DIFFERS, "bank.payout_total", made.total, total)
+    rows = _list_payable(ctx, made, PayoutState.REQUESTED)
+    if not rows:
+        fail(PayoutError.NOT_PAYABLE, "bank.payable", len(made.payouts), 0)
+    for number, row in rows:
+        change_state(ctx, number, replace(row, account=made.account, batch=batch), PayoutState.APPROVED)
+    return _put_batch(ctx, batch, replace(made, state=PayoutBatchState.APPROVED), rows)
+
+
+@method(ID, 37, *PREPARERS, gas=200, control=Control(DutyKind.ROUTINE), zh="登记{batch}已发给银行")
+def send_payout_batch(ctx: Context, batch: PayoutBatchId) -> Amount:
+    """Record that an approved batch goes to the bank, before its file is written; returns its total.
+
+    *Rule*: a pay-out from an account that has been frozen since the approval is cancelled instead.
+    """
+    check_preparer(ctx)
+    approved, now = _get_batch(ctx, batch, PayoutBatchState.APPROVED), int(ctx.environment.time)
+    rows = _list_payable(ctx, approved, PayoutState.APPROVED)
+    for number, row in rows:
+        change_state(ctx, number, replace(row, sent=now), PayoutState.SENT)
+    for number in approved.payouts:
+        if (row := get_payout(ctx.view, number)).state == PayoutState.APPROVED:
+            payouts.cancel(ctx, number, row)
+    return _put_batch(ctx, batch, replace(approved, state=PayoutBatchState.SENT, sent=now), rows)
+
+
+def _describe_failure(ctx: Context, payout: int) -> Act:
+    row = get_payout(ctx.view, payout)
+    return Act(DutyKind.REVIEW, (row.owner,), row.amount, row.asset, checkers=(TREASURER,))
+
+
+@method(
+    ID,
+    38,
+    *PREPARERS,
+    gas=100,
+    control=Control(DutyKind.REVIEW, _describe_failure),
+    zh="认定{payout}未能付出，退回预留的款项和收费",
+)
+def fail_payout(ctx: Context, payout: PayoutId) -> bool:
+    """Declare with a second officer that a pay-out has failed, which releases its amount and its charges.
+
+    *Rule*: one that was sent needs a statement that ends after that day. One that was only approved is
+    cancelled.
+    """
+    check_preparer(ctx)
+    row = get_in_state(ctx.view, payout, *AWAITING_BANK, PayoutState.APPROVED)
+    if row.state == PayoutState.APPROVED:
+        payouts.cancel(ctx, payout, row)
+        return True
+    newest = RECONCILIATIONS.get(ctx.view, RECONCILIATIONS.key(row.account))
+    sent_on = compute_day(row.sent, ctx.environment.utc_offset_seconds)
+    if newest is None or newest.day <= sent_on:
+        fail(PayoutError.NO_LATER_STATEMENT, "bank.later_statement")
+    payouts.fail(ctx, payout)
+    return True
+
+
+@query(ID)
+def query_payout_batch(ctx: QueryContext, batch: PayoutBatchId) -> PayoutBatch | None:
+    """Return a batch of pay-outs."""
+    return PAYOUT_BATCHES.get(ctx.view, PAYOUT_BATCHES.key(batch))

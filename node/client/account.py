@@ -351,11 +351,11 @@ class Account(Reader):
     def prepare_record(self, who: int | Address, **changes: str | Sequence[str]) -> "Prepared":
         """Upload a person's first or changed record, as a registrar, and prepare to sign it.
 
-        A change of `phones` or `email` is filed, and counts after a second officer's approval or two days.
+        A change of `phones`, `email` or `accounts` counts after a second officer's approval or two days.
 
         Args:
-            changes: Any of name, phones (a list), email, id_type, id_number, born, address, next_of_kin,
-                old_number and branch.
+            changes: Any of name, phones (a list), email, accounts (a list), id_type, id_number, born,
+                address, next_of_kin, old_number and branch.
 
         Raises:
             Failure: a value is not valid, nothing changes, or another member has that ID number.

@@ -16,7 +16,7 @@ from protocol.contracts.directory.records import EntryKind
 from protocol.types import Address
 
 DETAILS: Final = ("name", "id_type", "id_number", "born", "address", "next_of_kin", "old_number", "branch")
-CONTACTS: Final = ("phones", "email")
+CONTACTS: Final = ("phones", "email", "accounts")
 _START_POLLS: Final = 40
 _POLL_SECONDS: Final = 0.25
 _ABSENT: Final = ("directory.not_here", "rpc.no_method", "rpc.not_yours")

@@ -21,9 +21,14 @@ PHONE_DIGITS_MIN: Final = 7
 PHONE_DIGITS_MAX: Final = 15
 PHONE_KEY_DIGITS: Final = 9
 """Phone numbers are found by so many last digits, which leaves out the prefix of the country or the trunk."""
+ACCOUNTS_MAX: Final = 3
+ACCOUNT_CHARS_MIN: Final = 6
+ACCOUNT_CHARS_MAX: Final = 34
+"""Of a bank account number, which is at most as long as an IBAN."""
 BORN_YEAR_MIN: Final = 1850
 
 _PHONE: Final = re.compile(r"\(?\+?[0-9][0-9 ().-]*")
+_ACCOUNT: Final = re.compile(r"[A-Z0-9][A-Z0-9 ./-]*")
 _EMAIL: Final = re.compile(r"[^@\s,;<>]+@[^@\s,;<>]+\.[^@\s,;<>]+")
 _DIGEST: Final = re.compile(r"0x[0-9a-f]{64}")
 _CONTROL: Final = re.compile("[\x00-\x08\x0e-\x1f\x7f-\x9f\u202a-\u202e\u2066-\u2069\ud800-\udfff]")
@@ -50,10 +55,15 @@ class Details(Struct, frozen=True, forbid_unknown_fields=True, rename="camel"):
 
 
 class Contacts(Struct, frozen=True, forbid_unknown_fields=True, rename="camel"):
-    """Where payments and warnings reach a person; the main phone number comes first."""
+    """Where payments and warnings reach a person; the main phone number comes first.
+
+    `accounts` are the numbers of the person's bank accounts. A transfer from one of them is credited to the
+    person even without a payment reference.
+    """
 
     phones: tuple[str, ...] = ()
     email: str = ""
+    accounts: tuple[str, ...] = ()
 
 
 def refuse_field(field: str, problem: Message) -> RpcFailure:
@@ -132,7 +142,29 @@ def clean_contacts(contacts: Contacts) -> Contacts:
     email = clean_text("email", contacts.email, LONG_FIELD_CHARS_MAX)
     if email and not _EMAIL.fullmatch(email):
         raise refuse_field("email", _("it must be one address such as name@example.org"))
-    return Contacts(phones, email)
+    return Contacts(phones, email, _clean_accounts(contacts.accounts))
+
+
+def _clean_accounts(typed: tuple[str, ...]) -> tuple[str, ...]:
+    numbers = tuple(dict.fromkeys([read_account_number(one) for one in typed if one.strip()]))
+    if len(numbers) > ACCOUNTS_MAX:
+        raise refuse_field("accounts", _("a person can have at most {most} numbers", most=ACCOUNTS_MAX))
+    if not all(numbers):
+        problem = _(
+            "an account number has {least} to {most} digits and letters",
+            least=ACCOUNT_CHARS_MIN,
+            most=ACCOUNT_CHARS_MAX,
+        )
+        raise refuse_field("accounts", problem)
+    return numbers
+
+
+def read_account_number(text: str) -> str:
+    """Return the digits and capital letters of an account number; nothing for other text or a masked one."""
+    text = unicodedata.normalize("NFKC", text).strip().upper()
+    number = re.sub("[^A-Z0-9]", "", text) if _ACCOUNT.fullmatch(text) and "XXX" not in text else ""
+    is_number = ACCOUNT_CHARS_MIN <= len(number) <= ACCOUNT_CHARS_MAX and not number.isalpha()
+    return number if is_number else ""
 
 
 def read_phone(text: str) -> str:

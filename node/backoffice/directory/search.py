@@ -14,7 +14,14 @@ from collections.abc import Iterable
 from itertools import islice
 from typing import Final
 
-from node.backoffice.directory.details import PHONE_KEY_DIGITS, Contacts, Details, has_chinese, read_phone
+from node.backoffice.directory.details import (
+    PHONE_KEY_DIGITS,
+    Contacts,
+    Details,
+    has_chinese,
+    read_account_number,
+    read_phone,
+)
 from node.backoffice.directory.reading import Files
 from node.wallet.kyc_vault import plain_number
 from protocol.contracts.directory.entries import walk_changed
@@ -32,6 +39,7 @@ _ACCOUNT_CHARS: Final = 40
 _PHONE: Final = "#"
 _ID: Final = "="
 _OLD_NUMBER: Final = "~"
+_BANK_ACCOUNT: Final = "$"
 _LETTERS: Final = str.maketrans(
     {"ø": "o", "ł": "l", "đ": "d", "ı": "i", "æ": "ae", "œ": "oe"}
     | dict.fromkeys("'\u2018\u2019\u02bc", "")
@@ -59,6 +67,7 @@ def read_member_number(text: str) -> int | None:
 def _make_line(details: Details, contacts: Contacts) -> str:
     exact = [(_PHONE, read_phone(phone)[-PHONE_KEY_DIGITS:]) for phone in contacts.phones]
     exact += [(_ID, plain_number(details.id_number)), (_OLD_NUMBER, plain_number(details.old_number))]
+    exact += [(_BANK_ACCOUNT, number) for number in contacts.accounts]
     words = [f" {word}" for word in split_words(details.name)]
     return "".join([*words, *[f"\t{mark}{value}" for mark, value in exact if value], "\t"])
 
@@ -130,6 +139,7 @@ class SearchIndex:
         exact = dict.fromkeys(first)
         if any(map(str.isdigit, text)):
             exact |= dict.fromkeys([*self.find_old_number(text), *self.find_phone(text), *self.find_id(text)])
+            exact |= dict.fromkeys(self.find_bank_account(text))
         named = self._find_name(text)
         if listed := {account.hex() for account in exact}:
             named = [line for line in named if line[-_ACCOUNT_CHARS:] not in listed]
@@ -144,6 +154,11 @@ class SearchIndex:
     def find_id(self, text: str) -> list[Address]:
         """Return who has an ID number; spaces, dashes and case do not count."""
         return self._find_exact(_ID, plain_number(text)) if _CODE.fullmatch(text) else []
+
+    def find_bank_account(self, text: str) -> list[Address]:
+        """Return who has a bank account of this number."""
+        number = read_account_number(text)
+        return self._find_exact(_BANK_ACCOUNT, number) if number else []
 
     def find_old_number(self, text: str) -> list[Address]:
         """Return who had a member number in the previous system."""

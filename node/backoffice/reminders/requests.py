@@ -43,7 +43,8 @@ def _warn_subjects(number: int, row: Request, needs: list[Need]) -> Iterator[Sha
     for subject, need in gravest.items():
         if need.duty == DutyKind.CONTACT_CHANGE:
             text = _(
-                "Request {n} changes your phone number or email. Reject it if you did not ask for that",
+                "Request {n} changes your phone number, email or bank account. Reject it if you did not ask "
+                "for that",
                 n=number,
             )
             command, facts = f"coop approvals reject {number}", {"request": number}

@@ -37,6 +37,7 @@ _LABELS: Final = {
     "name": _("name", "field of a record"),
     "phones": _("phones", "field of a record"),
     "email": _("email", "field of a record"),
+    "accounts": _("bank accounts", "field of a record"),
     "idType": _("ID type", "field of a record"),
     "idNumber": _("ID number", "field of a record"),
     "born": _("born", "field of a record"),
@@ -164,6 +165,7 @@ def edit(
     name: str | None = None,
     phone: Annotated[tuple[str, ...] | None, Parameter(negative=())] = None,
     email: str | None = None,
+    bank_account: Annotated[tuple[str, ...] | None, Parameter(negative=())] = None,
     id_type: str | None = None,
     id_number: str | None = None,
     born: str | None = None,
@@ -175,13 +177,14 @@ def edit(
 ) -> None:
     """Enter a person or change their record, as a registrar. An empty value clears a field.
 
-    A changed phone number or email address takes a second officer, or two days.
+    A changed phone number, email address or bank account takes a second officer, or two days.
 
     Args:
         who: Member number, contact or address.
         name: Full name.
         phone: Phone number; repeat for each, the main one first.
         email: Email address.
+        bank_account: IBAN or number of an account from which the person pays; repeat for each.
         id_type: Kind of ID document.
         id_number: Number of the ID document.
         born: Date of birth, such as 1984-03-14.
@@ -192,7 +195,19 @@ def edit(
         dry_run: Show what would happen, without signing anything; the node discards the upload after a day.
     """
     actor = open_actor()
-    values = (name, id_type, id_number, born, address, next_of_kin, old_number, branch, phone, email)
+    values = (
+        name,
+        id_type,
+        id_number,
+        born,
+        address,
+        next_of_kin,
+        old_number,
+        branch,
+        phone,
+        email,
+        bank_account,
+    )
     given = zip((*directory.DETAILS, *directory.CONTACTS), values, strict=True)
     changes = {field: value for field, value in given if value is not None}
     upload = directory.upload_change(actor.signer, _find_person(actor, who), changes)

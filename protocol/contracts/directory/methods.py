@@ -115,9 +115,9 @@ def set_identity(ctx: Context, account: Address, previous: Previous, commitment:
 # --- contact details
 
 
-@method(ID, 4, Role(REGISTRAR), gas=40, zh="为{account}提出新的电话或电子邮箱")
+@method(ID, 4, Role(REGISTRAR), gas=40, zh="为{account}提出新的电话、电子邮箱或银行账号")
 def propose_contacts(ctx: Context, account: Address, commitment: Commitment) -> bool:
-    """Propose a new phone number or email address, which the directory keeps while the change waits."""
+    """Propose new contact details, which the directory keeps while the change waits."""
     _check_has_record(ctx, account)
     earlier = find_entry(ctx.view, account, EntryKind.PROPOSED_CONTACTS)
     previous = None if earlier is None else earlier.commitment
@@ -135,10 +135,10 @@ def _describe_contacts(_ctx: Context, account: Address, *_: Value) -> Act:
     Role(REGISTRAR),
     gas=60,
     control=Control(DutyKind.CONTACT_CHANGE, _describe_contacts),
-    zh="更改{account}的电话或电子邮箱",
+    zh="更改{account}的电话、电子邮箱或银行账号",
 )
 def set_contacts(ctx: Context, account: Address, previous: Previous, commitment: Commitment) -> bool:
-    """Change a person's phone numbers or email address to those that were proposed."""
+    """Change a person's phone numbers, email address or bank accounts to those that were proposed."""
     replace_entry(ctx, account, EntryKind.CONTACTS, previous, commitment)
     key = ENTRIES.key(account, EntryKind.PROPOSED_CONTACTS, commitment)
     if ENTRIES.get(ctx.view, key) is None:

@@ -10,7 +10,7 @@ import * as TABLES from './locales/*.js';
 addTexts(TABLES);
 
 const BY_OFFICE = 0;
-const SHOWN_FIELDS = 'name phones email idType idNumber born address nextOfKin oldNumber branch'.split(' ');
+const SHOWN_FIELDS = 'name phones email accounts idType idNumber born address nextOfKin oldNumber branch'.split(' ');
 const PICTURES = ['photo', 'signature'];
 
 /** @param {string[]} rest */

@@ -55,6 +55,8 @@ def test_what_is_typed_is_stored_on_one_line_in_composed_form():
             )
         ],
         ("phones", tuple(f"070000001{n}" for n in range(PHONES_MAX + 1))),
+        *[("accounts", (text,)) for text in ("12345", "1" * 35, "DE12****1014", "6222XXXX1014", "savings")],
+        ("accounts", tuple(f"11002200{n}" for n in range(4))),
         *[("email", text) for text in ("ada", "ada@example", "a@example.org, b@example.org")],
     ],
     ids=lambda value: ascii(value)[:20],

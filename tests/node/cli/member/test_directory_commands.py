@@ -42,6 +42,14 @@ def test_a_founding_names_its_directory_nodes_or_leaves_the_decision_to_the_memb
         Founded(members=5, directory={"nodes": ["south"]})
 
 
+def test_a_bank_account_counts_after_a_second_officer_or_two_days_and_is_then_found(town):
+    town.ok("reg", "--yes directory edit 4 --bank-account 'de12 0000 0000 0000 0010 14'")
+    assert "Matches: 0" in town.ok("till", "directory search DE12000000000000001014")
+    town.coop.wait(2 * DAY + 60)
+    assert "member 4" in town.ok("till", "directory search DE12000000000000001014")
+    assert "bank accounts DE12000000000000001014" in town.ok("m0", "directory show")
+
+
 def test_staff_search_show_and_edit_and_a_member_sees_only_their_own_record(town):
     assert "member 4   Tumaini Wambiro   0700 000010" in town.ok("till", "directory search wambiro tum")
     assert "north" in town.ok("d0", "directory") and "Matches: 0" in town.ok("till", "directory search zz")

@@ -5,6 +5,7 @@ export const TEXTS = {
   'profile.changes': 'Recent changes',
   'profile.earlier': 'Earlier days',
   'profile.empty': '(none)',
+  'profile.field.accounts': 'Bank accounts',
   'profile.field.address': 'Address',
   'profile.field.born': 'Date of birth',
   'profile.field.branch': 'Branch',

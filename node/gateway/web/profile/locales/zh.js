@@ -5,6 +5,7 @@ export const TEXTS = {
   'profile.changes': '最近的变更',
   'profile.earlier': '更早的记录',
   'profile.empty': '（无）',
+  'profile.field.accounts': '银行账号',
   'profile.field.address': '住址',
   'profile.field.born': '出生日期',
   'profile.field.branch': '网点',

@@ -73,7 +73,8 @@ function journalEntry({ told, accountNames }) {
 }
 
 function compareContacts({ contacts, proposedContacts }) {
-  const list = ({ phones, email }) => [...phones, email].filter(Boolean).join(t('staff.comma')) || '–';
+  const list = ({ phones, email, accounts }) =>
+    [...phones, email, ...accounts].filter(Boolean).join(t('staff.comma')) || '–';
   return facts([t('approvals.contacts.old'), list(contacts)], [t('approvals.contacts.new'), list(proposedContacts)]);
 }
 

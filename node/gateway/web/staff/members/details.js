@@ -28,19 +28,21 @@ const PROPS = {
   phones: { inputmode: 'tel' },
   email: { inputmode: 'email' },
 };
-const ORDER = ['name', 'idType', 'idNumber', 'phones', 'born', 'email', 'branch', 'address', 'nextOfKin', 'oldNumber'];
+const ORDER = 'name idType idNumber phones born email branch address nextOfKin oldNumber accounts'.split(' ');
+const splitList = (text) => (text ?? '').normalize('NFKC').split(/[,;]/);
 
 /** Fill the form from a record, and remember which version it was. @param {any} record */
 export function fillForm(record) {
   const { details, contacts } = record;
   clearDraft();
   for (const name of TEXTS) draft[name] = details?.[name] ?? '';
-  Object.assign(draft, { phones: contacts?.phones.join(', ') ?? '', email: contacts?.email ?? '', base: record });
+  for (const name of ['phones', 'accounts']) draft[name] = contacts?.[name].join(', ') ?? '';
+  Object.assign(draft, { email: contacts?.email ?? '', base: record });
 }
 
 const readForm = (base) => ({
   details: { ...base?.details, ...Object.fromEntries(TEXTS.map((name) => [name, draft[name] ?? ''])) },
-  contacts: { phones: (draft.phones ?? '').normalize('NFKC').split(/[,;]/), email: draft.email ?? '' },
+  contacts: { phones: splitList(draft.phones), email: draft.email ?? '', accounts: splitList(draft.accounts) },
   previous: base?.commitment ?? null,
   previousContacts: base?.contactsCommitment ?? null,
 });
@@ -144,12 +146,17 @@ export function describeChange({ field, old, new: now }) {
 }
 
 function listEdits(base, { details, contacts }) {
-  const phones = (list) =>
+  const join = (list) =>
     (list ?? [])
       .map((one) => one.trim())
       .filter(Boolean)
       .join(', ');
-  const flatten = (one, other) => ({ ...one, email: other?.email, phones: phones(other?.phones) });
+  const flatten = (one, other) => ({
+    ...one,
+    email: other?.email,
+    phones: join(other?.phones),
+    accounts: join(other?.accounts),
+  });
   const [before, after] = [flatten(base.details, base.contacts), flatten(details, contacts)];
   return [...ORDER, ...PICTURES]
     .map((field) => ({ field, old: before[field] ?? '', new: (after[field] ?? '').trim() }))

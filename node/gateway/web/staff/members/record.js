@@ -34,12 +34,13 @@ export function detailsPanel({ member, record }) {
     born: details.born && describeBorn(details.born),
     phones: contacts.phones.join(', '),
     email: contacts.email,
+    accounts: contacts.accounts.join(', '),
     address: details.address,
     nextOfKin: details.nextOfKin,
     branch: details.branch,
     oldNumber: details.oldNumber,
   };
-  const waiting = proposed && [...proposed.phones, proposed.email].filter(Boolean).join(', ');
+  const waiting = proposed && [...proposed.phones, proposed.email, ...proposed.accounts].filter(Boolean).join(', ');
   return panel(
     t('members.personal'),
     edit,

@@ -161,6 +161,7 @@ export const TEXTS = {
   'members.field.born': 'Date of birth',
   'members.field.phones': 'Phone numbers',
   'members.field.email': 'Email',
+  'members.field.accounts': 'Bank accounts',
   'members.field.address': 'Address',
   'members.field.nextOfKin': 'Next of kin',
   'members.field.oldNumber': 'Number in the old books',

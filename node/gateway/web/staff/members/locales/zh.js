@@ -156,6 +156,7 @@ export const TEXTS = {
   'members.field.born': '出生日期',
   'members.field.phones': '电话',
   'members.field.email': '电子邮箱',
+  'members.field.accounts': '银行账号',
   'members.field.address': '住址',
   'members.field.nextOfKin': '亲属联系人',
   'members.field.oldNumber': '旧账社员号',

@@ -8,6 +8,7 @@ from typing import Any, Protocol
 
 from node.client.arguments import pin_program
 from node.client.context import Context
+from node.client.instructions import list_calls, name_call
 from node.client.json_values import from_hex
 from node.client.lookups import check_list_length
 from node.common.failure import Exit, Failure
@@ -71,6 +72,17 @@ def fetch_item(account: Officer, name: str) -> dict[str, Any]:
 def make_approval(account: Officer, item: dict[str, Any]) -> Value:
     """Return the call that approves an item. The hash is computed here, from the calls that were shown."""
     number, digest = item["number"], crypto.sha256(from_hex(item["program"]))
+    named = (
+        [name_call(call) for call in list_calls(from_hex(item["program"]))] if item["program"] != "0x" else []
+    )
+    if any(call is not None and call.name == "bank.import_statement" for call in named):
+        raise Failure(
+            NOTHING_SIGNED,
+            _("a bank statement is approved only by comparing it with your own download."),
+            _("download it from the bank, and run: coop bank approve {n} FILE", n=number),
+            "statement.needs_copy",
+            Exit.USAGE,
+        )
     match item["source"]:
         case "payment":
             return spending.approve.instruction(number)
@@ -80,7 +92,12 @@ def make_approval(account: Officer, item: dict[str, Any]) -> Value:
             return decisions.approve.instruction(number)
         case "program":
             return multisig.approve.instruction(account.address, number, digest)
-    return requests.approve.instruction(number, digest)
+    return make_request_approval(item)
+
+
+def make_request_approval(item: dict[str, Any]) -> Value:
+    """Return the call that approves a request, whatever its calls are."""
+    return requests.approve.instruction(item["number"], crypto.sha256(from_hex(item["program"])))
 
 
 def make_withdrawal(account: Officer, item: dict[str, Any]) -> Value:

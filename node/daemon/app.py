@@ -37,6 +37,7 @@ from node.daemon.crash_report import report_crash
 from node.daemon.ipc.handlers import NodeHandlers
 from node.daemon.ipc.listener import IpcServer
 from node.daemon.jobs.access_log import record_days
+from node.daemon.jobs.bank_posting import post_statements
 from node.daemon.jobs.directory_keeper import DirectoryKeeper
 from node.daemon.jobs.peer_journal import PeerJournal
 from node.daemon.jobs.surplus_allocation import ListMaker
@@ -238,6 +239,7 @@ class Daemon:
             nursery.start_soon(self.directory.run)
             nursery.start_soon(self.lists.run, self.new_block)
             nursery.start_soon(self._list_sender.run, self.new_block)
+            nursery.start_soon(post_statements, self.config.lists_path, self.store, *sender, self.new_block)
             nursery.start_soon(self.ballots.run, self.intake, self.clock)
             nursery.start_soon(self.broadcast.run)
             nursery.start_soon(self._tidy_readers)

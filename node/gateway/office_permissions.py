@@ -12,6 +12,7 @@ from node.gateway.offices import (
     ANY_OFFICE,
     AUDITOR,
     BOARD,
+    BOOKKEEPER,
     CASHIER,
     COMMITTEE,
     COMPLIANCE,
@@ -29,6 +30,7 @@ COUNTER: Final = (CASHIER, DESK, REGISTRAR, *READ_ALL)
 TILLS: Final = (CASHIER, CUSTODIAN, TREASURER, *READ_ALL)
 LENDING: Final = (LOAN_OFFICER, COMMITTEE, *READ_ALL)
 ACCOUNTING: Final = (TREASURER, *READ_ALL)
+BANKING: Final = (BOOKKEEPER, *ACCOUNTING)
 STAFF: Final = (CASHIER, DESK, REGISTRAR, LOAN_OFFICER, COMMITTEE, TREASURER, COMPLIANCE, *READ_ALL)
 """Who opens the file of one member at a time."""
 
@@ -85,6 +87,13 @@ TABLE: Final = (
     Row((ANY_OFFICE,), "staff_listFindings", Log.NEVER),
     Row((SUPERVISORS,), "staff_drawSample staff_listAccess staff_listOverrides"),
     Row(READ_ALL, "staff_getSystem", Log.NEVER),
+    # Bank
+    Row(BANKING, "bank_getPart bank_listAccounts bank_listOpenItems bank_putFile", Log.NEVER),
+    Row(BANKING, "bank_checkStatement bank_item bank_previewAssignment bank_previewStatement"),
+    Row(BANKING, "bank_memberItems", shows_books=True),
+    Row(BANKING, "bank_entries bank_entry bank_entryItems bank_openItems", shows_books=True),
+    Row(BANKING, "bank_batch bank_books bank_days", Log.NEVER, shows_books=True),
+    Row((BOOKKEEPER, *STAFF), "bank_getReferences", shows_books=True),
     # Governance, Products and staff, and All actions
     Row((ANY_OFFICE,), "gov_rehearse staff_listRoles", Log.NEVER),
     Row(READ_ALL, "staff_listOffices terms_getForm terms_prepare", Log.NEVER),

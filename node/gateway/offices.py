@@ -6,6 +6,7 @@ from node.gateway.engagements import list_engagements
 from node.gateway.service import Call
 from protocol.contracts.assets.records import AUDITOR as AUDITOR
 from protocol.contracts.auth import REGISTRAR as REGISTRAR
+from protocol.contracts.bank.records import BOOKKEEPER as BOOKKEEPER
 from protocol.contracts.controls.officers import Officers
 from protocol.contracts.controls.roles import CASHIER as CASHIER
 from protocol.contracts.controls.roles import CUSTODIAN as CUSTODIAN

@@ -10,6 +10,10 @@ PARAM_TEXTS: Final = {
         name: f"address of the {name}"
         for name in ("account", "cashier", "holder", "officer", "owner", "payee")
     },
+    "bank_batch.batch": "number of the batch",
+    "bank_item.item": "number of the item",
+    "bank_entry.key": "of the entry",
+    "bank_entryItems.key": "of the entry",
     "accountClass": "class in the chart of accounts; the free balance when left out",
     "address": "address of the account",
     "module_describe.name": "name of the module",

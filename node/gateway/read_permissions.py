@@ -75,7 +75,7 @@ directory_retention docs_viewKey gov_get gov_getTally gov_list ledger_period led
 lending_products lending_options
 lending_quote lending_total loan_getRisk members_eligibleAt members_role members_roleDelay members_rules
 mempool_getStatus module_describe node_getInfo node_getLimits node_getStatus opening_state
-charges_charge charges_inForce charges_quote
+bank_accounts charges_charge charges_inForce charges_quote
 lending_outages net_getEndpoints privacy_status
 registry_convictions registry_modules registry_parameters registry_paused registry_pending registry_ready
 registry_takenOver registry_upgrades registry_versions rpc.discover
@@ -123,6 +123,7 @@ FOR_ACTIVE_MEMBERS: Final = frozenset({"treasury_bookings", "treasury_waiting"})
 """Also for treasurers, who approve these and need not be members."""
 _GOVERNANCE_NAMES: Final = """
 approvals_listOfficers controls_acceptedPairs controls_board controls_cashCeiling controls_duties
+bank_getStatus bank_reconciliation bank_reconciliations
 controls_getPowers controls_officers controls_stop controls_stops
 """
 FOR_MEMBERS_AND_OFFICERS: Final = frozenset({*_GOVERNANCE_NAMES.split(), "member_getAccounts"})
@@ -251,7 +252,7 @@ OWN: Final[dict[str, tuple[str, _Owns]]] = {
     ),
     **_all_of("address", _is_address, "staff_getSession"),
     **_all_of("address", _is_address, "approvals_list loan_listClosed member_getDue"),
-    **_all_of("address", _is_address, "charges_owed loan_listGuarantees"),
+    **_all_of("address", _is_address, "bank_getReferences charges_owed loan_listGuarantees"),
     **_all_of("account", _is_address, "controls_mark controls_requestsAbout"),
     **_all_of("account", _is_address, "directory_file directory_getOwnEntry directory_getRecord"),
     **_all_of("officer", _is_address, "controls_stop"),

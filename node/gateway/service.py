@@ -34,6 +34,7 @@ from node.gateway.page_files import Site
 from node.gateway.pending_items import PendingItems
 from node.gateway.report_worker import ReportWorker
 from node.gateway.request_resources import Work
+from node.gateway.statement_uploads import StatementUploads
 from node.store.store import Store
 from node.store.verified_reads import RowDamaged, VerifiedReader
 from protocol.addresses import choose_hrp, format_address
@@ -133,6 +134,7 @@ class Service:
         self.arrears = ArrearsIndex()
         self.report_worker = ReportWorker(store, home)
         self.relay = Relay()
+        self.statements = StatementUploads()
         self.directory = DirectoryService(store, daemon, home)
         self._submitted: OrderedDict[TxId, bytes] = OrderedDict()
         self._submitted_bytes = 0

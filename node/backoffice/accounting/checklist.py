@@ -5,6 +5,7 @@ from functools import partial
 from itertools import takewhile
 from typing import Final, NamedTuple
 
+from node.backoffice.bank.status import AccountStatus, list_statuses
 from node.backoffice.risk.day_balances import Books
 from node.common.i18n.message import Message, _
 from node.common.journal.model import format_amount
@@ -13,6 +14,7 @@ from protocol.addresses import choose_hrp, format_address
 from protocol.contracts.assets.custody import compute_books
 from protocol.contracts.assets.records import CUSTODIANS, Custodian, get_asset
 from protocol.contracts.audit.records import FINDINGS, UNSETTLED
+from protocol.contracts.bank_links import ITEMS, OPEN_ITEMS, find_link
 from protocol.contracts.ledger.accounts import account_key
 from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.ledger.months import find_closing
@@ -43,6 +45,7 @@ def list_missing(books: Books, asset: int, year: int) -> list[Missing]:
     """List what should be done before a year is closed; only old books on their way stop the closing."""
     return [
         *_check_statements(books, asset, year),
+        *_check_linked(books.view, asset, year),
         *_check_waiting(books.view, asset, year),
         *_check_classes(books.view, asset, year),
         *_check_old_books(books.view, asset, year),
@@ -51,15 +54,49 @@ def list_missing(books: Books, asset: int, year: int) -> list[Missing]:
 
 def _check_statements(books: Books, asset: int, year: int) -> Iterator[Missing]:
     last_day = books.find_midnight(get_calendar(books.view).compute_last_day(year))
-    rows = [row for _, row in CUSTODIANS.scan(books.view, asset)]
+    unlinked = list_unlinked(books.view, asset)
+    rows = [row for _, row in unlinked]
     if old := [row for row in rows if row.as_of < last_day]:
         what = _(
             "Bank accounts without an attested statement dated on or after the last day of the year: {n}",
             n=len(old),
         )
         yield Missing("statements", what, "coop cash attest")
-    for key, row in CUSTODIANS.scan(books.view, asset):
-        yield from compare_statement(books, asset, CUSTODIANS.parts(key)[1], row)
+    for keeper, row in unlinked:
+        yield from compare_statement(books, asset, keeper, row)
+
+
+def list_unlinked(view: View, asset: int) -> list[tuple[Address, Custodian]]:
+    """List the custodians who attest their balance, because their statements are not imported."""
+    rows = [(CUSTODIANS.parts(key)[1], row) for key, row in CUSTODIANS.scan(view, asset)]
+    return [(keeper, row) for keeper, row in rows if find_link(view, keeper, asset) is None]
+
+
+def list_unreconciled(view: View, asset: int, day: int) -> list[AccountStatus]:
+    """List the linked accounts that are not reconciled up to a day, or differ from the bank."""
+    return [
+        one
+        for one in list_statuses(view, asset)
+        if one.day < day or (one.reconciliation is not None and one.reconciliation.difference)
+    ]
+
+
+def _check_linked(view: View, asset: int, year: int) -> Iterator[Missing]:
+    last_day = get_calendar(view).compute_last_day(year)
+    if late := list_unreconciled(view, asset, last_day):
+        what = _(
+            "Linked bank accounts that are not reconciled up to the last day of the year, or that differ "
+            "from the bank: {names}",
+            names=", ".join(one.terms.name for one in late),
+        )
+        yield Missing("unreconciled", what, "coop bank status")
+    classes = (Chart.UNEXPLAINED_DEBITS, Chart.UNIDENTIFIED_RECEIPTS)
+    days = [found[2] for one in classes for found in ITEMS.scan_index(view, OPEN_ITEMS, asset, one)]
+    if count := sum(day <= last_day for day in days):
+        what = _(
+            "Entries of bank statements up to the end of the year that are not assigned yet: {n}", n=count
+        )
+        yield Missing("unassigned", what, "coop bank open")
 
 
 def compare_statement(books: Books, asset: int, keeper: Address, row: Custodian) -> Iterator[Missing]:

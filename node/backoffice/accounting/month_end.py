@@ -3,10 +3,9 @@
 from collections.abc import Sequence
 from typing import Final, NamedTuple
 
-from node.backoffice.accounting.checklist import compare_statement
+from node.backoffice.accounting.checklist import compare_statement, list_unlinked, list_unreconciled
 from node.backoffice.accounting.tills import Till
 from node.backoffice.risk.day_balances import Books, find_month_end
-from protocol.contracts.assets.records import CUSTODIANS
 from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.treasury.bookings import BOOKINGS, OPEN_BOOKINGS
 from protocol.contracts.treasury.records import OPEN_PAYMENTS, PAYMENTS, get_fund, get_line
@@ -53,10 +52,9 @@ def check_month(books: Books, asset: int, tills: Sequence[Till]) -> MonthEnd:
 
 
 def _count_unreconciled(books: Books, asset: int, statement_day: int) -> int:
-    return sum(
-        row.as_of < books.find_midnight(statement_day)
-        or any(compare_statement(books, asset, CUSTODIANS.parts(key)[1], row))
-        for key, row in CUSTODIANS.scan(books.view, asset)
+    return len(list_unreconciled(books.view, asset, statement_day)) + sum(
+        row.as_of < books.find_midnight(statement_day) or any(compare_statement(books, asset, keeper, row))
+        for keeper, row in list_unlinked(books.view, asset)
     )
 
 

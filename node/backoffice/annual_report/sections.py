@@ -46,7 +46,7 @@ _COSTS_WITH_FEW_SAVERS: Final = (
     _COSTS[-1],
 )
 _ASSETS: Final = (
-    (_("At the bank and in the tills"), (Chart.BANK, Chart.CASH)),
+    (_("At the bank and in the tills"), (Chart.BANK, Chart.CASH, Chart.IN_TRANSIT)),
     (_("Lent to members"), (Chart.LOANS,)),
     (
         _("Interest still to come in"),

@@ -164,6 +164,22 @@ class SearchIndex:
         """Return who had a member number in the previous system."""
         return self._find_exact(_OLD_NUMBER, plain_number(text)) if _CODE.fullmatch(text) else []
 
+    def map_phones(self) -> dict[str, list[Address]]:
+        """Return who has each phone number, by its last digits; for many look-ups at once."""
+        return self._map_exact(_PHONE)
+
+    def map_bank_accounts(self) -> dict[str, list[Address]]:
+        """Return who has each bank account number; for many look-ups at once."""
+        return self._map_exact(_BANK_ACCOUNT)
+
+    def _map_exact(self, mark: str) -> dict[str, list[Address]]:
+        found: dict[str, list[Address]] = {}
+        for line in self._scan(f"\t{mark}"):
+            for value in line.split("\t")[1:-1]:
+                if value.startswith(mark):
+                    found.setdefault(value[1:], []).extend(_read_accounts([line]))
+        return found
+
     def _find_exact(self, mark: str, value: str) -> list[Address]:
         return _read_accounts(sorted(self._scan(f"\t{mark}{value}\t")))
 

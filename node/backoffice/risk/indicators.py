@@ -11,9 +11,16 @@ from typing import Final, Literal, NamedTuple, TypeAlias
 from protocol.contracts.ledger.chart import Chart
 from protocol.finance.provisioning import FLOOR_BP, WHOLE_BP
 
-CASH: Final = (Chart.BANK, Chart.CASH)
+CASH: Final = (Chart.BANK, Chart.CASH, Chart.IN_TRANSIT)
 DEPOSITS: Final = (Chart.FREE_BALANCE, Chart.SAVINGS, Chart.TERM_DEPOSITS)
-NOT_EARNING: Final = (Chart.CASH, Chart.EQUIPMENT, Chart.OTHER_CLAIMS, Chart.OWED_BY_MEMBERS)
+NOT_EARNING: Final = (
+    Chart.CASH,
+    Chart.IN_TRANSIT,
+    Chart.EQUIPMENT,
+    Chart.OTHER_CLAIMS,
+    Chart.UNEXPLAINED_DEBITS,
+    Chart.OWED_BY_MEMBERS,
+)
 OWN: Final = (Chart.RESERVES, Chart.FUNDS, Chart.SURPLUS)
 
 Side: TypeAlias = Literal["below", "above"]

@@ -10,6 +10,7 @@ from typing import Any, NamedTuple
 
 import msgspec
 
+from node.backoffice.bank.status import list_statuses
 from node.backoffice.disclosure import FEWER, compute_year_numbers, is_few, load_year_secret
 from node.backoffice.risk.day_balances import Books
 from node.backoffice.risk.descriptions import MEANINGS, describe_breach, format_limit, format_value
@@ -31,10 +32,12 @@ from node.common.amounts import format_amount
 from node.common.i18n.columns import line_up
 from node.common.i18n.message import Translator, _
 from node.common.i18n.percent import write_percent
+from node.common.journal.memo_text import format_line
 from node.common.journal.postings import format_day
 from node.common.parsing import BadInput, parse_date
 from node.store.store import Store
 from protocol.contracts.assets.records import ASSETS
+from protocol.contracts.bank.records import RECONCILIATION_DAYS_MAX
 from protocol.contracts.members import records as members
 from protocol.money import date_from_days, days_from_date
 
@@ -101,11 +104,36 @@ class _Builder:
         past = PastLoans(self.books, self.asset, today)
         portfolio = past.go_back(self.watch.day)
         parts = [self._indicators(), self._large(portfolio), self._insiders(portfolio)]
+        if self.watch.day >= self.books.last_day and list_statuses(self.books.view, self.asset):
+            parts.insert(1, self._reconciliations())
         if self.watch.day >= self.books.last_day:  # the state forgets terms and notices that have ended
             parts.append(self._due(today))
         parts.append(self._ageing(past))  # last: it takes the portfolio further back
         value = {name: one for part, _ in parts for name, one in part.items()}
         return Tables(value, "\n\n".join(text for _, text in parts if text))
+
+    def _reconciliations(self) -> Tables:
+        tr, rows, value = self.tr, [], []
+        for status in list_statuses(self.books.view, self.asset):
+            row, is_overdue = status.reconciliation, status.is_overdue(self.watch.day)
+            amounts = (
+                {} if row is None else {name: getattr(row, name) for name in ("bank", "books", "difference")}
+            )
+            day = None if row is None else format_day(row.day)
+            cells = [format_amount(one, self.decimals) for one in amounts.values()] or ["", "", ""]
+            warning = tr("over {days} days old", days=RECONCILIATION_DAYS_MAX) if is_overdue else ""
+            rows.append((format_line(status.terms.name), day or tr("never", "reconciled"), *cells, warning))
+            written = {name: str(one) for name, one in amounts.items()}
+            value.append({"name": status.terms.name, "day": day, "isOverdue": is_overdue, **written})
+        title = tr("Bank reconciliations. Officers vouch for the statements; the ledger cannot prove them.")
+        head = (
+            tr("account", "reconciliation"),
+            tr("up to", "reconciliation"),
+            tr("bank"),
+            tr("books", "reconciliation"),
+            tr("difference", "reconciliation"),
+        )
+        return Tables({"reconciliations": value}, _format_table(title, head, rows, right=(2, 3, 4)))
 
     def _indicators(self) -> Tables:
         watch, language = self.watch, self.tr.language

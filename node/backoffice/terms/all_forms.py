@@ -2,6 +2,7 @@
 
 from typing import Final
 
+from node.backoffice.terms.accounts import ACCOUNT
 from node.backoffice.terms.charges import CHARGE
 from node.backoffice.terms.form import Form
 from node.backoffice.terms.governance import (
@@ -35,6 +36,7 @@ SECTIONS: Final[dict[str, Form]] = {
     "appropriations": APPROPRIATION,
     "payments": TIERS,
     "security": SECURITY,
+    "accounts": ACCOUNT,
 }
 """Forms by the name of their section."""
 FORMS: Final = {form.name: form for form in SECTIONS.values()}

@@ -13,6 +13,7 @@ from node.client.queries import query_all
 from node.common.failure import Failure
 from node.common.i18n.message import _
 from protocol.addresses import format_address
+from protocol.contracts.bank_links import BANK_ID
 from protocol.contracts.charging.records import ID as CHARGES
 from protocol.contracts.lending.product_options import OPTIONS_VERSION
 from protocol.contracts.lending.records import ID as LENDING
@@ -49,6 +50,7 @@ LISTS: Final = {
     "charge": List("charges_inForce", "charge"),
     "vote": List("voting_policies", "type"),
     "fund": List("treasury_funds", "fund", True),
+    "account": List("bank_accounts", "account"),
 }
 """Forms of which a co-op has several things, each with a name and a number."""
 
@@ -126,6 +128,8 @@ def read_coop(chain: Chain) -> Coop:
 
 def _list_existing(form: str, chain: Chain) -> list[Row]:
     listed = LISTS[form]
+    if listed.query.startswith("bank_") and BANK_ID not in chain.versions:
+        return []
     if form == "charge":
         return list(chain.ask(listed.query)) if CHARGES in chain.versions else []
     if listed.is_paged:

@@ -31,7 +31,7 @@ def list_products(form: str = "", /) -> None:
     """List the co-op's products, and the templates for new ones.
 
     Args:
-        form: loan, savings, shares, charge, vote or fund. Default: all.
+        form: loan, savings, shares, charge, vote, fund or account. Default: all.
     """
     words = _open_words()
     forms = [find_form(form).name] if form else list(LISTS)
@@ -62,7 +62,7 @@ def new(form: str, /, *, values: Values = None) -> None:
 
     Args:
         form: loan, savings, shares, charge, office, vote, admission, leaving, cashier, fund, appropriation,
-            payments or security.
+            payments, security or account.
         values: Any value, by its key, as in: --like flat --name "School Fees" --rate "4 %". --like names a
             template, or something that the co-op has: coop product list
     """

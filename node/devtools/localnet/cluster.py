@@ -26,6 +26,7 @@ from node.common.ipc.messages import AskStatus, Status
 from node.common.ipc.request import send_request
 from node.common.process.garbage_collection import calm_collector
 from node.daemon.consensus.signer import Signer
+from node.devtools.localnet.demo_bank import add_bank
 from node.devtools.localnet.demo_directory import add_directory
 from node.devtools.localnet.demo_genesis import LOAD_MEMBERS_MAX, Operator, demo_phrase
 from node.devtools.localnet.processes import Started, fork_into, is_alive, reap, spawn, stop_all
@@ -123,7 +124,7 @@ class LocalNet:
             founded_ms: when it is founded, Unix milliseconds, not before now; 0 is now. The clocks go on from
                 there.
             versions: of the contracts with which it begins. Default: the newest.
-            has_directory: give the village a filled member directory.
+            has_directory: give the village a filled member directory, and a linked bank account.
 
         Raises:
             OperationError: localnet.exists, localnet.ports, localnet.nodes, localnet.load_members, key.*.
@@ -163,7 +164,7 @@ class LocalNet:
             engine=engine,
             versions=versions,
         )
-        genesis = add_directory(home, genesis, operators) if has_directory else genesis
+        genesis = add_bank(home, add_directory(home, genesis, operators)) if has_directory else genesis
         locals_ = [_local_node(home, operator, base, at) for at, operator in enumerate(operators, 1)]
         for node in locals_:
             _write_node(node, locals_, genesis, settings or {})

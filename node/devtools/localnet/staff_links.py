@@ -12,6 +12,7 @@ from node.client.json_values import to_hex
 from node.client.rpc import RpcClient
 from node.client.transactions import build_transaction, read_clock, send, sign_transaction
 from node.devtools.localnet.cluster import LocalNet
+from node.devtools.localnet.demo_bank import CLERK
 from node.devtools.localnet.demo_coop import BOARD, CREDIT, SUPERVISOR, TREASURERS
 from node.devtools.localnet.demo_genesis import demo_address, demo_key
 from protocol import p256
@@ -27,6 +28,7 @@ _VILLAGE: Final = (
     ("loan_officer", "lou"),
     *[("credit", name) for name in CREDIT[:2]],
     *[("treasurer", name) for name in TREASURERS[:2]],
+    ("bookkeeper", CLERK),
     ("board", BOARD[0]),
     ("supervisors", SUPERVISOR),
     ("custodian", "bank"),

@@ -20,14 +20,15 @@ from node.backoffice.directory.details import (
     is_same_phone,
     refuse_field,
 )
-from node.backoffice.directory.drafts import Draft, DraftCall
+from node.backoffice.directory.drafts import Draft
 from node.backoffice.directory.items import Original
 from node.backoffice.directory.reading import Files, find_member_number
 from node.backoffice.directory.search import RESULTS_MAX, SearchIndex
-from node.client.json_values import camel, from_hex, kind_json, to_hex
+from node.client.json_values import from_hex, to_hex
 from node.common.errors import OperationError
 from node.common.i18n.message import _
 from node.common.rpc_errors import RpcFailure
+from node.gateway.calls_to_sign import CallToSign, write_call
 from node.gateway.directory_access import UNAVAILABLE, load_index, open_files
 from node.gateway.dispatch import Method, Scope
 from node.gateway.methods.directory import Digest, DirectoryPerson, SearchText, list_persons, read_account
@@ -49,13 +50,6 @@ PART_BYTES_MAX: Final = 512 * 1024
 """Of one part of an attachment, so that it fits the body of a caller without the token."""
 
 
-class DirectoryCall(Form):
-    """A call to sign, such as `directory.add_record`, with its arguments by name."""
-
-    method: str
-    arguments: dict[str, Any]
-
-
 class DirectoryUpload(Form):
     """What was stored, on how many nodes, and the calls to sign.
 
@@ -63,15 +57,9 @@ class DirectoryUpload(Form):
     """
 
     commitment: str | None
-    calls: list[DirectoryCall]
-    request: list[DirectoryCall]
+    calls: list[CallToSign]
+    request: list[CallToSign]
     copies: int
-
-
-def _write_call(call: Call, drafted: DraftCall) -> DirectoryCall:
-    pairs = zip(drafted.method.arguments, drafted.arguments, strict=True)
-    arguments = {camel(field.name): kind_json(field.kind, value, call.facts.hrp) for field, value in pairs}
-    return DirectoryCall(f"directory.{drafted.method.name}", arguments)
 
 
 async def store_draft(call: Call, draft: Draft) -> DirectoryUpload:
@@ -95,7 +83,9 @@ async def store_draft(call: Call, draft: Draft) -> DirectoryUpload:
         except (OSError, OperationError) as failure:
             raise RpcFailure("directory.no_space") from failure
         copied = await call.service.directory.refresh(commitments)
-    calls, request = ([_write_call(call, one) for one in listed] for listed in (draft.calls, draft.request))
+    calls, request = (
+        [write_call(call, one.to_instruction()) for one in listed] for listed in (draft.calls, draft.request)
+    )
     return DirectoryUpload(to_hex(commitments[0]) if commitments else None, calls, request, 1 + copied)
 
 

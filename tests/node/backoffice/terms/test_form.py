@@ -25,6 +25,7 @@ SACCO = Coop(
 ASKED = {
     "vote": {"number": 1},
     "charge": {"like": "insurance"},
+    "account": {"name": "main", "start_day": "2027-02-28", "opening": "-5", "numbers": ["12 34"]},
     "cashier": {"cashier": "wema"},
     "appropriation": {"fund": "Education", "amount": "300.00"},
 }

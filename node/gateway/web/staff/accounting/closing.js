@@ -16,7 +16,7 @@ import { checkLine, monthChecks, monthTitle } from './month_end.js';
 
 /** Each check of the year: the kinds of items that it covers, and where they are dealt with. */
 const YEAR_CHECKS = {
-  bank: { kinds: ['statements', 'short', 'differs'], route: 'accounting/bank' },
+  bank: { kinds: ['statements', 'short', 'differs', 'unreconciled', 'unassigned'], route: 'accounting/bank' },
   entries: { kinds: ['bookings', 'undated_bookings'], route: 'accounting/journal' },
   payments: { kinds: ['bills'], route: 'accounting/expenses' },
   depreciation: { kinds: ['depreciation'], route: 'accounting/journal/5020/1510' },

@@ -151,8 +151,10 @@ export const TEXTS = {
   'accounting.missing.short': 'The bank account kept by {who} has a shortfall.',
   'accounting.missing.differs': 'The statement of {day} shows {attested}, but the books show {booked}.',
   'accounting.missing.bookings': 'Entries for the year that are not posted: no. {numbers}.',
+  'accounting.missing.unassigned': 'Entries of bank statements that are not assigned yet: {n}.',
   'accounting.missing.undated_bookings':
     'These will count in the new year: no. {numbers}. If one belongs to {year}, decline it and request it again for that year.',
+  'accounting.missing.unreconciled': 'Not reconciled up to the end of the year, or different from the bank: {names}.',
   'accounting.missing.bills': 'Unpaid bills that are not yet expenses of the year: no. {numbers}.',
   'accounting.missing.depreciation': 'Equipment of {amount} was not depreciated during the year.',
   'accounting.missing.suspense': '{amount} is still in suspense.',

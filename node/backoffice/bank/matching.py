@@ -1,0 +1,208 @@
+"""The matching rules. The first one that fits an entry, or a part of one, decides where its money goes."""
+
+import unicodedata
+from collections import defaultdict
+from collections.abc import Callable
+from functools import cached_property
+from typing import Final, NamedTuple
+
+from node.backoffice.bank.payers import Payers
+from node.backoffice.bank.pieces import Piece
+from node.backoffice.bank.targets import SUSPENSE, find_holder
+from protocol.contracts.bank.keys import key_by_receipt
+from protocol.contracts.bank.records import (
+    ENTRIES,
+    ITEMS,
+    ITEMS_BY_MEMBER,
+    OPEN_ITEMS,
+    REVERSAL_DAYS_MAX,
+    AccountKind,
+    Item,
+    Target,
+    TargetKind,
+    get_item,
+    get_linked,
+)
+from protocol.contracts.ledger.chart import Chart
+from protocol.vm.view import View
+
+TRANSIT_DAYS_MAX: Final = 7
+"""An entry clears an item in transit that is at most so many days older."""
+_PAYOUT_LETTERS: Final = "PB"
+
+
+class Match(NamedTuple):
+    """Where money goes, and the name of the rule that says so."""
+
+    target: Target
+    rule: str
+
+
+UNMATCHED: Final = Match(SUSPENSE, "none")
+
+
+class _Original(NamedTuple):
+    day: int
+    key: bytes
+
+
+class Matcher:
+    """Matches the entries of one account in the order in which they will be posted.
+
+    It remembers what earlier entries have cleared or reversed, and that later ones can reverse them.
+    """
+
+    def __init__(self, view: View, account: int, payers: Payers | None = None) -> None:
+        self.view, self.account, self.payers = view, account, payers or Payers()
+        self.terms = get_linked(view, account).terms
+        self.keys: set[bytes] = set()
+        self._originals = defaultdict[tuple[Target, int], list[_Original]](list)
+        self._loaded: set[int] = set()
+
+    def match(self, piece: Piece, key: bytes) -> Match:
+        """Match the next entry, or the next part of the entry with this key."""
+        found = next(filter(None, (rule(self, piece) for rule in RULES)), UNMATCHED)
+        self.keys.add(key)
+        if not piece.is_reversal:
+            self._originals[found.target, piece.amount].append(_Original(piece.day, key))
+        return found
+
+    def identify(self, piece: Piece) -> Target:
+        """Return the target that an entry names by itself, whatever has been posted before it."""
+        rules = (_match_payout, _match_reference, _match_payer, _match_account_rule)
+        return next(filter(None, (rule(self, piece) for rule in rules)), UNMATCHED).target
+
+    def take_original(self, target: Target, amount: int, day: int) -> bytes | None:
+        """Return the key of the newest unreversed entry that brought an amount to a target, only once."""
+        self._load_originals(find_holder(self.view, self.terms.asset, target) or 0)
+        known = self._originals[target, amount]
+        fitting = [one for one in known if 0 <= day - one.day <= REVERSAL_DAYS_MAX]
+        if not fitting:
+            return None
+        known.remove(newest := max(reversed(fitting), key=lambda one: one.day))
+        return newest.key
+
+    def take_transit_item(self, piece: Piece) -> int | None:
+        """Return the oldest item in transit that an entry clears, only once."""
+        waiting = self._in_transit.get(-piece.amount, [])
+        for at, (number, item) in enumerate(waiting):
+            age = piece.day - item.day
+            # Money from another own account may be on either statement first.
+            if (abs(age) if item.key else age) in range(TRANSIT_DAYS_MAX + 1):
+                del waiting[at]
+                return number
+        return None
+
+    @cached_property
+    def _in_transit(self) -> dict[int, list[tuple[int, Item]]]:
+        found = defaultdict[int, list[tuple[int, Item]]](list)
+        for number, item in list_open_items(self.view, self.terms.asset, Chart.IN_TRANSIT):
+            if (item.account != self.account) if item.key else (item.account == self.account):
+                found[item.left].append((number, item))
+        return found
+
+    def _load_originals(self, member: int) -> None:
+        """Read what the chain has for a member, or for 0 the entries that are still open."""
+        if member in self._loaded:
+            return
+        self._loaded.add(member)
+        view, asset = self.view, self.terms.asset
+        if member:
+            items = [get_item(view, number) for _, number in ITEMS.scan_index(view, ITEMS_BY_MEMBER, member)]
+        else:
+            classes = (Chart.UNEXPLAINED_DEBITS, Chart.UNIDENTIFIED_RECEIPTS)
+            items = [item for one in classes for _, item in list_open_items(view, asset, one)]
+        for item in reversed(items):
+            if item.account == self.account and item.key and not item.settled:
+                self._originals[item.target, item.amount].insert(0, _Original(item.day, item.key))
+
+
+def list_open_items(view: View, asset: int, account_class: int) -> list[tuple[int, Item]]:
+    """List the open items of class 1030, 1620 or 2180 with their numbers, oldest first."""
+    numbers = [found[-1] for found in ITEMS.scan_index(view, OPEN_ITEMS, asset, account_class)]
+    return [(number, get_item(view, number)) for number in numbers]
+
+
+def _match_reversal(matcher: Matcher, piece: Piece) -> Match | None:
+    """A reversal without an original waits in suspense, unless it is the return of a pay-out."""
+    if not piece.is_reversal or _match_payout(matcher, piece):
+        return None
+    if piece.linked_receipt and matcher.terms.kind != AccountKind.BANK:
+        key = key_by_receipt(piece.linked_receipt, -piece.amount)
+        if key in matcher.keys or ENTRIES.get(matcher.view, ENTRIES.key(matcher.account, key)) is not None:
+            return Match(Target(TargetKind.REVERSAL, original=key), "reversal")
+        return UNMATCHED
+    target = matcher.identify(make_opposite(piece))
+    original = matcher.take_original(target, -piece.amount, piece.day)
+    if original is None:
+        return UNMATCHED
+    return Match(Target(TargetKind.REVERSAL, target.number, target.kind, original), "reversal")
+
+
+def make_opposite(piece: Piece) -> Piece:
+    """Return the entry that a reversal says it takes back."""
+    return Piece(
+        piece.day, -piece.amount, piece.references, party_account=piece.party_account, text=piece.text
+    )
+
+
+def _match_payout(matcher: Matcher, piece: Piece) -> Match | None:
+    """The chain decides whether amount and state fit. A returned pay-out may name its batch too."""
+    if piece.is_charge:
+        return None
+    for letter in _PAYOUT_LETTERS:
+        targets = [one.target for one in piece.references if one.letter == letter]
+        if len(targets) == 1 and targets[0] != SUSPENSE:
+            return Match(targets[0], "payout")
+    return None
+
+
+def _match_reference(matcher: Matcher, piece: Piece) -> Match | None:
+    if piece.amount < 0:
+        return None
+    view, asset = matcher.view, matcher.terms.asset
+    targets = [one.target for one in piece.references if find_holder(view, asset, one.target) is not None]
+    return Match(targets[0], "reference") if len(targets) == 1 else None
+
+
+def _match_transit(matcher: Matcher, piece: Piece) -> Match | None:
+    item = matcher.take_transit_item(piece)
+    return None if item is None else Match(Target(TargetKind.TRANSIT, item), "transit")
+
+
+def _match_payer(matcher: Matcher, piece: Piece) -> Match | None:
+    """A bank's account number is never taken for a phone number, which its last digits might equal."""
+    if piece.amount < 0 or not piece.party_account:
+        return None
+    payers, is_bank = matcher.payers, matcher.terms.kind == AccountKind.BANK
+    members = (payers.list_by_account if is_bank else payers.list_by_phone)(piece.party_account)
+    return Match(Target(TargetKind.MEMBER, members[0]), "payer") if len(members) == 1 else None
+
+
+def _match_account_rule(matcher: Matcher, piece: Piece) -> Match | None:
+    text = _fold(f"{piece.party} {piece.text}") if matcher.terms.rules else ""
+    for rule in matcher.terms.rules:
+        is_small = abs(piece.amount) <= rule.maximum
+        if is_small and rule.is_credit == (piece.amount > 0) and _fold(rule.text) in text:
+            is_transit = rule.class_ == Chart.IN_TRANSIT
+            return Match(Target(TargetKind.TRANSIT) if is_transit else _general(rule.class_), "rule")
+    return Match(_general(Chart.EXPENSES), "charge") if piece.is_charge else None
+
+
+def _general(account_class: int) -> Target:
+    return Target(TargetKind.GENERAL, int(account_class))
+
+
+def _fold(text: str) -> str:
+    """Leave out case and spaces, since each format breaks its lines elsewhere."""
+    return "".join(unicodedata.normalize("NFKC", text).casefold().split())
+
+
+RULES: Final[tuple[Callable[[Matcher, Piece], Match | None], ...]] = (
+    _match_reversal,
+    _match_payout,
+    _match_reference,
+    _match_transit,
+    _match_payer,
+    _match_account_rule,
+)

@@ -1,0 +1,103 @@
+"""What a statement says of its unmatched entries: payer, account and text.
+
+These never reach the chain. They are attachments in the co-op's own file of the member directory, whose
+commitments the batch names after the digests of its files.
+"""
+
+from collections.abc import Iterable
+from itertools import islice
+from typing import Final
+
+import msgspec
+
+from node.backoffice.bank.pieces import Piece
+from node.backoffice.directory.drafts import Draft, draft_document
+from node.backoffice.directory.items import ATTACHMENT_BYTES_MAX, Document
+from node.backoffice.directory.reading import Files, find_document
+from protocol.contracts.bank.records import BATCHES, ENTRIES, FILES_MAX, STATEMENTS, Item
+from protocol.contracts.directory.records import COOP, EntryKind
+
+TOPIC: Final = "bank statement"
+STATEMENT_FILES_MAX: Final = FILES_MAX // 2
+"""Files of one batch. The other half of its digests is for these attachments."""
+FIELD_CHARS_MAX: Final = 300
+"""Of a longer name or text, the beginning is kept."""
+_BATCHES_SEARCHED: Final = 3
+"""For the text of a connector's entry: the first statements that reach its day."""
+
+
+class PayerNote(msgspec.Struct, frozen=True, array_like=True):
+    """What a statement says of an entry, or of one of its parts."""
+
+    key: bytes
+    amount: int
+    party: str
+    party_account: str
+    text: str
+
+
+def draft_notes(entries: Iterable[tuple[bytes, Piece]]) -> Draft:
+    """Draft the attachments for some entries with their keys. What does not fit into eight is left out."""
+    pages = [bytearray()]
+    for key, piece in entries:
+        texts = [text[:FIELD_CHARS_MAX] for text in (piece.party, piece.party_account, piece.text)]
+        if any(texts):
+            line = msgspec.json.encode(PayerNote(key, piece.amount, *texts)) + b"\n"
+            if len(pages[-1]) + len(line) > ATTACHMENT_BYTES_MAX:
+                pages.append(bytearray())
+            pages[-1] += line
+    body = Document(TOPIC, name="payers.jsonl", media_type="application/octet-stream")
+    kept = [bytes(page) for page in pages[: FILES_MAX - STATEMENT_FILES_MAX] if page]
+    return sum([draft_document(None, EntryKind.ATTACHMENT, body, page) for page in kept], Draft())
+
+
+class PayerNotes:
+    """Reads the notes of items, and each batch's attachments only once."""
+
+    def __init__(self, files: Files | None) -> None:
+        self._files = files
+        self._by_batch: dict[int, dict[bytes, list[PayerNote]]] = {}
+        self._later: dict[tuple[int, int], list[int]] = {}
+
+    def find(self, item: Item) -> list[PayerNote]:
+        """Return the notes of an item's entry: one, or one for each unmatched part."""
+        if self._files is None or not item.key:
+            return []
+        entry = ENTRIES.get(self._files.view, ENTRIES.key(item.account, item.key))
+        batches = [entry.batch] if entry and entry.batch else self._list_later(self._files, item)
+        return next(filter(None, (self._load(self._files, batch).get(item.key) for batch in batches)), [])
+
+    def _list_later(self, files: Files, item: Item) -> list[int]:
+        if (name := (item.account, item.day)) not in self._later:
+            view = files.view
+            later = (
+                STATEMENTS.parts(key)[0]
+                for key, row in STATEMENTS.scan(view)
+                if row.statement.last_day >= item.day
+            )
+            own = (
+                n for n in later if (row := BATCHES.get(view, BATCHES.key(n))) and row.subject == item.account
+            )
+            self._later[name] = list(islice(own, _BATCHES_SEARCHED))
+        return self._later[name]
+
+    def _load(self, files: Files, batch: int) -> dict[bytes, list[PayerNote]]:
+        if batch not in self._by_batch:
+            notes = self._by_batch[batch] = {}
+            row = STATEMENTS.get(files.view, STATEMENTS.key(batch))
+            for digest in () if row is None else row.statement.files:
+                for note in _read_notes(files, digest):
+                    notes.setdefault(note.key, []).append(note)
+        return self._by_batch[batch]
+
+
+def _read_notes(files: Files, digest: bytes) -> list[PayerNote]:
+    entry = find_document(files.view, digest)
+    item = files.read_item(entry) if entry is not None and entry.account == COOP else None
+    body = None if item is None else item.read_body(Document)
+    if item is None or body is None or body.topic != TOPIC:
+        return []
+    try:
+        return msgspec.json.Decoder(PayerNote).decode_lines(item.data)
+    except (msgspec.DecodeError, UnicodeDecodeError):
+        return []

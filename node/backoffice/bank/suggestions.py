@@ -1,0 +1,63 @@
+"""Suggestions for an open item. None of them is ever posted without two officers."""
+
+import re
+from collections.abc import Iterator
+from typing import Final, NamedTuple
+
+from node.backoffice.bank.payer_notes import PayerNote
+from node.backoffice.bank.payers import Payers
+from node.backoffice.bank.targets import find_holder
+from protocol.contracts.bank.records import Item, Target, TargetKind
+from protocol.contracts.bank.references import LETTERS, find_references, keep_alphanumeric, parse_reference
+from protocol.vm.view import View
+
+SUGGESTIONS_MAX: Final = 5
+_LIKE_A_REFERENCE: Final = re.compile(f"RF[0-9]{{2}}[{LETTERS}][0-9]{{7}}")
+_MEMBER_NUMBER: Final = re.compile(
+    r"^\s*([0-9]{1,7})\s*$|(?:\b(?:member|acc|account|m)|社员号?)[ .:#-]*(?:no)?[ .]*([0-9]{1,7})(?![0-9])",
+    re.IGNORECASE,
+)
+
+
+class Suggestion(NamedTuple):
+    """A possible target, and the reason: reference, account, phone, name, number or transit."""
+
+    target: Target
+    reason: str
+
+
+def suggest(
+    view: View, item: Item, notes: list[PayerNote], payers: Payers, opposite: list[int]
+) -> list[Suggestion]:
+    """Suggest targets, the likeliest first. `opposite` are the items in transit that it would clear."""
+    found: dict[Target, str] = {}
+    for note in notes if item.amount > 0 else ():
+        for target, reason in _walk_members(note, payers):
+            if find_holder(view, item.asset, target) is not None:
+                found.setdefault(target, reason)
+    found |= {Target(TargetKind.TRANSIT, number): "transit" for number in opposite[:SUGGESTIONS_MAX]}
+    return [Suggestion(*one) for one in found.items()][:SUGGESTIONS_MAX]
+
+
+def _walk_members(note: PayerNote, payers: Payers) -> Iterator[tuple[Target, str]]:
+    references = [*find_references(note.text)]
+    for mistyped in _LIKE_A_REFERENCE.findall(keep_alphanumeric(note.text)):
+        if parse_reference(mistyped) is None:
+            references += filter(None, map(parse_reference, _list_slips(mistyped)))
+    yield from [(reference.target, "reference") for reference in references]
+    phones = payers.list_by_phone(note.party_account) or payers.list_by_masked_phone(note.party_account)
+    members = {
+        "account": payers.list_by_account(note.party_account),
+        "phone": phones,
+        "name": payers.list_by_name(note.party),
+        "number": [int(found[1] or found[2]) for found in _MEMBER_NUMBER.finditer(note.text)],
+    }
+    for reason, numbers in members.items():
+        yield from [(Target(TargetKind.MEMBER, number), reason) for number in numbers]
+
+
+def _list_slips(text: str) -> list[str]:
+    """List what a reference was before two neighbours were swapped, or one digit was mistyped."""
+    places = range(2, len(text))
+    swapped = [text[:at] + text[at + 1] + text[at] + text[at + 2 :] for at in places[:-1]]
+    return swapped + [text[:at] + digit + text[at + 1 :] for at in places for digit in "0123456789"]

@@ -1,0 +1,47 @@
+"""What the methods for statements and for open items share: amounts, targets and the directory."""
+
+from typing import Annotated, TypeAlias
+
+import msgspec
+
+from node.backoffice.bank.payers import Payers
+from node.backoffice.bank.targets import describe_target, find_member_of, write_reference
+from node.backoffice.directory.search import SearchIndex
+from node.client.json_values import choice_json
+from node.common.i18n.message import Translator
+from node.gateway.schemas import Form
+from node.gateway.service import Call
+from protocol.contracts.bank.records import Target, TargetKind
+from protocol.vm.view import View
+
+MinorUnits: TypeAlias = Annotated[
+    str, msgspec.Meta(pattern="^-?[0-9]{1,18}$", description="minor units, with a sign if below 0")
+]
+Offset: TypeAlias = Annotated[int, msgspec.Meta(ge=0, lt=1 << 32)]
+AccountNumber: TypeAlias = Annotated[int, msgspec.Meta(ge=1, lt=1 << 16)]
+
+
+class BankTarget(Form):
+    """Where money goes. `text` says it in the caller's language."""
+
+    kind: str
+    number: int
+    member: int | None
+    reference: str | None
+    text: str
+
+
+def write_target(call: Call, view: View, account: int, target: Target, amount: int) -> BankTarget:
+    """Write the target of a signed amount."""
+    return BankTarget(
+        choice_json(TargetKind, target.kind),
+        target.number,
+        find_member_of(view, account, target) or None,
+        write_reference(target),
+        describe_target(view, account, target, amount, Translator(call.language)),
+    )
+
+
+def open_payers(call: Call, view: View, index: SearchIndex) -> Payers:
+    """Return who finds payers in the directory of this node."""
+    return Payers(call.service.directory.open_files(view), index)

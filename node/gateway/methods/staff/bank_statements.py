@@ -1,0 +1,490 @@
+"""RPC methods that import a statement: upload, preview, the approver's check, and the posting of parts."""
+
+import asyncio
+from base64 import b64decode
+from dataclasses import dataclass
+from typing import Annotated, Any, Final, Literal
+
+import msgspec
+
+from node.backoffice.bank.approval import check_copy
+from node.backoffice.bank.batches import Draft, Line, build_batch
+from node.backoffice.bank.downloads import Expected, read_files
+from node.backoffice.bank.list_files import ListFiles
+from node.backoffice.bank.payer_notes import STATEMENT_FILES_MAX, draft_notes
+from node.backoffice.bank.progress import (
+    PendingStatement,
+    find_unfinished,
+    list_pending_statements,
+    make_next_post,
+)
+from node.backoffice.directory.reading import list_directory_nodes
+from node.client.json_values import choice_json, from_hex, to_hex
+from node.client.statements.model import Options
+from node.common.i18n.message import _
+from node.common.rpc_errors import RpcFailure
+from node.gateway.calls_to_sign import CallToSign, write_call
+from node.gateway.directory_access import UNAVAILABLE, has_directory, load_index, open_files
+from node.gateway.dispatch import Method, NoParams, Scope
+from node.gateway.methods.directory import Digest
+from node.gateway.methods.directory_uploads import PART_BYTES_MAX, store_draft
+from node.gateway.methods.param_types import HeightParam, Params
+from node.gateway.methods.staff.bank_forms import (
+    AccountNumber,
+    BankTarget,
+    MinorUnits,
+    Offset,
+    open_payers,
+    write_target,
+)
+from node.gateway.methods.staff.long_reports import REPORT_WAIT_SECONDS, TICKET_TEXT
+from node.gateway.schemas import Form
+from node.gateway.service import Call
+from protocol import codec
+from protocol.contracts.assets.custody import compute_books
+from protocol.contracts.assets.records import get_asset
+from protocol.contracts.bank.records import ACCOUNTS, RECONCILIATIONS, AccountKind, LinkedAccount
+from protocol.contracts.bank.statements import import_statement
+from protocol.contracts.controls.requests import approve
+from protocol.types import Address
+from protocol.vm.records import replace, to_value
+from protocol.vm.view import View
+
+LINES_MAX: Final = 500
+"""Lines of one answer."""
+
+
+class StatementFileParams(Params):
+    """A part of a file."""
+
+    size: Annotated[int, msgspec.Meta(ge=0, lt=1 << 53)]
+    data: Annotated[str, msgspec.Meta(max_length=-(-PART_BYTES_MAX // 3) * 4)]
+    offset: Offset = 0
+
+
+class _FilesParams(Params, kw_only=True):
+    files: Annotated[list[Digest], msgspec.Meta(min_length=1, max_length=STATEMENT_FILES_MAX)]
+    currency: Annotated[str, msgspec.Meta(max_length=16)] | None = None
+    dates: Literal["dmy", "mdy"] | None = None
+    columns: (
+        Annotated[list[Annotated[str, msgspec.Meta(max_length=32)]], msgspec.Meta(max_length=100)] | None
+    ) = None
+    closing: MinorUnits | None = None
+    difference: MinorUnits | None = None
+    ticket: HeightParam | None = None
+    offset: Offset = 0
+
+
+class StatementPreviewParams(_FilesParams, kw_only=True):
+    """An account, and uploaded files with the options for reading them."""
+
+    account: AccountNumber
+
+
+class StatementCheckParams(_FilesParams, kw_only=True):
+    """A request, and the approver's own files with the options for reading them."""
+
+    request: HeightParam
+
+
+class BankAccountParams(Params):
+    """A linked account."""
+
+    account: AccountNumber
+
+
+class StatementLine(Form):
+    """A new entry, or a part of the entry before it.
+
+    `rule` is reversal, payout, reference, transit, payer, rule or charge; parts for an entry that is split;
+    and none or undecided for money that waits in suspense. `row` is its encoded row in the list, if it has
+    one, and the rows stand there in the order of `place`.
+    """
+
+    place: int
+    row: str | None
+    day: int
+    amount: str
+    is_part: bool
+    party: str
+    text: str
+    rule: str
+    target: BankTarget
+
+
+class StatementGap(Form):
+    """By how much the closing balance exceeds the books, and the first day on which they may differ."""
+
+    day: int
+    difference: str
+
+
+class MisdirectedEntry(Form):
+    """An entry that a connector has credited to another member than the statement's reference names."""
+
+    item: int
+    member: int
+
+
+class StatementBatch(Form):
+    """The batch of some files. `books` includes its entries, and the unmatched lines come first.
+
+    Sign `calls`, and in the same transaction file those of `request`. Both are empty if there is nothing to
+    import, or a gap that was not accepted.
+    """
+
+    account: int
+    asset: int
+    first_day: int | None
+    last_day: int
+    closing: str
+    books: str
+    credits: str
+    debits: str
+    root: str
+    new: int
+    known: int
+    left_out: int
+    unmatched: int
+    is_needed: bool
+    gap: StatementGap | None
+    misdirected: list[MisdirectedEntry]
+    line_count: int
+    lines: list[StatementLine]
+    calls: list[CallToSign]
+    request: list[CallToSign]
+
+
+class StatementPreview(Form):
+    """A batch, or null while it is being built."""
+
+    ticket: int
+    preview: StatementBatch | None
+
+
+class PendingImport(Form):
+    """A statement that waits for approval."""
+
+    request: int
+    maker: str
+    approvals: list[str]
+    filed: int
+    rows: int
+    credits: str
+    debits: str
+    last_day: int
+    closing: str
+    difference: str
+
+
+class PostingProgress(Form):
+    """An approved batch with rows left to post, and whether this node has its list."""
+
+    batch: int
+    done: int
+    rows: int
+    has_list: bool
+
+
+class LinkedAccountState(Form):
+    """A linked account, with the statement that is under way."""
+
+    account: int
+    name: str
+    kind: str
+    asset: int
+    start_day: int
+    books: str
+    reconciled_day: int | None
+    pending: PendingImport | None
+    posting: PostingProgress | None
+
+
+class NextPart(Form):
+    """The call that posts the next part. Give it the largest gas limit."""
+
+    call: CallToSign
+    done: int
+    rows: int
+
+
+def _find_officer(call: Call) -> Address | None:
+    return None if call.caller.proof is None else call.caller.proof.address
+
+
+def _open_lists(call: Call) -> ListFiles:
+    return ListFiles(call.service.lists or call.service.home / "lists")
+
+
+def _get_account(view: View, account: int) -> LinkedAccount:
+    if (linked := ACCOUNTS.get(view, ACCOUNTS.key(account))) is None:
+        raise RpcFailure("bank.no_account", rule="bank.account", limit="-", actual=account)
+    return linked
+
+
+async def put_file(call: Call, params: StatementFileParams) -> str | None:
+    """Take a part of a statement file."""
+    try:
+        part = b64decode(params.data, validate=True)
+    except ValueError:
+        raise RpcFailure("rpc.bad_params", detail=_("`data` must be base64")) from None
+    digest = call.service.statements.add_part(_find_officer(call), params.size, params.offset, part)
+    return None if digest is None else to_hex(digest)
+
+
+@dataclass(slots=True)
+class _Built:
+    """A batch as it is kept for its further pages, with the calls once they have been made."""
+
+    draft: Draft
+    lines: list[tuple[int, Line]]
+    calls: tuple[list[CallToSign], list[CallToSign]] | None = None
+
+
+async def _build(
+    call: Call, params: _FilesParams, account: int, until: int | None
+) -> tuple[int, _Built | None]:
+    index = await load_index(call)
+    with call.view() as view:
+        _get_account(view, account)
+        needs_directory = bool(list_directory_nodes(view))
+    if needs_directory:
+        with open_files(call):  # Without it, known payers would be matched differently here.
+            pass
+    officer, options = (
+        _find_officer(call),
+        Options(params.currency, params.dates, tuple(params.columns or ())),
+    )
+    digests = tuple(dict.fromkeys(map(from_hex, params.files)))
+    files = [call.service.statements.get(officer, digest) for digest in digests]
+    closing = None if params.closing is None else int(params.closing)
+
+    def build() -> _Built:
+        with call.store.view() as state:
+            terms = _get_account(View(state), account).terms
+            asset = get_asset(View(state), terms.asset)
+        expected = Expected(terms.name, terms.kind, terms.numbers, asset.symbol, asset.decimals)
+        download = read_files(files, options, expected, closing)
+        with call.store.view() as state:
+            draft = build_batch(View(state), account, download, open_payers(call, View(state), index), until)
+        return _Built(draft, sorted(enumerate(draft.lines), key=lambda one: not one[1].is_unmatched))
+
+    ticket = call.height if params.ticket is None else min(params.ticket, call.height)
+    name = ("statement", officer, account, digests, options, closing, until, ticket)
+    return ticket, await call.service.report_worker.make_report(name, build, REPORT_WAIT_SECONDS)
+
+
+async def _keep_list(call: Call, draft: Draft) -> None:
+    try:
+        await asyncio.to_thread(_open_lists(call).save, draft.statement.listing, draft.parts)
+    except OSError as failure:
+        raise RpcFailure("statement.no_space") from failure
+
+
+async def preview_statement(call: Call, params: StatementPreviewParams) -> StatementPreview:
+    """Build the batch of some files, and keep its list and what it says of unmatched entries."""
+    with call.view() as view:
+        waiting = [one for one in list_pending_statements(view) if one.account == params.account]
+    ticket, built = await _build(call, params, params.account, None)
+    if built is None:
+        return StatementPreview(ticket, None)
+    draft = built.draft
+    if not draft.is_needed or draft.statement.difference != int(params.difference or 0):
+        return StatementPreview(ticket, _write_batch(call, built, params.offset, [], []))
+    if waiting:
+        raise RpcFailure("statement.pending", request=waiting[0].number)
+    if built.calls is None:
+        await _keep_list(call, draft)
+        unmatched = [(one.key, one.piece) for one in draft.lines if one.is_unmatched]
+        has_notes = has_directory(call)
+        notes = draft_notes(
+            [*unmatched, *[(one.key, one.piece) for one in draft.still_open]] if has_notes else []
+        )
+        calls = (await store_draft(call, notes)).calls if notes.items else []
+        files = (
+            *dict.fromkeys(map(from_hex, params.files)),
+            *[one.compute_commitment() for one in notes.items],
+        )
+        request = import_statement.instruction(draft.account, replace(draft.statement, files=files))
+        built.calls = (calls, [write_call(call, request)])
+    return StatementPreview(ticket, _write_batch(call, built, params.offset, *built.calls))
+
+
+async def check_statement(call: Call, params: StatementCheckParams) -> StatementPreview:
+    """Build the batch of a request again from the approver's files, and return the approval if they agree."""
+    with call.view() as view:
+        found = [one for one in list_pending_statements(view) if one.number == params.request]
+    if not found:
+        raise RpcFailure("statement.no_request", request=params.request)
+    (pending,) = found
+    ticket, built = await _build(call, params, pending.account, pending.statement.last_day)
+    if built is None:
+        return StatementPreview(ticket, None)
+    with call.view() as view:
+        asset = get_asset(view, _get_account(view, pending.account).terms.asset)
+    check_copy(pending.statement, built.draft.statement, asset.decimals)
+    calls = []
+    if pending.statement.difference == int(params.difference or 0):
+        if not params.offset:
+            await _keep_list(call, built.draft)
+        calls = [write_call(call, approve.instruction(pending.number, pending.request.hash))]
+    return StatementPreview(ticket, _write_batch(call, built, params.offset, calls, []))
+
+
+def _write_batch(
+    call: Call, built: _Built, offset: int, calls: list[CallToSign], request: list[CallToSign]
+) -> StatementBatch:
+    draft, statement = built.draft, built.draft.statement
+    with call.view() as view:
+        lines = [
+            StatementLine.of(
+                line.piece,
+                place=place,
+                row=None if (row := line.row) is None else codec.encode(to_value(row)),
+                is_part=line.is_part,
+                rule=line.match.rule,
+                target=write_target(call, view, draft.account, line.match.target, line.piece.amount),
+            )
+            for place, line in built.lines[offset : offset + LINES_MAX]
+        ]
+        asset = _get_account(view, draft.account).terms.asset
+    return StatementBatch.of(
+        statement,
+        account=draft.account,
+        asset=asset,
+        first_day=draft.lines[0].piece.day if draft.lines else None,
+        books=statement.closing - statement.difference,
+        root=statement.listing.root,
+        new=sum(not line.is_part for line in draft.lines),
+        known=draft.known,
+        left_out=draft.left_out,
+        unmatched=sum(line.is_unmatched for line in draft.lines),
+        is_needed=draft.is_needed,
+        gap=None if draft.gap is None else StatementGap.of(draft.gap),
+        misdirected=[MisdirectedEntry.of(one) for one in draft.misdirected[:LINES_MAX]],
+        line_count=len(draft.lines),
+        lines=lines,
+        calls=calls,
+        request=request,
+    )
+
+
+async def list_accounts(call: Call, params: NoParams) -> list[LinkedAccountState]:
+    """List the linked accounts."""
+    found = []
+    with call.view() as view:
+        waiting = {one.account: one for one in reversed(list_pending_statements(view))}
+        for key, linked in list(ACCOUNTS.scan(view)):
+            (number,) = ACCOUNTS.parts(key)
+            newest, batch = (
+                RECONCILIATIONS.get(view, RECONCILIATIONS.key(number)),
+                find_unfinished(view, linked),
+            )
+            posting = None
+            if batch is not None:
+                has_list = make_next_post(_open_lists(call), linked.batch, batch) is not None
+                posting = PostingProgress(linked.batch, batch.done, batch.listing.rows, has_list)
+            state = LinkedAccountState.of(
+                linked.terms,
+                account=number,
+                kind=choice_json(AccountKind, linked.terms.kind),
+                books=compute_books(view, linked.holder, linked.terms.asset),
+                reconciled_day=None if newest is None else newest.day,
+                pending=_write_pending(call, waiting[number]) if number in waiting else None,
+                posting=posting,
+            )
+            found.append(state)
+    return found
+
+
+def _write_pending(call: Call, pending: PendingStatement) -> PendingImport:
+    return PendingImport.of(
+        pending.statement,
+        request=pending.number,
+        maker=call.name(pending.request.maker),
+        approvals=list(map(call.name, pending.request.approvals)),
+        filed=pending.request.filed,
+        rows=pending.statement.listing.rows,
+    )
+
+
+async def get_part(call: Call, params: BankAccountParams) -> NextPart | None:
+    """Return the next part of an account's approved statement."""
+    with call.view() as view:
+        linked = _get_account(view, params.account)
+        batch = find_unfinished(view, linked)
+    if batch is None:
+        return None
+    if (post := make_next_post(_open_lists(call), linked.batch, batch)) is None:
+        raise RpcFailure("statement.no_list", done=batch.done, rows=batch.listing.rows)
+    return NextPart(write_call(call, post), batch.done, batch.listing.rows)
+
+
+_ERRORS: Final = (
+    *UNAVAILABLE,
+    *("bank.no_account", "report.busy", "statement.refused", "statement.no_upload", "statement.no_space"),
+)
+_TEXTS: Final = {
+    **TICKET_TEXT,
+    "account": "number of the linked account",
+    "request": "number of the request in the approvals queue",
+    "files": "digests that bank_putFile has returned",
+    "currency": "of files that do not state it; by default the account's",
+    "dates": "the order of day and month, where the file leaves it open",
+    "columns": "what each column of a table holds, as for coop bank read",
+    "closing": "the bank's balance after the last entry, for files without a balance",
+    "difference": "the accepted difference: the closing balance less the books",
+    "offset": "of the first line",
+}
+METHODS: tuple[Method[Any], ...] = (
+    Method(
+        "bank_putFile",
+        StatementFileParams,
+        str | None,
+        "Keep a part of a statement file in memory for half an hour; the last part returns its digest.",
+        put_file,
+        ("rpc.too_large",),
+        Scope.SUBMIT,
+        {
+            "size": "of the whole file, in bytes",
+            "offset": "of the part, in bytes",
+            "data": "the part, in base64",
+        },
+    ),
+    Method(
+        "bank_previewStatement",
+        StatementPreviewParams,
+        StatementPreview,
+        "The new entries of uploaded files with their matches, and the calls that file them for approval.",
+        preview_statement,
+        (*_ERRORS, "statement.pending", "directory.no_space", "directory.upload_quota"),
+        Scope.SUBMIT,
+        _TEXTS,
+    ),
+    Method(
+        "bank_checkStatement",
+        StatementCheckParams,
+        StatementPreview,
+        "Build a waiting batch again from the approver's own files, and return the call that approves it.",
+        check_statement,
+        (*_ERRORS, "statement.no_request", "statement.differs"),
+        Scope.SUBMIT,
+        _TEXTS,
+    ),
+    Method(
+        "bank_listAccounts",
+        NoParams,
+        list[LinkedAccountState],
+        "The linked accounts, each with the statement that waits for approval or is being posted.",
+        list_accounts,
+    ),
+    Method(
+        "bank_getPart",
+        BankAccountParams,
+        NextPart | None,
+        "The call that posts the next part of an approved statement; null when it is finished.",
+        get_part,
+        ("bank.no_account", "statement.no_list"),
+        param_texts=_TEXTS,
+    ),
+)

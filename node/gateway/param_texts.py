@@ -11,6 +11,8 @@ PARAM_TEXTS: Final = {
         for name in ("account", "cashier", "holder", "officer", "owner", "payee")
     },
     "bank_batch.batch": "number of the batch",
+    "bank_books.day": "at whose end, in days since 1970",
+    "bank_entries.day": "the booking day, in days since 1970",
     "bank_item.item": "number of the item",
     "bank_entry.key": "of the entry",
     "bank_entryItems.key": "of the entry",

@@ -11,7 +11,7 @@ from protocol.contracts.members.records import find_by_account
 from protocol.types import Address
 
 CANDIDATES_MAX: Final = 100
-"""A masked phone number whose last digits more people have suggests nobody."""
+"""Of the people whose number ends like a masked one, so many are compared with its beginning."""
 _MASKED: Final = re.compile(r"\+?([0-9]*) ?[*xX]{2,} ?([0-9]{3,})")
 
 

@@ -4,14 +4,14 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 from node.backoffice.bank.list_files import ListFiles
-from node.backoffice.controls.queue import read_request
 from node.client.instructions import list_calls, unwrap
 from protocol.codec import Value
 from protocol.contracts.bank.assignments import assign
 from protocol.contracts.bank.lists import PART_ROWS
 from protocol.contracts.bank.records import BATCHES, ID, Batch, BatchState, LinkedAccount, Row, Statement
 from protocol.contracts.bank.statements import import_statement, post
-from protocol.contracts.controls.records import REQUESTS, Request
+from protocol.contracts.controls.records import PROGRAMS, REQUESTS, Request
+from protocol.contracts.stored import load_program
 from protocol.vm.records import from_value
 from protocol.vm.view import View
 
@@ -28,7 +28,7 @@ class PendingStatement(NamedTuple):
 def _walk_requests(view: View) -> Iterator[tuple[int, Request, tuple[Value, ...]]]:
     for key, row in REQUESTS.scan(view):
         (number,) = REQUESTS.parts(key)
-        yield number, row, list_calls(read_request(view, number, row).program)
+        yield number, row, list_calls(load_program(view, PROGRAMS, number))
 
 
 def _read_arguments(call: Value, method: int) -> tuple[Value, ...]:

@@ -29,6 +29,7 @@ BORN_YEAR_MIN: Final = 1850
 
 _PHONE: Final = re.compile(r"\(?\+?[0-9][0-9 ().-]*")
 _ACCOUNT: Final = re.compile(r"[A-Z0-9][A-Z0-9 ./-]*")
+_MASK: Final = re.compile("X{3}")
 _EMAIL: Final = re.compile(r"[^@\s,;<>]+@[^@\s,;<>]+\.[^@\s,;<>]+")
 _DIGEST: Final = re.compile(r"0x[0-9a-f]{64}")
 _CONTROL: Final = re.compile("[\x00-\x08\x0e-\x1f\x7f-\x9f\u202a-\u202e\u2066-\u2069\ud800-\udfff]")
@@ -162,7 +163,7 @@ def _clean_accounts(typed: tuple[str, ...]) -> tuple[str, ...]:
 def read_account_number(text: str) -> str:
     """Return the digits and capital letters of an account number; nothing for other text or a masked one."""
     text = unicodedata.normalize("NFKC", text).strip().upper()
-    number = re.sub("[^A-Z0-9]", "", text) if _ACCOUNT.fullmatch(text) and "XXX" not in text else ""
+    number = re.sub("[^A-Z0-9]", "", text) if _ACCOUNT.fullmatch(text) and not _MASK.search(text) else ""
     is_number = ACCOUNT_CHARS_MIN <= len(number) <= ACCOUNT_CHARS_MAX and not number.isalpha()
     return number if is_number else ""
 

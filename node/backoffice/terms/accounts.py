@@ -25,6 +25,7 @@ from protocol.contracts.bank.keys import digest_number
 from protocol.contracts.bank.records import AccountKind
 from protocol.money import days_from_date
 
+_EXAMPLE: Final = "debit up to 50 to 5020: ACCOUNT FEE"
 _DIGEST: Final = re.compile(r"0x[0-9a-f]{64}")
 _RULE: Final = re.compile(r"(debit|credit) up to (.+?) to ([0-9]{4}) ?: ?(.+)", re.IGNORECASE)
 _BETWEEN_RULES: Final = re.compile(r"[,;] ?(?=(?:debit|credit) up to )", re.IGNORECASE)
@@ -98,7 +99,7 @@ class Rules:
         rules = []
         for text in texts:
             if not isinstance(text, str) or (found := _RULE.fullmatch(read_text(text))) is None:
-                raise Unreadable(_('rules such as "debit up to 50.00 to 5020: ACCOUNT FEE"'))
+                raise Unreadable(_('rules such as "{example}"', example=_EXAMPLE))
             rules.append(
                 (found[4], found[1].lower() == "credit", *Money().read(found[2], coop), int(found[3]))
             )
@@ -146,7 +147,7 @@ ACCOUNT: Final = Form(
             "rules",
             ("rules",),
             Rules(),
-            _('for entries without a reference, as in "debit up to 50 to 5020: ACCOUNT FEE"'),
+            _('for entries without a reference, as in "{example}"', example=_EXAMPLE),
         ),
         Key("entry_maximum", ("entry_maximum",), Money(), _("largest entry that a connector may post")),
         Key("daily_maximum", ("daily_maximum",), Money(), _("most that a connector may post on one day")),

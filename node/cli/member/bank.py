@@ -24,6 +24,7 @@ from node.common.error_catalog import fill
 from node.common.failure import Exit, Failure
 from node.common.i18n.message import _
 from node.common.i18n.shared_messages import NOTHING_SIGNED
+from node.common.i18n.translation import as_message
 from node.common.journal.postings import format_day
 from node.common.rpc_errors import RpcFailure
 from protocol import codec
@@ -47,6 +48,9 @@ def import_statement(
     Args:
         account: Name or number of the linked account.
         files: Statements of that account. They may overlap, and differ in format.
+        currency: Currency of a file that does not name it, such as KES.
+        dates: Whether the day or the month comes first, if the dates fit either order.
+        columns: Columns of a table from the left, such as day,text,debit,credit,balance.
         closing: The bank's balance after the last entry, for files without a balance.
         accept_difference: Import although the closing balance exceeds the books by this amount.
         dry_run: Show the matches, without signing anything.
@@ -90,6 +94,9 @@ def approve(
     Args:
         batch: Its number, which is that of its request in the approvals queue.
         files: The same days of the account, downloaded from the bank by yourself.
+        currency: Currency of a file that does not name it, such as KES.
+        dates: Whether the day or the month comes first, if the dates fit either order.
+        columns: Columns of a table from the left, such as day,text,debit,credit,balance.
         closing: The bank's balance after the last entry, for files without a balance.
         accept_difference: The difference that your colleague has accepted.
         dry_run: Compare and show the matches, without signing anything.
@@ -146,7 +153,9 @@ def _check_here(
         doubtful = check_rows(filed[1], rows, download)
     except RpcFailure as failure:
         text = fill(failure.entry, session.terminal.language, failure.params)
-        raise Failure(text.what, text.why, text.fix, failure.entry.slug) from None
+        raise Failure(
+            as_message(text.what), as_message(text.why), as_message(text.fix), failure.entry.slug
+        ) from None
     warning = _("Warning: {amount} of {day} does not go where its reference says.")
     return [
         tr(warning, amount=format_signed(actor.words, row.amount, linked["asset"]), day=format_day(row.day))

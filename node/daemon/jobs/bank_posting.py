@@ -51,7 +51,7 @@ class PartSchedule:
 
     def take_due(self, view: View, now: float) -> list[Value]:
         """Return the calls to send now."""
-        known, self.batches, calls = self.batches, {}, []
+        known, self.batches, calls = self.batches, {}, list[Value]()
         for _, linked in list(ACCOUNTS.scan(view)):
             if (batch := find_unfinished(view, linked)) is None:
                 continue

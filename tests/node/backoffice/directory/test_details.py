@@ -6,6 +6,9 @@ import pytest
 from msgspec.structs import replace
 
 from node.backoffice.directory.details import (
+    ACCOUNT_CHARS_MAX,
+    ACCOUNT_CHARS_MIN,
+    ACCOUNTS_MAX,
     BORN_YEAR_MIN,
     FIELD_CHARS_MAX,
     LONG_FIELD_CHARS_MAX,
@@ -55,8 +58,17 @@ def test_what_is_typed_is_stored_on_one_line_in_composed_form():
             )
         ],
         ("phones", tuple(f"070000001{n}" for n in range(PHONES_MAX + 1))),
-        *[("accounts", (text,)) for text in ("12345", "1" * 35, "DE12****1014", "6222XXXX1014", "savings")],
-        ("accounts", tuple(f"11002200{n}" for n in range(4))),
+        *[
+            ("accounts", (text,))
+            for text in (
+                "1" * (ACCOUNT_CHARS_MIN - 1),
+                "1" * (ACCOUNT_CHARS_MAX + 1),
+                "DE12****1014",
+                "6222XXXX1014",
+                "savings",
+            )
+        ],
+        ("accounts", tuple(f"11002200{n}" for n in range(ACCOUNTS_MAX + 1))),
         *[("email", text) for text in ("ada", "ada@example", "a@example.org, b@example.org")],
     ],
     ids=lambda value: ascii(value)[:20],
@@ -116,3 +128,8 @@ def test_a_record_keeps_its_last_changes_as_far_as_they_fit(tmp_path, address, i
     assert 0 < len(changes) < CHANGES_MAX if is_cut else len(changes) == CHANGES_MAX
     assert (changes[0].old, changes[0].new) == (f"{address}{CHANGES_MAX - 1}", edited.address)
     assert {(change.author, change.time) for change in changes} == {(AUTHOR, NOW)}
+
+
+def test_bank_accounts_are_taken_up_to_their_limits():
+    numbers = ("1" * ACCOUNT_CHARS_MIN, "1" * ACCOUNT_CHARS_MAX, "DE12000000000000001014")
+    assert len(numbers) == ACCOUNTS_MAX and clean_contacts(Contacts(accounts=numbers)).accounts == numbers

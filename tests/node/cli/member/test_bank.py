@@ -6,12 +6,20 @@ import pytest
 
 from node.backoffice.accounting.checklist import list_missing
 from node.backoffice.accounting.month_end import check_month
+from node.backoffice.bank import payers
+from node.backoffice.bank.assignments import TARGETS_MAX
 from node.backoffice.bank.list_files import ListFiles
+from node.backoffice.bank.payer_notes import FIELD_CHARS_MAX, STATEMENT_FILES_MAX
+from node.backoffice.bank.suggestions import SUGGESTIONS_MAX
 from node.backoffice.risk.day_balances import Books
 from node.backoffice.risk.tables import tabulate_indicators
-from node.client import bank
+from node.cli.member import bank_output
+from node.cli.member.bank_output import TEXT_CHARS_MAX
+from node.client import Failure, bank
 from node.common.i18n.message import Translator
 from node.daemon.jobs.bank_posting import HELP_SECONDS, PartSchedule
+from node.gateway import statement_uploads
+from node.gateway.methods.staff import bank_items, bank_statements
 from protocol.contracts.bank.keys import digest_number
 from protocol.contracts.bank.lists import PART_ROWS
 from protocol.contracts.bank.records import Rule, get_linked
@@ -283,7 +291,7 @@ def test_an_item_is_split_and_a_wrong_part_is_corrected(april):
     (item,) = open_items(april)
     assert [(one["target"], one["reason"]) for one in item["suggestions"]] == [(M13, "number")]
     for targets, cause in (
-        ("M99", "does not exist"),
+        ("m99", "does not exist"),
         ("M12=101", "cannot exceed"),
         ("1010", "not a payment"),
     ):
@@ -300,6 +308,53 @@ def test_an_officer_alone_assigns_nothing(april):
     (item,) = open_items(april)
     assert item["request"] and free(april, 13) == 0
     assert "controls." in refusal(april, CLERK, f"approvals approve {item['request']}")
+
+
+def test_payers_are_found_by_phone_and_suggested_by_a_masked_one(town, monkeypatch):
+    town.ok(CLERK, "bank open")
+    directory, view = town.gateway.service.directory, View(town.coop.state)
+    known = payers.Payers(directory.open_files(view), directory.index)
+    assert (known.list_by_phone("254711000013"), known.list_by_phone("2547****013")) == ([13], [])
+    assert (known.list_by_masked_phone("2547****013"), known.list_by_masked_phone("0722***013")) == ([13], [])
+    monkeypatch.setattr(payers, "CANDIDATES_MAX", 1)
+    assert known.list_by_masked_phone("0711***013") == [13]
+    monkeypatch.setattr(payers, "CANDIDATES_MAX", 0)
+    assert known.list_by_masked_phone("0711***013") == []
+
+
+# --- limits
+
+
+def test_long_lists_come_in_pages_and_long_texts_are_cut(april, monkeypatch):
+    monkeypatch.setattr(bank_statements, "LINES_MAX", 2)
+    monkeypatch.setattr(bank_items, "ITEMS_MAX", 2)
+    monkeypatch.setattr(bank_output, "MATCHED_SHOWN_MAX", 1)
+    numbers = " ".join(f"member {n}" for n in range(1, SUGGESTIONS_MAX + 2))
+    texts = [M12, M13, "a" * TEXT_CHARS_MAX, "b" * (FIELD_CHARS_MAX + 1), numbers]
+    name = write_table("long.csv", *[(2, f"{at}.00", text) for at, text in enumerate(texts, 1)])
+    shown = april.ok(CLERK, f"bank import main {name} --dry-run")
+    assert "--json lists: 1" in shown and texts[2] in shown and "b" * (TEXT_CHARS_MAX - 1) + "…" in shown
+    assert len(post(april, name)["lines"]) == len(texts)
+    items = open_items(april)
+    assert (len(items[1]["text"]), len(items[2]["suggestions"])) == (FIELD_CHARS_MAX, SUGGESTIONS_MAX)
+    for count, is_taken in ((TARGETS_MAX, True), (TARGETS_MAX + 1, False)):
+        line = f"bank assign {items[0]['item']} {'M13=0.01 ' * count} --dry-run"
+        assert (april.run(CLERK, line).code == 0) == is_taken
+
+
+def test_uploads_are_limited_and_only_for_the_officer_who_sent_them(april, monkeypatch):
+    for count, is_taken in ((STATEMENT_FILES_MAX, True), (STATEMENT_FILES_MAX + 1, False)):
+        assert (april.run(CLERK, f"bank import main {f'{FIRST} ' * count} --dry-run").code == 0) == is_taken
+    clerk, data = april.sign_in(CLERK), FIRST.read_bytes()
+    first = bank.upload_file(clerk, data)
+    with pytest.raises(Failure, match="no longer has"):
+        april.sign_in(CLERK2).call("bank_previewStatement", account=1, files=[first])
+    monkeypatch.setattr(statement_uploads, "KEPT_BYTES_MAX", len(data) + 1)
+    bank.upload_file(clerk, b"a")
+    assert clerk.call("bank_previewStatement", account=1, files=[first])["preview"]["new"] == 7
+    bank.upload_file(clerk, b"b")
+    with pytest.raises(Failure, match="no longer has"):
+        clerk.call("bank_previewStatement", account=1, files=[first])
 
 
 # --- linking, members and reports

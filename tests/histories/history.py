@@ -10,6 +10,7 @@ from random import Random
 from typing import Final
 
 from protocol.contracts.members.records import MEMBERS, MemberStatus, find_by_account
+from protocol.params import AMOUNT_MAX
 from protocol.vm.kinds import Fields
 from tests.histories import authority
 from tests.histories.declare import as_story
@@ -216,7 +217,7 @@ class History(World):
     def fund(self, account, amount, asset=1):
         """Have somebody bring cash to the till, which banks it."""
         till = self.pick(self.coop.till.address, person("till2").address)
-        terms = {"cashier": till, "asset": asset, "amount": amount}
+        terms = {"cashier": till, "asset": asset, "amount": min(amount, AMOUNT_MAX)}
         if hold := self.call("assets.cash_in", member=account, **terms):
             if hold is not True:
                 self.call("assets.confirm_cash", by=till, hold=hold)

@@ -16,12 +16,13 @@ from protocol.chain.receipt import decode_receipt
 from protocol.contracts import auth, sched
 from protocol.contracts.controls.events import Executed
 from protocol.contracts.lending.events import PutOff
-from protocol.contracts.lending.records import LIEN_VERSION
+from protocol.contracts.lending.product_records import get_product
+from protocol.contracts.lending.records import LIEN_VERSION, get_loan
 from protocol.contracts.open_book import OpeningError
 from protocol.contracts.voting.records import PROPOSALS, ProposalState
 from protocol.errors import CallFailed, Code, Rejected
 from protocol.modules import MODULES
-from protocol.params import BLOCK_BYTES_MAX, BLOCK_GAS_MAX, BLOCK_TXS_MAX
+from protocol.params import AMOUNT_MAX, BLOCK_BYTES_MAX, BLOCK_GAS_MAX, BLOCK_TXS_MAX
 from protocol.plugin.schema import BUG
 from protocol.transition import answer_query, build_block, next_due_time
 from protocol.vm.faults import Faulted
@@ -249,8 +250,13 @@ class World:
         if is_quarantined and not is_known(self.coop.running, name, receipt.reason.rule):
             raise Finding(f"the job {name} is quarantined by {receipt.reason.rule}", receipt.reason)
         for loan in PutOff.find_all(receipt.events):
-            if loan.code not in REASONS_TO_WAIT:
+            if loan.code not in REASONS_TO_WAIT and not self._has_absurd_penalty(loan):
                 raise Finding(f"the daily run puts a loan off with code {loan.code}", loan)
+
+    def _has_absurd_penalty(self, loan):
+        """Return whether a loan was put off because an edge value has made its penalty overflow."""
+        product = get_product(self.view, get_loan(self.view, loan.loan).product)
+        return loan.code == Code.OVERFLOW and product.penalty_flat > AMOUNT_MAX // 1_000
 
     def _check_rows(self, writes):
         tables = _index_tables(self.coop.running)

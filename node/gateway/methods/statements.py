@@ -134,7 +134,8 @@ def show_reference(call: Call, books: Books, posting: Posting) -> tuple[ReceiptR
     """Return the receipt of a cash deposit, or else the reference of a cash posting."""
     if (found := books.find_receipt(posting)) is not None:
         return ReceiptRef(call.name(found.teller), found.receipt), ""
-    is_cash = posting.code in DEPOSIT_CODES or class_of(posting.contra) in (Chart.CASH, Chart.BANK)
+    money_classes = (Chart.CASH, Chart.BANK, Chart.IN_TRANSIT)
+    is_cash = posting.code in DEPOSIT_CODES or class_of(posting.contra) in money_classes
     return None, format_ref(posting.ref) if is_cash and posting.code != PostingCode.BOOKED else ""
 
 

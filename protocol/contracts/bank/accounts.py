@@ -38,8 +38,9 @@ from protocol.contracts.ledger.legs import post
 from protocol.contracts.lending.records import get_version
 from protocol.contracts.members.records import BOARD, ROLES, RoleTerms
 from protocol.contracts.members.roles import define_role
+from protocol.contracts.registry.records import DECIDERS
 from protocol.contracts.teller.records import ID as TELLER_ID
-from protocol.contracts.treasury.records import BY_BOARD, TREASURER, holds_any
+from protocol.contracts.treasury.records import TREASURER, holds_any
 from protocol.errors import Code
 from protocol.money import check_amount
 from protocol.vm.context import Context, fail
@@ -74,7 +75,7 @@ def check_preparer(ctx: Context) -> None:
 @method(
     ID,
     1,
-    *BY_BOARD,
+    *DECIDERS,
     gas=200,
     control=_BY_RESOLUTION,
     voted_like=custody.set_custodian,
@@ -114,7 +115,7 @@ def create_account(ctx: Context, terms: AccountTerms) -> int:
 @method(
     ID,
     2,
-    *BY_BOARD,
+    *DECIDERS,
     gas=200,
     control=_BY_RESOLUTION,
     voted_like=custody.set_custodian,

@@ -10,6 +10,7 @@ ROWS = (
     DutyKind.REVIEW,
     DutyKind.PAYMENT,
     DutyKind.JOURNAL_ENTRY,
+    DutyKind.REVIEW,
     DutyKind.STREAM,
     DutyKind.WAIVER,
     DutyKind.LOAN_CORRECTION,

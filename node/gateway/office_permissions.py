@@ -98,7 +98,7 @@ TABLE: Final = (
     Row((ANY_OFFICE,), "gov_rehearse staff_listRoles", Log.NEVER),
     Row(READ_ALL, "staff_listOffices terms_getForm terms_prepare", Log.NEVER),
     # The member directory
-    Row(STAFF, "directory_search", Log.ALWAYS),
+    Row((BOOKKEEPER, *STAFF), "directory_search", Log.ALWAYS),
     Row(STAFF, "directory_getDocument directory_getRecord directory_listDocuments"),
     Row(STAFF, "directory_file", shows_books=True),
     Row((REGISTRAR, TREASURER, BOARD), "directory_getOwnEntry"),

@@ -11,7 +11,7 @@ import pytest
 from node.gateway.page_files import Site
 from tests.node.cli.member.founded_shell import open_town
 from tests.node.staffed_office import NAME, enter_people, found_office
-from tests.web.staff.office import Laptop, Office, listen
+from tests.web.staff.office import open_office
 
 
 @pytest.fixture(scope="session")
@@ -31,18 +31,7 @@ def office_without_names(office_coop, browser, tmp_path, monkeypatch):
     """A copy of the co-op that the test may change, at a node that serves no directory. No laptop may have
     logged an error.
     """
-    monkeypatch.setattr("node.gateway.pages.takes", lambda request, coding: False)  # packing takes seconds
-    laptops = []
-
-    def make_laptop():
-        laptops.append(Laptop(browser))
-        return laptops[-1]
-
     for town in open_town(office_coop, tmp_path, monkeypatch):
         town.gateway.service.site = Site(name=NAME)
-        with listen(town) as page:
-            yield Office(town, page, make_laptop)
-            complaints = [one for laptop in laptops for one in laptop.complaints()]
-            for laptop in laptops:
-                laptop.close()
-    assert complaints == []
+        with open_office(town, browser) as office:
+            yield office

@@ -5,6 +5,7 @@ import json
 import socket
 import threading
 from contextlib import contextmanager
+from unittest.mock import patch
 
 import uvicorn
 
@@ -13,6 +14,7 @@ from protocol.contracts.policies import LeafTag
 from tests.cluster.real_cluster import wait_until
 from tests.node.staffed_office import PEOPLE, who
 from tests.protocol.founded import c
+from tests.protocol.ledger_world import person
 from tests.web.browser import Device
 
 LAPTOP = (1366, 768)
@@ -75,13 +77,16 @@ class Office:
         self.town, self.coop, self.page, self.make_laptop = town, town.coop, page, make_laptop
         self._laptops = {}
 
-    who = staticmethod(who)
+    @staticmethod
+    def who(handle):
+        """Return a person of `staffed_office.py`, or in any other town the holder of the key of that name."""
+        return who(handle) if handle in PEOPLE else person(handle)
 
     def address(self, handle):
-        return self.town.address(PEOPLE[handle].key_name)
+        return self.town.address(PEOPLE[handle].key_name if handle in PEOPLE else handle)
 
     def number(self, handle):
-        return self.coop.number[who(handle)]
+        return self.coop.number[self.who(handle)]
 
     def laptop(self, handle, route=None):
         """Return a person's own laptop, signed in to the back office; it is linked when it is first used."""
@@ -99,8 +104,9 @@ class Office:
         """Approve the key that a device has made, as `coop device add` does."""
         device.see("Verification code")
         key = device.run("document.querySelector('.ref').textContent").rpartition("0x")[2]
-        leaves = tuple((LeafTag.KEY, one, 1) for one in (who(handle).key, bytes.fromhex(key)))
-        self.coop.do(who(handle), c("auth.set_policy", who(handle), (1, leaves)))
+        owner = self.who(handle)
+        leaves = tuple((LeafTag.KEY, one, 1) for one in (owner.key, bytes.fromhex(key)))
+        self.coop.do(owner, c("auth.set_policy", owner, (1, leaves)))
 
     def member_page(self, handle, device):
         """Sign a member in to the members' page on a device of the fixture `phone`."""
@@ -111,6 +117,24 @@ class Office:
         device.click("Sign in")
         device.wait("document.documentElement.dataset.ready?.startsWith('home')")
         return device
+
+
+@contextmanager
+def open_office(town, browser):
+    """Yield the `Office` of any town. None of its laptops may have logged an error."""
+    laptops = []
+
+    def make_laptop():
+        laptops.append(Laptop(browser))
+        return laptops[-1]
+
+    is_packed = patch("node.gateway.pages.takes", lambda request, coding: False)  # packing takes seconds
+    with is_packed, listen(town) as page:
+        yield Office(town, page, make_laptop)
+        complaints = [one for laptop in laptops for one in laptop.complaints()]
+        for laptop in laptops:
+            laptop.close()
+    assert complaints == []
 
 
 @contextmanager

@@ -32,7 +32,10 @@ export function view({ items }) {
         h('p.ref', me.address),
         share,
       ),
-      card(t('lately'), rows(items.map(movement), t('noMovements'))),
+      [
+        h('a.more', { href: '#bank' }, t('bankScreen')),
+        card(t('lately'), rows(items.map(movement), t('noMovements'))),
+      ],
     ),
   ];
 }

@@ -9,6 +9,7 @@ const ICONS = {
   loan: 'M3 6h18v12H3zM3 10h18M7 14h4',
   approval: 'M5 11l4 4 10-10M4 20h16',
   book: 'M5 4h14v16H7a2 2 0 01-2-2zM9 8h6M9 12h6',
+  transfer: 'M4 8h15M15 4l4 4-4 4M20 16H5M9 12l-4 4 4 4',
   report: 'M6 3h8l4 4v14H6zM9 12h6M9 16h6',
   audit: 'M12 3l7 3v6c0 4-3 7.5-7 9-4-1.5-7-5-7-9V6zM9 12l2 2 4-4',
   governance: 'M4 9l8-5 8 5zM6 9v10M10 9v10M14 9v10M18 9v10M4 20h16',

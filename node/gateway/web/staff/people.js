@@ -6,7 +6,7 @@ import { t } from '../i18n.js';
 import { visit } from '../me.js';
 import { Refused, call } from '../rpc.js';
 import { mayOpen } from './screens.js';
-import { officeTitle, user } from './user.js';
+import { holds, officeTitle, user } from './user.js';
 
 const PEOPLE_MAX = 500;
 const PAUSE_MS = 200;
@@ -109,7 +109,7 @@ export function person(who, { isLink = false } = {}) {
   return isLink && one.member ? h('a.person', { href: `#members/${one.member}` }, parts) : h('span.person', parts);
 }
 
-const searchesNames = () => user.hasDirectory && mayOpen('members');
+const searchesNames = () => user.hasDirectory && (mayOpen('members') || holds('bookkeeper'));
 
 /** @returns {Promise<{matches: Match[], hasMore: boolean}>} */
 async function search(text, includesStaff) {

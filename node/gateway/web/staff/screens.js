@@ -27,6 +27,7 @@ export const SCREENS = {
   loans: { icon: 'loan', offices: [...LENDING, 'engaged', ...READ_ALL] },
   approvals: { icon: 'approval', except: ['engaged'] },
   accounting: { icon: 'book', offices: ['treasurer', 'custodian', 'engaged', ...READ_ALL] },
+  bank: { icon: 'transfer', offices: ['bookkeeper', 'treasurer', ...READ_ALL] },
   reports: { icon: 'report', offices: ['treasurer', 'engaged', ...READ_ALL] },
   audit: { icon: 'audit', offices: ['supervisors', 'auditor', 'engaged'] },
   governance: { icon: 'governance', offices: ['board'] },

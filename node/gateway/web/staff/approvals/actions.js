@@ -7,6 +7,7 @@ import { date, t } from '../../i18n.js';
 import { me } from '../../me.js';
 import { call } from '../../rpc.js';
 import { sha256 } from '../../sha256.js';
+import { findOwnCopyRoute } from '../bank/own_copy.js';
 import { banner } from '../parts.js';
 import { loadPeople, personText } from '../people.js';
 import { OUTCOME_TONES } from './queue.js';
@@ -120,12 +121,15 @@ export function actionButtons(open, describe) {
     approve: failure ? 'approveAnyway' : isCount(item) ? 'approve.count' : 'approve',
     reject: item.maker === me.address ? 'cancel' : 'reject',
   };
+  const ownCopy = findOwnCopyRoute(item.told?.calls ?? []);
   const offer = (action) =>
-    signButton(
-      t(`approvals.do.${labels[action] ?? action}`),
-      () => perform(action, item, describe),
-      ['approve', 'retry'].includes(action) && !failure ? 'main' : 'second',
-    );
+    action === 'approve' && ownCopy
+      ? h('a.button.main', { href: `#${ownCopy}` }, t('approvals.do.checkCopy'))
+      : signButton(
+          t(`approvals.do.${labels[action] ?? action}`),
+          () => perform(action, item, describe),
+          ['approve', 'retry'].includes(action) && !failure ? 'main' : 'second',
+        );
   const offered = item.actions.filter((action) => CALLS[item.source]?.[action] && !(isRefused && action === 'approve'));
   return [outlook(open), offered.length > 0 && h('div.buttons.decide', offered.map(offer))];
 }

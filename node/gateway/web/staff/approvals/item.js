@@ -8,6 +8,7 @@ import { price } from '../../money.js';
 import { facts } from '../../parts.js';
 import { Refused, ask, call } from '../../rpc.js';
 import { sha256 } from '../../sha256.js';
+import { describeAssignment, isAssignment } from '../bank/assigned.js';
 import { saveFile } from '../list.js';
 import { appraisalCard, overrideWarning } from '../loans/appraisal.js';
 import { compareSchedules } from '../loans/corrections.js';
@@ -89,6 +90,7 @@ function content(item) {
     const { principal, rows, purpose } = main[0].values;
     return h('p', t('approvals.loanTerms', { sum: price(principal), n: rows }), purpose && ` · ${purpose}`);
   }
+  if (isAssignment(main)) return describeAssignment(main);
   const isSaid = (one) => main.length === 1 && one === main[0];
   return main.map((one) => [!isSaid(one) && h('p', one.say()), one.details()]);
 }

@@ -3,6 +3,7 @@ import { date, language, t } from '../../i18n.js';
 import { me } from '../../me.js';
 import { total } from '../../money.js';
 import { describeRequest } from '../actions/describe.js';
+import { isAssignment, sayAssignment } from '../bank/assigned.js';
 import { personName, personText } from '../people.js';
 
 /** Calls that only accompany the one which matters. */
@@ -74,6 +75,8 @@ export function titleOf(item) {
   const [{ name, values, say }] = calls;
   const isRecovery = item.source === 'recovery' || (name === 'recovery.attest' && calls.length === 1);
   if (isRecovery) return t('approvals.title.recovery', { who: personText(values.account) });
+  if (isAssignment(calls))
+    return calls.length > 1 ? t('bank.request.several', { n: values.item }) : sayAssignment(calls[0]);
   if (item.source === 'loan') return t('approvals.title.loan', { who: personText(values.from) });
   if (item.source === 'payment')
     return t(item.purpose ? 'approvals.title.paymentFor' : 'approvals.title.payment', {

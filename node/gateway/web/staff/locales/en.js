@@ -7,6 +7,7 @@ export const TEXTS = {
   'staff.menu.loans': 'Loans',
   'staff.menu.approvals': 'Approvals',
   'staff.menu.accounting': 'Accounting',
+  'staff.menu.bank': 'Bank',
   'staff.menu.reports': 'Reports',
   'staff.menu.audit': 'Audit',
   'staff.menu.governance': 'Governance',

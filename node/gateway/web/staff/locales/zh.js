@@ -7,6 +7,7 @@ export const TEXTS = {
   'staff.menu.loans': '贷款',
   'staff.menu.approvals': '审批',
   'staff.menu.accounting': '会计',
+  'staff.menu.bank': '银行',
   'staff.menu.reports': '报表',
   'staff.menu.audit': '审计',
   'staff.menu.governance': '治理',

@@ -105,6 +105,7 @@ export const TEXTS = {
   'accounting.now': 'Now',
   'accounting.noStatement': 'No statement yet',
   'accounting.noBank': 'The co-op has no bank account yet.',
+  'accounting.bank.linked': 'This account is linked. Its entries, charges and interest come from its statements.',
   'accounting.bank.none': 'No statement has been recorded.',
   'accounting.bank.none.note': 'The custodian records its balance. Post the bank’s charges and interest first.',
   'accounting.bank.agrees': 'The statement agrees with the books.',

@@ -98,6 +98,7 @@ export const TEXTS = {
   'accounting.now': '当前',
   'accounting.noStatement': '尚无对账单',
   'accounting.noBank': '本社尚无银行账户。',
+  'accounting.bank.linked': '此账户已关联。其流水、手续费和利息均以对账单为准入账。',
   'accounting.bank.none': '尚未登记对账单。',
   'accounting.bank.none.note': '余额由资金保管方登记。请先把银行的手续费和利息入账。',
   'accounting.bank.agrees': '对账单与账面相符。',

@@ -1,0 +1,174 @@
+// What the gateway has read from statement files: the sums, each new entry with its match, and the signature.
+import { act } from '../../act.js';
+import { draft, form, signButton } from '../../controls.js';
+import { h, reload } from '../../dom.js';
+import { dateOfDay, formatNumber, t } from '../../i18n.js';
+import { amount, parseAmount, price } from '../../money.js';
+import { list, listQuery } from '../list.js';
+import { badge, banner, keyFigure, panel } from '../parts.js';
+import { person, personText } from '../people.js';
+import { capitalised, selectField, selected } from '../reports/fields.js';
+import { forgetReport, loadReport, whenReady } from '../reports/long.js';
+import { writeRequest } from './upload.js';
+
+const LINES = 'statement-lines';
+const UNMATCHED = ['none', 'undecided'];
+
+export function forgetFiles() {
+  for (const name of ['statement', 'dates', 'columns', 'closing', 'difference']) delete draft[name];
+  forgetReport();
+}
+
+/** Have the chosen files read for an import, or compared with the batch that waits. @param {any} open */
+export function loadPreview({ account, pending }) {
+  const { files, options, difference } = draft.statement;
+  const subject = pending ? { request: pending.request } : { account };
+  return loadReport(
+    pending ? 'bank_checkStatement' : 'bank_previewStatement',
+    { ...subject, files, ...options, difference },
+    ({ preview }) => preview,
+    { offset: listQuery(LINES).skip },
+  );
+}
+
+function readAgain(changes) {
+  Object.assign(draft.statement, changes);
+  forgetReport();
+  reload();
+}
+
+/** Minor units of a balance that somebody has typed, which may be below zero; null if it is no amount. */
+function readBalance(typed) {
+  const [, sign, digits] = typed.normalize('NFKC').match(/^([-−+]?)\s*(.*)$/s);
+  const value = parseAmount(digits);
+  return value === null ? null : String(sign && sign !== '+' ? -value : value);
+}
+
+const balanceField = (name, label, isNeeded) => ({
+  name,
+  label,
+  read: (typed) => (typed || isNeeded ? readBalance(typed) : undefined),
+  wrong: t('badAmount', { sum: amount(2550) }),
+  class: 'amount',
+});
+
+/** What a file can leave open. It is unfolded when the files were refused. @param {any} outcome */
+export function readingOptions(outcome) {
+  const orders = ['', 'dmy', 'mdy'].map((order) => [order, t(`bank.dates.${order || 'file'}`)]);
+  const fields = [
+    selectField('dates', t('bank.dates'), orders),
+    { name: 'columns', label: t('bank.columns'), placeholder: 'day,text,debit,credit,balance' },
+    balanceField('closing', t('bank.closingField'), false),
+  ];
+  const submit = ({ columns, closing }) => {
+    const named = columns ? columns.split(/[,，]/).map((name) => name.trim()) : undefined;
+    readAgain({ options: { dates: selected('dates', orders) || undefined, columns: named, closing } });
+  };
+  return h(
+    'details.reading-options',
+    { open: outcome?.problem?.slug === 'statement.refused' },
+    h('summary', t('bank.options')),
+    form(fields, t('bank.readAgain'), submit, 'second'),
+  );
+}
+
+function figures({ new: added, known, leftOut, unmatched, credits, debits, closing, lastDay }) {
+  const others = [t('bank.known', { count: formatNumber(known) }), leftOut && t('bank.leftOut', { n: leftOut })];
+  return h(
+    'div.figures',
+    keyFigure(t('bank.newEntries'), formatNumber(added), others.filter(Boolean).join(' · ')),
+    keyFigure(t('bank.unmatched'), formatNumber(unmatched), t('bank.unmatched.note'), unmatched ? 'warn' : 'plain'),
+    keyFigure(t('bank.moneyIn'), amount(credits), t('bank.andOut', { sum: amount(debits) })),
+    keyFigure(t('bank.closing'), amount(closing), dateOfDay(lastDay)),
+  );
+}
+
+/** The confirmation is made of the signed call. An approval names a request, whose sums the gateway has compared. */
+function sign(preview, { name }) {
+  const say = ({ name: method, values }, { isDone = false } = {}) => {
+    if (!['bank.import_statement', 'controls.approve'].includes(method)) return null;
+    const { lastDay, closing, credits, debits } = method === 'controls.approve' ? preview : values;
+    const sums = { closing: price(closing), credits: price(credits), debits: price(debits) };
+    const key = `bank.${isDone ? 'done' : 'effect'}.${method === 'controls.approve' ? 'approve' : 'import'}`;
+    return t(key, { name, day: dateOfDay(lastDay), ...sums });
+  };
+  const warning = () => preview.gap && banner('bad', t('bank.accepting', { sum: amount(preview.gap.difference) }));
+  return act(writeRequest(preview), { say, more: warning, done: forgetFiles });
+}
+
+function gapNotice({ gap, closing, books, calls, request }) {
+  const sums = { closing: amount(closing), books: amount(books), day: dateOfDay(gap.day) };
+  const isAccepted = calls.length + request.length > 0;
+  const field = balanceField('difference', t('bank.difference.field'), true);
+  return [
+    banner('bad', t('bank.gap', { sum: amount(gap.difference) }), t('bank.gap.note', sums)),
+    !isAccepted &&
+      h(
+        'details',
+        h('summary', t('bank.difference.accept')),
+        h('p.soft', t('bank.difference.note')),
+        draft.statement.difference && h('p.wrong', { role: 'alert' }, t('bank.difference.other')),
+        form([field], t('continue'), readAgain, 'second'),
+      ),
+  ];
+}
+
+function verdict(preview, open) {
+  const { calls, request, gap, isNeeded, misdirected } = preview;
+  if (!isNeeded && !open.pending) return banner('good', t('bank.nothingNew'), t('bank.nothingNew.note'));
+  const wrongMember = ({ item, member }) =>
+    banner(
+      'bad',
+      t('bank.misdirected', { who: personText(member) }),
+      h('a', { href: `#bank/items/${item}` }, t('bank.correctItem', { n: item })),
+    );
+  return [
+    misdirected.map(wrongMember),
+    gap && gapNotice(preview),
+    calls.length + request.length > 0 &&
+      h(
+        'div.spread',
+        h(gap ? 'p' : 'p.passed', t(open.pending ? 'bank.copyAgrees' : gap ? 'bank.accepted' : 'bank.agrees')),
+        signButton(t(open.pending ? 'bank.approve' : 'bank.send'), () => sign(preview, open)),
+      ),
+  ];
+}
+
+const purposeOf = ({ member, kind, text }) => (member && kind !== 'member' ? `${capitalised(text)} · ` : null);
+
+const matchCell = ({ rule, target }) =>
+  UNMATCHED.includes(rule)
+    ? badge(t('bank.notMatched'), 'warn')
+    : [
+        h('p', target.member ? person(target.member) : capitalised(target.text)),
+        h('p.soft.small', purposeOf(target), t(`bank.rule.${rule}`)),
+      ];
+
+/** The payer and the text of an entry. @param {{party: string, text: string}} entry */
+export const detailsCell = ({ party, text }) => [party && h('p', h('b', party)), h('p.soft.small.entry-text', text)];
+
+const dayCell = ({ day, isPart }) => (isPart ? t('bank.part') : dateOfDay(day));
+
+const lineList = ({ lines, lineCount }) =>
+  list({
+    id: LINES,
+    title: t('bank.newEntries'),
+    rows: lines.slice(0, listQuery(LINES).limit),
+    total: lineCount,
+    isFixed: true,
+    hasTools: false,
+    empty: t('bank.noNewEntries'),
+    columns: [
+      { key: 'day', label: t('bank.day'), kind: 'day', cell: dayCell },
+      { key: 'text', label: t('bank.details'), cell: detailsCell },
+      { key: 'amount', label: t('amount'), kind: 'amount' },
+      { key: 'target', label: t('bank.goesTo'), cell: matchCell },
+    ],
+  });
+
+/** @param {import('../reports/long.js').Outcome} outcome @param {any} open the account */
+export const previewCards = (outcome, open) =>
+  whenReady(outcome, ({ preview }) => [
+    figures(preview),
+    panel(t('bank.newEntries'), null, verdict(preview, open), lineList(preview)),
+  ]);

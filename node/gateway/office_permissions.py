@@ -84,6 +84,7 @@ TABLE: Final = (
     Row(ACCOUNTING, "staff_exportReport staff_getExposures staff_getReport staff_previewPlan"),
     Row((CUSTODIAN, *ACCOUNTING), "staff_listBankAccounts", Log.NEVER),
     Row((TREASURER,), "staff_checkBatch"),
+    Row(ACCOUNTING, "bank_listConnectors", Log.NEVER, shows_books=True),
     Row((ANY_OFFICE,), "staff_listFindings", Log.NEVER),
     Row((SUPERVISORS,), "staff_drawSample staff_listAccess staff_listOverrides"),
     Row(READ_ALL, "staff_getSystem", Log.NEVER),

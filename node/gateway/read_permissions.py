@@ -112,6 +112,8 @@ backup_findAccounts backup_findErased backup_listRegisters backup_putRegister ba
 WRITING: Final = frozenset(
     {
         "audit_putEnvelope",
+        "bank_getConnectorWork",
+        "bank_requestPrompt",
         "notify_exchange",
         "notify_exchangeClicks",
         "notify_listContacts",
@@ -262,6 +264,7 @@ OWN: Final[dict[str, tuple[str, _Owns]]] = {
         "address", _is_address, "audit_getFinding audit_listFindings audit_listReadings audit_putEnvelope"
     ),
     **_all_of("engagement", _is_reader, "audit_replied"),
+    **_all_of("address", _is_address, "bank_getConnectorWork bank_requestPrompt"),
     **_all_of("owner", _is_address, "docs_byOwner ledger_accounts sched_byOwner"),
     **_all_of("officer", _is_address, "claim_list desk_findMember desk_getWork desk_listServed"),
     **_all_of("officer", _is_address, _BACKUP_NAMES),

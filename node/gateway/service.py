@@ -32,6 +32,7 @@ from node.gateway.notice_relay import Relay
 from node.gateway.officer_views import OfficerViews
 from node.gateway.page_files import Site
 from node.gateway.pending_items import PendingItems
+from node.gateway.prompt_relay import PromptRelay
 from node.gateway.report_worker import ReportWorker
 from node.gateway.request_resources import Work
 from node.gateway.statement_uploads import StatementUploads
@@ -135,6 +136,7 @@ class Service:
         self.report_worker = ReportWorker(store, home)
         self.relay = Relay()
         self.statements = StatementUploads()
+        self.prompts = PromptRelay()
         self.directory = DirectoryService(store, daemon, home)
         self._submitted: OrderedDict[TxId, bytes] = OrderedDict()
         self._submitted_bytes = 0

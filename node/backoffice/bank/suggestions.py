@@ -35,6 +35,9 @@ def suggest(
         for target, reason in _walk_members(note, payers):
             if find_holder(view, item.asset, target) is not None:
                 found.setdefault(target, reason)
+    typed = Target(TargetKind.MEMBER, item.target.number)  # A connector keeps no note, only this number.
+    if item.target.kind == TargetKind.SUSPENSE and item.amount > 0 and find_holder(view, item.asset, typed):
+        found.setdefault(typed, "number")
     found |= {Target(TargetKind.TRANSIT, number): "transit" for number in opposite[:SUGGESTIONS_MAX]}
     return [Suggestion(*one) for one in found.items()][:SUGGESTIONS_MAX]
 

@@ -3,6 +3,7 @@
 from typing import Any, Final
 
 from node.cli.member.actor import Actor, open_actor
+from node.cli.member.bank_connectors import request_prompt
 from node.cli.member.bank_output import NO_ACCOUNTS, format_signed
 from node.cli.member.member_session import session, tr
 from node.client.arguments import CallParser
@@ -38,8 +39,16 @@ _PURPOSES: Final = {
 }
 
 
-def pay_in() -> None:
-    """Show the references to quote when you pay the co-op by bank transfer or mobile money."""
+def pay_in(*, phone: str = "", reference: str = "") -> None:
+    """Show the references to quote when you pay the co-op by bank transfer or mobile money.
+
+    Args:
+        phone: Have M-Pesa ask for this amount on your own phone instead.
+        reference: The reference of that payment. Default: your member reference.
+    """
+    if phone or reference:
+        request_prompt(phone, reference)
+        return
     actor = open_actor()
     found = actor.client.call("bank_getReferences", address=actor.account)
     rows = [

@@ -18,6 +18,7 @@ SECTIONS: dict[str, dict[str, str | Subcommands]] = {
                 "pay-in": "bank_status:pay_in",
                 "status": "bank_status:status",
                 "accounts": "bank:accounts",
+                "connector": "bank_connectors:connector_app",
                 "read": "bank_read:read",
                 "import": "bank:import_statement",
                 "approve": "bank:approve",

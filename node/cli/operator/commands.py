@@ -28,6 +28,7 @@ SECTIONS: dict[str, dict[str, str | Subcommands]] = {
         "db": "database:db_app",
         "rejoin": "rejoin:rejoin",
         "notify": "notify_commands:notify_app",
+        "bank": "bank_commands:bank_app",
         "relay": "relay:relay",
     },
     "Back office": {

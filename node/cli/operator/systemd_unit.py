@@ -42,17 +42,17 @@ KillMode=mixed
 LimitNOFILE=65536
 """
 
-NOTIFIER_UNIT: Final = """\
-# Made by `coopd notify service`; make it again when program or data folder have moved.
+HELPER_UNIT: Final = """\
+# Made by `coopd {group} service`; make it again when program or data folder have moved.
 [Unit]
-Description=coopd notifier
+Description=coopd {title}
 Wants=network-online.target
 After=network-online.target time-sync.target coopd.service
 StartLimitIntervalSec=0
 
 [Service]
 User={user}
-ExecStart=:{command} --home {home} notify
+ExecStart=:{command} --home {home} {words}
 Restart=on-failure
 RestartSec=10s
 """
@@ -139,7 +139,14 @@ def make_unit(config: Config, command: Sequence[str], user: str) -> str:
 
 def make_notifier_unit(home: Path, user: str) -> str:
     """Return the unit of the notifier whose settings lie in a folder; without a user, for its owner."""
-    return _fill(NOTIFIER_UNIT, _find_command(), home, user=user or _owner_of(home))
+    names = {"group": "notify", "title": "notifier", "words": "notify"}
+    return _fill(HELPER_UNIT, _find_command(), home, user=user or _owner_of(home), **names)
+
+
+def make_connector_unit(home: Path, user: str) -> str:
+    """Return the unit of the connectors whose settings lie in a folder; without a user, for its owner."""
+    names = {"group": "bank", "title": "connectors", "words": "bank run"}
+    return _fill(HELPER_UNIT, _find_command(), home, user=user or _owner_of(home), **names)
 
 
 def _fill(unit: str, command: Sequence[str], folder: Path, *read: Path, **values: str) -> str:

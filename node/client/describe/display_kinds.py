@@ -129,6 +129,9 @@ EXCEPTIONS: Final[dict[str, tuple[str, ...]]] = {
     "importer": ("opening.begin", "opening.begin_with_offices", "opening.put"),
     "node": (
         "bank.post",
+        "bank.post_confirmed",
+        "bank.release_entry",
+        "bank.report_payout",
         "privacy.contribute",
         "registry.installed",
         "registry.ready",

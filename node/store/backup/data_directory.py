@@ -6,7 +6,7 @@ from contextlib import suppress
 from enum import Enum
 from fnmatch import fnmatchcase
 from pathlib import Path
-from typing import Final
+from typing import Any, Final
 
 from node.common.config import Config
 from node.common.parsing import BadInput, read_text_file
@@ -45,6 +45,8 @@ TREATMENTS: Final = {
     "budget-*.toml": Treatment.SEALED,
     "notify.toml": Treatment.SEALED,
     "notify": Treatment.SEALED,
+    "bank.toml": Treatment.SEALED,
+    "connector-keys": Treatment.SEALED,
     "ballots": Treatment.SEALED,
     "coop": Treatment.SEALED,
     MEMBER_DIRECTORY: Treatment.REBUILT,
@@ -62,6 +64,7 @@ TREATMENTS: Final = {
     "*.log": Treatment.REBUILT,
     "localnet": Treatment.REBUILT,
     "consensus": Treatment.WITHHELD,
+    "connector-state": Treatment.WITHHELD,
     "sign_state*": Treatment.WITHHELD,
     "recovery-phrase.txt": Treatment.WITHHELD,
 }
@@ -97,14 +100,22 @@ def list_unknown(config: Config, backup: Path | None) -> list[Path]:
 def _list_named_files(config: Config) -> Iterator[Path]:
     """List the certificates and secrets in the data directory that the settings refer to."""
     named = list(config.tls_paths)
-    with suppress(BadInput, tomllib.TOMLDecodeError):  # The notifier reports its own settings.
-        top = tomllib.loads(read_text_file(config.home / "notify.toml"))
-        for table in (top, *[value for value in top.values() if isinstance(value, dict)]):
-            named += [config.home / str(value) for key, value in table.items() if key.endswith("_file")]
+    for name in ("notify.toml", "bank.toml"):
+        with suppress(BadInput, tomllib.TOMLDecodeError):  # Each service reports its own settings.
+            top = tomllib.loads(read_text_file(config.home / name))
+            named += [config.home / file for file in _list_file_settings(top)]
     for path in named:
         parts = path.relative_to(config.home).parts if path.is_relative_to(config.home) else ()
         if parts and ".." not in parts and find_treatment(parts[0]) is None:
             yield path
+
+
+def _list_file_settings(table: dict[str, Any]) -> Iterator[str]:
+    for key, value in table.items():
+        if isinstance(value, dict):
+            yield from _list_file_settings(value)
+        elif key.endswith("_file"):
+            yield str(value)
 
 
 def _is_draft(path: Path) -> bool:

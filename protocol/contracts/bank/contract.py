@@ -5,6 +5,9 @@ from typing import Final
 from protocol.contracts.bank import (
     accounts,
     assignments,
+    connector_payouts,
+    connector_records,
+    connectors,
     events,
     payout_batches,
     payout_records,
@@ -41,6 +44,9 @@ CONTRACT: Final = Contract(
         payout_records.PAYOUTS,
         payout_records.PAYOUT_BATCHES,
         payout_records.PAYOUT_COUNTER,
+        connector_records.CONNECTORS,
+        connector_records.HELD_ENTRIES,
+        connector_records.SENT_PAYOUTS,
     ),
     methods=(
         accounts.link_account,
@@ -58,6 +64,11 @@ CONTRACT: Final = Contract(
         payout_batches.approve_payout_batch,
         payout_batches.send_payout_batch,
         payout_batches.fail_payout,
+        connectors.appoint_connector,
+        connectors.revoke_connector,
+        connectors.post_confirmed,
+        connector_payouts.report_payout,
+        connectors.release_entry,
     ),
     queries=(
         queries.query_accounts,
@@ -82,6 +93,8 @@ CONTRACT: Final = Contract(
         *event_types(events.Received, events.TakenBack, events.Assigned, events.Reopened),
         *event_types(payout_records.DestinationAdded, payout_records.DestinationRemoved),
         *event_types(payout_records.PayoutChanged, payout_records.PayoutBatchChanged),
+        *event_types(connector_records.ConnectorAppointed, connector_records.ConnectorRevoked),
+        *event_types(connector_records.EntryHeld),
     ),
-    errors=(*BankError.types(), *PayoutError.types()),
+    errors=(*BankError.types(), *PayoutError.types(), *connector_records.ConnectorError.types()),
 )

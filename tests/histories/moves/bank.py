@@ -3,6 +3,7 @@
 from collections import Counter
 
 from protocol.contracts.assets.bank_accounts import compute_books_on
+from protocol.contracts.bank.connector_records import CONNECTORS, HELD_ENTRIES, SENT_PAYOUTS, PayoutReport
 from protocol.contracts.bank.keys import key_by_position
 from protocol.contracts.bank.lists import PART_ROWS, make_list
 from protocol.contracts.bank.payout_records import (
@@ -174,6 +175,52 @@ def assign(history):
 def reopen(history):
     if found := history.pick_row(ITEMS, where=lambda item: not item.open_class):
         history.call("bank.reopen", by=history.officer("treasurer"), item=found[0])
+
+
+# --- connectors
+
+
+@moves.add("appoint_connector", "revoke_connector", at_first=1)
+def appoint_connector(history):
+    """Link a paybill if there is none, and give it a connector, which works for a while."""
+    if not history.pick_row(ACCOUNTS, where=lambda linked: linked.terms.kind == AccountKind.MPESA):
+        limits = {
+            name: 10 * history.amount() for name in ("entry_maximum", "daily_maximum", "automatic_up_to")
+        }
+        terms = {"name": "paybill", "kind": AccountKind.MPESA, "asset": 1, "custodian": None, "opening": None}
+        history.call(
+            "bank.link_account", numbers=(), start_day=history.today - 1, rules=(), **terms, **limits
+        )
+        yield DAY
+    if found := history.pick_row(ACCOUNTS, where=lambda linked: linked.terms.kind == AccountKind.MPESA):
+        history.call("bank.appoint_connector", account=found[0], key=history.add_person().address)
+        yield from run_connector(history)
+        if history.chance(0.2):
+            history.call("bank.revoke_connector", by=history.officer("treasurer"), account=found[0])
+
+
+@moves.add("post_confirmed", "report_payout", "release_entry", weight=2)
+def run_connector(history):
+    owner, digest = history.member(), history.random.randbytes(32)
+    history.call("bank.add_destination", owner=owner, kind=AccountKind.MPESA, digest=digest)
+    yield DESTINATION_WAIT_SECONDS
+    if not (found := history.pick_row(CONNECTORS)):
+        return
+    given, amount = {"by": found[1].key, "account": found[0]}, history.amount()
+    charges = sum_items(quote_charges(history.view, Occasion.PAY_OUT, 1, amount))
+    asked = {"owner": owner, "asset": 1, "amount": amount, "destination": digest, "charges": charges}
+    if payout := history.call("bank.request_payout", **asked):
+        for report in (PayoutReport.SENT, history.pick(PayoutReport.UNKNOWN, PayoutReport.FAILED)):
+            history.call("bank.report_payout", payout=payout, report=report, **given)
+    entries = [_draw_target(history, found[0]) for _ in range(4)]
+    if history.rows(SENT_PAYOUTS) and payout:
+        entries.append((Target(TargetKind.PAYOUT, payout), -amount))
+    for target, signed in entries:
+        row = Row(history.random.randbytes(16), history.today, signed, target)
+        history.call("bank.post_confirmed", row=to_value(row), **given)
+    if held := history.pick_row(HELD_ENTRIES):
+        by = history.officer("treasurer")
+        history.call("bank.release_entry", by=by, account=held[0], row=to_value(held[2].row))
 
 
 # --- pay-outs

@@ -1,0 +1,57 @@
+"""A connector's side of the chain: it signs in with its own key, and needs no token of the node."""
+
+from decimal import Decimal
+
+import msgspec
+
+from node.backoffice.connectors.work import ConnectorWork
+from node.client.account import Account
+from node.client.client import Client
+from node.common.failure import Failure, slug_of
+from protocol.codec import Value
+from protocol.crypto import SecretKey
+
+
+class Chain:
+    """Reads a connector's work, and signs its calls.
+
+    Attributes:
+        address: that of the connector's key, as people write it.
+    """
+
+    def __init__(self, client: Client, key: SecretKey) -> None:
+        self.account: Account = client.account(key)
+        self.hash = client.genesis.compute_hash()
+        self.address = client.context.profile.format_address(self.account.address)
+
+    def fetch_work(self, name: str, *, takes_prompts: bool = False) -> ConnectorWork:
+        """Return the work of a linked account. Each prompt is handed out once.
+
+        Raises:
+            Failure: connector.not_appointed, or the gateway does not answer.
+        """
+        answer = self.account.call(
+            "bank_getConnectorWork", address=self.address, name=name, takesPrompts=takes_prompts
+        )
+        return msgspec.convert(answer, ConnectorWork)
+
+    def run(self, *calls: Value) -> None:
+        """Try calls, and only then send them, so that a refusal costs no gas.
+
+        The contract refuses to do anything twice, so calls whose outcome is unknown are simply made again.
+
+        Raises:
+            Refused: they have had no effect.
+            Failure: the gateway does not answer, or their outcome is unknown.
+        """
+        self.account.prepare(*calls).submit(allow_duplicate=True)
+
+
+def describe_refusal(refusal: Failure) -> str:
+    """Return a refusal in one line."""
+    return f"{refusal.what} ({slug_of(refusal)})"
+
+
+def to_decimal(minor: str, work: ConnectorWork) -> Decimal:
+    """Return minor units as an amount of the account's currency."""
+    return Decimal(minor).scaleb(-work.decimals)

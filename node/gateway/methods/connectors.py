@@ -1,0 +1,226 @@
+"""RPC methods for connectors, for the officers who watch them, and for members who want a payment prompt."""
+
+from typing import Annotated, Any, Final
+
+import msgspec
+
+from node.backoffice.connectors.work import PAYOUTS_MAX, ConnectorWork, PayoutWork, PromptWork
+from node.backoffice.directory.reading import Files
+from node.client.account_numbers import check_mpesa_number
+from node.client.json_values import choice_json, parse_network_address, record_json, to_hex
+from node.common.parsing import BadInput
+from node.common.rpc_errors import RpcFailure
+from node.gateway.directory_access import UNAVAILABLE, open_files
+from node.gateway.dispatch import Method, NoParams
+from node.gateway.methods.param_types import AddressParam, Params
+from node.gateway.office_reads import log_reading
+from node.gateway.schemas import Form
+from node.gateway.service import Call
+from protocol.contracts.assets.records import get_asset
+from protocol.contracts.bank.connector_payouts import compute_sending_limit
+from protocol.contracts.bank.connector_records import CONNECTORS, SENT_PAYOUTS, Connector
+from protocol.contracts.bank.connectors import list_held
+from protocol.contracts.bank.payout_records import Payout, PayoutState, list_under_way
+from protocol.contracts.bank.payouts import is_payable
+from protocol.contracts.bank.records import ACCOUNTS, AccountKind, AccountTerms, get_linked
+from protocol.contracts.bank.references import Reference, parse_reference
+from protocol.contracts.bank.targets import HANDLERS
+from protocol.contracts.members.records import COUNTER as MEMBER_COUNTER
+from protocol.contracts.members.records import find_by_account
+from protocol.money import compute_day
+from protocol.types import Address
+from protocol.vm.view import View
+
+PROMPT_AMOUNT_MAX: Final = 250_000
+"""The most shillings that M-Pesa takes in one payment."""
+
+
+class WorkParams(Params):
+    """A connector, and the name of its linked account."""
+
+    address: AddressParam
+    name: Annotated[str, msgspec.Meta(max_length=64)]
+    takes_prompts: bool = False
+
+
+class PromptParams(Params):
+    """A member, a whole amount, and one of that member's payment references."""
+
+    address: AddressParam
+    shillings: Annotated[int, msgspec.Meta(ge=1, le=PROMPT_AMOUNT_MAX)]
+    reference: Annotated[str, msgspec.Meta(max_length=40)] = ""
+
+
+class PromptForm(Form):
+    """The last digits of the phone that will be prompted, and the reference of the payment."""
+
+    phone_ending: str
+    reference: str
+
+
+class ConnectorForm(Form):
+    """A linked account that can have a connector, with its limits, today's sums and the entries that wait."""
+
+    account: int
+    name: str
+    kind: str
+    asset: int
+    key: str | None
+    entry_maximum: str
+    daily_maximum: str
+    automatic_up_to: str
+    posted: str
+    sent: str
+    held: list[dict[str, Any]]
+
+
+def _find_connector(call: Call, view: View, account: int) -> Connector | None:
+    """Return the connector of an account, with the sums of today."""
+    connector = CONNECTORS.get(view, CONNECTORS.key(account))
+    today = compute_day(call.now(), call.facts.genesis.utc_offset_seconds)
+    return connector if connector is None or connector.day == today else Connector(connector.key, today)
+
+
+def _find_phone(files: Files | None, payout: Payout) -> str:
+    """Return the number of the destination that the member has signed."""
+    listed = [] if files is None else files.list_destinations(payout.owner)
+    signed = [
+        one
+        for one in listed
+        if one.kind == "mpesa" and one.compute_digest(payout.owner) == payout.destination
+    ]
+    return signed[0].number if signed else ""
+
+
+def _list_payouts(
+    call: Call, view: View, account: int, terms: AccountTerms, sent_today: int
+) -> list[tuple[Address, PayoutWork]]:
+    """List what a connector has sent and what it may send, each with the account of its member."""
+    files, sent, ready = call.service.directory.open_files(view), [], list[tuple[Address, PayoutWork]]()
+    for number, payout in list_under_way(view):
+        claimed = SENT_PAYOUTS.get(view, SENT_PAYOUTS.key(number))
+        work = PayoutWork(number, str(payout.amount), "ready", "", payout.changed, "")
+        if claimed is not None and payout.account == account:
+            is_sent = payout.state == PayoutState.SENT
+            phone = _find_phone(files, payout) if is_sent else ""
+            changes = {
+                "state": "sent" if is_sent else "unknown",
+                "claim": to_hex(claimed.claim),
+                "phone": phone,
+            }
+            sent.append((payout.owner, msgspec.structs.replace(work, **changes)))
+        elif (
+            len(ready) < PAYOUTS_MAX
+            and payout.account in (0, account)
+            and payout.amount <= compute_sending_limit(payout, terms, sent_today)
+            and is_payable(view, payout, terms, call.now())
+        ):
+            ready.append((payout.owner, msgspec.structs.replace(work, phone=_find_phone(files, payout))))
+    return [*sent, *ready]
+
+
+async def get_work(call: Call, params: WorkParams) -> ConnectorWork:
+    """Tell a connector what there is to do. The access log records whose phone numbers it gets."""
+    key = parse_network_address(params.address, call.facts.hrp)
+    with call.view() as view:
+        named = [ACCOUNTS.parts(one)[0] for one, row in ACCOUNTS.scan(view) if row.terms.name == params.name]
+        connector = _find_connector(call, view, named[0]) if named else None
+        if connector is None or connector.key != key:
+            raise RpcFailure("connector.not_appointed", name=params.name, key=params.address)
+        account, terms = named[0], get_linked(view, named[0]).terms
+        asset, held = get_asset(view, terms.asset), len(list_held(view, account))
+        payouts = _list_payouts(call, view, account, terms, connector.sent)
+        shown = [find_by_account(view, owner) or 0 for owner, one in payouts if one.phone]
+        members = MEMBER_COUNTER.get_count(view, "members")
+    if shown:
+        await log_reading(call, "bank_getConnectorWork", filter(None, shown), is_repeated=True)
+    takes_prompts = params.takes_prompts and terms.kind == AccountKind.MPESA
+    prompts = call.service.prompts.take(account, call.now()) if takes_prompts else []
+    listed = [one for _, one in payouts]
+    return ConnectorWork(
+        account, asset.decimals, asset.symbol, terms.start_day, members, held, listed, prompts
+    )
+
+
+async def request_prompt(call: Call, params: PromptParams) -> PromptForm:
+    """Keep a member's request for the connector. The phone is the main one of the member's own record."""
+    address, relay = parse_network_address(params.address, call.facts.hrp), call.service.prompts
+    account = relay.find_account(call.now())
+    with open_files(call) as files:
+        view, phones = files.view, files.find_contacts(address).phones
+        member = find_by_account(view, address) or 0
+        reference = parse_reference(params.reference) if params.reference else Reference("M", member)
+        target = reference.target if reference is not None and reference.letter in "MCLS" else None
+        if not member or target is None or HANDLERS[target.kind].find_member(view, target) != member:
+            raise RpcFailure("prompt.reference")
+        decimals = get_asset(view, get_linked(view, account).terms.asset).decimals
+    try:
+        phone = check_mpesa_number(phones[0] if phones else "")
+    except BadInput:
+        raise RpcFailure("prompt.no_phone") from None
+    relay.add(
+        account, member, PromptWork(phone, str(params.shillings * 10**decimals), str(reference)), call.now()
+    )
+    return PromptForm(phone[-3:], str(reference))
+
+
+async def list_connectors(call: Call, params: NoParams) -> list[ConnectorForm]:
+    """List the linked accounts whose entries have receipts."""
+    found = []
+    with call.view() as view:
+        for key, linked in ACCOUNTS.scan(view):
+            account, terms = ACCOUNTS.parts(key)[0], linked.terms
+            if terms.kind == AccountKind.BANK:
+                continue
+            connector = _find_connector(call, view, account)
+            found.append(
+                ConnectorForm(
+                    account,
+                    terms.name,
+                    choice_json(AccountKind, terms.kind),
+                    terms.asset,
+                    None if connector is None else call.name(connector.key),
+                    str(terms.entry_maximum),
+                    str(terms.daily_maximum),
+                    str(terms.automatic_up_to),
+                    str(0 if connector is None else connector.posted),
+                    str(0 if connector is None else connector.sent),
+                    [record_json(held.row, call.facts.hrp) for held in list_held(view, account)],
+                )
+            )
+    return found
+
+
+METHODS: tuple[Method[Any], ...] = (
+    Method(
+        "bank_getConnectorWork",
+        WorkParams,
+        ConnectorWork,
+        "For a connector: its account, the pay-outs that it may send or has sent, and members' prompts.",
+        get_work,
+        ("connector.not_appointed", "reader.no_log"),
+        param_texts={
+            "name": "of the linked account",
+            "takesPrompts": "hand out the waiting prompts, each of them once",
+        },
+    ),
+    Method(
+        "bank_listConnectors",
+        NoParams,
+        list[ConnectorForm],
+        "The connector of each linked account, and the entries that wait for a treasurer.",
+        list_connectors,
+    ),
+    Method(
+        "bank_requestPrompt",
+        PromptParams,
+        PromptForm,
+        "Have M-Pesa ask for a payment on the member's own phone.",
+        request_prompt,
+        ("prompt.no_connector", "prompt.too_soon", "prompt.no_phone", "prompt.reference", *UNAVAILABLE),
+        param_texts={
+            "shillings": "the amount, in whole shillings",
+            "reference": "one of the member's payment references; empty: the member's own",
+        },
+    ),
+)

@@ -1,0 +1,84 @@
+"""The worked example mobile-money-day, and the commands by which officers look after a connector."""
+
+from protocol.contracts.bank.records import TargetKind
+from tests.node.backoffice.connectors.daraja import B2C, serve_daraja
+from tests.node.backoffice.connectors.machine import make_mpesa_machine
+from tests.node.backoffice.connectors.mobile_money_day import (
+    BOOKKEEPER,
+    CASE,
+    FOLDER,
+    TREASURER,
+    check_end,
+    free,
+    phone_of,
+    run_connector_steps,
+    settle,
+    state_of,
+    total,
+)
+
+
+def saved(coop):
+    return coop.ask("savings", "account", 1).balance
+
+
+def test_the_day_ends_with_every_figure_of_the_example(machine):
+    town, coop, daraja = machine.town, machine.town.coop, machine.daraja
+    expected = {
+        "08:05:10": lambda: (total(coop, 1010), free(coop, 31)) == (52_240_00, 0),
+        "09:10:44": lambda: saved(coop) == 11_000_00,
+        "09:30:00": lambda: free(coop, 34) == 0 and "Unconfirmed" in machine.coopd("bank status").text,
+        "10:00:02": lambda: coop.ask("bank", "open_items", 1, None)[0].target.kind == TargetKind.SUSPENSE,
+        "10:30:19": lambda: free(coop, 34) == 3_000_00,
+        "11:00:00": lambda: (state_of(coop, 1), free(coop, 34)) == ("paid", 500_00),
+        "12:00:00": lambda: state_of(coop, 2) == "paid",
+        "13:00:00": lambda: state_of(coop, 3) == "failed",
+        "14:00:00": lambda: state_of(coop, 4) == "unknown",
+        "15:00:00": lambda: saved(coop) == 11_000_00 and machine.status()["held"] == 1,
+    }
+    for step in run_connector_steps(machine):
+        assert expected.pop(step["time"])(), step["expect"]
+    assert not expected
+    assert (daraja.paid, daraja.requests[B2C]) == ([(phone_of(34), 2_500), (phone_of(33), 4_000)], 4)
+    (item,) = town.sign_in(BOOKKEEPER).call("bank_listOpenItems", asset=1)["items"]
+    assert [one["member"] for one in item["suggestions"]] == [32]
+
+    morning, file = CASE["steps"][-1]["expect"], FOLDER / "statement.csv"
+    preview = town.json(BOOKKEEPER, f"bank import paybill {file} --dry-run")
+    assert (preview["new"], preview["known"]) == (morning["new"], morning["known"])
+    town.run(BOOKKEEPER, f"--yes bank import paybill {file}")
+    request = town.json(TREASURER, "bank accounts")[0]["pending"]["request"]
+    town.ok(TREASURER, f"--yes bank approve {request} {file}")
+    settle(machine)
+    check_end(coop)
+    assert machine.status()["held"] == 0
+
+
+def test_officers_appoint_release_and_revoke_by_commands(paybill_town, tmp_path):
+    town = paybill_town
+    with serve_daraja() as daraja, make_mpesa_machine(town, tmp_path / "connector", daraja) as machine:
+        machine.daraja = daraja
+        assert "connector.not_appointed" in machine.coopd("bank run --once").text
+        command = machine.coopd("bank status").text.partition("A director runs: coop ")[2].strip()
+        town.ok("d1", f"--yes approvals approve {town.file('d0', command)}")
+        assert "400.001" in machine.coopd("bank test").text
+        assert machine.coopd("bank register").code == machine.coopd("bank test").code == 0
+        daraja.list_payment("XCA0000007", "80000.00", "RF42S0000001")
+        assert machine.coopd("bank run --once").code == 0
+        assert "2027-03-10  80,000.00 KES  RF42S0000001" in town.ok(TREASURER, "bank connector")
+        assert "bank.not_held" in town.run(TREASURER, "bank connector release paybill XCA0000008").text
+        request = town.file(TREASURER, "bank connector release paybill xca0000007")
+        town.ok(BOOKKEEPER, f"--yes approvals approve {request}")
+        assert saved(town.coop) == 90_000_00
+
+        machine.round()
+        assert "whole shillings" in town.run("m30", "bank pay-in --phone 5.50").text
+        assert "ends in 032" in town.ok("m28", "bank pay-in --phone 1,500 --reference RF42S0000001")
+        machine.round()
+        assert [(one["Amount"], one["AccountReference"]) for one in daraja.prompts] == [
+            ("1500", "RF42S0000001")
+        ]
+
+        town.ok(TREASURER, "--yes bank connector revoke paybill")
+        assert "has no connector" in town.ok("d0", "bank connector")
+        assert not machine.status()["isAppointed"]

@@ -30,7 +30,13 @@ from protocol.contracts.voting import records as voting
 from protocol.money import compute_day, date_from_days
 from protocol.vm.view import View
 
-_LATER_CLASSES: Final = (Chart.OWED_BY_MEMBERS, Chart.CLEARING, Chart.UNIDENTIFIED_RECEIPTS)
+_LATER_CLASSES: Final = (
+    Chart.IN_TRANSIT,
+    Chart.UNEXPLAINED_DEBITS,
+    Chart.OWED_BY_MEMBERS,
+    Chart.CLEARING,
+    Chart.UNIDENTIFIED_RECEIPTS,
+)
 CHART: Final = tuple(one for one in Chart.words() if one < Chart.GUARANTEES and one not in _LATER_CLASSES)
 """Classes that are always looked up, so that no report can leave one out. Issued reports hold proofs of
 exactly these, so a report names a later class only when it is in use."""

@@ -113,8 +113,7 @@ def describe_status(words: CallParser, account: dict[str, Any]) -> list[str]:
     for field, label in _WAITING.items():
         since = tr("since {day}", day=format_day(row[field]["since"])) if row[field]["since"] else ""
         rows.append((tr(label), format_signed(words, row[field]["amount"], asset), since))
-    if "payoutsUnderWay" in row:
-        rows.append((tr("Pay-outs under way"), format_signed(words, row["payoutsUnderWay"], asset), ""))
+    rows.append((tr("Pay-outs under way"), format_signed(words, row["payouts"], asset), ""))
     signers = OfficerNames(words).join(list(map(session.home.find_address, row["signers"])))
     text = _("{name} ({currency}), reconciled up to {day} by {signers}:")
     head = tr(

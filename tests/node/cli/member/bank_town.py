@@ -33,6 +33,7 @@ _LOAN = {
     "savings_multiple": "0 %",
     "equity_part": "0 %",
     "covered": "0 %",
+    "due_day": "disbursement",
 }
 
 

@@ -42,6 +42,7 @@ from tests.node.cli.member.bank_town import (  # noqa: F401
     total,
     town,
 )
+from tests.protocol.contracts.bank.paying_out import add_destination, money, request, send_batch, states
 from tests.protocol.ledger_world import person
 
 # ruff: noqa: F811
@@ -101,6 +102,7 @@ def _check_reconciliation(found, expected):
     assert found["day"] == day_of(expected["day"])
     for name in ("bank", "books", "difference"):
         assert int(found[name]) == cents(expected[name]), name
+    assert int(found["payouts"]) == cents(expected["payouts_under_way"])
     names = {"in_transit": "inTransit", "owed_by_members": "owedByMembers"}
     for name in ("in_transit", "unidentified", "unexplained", "owed_by_members"):
         assert int(found[names.get(name, name)]["amount"]) == cents(expected[name]), name
@@ -125,19 +127,49 @@ def _take_step(town, step):
             if step["to"].startswith("RF"):
                 assert item["suggestions"][0]["target"] == step["to"]
             assign(town, item["item"], step["to"])
+        case "withdraw":
+            number = request(town.coop, member(step["member"]), cents(step["amount"]))
+            assert format_reference("P", number) == step["payout"]
+        case "make, approve and write the pay-out batch":
+            number = send_batch(town.coop, *range(1, expected["count"] + 1))
+            assert format_reference("B", number) == step["batch"]
+            assert town.coop.ask("bank", "payout_batch", number).total == cents(expected["sum"])
         case "another clerk imports both files at another node":
             found = town.json(CLERK2, f"--yes bank import main {SECOND} {FIRST}")
             assert (found["new"], found["isNeeded"]) == (expected["new"], False)
+        case other:
+            raise AssertionError(other)
 
 
-def test_the_first_half_of_the_worked_example_is_matched_posted_and_assigned(town):
-    for step in CASE["steps"][:3]:
-        go_to(town.coop, step["day"])
+def _check_end(coop, end):
+    for number, balance in end["free"].items():
+        assert money(coop, member(number)) == (cents(balance), cents(end["on_hold"].get(number, "0"))), number
+    for number, balance in end["savings"].items():
+        assert coop.ask("savings", "account", int(number)).balance == cents(balance)
+    for number, held in end["shares"].items():
+        (holding,) = coop.ask("shares", "holdings", int(number), None)
+        assert (holding.count, holding.instalment) == (held["count"], cents(held["instalment"]))
+    for number, loan in end["loans"].items():
+        state = coop.ask("lending", "state", int(number))
+        paid = [state.interest_paid, state.penalty_paid]
+        expected = [cents(loan[name]) for name in ("principal", "interest_paid", "penalties_paid")]
+        assert ([state.principal_out, *paid], state.days_late) == (expected, loan["days_late"])
+    assert states(coop, *map(int, end["payouts"])) == list(end["payouts"].values())
+    assert {one: total(coop, int(one)) for one in end["classes"]} == {
+        one: cents(balance) for one, balance in end["classes"].items()
+    }
+
+
+def test_the_worked_example_ends_with_every_figure_of_its_case(town):
+    coop = town.coop
+    coop.bookkeeper, coop.treasurers = person(CLERK), [person(TREASURER)]
+    assert [add_destination(coop, member(number)).code for number in (12, 14)] == [0, 0]
+    for step in CASE["steps"]:
+        go_to(coop, step["day"])
         _take_step(town, step)
-    assert [free(town, number) for number in (11, 12, 13, 14)] == [0, 300_00, 75_00, 950_00]
-    assert town.coop.ask("savings", "account", 1).balance == 1_300_00
+    _check_end(coop, CASE["end"])
     shown = town.ok(name_of(15), "bank status")
-    assert "reconciled up to 2027-03-15" in shown and "22,592.00" in shown and "Verified" in shown
+    assert "reconciled up to 2027-03-31" in shown and "22,107.81" in shown and "Verified" in shown
 
 
 def test_no_payer_reaches_the_chain_or_a_file_and_staff_still_see_who_paid(april):

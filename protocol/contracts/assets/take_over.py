@@ -3,9 +3,10 @@
 from typing import Annotated
 
 from protocol.contracts import auth
+from protocol.contracts.assets.bank_accounts import is_linked
 from protocol.contracts.assets.errors import AssetsError
 from protocol.contracts.assets.records import ASSETS, CASHIERS, CUSTODIANS, ID, get_asset
-from protocol.contracts.ledger.accounts import account_key
+from protocol.contracts.ledger.accounts import account_key, get_account
 from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.open_book import bring_in, get_open_book, take_over_method
 from protocol.errors import Code
@@ -32,10 +33,17 @@ def take_over_cash(
         )
     else:
         CASHIERS.need(view, CASHIERS.key(holder, asset), Code.ROLE, "assets.cashier", holder)
-    row = get_asset(view, asset)
-    ASSETS.put(view, ASSETS.key(asset), replace(row, issued=check_amount(row.issued + amount)))
-    bring_in(ctx, account_key(holder, Chart.BANK if is_custodian else Chart.CASH, asset), amount)
-    return row.issued + amount
+    row, account = (
+        get_asset(view, asset),
+        account_key(holder, Chart.BANK if is_custodian else Chart.CASH, asset),
+    )
+    # What only repays the overdraft of a linked account is not issued.
+    linked = get_account(view, account) if is_linked(view, account) else None
+    overdraft = 0 if linked is None else max(0, linked.credit_balance)
+    issued = check_amount(row.issued + max(0, amount - overdraft))
+    ASSETS.put(view, ASSETS.key(asset), replace(row, issued=issued))
+    bring_in(ctx, account, amount)
+    return issued
 
 
 @take_over_method(ID, 20, gas=20, zh="从旧账转入{account}的可用余额{amount}")

@@ -16,6 +16,10 @@ PARAM_TEXTS: Final = {
     "bank_item.item": "number of the item",
     "bank_entry.key": "of the entry",
     "bank_entryItems.key": "of the entry",
+    **{
+        f"bank_{query}.account": "number of the linked bank account"
+        for query in ("books", "days", "entry", "entries", "entryItems", "reconciliation", "reconciliations")
+    },
     "accountClass": "class in the chart of accounts; the free balance when left out",
     "address": "address of the account",
     "module_describe.name": "name of the module",

@@ -83,7 +83,7 @@ class OpenItem(Form):
     request: int | None
 
 
-class MemberClaim(Form):
+class OpenClaim(Form):
     """What a member owes in class 1630, and since which day."""
 
     member: int
@@ -97,7 +97,7 @@ class OpenItems(Form):
 
     total: int
     items: list[OpenItem]
-    claims: list[MemberClaim]
+    claims: list[OpenClaim]
 
 
 class AssignedPart(Form):
@@ -155,12 +155,12 @@ async def get_open_items(call: Call, params: OpenItemsParams) -> OpenItems:
     return OpenItems(len(waiting), listed, claims)
 
 
-def _walk_claims(view: View, asset: int, today: int) -> Iterator[MemberClaim]:
+def _walk_claims(view: View, asset: int, today: int) -> Iterator[OpenClaim]:
     for key, debtor in list(DEBTORS.scan(view, asset)):
         account = DEBTORS.parts(key)[1]
         if owed := count_claim(view, account, asset):
             member = find_member_number(view, account) or 0
-            yield MemberClaim(member, str(owed), debtor.since, max(0, today - debtor.since))
+            yield OpenClaim(member, str(owed), debtor.since, max(0, today - debtor.since))
 
 
 def _write_suggestion(call: Call, view: View, item: Item, suggestion: Suggestion) -> SuggestedTarget:

@@ -25,7 +25,6 @@ from protocol.types import Address, Hash32
 HOLDER_CHARS_MAX: Final = 70
 """The longest name that a credit transfer carries."""
 _SALT_BYTES: Final = 32
-_SHOWN_CHARS: Final = 4
 
 NUMBER_CHECKS: Final[dict[str, Callable[[str], str]]] = {
     "bank": account_numbers.check_bank_number,
@@ -70,9 +69,8 @@ class Destination(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 
     def is_valid(self) -> bool:
         """Return whether `make` could have returned it. A member's own program may have stored anything."""
-        is_mobile = self.kind in ("mpesa", "alipay") and self.number.isdigit()
         try:
-            made = self.make(self.kind, "+" * is_mobile + self.number, self.holder, self.bank)
+            made = self.make(self.kind, "+" * self.is_mobile + self.number, self.holder, self.bank)
         except BadInput:
             return False
         return msgspec.structs.replace(made, salt=self.salt) == self
@@ -88,9 +86,9 @@ class Destination(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
         return (self.kind, self.number) == (other.kind, other.number) and is_same_bank
 
     @property
-    def masked(self) -> str:
-        """Return as much of the number as tells a member's destinations apart."""
-        return "…" + self.number[-_SHOWN_CHARS:]
+    def is_mobile(self) -> bool:
+        """Return whether its number is a mobile number, which is typed with a plus sign in front."""
+        return self.kind in ("mpesa", "alipay") and self.number.isdigit()
 
 
 def _check_holder(text: str) -> str:

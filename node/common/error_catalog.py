@@ -991,6 +991,14 @@ _MONEY: Final = (
         _("Try again in a moment."),
     ),
     Entry(
+        3769,
+        "payout.refused",
+        Retry.CHANGE,
+        _("This cannot be used for a pay-out."),
+        _("The reason: {detail}."),
+        _("What to do: {advice}."),
+    ),
+    Entry(
         3652,
         "directory.bad_field",
         Retry.CHANGE,

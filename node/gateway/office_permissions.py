@@ -95,6 +95,13 @@ TABLE: Final = (
     Row(BANKING, "bank_entries bank_entry bank_entryItems bank_openItems", shows_books=True),
     Row(BANKING, "bank_batch bank_books bank_days", Log.NEVER, shows_books=True),
     Row((BOOKKEEPER, *STAFF), "bank_getReferences", shows_books=True),
+    # Pay-outs
+    Row((DESK, *BANKING), "payout_list"),
+    Row((DESK,), "payout_putDestination"),
+    Row(BANKING, "payout_getWork"),
+    Row((BOOKKEEPER, TREASURER), "payout_writeFile", Log.ALWAYS),
+    Row(BANKING, "bank_destinations bank_payouts", shows_books=True),
+    Row(BANKING, "bank_payout bank_payoutBatch", Log.NEVER, shows_books=True),
     # Governance, Products and staff, and All actions
     Row((ANY_OFFICE,), "gov_rehearse staff_listRoles", Log.NEVER),
     Row(READ_ALL, "staff_listOffices terms_getForm terms_prepare", Log.NEVER),

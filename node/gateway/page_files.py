@@ -37,6 +37,7 @@ _FETCHED_LATER: Final = (
     "modules/",
     "notifications/",
     "oversight/",
+    "payouts/",
     "profile/",
     "secret/",
     "statement/",

@@ -13,6 +13,8 @@ PARAM_TEXTS: Final = {
     "bank_batch.batch": "number of the batch",
     "bank_books.day": "at whose end, in days since 1970",
     "bank_entries.day": "the booking day, in days since 1970",
+    "bank_payout.payout": "number of the pay-out",
+    "bank_payoutBatch.batch": "number of the pay-out batch",
     "bank_item.item": "number of the item",
     "bank_entry.key": "of the entry",
     "bank_entryItems.key": "of the entry",

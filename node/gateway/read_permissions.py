@@ -274,6 +274,8 @@ OWN: Final[dict[str, tuple[str, _Owns]]] = {
     **_all_of("officer", _is_address, "staff_checkBatch"),
     **_all_of("officer", _is_address, "staff_getCounter staff_listTillEntries teller_getDay"),
     **_all_of("member", _is_member, "member_getPeriod shares_transfers"),
+    **_all_of("address", _is_address, "payout_list payout_putDestination"),
+    **_all_of("owner", _is_address, "bank_destinations bank_payouts"),
     **_all_of("payee", _is_address, "treasury_streams"),
     **_all_of("payment", _is_named_in(PAYMENTS, lambda row: (row.requester, row.payee)), "treasury_payment"),
     **_all_of(

@@ -10,6 +10,8 @@ from node.backoffice.bank.payers import Payers
 from node.backoffice.bank.pieces import Piece
 from node.backoffice.bank.targets import SUSPENSE, find_holder
 from protocol.contracts.bank.keys import key_by_receipt
+from protocol.contracts.bank.payout_entries import may_fit
+from protocol.contracts.bank.payout_records import list_under_way
 from protocol.contracts.bank.records import (
     ENTRIES,
     ITEMS,
@@ -94,6 +96,12 @@ class Matcher:
         return None
 
     @cached_property
+    def awaited_receipts(self) -> dict[tuple[str, int], int]:
+        """Return the pay-outs that await their debit, by the operator's receipt and the signed amount."""
+        rows = [(number, row) for number, row in list_under_way(self.view) if row.account == self.account]
+        return {(row.receipt.upper(), -row.amount): number for number, row in rows}
+
+    @cached_property
     def _in_transit(self) -> dict[int, list[tuple[int, Item]]]:
         found = defaultdict[int, list[tuple[int, Item]]](list)
         for number, item in list_open_items(self.view, self.terms.asset, Chart.IN_TRANSIT):
@@ -147,14 +155,15 @@ def make_opposite(piece: Piece) -> Piece:
 
 
 def _match_payout(matcher: Matcher, piece: Piece) -> Match | None:
-    """The chain decides whether amount and state fit. A returned pay-out may name its batch too."""
+    """A returned pay-out may name its batch too. A bank's fee that quotes a reference has another amount."""
     if piece.is_charge:
         return None
     for letter in _PAYOUT_LETTERS:
         targets = [one.target for one in piece.references if one.letter == letter]
-        if len(targets) == 1 and targets[0] != SUSPENSE:
+        if len(targets) == 1 and may_fit(matcher.view, matcher.account, targets[0], piece.amount):
             return Match(targets[0], "payout")
-    return None
+    number = matcher.awaited_receipts.get((piece.receipt.upper(), piece.amount)) if piece.receipt else None
+    return None if number is None else Match(Target(TargetKind.PAYOUT, number), "payout")
 
 
 def _match_reference(matcher: Matcher, piece: Piece) -> Match | None:

@@ -20,6 +20,8 @@ _TEXTS: Final = {
     TargetKind.SHARES: _("shares of member {member}"),
     TargetKind.LOAN: _("loan {number} of member {member}"),
     TargetKind.SAVINGS: _("savings account {number} of member {member}"),
+    TargetKind.PAYOUT: _("pay-out {number}"),
+    TargetKind.PAYOUT_BATCH: _("pay-out batch {number}"),
 }
 
 

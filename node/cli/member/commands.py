@@ -9,6 +9,7 @@ SECTIONS: dict[str, dict[str, str | Subcommands]] = {
         "me": "overview:me",
         "due": "due_list:show_due",
         "pay": "pay:pay",
+        "withdraw": "withdrawals:withdraw",
         "request": "pay:request_payment",
         "standing-order": "cash:order_app",
         "cash": "cash:cash_app",
@@ -16,6 +17,7 @@ SECTIONS: dict[str, dict[str, str | Subcommands]] = {
             "Pay in by bank transfer, see the reconciliation, and import statements.",
             {
                 "pay-in": "bank_status:pay_in",
+                "destination": "withdrawals:destination_app",
                 "status": "bank_status:status",
                 "accounts": "bank:accounts",
                 "connector": "bank_connectors:connector_app",
@@ -25,6 +27,7 @@ SECTIONS: dict[str, dict[str, str | Subcommands]] = {
                 "reject": "bank:reject",
                 "open": "bank_items:list_open",
                 "assign": "bank_items:assign",
+                "payout": "payouts:payout_app",
             },
         ),
         "statement": "statements:show_statement",

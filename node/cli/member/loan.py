@@ -256,11 +256,12 @@ def decide(loan: int, /, *, dry_run: bool = False) -> None:
 
 
 @loan_app.command
-def accept(loan: int, /, *, dry_run: bool = False) -> None:
+def accept(loan: int, /, *, to: str = "", dry_run: bool = False) -> None:
     """Accept today's exact terms, which are shown before you sign, and receive the loan.
 
     Args:
         loan: Number of the loan.
+        to: Also have the money sent to this destination, less the charges; see coop bank destination.
         dry_run: Show what would happen, without signing or sending anything.
     """
     client, words = _open()
@@ -271,6 +272,7 @@ def accept(loan: int, /, *, dry_run: bool = False) -> None:
     if shown.get("replaces"):
         top_up = run_query(client, "lending_topUp", loan=loan, day=_today(words))
     payoff = sum([int(one["amount"]) for one in top_up["payoffs"]])
+    net = int(kept["principal"]) - int(offer["fee"]) - payoff
     head = tr(
         _(
             "Borrow {amount} as loan {loan}, receive {net} after the payoff and the fees, and repay in "
@@ -280,7 +282,7 @@ def accept(loan: int, /, *, dry_run: bool = False) -> None:
         else _("Borrow {amount} as loan {loan}, receive {net} after the fee, and repay in {count}:"),
         loan=loan,
         amount=money(kept["principal"]),
-        net=money(int(kept["principal"]) - int(offer["fee"]) - payoff),
+        net=money(net),
         count=told.format_count(kept["rows"]),
     )
     lines = [
@@ -296,7 +298,14 @@ def accept(loan: int, /, *, dry_run: bool = False) -> None:
             tr("  If you fall behind, the co-op can hold your balances and use them to pay what is overdue.")
         )
     terms = [str(loan), offer["termsHash"], str(offer["annualPpm"] or 0)]
-    act_and_show([("lending.accept", terms)], dry_run=dry_run, said="\n".join(lines))
+    actor = open_actor()
+    calls = [actor.words.parse_call("lending.accept", terms, actor.address)]
+    if to:
+        from node.cli.member.withdrawals import read_loan_payout
+
+        call, said = read_loan_payout(actor, to, product["asset"], net)
+        calls, lines = [*calls, call], [*lines, said]
+    show_receipt(act(actor, tuple(calls), dry_run=dry_run, said="\n".join(lines)), actor.words)
 
 
 @loan_app.command

@@ -14,9 +14,12 @@ from node.cli.member.charges import read_withdrawal
 from node.cli.member.devices import find_page
 from node.cli.member.kyc import open_register
 from node.cli.member.member_session import session, tr
+from node.cli.member.withdrawals import read_addition, read_request
 from node.cli.member.workflows import TerminalSender
 from node.client.activation import ActivationLetter, offer_saved_request
 from node.client.arguments import NOTHING, CallParser, split_call
+from node.client.destinations import Destination
+from node.client.payouts import find_destination
 from node.client.transactions import parse_typed_amount
 from node.common.amounts import format_amount
 from node.wallet.member_register import Entry
@@ -217,6 +220,59 @@ def cash(
     actor, letter = sender.actor, _prompt_letter(sender, member)
     cash_out = read_withdrawal(actor.words, letter.account, actor.account, currency, amount, ref)
     _complete(sender, letter, teller.prepare_withdrawal(sender.account, letter, cash_out))
+
+
+@desk_app.command(name="add-destination")
+def add_destination(
+    number: str,
+    /,
+    *,
+    holder: Annotated[str, Parameter(name="--name")],
+    kind: str = "bank",
+    bank: str = "",
+    member: int | None = None,
+    dry_run: bool = False,
+) -> None:
+    """Add a destination for pay-outs for a member without a phone, who enters the activation code.
+
+    Args:
+        number: IBAN, account number or mobile number.
+        holder: Name of the account's holder.
+        kind: bank, mpesa, wechat or alipay.
+        bank: BIC or national bank code; an account number that is no IBAN needs it.
+        member: Member number, if the activation letter replaces a lost one.
+        dry_run: Show what would happen, without signing or sending anything.
+    """
+    wanted, sender = (
+        Destination.make(kind.lower().replace("-", ""), number, holder, bank),
+        TerminalSender(dry_run=dry_run),
+    )
+    letter = _prompt_letter(sender, member)
+    calls, said = read_addition(sender.actor, letter.account, wanted)
+    session.terminal.note(said)
+    _complete(sender, letter, teller.prepare_calls(sender.account, letter, calls))
+
+
+@desk_app.command
+def payout(
+    amount: str, /, *, to: str, currency: str = "", member: int | None = None, dry_run: bool = False
+) -> None:
+    """Request a pay-out for a member without a phone, who enters the activation code.
+
+    Args:
+        amount: As in 25 or 25.50.
+        to: The member's destination, by the last digits of its number or by its kind.
+        currency: Currency symbol. Default: the co-op's currency.
+        member: Member number, if the activation letter replaces a lost one.
+        dry_run: Show what would happen, without signing or sending anything.
+    """
+    sender = TerminalSender(dry_run=dry_run)
+    actor, letter = sender.actor, _prompt_letter(sender, member)
+    minor, asset = parse_typed_amount(actor.client, amount, currency or None)
+    chosen = find_destination(actor.signer, letter.account, to)
+    call, said = read_request(actor, letter.account, chosen, asset.number, minor)
+    session.terminal.note(said)
+    _complete(sender, letter, teller.prepare_calls(sender.account, letter, [call]))
 
 
 @desk_app.command(name="activate-group")

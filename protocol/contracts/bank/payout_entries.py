@@ -54,6 +54,12 @@ def list_fitting(view: View, account: int, target: Target, amount: int) -> list[
     return []
 
 
+def may_fit(view: View, account: int, target: Target, amount: int) -> bool:
+    """Return whether an entry fits its target now, or could after an earlier entry of the same statement."""
+    whole = sum([row.amount for _, row in _list_named(view, target) if row.account == account and row.sent])
+    return whole == abs(amount) or bool(list_fitting(view, account, target, amount))
+
+
 def _post(ctx: Context, movement: Movement, target: Target) -> Placed:
     """Settle the pay-outs through the clearing account, so that the bank account shows one entry."""
     view = ctx.view

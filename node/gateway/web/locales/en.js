@@ -165,6 +165,7 @@ export const TEXTS = {
   never: 'The co-op will never ask for your PIN.',
   sending: 'Processing',
   done: 'Done',
+  payouts: 'Send to your bank or wallet',
   pending: 'Pending',
   seeProof: 'View proof',
   unknown: 'Awaiting confirmation',

@@ -159,6 +159,7 @@ export const TEXTS = {
   never: '任何人向您要密码都不要给，本社的人也不例外。',
   sending: '已提交，等待入账',
   done: '已办妥',
+  payouts: '转到本人的银行或支付账户',
   pending: '待办理',
   seeProof: '查看证明',
   unknown: '结果待确认',

@@ -19,6 +19,7 @@ import { loadPicture } from './files.js';
 import { letterBanner } from './letters.js';
 import { admissionPanel, membershipPanel } from './membership.js';
 import { transferForm, withdrawalForm } from './payments.js';
+import { payoutForm } from './payouts.js';
 import { activationBanner, reactivateButton, replacePhoneButton } from './phones.js';
 import { hasLeft, identity, personOf, profileHead, statusBanners } from './profile.js';
 import { detailsPanel, documentsPanel, historyPanel, privacyPanel } from './record.js';
@@ -37,10 +38,11 @@ async function loadFile(member, page, period) {
   });
   const { address, record } = found.file;
   const isEstate = page === 'details' && found.file.status === 'deceased' && holds('board');
-  const [{ documents, nomination }, statement, secret] = await Promise.all([
+  const [{ documents, nomination, outside }, statement, secret] = await Promise.all([
     ask({
       'documents?': page === 'details' && user.hasDirectory && ['directory_listDocuments', { account: address }],
       'nomination?': isEstate && ['settlement_nomination', { member }],
+      'outside?': isCounter && holds('desk') && ['payout_list', { address }],
     }),
     page === 'statement' && loadStatement(member, period),
     holds('registrar') && record.state === 'unavailable' && vault('get', 'pepper'),
@@ -48,7 +50,7 @@ async function loadFile(member, page, period) {
     loadPicture(record.details?.signature),
   ]);
   if (page === 'edit' && !draft.base) fillForm(record);
-  return { page, ...found, documents, nomination, period: statement, hasSecret: Boolean(secret) };
+  return { page, ...found, documents, nomination, outside, period: statement, hasSecret: Boolean(secret) };
 }
 
 /** @param {string[]} rest */
@@ -67,15 +69,17 @@ export function shown({ page }) {
   document.querySelector(page === 'new' ? '#field-name' : '#field-cash')?.focus({ preventScroll: true });
 }
 
-function counterPanel({ file, counter, products }) {
+function counterPanel({ file, counter, products, outside }) {
   const isTeller = Boolean(counter?.till);
   if (hasLeft(file) || !(isTeller || holds('desk'))) return null;
   const forms = {
     deposit: () => depositForm(file, counter),
     withdraw: () => withdrawalForm(file, counter),
     transfer: () => transferForm(file, inCurrency(products ?? [])),
+    payout: () => payoutForm(file, outside),
   };
-  const names = isTeller ? Object.keys(forms) : ['transfer'];
+  const paysOut = outside && inCurrency(outside.channels).length > 0;
+  const names = [...(isTeller ? ['deposit', 'withdraw'] : []), 'transfer', ...(paysOut ? ['payout'] : [])];
   const requests = file.pending.filter((one) => !one.isIn).length;
   const open = draft.tab ?? (requests && isTeller ? 'withdraw' : names[0]);
   /** @returns {[string, any]} */

@@ -81,6 +81,7 @@ export const TEXTS = {
   'members.counter': 'Counter',
   'members.tab.deposit': 'Deposit',
   'members.tab.withdraw': 'Withdraw',
+  'members.tab.payout': 'Pay-out',
   'members.tab.transfer': 'Transfer',
   'members.deposit.cash': 'Cash received ({symbol})',
   'members.deposit.into': 'Pay into',

@@ -80,6 +80,7 @@ export const TEXTS = {
   'members.counter': '柜台',
   'members.tab.deposit': '存入',
   'members.tab.withdraw': '取现',
+  'members.tab.payout': '对外付款',
   'members.tab.transfer': '转账',
   'members.deposit.cash': '收到现金（{symbol}）',
   'members.deposit.into': '存入',

@@ -1,0 +1,135 @@
+"""The pay-outs that wait for officers: requests, batches in the approvals queue, and what the bank has."""
+
+from collections.abc import Iterator
+from dataclasses import dataclass
+from typing import Any
+
+from node.backoffice.controls.queue import Item, read_request
+from node.backoffice.directory.reading import Files
+from node.client.destinations import Destination
+from protocol import codec
+from protocol.contracts.bank.payout_batches import approve_payout_batch, fail_payout
+from protocol.contracts.bank.payout_records import (
+    AWAITING_BANK,
+    PAYOUT_BATCHES,
+    Payout,
+    PayoutBatch,
+    PayoutBatchState,
+    PayoutState,
+    get_payout,
+    get_payout_batch,
+    list_under_way,
+)
+from protocol.contracts.bank.payouts import is_payable
+from protocol.contracts.bank.records import ACCOUNTS, RECONCILIATIONS, AccountKind, AccountTerms
+from protocol.contracts.controls.records import REQUESTS
+from protocol.money import compute_day
+from protocol.vm.declare import DeclaredMethod
+from protocol.vm.view import View
+
+
+@dataclass(frozen=True, slots=True)
+class Line:
+    """A pay-out as an officer sees it.
+
+    Attributes:
+        destination: None unless the directory has the details whose digest the member signed.
+        is_ready: it has not been sent, and nothing stands in the way of sending it.
+        can_fail: two officers can declare now that it has failed.
+        failure: the request that declares so, while it waits for approval.
+    """
+
+    number: int
+    payout: Payout
+    destination: Destination | None
+    is_ready: bool
+    can_fail: bool
+    failure: Item | None
+
+
+@dataclass(frozen=True, slots=True)
+class OpenBatch:
+    """A batch that waits for its approval (`request`), for its file, or for the bank."""
+
+    number: int
+    batch: PayoutBatch
+    request: Item | None
+    lines: list[Line]
+
+
+@dataclass(frozen=True, slots=True)
+class AccountWork:
+    """What waits for one linked account.
+
+    Attributes:
+        requests: those that it could pay and that are in no batch, oldest first.
+        singles: pay-outs that a connector has sent outside any batch.
+    """
+
+    account: int
+    terms: AccountTerms
+    requests: list[Line]
+    batches: list[OpenBatch]
+    singles: list[Line]
+
+
+def find_destination(files: Files | None, payout: Payout) -> Destination | None:
+    """Return the details of a pay-out's destination, but only if they hash to what the member has signed."""
+    for one in [] if files is None else files.list_destinations(payout.owner):
+        if one.compute_digest(payout.owner) == payout.destination and one.kind == name_kind(payout.kind):
+            return one
+    return None
+
+
+def name_kind(kind: int) -> str:
+    """Return the name of an `AccountKind`, which is also that of the destinations to which it pays."""
+    return AccountKind.words()[kind]
+
+
+def list_work(view: View, files: Files | None, now: int, utc_offset_seconds: int) -> list[AccountWork]:
+    """List what waits for each linked account. It costs in proportion to the pay-outs under way."""
+    under_way, failures = list_under_way(view), dict(_list_requests(view, fail_payout, now))
+    filed = dict(_list_requests(view, approve_payout_batch, now))
+    made = {number: PAYOUT_BATCHES.get(view, PAYOUT_BATCHES.key(number)) for number in filed}
+    batches = {n: row for n, row in made.items() if row is not None and row.state == PayoutBatchState.MADE}
+    batches |= {n: get_payout_batch(view, n) for n in {row.batch for _, row in under_way} if n}
+    batched = {number for batch in batches.values() for number in batch.payouts}
+    loose = [(number, row) for number, row in under_way if number not in batched]
+
+    def read_line(number: int, row: Payout, terms: AccountTerms) -> Line:
+        destination, newest = (
+            find_destination(files, row),
+            RECONCILIATIONS.get(view, RECONCILIATIONS.key(row.account)),
+        )
+        is_overdue = newest is not None and newest.day > compute_day(row.sent, utc_offset_seconds)
+        can_fail = row.state == PayoutState.APPROVED or (row.state in AWAITING_BANK and is_overdue)
+        is_ready = destination is not None and is_payable(view, row, terms, now)
+        return Line(number, row, destination, is_ready, can_fail, failures.get(number))
+
+    found = []
+    for key, linked in ACCOUNTS.scan(view):
+        (account,), terms = ACCOUNTS.parts(key), linked.terms
+        requests = [
+            read_line(number, row, terms)
+            for number, row in loose
+            if row.state == PayoutState.REQUESTED and (row.kind, row.asset) == (terms.kind, terms.asset)
+        ]
+        own = [
+            OpenBatch(
+                n, batch, filed.get(n), [read_line(p, get_payout(view, p), terms) for p in batch.payouts]
+            )
+            for n, batch in sorted(batches.items())
+            if batch.account == account
+        ]
+        singles = [read_line(number, row, terms) for number, row in loose if row.account == account]
+        found.append(AccountWork(account, terms, requests, own, singles))
+    return found
+
+
+def _list_requests(view: View, method: DeclaredMethod[Any, Any], now: int) -> Iterator[tuple[int, Item]]:
+    """List the open requests that are one call of a method, each with the first argument of that call."""
+    for key, row in REQUESTS.scan(view):
+        item = read_request(view, REQUESTS.parts(key)[0], row)
+        match codec.decode_own(item.program):
+            case (_, ((method.contract, method.id, _, (int(number), *_)),)) if now < row.expires:
+                yield number, item

@@ -1,0 +1,114 @@
+"""The file of a batch, from the chain's pay-outs and the directory's details."""
+
+from datetime import datetime, timedelta, timezone
+from typing import Literal, NamedTuple, TypeAlias
+
+from node.backoffice.directory.reading import Files
+from node.backoffice.payouts.csv_file import write_csv
+from node.backoffice.payouts.orders import Order, Payer, Transfer, refuse_file
+from node.backoffice.payouts.pain001 import Version, write_pain001
+from node.backoffice.payouts.work import find_destination
+from node.client.account_numbers import check_bank_code, compact_number
+from node.common.i18n.message import _
+from node.common.journal.model import Asset
+from protocol.contracts.assets.records import get_asset
+from protocol.contracts.bank.keys import digest_number
+from protocol.contracts.bank.payout_records import (
+    AWAITING_BANK,
+    PAYOUT_BATCHES,
+    Payout,
+    PayoutBatch,
+    PayoutBatchState,
+    get_payout,
+)
+from protocol.contracts.bank.payouts import is_payable
+from protocol.contracts.bank.records import AccountKind, AccountTerms, get_linked
+from protocol.contracts.bank.references import format_reference
+from protocol.vm.view import View
+
+Format: TypeAlias = Literal["pain.001", "csv"]
+
+
+class FileChoice(NamedTuple):
+    """How a file is written. Without a format, a bank gets pain.001 unless its account lists CSV columns."""
+
+    payer: Payer
+    format: Format | None = None
+    version: Version = "09"
+
+
+class BatchFile(NamedTuple):
+    """The file of a batch. It has no content until the chain has recorded the batch as sent."""
+
+    name: str
+    content: bytes | None
+    payouts: int
+    total: int
+
+
+def write_batch(
+    files: Files, number: int, choice: FileChoice, now: int, utc_offset_seconds: int
+) -> BatchFile:
+    """Write the file of a batch that was sent. For one that is only approved, check that it can be written.
+
+    Raises:
+        BadInput: payout.file, payout.columns, payout.account_details.
+    """
+    view = files.view
+    batch = PAYOUT_BATCHES.get(view, PAYOUT_BATCHES.key(number))
+    if batch is None or batch.state == PayoutBatchState.MADE:
+        raise refuse_file(_("no approved batch has this number."), _("have the batch approved first"))
+    terms = get_linked(view, batch.account).terms
+    asset = get_asset(view, terms.asset)
+    order = Order(
+        format_reference("B", number),
+        datetime.fromtimestamp(batch.sent or now, timezone(timedelta(seconds=utc_offset_seconds))),
+        Asset(asset.symbol, asset.decimals),
+        _check_payer(choice.payer, terms),
+        tuple([_make_transfer(files, *row) for row in _list_payouts(view, batch, terms, now)]),
+    )
+    takes_xml = terms.kind == AccountKind.BANK and not terms.payout_columns
+    if choice.format == "pain.001" or (choice.format is None and takes_xml):
+        name, content = f"{order.reference}.xml", write_pain001(order, choice.version)
+    else:
+        name, content = f"{order.reference}.csv", write_csv(order, terms.payout_columns)
+    return BatchFile(name, content if batch.sent else None, len(order.transfers), order.total)
+
+
+def _list_payouts(view: View, batch: PayoutBatch, terms: AccountTerms, now: int) -> list[tuple[int, Payout]]:
+    rows = [(number, get_payout(view, number)) for number in batch.payouts]
+    if not batch.sent:
+        rows = [(number, row) for number, row in rows if is_payable(view, row, terms, now)]
+    elif any(row.state not in AWAITING_BANK for __, row in rows):
+        raise refuse_file(
+            _(
+                "a pay-out of this batch is already paid or failed, so the file could now pay twice."
+            ),
+            _("declare the others failed if the bank has not paid them; their members can then ask again"),
+        )
+    if not rows:
+        raise refuse_file(
+            _("no pay-out of this batch can still be sent."),
+            _("declare those that remain failed, which releases their money"),
+        )
+    return rows
+
+
+def _make_transfer(files: Files, number: int, payout: Payout) -> Transfer:
+    reference, destination = format_reference("P", number), find_destination(files, payout)
+    if destination is None:
+        raise refuse_file(
+            _("the member directory lacks the details that the member signed for {ref}.", ref=reference),
+            _("try another directory node, or declare that pay-out failed"),
+        )
+    return Transfer(reference, payout.amount, destination)
+
+
+def _check_payer(payer: Payer, terms: AccountTerms) -> Payer:
+    number = compact_number(payer.number)
+    if number and digest_number(number) not in terms.numbers:
+        raise refuse_file(
+            _("the co-op's account number is not one that the board has linked as {name}.", name=terms.name),
+            _("compare it with the bank's statement"),
+        )
+    return Payer(payer.name, number, check_bank_code(payer.bank) if payer.bank.strip() else "")

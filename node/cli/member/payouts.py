@@ -1,0 +1,208 @@
+"""`coop bank payout`: collecting requests into a batch, approving it, and writing the bank's file."""
+
+from pathlib import Path
+from typing import Annotated, Any, Literal
+
+from cyclopts import App, Parameter
+
+from node.cli.member.actions import act, describe_receipt, show_receipt
+from node.cli.member.actor import Actor, open_actor
+from node.cli.member.member_session import session, tr
+from node.cli.member.withdrawals import format_payout
+from node.client.approvals import make_request
+from node.client.arguments import pin_program
+from node.client.payouts import read_number
+from node.common.failure import Exit, Failure
+from node.common.files import write_new
+from node.common.i18n.message import Message, _
+from node.common.i18n.shared_messages import NOTHING_SIGNED
+from node.common.parsing import fold_name
+from protocol import crypto
+from protocol.codec import Value
+from protocol.contracts.bank import payout_batches
+from protocol.contracts.bank.references import format_reference
+from protocol.contracts.controls import requests
+
+payout_app = App(
+    name="payout", help="Pay members' withdrawals through the bank, as a bookkeeper or treasurer."
+)
+
+
+def _refuse(why: Message) -> Failure:
+    return Failure(NOTHING_SIGNED, why, _("see what waits: coop bank payout"), "payout.nothing", Exit.REFUSED)
+
+
+def _format_lines(actor: Actor, rows: list[dict[str, Any]]) -> list[str]:
+    return [
+        f"  {format_payout(actor, row)}"
+        + (
+            "  " + tr("(cannot be sent)")
+            if row["state"] in ("requested", "approved") and not row["isReady"]
+            else ""
+        )
+        for row in rows
+    ]
+
+
+def _format_batch(actor: Actor, account: dict[str, Any], batch: dict[str, Any]) -> list[str]:
+    heading = {
+        "made": _("Batch {reference} of {total} from {account} waits for approval:"),
+        "approved": _("Batch {reference} of {total} from {account} is approved and waits for its file:"),
+        "sent": _("Batch {reference} of {total} from {account} has been sent:"),
+    }[batch["state"]]
+    total = actor.words.format_amount(int(batch["total"]), account["asset"])
+    said = tr(heading, reference=batch["reference"], total=total, account=account["name"])
+    return [said, *_format_lines(actor, batch["payouts"])]
+
+
+@payout_app.default
+def list_work() -> None:
+    """List the requests for pay-outs, the open batches, and what awaits the bank."""
+    actor, lines = open_actor(), []
+    work = actor.signer.call("payout_getWork")
+    for account in work["accounts"]:
+        if account["requests"]:
+            lines.append(tr("Requests that {account} can pay:", account=account["name"]))
+            lines += _format_lines(actor, account["requests"])
+        for batch in account["batches"]:
+            lines += _format_batch(actor, account, batch)
+        if account["singles"]:
+            lines.append(tr("Sent by the connector of {account}:", account=account["name"]))
+            lines += _format_lines(actor, account["singles"])
+    session.terminal.show(work, "\n".join(lines) or tr("No pay-out is under way."))
+
+
+@payout_app.command
+def make(account: str, /, *, dry_run: bool = False) -> None:
+    """Collect the oldest requests into a batch, and file it for approval.
+
+    Args:
+        account: Name or number of the linked account that pays.
+        dry_run: Show what would happen, without signing or sending anything.
+    """
+    actor = open_actor()
+    work = actor.signer.call("payout_getWork")
+    named = [
+        one for one in work["accounts"] if fold_name(account) in (fold_name(one["name"]), str(one["account"]))
+    ]
+    if not named:
+        raise _refuse(_("no linked account has this name or number."))
+    linked, number = named[0], work["nextBatch"]
+    ready = [row for row in linked["requests"] if row["isReady"]]
+    if not (rows := ready[: work["batchMaximum"]]):
+        raise _refuse(_("no request can be paid from {account} now.", account=linked["name"]))
+    total, reference = sum([int(row["amount"]) for row in rows]), format_reference("B", number)
+    batch = {"batch": number, "reference": reference, "state": "made", "total": str(total), "payouts": rows}
+    said = _format_batch(actor, linked, batch)
+    if left := len(linked["requests"]) - len(rows):
+        said.append(tr("Requests that are left out: {count}. See: coop bank payout", count=left))
+    calls = (
+        payout_batches.make_payout_batch.instruction(
+            linked["account"], tuple([row["payout"] for row in rows])
+        ),
+        make_request(
+            actor.signer, [payout_batches.approve_payout_batch.instruction(number, linked["asset"], total)]
+        ),
+    )
+    receipt = act(actor, calls, dry_run=dry_run, said="\n".join(said))
+    lines = describe_receipt(receipt, actor.words)
+    if any((event["contract"], event["event"]) == ("controls", "pending") for event in receipt["events"]):
+        lines.append(tr("A treasurer runs: coop bank payout approve {reference}", reference=reference))
+    facts = {"batch": number, "reference": reference, "count": len(rows), "total": str(total)}
+    session.terminal.show(receipt | facts, "\n".join(lines))
+
+
+def _approve(actor: Actor, approval: dict[str, Any], call: Value, said: list[str], dry_run: bool) -> None:
+    """Approve a request by the hash of a call that is built here, so that it can be no other."""
+    digest = crypto.sha256(pin_program((call,), actor.signer.context.contracts))
+    calls = (requests.approve.instruction(approval["request"], digest),)
+    show_receipt(act(actor, calls, dry_run=dry_run, said="\n".join(said)), actor.words)
+
+
+@payout_app.command
+def approve(batch: str, /, *, dry_run: bool = False) -> None:
+    """Approve a batch that somebody else has made. Its members can then no longer cancel.
+
+    Args:
+        batch: Its reference or number.
+        dry_run: Show what would happen, without signing or sending anything.
+    """
+    actor, number = open_actor(), read_number(batch, "B")
+    for account in actor.signer.call("payout_getWork")["accounts"]:
+        for one in account["batches"]:
+            if one["batch"] == number and one["approval"]:
+                call = payout_batches.approve_payout_batch.instruction(
+                    number, account["asset"], int(one["total"])
+                )
+                said = [*_format_batch(actor, account, one), tr("You approve it.")]
+                return _approve(actor, one["approval"], call, said, dry_run)
+    raise _refuse(_("no batch with this number waits for approval."))
+
+
+@payout_app.command
+def write(
+    batch: str,
+    /,
+    *,
+    out: Path,
+    format_: Annotated[Literal["pain.001", "csv"] | None, Parameter(name="--format")] = None,
+    version: Annotated[Literal["09", "03"], Parameter(name="--pain-version")] = "09",
+    own_number: Annotated[str, Parameter(name="--from")] = "",
+    bank: str = "",
+    dry_run: bool = False,
+) -> None:
+    """Record an approved batch as sent, and then write its file for the bank.
+
+    Args:
+        batch: Its reference or number.
+        out: File to write; it must not exist yet.
+        format_: Default: pain.001 for a bank account, unless it lists CSV columns.
+        version: Version of pain.001.
+        own_number: The co-op's own account number, which pain.001 needs.
+        bank: BIC or national code of the co-op's bank.
+        dry_run: Show what would happen, without signing or sending anything.
+    """
+    actor, number = open_actor(), read_number(batch, "B")
+    if out.exists() or not out.parent.is_dir():
+        why = _("{path} exists already, or its folder does not.", path=out)
+        raise Failure(NOTHING_SIGNED, why, _("name a new file"), "payout.file", Exit.USAGE)
+    asked = {"batch": number, "format": format_, "version": version, "ownNumber": own_number, "ownBank": bank}
+    file = actor.signer.call("payout_writeFile", **asked)
+    if is_repeat := file["content"] is not None:
+        session.terminal.warn(
+            tr("Warning: this batch was sent before. Upload the file only if the bank has not received it.")
+        )
+    else:
+        receipt = act(actor, (payout_batches.send_payout_batch.instruction(number),), dry_run=dry_run)
+        if dry_run:
+            return show_receipt(receipt, actor.words)
+        file = actor.signer.call("payout_writeFile", **asked)
+    shown = {"file": str(out), "count": file["count"], "total": file["total"], "isRepeat": is_repeat}
+    if dry_run:
+        return session.terminal.show(shown, tr("Nothing was written."))
+    write_new(out, file["content"].encode())
+    said = tr("Wrote {path}; pay-outs: {count}. Upload it to the bank once.", path=out, count=file["count"])
+    session.terminal.show(shown, said)
+
+
+@payout_app.command
+def fail(payout: str, /, *, dry_run: bool = False) -> None:
+    """Declare that the bank has not paid a pay-out, which releases its money. A second officer repeats this.
+
+    Args:
+        payout: Its reference or number.
+        dry_run: Show what would happen, without signing or sending anything.
+    """
+    actor, number = open_actor(), read_number(payout, "P")
+    call = payout_batches.fail_payout.instruction(number)
+    for account in actor.signer.call("payout_getWork")["accounts"]:
+        for row in [*account["singles"], *[row for batch in account["batches"] for row in batch["payouts"]]]:
+            if row["payout"] == number:
+                said = [
+                    tr("Declare that this pay-out has failed, and release its money:"),
+                    *_format_lines(actor, [row]),
+                ]
+                if row["failure"]:
+                    return _approve(actor, row["failure"], call, said, dry_run)
+                return show_receipt(act(actor, (call,), dry_run=dry_run, said="\n".join(said)), actor.words)
+    raise _refuse(_("no pay-out with this number has been approved and is still under way."))

@@ -1,0 +1,182 @@
+"""The tab Pay-outs of the screen Bank, and `coop bank payout`: what waits, and the file for the bank."""
+
+from typing import Any
+
+from node.backoffice.controls.queue import Item
+from node.backoffice.payouts.orders import Payer
+from node.backoffice.payouts.pain001 import Version
+from node.backoffice.payouts.work import AccountWork, Line, OpenBatch, list_work, name_kind
+from node.backoffice.payouts.writing import FileChoice, Format, write_batch
+from node.gateway.directory_access import UNAVAILABLE, open_files
+from node.gateway.dispatch import Method, NoParams
+from node.gateway.methods.param_types import Number, Params
+from node.gateway.methods.payouts import PayoutSummary, Typed, refusing, write_payout
+from node.gateway.schemas import Form
+from node.gateway.service import Call
+from protocol.contracts.bank.payout_records import BATCH_PAYOUTS_MAX, PAYOUT_COUNTER, PayoutBatchState
+from protocol.contracts.bank.references import format_reference
+
+
+class PayoutApproval(Form):
+    """A request in the approvals queue, with who can still approve it and how many of them must."""
+
+    request: int
+    maker: str
+    eligible: list[str]
+    missing: int
+
+
+class PayoutLine(PayoutSummary):
+    """A pay-out under way. `isReady`: it can be sent. `canFail`: two officers can declare it failed."""
+
+    owner: str
+    is_ready: bool
+    can_fail: bool
+    failure: PayoutApproval | None
+
+
+class PayoutOpenBatch(Form):
+    """A batch whose `state` is made, approved or sent. `approval` is there while it waits for one."""
+
+    batch: int
+    reference: str
+    state: str
+    total: str
+    sent: int | None
+    approval: PayoutApproval | None
+    payouts: list[PayoutLine]
+
+
+class PayoutAccount(Form):
+    """What waits for a linked account. `singles` were sent by a connector, outside any batch."""
+
+    account: int
+    name: str
+    kind: str
+    asset: int
+    has_columns: bool
+    requests: list[PayoutLine]
+    batches: list[PayoutOpenBatch]
+    singles: list[PayoutLine]
+
+
+class PayoutWork(Form):
+    """The linked accounts, the number that the next batch gets, and the most pay-outs that it can have."""
+
+    accounts: list[PayoutAccount]
+    next_batch: int
+    batch_maximum: int
+
+
+def _write_approval(call: Call, item: Item | None) -> PayoutApproval | None:
+    if item is None:
+        return None
+    eligible = [call.name(one) for one in item.eligible]
+    return PayoutApproval(item.number, call.name(item.maker), eligible, item.missing or 0)
+
+
+def _write_lines(call: Call, lines: list[Line]) -> list[PayoutLine]:
+    return [
+        PayoutLine.of(
+            write_payout(line.number, line.payout, line.destination),
+            owner=call.name(line.payout.owner),
+            is_ready=line.is_ready,
+            can_fail=line.can_fail,
+            failure=_write_approval(call, line.failure),
+        )
+        for line in lines
+    ]
+
+
+def _write_batch(call: Call, one: OpenBatch) -> PayoutOpenBatch:
+    return PayoutOpenBatch(
+        one.number,
+        format_reference("B", one.number),
+        PayoutBatchState.words()[one.batch.state],
+        str(one.batch.total),
+        one.batch.sent or None,
+        _write_approval(call, one.request),
+        _write_lines(call, one.lines),
+    )
+
+
+def _write_account(call: Call, work: AccountWork) -> PayoutAccount:
+    return PayoutAccount(
+        work.account,
+        work.terms.name,
+        name_kind(work.terms.kind),
+        work.terms.asset,
+        bool(work.terms.payout_columns),
+        _write_lines(call, work.requests),
+        [_write_batch(call, one) for one in work.batches],
+        _write_lines(call, work.singles),
+    )
+
+
+async def get_work(call: Call, params: NoParams) -> PayoutWork:
+    """List the requests, the open batches and what awaits the bank."""
+    await call.service.directory.refresh()
+    with call.view() as view:
+        files = call.service.directory.open_files(view)
+        work = list_work(view, files, call.now(), call.facts.genesis.utc_offset_seconds)
+        newest = PAYOUT_COUNTER.get_count(view, "batches")
+    return PayoutWork([_write_account(call, one) for one in work], newest + 1, BATCH_PAYOUTS_MAX)
+
+
+class PayoutFileParams(Params):
+    """A batch, and how its file is written."""
+
+    batch: Number
+    format: Format | None = None
+    version: Version = "09"
+    own_number: Typed = ""
+    own_bank: Typed = ""
+
+
+class PayoutFile(Form):
+    """The file of a batch, as text to be saved in UTF-8. `content` is nil until the batch has been sent."""
+
+    name: str
+    content: str | None
+    count: int
+    total: str
+
+
+async def write_file(call: Call, params: PayoutFileParams) -> PayoutFile:
+    """Write the file of a batch, or check that it can be written."""
+    genesis = call.facts.genesis
+    payer = Payer(call.service.site.name or genesis.name, params.own_number, params.own_bank)
+    choice = FileChoice(payer, params.format, params.version)
+    await call.service.directory.refresh()
+    with refusing(), open_files(call) as files:
+        name, content, count, total = write_batch(
+            files, params.batch, choice, call.now(), genesis.utc_offset_seconds
+        )
+    return PayoutFile(name, None if content is None else content.decode(), count, str(total))
+
+
+METHODS: tuple[Method[Any], ...] = (
+    Method(
+        "payout_getWork",
+        NoParams,
+        PayoutWork,
+        "For each linked account: the requests for pay-outs, the open batches, and what awaits the bank.",
+        get_work,
+    ),
+    Method(
+        "payout_writeFile",
+        PayoutFileParams,
+        PayoutFile,
+        "The bank's file of a batch that is recorded as sent. For an approved batch it only checks that the "
+        "file can be written.",
+        write_file,
+        (*UNAVAILABLE, "payout.refused"),
+        param_texts={
+            "batch": "number of the pay-out batch",
+            "format": "pain.001 or csv; by default pain.001 for a bank account that lists no CSV columns",
+            "version": "of pain.001: 09 or 03",
+            "ownNumber": "the co-op's own account number, which pain.001 needs",
+            "ownBank": "BIC or national code of the co-op's bank",
+        },
+    ),
+)

@@ -1,0 +1,161 @@
+"""Pay-outs from the terminal, each person at their own home: from a destination to the bank's file."""
+
+import json
+
+import pytest
+
+from node.client.destinations import Destination, write_destinations
+from node.client.directory_calls import read_calls
+from node.common.failure import Failure, slug_of
+from node.common.journal.postings import format_day
+from protocol.contracts.charging.records import Occasion, Price
+from protocol.contracts.ledger.chart import Chart
+from tests.node.backoffice.payouts.test_payout_files import find, load_schema
+from tests.node.cli.member.payout_town import IBAN, found_paying, open_paying
+from tests.protocol.contracts.bank.banked import NUMBER, books, import_rows, open_items, row
+from tests.protocol.contracts.bank.paying_out import money, states, to_batch
+from tests.protocol.contracts.charges.charging import decide
+from tests.protocol.contracts.controls.jobs import apply_for_loan, give_reason
+from tests.protocol.founded import DAY, c
+from tests.protocol.ledger_world import person
+
+WRITE = f"--yes bank payout write RF06B0000001 --from {NUMBER} --out"
+
+
+@pytest.fixture(scope="module")
+def founded(tmp_path_factory):
+    return found_paying(tmp_path_factory.mktemp("payouts"))
+
+
+@pytest.fixture
+def town(founded, tmp_path, monkeypatch):
+    with open_paying(founded, tmp_path, monkeypatch) as opened:
+        opened.ok("m4", f"--yes bank destination add {IBAN.lower()} --name 'Amina Otieno'")
+        opened.ok("m5", "--yes bank destination add 0011-2233 --bank 68 --name =王小明")
+        opened.coop.wait(2 * DAY)
+        yield opened
+
+
+def refused(town, name, line):
+    code, text = town.run(name, line)
+    assert code, text
+    return text
+
+
+def approve_two(town):
+    town.ok("m4", "--yes withdraw 400 --to 1014")
+    town.ok("m5", "--yes withdraw 300 --to bank")
+    assert "coop bank payout approve RF06B0000001" in town.ok("m6", "--yes bank payout make main")
+    town.ok("m1", "--yes bank payout approve RF06B0000001")
+
+
+def test_from_the_request_to_the_statement(town, tmp_path):
+    approve_two(town)
+    assert "own account number" in refused(town, "m6", "--yes bank payout write 1 --out a.xml")
+    assert "not one that the board has linked" in refused(
+        town, "m6", f"--yes bank payout write 1 --from {IBAN} --out a"
+    )
+    town.ok("m6", f"{WRITE} a.xml --dry-run")
+    assert town.sign_in("m6").call("payout_writeFile", batch=1, format="csv")["content"] is None
+    assert (states(town.coop, 1, 2), (tmp_path / "a.xml").exists()) == (["approved"] * 2, False)
+
+    assert "sent before" not in town.ok("m6", f"{WRITE} a.xml")
+    written = (tmp_path / "a.xml").read_bytes()
+    load_schema("09").validate(written.decode())
+    assert (find(written, "CdtrAcct/Id/IBAN"), find(written, "CdtrAcct/Id/Othr/Id")) == ([IBAN], ["00112233"])
+    town.coop.wait(DAY)
+    town.ok("m4", "--yes bank destination remove 1014")
+    assert "sent before" in town.ok("m2", f"{WRITE} b.xml")
+    assert (tmp_path / "b.xml").read_bytes() == written
+    town.ok("m6", f"{WRITE} c.csv --format csv")
+    assert "RF60P0000002,'=王小明,00112233,68,300.00" in (tmp_path / "c.csv").read_text(encoding="utf-8")
+
+    import_rows(town.coop, [row(town.coop, -700_00, to_batch(1))])
+    assert [one["state"] for one in town.json("m4", "withdraw")] == ["paid"]
+    assert "could now pay twice" in refused(town, "m6", f"{WRITE} d.xml")
+    assert "No pay-out is under way" in town.ok("m6", "bank payout")
+    stored = b"".join(path.read_bytes() for path in town.chain.path.rglob("*") if path.is_file())
+    assert not [secret for secret in (IBAN, "00112233", "Otieno") if secret.encode() in stored]
+
+
+def test_details_that_the_member_has_not_signed_are_never_written(town, tmp_path):
+    approve_two(town)
+    other = write_destinations([Destination.make("bank", "NO9386011117947", "Amina Otieno")])
+    upload = town.sign_in("m4").call("directory_putOwnEntry", kind="destinations", content=other)
+    town.coop.do(person("m4"), *read_calls(upload["calls"], town.open_home("m4").chain().hrp))
+    assert "lacks the details that the member signed for RF87P0000001" in refused(
+        town, "m6", f"{WRITE} a.xml"
+    )
+    town.file("m6", "bank payout fail RF87P0000001")
+    assert states(town.coop, 1) == ["approved"]
+    town.ok("m1", "--yes bank payout fail 1")
+    town.ok("m6", f"{WRITE} a.xml")
+    assert find((tmp_path / "a.xml").read_bytes(), "EndToEndId") == ["RF60P0000002"]
+    assert money(town.coop, person("m4"))[1] == 0
+
+
+def test_a_member_sees_the_charges_and_cancels(town):
+    decide(town.coop, Occasion.PAY_OUT, Price(rate_ppm=10_000, minimum=30_00, tax_bp=1_500), name="Transfer")
+    said = town.ok("m4", "--yes withdraw 100 --to 1014")
+    assert f"bank {IBAN} (Amina Otieno)" in said and "debits 134.50" in said
+    town.ok("m4", "--yes withdraw --cancel RF87P0000001")
+    assert "已撤销" in town.ok("m4", "--lang zh withdraw")
+    assert "no request can be paid" in refused(town, "m6", "--yes bank payout make main")
+
+
+@pytest.mark.parametrize(
+    ("line", "cause"),
+    [
+        ("withdraw 5", "needs both"),
+        ("withdraw 5 --to 9999", "no destination fits"),
+        ("withdraw --cancel RF06B0000001", "letter P"),
+        ("bank destination add DE12000000000000001041 --name A", "check digits"),
+        (f"bank destination add {IBAN} --name A", "already one of the destinations"),
+    ],
+)
+def test_mistakes_are_named(town, line, cause):
+    assert cause in refused(town, "m4", f"--yes {line}")
+
+
+def test_nobody_else_reads_or_changes_a_members_destinations(town):
+    address = town.address("m4")
+    for name, method, params in (
+        ("m5", "payout_list", {"address": address}),
+        ("m5", "payout_getWork", {}),
+        ("m5", "payout_writeFile", {"batch": 1}),
+        ("m6", "payout_putDestination", {"address": address}),
+    ):
+        with pytest.raises(Failure) as refusal:
+            town.sign_in(name).call(method, **params)
+        assert slug_of(refusal.value) == "rpc.not_yours"
+    assert IBAN in json.dumps(town.sign_in("m6").call("payout_list", address=address))
+
+
+def test_a_loan_is_sent_on_less_the_charges(town):
+    coop, committee = town.coop, [person("m5"), person("m6")]
+    coop.checked(coop.directors[-1], *[c("members.grant_role", one, "credit", 0) for one in committee])
+    loan = apply_for_loan(coop, person("m4"))
+    give_reason(coop, committee[0], loan)
+    for approver in committee:
+        coop.do(approver, c("lending.approve", loan))
+    decide(coop, Occasion.PAY_OUT, Price(rate_ppm=10_000))
+    had, _ = money(coop, person("m4"))
+    said = town.ok("m4", f"--yes loan accept {loan} --to 1014")
+    assert "receive 2,475.00 KES" in said and "Send 2,450.50 KES" in said
+    assert money(coop, person("m4")) == (had + 2_475_00, 2_475_00)
+
+
+def test_a_statement_pays_the_batch_and_returns_a_payout_but_a_fee_does_neither(town, tmp_path):
+    approve_two(town)
+    town.ok("m6", f"{WRITE} a.xml")
+    day, balance, lines = format_day(town.coop.today), books(town.coop), ["Date,Description,Amount,Balance"]
+    for text, amount in (("FEE RF06B0000001", -5), ("RF06B0000001", -700), ("RETURN RF60P0000002", 300)):
+        balance += amount * 100
+        lines.append(f"{day},{text},{amount}.00,{balance // 100}.00")
+    (tmp_path / "day.csv").write_text("\n".join(lines), encoding="utf-8")
+    shown = town.run("m6", "--yes bank import main day.csv --currency KES")[1]
+    assert shown.count("pay-out batch 1") == 1, shown
+    (filed,) = town.coop.ask("controls", "requests", None)
+    town.ok("m1", f"--yes bank approve {filed.request} day.csv --currency KES")
+    assert states(town.coop, 1, 2) == ["paid", "returned"]
+    assert (Chart.UNEXPLAINED_DEBITS, -5_00) in open_items(town.coop).values()

@@ -81,9 +81,7 @@ def _list_payouts(view: View, batch: PayoutBatch, terms: AccountTerms, now: int)
         rows = [(number, row) for number, row in rows if is_payable(view, row, terms, now)]
     elif any(row.state not in AWAITING_BANK for __, row in rows):
         raise refuse_file(
-            _(
-                "a pay-out of this batch is already paid or failed, so the file could now pay twice."
-            ),
+            _("a pay-out of this batch is already paid or failed, so the file could now pay twice."),
             _("declare the others failed if the bank has not paid them; their members can then ask again"),
         )
     if not rows:

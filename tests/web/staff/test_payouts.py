@@ -3,7 +3,6 @@
 import pytest
 
 from protocol.contracts.charging.records import Occasion, Price
-from tests.node.cli.member.payout_town import IBAN
 from tests.node.staffed_office import who
 from tests.protocol.contracts.bank.banked import link
 from tests.protocol.contracts.bank.paying_out import states
@@ -15,6 +14,8 @@ from tests.web.staff.inspection import inspect
 from tests.web.staff.test_members import NIA, fill_in, onboard, sign_by_letter
 
 pytestmark = [pytest.mark.cluster, pytest.mark.slow]
+
+IBAN = "DE12 0000 0000 0000 0010 14"
 
 
 def test_a_member_adds_a_destination_asks_for_a_payout_and_cancels_it(office, phone):
@@ -30,7 +31,7 @@ def test_a_member_adds_a_destination_asks_for_a_payout_and_cancels_it(office, ph
     member.click("Continue")
     member.see("the check digits of the IBAN do not match")
     member.click("Back")
-    member.fill("IBAN or account number", "de12 0000 0000 0000 0010 14")
+    member.fill("IBAN or account number", IBAN.lower())
     member.click("Continue")
     member.sign(f"Pay-outs can go to {IBAN} · Amina <b>Otieno</b>, after 48 hours.")
     member.see("Works from", "needs a destination")
@@ -41,7 +42,7 @@ def test_a_member_adds_a_destination_asks_for_a_payout_and_cancels_it(office, ph
         member.fill("Amount", amount)
         member.click("Continue")
         member.sign(f"is to be sent to {IBAN}", "Transfer fee", "34.50")
-    member.click("Cancel request")
+    member.click("Cancel")
     member.sign("RF60P0000002")
     assert states(coop, 1, 2) == ["requested", "cancelled"]
     member.see("Cancelled")

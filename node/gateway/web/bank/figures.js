@@ -31,6 +31,5 @@ export function reconciliationFacts(reconciliation) {
     const age = since > 0 && h('small', ` · ${t('bank.sinceDay', { day: dateOfDay(since, 'short') })}`);
     return [[t(`bank.class.${code}`), age], sum(minor)];
   });
-  const { payoutsUnderWay } = reconciliation;
-  return facts(...listBalances(reconciliation), ...waiting, payoutsUnderWay && [t('bank.underWay'), sum(payoutsUnderWay)]);
+  return facts(...listBalances(reconciliation), ...waiting, [t('bank.underWay'), sum(reconciliation.payouts)]);
 }

@@ -34,12 +34,16 @@ const computeDigest = (address, { salt, kind, number, holder, bank }) =>
 const readSigned = (address, one) =>
   one.details && hex(computeDigest(address, one.details)) === one.digest ? one.details : null;
 
+/** An IBAN is printed in groups of four, so that it can be compared with a card. */
+const group = ({ kind, number }) =>
+  kind === 'bank' && /^[A-Z]{2}\d\d/.test(number) ? number.replace(/.{4}(?=.)/g, '$& ') : number;
+
 const isMobile = ({ kind, number }) => kind !== 'bank' && /^\d+$/.test(number);
 
 /** @param {{kind: string, number: string, holder: string, bank: string} | null} details */
 export function sayDestination(details) {
   if (!details) return t('payouts.noDetails');
-  const number = isMobile(details) ? `${t(`payouts.kind.${details.kind}`)} +${details.number}` : details.number;
+  const number = isMobile(details) ? `${t(`payouts.kind.${details.kind}`)} +${details.number}` : group(details);
   return [number, details.holder, details.bank].filter(Boolean).join(' · ');
 }
 
@@ -141,7 +145,7 @@ export function payoutList(signer, found) {
       sign: icon('pay'),
       title: t(`payouts.state.${state}`),
       note: [date(changed, 'short'), reference, details && `…${details.number.slice(-4)}`].filter(Boolean).join(' · '),
-      end: [sum(amount), state === 'requested' && actionButton(signer, t('cancelRequest'), cancel)],
+      end: [sum(amount), state === 'requested' && actionButton(signer, t('payouts.cancel'), cancel)],
     });
   };
   return rows(inCurrency(found.payouts).map(line), t('payouts.none'));

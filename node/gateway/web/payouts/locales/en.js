@@ -5,6 +5,7 @@ export const TEXTS = {
   'payouts.add.effect': 'Pay-outs can go to {to}, after 48 hours.',
   'payouts.add.note': 'Check the number. Money that is sent to a wrong account may be lost.',
   'payouts.bank': 'BIC or bank code (not needed with an IBAN)',
+  'payouts.cancel': 'Cancel',
   'payouts.cancel.done': 'Pay-out {reference} of {sum} has been cancelled.',
   'payouts.cancel.effect': 'Pay-out {reference} of {sum} is cancelled, and the money is available again.',
   'payouts.debited': 'In all, with charges and tax',

@@ -5,6 +5,7 @@ export const TEXTS = {
   'payouts.add.effect': '48 小时后，可以把钱转到 {to}。',
   'payouts.add.note': '请核对账号。转错的钱可能追不回来。',
   'payouts.bank': 'BIC 或银行行号（有 IBAN 可不填）',
+  'payouts.cancel': '撤销',
   'payouts.cancel.done': '已撤销付款 {reference}，{sum} 恢复可用。',
   'payouts.cancel.effect': '将撤销付款 {reference}，{sum} 恢复可用。',
   'payouts.debited': '连同收费和税合计',

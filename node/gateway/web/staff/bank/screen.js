@@ -7,12 +7,14 @@ import { head, tabs } from '../parts.js';
 import { forgetReport } from '../reports/long.js';
 import { mayOpen } from '../screens.js';
 import * as items from './items.js';
+import * as payouts from './payouts.js';
 import * as reconciliation from './reconciliation.js';
 import * as statements from './statements.js';
 
 const TABS = {
   statements,
   items,
+  payouts,
   reconciliation,
 };
 

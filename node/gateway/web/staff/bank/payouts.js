@@ -1,0 +1,151 @@
+// The tab Pay-outs: collect requests into a batch, approve it, download the bank's file, and declare failures.
+import { act } from '../../act.js';
+import { askButton, choice, closeSheet, draft, signButton, textField, write } from '../../controls.js';
+import { download, h } from '../../dom.js';
+import { date, t } from '../../i18n.js';
+import { inCurrency, me } from '../../me.js';
+import { encodeProgram } from '../../methods/programs.js';
+import { price, symbol, total } from '../../money.js';
+import { hint } from '../../parts.js';
+import { sayDestination } from '../../payouts/forms.js';
+import { ask, call } from '../../rpc.js';
+import { sha256 } from '../../sha256.js';
+import { list } from '../list.js';
+import { badge, banner, panel } from '../parts.js';
+import { personText } from '../people.js';
+import { holds } from '../user.js';
+
+const TONES = { requested: 'plain', approved: 'plain', sent: 'plain', unknown: 'warn', paid: 'good' };
+const TEXT_BYTES_MAX = 100;
+
+export const load = () => ask({ work: ['payout_getWork'], versions: ['registry_versions'] });
+
+const isPreparer = () => holds('bookkeeper', 'treasurer');
+const approvalOf = ({ asset }, batch, sum) => ['bank.approve_payout_batch', { batch, asset, total: sum }];
+const failureOf = ({ payout }) => ['bank.fail_payout', { payout }];
+
+/** A slip with one sentence, whatever the calls. */
+const slipOf = (key, gaps) => ({
+  say: (_, { isDone }, at) => (at ? null : t(`payouts.${key}.${isDone ? 'done' : 'effect'}`, gaps)),
+});
+
+/** Approve a request by the digest of a call that is built here, so that it can be no other. */
+const approve = ({ request }, wanted, versions, slip) =>
+  act([['controls.approve', { request, hash: sha256(encodeProgram([wanted], versions)) }]], slip);
+
+function failButton(line, versions) {
+  const slip = slipOf('fail', { reference: line.reference, sum: price(line.amount), who: personText(line.owner) });
+  if (line.failure?.eligible.includes(me.address))
+    return signButton(t('payouts.fail.confirm'), () => approve(line.failure, failureOf(line), versions, slip), 'link');
+  if (line.failure) return badge(t('payouts.fail.waits'), 'warn');
+  return line.canFail && isPreparer() && signButton(t('payouts.fail'), () => act([failureOf(line)], slip), 'link');
+}
+
+function lineList(id, title, lines, versions) {
+  const isStuck = (one) => ['requested', 'approved'].includes(one.state) && !one.isReady;
+  const state = (one) => t(isStuck(one) ? 'payouts.stuck' : `payouts.state.${one.state}`);
+  const tone = (one) => (isStuck(one) ? 'warn' : (TONES[one.state] ?? 'bad'));
+  /** @type {import('../list.js').Column[]} */
+  const columns = [
+    { key: 'reference', label: t('payouts.reference'), cell: (one) => h('span.num', one.reference) },
+    { key: 'owner', label: t('payouts.member'), kind: 'person' },
+    { key: 'details', label: t('payouts.to'), value: (one) => sayDestination(one.details) },
+    { key: 'state', label: t('payouts.state'), value: state, cell: (one) => badge(state(one), tone(one)) },
+    { key: 'amount', label: t('amount'), kind: 'amount' },
+    { key: 'actions', label: t('till.actions'), kind: 'actions', cell: (one) => failButton(one, versions) },
+  ];
+  return [
+    list({ id, title, columns, rows: lines, key: (one) => one.payout, empty: t('payouts.noRequests') }),
+    lines.some(isStuck) && hint(t('payouts.stuck.note')),
+  ];
+}
+
+function requestsPanel(account, { work, versions }) {
+  const ready = account.requests.filter((one) => one.isReady).slice(0, work.batchMaximum);
+  const sum = total(ready.map((one) => one.amount));
+  const make = () => {
+    const program = encodeProgram([approvalOf(account, work.nextBatch, sum)], versions);
+    const calls = [
+      ['bank.make_payout_batch', { account: account.account, payouts: ready.map((one) => one.payout) }],
+      ['controls.request', { program, asFoundingBoard: false }],
+    ];
+    return act(calls, slipOf('make', { n: ready.length, sum: price(sum), account: account.name }));
+  };
+  const title = t('payouts.requestsFor', { account: account.name });
+  return panel(
+    title,
+    ready.length > 0 && isPreparer() ? signButton(t('payouts.make'), make) : t('statement.currency', { symbol: symbol() }),
+    lineList(`requests-${account.account}`, title, account.requests, versions),
+  );
+}
+
+/** The chain records the batch as sent before the gateway gives out its file. */
+function fileButton(account, batch) {
+  const formats = account.kind === 'bank' ? ['09', '03', 'csv'] : ['csv'];
+  const format = () => (formats.includes(draft.format) ? draft.format : account.hasColumns ? 'csv' : formats[0]);
+  const options = formats.map((one) => [one, one === 'csv' ? 'CSV' : `pain.001.001.${one}`]);
+  const fields = () => [
+    batch.sent && banner('warn', t('payouts.again.lead'), t('payouts.again.note')),
+    formats.length > 1 && choice(t('payouts.format'), options, format(), (one) => write('format', one)),
+    textField('ownNumber', t('payouts.ownNumber'), TEXT_BYTES_MAX, format() !== 'csv'),
+    format() !== 'csv' && textField('ownBank', t('payouts.ownBank'), TEXT_BYTES_MAX),
+  ];
+  const submit = async (own) => {
+    const kind = format() === 'csv' ? { format: 'csv' } : { format: 'pain.001', version: format() };
+    const fetchFile = () => call('payout_writeFile', { batch: batch.batch, ...kind, ...own });
+    const save = ({ name, content }) => {
+      download(name, content);
+      closeSheet();
+    };
+    const file = await fetchFile();
+    if (file.content !== null) return save(file);
+    const slip = slipOf('send', { reference: batch.reference, n: file.count, sum: price(file.total) });
+    await act([['bank.send_payout_batch', { batch: batch.batch }]], { ...slip, finish: () => fetchFile().then(save) });
+  };
+  return askButton(t(batch.sent ? 'payouts.again' : 'payouts.send'), fields, submit, batch.sent ? 'quiet' : 'main');
+}
+
+function batchButton(account, batch, versions) {
+  const { approval, reference, payouts } = batch;
+  if (!approval) {
+    const isWritable = !batch.sent || payouts.every((one) => ['sent', 'unknown'].includes(one.state));
+    return isPreparer() && isWritable && fileButton(account, batch);
+  }
+  const slip = slipOf('approve', { reference, n: payouts.length, sum: price(batch.total), account: account.name });
+  const reject = () => act([['controls.reject', { request: approval.request }]], slipOf('reject', { reference }));
+  if (approval.maker === me.address) return signButton(t('payouts.reject'), reject, 'quiet');
+  const wanted = approvalOf(account, batch.batch, batch.total);
+  return (
+    approval.eligible.includes(me.address) &&
+    signButton(t('payouts.approve'), () => approve(approval, wanted, versions, slip))
+  );
+}
+
+function batchPanel(account, batch, versions) {
+  const title = t('payouts.batch', { reference: batch.reference, sum: price(batch.total) });
+  const gaps = { n: batch.approval?.missing, time: batch.sent && date(batch.sent, 'hour'), account: account.name };
+  return panel(
+    title,
+    batchButton(account, batch, versions),
+    h('p', t(`payouts.batch.${batch.state}`, gaps)),
+    lineList(`batch-${batch.batch}`, title, batch.payouts, versions),
+  );
+}
+
+/** @param {any} data */
+export function view(data) {
+  const accounts = inCurrency(data.work.accounts);
+  if (!accounts.length) return h('p.empty', t('payouts.noChannel'));
+  const singles = ({ account, name, singles: lines }) => {
+    const title = t('payouts.singles', { account: name });
+    return lines.length > 0 && panel(title, null, lineList(`singles-${account}`, title, lines, data.versions));
+  };
+  return h(
+    'div.stack',
+    accounts.map((account) => [
+      requestsPanel(account, data),
+      account.batches.map((batch) => batchPanel(account, batch, data.versions)),
+      singles(account),
+    ]),
+  );
+}

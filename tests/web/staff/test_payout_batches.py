@@ -1,0 +1,51 @@
+"""The tab Pay-outs: a bookkeeper and a treasurer send a batch, and declare one of its pay-outs failed."""
+
+import pytest
+
+from tests.node.backoffice.payouts.test_payout_files import find, load_schema
+from tests.node.cli.member.test_payouts import founded, town  # noqa: F401
+from tests.protocol.contracts.bank.banked import NUMBER, import_rows
+from tests.protocol.contracts.bank.paying_out import states
+from tests.protocol.founded import DAY
+from tests.web.staff.inspection import inspect
+from tests.web.staff.office import open_office
+
+pytestmark = [pytest.mark.cluster, pytest.mark.slow]
+
+
+def test_a_batch_from_its_requests_to_the_file_and_a_failure(town, browser):  # noqa: F811
+    town.ok("m4", "--yes withdraw 400 --to 1014")
+    town.ok("m5", "--yes withdraw 300 --to 2233")
+    with open_office(town, browser) as office:
+        clerk, treasurer = office.laptop("m6", "bank/payouts"), office.laptop("m1", "bank/payouts")
+        clerk.click("Make a batch")
+        clerk.sign("a batch of 2 pay-outs of 700.00")
+        clerk.see("It needs 1 more approval.")
+        assert "Approve the batch" not in clerk.text()
+        treasurer.see("Approve the batch", "Amina Otieno")
+        inspect(treasurer, "payout-batch")
+        treasurer.click("Approve the batch")
+        treasurer.sign("You approve batch RF06B0000001")
+
+        clerk.click("Download the file")
+        clerk.fill("The co-op’s own account number", NUMBER)
+        clerk.click("Continue")
+        clerk.see("You record batch RF06B0000001")
+        assert states(town.coop, 1, 2) == ["approved", "approved"]
+        written = clerk.download("Confirm", "RF06B0000001.xml").read_bytes()
+        load_schema("09").validate(written.decode())
+        assert find(written, "Cdtr/Nm") == ["Amina Otieno", "=王小明"]
+        clerk.see("Download again")
+        assert "Declare failed" not in clerk.text()
+
+        town.coop.wait(DAY)
+        import_rows(town.coop, [])
+        for laptop, button in ((clerk, "Declare failed"), (treasurer, "Confirm the failure")):
+            laptop.sign_in()  # the page has locked itself overnight
+            laptop.go("bank/payouts")
+            laptop.click(button)
+            laptop.sign(
+                "The bank has not paid RF87P0000001",
+                button="File for approval" if laptop is clerk else "Confirm",
+            )
+        assert states(town.coop, 1, 2) == ["failed", "sent"]

@@ -29,7 +29,6 @@ STAFF: Final = "/staff"
 _IMPORTER: Final = "importer/"
 _STAFF: Final = "staff/"
 _FETCHED_LATER: Final = (
-    "bank/",
     "charges/",
     "guarantees/",
     "leaving/",

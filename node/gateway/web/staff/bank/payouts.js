@@ -21,6 +21,7 @@ const TEXT_BYTES_MAX = 100;
 export const load = () => ask({ work: ['payout_getWork'], versions: ['registry_versions'] });
 
 const isPreparer = () => holds('bookkeeper', 'treasurer');
+/** @returns {import('../../calls.js').Call} */
 const approvalOf = ({ asset }, batch, sum) => ['bank.approve_payout_batch', { batch, asset, total: sum }];
 const failureOf = ({ payout }) => ['bank.fail_payout', { payout }];
 

@@ -75,6 +75,14 @@ def make_approval(account: Officer, item: dict[str, Any]) -> Value:
     named = (
         [name_call(call) for call in list_calls(from_hex(item["program"]))] if item["program"] != "0x" else []
     )
+    if any(call is not None and call.name == "bank.accept_schedule" for call in named):
+        raise Failure(
+            NOTHING_SIGNED,
+            _("a remittance schedule is approved only by comparing it with your own copy."),
+            _("get it from the employer, and run: coop payroll approve EMPLOYER MONTH FILE"),
+            "statement.needs_copy",
+            Exit.USAGE,
+        )
     if any(call is not None and call.name == "bank.import_statement" for call in named):
         raise Failure(
             NOTHING_SIGNED,

@@ -17,6 +17,7 @@ LIST_ROWS_MAX: Final = 100 * QUERY_ITEMS_MAX
 
 _RECORDS: Final = {
     "charge": ("charges_charge", "charge"),
+    "employer": ("bank_employer", "employer"),
     "fund": ("treasury_fund", "fund"),
     "line": ("treasury_line", "line"),
     "loan": ("lending_loan", "loan"),

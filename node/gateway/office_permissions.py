@@ -102,6 +102,11 @@ TABLE: Final = (
     Row((BOOKKEEPER, TREASURER), "payout_writeFile", Log.ALWAYS),
     Row(BANKING, "bank_destinations bank_payouts", shows_books=True),
     Row(BANKING, "bank_payout bank_payoutBatch", Log.NEVER, shows_books=True),
+    # Payroll
+    Row(BANKING, "payroll_getPart payroll_getStatus", Log.NEVER),
+    Row(BANKING, "payroll_exportList payroll_previewSchedule", Log.NEVER),  # each logs the members it names
+    Row(BANKING, "bank_deductionList bank_schedule", Log.NEVER, shows_books=True),
+    Row((BOOKKEEPER, *STAFF), "bank_mandate", shows_books=True),
     # Governance, Products and staff, and All actions
     Row((ANY_OFFICE,), "gov_rehearse staff_listRoles", Log.NEVER),
     Row(READ_ALL, "staff_listOffices terms_getForm terms_prepare", Log.NEVER),

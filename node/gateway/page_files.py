@@ -32,6 +32,7 @@ _FETCHED_LATER: Final = (
     "charges/",
     "guarantees/",
     "leaving/",
+    "payroll/",
     "loans/",
     "methods/",
     "modules/",

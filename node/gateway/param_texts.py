@@ -40,6 +40,8 @@ PARAM_TEXTS: Final = {
     "decimals": "decimal places of the asset",
     "digest": "the 32 bytes that were signed",
     "evidence": "two signatures of a validator that must not both exist, encoded",
+    "employer": "number of an employer",
+    "month": "year and month, as in 202703",
     "engagement": "number of an engagement of a reader",
     "finding": "number of a finding",
     "filter": "narrows the topic",

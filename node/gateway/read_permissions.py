@@ -76,6 +76,7 @@ lending_products lending_options
 lending_quote lending_total loan_getRisk members_eligibleAt members_role members_roleDelay members_rules
 mempool_getStatus module_describe node_getInfo node_getLimits node_getStatus opening_state
 bank_accounts charges_charge charges_inForce charges_quote
+bank_employer bank_employers
 lending_outages net_getEndpoints privacy_status
 registry_convictions registry_modules registry_parameters registry_paused registry_pending registry_ready
 registry_takenOver registry_upgrades registry_versions rpc.discover
@@ -273,9 +274,9 @@ OWN: Final[dict[str, tuple[str, _Owns]]] = {
     **_all_of("officer", _is_address, "staff_countApprovals staff_getApproval staff_listApprovals"),
     **_all_of("officer", _is_address, "staff_checkBatch"),
     **_all_of("officer", _is_address, "staff_getCounter staff_listTillEntries teller_getDay"),
-    **_all_of("member", _is_member, "member_getPeriod shares_transfers"),
     **_all_of("address", _is_address, "payout_list payout_putDestination"),
     **_all_of("owner", _is_address, "bank_destinations bank_payouts"),
+    **_all_of("member", _is_member, "bank_mandate member_getPeriod shares_transfers"),
     **_all_of("payee", _is_address, "treasury_streams"),
     **_all_of("payment", _is_named_in(PAYMENTS, lambda row: (row.requester, row.payee)), "treasury_payment"),
     **_all_of(

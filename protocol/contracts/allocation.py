@@ -155,19 +155,9 @@ class _Allocation:
     def pay_due(self, amount: int) -> None:
         """Pay what is due, beginning with the loan whose oldest unpaid instalment is the oldest."""
         kept = self.left - amount
-        for _, number in sorted(self._list_running()) if amount else ():
+        for number in list_running_loans(self.ctx.view, self.member, self.asset) if amount else ():
             if self.left > kept:
                 self._pay_loan(number, self.left - kept, is_only_due=True)
-
-    def _list_running(self) -> list[tuple[int, int]]:
-        """List the member's running loans in this currency, each after the day of its first unpaid row."""
-        view, found = self.ctx.view, []
-        for _, number in loans.LOANS.scan_index(view, loans.BY_MEMBER, self.member):
-            loan = loans.get_loan(view, number)
-            if loan.status == loans.LoanStatus.ACTIVE and get_product(view, loan.product).asset == self.asset:
-                first_unpaid = min(loans.get_state(view, number).unpaid_n, loan.rows - 1)
-                found.append((loans.get_instalment(view, number, first_unpaid).due_day, number))
-        return found
 
     def _pay_loan(self, number: int, at_most: int, is_only_due: bool) -> None:
         """Pay as of the value day. If the loan's history allows no backdating, pay as of today."""
@@ -175,8 +165,8 @@ class _Allocation:
         if loans.get_loan(ctx.view, number).status == loans.LoanStatus.CHARGED_OFF:
             _succeeds(ctx, partial(self._recover, number, at_most))
             return
-        earliest = max(today - loans.BACKDATE_DAYS_MAX, loans.get_origin(ctx.view, number).as_of)
-        day, step = max(self.value_day, earliest), partial(self._repay, number, at_most, is_only_due)
+        day = _find_value_day(ctx, number, self.value_day)
+        step = partial(self._repay, number, at_most, is_only_due)
         if day >= today or not _succeeds(ctx, partial(step, day)):
             _succeeds(ctx, partial(step, today))
 
@@ -198,6 +188,32 @@ class _Allocation:
         amount = collection.recover.call_as(self.ctx, self.account, number, at_most)
         assert type(amount) is int, "it returns what it took"
         self.note(Target.LOAN, number, amount)
+
+
+def list_running_loans(view: View, member: int, asset: int) -> list[int]:
+    """List a member's running loans in a currency, by the day of their first unpaid instalment."""
+    found = []
+    for _, number in loans.LOANS.scan_index(view, loans.BY_MEMBER, member):
+        loan = loans.get_loan(view, number)
+        if loan.status == loans.LoanStatus.ACTIVE and get_product(view, loan.product).asset == asset:
+            first_unpaid = min(loans.get_state(view, number).unpaid_n, loan.rows - 1)
+            found.append((loans.get_instalment(view, number, first_unpaid).due_day, number))
+    return [number for _, number in sorted(found)]
+
+
+def count_loan_room(ctx: Context, number: int, asked: int, value_day: int) -> int:
+    """Return what to offer a loan: what is asked, up to its payoff, or what was due on a day if more."""
+    inside, loan = ctx.enter(loans.ID), loans.get_loan(ctx.view, number)
+    books, day = [load_book(inside, number, loan)[0]], _find_value_day(ctx, number, value_day)
+    if day < ctx.environment.day and books[0].count_due() > asked:
+        _succeeds(ctx, lambda: books.append(repayments.recall(inside, number, loan, day)))
+    due, payoff = min([book.count_due() for book in books]), min([book.count_payoff() for book in books])
+    return max(min(asked, payoff), due)
+
+
+def _find_value_day(ctx: Context, number: int, day: int) -> int:
+    """Return the nearest day to which a payment on a loan can be backdated."""
+    return max(day, ctx.environment.day - loans.BACKDATE_DAYS_MAX, loans.get_origin(ctx.view, number).as_of)
 
 
 def _succeeds(ctx: Context, step: Callable[[], object]) -> bool:

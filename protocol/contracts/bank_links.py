@@ -44,9 +44,10 @@ class TargetKind(Choice):
     REVERSAL: Final = 9
     PAYOUT: Final = 10
     PAYOUT_BATCH: Final = 11
+    EMPLOYER: Final = 12
 
 
-WAITING_KINDS: Final = (TargetKind.SUSPENSE,)
+WAITING_KINDS: Final = (TargetKind.SUSPENSE, TargetKind.EMPLOYER)
 """Money for these targets waits in class 2180, or in 1620 if it is a debit."""
 
 

@@ -40,13 +40,17 @@ class LargeCoop(YearChain):
     def found(self, path):
         self.genesis = replace(self.genesis, tree_bits=choose_tree_bits(len(self.members), FORM))
         self.genesis_hash = self.genesis.compute_hash()
-        programs = (*self.genesis.programs, *map(_admit, self.members))
+        programs = (*self.genesis.programs, *map(_admit, self.members), *self.list_further_programs())
         founding = apply_genesis(replace(self.genesis, programs=programs))
         rows = dict(founding.writes)
         salting = Salting(bytes(range(32)), AFTER_ALL_KEYS)
         rows[SALTING_KEY] = codec.encode(salting.to_value())
         root = SaltedTree(self.genesis.tree_bits, rows.items(), salting).root
         Store.create(path, self.genesis, rows, root, list_journal_rows(founding))
+
+    def list_further_programs(self):
+        """List what else makes the first state."""
+        return []
 
     def run_all(self, transactions):
         """Commit transactions that must all succeed, and return the last result of each."""

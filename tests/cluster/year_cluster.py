@@ -137,9 +137,10 @@ def hand_over(chain: YearChain, typing, language: str, prepare=lambda _: None) -
     operators = Operators(home, language)
     for who in (CLERK, TILL, SHOP, *typing):
         Keyring(home / "coop" / "keys").save(name_key(who), key_of(who), None)
-    for node in NODES[:2]:
+    for node in NODES[: min(2, len(nodes))]:
         shutil.copytree(chain.path, operators.config(node).store_path)
-    operators.coopd(f"snapshot restore --source {snapshots}", "n3")
+    if len(nodes) > 2:
+        operators.coopd(f"snapshot restore --source {snapshots}", "n3")
     prepare(operators)
     try:
         operators.coopd("localnet up --detach")

@@ -12,6 +12,7 @@ from node.backoffice.bank.targets import SUSPENSE, find_holder
 from protocol.contracts.bank.keys import key_by_receipt
 from protocol.contracts.bank.payout_entries import may_fit
 from protocol.contracts.bank.payout_records import list_under_way
+from protocol.contracts.bank.payroll_records import REMITTANCES, REVERSIBLE
 from protocol.contracts.bank.records import (
     ENTRIES,
     ITEMS,
@@ -60,6 +61,7 @@ class Matcher:
         self.keys: set[bytes] = set()
         self._originals = defaultdict[tuple[Target, int], list[_Original]](list)
         self._loaded: set[int] = set()
+        self._employers: set[int] = set()
 
     def match(self, piece: Piece, key: bytes) -> Match:
         """Match the next entry, or the next part of the entry with this key."""
@@ -77,6 +79,8 @@ class Matcher:
     def take_original(self, target: Target, amount: int, day: int) -> bytes | None:
         """Return the key of the newest unreversed entry that brought an amount to a target, only once."""
         self._load_originals(find_holder(self.view, self.terms.asset, target) or 0)
+        if target.kind == TargetKind.EMPLOYER:
+            self._load_remittances(target)
         known = self._originals[target, amount]
         fitting = [one for one in known if 0 <= day - one.day <= REVERSAL_DAYS_MAX]
         if not fitting:
@@ -108,6 +112,15 @@ class Matcher:
             if (item.account != self.account) if item.key else (item.account == self.account):
                 found[item.left].append((number, item))
         return found
+
+    def _load_remittances(self, target: Target) -> None:
+        """Read an employer's payments that went to schedules, and so have no item of their amount."""
+        if target.number not in self._employers:
+            self._employers.add(target.number)
+            for _, account, key in REMITTANCES.scan_index(self.view, REVERSIBLE, target.number):
+                entry = ENTRIES.get(self.view, ENTRIES.key(account, key))
+                if account == self.account and entry is not None:
+                    self._originals[target, entry.amount].insert(0, _Original(entry.day, key))
 
     def _load_originals(self, member: int) -> None:
         """Read what the chain has for a member, or for 0 the entries that are still open."""

@@ -8,6 +8,7 @@ from protocol.contracts.bank.records import ITEMS, Target, TargetKind, list_entr
 from protocol.contracts.bank.references import KINDS, NUMBER_MAX, format_reference
 from protocol.contracts.bank.targets import HANDLERS
 from protocol.contracts.ledger.chart import Chart
+from protocol.contracts.mandates import find_employer
 from protocol.contracts.members.records import find_by_account, get_member
 from protocol.contracts.treasury.records import LINES
 from protocol.vm.view import View
@@ -27,6 +28,9 @@ _TEXTS: Final = {
 
 def find_holder(view: View, asset: int, target: Target) -> int | None:
     """Return the member whom a reference concerns, or 0 for none; None if no money can come in for it."""
+    if target.kind == TargetKind.EMPLOYER:
+        employer = find_employer(view, target.number)
+        return 0 if employer is not None and employer.terms.asset == asset else None
     if target.kind not in MEMBER_KINDS:
         return None
     member = HANDLERS[target.kind].find_member(view, target)
@@ -65,6 +69,8 @@ def describe_target(view: View, account: int, target: Target, amount: int, tr: T
         case TargetKind.BUDGET_LINE:
             line = LINES.get(view, LINES.key(target.number))
             return tr("budget line {name}", name=target.number if line is None else line.name)
+        case TargetKind.EMPLOYER if employer := find_employer(view, target.number):
+            return tr("payroll of {name}", name=employer.terms.name)
         case TargetKind.REVERSAL if member:
             return tr("reversal of a payment of member {member}", member=member)
         case TargetKind.REVERSAL:

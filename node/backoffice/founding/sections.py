@@ -17,6 +17,7 @@ from node.backoffice.founding.value_formats import (
 )
 from node.backoffice.terms.charges import CHARGE
 from node.backoffice.terms.context import KINDS
+from node.backoffice.terms.employers import EMPLOYER
 from node.backoffice.terms.form import Form, Key
 from node.backoffice.terms.governance import ADMISSION, CASHIER, DORMANCY, FUND, SECURITY, TIERS
 from node.backoffice.terms.notation import Money, Notation, Words, YesNo
@@ -191,7 +192,7 @@ TABLES: Final = {
     "security": SECURITY,
 }
 """Sections that are one table of `node/backoffice/terms`; that of cashiers counts for each of them."""
-LISTS: Final = {"funds": FUND, "savings": SAVINGS, "loans": LOAN, "charges": CHARGE}
+LISTS: Final = {"funds": FUND, "savings": SAVINGS, "loans": LOAN, "charges": CHARGE, "employers": EMPLOYER}
 """Lists of such tables, in the order in which they need each other."""
 
 
@@ -202,4 +203,4 @@ def list_tables(form: int) -> dict[str, Form]:
 
 def list_lists(form: int) -> dict[str, Form]:
     """Return those of `LISTS` that a file of a form has."""
-    return {name: table for name, table in LISTS.items() if table is not CHARGE or form > 1}
+    return {name: table for name, table in LISTS.items() if table not in (CHARGE, EMPLOYER) or form > 1}

@@ -16,6 +16,7 @@ from node.backoffice.founding.programs import list_offices
 from node.backoffice.founding.sections import VERSIONS_BY_FORM
 from node.backoffice.founding.separation import list_roles_by_person
 from node.backoffice.terms.charges import CHARGE
+from node.backoffice.terms.employers import EMPLOYER
 from node.backoffice.terms.form import Terms, write_terms
 from node.backoffice.terms.notation import Count, Money
 from node.backoffice.terms.products import LOAN, SAVINGS
@@ -66,6 +67,8 @@ def describe_founding(founding: Founding, language: str) -> list[str]:
             lines.append(texts.SAVINGS(product=written["name"], rate=_format_rate(written["rate"])))
         elif terms.form is LOAN:
             lines.append(_describe_loan(plan, terms, founding.products))
+        elif terms.form is EMPLOYER:
+            lines.append(texts.EMPLOYER(name=terms.title))
         elif terms.form is CHARGE:
             fields = kind_json(Fields(terms.method.arguments), terms.arguments, "")
             lines.append(say_charge(fields, partial(format_amount, decimals=plan.coop.currency.decimals)))

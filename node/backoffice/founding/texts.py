@@ -46,6 +46,7 @@ ONE_ON_BOARD: Final = _("{name} is the only board member.")
 BOARD: Final = _("The board has {count} members, any {threshold} of whom can decide together: {names}.")
 SHARES: Final = _("A member holds {least} to {most} shares of {price} each.")
 ENTRY_FEE: Final = _("New members pay a one-off entry fee of {fee}.")
+EMPLOYER: Final = _("Members who work for {name} can have their payments deducted from their pay.")
 SAVINGS: Final = _("{product} earns {rate} a year.")
 LOAN: Final = _(
     "{product}: a loan of {principal} over {count} instalments costs {interest} in interest and {fees} in "

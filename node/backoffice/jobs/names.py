@@ -37,6 +37,8 @@ _BY_NAME: Final[dict[str, tuple[Message, Callable[[View, int], str]]]] = {
 }
 """Jobs whose first argument is the number of something that has a name."""
 _BY_NUMBER: Final = {
+    "bank.continue_deduction_list": _("deduction list of employer {n}"),
+    "bank.distribute_payroll": _("distribution of the payments of employer {n}"),
     "controls.execute": _("execution of request {n}"),
     "opening.stop": _("deadline of import {n}"),
     "surplus.end_free_gas": _("end of the payout of distribution plan {n}"),

@@ -17,6 +17,7 @@ from node.common.i18n.message import _
 from node.common.journal.postings import Posting, format_day
 from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.lending.due_days import find_due_day
+from protocol.contracts.lending.pay_days import apply_loan_pay_day
 from protocol.contracts.lending.product_records import PRODUCTS, Product, ledger_key
 from protocol.contracts.lending.records import (
     ARCHIVE,
@@ -162,7 +163,7 @@ class PastLoans:
 
 def _walk_arrears(view: View, loan: int, product: Product) -> Iterator[tuple[int, int]]:
     """Yield the day on which a row was due and the day on which it was paid or replaced, if that is later."""
-    record, end = get_loan(view, loan), DAY_NEVER
+    record, end, product = get_loan(view, loan), DAY_NEVER, apply_loan_pay_day(view, loan, product)
     rows = INSTALMENTS.scan(view, loan)
     for schedule in range(record.reschedules, -1, -1):
         first: Instalment | None = None

@@ -4,6 +4,7 @@ from typing import Final
 
 from node.backoffice.terms.accounts import ACCOUNT
 from node.backoffice.terms.charges import CHARGE
+from node.backoffice.terms.employers import EMPLOYER
 from node.backoffice.terms.form import Form
 from node.backoffice.terms.governance import (
     ADMISSION,
@@ -25,6 +26,7 @@ SECTIONS: Final[dict[str, Form]] = {
     "savings": SAVINGS,
     "loans": LOAN,
     "charges": CHARGE,
+    "employers": EMPLOYER,
     "admission": ADMISSION,
     "dormancy": DORMANCY,
     "offices": OFFICE,

@@ -48,6 +48,7 @@ LISTS: Final = {
     "savings": List("savings_products", "product"),
     "loan": List("lending_products", "product"),
     "charge": List("charges_inForce", "charge"),
+    "employer": List("bank_employers", "employer"),
     "vote": List("voting_policies", "type"),
     "fund": List("treasury_funds", "fund", True),
     "account": List("bank_accounts", "account"),
@@ -132,6 +133,8 @@ def _list_existing(form: str, chain: Chain) -> list[Row]:
         return []
     if form == "charge":
         return list(chain.ask(listed.query)) if CHARGES in chain.versions else []
+    if form == "employer" and BANK_ID not in chain.versions:
+        return []
     if listed.is_paged:
         return chain.ask_all(listed.query, listed.key, 0 if form == "fund" else None)
     rows: list[Row] = chain.ask(listed.query)

@@ -23,7 +23,13 @@ from node.backoffice.terms.notation import (
 )
 from node.common.i18n.message import _
 from node.common.i18n.percent import BP, PPM
-from protocol.contracts.lending.product_options import DUE_DAY_MAX, FIRST_AFTER_DAYS, LAST_DAY, PAYOUT_DAY
+from protocol.contracts.lending.product_options import (
+    DUE_DAY_MAX,
+    FIRST_AFTER_DAYS,
+    LAST_DAY,
+    PAY_DAY,
+    PAYOUT_DAY,
+)
 from protocol.contracts.lending.product_records import DecidedBy
 from protocol.contracts.savings.records import Basis, ProductKind
 from protocol.finance.allocation import Bucket, FutureRule
@@ -493,8 +499,8 @@ LOAN: Final = Form(
         Key(
             "due_day",
             ("due_day",),
-            DayOfMonth(DUE_DAY_MAX, {"last": LAST_DAY, "disbursement": PAYOUT_DAY}),
-            _("day of the month on which instalments fall due: 1 to 28, last or disbursement"),
+            DayOfMonth(DUE_DAY_MAX, {"last": LAST_DAY, "pay day": PAY_DAY, "disbursement": PAYOUT_DAY}),
+            _("day of the month on which instalments fall due: 1 to 28, last, pay day or disbursement"),
             off="disbursement",
         ),
         Key(

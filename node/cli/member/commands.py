@@ -35,6 +35,7 @@ SECTIONS: dict[str, dict[str, str | Subcommands]] = {
         "savings": "savings:savings_app",
         "loan": "loan:loan_app",
         "charges": "charges:charges_app",
+        "payroll": "payroll:payroll_app",
         "credit": "credit:credit_app",
         "shares": "membership:shares_app",
         "surplus": "year:year_app",

@@ -96,6 +96,7 @@ EXCEPTIONS: Final[dict[str, tuple[str, ...]]] = {
     "approvals": ("controls.approve", "multisig.approve"),
     "outcome": ("controls.request", "voting.propose", "voting.call_hearing"),
     "app": (
+        "bank.join_payroll",
         "directory.set_own_entry",
         "lending.accept",
         "settlement.nominate",
@@ -104,8 +105,10 @@ EXCEPTIONS: Final[dict[str, tuple[str, ...]]] = {
         "voting.reveal",
     ),
     "command": (
+        "bank.accept_schedule",
         "bank.assign",
         "bank.change_account",
+        "bank.enter_schedule",
         "bank.import_statement",
         "bank.link_account",
         "docs.set_view_key",

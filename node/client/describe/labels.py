@@ -40,6 +40,7 @@ _ROLES: Final = (
 NUMBERED: Final = {
     "candidate": _("{n}", "number of a candidate"),
     "charge": _("{n}", "number of a charge"),
+    "employer": _("{n}", "number of an employer"),
     "engagement": _("{n}", "number of an engagement"),
     "finding": _("{n}", "number of a finding"),
     "fund": _("{n}", "number of a fund"),

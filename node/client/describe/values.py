@@ -58,6 +58,8 @@ def format_value(kind: Kind, value: Any, words: ValueFormatter, asset_number: Va
         return asset.symbol if (asset := words.asset(value)).number == value else str(value)
     if kind.name == "seconds" and isinstance(value, int) and value > SPAN_SECONDS_MAX:
         return words.format_time(value)
+    if kind.name == "payroll month":
+        return f"{value // 100}-{value % 100:02}"
     if kind.name == "year":
         return str(value)
     if kind.name == "memo":

@@ -11,6 +11,7 @@ from pathlib import Path
 from typing import Final, NamedTuple
 
 from node.client.lists.amounts import Amounts
+from node.client.lists.headings import find_column, load_sheets, names_currency, split_heading
 from node.client.lists.lines import Line
 from node.client.profile import Profile, is_address
 from node.client.transactions import Asset
@@ -20,7 +21,7 @@ from node.common.failure import Exit, Failure
 from node.common.i18n.message import Message, _
 from node.common.i18n.shared_messages import NOTHING_SIGNED, SENTENCE_ABOUT
 from node.common.parsing import fold_name, read_file
-from node.common.spreadsheets import numbers, text_files, workbook_files
+from node.common.spreadsheets import numbers
 from node.common.spreadsheets.cell_refs import printable
 from node.common.spreadsheets.sheets import Row, Sheet, Unreadable, get_cell, show
 from protocol.addresses import parse_address
@@ -44,7 +45,6 @@ _AMOUNT: Final = (("amount", "netpay", "netamount", "金额", "付款金额", "�
 _CURRENCY: Final = (("currency", "币种", "货币"),)
 """The headings of a column, the most telling ones first."""
 _TOTAL: Final = ("", "total", "totals", "grandtotal", "sum", "合计", "总计")
-_HEADING: Final = re.compile(r"([^(\[]*)(?:[(\[]([^)\]]*)[)\]])?[:*]?")
 
 
 class _Layout(NamedTuple):
@@ -101,26 +101,11 @@ def read_payments(
     Raises:
         Unreadable: the file as a whole cannot be read as a list.
     """
-    sheet, layout = _find_list(_load(name, data), asset)
+    sheet, layout = _find_list(load_sheets(name, data, (*_PAYEE, *_AMOUNT)), asset)
     rows = _Rows(sheet, layout, asset, payees)
     if wanted := rows.list_member_numbers():
         rows.members = payees.find_members(wanted)
     return list(rows.read()), rows.problems
-
-
-def _load(name: str, data: bytes) -> list[Sheet]:
-    if workbook_files.is_workbook(data):
-        return [sheet for sheet in workbook_files.open_workbook(name, data) if not sheet.is_hidden]
-    # Addresses and amounts are the same in all likely encodings, and a misread name matches no contact.
-    encoding = next(iter(text_files.list_encodings(data)), "utf-8")
-    known = {heading for rank in (*_PAYEE, *_AMOUNT) for heading in rank}
-    return [text_files.read_text(name, data, encoding, lambda text: _split(text)[0] in known, None)]
-
-
-def _split(heading: str) -> tuple[str, str]:
-    """Return a heading without case, spaces and punctuation, and what it has in brackets."""
-    found = _HEADING.fullmatch(fold_name(heading[:100]))
-    return (re.sub(r"[\s_.:*-]", "", found[1]), (found[2] or "").strip()) if found else (heading, "")
 
 
 def _find_list(sheets: list[Sheet], asset: Asset) -> tuple[Sheet, _Layout]:
@@ -136,47 +121,21 @@ def _find_list(sheets: list[Sheet], asset: Asset) -> tuple[Sheet, _Layout]:
 
 def _find_layout(sheet: Sheet, asset: Asset) -> _Layout | None:
     for at, row in enumerate(sheet.rows[:HEAD_ROWS]):
-        headings = [_split(show(cell)) for cell in row]
+        headings = [split_heading(show(cell)) for cell in row]
         names = [name for name, __ in headings]
-        payee, amount = _find_column(names, _PAYEE), _find_column(names, _AMOUNT)
+        payee, amount = find_column(names, _PAYEE), find_column(names, _AMOUNT)
         if payee is None or amount is None:
             continue
-        if not _names_currency(headings[amount][1], asset):
+        if not names_currency(headings[amount][1], asset):
             text = _(
                 "its amounts are headed {heading}, but they must be in {currency}",
                 heading=repr(printable(show(row[amount]))),
                 currency=asset.symbol,
             )
             raise Unreadable("file.kind", text)
-        return _Layout(
-            at + 1, payee, amount, _find_column(names, _CURRENCY), names[payee] not in _OF_ACCOUNTS
-        )
+        return _Layout(at + 1, payee, amount, find_column(names, _CURRENCY), names[payee] not in _OF_ACCOUNTS)
     is_bare = sheet.rows and len(sheet.rows[0]) == 2 and numbers.is_number(sheet.rows[0][1])
     return _Layout(0, 0, 1) if is_bare and is_address(show(sheet.rows[0][0])) else None
-
-
-def _names_currency(unit: str, asset: Asset) -> bool:
-    """Return whether a unit is empty or stands for a currency itself, and not for thousands of it."""
-    unit = unit.upper()
-    if unit in ("", asset.symbol):
-        return True
-    written = numbers.split_number(f"1 {unit}")
-    return bool(written and written.currency == unit and numbers.fits_currency(unit, asset.symbol))
-
-
-def _find_column(names: list[str], ranks: tuple[tuple[str, ...], ...]) -> int | None:
-    for rank in ranks:
-        columns = [at for at, name in enumerate(names) if name in rank]
-        if len(columns) > 1:
-            text = _(
-                "the columns {one} and {other} mean the same; rename the one that is not meant",
-                one=repr(names[columns[0]]),
-                other=repr(names[columns[1]]),
-            )
-            raise Unreadable("file.kind", text)
-        if columns:
-            return columns[0]
-    return None
 
 
 class _Rows:
@@ -237,7 +196,7 @@ class _Rows:
                     yield Line(number, payee, amount)
 
     def _is_total(self, name: str) -> bool:
-        return _split(name)[0] in _TOTAL and name not in self._contacts
+        return split_heading(name)[0] in _TOTAL and name not in self._contacts
 
     def _check_total(self, number: int, amount: int, total: int) -> None:
         if amount != total:
@@ -251,7 +210,7 @@ class _Rows:
         if self._sheet.separator and len(row) > len(head):
             return _("it has more cells than the headings; put an amount with a comma in quotation marks")
         currency = "" if self._layout.currency is None else show(get_cell(row, self._layout.currency))
-        if not _names_currency(currency, self._asset):
+        if not names_currency(currency, self._asset):
             text = repr(printable(currency[:40]))
             return _("{text} is not in {currency}", text=text, currency=self._asset.symbol)
         return None

@@ -1,11 +1,13 @@
-"""Post the parts of approved statements whose lists this node has, so that nobody has to sign each part.
+"""Post the parts of approved batches whose lists this node has, so that nobody has to sign each part.
 
 It keeps nothing. The chain says which part is next and posts none twice, so a node may be killed at any
 moment. While somebody else is posting a batch, it waits.
 """
 
 import math
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
+from functools import partial
 from pathlib import Path
 from typing import Final
 
@@ -13,6 +15,7 @@ import trio
 
 from node.backoffice.bank.list_files import ListFiles
 from node.backoffice.bank.progress import find_unfinished, make_next_post
+from node.backoffice.payroll.progress import walk_unfinished
 from node.common.clock import Clock
 from node.common.log import get_logger
 from node.daemon.mempool.intake import Intake
@@ -22,7 +25,7 @@ from node.store.executor import Executor
 from node.store.store import Store
 from protocol.codec import Value
 from protocol.contracts import auth
-from protocol.contracts.bank.records import ACCOUNTS
+from protocol.contracts.bank.records import ACCOUNTS, Batch
 from protocol.contracts.policies import address_of_key
 from protocol.crypto import SecretKey
 from protocol.params import TX_GAS_MAX
@@ -52,19 +55,25 @@ class PartSchedule:
     def take_due(self, view: View, now: float) -> list[Value]:
         """Return the calls to send now."""
         known, self.batches, calls = self.batches, {}, list[Value]()
-        for _, linked in list(ACCOUNTS.scan(view)):
-            if (batch := find_unfinished(view, linked)) is None:
-                continue
-            progress = known.get(linked.batch)
+        for number, batch, make_call in self._walk_unfinished(view):
+            progress = known.get(number)
             if progress is None or progress.done != batch.done:
                 is_mine = progress is not None and progress.is_mine
                 progress = _Progress(batch.done, now if is_mine else now + HELP_SECONDS)
-            self.batches[linked.batch] = progress
+            self.batches[number] = progress
             if now >= progress.due:
-                call = make_next_post(self.lists, linked.batch, batch)
+                call = make_call()
                 progress.due, progress.is_mine = now + RESEND_SECONDS, call is not None
                 calls += [] if call is None else [call]
         return calls
+
+    def _walk_unfinished(self, view: View) -> Iterator[tuple[int, Batch, Callable[[], "Value | None"]]]:
+        """Walk the batches of statements and of payroll schedules, each with the maker of its next call."""
+        for _, linked in list(ACCOUNTS.scan(view)):
+            if (batch := find_unfinished(view, linked)) is not None:
+                yield linked.batch, batch, partial(make_next_post, self.lists, linked.batch, batch)
+        for schedule in walk_unfinished(view):
+            yield schedule.number, schedule.batch, partial(schedule.make_next_call, self.lists)
 
 
 async def post_statements(

@@ -29,6 +29,7 @@ from protocol.contracts.lending.disbursement_charges import include_charges
 from protocol.contracts.lending.early_payments import has_prepayments
 from protocol.contracts.lending.errors import LendingError
 from protocol.contracts.lending.expired_offers import is_lapsed
+from protocol.contracts.lending.pay_days import apply_member_pay_day
 from protocol.contracts.lending.posting import open_book
 from protocol.contracts.lending.product_records import Product, get_product
 from protocol.contracts.lending.records import (
@@ -280,6 +281,8 @@ async def quote(call: Call, params: QuoteParams) -> QuoteForm:
         product = get_product(view, params.product)
         check_range(product, min(principal, AMOUNT_MAX), params.rows)
         decision = None if params.address is None else _try(call, view, Height(height), params, product)
+        if params.address is not None:
+            product = apply_member_pay_day(view, call.member_of(view, params.address), product)
         low, high = _find_rates(view, product) if decision is None else (decision.rate_ppm,) * 2
         top_up = quote_top_up(view, product, params.replaces, today, get_next_version(view))
         product = include_charges(view, top_up.include_fee(replace(product, rate_ppm=low)), principal)

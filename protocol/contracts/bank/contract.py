@@ -18,6 +18,7 @@ from protocol.contracts.bank import (
 )
 from protocol.contracts.bank.errors import BankError
 from protocol.contracts.bank.payout_errors import PayoutError
+from protocol.contracts.bank.payroll import parts as payroll
 from protocol.contracts.bank_links import LINKS
 from protocol.vm.contract import Contract
 from protocol.vm.events import event_types
@@ -47,6 +48,7 @@ CONTRACT: Final = Contract(
         connector_records.CONNECTORS,
         connector_records.HELD_ENTRIES,
         connector_records.SENT_PAYOUTS,
+        *payroll.TABLES,
     ),
     methods=(
         accounts.link_account,
@@ -69,6 +71,7 @@ CONTRACT: Final = Contract(
         connectors.post_confirmed,
         connector_payouts.report_payout,
         connectors.release_entry,
+        *payroll.METHODS,
     ),
     queries=(
         queries.query_accounts,
@@ -87,6 +90,7 @@ CONTRACT: Final = Contract(
         payout_requests.query_payouts,
         payout_requests.query_payout,
         payout_batches.query_payout_batch,
+        *payroll.QUERIES,
     ),
     events=(
         *event_types(events.AccountSet, events.StatementApproved, events.Reconciled),
@@ -96,5 +100,10 @@ CONTRACT: Final = Contract(
         *event_types(connector_records.ConnectorAppointed, connector_records.ConnectorRevoked),
         *event_types(connector_records.EntryHeld),
     ),
-    errors=(*BankError.types(), *PayoutError.types(), *connector_records.ConnectorError.types()),
+    errors=(
+        *BankError.types(),
+        *PayoutError.types(),
+        *connector_records.ConnectorError.types(),
+        *payroll.ERRORS,
+    ),
 )

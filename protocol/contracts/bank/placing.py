@@ -11,6 +11,7 @@ from protocol.contracts.assets.bank_accounts import change_issued, count_money, 
 from protocol.contracts.assets.records import get_moving
 from protocol.contracts.bank.errors import BankError
 from protocol.contracts.bank.movements import Movement, suspense_key
+from protocol.contracts.bank.payroll_payments import redirect_reversal
 from protocol.contracts.bank.records import (
     COUNTER,
     DAYS_AHEAD_MAX,
@@ -125,6 +126,8 @@ def reopen_item(ctx: Context, number: int) -> Item:
 
 
 def _place(ctx: Context, movement: Movement, target: Target) -> None:
+    if target.kind == TargetKind.REVERSAL and movement.amount < 0:
+        target = redirect_reversal(ctx.view, movement.account, target)
     if target.kind == TargetKind.REVERSAL:
         reverse(ctx, movement, target)
     else:

@@ -156,6 +156,7 @@ class BatchKind(Choice):
     """What the rows of a batch are."""
 
     STATEMENT: Final = 1
+    PAYROLL: Final = 2
 
 
 class BatchState(Choice):
@@ -170,7 +171,7 @@ class Batch(Record):
     """Approved lists, which anybody posts in parts."""
 
     kind: Annotated[Uint8, BatchKind]
-    subject: Annotated[Uint32, "of a statement, its account"]
+    subject: Annotated[Uint32, "of a statement, its account; of a payroll schedule, its employer"]
     listing: Inline[Listing]
     signers: Signers
     day: Annotated[Day, "of its approval"]

@@ -18,6 +18,7 @@ KINDS: Final = {
     "S": TargetKind.SAVINGS,
     "P": TargetKind.PAYOUT,
     "B": TargetKind.PAYOUT_BATCH,
+    "E": TargetKind.EMPLOYER,
 }
 NUMBER_MAX: Final = 9_999_999
 

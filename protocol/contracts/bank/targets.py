@@ -15,6 +15,7 @@ from protocol.contracts.bank.movements import (
     post_against,
     suspense_key,
 )
+from protocol.contracts.bank.payroll_payments import FOR_EMPLOYERS
 from protocol.contracts.bank.records import ITEMS, MOVES, Allocation, Item, Target, TargetKind, get_item
 from protocol.contracts.bank_links import waiting_key
 from protocol.contracts.ledger.chart import Chart, PostingCode
@@ -172,6 +173,7 @@ HANDLERS: Final[dict[int, Handler]] = {
     TargetKind.SAVINGS: _FOR_MEMBERS,
     TargetKind.PAYOUT: payout_entries.HANDLER,
     TargetKind.PAYOUT_BATCH: payout_entries.HANDLER,
+    TargetKind.EMPLOYER: FOR_EMPLOYERS,
 }
 
 

@@ -17,6 +17,7 @@ from protocol.contracts.lending.errors import LendingError
 from protocol.contracts.lending.events import Asked, Disbursed
 from protocol.contracts.lending.expired_offers import end_application, is_lapsed
 from protocol.contracts.lending.notify import report_change
+from protocol.contracts.lending.pay_days import apply_loan_pay_day, apply_member_pay_day, fix_pay_day
 from protocol.contracts.lending.posting import begin_book, count_loan, post_change
 from protocol.contracts.lending.privacy import check_concerned
 from protocol.contracts.lending.product_options import get_options
@@ -136,7 +137,7 @@ def _apply(
         purpose=purpose,
         applied=today,
     )
-    loan = price(ctx, terms, loan)
+    loan = price(ctx, apply_member_pay_day(view, member, terms), loan)
     if replaces:
         check_replaceable(view, member, terms, replaces)
     else:
@@ -145,6 +146,7 @@ def _apply(
         fail(LendingError.NOT_ELIGIBLE, "lending.open", LOANS_OPEN_MAX, LOANS_OPEN_MAX + 1)
     number = COUNTER.count_up(view, "loans")
     put_loan(view, number, loan)
+    fix_pay_day(view, number, member, terms)
     security.register(ctx, number, member, terms.asset, terms.guarantors_max, terms.collateral)
     if replaces:
         put_top_up(view, number, replaces)
@@ -209,7 +211,7 @@ def accept(
     """
     view, today = ctx.view, ctx.environment.day
     record = get_own(ctx, from_, loan, LoanStatus.APPROVED)
-    product = get_terms(view, record)
+    product = apply_loan_pay_day(view, loan, get_terms(view, record))
     if is_lapsed(record, today):
         fail(LendingError.STATUS, "lending.offer_days", OFFER_DAYS, today - record.decided)
     found = check_eligible(ctx, loan, product, record, get_member(view, record.member))

@@ -34,6 +34,7 @@ from protocol.contracts.lending.errors import (
     TopUpError,
 )
 from protocol.contracts.lending.overpayments import OVERPAYMENTS
+from protocol.contracts.lending.pay_days import PAY_DAYS
 from protocol.contracts.lending.privacy import PRIVATE_VERSION
 from protocol.contracts.lending.product_options import OPTIONS
 from protocol.contracts.lending.product_records import PRODUCTS
@@ -215,6 +216,7 @@ VERSION_3: Final = dataclasses.replace(
         OPTIONS,
         INTENTS,
         DEADLINES,
+        PAY_DAYS,
         TOP_UPS,
         OVERPAYMENTS,
     ),

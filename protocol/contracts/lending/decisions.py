@@ -39,6 +39,7 @@ from protocol.contracts.lending.overrides import (
     put_overridden,
 )
 from protocol.contracts.lending.own_savings import count_for_decision
+from protocol.contracts.lending.pay_days import apply_loan_pay_day
 from protocol.contracts.lending.posting import load_book
 from protocol.contracts.lending.privacy import check_concerned
 from protocol.contracts.lending.product_records import DecidedBy, Product, get_product
@@ -183,7 +184,8 @@ def appraise(ctx: Context, number: int) -> tuple[Findings, list[Criterion]]:
     """Apply every criterion to an application as it stands today; returns the facts and the results."""
     loan = get_loan(ctx.view, number, LoanStatus.APPLIED, LoanStatus.APPROVED)
     product = get_product(ctx.view, loan.product)
-    found = find_facts(ctx, number, product, price(ctx, product, loan), get_member(ctx.view, loan.member))
+    priced = price(ctx, apply_loan_pay_day(ctx.view, number, product), loan)
+    found = find_facts(ctx, number, product, priced, get_member(ctx.view, loan.member))
     referrals = list_referrals(product, loan.principal, found, _look_up_conduct(ctx, loan.member))
     return found, [*list_eligibility(product, found), *referrals]
 
@@ -224,7 +226,7 @@ def decide(ctx: Context, loan: LoanId) -> Status:
     check_concerned(ctx, loan)
     record = get_loan(ctx.view, loan, LoanStatus.APPLIED)
     product = get_product(ctx.view, record.product)
-    record = price(ctx, product, record)
+    record = price(ctx, apply_loan_pay_day(ctx.view, loan, product), record)
     found = check_eligible(ctx, loan, product, record, get_member(ctx.view, record.member))
     referral = find_referral(product, record.principal, found, find_conduct(ctx, record.member))
     if referral is not None:
@@ -249,7 +251,7 @@ def approve(ctx: Context, loan: LoanId) -> Status:
     record = get_loan(ctx.view, loan, LoanStatus.APPLIED, LoanStatus.APPROVED)
     product, borrower = get_product(ctx.view, record.product), get_member(ctx.view, record.member)
     actor = _get_decider(ctx, product, borrower)
-    record = price(ctx, product, record)
+    record = price(ctx, apply_loan_pay_day(ctx.view, loan, product), record)
     found = check_eligible(ctx, loan, product, record, borrower)
     exceptions = _find_exceptions(ctx, product, record, found)
     if actor is None:

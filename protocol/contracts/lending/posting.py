@@ -35,6 +35,7 @@ from protocol.contracts.lending.outages import (
     list_pauses,
     put_held_penalties,
 )
+from protocol.contracts.lending.pay_days import apply_loan_pay_day
 from protocol.contracts.lending.product_records import Product, get_product, ledger_key, list_bands
 from protocol.contracts.lending.records import (
     DEFERRING_VERSION,
@@ -119,7 +120,7 @@ def open_book(
     view: View, number: int, loan: Loan, product: Product, state: State, day: int, version: int
 ) -> Book:
     """Return the book of a loan up to a day, at the rate that was fixed for it; the state moves with it."""
-    product = replace(product, rate_ppm=loan.rate_ppm)
+    product = apply_loan_pay_day(view, number, replace(product, rate_ppm=loan.rate_ppm))
     load = partial(get_instalment, view, number)
     if version == 1:
         book = Book(product, loan, state, load)

@@ -21,7 +21,9 @@ PAYOUT_DAY: Final = 0
 DUE_DAY_MAX: Final = 28
 """The highest day that every month has."""
 LAST_DAY: Final = 31
-"""As a due day: the last day of each month. Higher numbers are kept for days that depend on the borrower."""
+"""As a due day: the last day of each month."""
+PAY_DAY: Final = 32
+"""As a due day: the pay day of the borrower's employer, which `pay_days.py` fixes for each loan."""
 FIRST_AFTER_DAYS: Final = 15
 FIRST_AFTER_DAYS_MAX: Final = 366
 MULTIPLE_OF_MAX: Final = 8
@@ -32,7 +34,9 @@ class ProductOptions(Record):
     """The further terms of a loan product. They never change."""
 
     due_day: Annotated[
-        int, Integer("day of the month", 0, 255), "1 to 28; 31: the last; 0: that of the disbursement"
+        int,
+        Integer("day of the month", 0, 255),
+        "1 to 28; 31: the last; 32: the borrower's pay day; 0: that of the disbursement",
     ] = PAYOUT_DAY
     first_after_days: Annotated[
         int, Integer("days", 1, FIRST_AFTER_DAYS_MAX), "from the disbursement to the first due day, at least"

@@ -11,6 +11,7 @@ from protocol.contracts.lending.product_options import (
     DUE_DAY_MAX,
     LAST_DAY,
     OPTIONS,
+    PAY_DAY,
     PAYOUT_DAY,
     ProductOptions,
 )
@@ -118,7 +119,7 @@ def _check_options(view: View, product: Product, options: ProductOptions) -> Non
     Raises:
         CallFailed: TERMS; savings' NO_PRODUCT.
     """
-    if options.due_day > DUE_DAY_MAX and options.due_day != LAST_DAY:
+    if options.due_day > DUE_DAY_MAX and options.due_day not in (LAST_DAY, PAY_DAY):
         fail(LendingError.TERMS, "lending.day_of_month", DUE_DAY_MAX, options.due_day)
     if options.due_day != PAYOUT_DAY and product.period_unit != PeriodUnit.MONTHS:
         fail(LendingError.TERMS, "lending.due_day_needs_months")

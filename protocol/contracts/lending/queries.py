@@ -4,6 +4,7 @@ from typing import Annotated, TypeAlias
 
 from protocol.contracts.lending.applications import check_range
 from protocol.contracts.lending.disbursement_charges import include_charges
+from protocol.contracts.lending.pay_days import apply_loan_pay_day
 from protocol.contracts.lending.posting import open_book
 from protocol.contracts.lending.product_options import ProductOptions, get_options
 from protocol.contracts.lending.product_records import PRODUCTS, StoredProduct, get_product, get_terms
@@ -152,7 +153,7 @@ def query_quote(
 def query_offer(ctx: QueryContext, loan: LoanId, day: PayoutDay) -> Offer:
     """Return the exact terms of an application, and the hash that accepts them on that day."""
     record = get_loan(ctx.view, loan)
-    terms = get_terms(ctx.view, record)
+    terms = apply_loan_pay_day(ctx.view, loan, get_terms(ctx.view, record))
     top_up = quote_top_up(ctx.view, terms, list_replaced(ctx.view, loan), day, get_next_version(ctx.view))
     terms = include_charges(ctx.view, top_up.include_fee(terms), record.principal)
     made = make_rows(terms, record.principal, record.rows, day, get_next_version(ctx.view))

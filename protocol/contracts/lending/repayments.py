@@ -26,6 +26,7 @@ from protocol.contracts.lending.errors import LendingError, RepaymentError
 from protocol.contracts.lending.events import Backdated, Forgave, GaveBack, PaidByOutsider, Repaid, Reversed
 from protocol.contracts.lending.notify import report_change
 from protocol.contracts.lending.outages import list_outages, list_pauses
+from protocol.contracts.lending.pay_days import apply_loan_pay_day
 from protocol.contracts.lending.posting import (
     add_event,
     count_loan,
@@ -322,7 +323,7 @@ def _count_paid(state: State) -> int:
 
 def _replay(ctx: Context, number: int, product: Product, loan: Loan, stored: State, last_day: int) -> Book:
     """Do over everything that still counts, from when the rows were made up to a day."""
-    view = ctx.view
+    view, product = ctx.view, apply_loan_pay_day(ctx.view, number, product)
 
     def load(n: int) -> Instalment:
         row = get_instalment(view, number, n)

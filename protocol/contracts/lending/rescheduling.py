@@ -16,6 +16,7 @@ from protocol.contracts.lending.due_days import find_due_day
 from protocol.contracts.lending.errors import DecisionError, LendingError
 from protocol.contracts.lending.events import Rescheduled
 from protocol.contracts.lending.notify import report_change
+from protocol.contracts.lending.pay_days import apply_loan_pay_day
 from protocol.contracts.lending.posting import begin_book, load_book, post_change, write_rows
 from protocol.contracts.lending.privacy import check_concerned
 from protocol.contracts.lending.product_records import Product, get_product, get_terms
@@ -76,7 +77,7 @@ def reschedule(ctx: Context, loan: LoanId) -> RowCount:
     check_concerned(ctx, loan)
     view, today = ctx.view, ctx.environment.day
     record = get_loan(view, loan, LoanStatus.ACTIVE)
-    product = get_terms(view, record)
+    product = apply_loan_pay_day(view, loan, get_terms(view, record))
     get_committee_actor(ctx, product, get_member(view, record.member))
     plan = PLANS.get(view, PLANS.key(loan))
     if plan is None:

@@ -1,4 +1,4 @@
-"""The moves of all contracts. Each file here is named after its contract and declares `moves`.
+"""The moves of all contracts. Each file is named after its contract or topic, and declares `moves`.
 
 A method of a built-in contract must be called by a move, or be left out with a reason, unless only its own
 contract's jobs can call it. The module `bridge` needs a second chain, which `scripts/programs --modules` has.

@@ -34,6 +34,7 @@ from protocol.contracts.ledger.accounts import get_account
 from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.ledger.holds import get_hold
 from protocol.contracts.lending.records import LOANS
+from protocol.contracts.mandates import EMPLOYERS
 from protocol.contracts.savings.records import ACCOUNTS as SAVINGS_ACCOUNTS
 from protocol.vm.records import to_value
 from tests.histories.declare import Moves
@@ -109,7 +110,8 @@ def _draw_target(history, account):
         (Target(TargetKind.MEMBER, member), amount),
         (Target(TargetKind.SHARES, member), amount),
     ]
-    for kind, table in ((TargetKind.LOAN, LOANS), (TargetKind.SAVINGS, SAVINGS_ACCOUNTS)):
+    tables = {TargetKind.LOAN: LOANS, TargetKind.SAVINGS: SAVINGS_ACCOUNTS, TargetKind.EMPLOYER: EMPLOYERS}
+    for kind, table in tables.items():
         if found := history.pick_row(table):
             choices += 2 * [(Target(kind, found[0]), amount)]
     if found := history.pick_row(PAYOUTS, where=lambda payout: payout.sent):

@@ -10,6 +10,7 @@ from protocol.contracts.lending.product_options import (
     LAST_DAY,
     MULTIPLE_OF_MAX,
     NO_OPTIONS,
+    PAY_DAY,
     ProductOptions,
 )
 from protocol.contracts.lending.queries import query_options, query_product
@@ -54,7 +55,7 @@ def test_a_product_with_options_has_a_gas_case():
     ("changes", "options", "code"),
     [
         ({}, {"due_day": DUE_DAY_MAX + 1}, LendingError.TERMS),
-        ({}, {"due_day": LAST_DAY + 1}, LendingError.TERMS),
+        ({}, {"due_day": PAY_DAY + 1}, LendingError.TERMS),
         ({"period_unit": 2}, {"due_day": 1}, LendingError.TERMS),
         ({"savings_multiple_bp": 0}, {"lock_savings": True}, LendingError.TERMS),
         ({}, {"multiple_of": (1,) * MULTIPLE_OF_MAX}, LendingError.TERMS),
@@ -67,7 +68,7 @@ def test_options_that_do_not_fit_the_product_are_refused(changes, options, code)
 
 
 @pytest.mark.parametrize(
-    "keys", [{"due_day": 29}, {"due_day": "pay day"}, {"first_after": f"{FIRST_AFTER_DAYS_MAX + 1} days"}]
+    "keys", [{"due_day": 29}, {"due_day": "market day"}, {"first_after": f"{FIRST_AFTER_DAYS_MAX + 1} days"}]
 )
 def test_a_value_that_no_product_can_have_is_refused_in_the_file(keys):
     with pytest.raises(BadTerms, match=next(iter(keys))):

@@ -25,6 +25,7 @@ from protocol.contracts.lending import records as loans
 from protocol.contracts.lending.book import ENFORCE_DAYS_MIN, Book
 from protocol.contracts.lending.decisions import is_for_members
 from protocol.contracts.lending.overrides import get_overridden
+from protocol.contracts.lending.pay_days import apply_loan_pay_day
 from protocol.contracts.lending.posting import open_book
 from protocol.contracts.lending.product_records import get_product, get_terms
 from protocol.contracts.lending.records import EntryKind, Loan, LoanStatus, get_loan
@@ -182,7 +183,7 @@ async def get_file(call: Call, params: LoanFileParams) -> LoanFile:
             appraisal=_appraise(call, at, number, loan),
             approvers=list(map(call.name, approvers)),
             overridden=list(get_overridden(view, number)),
-            schedule=_show_schedule(at, loan, book),
+            schedule=_show_schedule(at, number, loan, book),
             due=None if book is None else _show_due(book),
             entries=[] if book is None else list(_list_entries(call, view, number, book)),
             guarantors=list(_list_guarantors(view, number)),
@@ -233,14 +234,13 @@ def _show_terms(at: StateAtTime, loan: Loan) -> LoanTerms:
     )
 
 
-def _show_schedule(at: StateAtTime, loan: Loan, book: Book | None) -> list[RowForm]:
+def _show_schedule(at: StateAtTime, number: int, loan: Loan, book: Book | None) -> list[RowForm]:
     if book is not None:
         return show_rows([book.row(n) for n in range(loan.rows)], at.today)
     with suppress(CallFailed):
         version = loans.get_next_version(at.view)
-        return show_rows(
-            list(make_rows(get_terms(at.view, loan), loan.principal, loan.rows, at.today, version)), at.today
-        )
+        product = apply_loan_pay_day(at.view, number, get_terms(at.view, loan))
+        return show_rows(list(make_rows(product, loan.principal, loan.rows, at.today, version)), at.today)
     return []
 
 

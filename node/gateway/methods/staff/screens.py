@@ -16,6 +16,7 @@ from node.gateway.methods.staff import (
     loans,
     members,
     payouts,
+    payroll,
     products,
     reports,
     surplus,
@@ -41,4 +42,5 @@ STAFF_METHODS: Final[tuple[Method[Any], ...]] = (
     *system.METHODS,
     *governance.METHODS,
     *products.METHODS,
+    *payroll.METHODS,
 )

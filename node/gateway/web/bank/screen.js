@@ -8,7 +8,10 @@ import { ask } from '../rpc.js';
 import { reconciliationFacts, reconciliationVerdict } from './figures.js';
 
 /** The other screens about outside money: the route of each, and the key of its text. */
-const LINKS = [['payouts', 'payouts']];
+const LINKS = [
+  ['payouts', 'payouts'],
+  ['payroll', 'payroll'],
+];
 const ICONS = { member: 'receive', shares: 'coop', loan: 'paper', savings: 'save' };
 
 export const load = () =>

@@ -183,6 +183,7 @@ export const TEXTS = {
   behind: 'Contributions behind',
   onExit: 'paid out {n} days after you resign',
   notifications: 'Notifications',
+  payroll: 'Payroll deductions',
   leaving: 'Nominees and leaving',
   pledge: 'Pledge my savings',
   matures: 'Maturity date',

@@ -177,6 +177,7 @@ export const TEXTS = {
   behind: '欠缴的每月存款',
   onExit: '申请退社 {n} 天后退还',
   notifications: '通知',
+  payroll: '工资代扣',
   leaving: '受益人和退社',
   pledge: '用我的存款作保',
   matures: '到期日',

@@ -80,6 +80,7 @@ async function listProposals() {
 
 const LISTS = {
   charge: async () => named('charge')((await ask({ 'found?': ['charges_inForce'] })).found ?? []),
+  employer: async () => named('employer')((await ask({ 'found?': ['bank_employers'] })).found ?? []),
   fund: () => listFunds().then(named('fund')),
   line: async () => named('line')((await listLines()).map((one) => ({ ...one, name: `${one.name} ${one.year}` }))),
   'loan product': () => call('lending_products').then(named('product')),

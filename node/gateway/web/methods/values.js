@@ -98,6 +98,7 @@ function showNumber(book, field, value, scope) {
   if (kind in PPM) return t('percent', { n: formatNumber((number * PPM[kind]) / 10_000) });
   if (kind === 'asset') return currency(number).symbol;
   if (kind === 'day') return dateOfDay(number);
+  if (kind === 'payroll month') return String(number).replace(/\d\d$/, '-$&');
   if (kind === 'time') return date(number, 'hour');
   if (kind === 'span') return showSpan(number);
   if (kind === 'member') return showPerson(book, number);

@@ -124,9 +124,10 @@ class YearChain(SmallChain):
     """
 
     versions = WITHOUT_CONTROLS
+    nodes = 3
 
     def __init__(self, path: Path, founded: str, members: int = 4, cap_ppm: int = 1_000_000, more=()) -> None:
-        self.operators = make_operators(3)
+        self.operators = make_operators(self.nodes)
         programs = (*_found(members, cap_ppm, more), *operator_programs(self.operators))
         time_ms = compute_midnight(day_of(founded), UTC_OFFSET_SECONDS) * 1_000
         self.genesis = assemble_genesis(

@@ -11,6 +11,7 @@ import { formView, loadForm } from './form.js';
 
 /** Methods for which Products and staff has a form with templates and help. */
 const WITH_TERMS = {
+  'bank.add_employer': 'employer',
   'charges.create_charge': 'charge',
   'lending.create_product': 'loan',
   'lending.create_product_with_options': 'loan',

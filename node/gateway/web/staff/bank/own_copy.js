@@ -2,6 +2,7 @@
 
 /** @type {Record<string, (values: Record<string, any>) => string>} the route, by the name of the method */
 const OWN_COPY = {
+  'bank.accept_schedule': ({ employer, month }) => `bank/payroll/${employer}/${month}`,
   'bank.import_statement': ({ account }) => `bank/statements/${account}`,
 };
 

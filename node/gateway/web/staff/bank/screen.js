@@ -8,6 +8,7 @@ import { forgetReport } from '../reports/long.js';
 import { mayOpen } from '../screens.js';
 import * as items from './items.js';
 import * as payouts from './payouts.js';
+import * as payroll from './payroll.js';
 import * as reconciliation from './reconciliation.js';
 import * as statements from './statements.js';
 
@@ -15,6 +16,7 @@ const TABS = {
   statements,
   items,
   payouts,
+  payroll,
   reconciliation,
 };
 

@@ -1,0 +1,1 @@
+"""Payroll check-off: deduction lists for employers, and the schedules that they send back."""

@@ -1,0 +1,22 @@
+// The Chinese texts of a member's payroll mandate.
+export const TEXTS = {
+  'payroll.badNumber': '请按工资条填写工号。',
+  'payroll.change': '修改授权',
+  'payroll.credited': '单位的汇款到达合作社的银行账户后，才会给您入账。',
+  'payroll.employer': '单位',
+  'payroll.joined': '从下一份代扣清单起，{name}将从您的工资中代扣。',
+  'payroll.joins': '授权{name}每月从您的工资中代扣以下款项。',
+  'payroll.keepsNumber': '社员名录保存您的工号 {number}。',
+  'payroll.leave': '撤销授权',
+  'payroll.leaves': '停止从您的工资中代扣。贷款仍须按期归还。',
+  'payroll.left': '授权已撤销。',
+  'payroll.loans': '贷款的到期款和逾期款',
+  'payroll.loans.no': '不代扣',
+  'payroll.loans.yes': '代扣',
+  'payroll.maximum': '每月上限',
+  'payroll.none': '合作社目前没有您可以参加的工资代扣。',
+  'payroll.order': '不需要的项目请留空。设了上限时，先还贷款，再存款，最后缴股金。',
+  'payroll.savings': '{n} 号存款账户',
+  'payroll.shares': '缴纳股金',
+  'payroll.staffNumber': '工号',
+};

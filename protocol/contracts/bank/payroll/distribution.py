@@ -1,0 +1,138 @@
+"""The job of an employer: it pays waiting money out to the rows of schedules, and takes reversed money back.
+
+It does one thing at a time and stores how far it has come, so a payment may take many blocks. Reversals come
+first. Each row gets an item of its own, which officers can assign or correct like any other.
+"""
+
+from functools import partial
+from typing import Final
+
+from protocol.contracts import sched
+from protocol.contracts.assets.records import get_moving
+from protocol.contracts.bank.payroll.rows import pay_row
+from protocol.contracts.bank.payroll.taking_back import take_back_some
+from protocol.contracts.bank.payroll_records import (
+    PROGRESS,
+    REMITTANCES,
+    RUN_GAS,
+    SCHEDULE_ROWS,
+    SCHEDULES,
+    UNPAID,
+    WAITING,
+    Progress,
+    Remittance,
+    Split,
+    get_employer,
+    get_schedule,
+)
+from protocol.contracts.bank.records import ID, ITEMS, Item, TargetKind, get_item
+from protocol.contracts.mandates import EmployerId
+from protocol.vm.context import Context
+from protocol.vm.contract import System
+from protocol.vm.declare import method
+from protocol.vm.records import replace
+from protocol.vm.view import View
+
+PAUSED_RETRY_SECONDS: Final = 3_600
+_SPLIT_ROW_GAS: Final = 10
+"""For sorting the remainders. With the walk, the largest schedule takes less than `RUN_GAS`."""
+
+
+@method(ID, 65, System("sched:bank"), gas=200, zh="把{employer}汇来的代扣款分配给社员")
+def distribute_payroll(ctx: Context, employer: EmployerId) -> bool:
+    """Pay an employer's money to members, or take it back; run by the chain. Returns whether it is done."""
+    view, key, program = ctx.view, PROGRESS.key(employer), ((), (distribute_payroll.instruction(employer),))
+    if ctx.attempt(RUN_GAS, partial(_check_moving, view, employer)) is not None:
+        sched.schedule(ctx, program, (), ctx.environment.time + PAUSED_RETRY_SECONDS)
+        return False
+    gas_end, progress = view.gas_used + RUN_GAS, PROGRESS.get(view, key)
+    # Whom a run has touched may read it, and it holds the pay of many.
+    touched, view.touched = view.touched, {}
+    while progress is not None and view.gas_used < gas_end:
+        if not progress.item:
+            progress = _find_work(view, employer)
+        elif progress.split is None:
+            progress = take_back_some(ctx, employer, progress, gas_end)
+        else:
+            progress = _pay_some(ctx, employer, progress, progress.split, gas_end)
+    view.touched = touched
+    if progress is None:
+        PROGRESS.delete(view, key)
+    else:
+        PROGRESS.put(view, key, progress)
+        sched.schedule_continuation(ctx, program)
+    return progress is None
+
+
+def _check_moving(view: View, employer: int) -> None:
+    get_moving(view, get_employer(view, employer).terms.asset)
+
+
+def _count_waiting(item: Item, employer: int) -> int:
+    """Return what an item still holds for an employer. Officers may have assigned it elsewhere."""
+    return abs(item.left) if (item.target.kind, item.target.number) == (TargetKind.EMPLOYER, employer) else 0
+
+
+def _find_work(view: View, employer: int) -> Progress | None:
+    """Begin the oldest reversal, or pay the oldest payment to the oldest unpaid schedule; None: neither."""
+    key = next((key for key, _ in WAITING.scan(view, employer)), None)
+    if key is None:
+        return None
+    number = WAITING.parts(key)[2]
+    item = ITEMS.get(view, ITEMS.key(number))
+    if item is None or not _count_waiting(item, employer):
+        WAITING.delete(view, key)
+        return Progress()
+    if item.amount < 0:
+        return Progress(number)
+    month = next((month for _, _, month in SCHEDULES.scan_index(view, UNPAID, employer)), None)
+    schedule = None if month is None else get_schedule(view, employer, month)
+    if month is None or schedule is None or schedule.entered < schedule.total:
+        return None
+    lacks = [row.amount - row.paid for _, row in SCHEDULE_ROWS.scan(view, schedule.batch)]
+    view.charge(_SPLIT_ROW_GAS * len(lacks))
+    remitted = REMITTANCES.key(item.account, item.key)
+    if item.key and REMITTANCES.get(view, remitted) is None:
+        REMITTANCES.put(view, remitted, Remittance(employer))
+    return Progress(number, plan_split(month, schedule.batch, min(item.left, schedule.owed), lacks))
+
+
+def plan_split(month: int, batch: int, amount: int, lacks: list[int]) -> Split:
+    """Find where the largest remainders end, so that each row's share follows from that row alone."""
+    lacking = sum(lacks)
+    spare = amount - sum([amount * lack // lacking for lack in lacks])
+    if not spare:
+        return Split(month, batch, amount, lacking, lacking, 0)
+    remainder, last_row = sorted([(-(amount * lack % lacking), at) for at, lack in enumerate(lacks)])[
+        spare - 1
+    ]
+    return Split(month, batch, amount, lacking, -remainder, last_row)
+
+
+def compute_share(split: Split, row: int, lack: int) -> int:
+    """Return what a row gets of a payment. Between equal remainders, the earlier row wins."""
+    share, remainder = divmod(split.amount * lack, split.lacking)
+    return share + ((-remainder, row) <= (-split.remainder, split.last_row))
+
+
+def _pay_some(ctx: Context, employer: int, progress: Progress, split: Split, gas_end: int) -> Progress:
+    """Pay the next rows. The split ends early if its schedule was closed or its money has gone elsewhere."""
+    view, schedule = ctx.view, get_schedule(ctx.view, employer, split.month)
+    left, paid = _count_waiting(get_item(view, progress.item), employer), 0
+    after = Progress()
+    for key, row in SCHEDULE_ROWS.scan(
+        view, schedule.batch, start=SCHEDULE_ROWS.key(schedule.batch, progress.position)
+    ):
+        at = SCHEDULE_ROWS.parts(key)[1]
+        share = compute_share(split, at, row.amount - row.paid)
+        if schedule.batch != split.batch or schedule.is_closed or paid + share > left:
+            break
+        if view.gas_used >= gas_end:
+            after = replace(progress, position=at)
+            break
+        if share:
+            pay_row(ctx, progress.item, employer, split.month, at, row.member, share)
+            SCHEDULE_ROWS.put(view, key, replace(row, paid=row.paid + share))
+            paid += share
+    SCHEDULES.put(view, SCHEDULES.key(employer, split.month), replace(schedule, paid=schedule.paid + paid))
+    return after

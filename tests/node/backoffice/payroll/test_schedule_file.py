@@ -1,0 +1,108 @@
+"""An employer's schedule as people save it gives the same deductions, or names its bad rows."""
+
+import io
+
+import openpyxl
+import pytest
+
+from node.backoffice.payroll.schedule_file import read_schedule
+from node.backoffice.payroll.staff_numbers import STAFF_NUMBER_CHARS_MAX, fold_staff_number, read_entry
+from node.client.transactions import Asset
+from node.common.spreadsheets.sheets import Unreadable
+
+KES = Asset(1, "KES", 2)
+HEAD = "Payroll No,Employee Name,Amount\n"
+ROWS = "T-0101,Amina,13700.00\nT-0102,Bo,4000.50\n"
+DEDUCTED = [("T0101", 1_370_000), ("T0102", 400_050)]
+
+
+def read(content, name="schedule.csv"):
+    deductions, problems = read_schedule(name, content.encode() if isinstance(content, str) else content, KES)
+    found = [(fold_staff_number(one.staff_number), one.amount) for one in deductions]
+    return found, {row: str(why) for row, why in problems}
+
+
+def save_workbook(*sheets):
+    book, data = openpyxl.Workbook(write_only=True), io.BytesIO()
+    for rows in sheets:
+        sheet = book.create_sheet()
+        for row in rows:
+            sheet.append(row)
+    book.save(data)
+    return data.getvalue()
+
+
+@pytest.mark.parametrize(
+    "content",
+    [
+        HEAD + ROWS,
+        "Schools Board\nMarch 2027,,\n\n" + HEAD + "\n" + ROWS + "TOTAL,,17700.50\nPrepared by,J. Otieno 2\n",
+        HEAD + ROWS + ",,17700.50\n",
+        HEAD + ROWS + ",Grand total:,17700.50\nChecked,by,Finance\n",
+        HEAD + "T-0101,Amina,13700\nSub-total,,13700\n" + HEAD + "T-0102,Bo,4000.5\nSubtotal,,4000.5\n",
+        HEAD + ROWS + "T-0103,On leave,0.00\nT-0104,Retired,-\n",
+        HEAD + "Schools of zone 1 east\n" + ROWS,
+        'sep=;\r\nStaff No.;Name;Amount (KES)\r\nt 0101;Amina;"13.700,00"\r\nT/0102;Bo;4.000,50\r\n',
+        'No,PF Number,Amount\n1,T-0101,"KSh 13,700.00"\n2,T-0102,"4,000.50"\n3,TOTAL,"17,700.50"\n',
+        (HEAD + ROWS).replace(",", "\t").encode("utf-16"),
+        "工号,姓名,代扣金额\nＴ－0101,张三,13700\nT-0102,李四,4000.50\n合计,,17700.50\n".encode("gb18030"),
+        "staff_number,name,loans,savings,shares,total\nT-0101,A,1,2,3,13700\nT-0102,B,0,0,0,4000.50\n",
+        "staff_number,total,deducted\nT-0101,20000,13700\nT-0102,4000.50,4000.50\n",
+        save_workbook([["Notes"]], [["Staff number", "Amount"], ["T-0101", 13700], ["T-0102", 4000.5]]),
+    ],
+    ids=lambda content: repr(content)[-40:] if isinstance(content, str) else "bytes",
+)
+def test_a_schedule_as_people_save_it_gives_the_same_deductions(content):
+    assert read(content) == (DEDUCTED, {})
+
+
+@pytest.mark.parametrize(
+    ("row", "why"),
+    [
+        ("t0101,Amina,5.00", "the staff number 't0101' is also in row 2"),
+        ("TOTAL,,17700.00", "17,700.00 is not the total of the rows above, which is 17,700.50"),
+        (",,5.00", "it has no staff number, and 5.00 is not the total"),
+        (",Chege,5.00", "the staff number is missing"),
+        ("T-0103,Chege,", "the amount is missing"),
+        ("T-0103,Chege,none", "is not an amount"),
+        ("T-0103,Chege,-5.00", "must be above zero"),
+        ("T-0103,Chege,5.0011", "more than the 2 decimals"),
+        ("T-0103,Chege,USD 5.00", "is not in KES"),
+        ("T-0103,Chege,#REF!", "is an error"),
+        ("T-0103,Chege,1,500.00", "more cells than the headings"),
+        ("2.01E+11,Chege,5.00", "is not a staff number"),
+        (f"{'1' * (STAFF_NUMBER_CHARS_MAX + 1)},Chege,5.00", "is not a staff number"),
+    ],
+)
+def test_a_bad_row_is_named_with_its_cause(row, why):
+    found, problems = read(HEAD + ROWS + row + "\n")
+    assert found == DEDUCTED
+    assert list(problems) == [4]
+    assert why in problems[4]
+
+
+@pytest.mark.parametrize(
+    ("content", "why"),
+    [
+        ("Name,Amount\nAmina,5\n", "it needs a row of headings"),
+        (HEAD, "no deductions"),
+        ("Staff No,Amount (USD)\n1,5\n", "must be in KES"),
+        ("Staff No,Amount,Total\n1,5,60\n", "mean the same"),
+        (save_workbook(*[[["Staff No", "Amount"], [1, 5]]] * 2), "several sheets"),
+        (b"%PDF-1.7\n\x00\x01" + bytes(range(256)), "not a text file"),
+    ],
+    ids=lambda one: one[:20] if isinstance(one, str) else "bytes",
+)
+def test_a_file_that_is_no_schedule_is_refused(content, why):
+    with pytest.raises(Unreadable, match=why):
+        read(content)
+
+
+def test_a_spreadsheet_that_makes_a_number_of_a_staff_number_changes_nothing():
+    assert read(save_workbook([["Staff No", "Amount"], [123, 5]]))[0] == [(fold_staff_number("00123"), 500)]
+    assert read('Staff No,Amount\n123.0,5\n"=""0124""",5\n')[0] == [("123", 500), ("124", 500)]
+
+
+@pytest.mark.parametrize("content", [b"", b"\xff", b"[]", b'{"1": 5}', b'{"x": "T"}', b'{"1": "T\\n1"}'])
+def test_an_entry_of_another_form_has_no_staff_numbers(content):
+    assert read_entry(content) == {}

@@ -74,7 +74,7 @@ class DirectoryPeers:
         self._asked, self._questions = trio.open_memory_channel[tuple[PeerId, Callable[[], Value]]](
             QUESTIONS_WAITING_MAX
         )
-        self._waiting: dict[tuple[PeerId, int], trio.MemorySendChannel[tuple[int, list[Item]]]] = {}
+        self._waiting: dict[tuple[PeerId, Kind, int], trio.MemorySendChannel[tuple[int, list[Item]]]] = {}
         self._number = 0
 
     def list_fellows(self) -> list[PeerId]:
@@ -84,8 +84,11 @@ class DirectoryPeers:
     def lose(self, peer: PeerId) -> None:
         """Stop waiting for a peer whose link has ended."""
         self.missing.pop(peer, None)
-        for (asked, _), channel in self._waiting.items():
-            if asked == peer:
+        self._give_up(peer, Kind.GET, Kind.PUT)
+
+    def _give_up(self, peer: PeerId, *kinds: Kind) -> None:
+        for (asked, kind, _), channel in self._waiting.items():
+            if asked == peer and kind in kinds:
                 channel.close()
 
     # --- asking
@@ -116,7 +119,7 @@ class DirectoryPeers:
         self, peer: PeerId, kind: Kind, listed: Value, seconds: float
     ) -> tuple[int, list[Item]] | None:
         self._number += 1
-        place = (peer, self._number)
+        place = (peer, kind, self._number)
         self._waiting[place], answers = trio.open_memory_channel[tuple[int, list[Item]]](1)
         try:
             if self._send(peer, (int(kind), self._number, 0, listed)):
@@ -154,10 +157,14 @@ class DirectoryPeers:
                 self._queue(peer, lambda: self._answer_put(number, items))
             case Kind.ITEMS | Kind.KEPT:
                 items = fields.records(DIRECTORY_ITEMS_MAX, _read_item)
-                if (channel := self._waiting.get((peer, number))) is not None:
+                question = Kind.GET if kind == Kind.ITEMS else Kind.PUT
+                if (channel := self._waiting.get((peer, question, number))) is not None:
                     with suppress(trio.WouldBlock, trio.ClosedResourceError):
                         channel.send_nowait((looked, list(items)))
             case Kind.MISSING:
+                if peer not in self.missing:
+                    # It may have begun to serve only now, and have dropped what it was asked before.
+                    self._give_up(peer, Kind.GET)
                 is_news = peer not in self.missing or number < self.missing[peer]
                 self.missing[peer] = number
                 if is_news:

@@ -212,6 +212,19 @@ def test_what_nobody_has_is_asked_for_ever_less_often_until_a_fellow_has_news(tm
     run(tmp_path, story)
 
 
+def test_a_fellow_that_begins_to_serve_after_it_was_asked_is_asked_again_at_once(tmp_path):
+    async def story(node):
+        node.commit([ME, FELLOW], draft_new_record(ADA, Details("Wiped"), Contacts()).items)
+        await trio.sleep(5)
+        assert len(node.list_sent(Kind.GET)) == 1
+        for _ in range(2):  # Its later announcements interrupt nothing.
+            node.keeper.peers.on_frame(FELLOW.public_key, make_frame(Kind.MISSING, ()))
+            await trio.sleep(2)
+            assert len(node.list_sent(Kind.GET)) == 2
+
+    run(tmp_path, story)
+
+
 def test_the_state_has_room_for_all_holders_of_the_role():
     def read(count):
         nodes = (DirectoryNode(ADA, "n1", True, 0),) * count

@@ -16,6 +16,7 @@ from node.backoffice.terms.form import Form, Key
 from node.backoffice.terms.notation import Money, Unreadable
 from node.common.i18n.message import Message, _
 from node.common.toml_file import TomlFile
+from protocol.contracts.directory.records import RETENTION_DAYS
 from protocol.params import BFT_VALIDATORS_MIN, VALIDATORS_MAX
 
 CURRENCY_NUMBER: Final = 1
@@ -75,6 +76,7 @@ class Plan:
         parameters: values of the chain's parameters by name.
         controls: None in a form without internal control.
         directory: the operators whose nodes hold the member directory.
+        retention_days: for which the directory keeps a file after the membership has ended.
     """
 
     file: TomlFile
@@ -97,6 +99,7 @@ class Plan:
     parameters: dict[str, int]
     controls: Controls | None
     directory: tuple[str, ...]
+    retention_days: int
 
     @property
     def single_founder(self) -> str | None:
@@ -131,6 +134,7 @@ def read_plan(file: TomlFile, faults: list[Fault]) -> Plan:
     )
     offices = find_table(file, faults, sections.OFFICES)
     holders = [Key(name, (), Names(), "") for name in offices]
+    directory = read(sections.DIRECTORY) if sections.DIRECTORY.name in own else {}
     plan = Plan(
         file=file,
         **values,
@@ -142,7 +146,8 @@ def read_plan(file: TomlFile, faults: list[Fault]) -> Plan:
         offices=read_keys(file, faults, NO_COOP, offices, holders, sections.OFFICES),
         parameters=read(sections.PARAMETERS),
         controls=Controls(**read(sections.CONTROLS, coop)) if coop.has_controls else None,
-        directory=read(sections.DIRECTORY)["nodes"] or () if sections.DIRECTORY.name in own else (),
+        directory=directory.get("nodes") or (),
+        retention_days=directory.get("retention_days", RETENTION_DAYS),
     )
     _check_people(plan, faults)
     return plan

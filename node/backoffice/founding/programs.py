@@ -20,7 +20,7 @@ from protocol.builtins import LATEST
 from protocol.codec import Value
 from protocol.contracts.acts import ANY, DutyKind
 from protocol.contracts.assets.records import AssetKind
-from protocol.contracts.directory.records import DIRECTORY
+from protocol.contracts.directory.records import DIRECTORY, RETENTION_DAYS
 from protocol.contracts.members.records import BOARD as BOARD_OFFICE
 from protocol.contracts.policies import address_of_key, compute_address
 from protocol.contracts.registry.records import COUNCIL
@@ -247,11 +247,13 @@ def _make_controls(plan: Plan, people: People) -> list[Value]:
 
 def _make_directory(plan: Plan, people: People) -> list[Value]:
     """Name the directory nodes. Without any, the role stays undefined, and only the members can define it."""
+    is_usual = plan.retention_days == RETENTION_DAYS
+    calls = [] if is_usual else [call("directory.set_retention", plan.retention_days)]
     if not plan.directory:
-        return []
+        return calls
     nodes = [address_of_key(people.cards[OPERATOR, name].key) for name in plan.directory]
     office = read_terms(OFFICE, find_template(OFFICE.name, DIRECTORY, True), plan.coop, is_whole=True)
-    return [office.make_call(), *[call("members.grant_role", node, DIRECTORY, 0) for node in nodes]]
+    return [*calls, office.make_call(), *[call("members.grant_role", node, DIRECTORY, 0) for node in nodes]]
 
 
 def call(name: str, /, *arguments: Value, actor: int = NO_ACTOR, **named: Value) -> Value:

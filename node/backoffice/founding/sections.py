@@ -25,6 +25,7 @@ from node.backoffice.terms.products import LOAN, SAVINGS, SHARES
 from node.common.i18n.message import _
 from protocol.builtins import LATEST
 from protocol.chain.validators import EngineKind
+from protocol.contracts.directory.records import RETENTION_DAYS_MAX
 from protocol.contracts.parameters import BY_NAME
 from protocol.contracts.restrictions import CONTROLS_ID
 from protocol.params import (
@@ -164,6 +165,11 @@ DIRECTORY: Final = _section(
         "nodes",
         Names(),
         "operators who keep members' names and phone numbers, best two; none: screens show numbers",
+    ),
+    (
+        "retention_days",
+        Number(0, RETENTION_DAYS_MAX),
+        "for which a file is kept after the membership has ended; later only a bylaw changes it",
     ),
 )
 OWN: Final = (CURRENCY, CALENDAR, BOARD, OPERATORS, DIRECTORY, PARAMETERS, CONTROLS)

@@ -107,7 +107,7 @@ def _select_asked(plan: Plan) -> dict[str, Any]:
     """Return what has no usual value."""
     table = plan.file.table
     asked = {"form": plan.form, "kind": table["kind"], "currency": table["currency"], "board": table["board"]}
-    asked["directory"] = table.get("directory", {})
+    asked["directory"] = {"nodes": list(plan.directory)}
     return {**asked, "operators": table["operators"], "calendar": table["calendar"]}
 
 

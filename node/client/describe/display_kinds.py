@@ -56,11 +56,17 @@ _WORDS: Final[dict[str, dict[int, str]]] = {
 }
 """Plain numbers that stand for one of a few things, by their kind."""
 
+_SCOPES: Final = [
+    [1 << at, word, word]
+    for at, word in enumerate(("the_books", "member_accounts", "loans", "votes", "names"))
+]
+"""The flags of `audit.Scope`."""
+
 _MONEY: Final = {"form": "money", "of": "asset", "asset": ""}
 _BY_ARGUMENT: Final[dict[str, dict[str, Any]]] = {
     "assets.create.cap": {"form": "number", "kind": "count"},
     "auth.set_fee.price": _MONEY,
-    "audit.engage.scope": {"form": "number", "kind": "count"},
+    "audit.engage.scope": {"form": "number", "kind": "flags", "options": _SCOPES},
     "members.define_role.role": {"kind": "name"},
     "registry.take_over.method": {"kind": "method", "contract": "registry"},
     "registry.adopt.type": {"kind": "proposal type"},

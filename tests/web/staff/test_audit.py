@@ -23,18 +23,18 @@ def override_a_rule(office):
     lend(office.coop, "tumaini", 300_000, digest)
 
 
-def engage(supervisor):
+def engage(supervisor, name="Rehema Cherupai", last_day="2026-12-31"):
     supervisor.click("Engage an auditor")
     supervisor.run("document.getElementById('field-form.reader').focus()")
-    supervisor.type("rehema")
+    supervisor.type(name)
     supervisor.keys("Enter")
-    supervisor.see("Rehema Cherupai")
+    supervisor.see(name, "Change")
     select(supervisor, "form.kind", "External")
-    for name, value in (("firstDay", "2026-01-01"), ("lastDay", "2026-12-31"), ("until", "2027-02-28T18:00")):
-        enter(supervisor, f"form.{name}", value)
+    for field, value in (("firstDay", "2026-01-01"), ("lastDay", last_day), ("until", "2027-02-28T18:00")):
+        enter(supervisor, f"form.{field}", value)
     inspect(supervisor, "audit-engage")
     supervisor.click("Review")
-    supervisor.sign("Rehema Cherupai", button="Sign")
+    supervisor.sign(name, "Scope the books, members’ accounts, loans, votes, names", button="Sign")
 
 
 def raise_and_answer(office, auditor):
@@ -71,14 +71,23 @@ def draw_a_sample(office, auditor):
     inspect(auditor, "audit-samples")
 
 
+def read_without_posting(auditor, *screens):
+    """Open each route, find its text, and no form or button that posts."""
+    assert auditor.menu() == ["members", "loans", "accounting", "reports", "audit"]
+    for route, text in screens:
+        auditor.go(route)
+        auditor.see(text)
+        assert auditor.run(CONTROLS) == [], route
+
+
 def test_step_27_an_auditor_reads_a_file_raises_a_finding_gets_an_answer_and_is_offered_no_posting(office):
     override_a_rule(office)
     post_entry(office.coop, 5020, 2110, 60_000)
     supervisor = office.laptop("supervisor", "audit/engagements")
     engage(supervisor)
     auditor = office.laptop(AUDITOR)
-    assert auditor.menu() == ["members", "loans", "accounting", "reports", "audit"]
-    for route, text in (
+    read_without_posting(
+        auditor,
         ("members", "Members"),
         ("members/6", "Tumaini Wambiro"),
         ("members/6/details", "0700 000010"),
@@ -88,10 +97,7 @@ def test_step_27_an_auditor_reads_a_file_raises_a_finding_gets_an_answer_and_is_
         ("accounting/journal", "2110 Accounts payable"),
         ("accounting/bank", "Balance in the books"),
         ("accounting/closing", "2026 year end"),
-    ):
-        auditor.go(route)
-        auditor.see(text)
-        assert auditor.run(CONTROLS) == [], route
+    )
     raise_and_answer(office, auditor)
     draw_a_sample(office, auditor)
     auditor.click("Overrides")

@@ -84,6 +84,10 @@ function typing(book, field, path, label, scope) {
     const read = (typed) => within(parseDecimal(typed.normalize('NFKC').replace(/\s*%$/, ''), PPM[kind] > 1 ? 2 : 4));
     return { label: `${label} (%)`, read, wrong: t('form.badPercent'), inputmode: 'decimal' };
   }
+  if (kind === 'flags') {
+    const flags = field.options.map(([flag, , text]) => `${flag} ${text}`).join(t('form.comma'));
+    return typing(book, { ...field, kind: 'count' }, path, t('form.addUp', { label, flags }), scope);
+  }
   if (kind === 'span') return { read: (typed) => whole(parseSpan(typed)), wrong: t('form.badSpan') };
   if (kind === 'day')
     return { type: 'date', read: (typed) => whole(moment(typed && `${typed}T00:00`) / DAY), wrong: t('needed') };

@@ -90,6 +90,12 @@ export function showSpan(seconds) {
 const showPerson = (book, one) =>
   book.person?.(one) ?? (typeof one === 'number' ? t('memberNumber', { n: one }) : who(one));
 
+const showFlags = ({ options }, sum) =>
+  options
+    .filter(([flag]) => sum & flag)
+    .map(([, , text]) => text)
+    .join(t('form.comma'));
+
 function showNumber(book, field, value, scope) {
   const [{ kind }, number] = [field, Number(value)];
   if (!number && field.isPaper) return t('form.paper');
@@ -101,6 +107,7 @@ function showNumber(book, field, value, scope) {
   if (kind === 'payroll month') return String(number).replace(/\d\d$/, '-$&');
   if (kind === 'time') return date(number, 'hour');
   if (kind === 'span') return showSpan(number);
+  if (kind === 'flags') return showFlags(field, number);
   if (kind === 'member') return showPerson(book, number);
   if (kind === 'contract' && contractName(number)) return t(`topic.${contractName(number)}`);
   if (kind === 'method') return showMethod(contractOf(field, scope), number);

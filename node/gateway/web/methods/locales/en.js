@@ -12,6 +12,7 @@ export const TEXTS = {
   'form.borrower': 'Borrower',
   'form.change': 'Change {name}: {what}',
   'form.changeMany': 'Change {n} terms of {name}',
+  'form.addUp': '{label} (add up: {flags})',
   'form.comma': ', ',
   'form.completed': 'Completed: {call}',
   'form.file': 'Or choose the file; it stays on this device',

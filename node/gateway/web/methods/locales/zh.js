@@ -12,6 +12,7 @@ export const TEXTS = {
   'form.borrower': '借款人',
   'form.change': '修改{name}：{what}',
   'form.changeMany': '修改{name}的 {n} 项条款',
+  'form.addUp': '{label}（相加：{flags}）',
   'form.comma': '，',
   'form.completed': '已{call}',
   'form.file': '或选择文件（文件不会离开本机）',

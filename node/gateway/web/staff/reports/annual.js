@@ -10,6 +10,7 @@ import { printDocument } from '../print.js';
 const YEARS_SHOWN = 6;
 const STYLES = { total: 'b', warning: 'span.bad' };
 // Remarks that end in a command are for readers of the report's files, which this page does not issue.
+// A row's advice is also for this page's readers, so it loses only the command.
 const COMMAND = /[:\uff1a] ?coop [a-z ]+$/;
 
 /** @param {string} [year] the newest that has ended, if it is left out */
@@ -20,7 +21,7 @@ function line({ label, note, cells, style }) {
   const styled = (text) => h(STYLES[style] ?? 'span', text);
   return h(
     'tr',
-    h('th', { scope: 'row' }, styled(label), note && h('p.soft.small', note)),
+    h('th', { scope: 'row' }, styled(label), note && h('p.soft.small', note.replace(COMMAND, t('form.fullStop')))),
     cells.map((cell) => h('td.num', styled(cell))),
   );
 }

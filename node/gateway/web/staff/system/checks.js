@@ -10,7 +10,9 @@ const line = (key, isWell, text) =>
 /** The answer of `staff_getSystem`, with the state of the `directory` unless that is still being loaded. */
 export async function loadSystem() {
   const { system, directory } = await ask({ system: ['staff_getSystem'], 'directory?': ['directory_getStatus'] });
-  return { ...system, directory };
+  // The gateway counts the best copies, which are not complete if this server has asked for items in vain.
+  const hasLost = directory?.missing > 0 && system.kinds.includes('data_damaged');
+  return { ...system, directory: hasLost ? { ...directory, copies: 0 } : directory };
 }
 
 function directoryLine({ copies: n, nodes }) {

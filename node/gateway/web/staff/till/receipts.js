@@ -41,7 +41,7 @@ export function describeLine({ kind, parts, label, memo, member, amount: change,
   if (kind !== 'other') return t(`till.line.${kind}`, gaps);
   const payment =
     member && t(BigInt(change) > 0n ? 'till.line.paidBy' : 'till.line.paidTo', { who: personText(member) });
-  const account = parts[0].kind === 'savings' && accountName(parts[0]);
+  const account = ['savings', 'shares'].includes(parts[0].kind) && accountName(parts[0]);
   return [payment || capitalised(label), account, memo].filter(Boolean).join(' · ');
 }
 

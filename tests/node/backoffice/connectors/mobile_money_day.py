@@ -242,5 +242,5 @@ def check_end(coop):
     assert sum(row.principal - row.principal_paid for row in rows) == cents(loan["principal"])
     assert sum(row.interest_paid for row in rows) == cents(loan["interest_paid"])
     assert state.penalty_paid == cents(loan["penalties_paid"])
-    oldest_unpaid = min(row.due for row in rows if row.principal_paid < row.principal)
+    oldest_unpaid = min(row.due_day for row in rows if row.principal_paid < row.principal)
     assert max(0, coop.today - oldest_unpaid) == loan["days_late"]

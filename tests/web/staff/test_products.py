@@ -5,8 +5,13 @@ import datetime
 import pytest
 
 from node.gateway.page_files import FOLDER
+from protocol.contracts.bank.keys import digest_number
+from protocol.contracts.bank.records import get_linked
 from protocol.contracts.controls.duties import DUTIES
+from protocol.vm.view import View
+from tests.node.staffed_office import PEOPLE
 from tests.protocol.founded import DAY
+from tests.web.staff.books import enter, select
 from tests.web.staff.counter_steps import ask, set_value, take_cash
 from tests.web.staff.inspection import inspect
 
@@ -134,3 +139,29 @@ def test_limits_and_a_recall_are_put_to_the_members(office):
 def test_the_limits_leave_out_exactly_the_duties_that_have_none():
     fixed = [int(number) for number, duty in DUTIES.items() if not duty.is_adjustable]
     assert f"FIXED_DUTIES = {fixed};" in (FOLDER / "staff/products/rules.js").read_text(encoding="utf-8")
+
+
+def test_a_director_links_a_bank_account_with_its_number_and_a_rule(office):
+    director = office.laptop("director", "bank")
+    director.click("Link an account")
+    director.fill("Name", "collections")
+    director.fill("Account numbers", "0112 3456 7890")
+    director.fill("Rules", "debit up to 500 to 5020: LEDGER FEE")
+    select(director, "terms.custodian", PEOPLE["custodian"].name)
+    enter(
+        director,
+        "terms.start_day",
+        str(datetime.date(1970, 1, 1) + datetime.timedelta(office.coop.today - 1)),
+    )
+    inspect(director, "products-account")
+    director.click("Review")
+    director.see("collections")
+    inspect(director, "products-account-review")
+    director.sign("The test run succeeded.", button="Send to the board", receipt="not yet in effect")
+    approve_newest(office)
+    terms = get_linked(View(office.coop.state), 1).terms
+    assert (terms.custodian, terms.numbers) == (office.coop.bank.address, (digest_number("011234567890"),))
+    assert [(rule.text, rule.maximum) for rule in terms.rules] == [("LEDGER FEE", 500_00)]
+    director.go("bank")
+    director.click("Change")
+    director.see("Change “collections”")

@@ -10,7 +10,9 @@ import { facts } from '../../parts.js';
 import { ask } from '../../rpc.js';
 import { badge, banner, panel, split } from '../parts.js';
 import { person } from '../people.js';
+import { changeLink } from '../products/catalogue.js';
 import { forgetReport } from '../reports/long.js';
+import { mayOpen } from '../screens.js';
 import { holds, user } from '../user.js';
 import { forgetFiles, loadPreview, previewCards, readingOptions } from './preview.js';
 import { dropZone, uploadFile, writeRequest } from './upload.js';
@@ -38,10 +40,13 @@ function standing({ pending, posting, reconciledDay }) {
   return h('span.soft.small', day ? t('bank.state.reconciled', { day }) : t('bank.state.none'));
 }
 
+const boardLinks = ({ account }) =>
+  h('div.corner.buttons', changeLink('account', account), h('a', { href: '#products/new/account' }, t('bank.link')));
+
 const accountList = ({ accounts, open }) =>
   h(
     'section.card.flush',
-    h('div.card-head', h('h2', t('bank.accounts'))),
+    h('div.card-head', h('h2', t('bank.accounts')), mayOpen('products') && boardLinks(open)),
     h(
       'ul.items',
       accounts.map((one) =>

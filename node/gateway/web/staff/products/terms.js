@@ -13,16 +13,18 @@ import { select } from '../actions/controls.js';
 import { listRoles } from '../actions/form.js';
 import { review } from '../actions/review.js';
 import { banner, head } from '../parts.js';
+import { personText } from '../people.js';
 import { officeTitle } from '../user.js';
 
 const PATH = 'terms.';
 /** The keys that a long form shows at once; the others are folded. */
 const MAIN_KEYS = {
+  account: 'name kind currency custodian numbers start_day opening rules',
   loan: 'name currency rate method least most instalments every fee fee_rate penalty_rate savings_multiple guarantors_least covered automatic',
   vote: 'name quorum approval discussion voting wait sponsors decides',
 };
 /** Labels of keys that stand for more than their first argument. */
-const OWN_LABELS = { instalments: 'rows', allowance: 'classBp' };
+const OWN_LABELS = { instalments: 'rows', allowance: 'classBp', numbers: 'accountNumbers' };
 const TABS = {
   charge: 'charges',
   office: 'officers',
@@ -38,10 +40,11 @@ export async function loadTerms([mode, name, which]) {
   const item = decodeURIComponent(which ?? '');
   const params = mode === 'new' ? { form: name, like: item } : { form: name, changes: item };
   const [found, roles] = await Promise.all([call('terms_getForm', params), listRoles()]);
+  const custodians = name === 'account' ? (await call('staff_listOffices')).custodians : [];
   // A rule that the co-op has never set starts from its template.
   const isUnset = !found && !item;
   const sheet = isUnset ? await call('terms_getForm', { form: name }) : found;
-  return { params: isUnset ? { form: name } : params, sheet, roles, isNew: mode === 'new' };
+  return { params: isUnset ? { form: name } : params, sheet, lists: { roles, custodians }, isNew: mode === 'new' };
 }
 
 /** The notation reads units in the reader's language too. */
@@ -87,27 +90,32 @@ function several(path, label, options, chosen) {
   ];
 }
 
-function control({ key, value, options }, field, roles, isWrong) {
+function listOptions({ key, options }, field, { roles, custodians }) {
+  if ((field.item ?? field).kind === 'role')
+    return [['', t('form.none')], ...roles.map(({ number, name }) => [number, name])];
+  if (key !== 'custodian') return options?.map((one) => [one[0], nameOption(field, one)]);
+  const holders = [...new Set(custodians.map(({ address }) => address))];
+  return [['', t('products.noCustodian')], ...holders.map((one) => [one, personText(one)])];
+}
+
+function control({ key, value, options }, field, lists, isWrong) {
   const [path, leaf] = [PATH + key, field.item ?? field];
   const plain = key in OWN_LABELS ? t(`label.${OWN_LABELS[key]}`) : field.label;
   const label = leaf.form === 'money' ? `${plain} (${symbol()})` : plain;
-  const listed =
-    leaf.kind === 'role'
-      ? [['', t('form.none')], ...roles.map(({ number, name }) => [number, name])]
-      : options?.map((one) => [one[0], nameOption(field, one)]);
+  const listed = listOptions({ key, options }, field, lists);
   if (Array.isArray(value)) return several(path, label, listed, draft[path] ?? value);
-  if (!listed)
-    return input({ name: path, label, value: draft[path] ?? inOwnWords(value), 'aria-invalid': isWrong && 'true' });
+  const props = { type: key === 'start_day' && 'date', 'aria-invalid': isWrong && 'true' };
+  if (!listed) return input({ name: path, label, value: draft[path] ?? inOwnWords(value), ...props });
   if (leaf.kind === 'role' && !listed.some(([role]) => role === value)) listed.push([value, officeTitle(value)]);
   return select(path, label, listed, draft[path] ?? value, (word) => write(path, word));
 }
 
-function term(entry, fields, roles) {
+function term(entry, fields, lists) {
   const [field, problem] = [fields.find(({ name }) => name === entry.field), draft.problems?.[entry.key]];
   const bands = entry.hasBands && [t('form.fullStop'), t('form.space'), t('products.stepsHelp')];
   return h(
     Array.isArray(entry.value) ? 'div.term.whole' : 'div.term',
-    control(entry, field, roles, Boolean(problem)),
+    control(entry, field, lists, Boolean(problem)),
     problem && h('p.wrong', { role: 'alert' }, t('products.expected', { right: problem })),
     capital(entry.help) !== field.label && h('p.small.soft', capital(entry.help), bands),
   );
@@ -155,8 +163,8 @@ function templates({ params: { form: name }, sheet }) {
 }
 
 export function termsView(data) {
-  const { params, sheet, roles } = data;
-  const list = `products/${TABS[params.form] ?? 'limits'}`;
+  const { params, sheet, lists } = data;
+  const list = params.form === 'account' ? 'bank' : `products/${TABS[params.form] ?? 'limits'}`;
   const top = head(title(data), null, h('a.button.quiet', { href: `#${list}` }, t('products.back')));
   if (!sheet) return [top, banner('bad', t('products.missing'))];
   const { fields } = findMethod(sheet.method);
@@ -164,7 +172,7 @@ export function termsView(data) {
   const grid = (entries) =>
     h(
       'div.terms',
-      entries.map((entry) => term(entry, fields, roles)),
+      entries.map((entry) => term(entry, fields, lists)),
     );
   const more = sheet.entries.filter((entry) => !isMain(entry));
   const submit = async () => {

@@ -141,7 +141,7 @@ def _take_step(town, step):
             raise AssertionError(other)
 
 
-def _check_end(coop, end):
+def check_end(coop, end):
     for number, balance in end["free"].items():
         assert money(coop, member(number)) == (cents(balance), cents(end["on_hold"].get(number, "0"))), number
     for number, balance in end["savings"].items():
@@ -167,7 +167,7 @@ def test_the_worked_example_ends_with_every_figure_of_its_case(town):
     for step in CASE["steps"]:
         go_to(coop, step["day"])
         _take_step(town, step)
-    _check_end(coop, CASE["end"])
+    check_end(coop, CASE["end"])
     shown = town.ok(name_of(15), "bank status")
     assert "reconciled up to 2027-03-31" in shown and "22,107.81" in shown and "Verified" in shown
 

@@ -7,6 +7,7 @@ People's keys follow from their names, so their addresses are the same in every 
 import json
 import shlex
 from datetime import datetime, timedelta
+from itertools import chain
 
 from node.backoffice.founding.plan_writer import format_founding
 from node.client.profile import Profile
@@ -54,10 +55,10 @@ def set_up(stage: Stage, nodes: int, *, has_members: bool, has_directory: bool =
     operators = list(OPERATORS[:nodes])
     stage.set_clock(FOUNDED.timestamp())
     with shifted_clock(FOUNDED):
-        _found(stage, operators, ["north"] if has_directory else [])
+        found(stage, operators, ["north"] if has_directory else [])
         stage.start_all(operators)
         for who in EVERYBODY:
-            _coop(stage, who, f"connect https://north.{DOMAIN}")
+            type_coop(stage, who, f"connect https://north.{DOMAIN}")
         for number, who in enumerate(MEMBERS if has_members else (), 1):
             _admit(stage, who, number)
     stage.settle()
@@ -79,26 +80,27 @@ def hold_elections(stage: Stage, nodes: int) -> None:
         profile.save_contacts(profile.contacts() | {one: get_address(one) for one in EVERYBODY if one != who})
     with shifted_clock(datetime.fromtimestamp(stage.now)):
         for number, (role, candidates) in elections.items():
-            _coop(stage, "wema", f"call-election 'Election of the {role}' {role} --seats {len(candidates)}")
+            type_coop(
+                stage, "wema", f"call-election 'Election of the {role}' {role} --seats {len(candidates)}"
+            )
             for who in candidates:
-                _coop(stage, who, f"vote stand {number}")
-        _coop(stage, "wema", "officers appoint salma recorder")
-        _coop(stage, "omari", "approvals approve 1")
-        _coop(stage, "cy", "treasury journal cy 4090 5000")
+                type_coop(stage, who, f"vote stand {number}")
+        type_coop(stage, "wema", "officers appoint salma recorder")
+        type_coop(stage, "omari", "approvals approve 1")
+        type_coop(stage, "cy", "treasury journal cy 4090 5000")
         for who in OFFICES["treasurer"]:
-            _coop(stage, who, "treasury journal approve 1")
+            type_coop(stage, who, "treasury journal approve 1")
     stage.go_to((PAGES_BEGIN + timedelta(days=8)).timestamp())
     with shifted_clock(datetime.fromtimestamp(stage.now)):
         for number, (_, candidates) in elections.items():
             ranking = " ".join(str(MEMBERS.index(who) + 1) for who in candidates)
-            _coop(stage, "cy", f"vote rank {number} {ranking}")
+            type_coop(stage, "cy", f"vote rank {number} {ranking}")
     stage.go_to((PAGES_BEGIN + timedelta(days=15)).timestamp())
     stage.stop(*operators)
 
 
-def _found(stage: Stage, operators: list[str], directory: list[str]) -> None:
-    folder = stage.get_home("wema") / "founding"
-    (folder / "cards").mkdir(parents=True)
+def found(stage: Stage, operators: list[str], directory_nodes: list[str], **other: object) -> None:
+    """Hold the founding ceremony; `other` replaces sections of the founding file."""
     said = {
         "kind": "sacco",
         "name": "Lakeside",
@@ -109,43 +111,47 @@ def _found(stage: Stage, operators: list[str], directory: list[str]) -> None:
         "calendar": {"zone": "Africa/Nairobi"},
         "board": {"threshold": 2, "members": list(DIRECTORS)},
         "operators": {"validators": operators},
-        "directory": {"nodes": directory},
+        "directory": {"nodes": directory_nodes},
         "offices": OFFICES,
-    }
+    } | other
+    directors = said["board"]["members"]
+    founders = dict.fromkeys(chain(directors, *said["offices"].values()))
+    folder = stage.get_home(directors[0]) / "founding"
+    (folder / "cards").mkdir(parents=True)
     (folder / "founding.toml").write_text(format_founding(said))
     for who in operators:
-        _coopd(stage, who, f"init --name {who}")
-        _coopd(stage, who, f"found card --host {who}.{DOMAIN} --port 9400 --out {folder}/cards")
-    for who in EVERYBODY:
+        type_coopd(stage, who, f"init --name {who}")
+        type_coopd(stage, who, f"found card --host {who}.{DOMAIN} --port 9400 --out {folder}/cards")
+    for who in dict.fromkeys((*MEMBERS, *founders)):
         Profile(stage.get_home(who) / WALLET).keyring.save(who, derive_key(who), None)
-    for who in (*DIRECTORS, *STAFF):
-        _coop(
-            stage, who, f"found card --for {'board' if who in DIRECTORS else 'officer'} --out {folder}/cards"
+    for who in founders:
+        type_coop(
+            stage, who, f"found card --for {'board' if who in directors else 'officer'} --out {folder}/cards"
         )
-    number = json.loads(_coopd(stage, "wema", "found make founding --json"))["number"]
+    number = json.loads(type_coopd(stage, directors[0], "found make founding --json"))["number"]
     for who in operators:
-        _coopd(stage, who, f"found accept {folder} --number '{number}'")
-    for who in (*DIRECTORS, *STAFF):
-        _coop(stage, who, f"found accept {folder} --number '{number}'")
+        type_coopd(stage, who, f"found accept {folder} --number '{number}'")
+    for who in founders:
+        type_coop(stage, who, f"found accept {folder} --number '{number}'")
 
 
 def _admit(stage: Stage, who: str, number: int) -> None:
     teller = OFFICES["cashier"][number % 2]
     if who not in DIRECTORS:
-        _coop(stage, "salma", f"call auth open {get_address(who)}")
-    _coop(stage, who, "apply")
-    _coop(stage, "salma", f"attest {number}", f"ID {number}\n")
-    _coop(stage, teller, f"cash in {get_address(who)} 20000 opening-{number}")
-    _coop(stage, who, "join")
+        type_coop(stage, "salma", f"call auth open {get_address(who)}")
+    type_coop(stage, who, "apply")
+    type_coop(stage, "salma", f"attest {number}", f"ID {number}\n")
+    type_coop(stage, teller, f"cash in {get_address(who)} 20000 opening-{number}")
+    type_coop(stage, who, "join")
 
 
-def _coopd(stage: Stage, who: str, line: str) -> str:
+def type_coopd(stage: Stage, who: str, line: str) -> str:
     code, output = stage.type(who, f"coopd {line}")
     assert code == 0, f"{who}$ coopd {line}\n{output}"
     return output
 
 
-def _coop(stage: Stage, who: str, line: str, typed: str = "") -> None:
+def type_coop(stage: Stage, who: str, line: str, typed: str = "") -> None:
     """Type a command in this process, which saves a start of Python."""
     words = ["--home", str(stage.get_home(who) / WALLET), "--yes", *shlex.split(stage.to_run(who, line))]
     code, output = type_command(words, typed.encode())

@@ -40,11 +40,20 @@ def inspect(device, name, languages=("zh", "en")):
         device.call("dom", LOAD_AGAIN)  # for the texts that the gateway has translated
         device.wait("true")
         take_picture(device, f"{name}-{language}")
-        text = device.run(PLAIN_TEXT)
-        found = [*device.run(FINDINGS), *TECHNICAL.findall(text), *GAPS.findall(text)]
+        found = [*device.run(FINDINGS), *_find_wrong_words(device)]
         found += ["it scrolls sideways"] if device.run(OVERFLOWS) else []
         faults += [f"{name}, {language}: {one}" for one in found]
     assert faults == [], "\n".join(faults)
+
+
+def inspect_words(device, name):
+    """Check only the words of a screen, which takes no time."""
+    assert _find_wrong_words(device) == [], name
+
+
+def _find_wrong_words(device):
+    text = device.run(PLAIN_TEXT)
+    return [*TECHNICAL.findall(text), *GAPS.findall(text)]
 
 
 def take_picture(device, name):

@@ -56,6 +56,26 @@ def pay_from_budget(treasurer):
     treasurer.see("Budget line office · Tumaini Wambiro no. 6")
 
 
+def post_bank_interest(office, treasurer):
+    treasurer.click("Post bank interest")
+    treasurer.fill("Description", "Interest for the quarter")
+    treasurer.fill("Amount", "120.50")
+    treasurer.click("Request entry")
+    treasurer.sign("120.50 KES: debit 1010 Bank · Juma Zubasha", ", credit 4090 Other income.")
+    approve_entry(office, 2, "Interest for the quarter")
+    treasurer.wait("!document.querySelector('tbody').innerText.includes('Awaiting')")
+
+
+def open_each_line(treasurer):
+    """Follow each line of the trial balance to its entries, which end in the same balance."""
+    lines = treasurer.run(LINES)
+    assert len(lines) >= 7
+    for route, closing in lines:
+        treasurer.go(route[1:])
+        treasurer.see("Opening balance")
+        assert treasurer.text("tfoot td:last-child") == closing, route
+
+
 def test_step_21_rent_is_paid_an_entry_is_approved_and_each_trial_balance_line_opens_its_entries(
     office, tmp_path
 ):
@@ -67,24 +87,13 @@ def test_step_21_rent_is_paid_an_entry_is_approved_and_each_trial_balance_line_o
     treasurer.click("Bank")
     treasurer.see("No statement has been recorded.")
     inspect(treasurer, "accounting-bank")
-    treasurer.click("Post bank interest")
-    treasurer.fill("Description", "Interest for the quarter")
-    treasurer.fill("Amount", "120.50")
-    treasurer.click("Request entry")
-    treasurer.sign("120.50 KES: debit 1010 Bank · Juma Zubasha, credit 4090 Other income.")
-    approve_entry(office, 2, "Interest for the quarter")
-    treasurer.wait("!document.querySelector('tbody').innerText.includes('Awaiting')")
+    post_bank_interest(office, treasurer)
     inspect(treasurer, "accounting-journal")
 
     treasurer.click("General ledger")
     treasurer.see("5020 Other expenses 0.00 900.00 0.00 900.00")
     inspect(treasurer, "accounting-trial-balance")
-    lines = treasurer.run(LINES)
-    assert len(lines) >= 7
-    for route, closing in lines:
-        treasurer.go(route[1:])
-        treasurer.see("Opening balance")
-        assert treasurer.text("tfoot td:last-child") == closing, route
+    open_each_line(treasurer)
     treasurer.see("Journal entry no. 1 5020 Other expenses 1010 Bank · Juma Zubasha 900.00")
     inspect(treasurer, "accounting-entries")
 

@@ -33,7 +33,7 @@ def fill_in(device, **fields):
         set_value(device, name, value)
 
 
-def onboard(office, portrait=None):
+def onboard(office, portrait=None, number=NIA):
     """Register Nia and verify her identity; returns her activation code."""
     registrar = office.laptop("registrar", "members")
     registrar.click("New member")
@@ -48,7 +48,7 @@ def onboard(office, portrait=None):
     post(registrar, f"Register a membership application for {NAME}.", "ID card 2345678")
     take_printout(registrar, "letter")
     letter = registrar.printed()
-    assert f"{NAME} Member {NIA}" in letter
+    assert f"{NAME} Member {number}" in letter
     registrar.click("Verify identity")
     registrar.sign(f"Confirm the identity of {NAME}")
     registrar.see("KYC verified")
@@ -62,14 +62,14 @@ def sign_by_letter(teller, code, button, *said, label="Confirm"):
     return teller.printed()
 
 
-def check_duplicates(registrar):
+def check_duplicates(registrar, number=NIA):
     registrar.go("members/new")
     fill_in(registrar, name="Nia Again", idNumber="2345-678", phones="none")
     registrar.click("Register application")
     assert "digits" in registrar.text("div:has(> label > #field-phones) .wrong")
     fill_in(registrar, phones="+254 711 222333")
     registrar.click("Register application")
-    registrar.see(f"This ID already belongs to {NAME} (no. {NIA}).")
+    registrar.see(f"This ID already belongs to {NAME} (no. {number}).")
     fill_in(registrar, idNumber="999")
     registrar.click("Register application")
     registrar.see("Review and confirm", f"This phone number is also on file for: {NAME}")

@@ -40,9 +40,7 @@ def find_three_ways(teller):
     for typed in ("wambiro tum", "+254 700 000010", "M-0006"):
         teller.go("members")
         teller.find_member(typed, 6)
-    teller.see(
-        "Tumaini Wambiro", "Loan in arrears", "Savings Book", "Notice Savings", "Shares 5 shares of 500.00"
-    )
+    teller.see("Tumaini Wambiro", "Loan in arrears")
 
 
 def check_bad_amounts(teller):
@@ -75,6 +73,7 @@ def test_a_teller_finds_a_member_takes_her_arrears_by_keyboard_and_prints_the_re
     teller, code = office.laptop("teller"), office.address("teller")[-4:].upper()
     due = money(ask(teller, "loan_get", loan=loan)["loan"]["due"])
     find_three_ways(teller)
+    teller.see("Savings Book", "Notice Savings", "Shares 5 shares of 500.00")
     teller.see(f"{due} overdue, {DAYS_LATE} days", "499,800.00 left today")
     check_bad_amounts(teller)
 

@@ -71,13 +71,13 @@ def pay_out(clerk, treasurer, step):
 
 
 def take_step(office, step):
-    town, clerk, treasurer = office.town, office.laptop(CLERK), office.laptop(TREASURER)
+    clerk, treasurer = office.laptop(CLERK), office.laptop(TREASURER)
     match step["do"]:
         case "the teller banks cash":
-            bank_cash(town.coop, cents(step["amount"]))
+            bank_cash(office.town.coop, cents(step["amount"]))
         case "withdraw":
             ending = DESTINATIONS[step["member"]][-4:]
-            town.ok(name_of(step["member"]), f"--yes withdraw {step['amount']} --to {ending}")
+            office.town.ok(name_of(step["member"]), f"--yes withdraw {step['amount']} --to {ending}")
         case "import and approve":
             post_statement(clerk, treasurer, step)
         case "assign and approve":

@@ -29,6 +29,7 @@ STAFF: Final = "/staff"
 _IMPORTER: Final = "importer/"
 _STAFF: Final = "staff/"
 _FETCHED_LATER: Final = (
+    "bank/",
     "charges/",
     "guarantees/",
     "leaving/",

@@ -94,6 +94,7 @@ def test_roles_are_called_as_coop_calls_them():
 @pytest.mark.parametrize(
     ("part", "replaced"),
     [
+        ("bank", set()),
         ("charges", set()),
         ("guarantees", set()),
         ("importer", {"no.away", "no.bug"}),

@@ -35,6 +35,7 @@ _ASK: Final = _("request or reject payments and journal entries")
 _VETO: Final = _("veto requests, appointments and proposals")
 _AUDIT: Final = _("raise and close audit findings")
 _ENGAGE: Final = _("let an auditor read the books")
+_PREPARE_PAYOUTS: Final = _("prepare batches of pay-outs and send approved ones")
 _KEEP_DIRECTORY: Final = _("keep the member directory")
 _SCORE: Final = _("attest facts for credit scores and answer disputes")
 
@@ -71,6 +72,10 @@ WORDINGS: Final = {
     "audit.raise": Wording(_AUDIT),
     "audit.settle": Wording(_AUDIT),
     "auth.open": Wording(_OPEN_ACCOUNTS),
+    "bank.make_deduction_list": Wording(_("make payroll deduction lists")),
+    "bank.make_payout_batch": Wording(_PREPARE_PAYOUTS),
+    "bank.revoke_connector": Wording(_("stop a connector")),
+    "bank.send_payout_batch": Wording(_PREPARE_PAYOUTS),
     "bridge.settle": Wording(_("give one of two confirmations of a transfer to another co-op")),
     "charges.waive": Wording(_("waive small amounts")),
     "controls.reject": Wording(_VETO),

@@ -42,7 +42,7 @@ def _describe_assignment(ctx: Context, number: int, plain_target: Any, amount: i
     *PREPARERS,
     GOV,
     gas=200,
-    control=Control(DutyKind.JOURNAL_ENTRY, _describe_assignment),
+    control=Control(DutyKind.REVIEW, _describe_assignment),
     voted_like=approve_booking,
     zh="把{item}号款项中的{amount}记入{target}",
 )

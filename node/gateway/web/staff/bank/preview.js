@@ -61,7 +61,7 @@ export function readingOptions(outcome) {
     balanceField('closing', t('bank.closingField'), false),
   ];
   const submit = ({ columns, closing }) => {
-    const named = columns ? columns.split(/[,，]/).map((name) => name.trim()) : undefined;
+    const named = columns ? columns.normalize('NFKC').split(',').map((name) => name.trim()) : undefined;
     readAgain({ options: { dates: selected('dates', orders) || undefined, columns: named, closing } });
   };
   return h(

@@ -89,6 +89,8 @@ class Domain(Enum):
     NOMINEES = "coopd/nominees/1"
     NOMINEE = "coopd/nominee/1"
     DESTINATION = "coopd/destination/1"
+    TOKEN_SENDER = "coopd/token_sender/1"
+    TOKEN_PROOF = "coopd/token_proof/1"
     DIRECTORY_VAULT = "coopd/directory_vault/1"
 
     def __init__(self, text: str) -> None:
@@ -203,6 +205,16 @@ def has_scheme(public_key: bytes) -> bool:
 def verify_many(items: Sequence[tuple[bytes, bytes, bytes]]) -> list[bool]:
     """Verify each (public key, digest, signature), in order: the unit of work for a worker thread."""
     return [verify_any(public_key, digest, signature) for public_key, digest, signature in items]
+
+
+def recover(digest: Hash32, signature: bytes, parity: int) -> PublicKey | None:
+    """Return the key that signed a digest, given the parity of the nonce's point; None if there is none."""
+    if len(digest) != HASH_BYTES or len(signature) != SIGNATURE_BYTES or parity not in (0, 1):
+        return None
+    parsed, point = ffi.new("secp256k1_ecdsa_recoverable_signature *"), ffi.new(_PUBLIC_KEY)
+    if not lib.secp256k1_ecdsa_recoverable_signature_parse_compact(_CONTEXT, parsed, signature, parity):
+        return None
+    return _serialize_point(point) if lib.secp256k1_ecdsa_recover(_CONTEXT, point, parsed, digest) else None
 
 
 def is_public_key(data: bytes) -> bool:

@@ -22,15 +22,13 @@ from typing import Final, Literal
 
 import msgspec
 from Crypto.Cipher import AES
-from Crypto.Hash import keccak
 from Crypto.Protocol.KDF import scrypt
-from cryptography.hazmat.primitives.asymmetric.ec import SECP256K1, EllipticCurvePublicKey
-from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
 
 from node.common.errors import OperationError
 from node.common.i18n.message import Message, _
 from node.common.i18n.shared_messages import SENTENCE
 from node.common.parsing import BadInput, decode_text
+from node.wallet.ethereum import compute_address, keccak256
 from protocol.crypto import SecretKey
 from protocol.errors import Rejected
 
@@ -98,7 +96,7 @@ def encrypt(secret: SecretKey, passphrase: str, *, demo: bool = False) -> dict[s
     return {
         "version": 3,
         "id": str(uuid.uuid4()),
-        "address": _ethereum_address(secret.public_key).hex(),
+        "address": compute_address(secret.public_key).hex(),
         "crypto": {
             "cipher": "aes-128-ctr",
             "cipherparams": {"iv": iv.hex()},
@@ -203,18 +201,12 @@ def _forms_of(passphrase: str) -> Iterator[bytes]:
     yield from dict.fromkeys(form.encode(errors="surrogatepass") for form in forms)
 
 
-def _ethereum_address(public_key: bytes) -> bytes:
-    point = EllipticCurvePublicKey.from_encoded_point(SECP256K1(), public_key)
-    x_and_y = point.public_bytes(Encoding.X962, PublicFormat.UncompressedPoint)[1:]
-    return keccak.new(digest_bits=256, data=x_and_y).digest()[-20:]
-
-
 def _aes_ctr(key: bytes, iv: bytes, data: bytes) -> bytes:
     return AES.new(key[:16], AES.MODE_CTR, nonce=b"", initial_value=iv).encrypt(data)
 
 
 def _mac(key: bytes, ciphertext: bytes) -> bytes:
-    return keccak.new(digest_bits=256, data=key[16:32] + ciphertext).digest()
+    return keccak256(key[16:32] + ciphertext)
 
 
 def _hex(text: str, size_bytes: int | None = None) -> bytes:

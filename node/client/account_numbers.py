@@ -12,6 +12,7 @@ from typing import Final
 
 from node.common.i18n.message import Message, _
 from node.common.parsing import BadInput
+from node.wallet.ethereum import format_address, read_address
 
 MPESA_REGION: Final = "KE"
 """The country of an M-Pesa number that is typed without its country code."""
@@ -151,6 +152,16 @@ def check_wechat_account(text: str) -> str:
     if not _WECHAT_ID.fullmatch(plain := unicodedata.normalize("NFKC", text).strip()):
         raise refuse_number(_("a WeChat ID has 6 to 32 letters and digits, and begins with a letter."))
     return plain
+
+
+def check_token_address(text: str) -> str:
+    """Return an address of an Ethereum network with its checksum. Tokens sent to zero would be lost."""
+    address = read_address(text)
+    if address is None or not any(address):
+        raise refuse_number(
+            _("an address is 0x and 40 hexadecimal digits, whose capitals must match its checksum.")
+        )
+    return format_address(address)
 
 
 def refuse_number(why: Message) -> BadInput:

@@ -30,6 +30,7 @@ NUMBER_CHECKS: Final[dict[str, Callable[[str], str]]] = {
     "bank": account_numbers.check_bank_number,
     "mpesa": account_numbers.check_mpesa_number,
     "wechat": account_numbers.check_wechat_account,
+    "token": account_numbers.check_token_address,
     "alipay": account_numbers.check_alipay_account,
 }
 """The kinds of destination, which are named like the kinds of linked account that pay to them."""

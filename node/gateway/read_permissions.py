@@ -265,6 +265,7 @@ OWN: Final[dict[str, tuple[str, _Owns]]] = {
         "address", _is_address, "audit_getFinding audit_listFindings audit_listReadings audit_putEnvelope"
     ),
     **_all_of("engagement", _is_reader, "audit_replied"),
+    **_all_of("address", _is_address, "bank_getTokenDeposits bank_getTokenWork"),
     **_all_of("address", _is_address, "bank_getConnectorWork bank_requestPrompt"),
     **_all_of("owner", _is_address, "docs_byOwner ledger_accounts sched_byOwner"),
     **_all_of("officer", _is_address, "claim_list desk_findMember desk_getWork desk_listServed"),

@@ -12,13 +12,13 @@ from typing import NamedTuple
 
 from node.wallet.ethereum import format_address, recover_signer
 from protocol import crypto
+from protocol.contracts.bank.tokens import SENDER_BYTES
 from protocol.crypto import Domain
-from protocol.types import Hash32
 
 
-def digest_sender(chain: bytes, address: bytes) -> Hash32:
+def digest_sender(chain: bytes, address: bytes) -> bytes:
     """Compute the digest by which the ledger of a co-op knows an address."""
-    return crypto.digest(Domain.TOKEN_SENDER, chain, address)
+    return crypto.digest(Domain.TOKEN_SENDER, chain, address)[:SENDER_BYTES]
 
 
 class SenderClaim(NamedTuple):

@@ -33,11 +33,13 @@ class Link(NamedTuple):
         name: that of the linked account.
         chain: the hash of the genesis file.
         call: calls a JSON-RPC method of the gateway, signed in with the connector's key.
+        address: that of the connector's key.
     """
 
     name: str
     chain: bytes
     call: Callable[..., Any]
+    address: str
 
 
 class Entry(NamedTuple):

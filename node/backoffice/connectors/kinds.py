@@ -3,6 +3,7 @@
 from collections.abc import Callable
 from typing import Final, NamedTuple
 
+from node.backoffice.connectors.erc20 import connector as erc20
 from node.backoffice.connectors.interface import Connector, Link
 from node.backoffice.connectors.mpesa import connector as mpesa
 from node.backoffice.connectors.mpesa import settings as mpesa_settings
@@ -22,5 +23,6 @@ class Kind(NamedTuple):
 
 
 KINDS: Final = {
+    "erc20": Kind(erc20.KEYS, erc20.read_settings),
     "mpesa": Kind(mpesa_settings.KEYS, mpesa.read_settings),
 }

@@ -25,7 +25,9 @@ def open_connectors(settings: BankSettings, chain: Chain) -> Iterator[dict[str, 
     """Make the connector of each account."""
     with ExitStack() as stack:
         yield {
-            name: stack.enter_context(closing(make(Link(name, chain.hash, chain.account.call))))
+            name: stack.enter_context(
+                closing(make(Link(name, chain.hash, chain.account.call, chain.address)))
+            )
             for name, make in settings.accounts.items()
         }
 

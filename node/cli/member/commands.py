@@ -18,6 +18,7 @@ SECTIONS: dict[str, dict[str, str | Subcommands]] = {
             {
                 "pay-in": "bank_status:pay_in",
                 "destination": "withdrawals:destination_app",
+                "sender": "token_senders:sender_app",
                 "status": "bank_status:status",
                 "accounts": "bank:accounts",
                 "connector": "bank_connectors:connector_app",

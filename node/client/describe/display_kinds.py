@@ -112,11 +112,13 @@ EXCEPTIONS: Final[dict[str, tuple[str, ...]]] = {
     ),
     "command": (
         "bank.accept_schedule",
+        "bank.add_sender",
         "bank.assign",
         "bank.change_account",
         "bank.enter_schedule",
         "bank.import_statement",
         "bank.link_account",
+        "bank.remove_sender",
         "docs.set_view_key",
         "members.update_kyc",
         "multisig.propose",
@@ -137,6 +139,7 @@ EXCEPTIONS: Final[dict[str, tuple[str, ...]]] = {
     ),
     "importer": ("opening.begin", "opening.begin_with_offices", "opening.put"),
     "node": (
+        "bank.confirm_balance",
         "bank.post",
         "bank.post_confirmed",
         "bank.release_entry",

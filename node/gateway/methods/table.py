@@ -44,6 +44,7 @@ from node.gateway.methods import (
     surplus_part,
     teller,
     tills,
+    tokens,
     tools,
     tx,
 )
@@ -124,6 +125,7 @@ def build_methods(registry: Registry) -> tuple[Method[Any], ...]:
         *due.METHODS,
         *notice_requests.METHODS,
         *connectors.METHODS,
+        *tokens.METHODS,
         *register_backup.METHODS,
         *claims.METHODS,
         *modules.METHODS,

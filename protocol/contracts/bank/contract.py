@@ -15,6 +15,7 @@ from protocol.contracts.bank import (
     queries,
     records,
     statements,
+    tokens,
 )
 from protocol.contracts.bank.errors import BankError
 from protocol.contracts.bank.payout_errors import PayoutError
@@ -49,6 +50,8 @@ CONTRACT: Final = Contract(
         connector_records.HELD_ENTRIES,
         connector_records.SENT_PAYOUTS,
         *payroll.TABLES,
+        tokens.TOKENS,
+        tokens.SENDERS,
     ),
     methods=(
         accounts.link_account,
@@ -72,6 +75,10 @@ CONTRACT: Final = Contract(
         connector_payouts.report_payout,
         connectors.release_entry,
         *payroll.METHODS,
+        tokens.link_token_account,
+        tokens.add_sender,
+        tokens.remove_sender,
+        tokens.confirm_balance,
     ),
     queries=(
         queries.query_accounts,
@@ -105,5 +112,6 @@ CONTRACT: Final = Contract(
         *PayoutError.types(),
         *connector_records.ConnectorError.types(),
         *payroll.ERRORS,
+        *tokens.TokenError.types(),
     ),
 )

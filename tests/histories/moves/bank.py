@@ -27,6 +27,7 @@ from protocol.contracts.bank.records import (
     Target,
     TargetKind,
 )
+from protocol.contracts.bank.tokens import SENDERS, TOKENS
 from protocol.contracts.bank_links import waiting_key
 from protocol.contracts.charging.actions import quote_charges
 from protocol.contracts.charging.records import Occasion, sum_items
@@ -35,6 +36,7 @@ from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.ledger.holds import get_hold
 from protocol.contracts.lending.records import LOANS
 from protocol.contracts.mandates import EMPLOYERS
+from protocol.contracts.members.records import MEMBERS
 from protocol.contracts.savings.records import ACCOUNTS as SAVINGS_ACCOUNTS
 from protocol.vm.records import to_value
 from tests.histories.declare import Moves
@@ -227,6 +229,22 @@ def run_connector(history):
 
 # --- pay-outs
 
+
+@moves.add("link_token_account", "add_sender", "remove_sender", weight=0.3)
+def accept_tokens(history):
+    if not history.rows(TOKENS):
+        addresses = {"token_contract": "0x" + "7" * 40, "deposit_address": "0x" + "a" * 40}
+        history.call("bank.link_token_account", name="tokens", asset=1, token_decimals=18, **addresses)
+    history.call("bank.add_sender")
+    if found := history.pick_row(SENDERS):
+        member, sender, _ = found
+        owner = history.rows(MEMBERS)[member,].account
+        history.call("bank.remove_sender", owner=owner, sender=sender)
+
+
+moves.leave_out(
+    "confirm_balance", reason="only the connector of a token account calls it; see test_tokens.py"
+)
 moves.leave_out("expire_payout", reason="the chain runs it")
 
 

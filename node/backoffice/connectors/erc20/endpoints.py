@@ -6,7 +6,7 @@ A URL often contains its provider's key, so messages call an endpoint by its num
 import logging
 import ssl
 from collections.abc import Callable, Sequence
-from typing import Annotated, Any, Final, Generic, TypeAlias, TypeVar
+from typing import Annotated, Any, Final, Generic, TypeAlias, TypeVar, cast
 
 import httpx
 import msgspec
@@ -51,7 +51,7 @@ class Endpoint:
         """
         status, body = self._post(method, params)
         try:
-            answer = msgspec.json.decode(body, type=_Answer[shape])  # type: ignore[valid-type]  # at run time
+            answer: _Answer[T] = msgspec.json.decode(body, type=cast(Any, _Answer)[shape])
         except (msgspec.DecodeError, UnicodeError, RecursionError):
             answer = _Answer()
         gaps = {"n": self.number, "method": method}

@@ -97,6 +97,7 @@ WITHOUT_EXAMPLE = {
     "bank.fail_payout": "as bank.assign",
     "bank.post_confirmed": "it is a connector's, whose powers the tests of bank try",
     "bank.report_payout": "as bank.post_confirmed",
+    "bank.confirm_balance": "as bank.post_confirmed",
     "bank.release_entry": "as bank.assign",
     "bank.revoke_connector": "as bank.assign",
     "bank.accept_schedule": "it needs an employer; the tests of payroll try it with each officer alone",

@@ -20,9 +20,21 @@ NETWORK = 31_337
 CONTRACT = "0x" + "70" * 20
 COOP = "0x" + "c0" * 20
 _OPCODES = {
-    "ADD": 0x01, "SUB": 0x03, "LT": 0x10, "EQ": 0x14, "SHR": 0x1C, "CALLER": 0x33, "CALLDATALOAD": 0x35,
-    "MSTORE": 0x52, "SLOAD": 0x54, "SSTORE": 0x55, "JUMPI": 0x57, "DUP1": 0x80, "LOG3": 0xA3,
-    "RETURN": 0xF3, "REVERT": 0xFD,
+    "ADD": 0x01,
+    "SUB": 0x03,
+    "LT": 0x10,
+    "EQ": 0x14,
+    "SHR": 0x1C,
+    "CALLER": 0x33,
+    "CALLDATALOAD": 0x35,
+    "MSTORE": 0x52,
+    "SLOAD": 0x54,
+    "SSTORE": 0x55,
+    "JUMPI": 0x57,
+    "DUP1": 0x80,
+    "LOG3": 0xA3,
+    "RETURN": 0xF3,
+    "REVERT": 0xFD,
 }
 _TOKEN = """
     0 CALLDATALOAD 224 SHR

@@ -38,7 +38,8 @@ RANKS = {
         shares.create_class shares.set_terms
         registry.resume registry.adopt registry.set_parameter treasury.create_fund treasury.transfer
         treasury.approve treasury.stop_stream treasury.close_year treasury.set_year_month opening.stop
-        sched.retry_any teller.write_off bank.link_account bank.change_account""",
+        sched.retry_any teller.write_off bank.link_account bank.change_account
+        bank.appoint_connector bank.revoke_connector bank.link_token_account""",
     Loss.ANY_AMOUNT: """
         treasury.appropriate treasury.allot treasury.change_line treasury.set_tiers treasury.open_stream
         treasury.approve_booking opening.begin opening.begin_with_offices opening.resume bank.assign""",

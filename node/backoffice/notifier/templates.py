@@ -4,6 +4,7 @@ from collections.abc import Sequence
 from typing import Any, NamedTuple
 
 from node.backoffice.notifier.sms import fits_in_sms
+from node.backoffice.reminders.bank import PAYMENT_KINDS
 from node.common.i18n.dates import say_day
 from node.common.i18n.message import Message, _, join_messages
 from node.common.i18n.translation import translate
@@ -49,6 +50,8 @@ def write_letter(
     name, soonest = format_line(sender.name), min(item["time"] for item in items)
     if any(item["isUrgent"] for item in items):
         subject, unsubscribe = _("Something at {name} needs your attention now", name=name), ""
+    elif all(item["kind"] in PAYMENT_KINDS for item in items):
+        subject = _("There is news about a payment at {name}", name=name)
     elif soonest > sender.now:
         day = say_day(compute_day(soonest, sender.utc_offset_seconds))
         subject = _("Something is due at {name} on {day}", name=name, day=day)

@@ -3,6 +3,7 @@
 from collections.abc import Iterable, Iterator
 from typing import Final, NamedTuple
 
+from node.backoffice.reminders.bank import find_account_to_tell, list_bank_notices
 from node.backoffice.reminders.cash import list_undone
 from node.backoffice.reminders.debts import list_debts
 from node.backoffice.reminders.guarantee_requests import find_member_to_tell, list_guarantee_requests
@@ -90,6 +91,8 @@ def list_owners(view: View, changed: Iterable[bytes]) -> Iterator[Address]:
                 borrower = lending.get_loan(view, number).member
                 for member in (borrower, *dict(list_guarantees(view, number))):
                     yield get_member(view, member).account
+        elif account := find_account_to_tell(view, key):
+            yield account
 
 
 def get_key_version(view: View, account: Address) -> int:
@@ -276,6 +279,10 @@ def _list_undone_cash(at: StateAtTime, owner: Owner) -> Iterator[Reminder]:
     return list_undone(at, owner.account)
 
 
+def _list_outside_money(at: StateAtTime, owner: Owner) -> Iterator[Reminder]:
+    return list_bank_notices(at, owner.account, owner.member)
+
+
 def _list_exit(at: StateAtTime, owner: Owner) -> Iterator[Reminder]:
     return list_exit(at, owner.member)
 
@@ -297,6 +304,7 @@ _SOURCES: Final = (
     _list_restrictions,
     _list_dormancy,
     _list_undone_cash,
+    _list_outside_money,
     _list_instalments,
     _list_debts,
     _list_guarantees,

@@ -133,7 +133,10 @@ def test_a_text_has_two_segments_at_most(longest: str) -> None:
 
 def test_a_long_list_keeps_whole_matters_with_the_urgent_one_first_and_counts_the_rest() -> None:
     def write(*texts: str) -> str:
-        items = [{"text": one, "command": "", "time": 0, "isUrgent": one == "Keys"} for one in texts]
+        items = [
+            {"kind": "late", "text": one, "command": "", "time": 0, "isUrgent": one == "Keys"}
+            for one in texts
+        ]
         to, sender = Contact("sms", "0712345678", "en", True), Sender("Umoja", 0, 0, "https://u.example/")
         return write_letter("id", to, items, sender).text
 

@@ -238,7 +238,7 @@ def add_destination(
     Args:
         number: IBAN, account number or mobile number.
         holder: Name of the account's holder.
-        kind: bank, mpesa, wechat or alipay.
+        kind: bank, mpesa, wechat, alipay or token.
         bank: BIC or national bank code; an account number that is no IBAN needs it.
         member: Member number, if the activation letter replaces a lost one.
         dry_run: Show what would happen, without signing or sending anything.

@@ -152,7 +152,7 @@ def add(
     Args:
         number: IBAN, account number or mobile number.
         holder: Name of the account's holder.
-        kind: bank, mpesa, wechat or alipay.
+        kind: bank, mpesa, wechat, alipay or token.
         bank: BIC or national bank code; an account number that is no IBAN needs it.
         dry_run: Show what would happen, without signing or sending anything.
     """

@@ -109,11 +109,8 @@ def test_a_teller_finds_a_member_takes_her_arrears_by_keyboard_and_prints_the_re
     take_printout(teller, "receipt-a5")
     assert teller.run("printouts[0].className") == "paper a5"
     copy = teller.printed()
-    assert (
-        "Copy" not in receipt
-        and copy.split(" Printed")[0].replace(" Copy", "") == receipt.split(" Printed")[0]
-    )
-    assert "Cash deposit Copy" in copy
+    assert "Copy" not in receipt and "Cash deposit Copy" in copy
+    assert copy.split(" Printed")[0].replace(" Copy", "") == receipt.split(" Printed")[0]
 
     teller.click("Print statement", "This year")
     set_value(teller, "toDay", "2020-01-01")

@@ -26,6 +26,7 @@ ASKED = {
     "vote": {"number": 1},
     "charge": {"like": "insurance"},
     "account": {"name": "main", "start_day": "2027-02-28", "opening": "-5", "numbers": ["12 34"]},
+    "employer": {"name": "Schools Board"},
     "cashier": {"cashier": "wema"},
     "appropriation": {"fund": "Education", "amount": "300.00"},
 }

@@ -197,7 +197,7 @@ def appoint_connector(history):
         )
         yield DAY
     if found := history.pick_row(ACCOUNTS, where=lambda linked: linked.terms.kind == AccountKind.MPESA):
-        history.call("bank.appoint_connector", account=found[0], key=history.add_person().address)
+        history.call("bank.appoint_connector", account=found[0], key=history.add_person())
         yield from run_connector(history)
         if history.chance(0.2):
             history.call("bank.revoke_connector", by=history.officer("treasurer"), account=found[0])

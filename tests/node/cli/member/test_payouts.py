@@ -159,3 +159,16 @@ def test_a_statement_pays_the_batch_and_returns_a_payout_but_a_fee_does_neither(
     town.ok("m1", f"--yes bank approve {filed.request} day.csv --currency KES")
     assert states(town.coop, 1, 2) == ["paid", "returned"]
     assert (Chart.UNEXPLAINED_DEBITS, -5_00) in open_items(town.coop).values()
+
+
+def test_at_the_counter_a_letter_asks_for_a_payout(town):
+    letter = town.json("reg", "--yes teller enrol Nia letter.html")
+    code, coop = letter["code"].encode(), town.coop
+    town.ok("reg", f"--yes call members attest_kyc {letter['member']} 1 30000 0x{'11' * 32} 0x{'33' * 32}")
+    town.ok("till", f"--yes cash in {letter['address']} 3000 R-1")
+    town.ok("till", "--yes teller call 'shares.buy 1 5'", code)
+    town.ok("till", f"--yes teller add-destination {IBAN} --name Nia", code)
+    assert "48 hours" in town.run("till", "--yes teller payout 100 --to 1014", code).text
+    coop.wait(2 * DAY)
+    assert f"bank {IBAN} (Nia)" in town.ok("till", "--yes teller payout 100 --to 1014", code)
+    assert states(coop, 1) == ["requested"]

@@ -36,8 +36,8 @@ def test_cash_is_banked_drawn_and_attested_and_an_auditor_confirms(town: Town) -
     town.ok("bank", f"-y cash bank {till} 1000 B-2")
     assert town.json("till", "cash till")["float"] == "200000"
     assert town.run("till", f"-y cash bank {till} 1000 B-3").code == Exit.REFUSED
-    Path("statement.pdf").write_text("148,000.00")
-    assert "books 148,000.00" in town.ok("bank", "-y cash attest 148000 @statement.pdf 2026-02-01T12:00")
+    Path("statement.pdf").write_text("150,000.00")  # of a day before that cash moved
+    assert "books 150,000.00" in town.ok("bank", "-y cash attest 150000 @statement.pdf 2026-02-01T12:00")
     assert "is confirmed yes" in town.ok("m4", f"-y cash confirm-attestation {bank} @statement.pdf")
 
 

@@ -58,7 +58,7 @@ CHARGE: Final = Form(
             "on",
             ("on",),
             Choice({word.replace(" ", "-"): number for number, word in Occasion.words().items()}),
-            _("when it is taken (month, year, cash-out, disbursement or exit)"),
+            _("when it is taken (month, year, cash-out, pay-out, disbursement or exit)"),
         ),
         Key(
             "amount",

@@ -105,7 +105,9 @@ def status(employer: str = "", /) -> None:
     session.terminal.show(found, "\n".join(lines) or tr(NO_EMPLOYERS))
 
 
-def write_list(employer: str, month: str, /, *, out: Path, renew: bool = False) -> None:
+def write_list(
+    employer: str, month: str, /, *, out: Path, renew: bool = False, dry_run: bool = False
+) -> None:
     """Make the deduction list of a month, unless it is on record already, and write it for the employer.
 
     Args:
@@ -113,6 +115,7 @@ def write_list(employer: str, month: str, /, *, out: Path, renew: bool = False) 
         month: As in 2027-03.
         out: The file to write: a workbook if its name ends in .xlsx, otherwise CSV.
         renew: Make the list again, from today's mandates and loans.
+        dry_run: Show what would happen, without signing or sending anything.
     """
     actor, number = open_actor(), parse_month(month)
     found, made = _fetch(actor, employer, number)
@@ -122,7 +125,10 @@ def write_list(employer: str, month: str, /, *, out: Path, renew: bool = False) 
             name=format_line(found["name"]),
             month=format_month(number),
         )
-        act(actor, (make_deduction_list.instruction(found["employer"], number),), said=said)
+        call = make_deduction_list.instruction(found["employer"], number)
+        receipt = act(actor, (call,), said=said, dry_run=dry_run)
+        if dry_run:
+            return show_receipt(receipt, actor.words)
     for __ in range(int(LIST_WAIT_SECONDS / _POLL_SECONDS)):
         if actor.client.call("bank_deductionList", employer=found["employer"], month=number)["value"][
             "isComplete"

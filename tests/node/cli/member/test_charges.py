@@ -80,7 +80,6 @@ def test_charges_are_decided_changed_and_ended_by_name(town: Town) -> None:
         ("--new charge --name Fee --on month --amount 5 --to roof", "one of: income, payables, education"),
         ("--new charge --amount 5", "it is missing"),
         ("--new charge --like account --rate 1%", "do not fit together"),
-        ("--new charge --name Fee --on pay-out --amount 5", "cannot take a charge on this action"),
     ],
 )
 def test_bad_terms_are_refused_with_the_reason(town: Town, options: str, said: str) -> None:

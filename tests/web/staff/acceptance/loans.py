@@ -119,3 +119,10 @@ def step_19_a_loan_is_rescheduled_a_repayment_reversed_and_a_loan_written_off(pe
     reverse_a_repayment(people)
     # Savings cover every loan of the sample that is late enough, so the write-off leaves no loss.
     write_off(people, ARREARS_LOAN, "Rehema Talusi").see("Taken from security 20,655.00")
+
+
+def write_off_a_loss(people):
+    """Complete step 19 in late January, when a loan that its security does not cover is late enough."""
+    for _ in range(3):
+        people.pass_days(2.7)  # Three days at once would be an outage, after which collection waits.
+    write_off(people, 10, "Wema Nakileba").see("Written off", "Still owed")

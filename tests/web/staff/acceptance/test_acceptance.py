@@ -33,7 +33,8 @@ def test_staff_and_board_run_a_coop_of_2000_members_in_the_browser(browser, tmp_
     with closing(Stage(tmp_path)) as stage:
         people = People(stage, browser)
         people.set_up(MEMBERS)
-        for _, step in sorted(STEPS.items()):
+        *earlier, last = [step for _, step in sorted(STEPS.items())]
+        for step in (*earlier, loans.write_off_a_loss, last):
             began = time.monotonic()
             step(people)
             people.put_away()

@@ -23,6 +23,7 @@ from protocol.contracts.bank.records import (
 from protocol.contracts.ledger.books import find_balance, list_balances
 from protocol.vm.records import replace, to_value
 from protocol.vm.view import View
+from tests.bench.gas_cases import Case
 from tests.protocol.founded import DAY, DOC, c, staffed
 
 SUSPENSE = Target(TargetKind.SUSPENSE)
@@ -148,3 +149,8 @@ def open_items(coop):
 
 def total(coop, account_class):
     return find_balance(list_balances(View(coop.state), 1), account_class)
+
+
+def as_job(call):
+    """Return the gas case of a call that the chain makes."""
+    return Case((call,), system="sched:bank")

@@ -16,10 +16,11 @@ from protocol.contracts.controls.errors import ControlsError
 from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.ledger.liens import LienError
 from protocol.errors import Code, Rejected
-from protocol.vm.program import literal
-from tests.bench.gas_cases import Case, by, by_both, keep_gas_case
+from protocol.vm.program import NO_ACTOR, literal
+from tests.bench.gas_cases import by, by_both, keep_gas_case
 from tests.protocol.calls import bank
 from tests.protocol.contracts.bank.banked import (
+    as_job,
     assign,
     books,
     by_two,
@@ -288,9 +289,7 @@ def test_each_method_has_a_gas_case(coop):
     number = request(coop, ann, 10_00)
     keep_gas_case(coop, by(ann, bank.remove_destination(ann.address, digest_of(ann))))
     keep_gas_case(coop, by(ann, bank.cancel_payout(ann.address, number)))
-    keep_gas_case(
-        coop, Case((bank.expire_payout(number),), (coop.running.by_name["bank"].address,), "sched:bank")
-    )
+    keep_gas_case(coop, as_job(bank.expire_payout(number, actor=NO_ACTOR)))
     keep_gas_case(coop, by(coop.bookkeeper, bank.make_payout_batch(1, literal((number,)))))
     batch, approval = make_batch(coop, number)
     keep_gas_case(coop, by_both(*two, bank.approve_payout_batch(batch, 1, 10_00)))

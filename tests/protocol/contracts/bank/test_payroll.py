@@ -18,10 +18,11 @@ from protocol.money import add_months, date_from_days, split_by_largest_remainde
 from protocol.vm.program import NO_ACTOR, literal
 from protocol.vm.records import to_value
 from protocol.vm.view import View
-from tests.bench.gas_cases import Case, by, by_both, gov, keep_gas_case
+from tests.bench.gas_cases import by, by_both, gov, keep_gas_case
 from tests.protocol.calls import bank
 from tests.protocol.contracts.bank.banked import (
     SUSPENSE,
+    as_job,
     assign,
     by_two,
     import_rows,
@@ -354,7 +355,7 @@ def test_each_method_has_a_gas_case():
     keep_gas_case(coop, by(one, bank.leave_payroll(one.address)))
     keep_gas_case(coop, by(coop.bookkeeper, bank.make_deduction_list(1, month)))
     coop.do(coop.bookkeeper, c("bank.make_deduction_list", 1, month))
-    keep_gas_case(coop, Case((bank.continue_deduction_list(1, month, actor=NO_ACTOR),), system="sched:bank"))
+    keep_gas_case(coop, as_job(bank.continue_deduction_list(1, month, actor=NO_ACTOR)))
     run_jobs(coop)
     listing, (part,) = make_list([Deduction(coop.number[one], 10)] * 10)
     keep_gas_case(coop, by_both(*two, bank.accept_schedule(1, month, 100, listing.root, 10)))
@@ -364,4 +365,4 @@ def test_each_method_has_a_gas_case():
     keep_gas_case(coop, by_both(*two, bank.close_schedule(1, month)))
     coop.do(one, c("bank.enter_schedule", 1, month, 0, rows, part.proof))
     import_rows(coop, [row(coop, 100, EMPLOYER)])
-    keep_gas_case(coop, Case((bank.distribute_payroll(1, actor=NO_ACTOR),), system="sched:bank"))
+    keep_gas_case(coop, as_job(bank.distribute_payroll(1, actor=NO_ACTOR)))

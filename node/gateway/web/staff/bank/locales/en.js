@@ -52,7 +52,7 @@ export const TEXTS = {
     'Download from {day} or earlier. Files may overlap, because an entry that has been posted is skipped.',
   'bank.known': '{count} already posted',
   'bank.leftOut': '{n} left out',
-  'bank.misdirected': 'The connector credited a payment to somebody else, but the statement names {who}.',
+  'bank.misdirected': 'The connector credited a payment to {who}, but the statement names somebody else.',
   'bank.moneyIn': 'Money in',
   'bank.moneyOut': 'Money out',
   'bank.newEntries': 'New entries',

@@ -46,7 +46,7 @@ export const TEXTS = {
   'bank.import.note': '请从{day}或更早开始下载。文件可以重叠，已入账的流水会被跳过。',
   'bank.known': '{count} 笔已入账',
   'bank.leftOut': '{n} 笔未计入',
-  'bank.misdirected': '连接器将一笔款项记给了他人，但对账单上注明的是{who}。',
+  'bank.misdirected': '连接器将一笔款项记给了{who}，但对账单上注明的是他人。',
   'bank.moneyIn': '收入',
   'bank.moneyOut': '支出',
   'bank.newEntries': '新流水',

@@ -11,7 +11,7 @@ from typing import Final
 from node.backoffice.connectors.chain import Chain, to_decimal
 from node.backoffice.connectors.database import ConnectorBook, Progress, Stage
 from node.backoffice.connectors.interface import PayingConnector, Payout, ProviderError, Purpose
-from node.backoffice.connectors.work import ConnectorWork, PayoutWork
+from node.backoffice.connectors.work import ConnectorPayout, ConnectorWork
 from node.client.json_values import to_hex
 from node.common.i18n.message import _
 from node.common.log import get_logger
@@ -31,7 +31,7 @@ class PayoutSender:
     def __init__(self, connector: PayingConnector, book: ConnectorBook, chain: Chain) -> None:
         self._connector, self._book, self._chain = connector, book, chain
 
-    def advance(self, work: ConnectorWork, one: PayoutWork, now: int) -> None:
+    def advance(self, work: ConnectorWork, one: ConnectorPayout, now: int) -> None:
         """Do what is due for a pay-out.
 
         Raises:

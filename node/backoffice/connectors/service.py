@@ -11,7 +11,7 @@ from node.backoffice.connectors.interface import Announcement, Connector, Entry,
 from node.backoffice.connectors.listener import Inbox, listen
 from node.backoffice.connectors.runner import Runner, compute_standing_path, load_health
 from node.backoffice.connectors.settings import STATE_FOLDER, BankSettings
-from node.backoffice.connectors.work import ConnectorWork, PayoutWork
+from node.backoffice.connectors.work import ConnectorPayout, ConnectorWork
 from node.common.failure import Failure, slug_of
 from protocol.crypto import SecretKey
 
@@ -68,7 +68,7 @@ class AccountStatus(NamedTuple):
     warnings: dict[str, str]
     refused: list[tuple[Entry, str]]
     unconfirmed: list[tuple[Announcement, int]]
-    unknown: list[PayoutWork]
+    unknown: list[ConnectorPayout]
 
 
 def list_statuses(settings: BankSettings, chain: Chain) -> list[AccountStatus]:

@@ -12,7 +12,7 @@ class _Form(msgspec.Struct, rename="camel"):
     pass
 
 
-class PayoutWork(_Form):
+class ConnectorPayout(_Form):
     """A pay-out that the connector may send, or has sent.
 
     `claim` is empty until a connector marks it as sent. `phone` is empty once it must not be sent any more,
@@ -47,5 +47,5 @@ class ConnectorWork(_Form):
     start_day: int
     members: int
     held: int
-    payouts: list[PayoutWork]
+    payouts: list[ConnectorPayout]
     prompts: list[PromptWork]

@@ -4,7 +4,7 @@ from typing import Annotated, Any, Final
 
 import msgspec
 
-from node.backoffice.connectors.work import PAYOUTS_MAX, ConnectorWork, PayoutWork, PromptWork
+from node.backoffice.connectors.work import PAYOUTS_MAX, ConnectorPayout, ConnectorWork, PromptWork
 from node.backoffice.directory.reading import Files
 from node.client.account_numbers import check_mpesa_number
 from node.client.json_values import choice_json, parse_network_address, record_json, to_hex
@@ -35,7 +35,7 @@ PROMPT_AMOUNT_MAX: Final = 250_000
 """The most shillings that M-Pesa takes in one payment."""
 
 
-class WorkParams(Params):
+class ConnectorWorkParams(Params):
     """A connector, and the name of its linked account."""
 
     address: AddressParam
@@ -94,12 +94,12 @@ def _find_phone(files: Files | None, payout: Payout) -> str:
 
 def _list_payouts(
     call: Call, view: View, account: int, terms: AccountTerms, sent_today: int
-) -> list[tuple[Address, PayoutWork]]:
+) -> list[tuple[Address, ConnectorPayout]]:
     """List what a connector has sent and what it may send, each with the account of its member."""
-    files, sent, ready = call.service.directory.open_files(view), [], list[tuple[Address, PayoutWork]]()
+    files, sent, ready = call.service.directory.open_files(view), [], list[tuple[Address, ConnectorPayout]]()
     for number, payout in list_under_way(view):
         claimed = SENT_PAYOUTS.get(view, SENT_PAYOUTS.key(number))
-        work = PayoutWork(number, str(payout.amount), "ready", "", payout.changed, "")
+        work = ConnectorPayout(number, str(payout.amount), "ready", "", payout.changed, "")
         if claimed is not None and payout.account == account:
             is_sent = payout.state == PayoutState.SENT
             phone = _find_phone(files, payout) if is_sent else ""
@@ -119,7 +119,7 @@ def _list_payouts(
     return [*sent, *ready]
 
 
-async def get_work(call: Call, params: WorkParams) -> ConnectorWork:
+async def get_work(call: Call, params: ConnectorWorkParams) -> ConnectorWork:
     """Tell a connector what there is to do. The access log records whose phone numbers it gets."""
     key = parse_network_address(params.address, call.facts.hrp)
     with call.view() as view:
@@ -194,7 +194,7 @@ async def list_connectors(call: Call, params: NoParams) -> list[ConnectorForm]:
 METHODS: tuple[Method[Any], ...] = (
     Method(
         "bank_getConnectorWork",
-        WorkParams,
+        ConnectorWorkParams,
         ConnectorWork,
         "For a connector: its account, the pay-outs that it may send or has sent, and members' prompts.",
         get_work,

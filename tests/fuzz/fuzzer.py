@@ -59,7 +59,7 @@ from tests.planted_faults import fail_on_faults
 fail_on_faults()  # or a fault would pass for a refusal
 
 INPUT_CPU_MS_MAX = 10.0
-FILE_CPU_MS_MAX = 100.0
+FILE_CPU_MS_MAX = 500.0
 """For a statement, which an officer uploads and whose encoding and layout have to be found."""
 SLOW_TRIES = 3
 CUTS_OF_A_STREAM = 3

@@ -1,5 +1,6 @@
 """Two co-ops that differ only in Bo's private data give everybody else the same answers and simulations."""
 
+import dataclasses
 import itertools
 import re
 import time
@@ -152,6 +153,7 @@ def make_params(village: Village, tx_id: str) -> dict[str, dict[str, Any]]:
         "backup_findAccounts": {"officer": bo, "members": [BO_MEMBER]},
         "backup_findErased": {"officer": bo, "registrar": bo, "commitments": [to_hex(digest)]},
         "bank_checkStatement": {"request": 1, "files": [to_hex(digest)]},
+        "bank_getTokenWork": {"address": bo, "name": "usdc", "senders": []},
         "bank_previewAssignment": {"item": 1, "targets": [{"to": f"M{BO_MEMBER}"}]},
         "bank_previewStatement": {"account": 1, "files": [to_hex(digest)]},
         "claim_prepare": {"key": to_hex(key.public_key), "member": BO_MEMBER},
@@ -282,6 +284,7 @@ def observe(folder: Path, secrets: Secrets) -> Seen:
                     seen.by_bo[name] = ask(village, "bo", name, params)
             for name, call, is_about_bo in list_calls(village):
                 tx = build_transaction(village.chain.genesis, demo_address("ada"), (call,), 200_000)
+                tx = dataclasses.replace(tx, sequence=1)  # the length of a random nonce changes the gas
                 answer = ask(village, "ada", "tx_simulate", {"tx": to_hex(tx.encode())})
                 # The gas of Ada's own business depends on how much of a product's totals is left to settle.
                 seen.simulated[name] = answer if is_about_bo else re.sub(r'"gas":\d+', "", answer)

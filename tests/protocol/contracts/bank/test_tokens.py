@@ -1,12 +1,14 @@
 """Token accounts: only members link one, and neither a sender's claim nor a connector can do harm alone."""
 
+from dataclasses import replace
+
 import pytest
 
 from protocol.contracts.bank.errors import BankError
 from protocol.contracts.bank.records import AccountKind
 from protocol.contracts.bank.tokens import SENDERS_MAX, TOKEN_DECIMALS_MAX, TokenError
 from protocol.vm.records import to_value
-from tests.bench.gas_cases import by, gov, keep_gas_case
+from tests.bench.gas_cases import by, gov, keep_gas_case, prepare, run_case
 from tests.protocol.calls import bank
 from tests.protocol.contracts.bank.banked import banked, make_statement, row, terms_of
 from tests.protocol.founded import DAY, c
@@ -58,7 +60,12 @@ def test_nothing_but_a_members_vote_turns_tokens_on():
     ],
 )
 def test_an_address_is_linked_once_and_for_a_token_that_can_pay_every_amount(coop, changes, accounts):
-    coop.decide("ordinary", c("bank.link_token_account", *describe("second", **changes)))
+    terms = describe("second", **changes)
+    outcome, _ = run_case(
+        *prepare(replace(gov(bank.link_token_account(*terms)), contracts=coop.running), coop)
+    )
+    assert outcome.code == (0 if accounts == 3 else TokenError.TOKEN_TERMS)
+    coop.decide("ordinary", c("bank.link_token_account", *terms))
     assert count_accounts(coop) == accounts
 
 

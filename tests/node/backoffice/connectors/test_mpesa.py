@@ -85,7 +85,7 @@ def test_validation_rejects_only_a_mistyped_reference(machine):
     assert (free(coop, 34), total(coop, 2180)) == (5_00, 10_00)
 
 
-def test_no_name_or_number_of_a_payer_is_kept(machine, capsys):
+def test_no_name_or_number_of_a_payer_is_kept(machine, logged):
     coop, daraja = machine.town.coop, machine.daraja
     daraja.pay_in("XCC0000001", "5", "734567")
     daraja.plans.append(Plan(None, answer=(400, "400.002.02"), callback=None))
@@ -93,7 +93,7 @@ def test_no_name_or_number_of_a_payer_is_kept(machine, capsys):
     settle(machine)
     assert [item.target.number for item in coop.ask("bank", "open_items", 1, None)] == [0]
     kept = b"".join(path.read_bytes() for path in (machine.home / "connector-state").iterdir())
-    said = "".join(capsys.readouterr()) + machine.coopd("bank status").text
+    said = repr(logged) + machine.coopd("bank status").text
     assert "XCC0000001" in said
     for secret in ("WANJIKU", "722000126", phone_of(33), "254700000000", "734567"):
         assert secret not in said and secret.encode() not in kept

@@ -10,7 +10,7 @@ from typing import Final, NamedTuple
 from node.backoffice.payroll.staff_numbers import fold_staff_number, is_staff_number
 from node.client.lists.amounts import Amounts
 from node.client.lists.headings import Ranks, find_column, load_sheets, names_currency, split_heading
-from node.client.lists.list_file import HEAD_ROWS
+from node.client.lists.list_file import HEAD_ROWS, check_amount_heading
 from node.client.transactions import Asset
 from node.common.amounts import format_amount
 from node.common.i18n.message import Message, _
@@ -79,18 +79,11 @@ def read_schedule(name: str, data: bytes, asset: Asset) -> tuple[list[Deduction]
 
 def _find_layout(sheet: Sheet, asset: Asset) -> _Layout | None:
     for at, row in enumerate(sheet.rows[:HEAD_ROWS]):
-        headings = [split_heading(show(cell)) for cell in row]
-        names = [name for name, __ in headings]
+        names = [split_heading(show(cell))[0] for cell in row]
         staff = find_column(names, _STAFF)
         if staff is None or (amount := _find_amounts(names)) is None:
             continue
-        if not names_currency(headings[amount][1], asset):
-            text = _(
-                "its amounts are headed {heading}, but they must be in {currency}",
-                heading=repr(printable(show(row[amount]))),
-                currency=asset.symbol,
-            )
-            raise Unreadable("file.kind", text)
+        check_amount_heading(show(row[amount]), asset)
         return _Layout(at, staff, amount, find_column(names, _NAME), find_column(names, _CURRENCY))
     return None
 

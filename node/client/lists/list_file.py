@@ -119,20 +119,24 @@ def _find_list(sheets: list[Sheet], asset: Asset) -> tuple[Sheet, _Layout]:
     return found[0]
 
 
+def check_amount_heading(heading: str, asset: Asset) -> None:
+    """Refuse a file whose column of amounts is headed with another currency."""
+    if not names_currency(split_heading(heading)[1], asset):
+        text = _(
+            "its amounts are headed {heading}, but they must be in {currency}",
+            heading=repr(printable(heading)),
+            currency=asset.symbol,
+        )
+        raise Unreadable("file.kind", text)
+
+
 def _find_layout(sheet: Sheet, asset: Asset) -> _Layout | None:
     for at, row in enumerate(sheet.rows[:HEAD_ROWS]):
-        headings = [split_heading(show(cell)) for cell in row]
-        names = [name for name, __ in headings]
+        names = [split_heading(show(cell))[0] for cell in row]
         payee, amount = find_column(names, _PAYEE), find_column(names, _AMOUNT)
         if payee is None or amount is None:
             continue
-        if not names_currency(headings[amount][1], asset):
-            text = _(
-                "its amounts are headed {heading}, but they must be in {currency}",
-                heading=repr(printable(show(row[amount]))),
-                currency=asset.symbol,
-            )
-            raise Unreadable("file.kind", text)
+        check_amount_heading(show(row[amount]), asset)
         return _Layout(at + 1, payee, amount, find_column(names, _CURRENCY), names[payee] not in _OF_ACCOUNTS)
     is_bare = sheet.rows and len(sheet.rows[0]) == 2 and numbers.is_number(sheet.rows[0][1])
     return _Layout(0, 0, 1) if is_bare and is_address(show(sheet.rows[0][0])) else None

@@ -1,8 +1,9 @@
-"""Atomic, durable writes of files, and secure erasure.
+"""Atomic, durable writes of files, secure erasure, and the lock of a folder.
 
 All files have mode 0600. A failure raises `OSError`; the caller explains what it means.
 """
 
+import fcntl
 import os
 import stat
 from collections.abc import Iterator
@@ -102,6 +103,20 @@ def sync(path: Path) -> None:
     handle = os.open(path, os.O_RDONLY | os.O_CLOEXEC)
     try:
         os.fsync(handle)
+    finally:
+        os.close(handle)
+
+
+@contextmanager
+def lock_folder(folder: Path, refusal: Exception) -> Iterator[None]:
+    """Keep other processes from locking a folder; raises `refusal` if one has it already."""
+    handle = os.open(folder, os.O_RDONLY | os.O_CLOEXEC)
+    try:
+        try:
+            fcntl.flock(handle, fcntl.LOCK_EX | fcntl.LOCK_NB)
+        except BlockingIOError:
+            raise refusal from None
+        yield
     finally:
         os.close(handle)
 

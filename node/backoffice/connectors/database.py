@@ -3,8 +3,6 @@
 Each method is one transaction, and is durable when it returns. The listener's threads use it too.
 """
 
-import fcntl
-import os
 import secrets
 import sqlite3
 import threading
@@ -18,6 +16,7 @@ from typing import Final, NamedTuple
 
 from node.backoffice.connectors.interface import Announcement, Entry, Outcome, Payout, Purpose, Status
 from node.common.errors import OperationError, disk_errors
+from node.common.files import lock_folder
 from node.common.i18n.message import _
 from node.common.i18n.shared_messages import SENTENCE_ABOUT
 from protocol.contracts.bank.connector_records import CLAIM_BYTES
@@ -277,7 +276,7 @@ def open_books(
             with disk_errors("connector.disk", _("open the connector's directory")):
                 folder.mkdir(0o700, exist_ok=True)
                 if not is_shared:
-                    _claim(folder, stack)
+                    stack.enter_context(lock_folder(folder, _already_running(folder)))
             db = stack.enter_context(closing(sqlite3.connect(path, check_same_thread=False)))
             db.executescript(_SCHEMA)
             yield {account: ConnectorBook(db, lock, account) for account in accounts}
@@ -290,15 +289,10 @@ def open_books(
         ) from failure
 
 
-def _claim(folder: Path, stack: ExitStack) -> None:
-    handle = os.open(folder, os.O_RDONLY | os.O_CLOEXEC)
-    stack.callback(os.close, handle)
-    try:
-        fcntl.flock(handle, fcntl.LOCK_EX | fcntl.LOCK_NB)
-    except BlockingIOError:
-        raise OperationError(
-            "connector.running",
-            _("A connector is already running."),
-            _("another process is using {folder}.", folder=folder),
-            _("check its status: coopd bank status"),
-        ) from None
+def _already_running(folder: Path) -> OperationError:
+    return OperationError(
+        "connector.running",
+        _("A connector is already running."),
+        _("another process is using {folder}.", folder=folder),
+        _("check its status: coopd bank status"),
+    )

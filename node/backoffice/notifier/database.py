@@ -5,9 +5,7 @@ address, such as a warning to an address that is being replaced, is kept whole, 
 is overwritten. A change is on disk when `with book.db:` ends.
 """
 
-import fcntl
 import hmac
-import os
 import secrets
 import sqlite3
 from collections.abc import Callable, Collection, Iterable, Iterator
@@ -18,7 +16,7 @@ from typing import Any, Final, NamedTuple
 
 from node.backoffice.notifier.templates import Notification
 from node.common.errors import OperationError, disk_errors
-from node.common.files import write_new
+from node.common.files import lock_folder, write_new
 from node.common.i18n.message import _
 from node.common.i18n.shared_messages import SENTENCE_ABOUT
 from node.wallet.notice_links import LINK_NAME_BYTES
@@ -394,7 +392,8 @@ def open_notice_book(folder: Path, *, is_copy: bool = False, is_shared: bool = F
         with ExitStack() as stack:
             with disk_errors("notify.disk", _("open the notifier's directory")):
                 if not (is_copy or is_shared):
-                    _claim(folder, stack)
+                    folder.mkdir(0o700, exist_ok=True)
+                    stack.enter_context(lock_folder(folder, _already_running(folder)))
                     if not path.exists():
                         with suppress(FileExistsError):
                             write_new(key_path, generate_key().reveal())
@@ -412,19 +411,13 @@ def open_notice_book(folder: Path, *, is_copy: bool = False, is_shared: bool = F
         raise _damaged(str(path), str(failure)) from failure
 
 
-def _claim(folder: Path, stack: ExitStack) -> None:
-    folder.mkdir(0o700, exist_ok=True)
-    handle = os.open(folder, os.O_RDONLY | os.O_CLOEXEC)
-    stack.callback(os.close, handle)
-    try:
-        fcntl.flock(handle, fcntl.LOCK_EX | fcntl.LOCK_NB)
-    except BlockingIOError:
-        raise OperationError(
-            "notify.running",
-            _("A notifier is already running."),
-            _("another process is using {folder}.", folder=folder),
-            _("check its status: coopd notify status"),
-        ) from None
+def _already_running(folder: Path) -> OperationError:
+    return OperationError(
+        "notify.running",
+        _("A notifier is already running."),
+        _("another process is using {folder}.", folder=folder),
+        _("check its status: coopd notify status"),
+    )
 
 
 def _load_key(path: Path) -> SecretKey:

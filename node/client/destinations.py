@@ -60,7 +60,7 @@ class Destination(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
         Raises:
             BadInput: payout.account_details.
         """
-        if kind not in NUMBER_CHECKS:
+        if (kind := kind.lower().replace("-", "")) not in NUMBER_CHECKS:
             raise refuse_number(_("the kind must be one of {kinds}.", kinds=", ".join(NUMBER_CHECKS)))
         number, has_bank = NUMBER_CHECKS[kind](number), bool(bank.strip())
         if kind == "bank" and not has_bank and not is_iban(number):

@@ -244,7 +244,7 @@ def add_destination(
         dry_run: Show what would happen, without signing or sending anything.
     """
     wanted, sender = (
-        Destination.make(kind.lower().replace("-", ""), number, holder, bank),
+        Destination.make(kind, number, holder, bank),
         TerminalSender(dry_run=dry_run),
     )
     letter = _prompt_letter(sender, member)

@@ -156,7 +156,7 @@ def add(
         bank: BIC or national bank code; an account number that is no IBAN needs it.
         dry_run: Show what would happen, without signing or sending anything.
     """
-    wanted, actor = Destination.make(kind.lower().replace("-", ""), number, holder, bank), open_actor()
+    wanted, actor = Destination.make(kind, number, holder, bank), open_actor()
     calls, said = read_addition(actor, actor.address, wanted)
     show_receipt(act(actor, tuple(calls), dry_run=dry_run, said=said), actor.words)
 

@@ -72,6 +72,8 @@ def fill(entry: Entry, language: str, params: dict[str, object]) -> Text:
         why = _ONLY_RULE if params.get("actual") in _NONE else _ONLY_ACTUAL
     lines = (entry.what, why, entry.fix)
     values = dict(params)
+    if why == _ONLY_RULE and "detail" in params:
+        values.setdefault("rule", params["detail"])  # A refused query has its rule as the detail.
     if "detail" in params and language != ENGLISH:
         values["detail"] = _translate_detail(as_message(params["detail"]), language)
     return Text(*(_fill_line(line, values).render(language) for line in lines))

@@ -128,3 +128,4 @@ def test_the_preview_is_the_schedule_that_is_granted(town):
         with pytest.raises(Failure) as refused:
             ask(town, "loan_officer", "staff_previewSchedule", loan=loan, rows=rows)
         assert slug_of(refused.value) == slug
+        assert str(refused.value.why).startswith("Rule lending.")

@@ -29,7 +29,7 @@ export async function load([named]) {
 
 function portfolio({ loans, principal, bands }) {
   const atRisk = total(bands.slice(1).map((band) => band.principal));
-  const basisPoints = BigInt(principal) ? Number((atRisk * 10_000n) / BigInt(principal)) : 0;
+  const basisPoints = BigInt(principal) ? Math.round(Number((atRisk * 10n ** 10n) / BigInt(principal)) / 1e6) : 0;
   return [
     t('loans.portfolio', { n: formatNumber(loans), sum: price(principal) }),
     ' ',

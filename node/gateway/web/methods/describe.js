@@ -67,6 +67,8 @@ async function loadCall(call, next, isPast) {
 
 /** The sentence with its gaps still open. */
 function template({ name, values }, isDone) {
+  if (name === 'assets.set_cashier' && !BigInt(values.floatLimit) && !BigInt(values.dailyLimit))
+    return t(isDone ? 'form.removedTeller' : 'form.removeTeller', { cashier: '{cashier}' });
   const names = Object.fromEntries(Object.keys(values).map((key) => [key, () => `{${key}}`]));
   return sentence({ name, values }, { names, isDone });
 }

@@ -31,6 +31,8 @@ export const TEXTS = {
   'form.otherAction': 'Other action',
   'form.paper': 'property on paper',
   'form.remove': 'Remove last',
+  'form.removeTeller': 'Remove {cashier} as a teller.',
+  'form.removedTeller': 'Removed {cashier} as a teller.',
   'form.replace': 'Change the loan product “{name}”.',
   'form.replaced': 'Changed the loan product “{name}”.',
   'form.seconds': '{n} seconds',

@@ -31,6 +31,8 @@ export const TEXTS = {
   'form.otherAction': '其他事项',
   'form.paper': '文件写明的财物',
   'form.remove': '去掉最后一项',
+  'form.removeTeller': '免去 {cashier} 的出纳职务。',
+  'form.removedTeller': '已免去 {cashier} 的出纳职务。',
   'form.replace': '修改贷款产品“{name}”。',
   'form.replaced': '已修改贷款产品“{name}”。',
   'form.seconds': '{n} 秒',

@@ -7,7 +7,7 @@ import { date, t } from '../../i18n.js';
 import { me } from '../../me.js';
 import { call } from '../../rpc.js';
 import { sha256 } from '../../sha256.js';
-import { findOwnCopyRoute } from '../bank/own_copy.js';
+import { findApprovalRoute } from '../bank/approval_routes.js';
 import { banner } from '../parts.js';
 import { loadPeople, personText } from '../people.js';
 import { OUTCOME_TONES } from './queue.js';
@@ -121,10 +121,10 @@ export function actionButtons(open, describe) {
     approve: failure ? 'approveAnyway' : isCount(item) ? 'approve.count' : 'approve',
     reject: item.maker === me.address ? 'cancel' : 'reject',
   };
-  const ownCopy = findOwnCopyRoute(item.told?.calls ?? []);
+  const [route, label] = findApprovalRoute(item.told?.calls ?? []) ?? [];
   const offer = (action) =>
-    action === 'approve' && ownCopy
-      ? h('a.button.main', { href: `#${ownCopy}` }, t('approvals.do.checkCopy'))
+    action === 'approve' && route
+      ? h('a.button.main', { href: `#${route}` }, t(`approvals.do.${label}`))
       : signButton(
           t(`approvals.do.${labels[action] ?? action}`),
           () => perform(action, item, describe),

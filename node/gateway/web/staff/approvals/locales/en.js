@@ -23,6 +23,7 @@ export const TEXTS = {
   'approvals.do.approve.count': 'Confirm the count',
   'approvals.do.approveAnyway': 'Approve anyway',
   'approvals.do.checkCopy': 'Check against your own copy',
+  'approvals.do.checkPayouts': 'Check the pay-outs',
   'approvals.do.cancel': 'Withdraw the request',
   'approvals.do.escalate': 'Ask another officer to count',
   'approvals.do.reject': 'Decline',

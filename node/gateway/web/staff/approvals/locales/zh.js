@@ -23,6 +23,7 @@ export const TEXTS = {
   'approvals.do.approve.count': '确认已点清',
   'approvals.do.approveAnyway': '仍然同意',
   'approvals.do.checkCopy': '用自己的文件核对',
+  'approvals.do.checkPayouts': '核对付款明细',
   'approvals.do.cancel': '撤回申请',
   'approvals.do.escalate': '请他人复点',
   'approvals.do.reject': '否决',

@@ -1,13 +1,16 @@
 """The worked example mobile-money-day, and the commands by which officers look after a connector."""
 
 from protocol.contracts.bank.records import TargetKind
+from protocol.contracts.bank.references import format_reference
 from tests.node.backoffice.connectors.daraja import B2C, serve_daraja
 from tests.node.backoffice.connectors.machine import make_mpesa_machine
 from tests.node.backoffice.connectors.mobile_money_day import (
     BOOKKEEPER,
     CASE,
     FOLDER,
+    START,
     TREASURER,
+    cents,
     check_end,
     free,
     phone_of,
@@ -16,6 +19,7 @@ from tests.node.backoffice.connectors.mobile_money_day import (
     state_of,
     total,
 )
+from tests.protocol.founded import DAY
 
 
 def saved(coop):
@@ -52,6 +56,17 @@ def test_the_day_ends_with_every_figure_of_the_example(machine):
     settle(machine)
     check_end(coop)
     assert machine.status()["held"] == 0
+
+
+def test_the_statement_knows_a_payment_by_its_receipt_and_warns_if_it_went_to_somebody_else(machine):
+    machine.daraja.list_payment("XCA0000001", "2240.00", format_reference("M", 33))
+    machine.round(60)
+    assert free(machine.town.coop, 33) == cents(START["members"]["33"]["free"]) + 2_240_00
+    machine.town.coop.wait(DAY)
+    line = f"bank import paybill {FOLDER / 'statement.csv'} --dry-run"
+    preview = machine.town.json(BOOKKEEPER, line)
+    assert (preview["known"], [one["member"] for one in preview["misdirected"]]) == (1, [33])
+    assert "to member 33, but its reference names somebody else" in machine.town.ok(BOOKKEEPER, line)
 
 
 def test_officers_appoint_release_and_revoke_by_commands(paybill_town, tmp_path):

@@ -4,6 +4,7 @@ from datetime import date
 
 import pytest
 
+from tests.node.backoffice.importer.parsing.test_workbooks import write_xls
 from tests.node.client.statements.samples import SAMPLES
 from tests.node.client.statements.written import find_problem, list_entries, read, read_one, write_workbook
 
@@ -132,6 +133,18 @@ def test_each_sheet_of_a_workbook_is_a_statement_and_none_is_passed_over():
     found = read(write_workbook(Notes=[("Printed by the bank",)], March=rows, April=rows))
     assert (found.problems, [str(one.credits) for one in found.statements]) == ((), ["0.3", "0.3"])
     assert find_problem(write_workbook(March=rows, More=rows[1:])).startswith("columns: sheet 'More', row 1")
+
+
+def test_a_workbook_in_the_old_xls_format_gives_the_same_entries(tmp_path):
+    rows = [
+        ["Statement of account"],
+        HEAD.strip().split(","),
+        [date(2027, 3, 4), "Ann", None, 1200.5, 1300.5],
+        [date(2027, 3, 15), "Rent", 30, None, 1270.5],
+    ]
+    write_xls(tmp_path / "statement", {"March": rows})
+    content = (tmp_path / "statement").read_bytes()
+    assert (list_entries(content), read_one(content).balanced) == (BOTH, True)
 
 
 def test_dates_that_a_spreadsheet_has_converted_in_part_are_refused():

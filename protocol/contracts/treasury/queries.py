@@ -47,7 +47,7 @@ from protocol.vm.kinds import Integer
 from protocol.vm.records import AtMost, Inline, Record
 from protocol.vm.values import After, Amount, AssetId, Balance, Page, Uint16
 
-CASH: Final = (Chart.BANK, Chart.CASH)
+CASH: Final = (Chart.BANK, Chart.CASH, Chart.IN_TRANSIT)
 
 _AFTER_OR_0: Final = "the last of the previous page; 0: from the start"
 

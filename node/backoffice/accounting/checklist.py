@@ -77,7 +77,7 @@ def list_unreconciled(view: View, asset: int, day: int) -> list[AccountStatus]:
     return [
         one
         for one in list_statuses(view, asset)
-        if one.day < day or (one.reconciliation is not None and one.reconciliation.difference)
+        if one.lacks_statement(day) or (one.reconciliation is not None and one.reconciliation.difference)
     ]
 
 

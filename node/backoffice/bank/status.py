@@ -24,9 +24,15 @@ class AccountStatus(NamedTuple):
         """Return the last day that was reconciled, or else the start day."""
         return self.terms.start_day if self.reconciliation is None else self.reconciliation.day
 
+    def lacks_statement(self, day: int) -> bool:
+        """Return whether it still has to be reconciled up to a day. A closed and empty one never has to."""
+        newest = self.reconciliation
+        is_empty = newest is not None and newest.bank == newest.books == 0
+        return self.day < day and not (self.terms.is_closed and is_empty)
+
     def is_overdue(self, today: int) -> bool:
         """Return whether members should be warned."""
-        return today - self.day > RECONCILIATION_DAYS_MAX
+        return self.lacks_statement(today - RECONCILIATION_DAYS_MAX)
 
 
 def list_statuses(view: View, asset: int | None = None) -> list[AccountStatus]:

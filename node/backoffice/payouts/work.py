@@ -113,6 +113,7 @@ def list_work(view: View, files: Files | None, now: int, utc_offset_seconds: int
             read_line(number, row, terms)
             for number, row in loose
             if row.state == PayoutState.REQUESTED and (row.kind, row.asset) == (terms.kind, terms.asset)
+            if not terms.is_closed
         ]
         own = [
             OpenBatch(

@@ -15,6 +15,7 @@ from node.backoffice.terms.notation import (
     Unreadable,
     Values,
     Words,
+    YesNo,
     read_text,
 )
 from node.backoffice.terms.products import CURRENCY
@@ -163,6 +164,7 @@ ACCOUNT: Final = Form(
             Words(),
             _("columns of the CSV file of pay-outs; empty: the usual file"),
         ),
+        Key("closed", ("is_closed",), YesNo(), _("the co-op no longer uses it for payments")),
     ),
     title=_("bank account", "form"),
     set_by="bank.change_account",

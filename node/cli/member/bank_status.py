@@ -2,6 +2,7 @@
 
 from typing import Any, Final
 
+from node.backoffice.bank.status import AccountStatus
 from node.cli.member.actor import Actor, open_actor
 from node.cli.member.bank_connectors import request_prompt
 from node.cli.member.bank_output import NO_ACCOUNTS, format_signed
@@ -90,13 +91,12 @@ def _verify(actor: Actor, said: dict[str, Any]) -> dict[str, Any]:
         reconciliation = decode_row(RECONCILIATIONS, proven) if proven else None
     session.home.save_epochs(epochs)
     today = compute_day(header.time_ms // 1_000, actor.genesis.utc_offset_seconds)
-    age = today - (terms.start_day if reconciliation is None else reconciliation.day)
     return {
         "account": number,
         "name": terms.name,
         "kind": said["kind"],
         "asset": terms.asset,
-        "isOverdue": said["isOverdue"] or age > RECONCILIATION_DAYS_MAX,
+        "isOverdue": said["isOverdue"] or AccountStatus(number, terms, reconciliation).is_overdue(today),
         "reconciliation": record_json(reconciliation, session.home.chain().hrp),
         "proven": True,
     }

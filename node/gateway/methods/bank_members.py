@@ -103,7 +103,7 @@ async def get_references(call: Call, params: ReferencesParams) -> PaymentReferen
             for letter, kind, number, name in _walk_targets(view, member)
             if number <= NUMBER_MAX
         ]
-    return PaymentReferences(list(map(_name_account, accounts)), references)
+    return PaymentReferences([_name_account(one) for one in accounts if not one.terms.is_closed], references)
 
 
 def _walk_targets(view: View, member: int) -> Iterator[tuple[str, str, int, str]]:

@@ -30,7 +30,7 @@ from protocol.contracts.bank.payout_records import (
     get_payout,
     list_under_way,
 )
-from protocol.contracts.bank.records import ACCOUNTS
+from protocol.contracts.bank.records import list_channels
 from protocol.contracts.bank.references import format_reference
 from protocol.contracts.directory.entries import find_entry
 from protocol.contracts.directory.records import EntryKind
@@ -132,7 +132,7 @@ async def list_payouts(call: Call, params: PayoutOwnerParams) -> MemberPayouts:
         files = call.service.directory.open_files(view)
         listed = [] if files is None else files.list_destinations(owner)
         details: dict[bytes, Destination] = {one.compute_digest(owner): one for one in listed}
-        channels = dict.fromkeys([(row.terms.kind, row.terms.asset) for _, row in ACCOUNTS.scan(view)])
+        channels = list_channels(view)
         signed = [(DESTINATIONS.parts(key)[1], row) for key, row in DESTINATIONS.scan(view, owner)]
         recent = deque(PAYOUTS.scan_index(view, BY_OWNER, owner), RECENT_PAYOUTS)
         rows = dict(list_under_way(view, owner)) | {number: get_payout(view, number) for _, number in recent}

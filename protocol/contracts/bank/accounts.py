@@ -122,7 +122,10 @@ def create_account(ctx: Context, terms: AccountTerms) -> int:
     zh="修改{account}号银行账户{name}的条款",
 )
 def change_account(ctx: Context, account: AccountId, terms: Inline[AccountTerms]) -> AccountId:
-    """Change the name, numbers, opening balance, rules or limits of a linked account; returns its number."""
+    """Change the name, numbers, opening balance, rules or limits of a linked account, or close it.
+
+    Returns its number.
+    """
     linked = get_linked(ctx.view, account)
     old = linked.terms
     fixed = replace(terms, kind=old.kind, asset=old.asset, custodian=old.custodian, start_day=old.start_day)

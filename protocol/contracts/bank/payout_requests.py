@@ -29,7 +29,7 @@ from protocol.contracts.bank.payout_records import (
     get_payout,
     list_under_way,
 )
-from protocol.contracts.bank.records import ACCOUNTS, ID, AccountKind
+from protocol.contracts.bank.records import ID, AccountKind, list_channels
 from protocol.contracts.bank.references import NUMBER_MAX, format_reference
 from protocol.contracts.charging.actions import check_accepted, quote_charges, reserve_charges
 from protocol.contracts.charging.records import Occasion
@@ -140,7 +140,7 @@ def count_up(view: View, field: str) -> int:
 
 def _check_channel(view: View, kind: int, asset: int, amount: int) -> None:
     unit = 10 ** get_moving(view, asset).decimals
-    if not any((row.terms.kind, row.terms.asset) == (kind, asset) for _, row in ACCOUNTS.scan(view)):
+    if (kind, asset) not in list_channels(view):
         fail(PayoutError.NO_CHANNEL, "bank.channel", None, AccountKind.words()[kind])
     if kind == AccountKind.MPESA and amount % unit:
         fail(PayoutError.WHOLE_UNITS, "bank.whole_units", unit, amount)

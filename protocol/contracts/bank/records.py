@@ -85,6 +85,7 @@ class AccountTerms(Record):
     payout_columns: Annotated[
         str, Text("columns", 256), "of the bank's file of pay-outs; empty: the usual"
     ] = ""
+    is_closed: Annotated[bool, "it is no longer offered for payments or pay-outs"] = False
 
 
 class LinkedAccount(Record):
@@ -222,6 +223,12 @@ RECONCILIATIONS: Final = Table(
     ID, 13, "reconciliation", (_ACCOUNT_KEY,), Reconciliation, doc="The reconciliation of the latest day."
 )
 PAST_RECONCILIATIONS: Final = Table(ID, 14, "past_reconciliation", (_ACCOUNT_KEY, _BATCH_KEY), Reconciliation)
+
+
+def list_channels(view: View) -> list[tuple[int, int]]:
+    """List the kinds of destination, each with a currency, to which an open account can pay."""
+    terms = [row.terms for _, row in ACCOUNTS.scan(view)]
+    return list(dict.fromkeys([(one.kind, one.asset) for one in terms if not one.is_closed]))
 
 
 def get_linked(view: View, account: int) -> LinkedAccount:

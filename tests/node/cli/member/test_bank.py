@@ -43,6 +43,7 @@ from tests.node.cli.member.bank_town import (  # noqa: F401
     town,
 )
 from tests.protocol.contracts.bank.paying_out import add_destination, money, request, send_batch, states
+from tests.protocol.founded import DAY
 from tests.protocol.ledger_world import person
 
 # ruff: noqa: F811
@@ -413,6 +414,22 @@ def test_the_board_links_an_account_from_a_file_and_changes_its_rules(town):
     )
 
 
+def test_a_closed_account_takes_no_payments_and_needs_statements_until_it_is_empty(april):
+    coop = april.coop
+    assert add_destination(coop, member(12)).code == 0
+    coop.wait(3 * DAY)
+    closing = april.file("d0", "approvals request --change 'account main' --closed true")
+    april.ok("d1", f"--yes approvals approve {closing}")
+    assert april.json(name_of(12), "bank pay-in")["accounts"] == []
+    with pytest.raises(AssertionError, match=r"bank\.channel"):
+        request(coop, member(12), 10_00)
+    go_to(coop, "2027-06-01")
+    post(april, write_table("fee.csv", (30, "-1.00", "fee")))
+    assert "Warning" in april.ok(name_of(12), "bank status")
+    post(april, write_table("last.csv", (31, "-19999.00", "to the new bank"), opening="19999.00"))
+    assert "Warning" not in april.ok(name_of(12), "bank status")
+
+
 def test_indicators_and_checklists_show_the_reconciliation_and_count_cash_in_transit(april):
     def look():
         with april.chain.store.view() as state:
@@ -436,6 +453,13 @@ def test_indicators_and_checklists_show_the_reconciliation_and_count_cash_in_tra
         0,
         "2210781",
     )
+
+
+def test_cash_that_a_teller_has_banked_stays_cash_in_the_cash_flow_statement(april):
+    before = april.coop.ask("treasury", "cash_flow", 1, 202704, 202704)
+    bank_cash(april.coop, 3_000_00)
+    assert total(april.coop, 1030) == 3_000_00
+    assert april.coop.ask("treasury", "cash_flow", 1, 202704, 202704).assets == before.assets
 
 
 def test_a_member_sees_their_own_references_and_a_warning_when_nothing_is_reconciled(town):

@@ -25,6 +25,7 @@ const MAIN_KEYS = {
 };
 /** Labels of keys that stand for more than their first argument. */
 const OWN_LABELS = { instalments: 'rows', allowance: 'classBp', numbers: 'accountNumbers' };
+const BANK_ROUTES = { account: 'bank', employer: 'bank/payroll' };
 const TABS = {
   charge: 'charges',
   office: 'officers',
@@ -164,7 +165,7 @@ function templates({ params: { form: name }, sheet }) {
 
 export function termsView(data) {
   const { params, sheet, lists } = data;
-  const list = params.form === 'account' ? 'bank' : `products/${TABS[params.form] ?? 'limits'}`;
+  const list = BANK_ROUTES[params.form] ?? `products/${TABS[params.form] ?? 'limits'}`;
   const top = head(title(data), null, h('a.button.quiet', { href: `#${list}` }, t('products.back')));
   if (!sheet) return [top, banner('bad', t('products.missing'))];
   const { fields } = findMethod(sheet.method);

@@ -13,6 +13,7 @@ export const TEXTS = {
   'products.new.savings': 'New savings product',
   'products.new.shares': 'New share class',
   'label.accountNumbers': 'Account numbers',
+  'products.new.employer': 'Add an employer',
   'products.new.account': 'Link an account',
   'products.noCustodian': 'None: a new account',
   'products.new.charge': 'New charge',

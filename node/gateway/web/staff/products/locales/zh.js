@@ -13,6 +13,7 @@ export const TEXTS = {
   'products.new.savings': '新的存款产品',
   'products.new.shares': '新的股金类别',
   'label.accountNumbers': '账号',
+  'products.new.employer': '添加单位',
   'products.new.account': '关联账户',
   'products.noCustodian': '无：新账户',
   'products.new.charge': '新的收费',

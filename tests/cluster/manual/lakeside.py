@@ -6,6 +6,7 @@ People's keys follow from their names, so their addresses are the same in every 
 
 import json
 import shlex
+from collections.abc import Sequence
 from datetime import datetime, timedelta
 from itertools import chain
 
@@ -50,12 +51,12 @@ def get_address(who: str) -> str:
     return format_address(address_of_key(derive_key(who).public_key), HRP_MAIN)
 
 
-def set_up(stage: Stage, nodes: int, *, has_members: bool, has_directory: bool = False) -> None:
+def set_up(stage: Stage, nodes: int, *, has_members: bool, directory_nodes: Sequence[str] = ()) -> None:
     """Found the co-op on a stage, and leave its nodes stopped."""
     operators = list(OPERATORS[:nodes])
     stage.set_clock(FOUNDED.timestamp())
     with shifted_clock(FOUNDED):
-        found(stage, operators, ["north"] if has_directory else [])
+        found(stage, operators, list(directory_nodes))
         stage.start_all(operators)
         for who in EVERYBODY:
             type_coop(stage, who, f"connect https://north.{DOMAIN}")
@@ -151,8 +152,9 @@ def type_coopd(stage: Stage, who: str, line: str) -> str:
     return output
 
 
-def type_coop(stage: Stage, who: str, line: str, typed: str = "") -> None:
-    """Type a command in this process, which saves a start of Python."""
+def type_coop(stage: Stage, who: str, line: str, typed: str = "") -> str:
+    """Type a command in this process, which saves a start of Python; returns its output."""
     words = ["--home", str(stage.get_home(who) / WALLET), "--yes", *shlex.split(stage.to_run(who, line))]
     code, output = type_command(words, typed.encode())
     assert code in (0, Exit.MORE_SIGNATURES), f"{who}$ coop {line}\n{output}"
+    return output

@@ -113,7 +113,7 @@ class Stage:
             self._control(who, service[1])
             return 0, ""
         if command == _NOTIFIER:
-            self.helpers.callback(self.helpers.enter_context(self._spawn(who, "coopd notify")).terminate)
+            self.helpers.callback(self.helpers.enter_context(self.spawn(who, "coopd notify")).terminate)
             return 0, ""
         if _FOREGROUND.fullmatch(command):
             self.start(who, command)
@@ -152,7 +152,8 @@ class Stage:
         if action in ("start", "restart"):
             self.start(who)
 
-    def _spawn(self, who: str, command: str) -> subprocess.Popen:
+    def spawn(self, who: str, command: str) -> subprocess.Popen:
+        """Start a command of `coopd` that keeps running, with its output in the person's log."""
         with (self.root / f"{who}.log").open("ab") as log:
             return subprocess.Popen(
                 [sys.executable, "-m", "node", *shlex.split(command)[1:]],
@@ -166,7 +167,7 @@ class Stage:
     def start(self, who: str, command: str = "coopd run", *, waits: bool = True) -> None:
         """Start a node, and wait until it answers or, if it has no peers to wait for, until it is ready."""
         assert who not in self.nodes, f"the node of {who} is running already"
-        self.nodes[who] = self._spawn(who, command)
+        self.nodes[who] = self.spawn(who, command)
         if waits:
             wait_until(lambda: self.ask(who, "node_getStatus") is not None, f"the gateway of {who}", 0.2)
             if not self._load(who).peers:
@@ -205,6 +206,13 @@ class Stage:
         for process in stopped:
             process.wait(PATIENCE_SECONDS)
 
+    def kill(self, who: str) -> None:
+        """Kill a node, and wait until its gateway has noticed and ended too."""
+        process = self.nodes.pop(who)
+        process.kill()
+        process.wait(PATIENCE_SECONDS)
+        wait_until(lambda: not self.is_listening(who), f"the gateway of {who} has ended")
+
     def start_mail_server(self) -> None:
         box = self.helpers.enter_context(serve_mail())
         self.values['"mail.example", port = 587'] = f'"127.0.0.1", port = {box.port}'
@@ -220,11 +228,11 @@ class Stage:
         named = find_home("coopd", environment) if "COOPD_HOME" in environment else None
         return load(named or self.root / who / DATA, environ=environment)
 
-    def ask(self, who: str, method: str) -> dict | None:
+    def ask(self, who: str, method: str, **params: object) -> dict | None:
         """Call a person's gateway with its token; returns None if it does not answer."""
         assert self.nodes[who].poll() is None, (self.root / f"{who}.log").read_text()[-3_000:]
         with suppress(Failure), closing(client_of(self._load(who))) as client:
-            return client.call(method)
+            return client.call(method, **params)
         return None
 
     def is_listening(self, who: str) -> bool:

@@ -109,7 +109,10 @@ def open_stage(stages: Path, name: str) -> Iterator[Stage]:
         if name != "empty":
             if not kept.exists():
                 lakeside.set_up(
-                    stage, nodes, has_members=not kind["is_new"], has_directory=bool(kind["directory"])
+                    stage,
+                    nodes,
+                    has_members=not kind["is_new"],
+                    directory_nodes=["north"] if kind["directory"] else [],
                 )
                 if kind["elected"]:
                     lakeside.hold_elections(stage, nodes)

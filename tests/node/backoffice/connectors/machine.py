@@ -68,6 +68,11 @@ class Machine:
 
 def make_mpesa_machine(town, home, daraja):
     """Return a machine whose account `paybill` is at a mock of Daraja."""
+    return Machine(town, home, write_mpesa_account(home, daraja))
+
+
+def write_mpesa_account(home, daraja):
+    """Write the secrets of the account `paybill`, and return its table for bank.toml."""
     (port,), lines = find_free_ports(1), ["[accounts.paybill]"]
     home.mkdir(exist_ok=True)
     values = {"kind": "mpesa", "base_url": daraja.url, "short_code": SHORT_CODE, "initiator": INITIATOR}
@@ -75,4 +80,4 @@ def make_mpesa_machine(town, home, daraja):
     values |= {"nominated_number": "254722000000", **{f"{name}_file": name for name in SECRETS}}
     for name, secret in SECRETS.items():
         write_whole(home / name, secret.encode())
-    return Machine(town, home, "\n".join(lines + [f'{key} = "{value}"' for key, value in values.items()]))
+    return "\n".join(lines + [f'{key} = "{value}"' for key, value in values.items()])

@@ -12,6 +12,12 @@ def choose_statement(laptop, *paths, account=1):
     laptop.wait("document.querySelector('main .figures, main .refusal') !== null")
 
 
+def read_counts(laptop):
+    """Return how many entries of the chosen files are new, and how many are known."""
+    *_, new, known, _, _ = laptop.text(".figures .key-figure").split()
+    return {"new": int(new), "known": int(known)}
+
+
 def import_statement(bookkeeper, *paths, account=1):
     """Upload files and file their batch for approval."""
     choose_statement(bookkeeper, *paths, account=account)

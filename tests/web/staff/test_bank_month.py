@@ -38,16 +38,10 @@ FACTS = """[...document.querySelectorAll('main dl.facts > div')]
   .map((one) => [one.firstChild.firstChild.data, one.lastChild.innerText])"""
 
 
-def read_counts(laptop):
-    """Return how many entries of the chosen files are new, and how many are known."""
-    *_, new, known, _, _ = laptop.text(".figures .key-figure").split()
-    return {"new": int(new), "known": int(known)}
-
-
 def post_statement(clerk, treasurer, step):
     path, expected = MONTH / step["file"], step["expect"]
     steps.choose_statement(clerk, path)
-    assert read_counts(clerk) == {name: expected[name] for name in ("new", "known")}
+    assert steps.read_counts(clerk) == {name: expected[name] for name in ("new", "known")}
     clerk.click("Choose other files")
     steps.import_statement(clerk, path)
     steps.approve_statement(treasurer, path)
@@ -91,7 +85,7 @@ def take_step(office, step):
             other = office.laptop(CLERK2)
             steps.choose_statement(other, MONTH / "march-10-31.sta", MONTH / "march-01-15.xml")
             other.see("There is nothing to import.")
-            assert read_counts(other)["new"] == step["expect"]["new"]
+            assert steps.read_counts(other)["new"] == step["expect"]["new"]
         case other:
             raise AssertionError(other)
 

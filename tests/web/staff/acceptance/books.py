@@ -50,7 +50,7 @@ def step_26_the_year_is_closed_and_its_surplus_planned_voted_and_paid(people):
     member = people.phone(TUMAINI, f"decide/{proposal}")
     member.click("Yes")
     member.sign("Surplus of 2026")
-    people.voters.vote_yes(proposal)
+    people.crowd.vote_yes(proposal)
     people.pass_days(7)
     people.pass_days(2.01)
     director = people.laptop("director", "accounting/surplus")

@@ -118,7 +118,7 @@ def step_07_who_may_search_and_who_has_opened_a_file(people):
     teller, director = people.laptop("teller2", "members"), people.laptop("director", "products/tills")
     assert teller.call("rpc", SEARCH, "wambiro") == "answered"
     director.run(CLICK_IN_ROW % ("Eshe Tolobe", "Remove"))
-    director.sign("Eshe Tolobe", button="Send to the board")
+    director.sign("Remove Eshe Tolobe", "as a teller.", button="Send to the board")
     people.approve("director2", "Board resolution", "Eshe Tolobe")
     teller.see("This account holds no office")
     assert teller.call("rpc", SEARCH, "wambiro") == "rpc.not_yours"

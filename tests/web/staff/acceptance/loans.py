@@ -1,5 +1,6 @@
 """Steps 16 to 19: an application, its appraisal, the arrears, and corrections of running loans."""
 
+from node.backoffice.risk.indicators import Ratio
 from tests.web.staff.acceptance.counter import YUSRA
 from tests.web.staff.acceptance.directory import TUMAINI
 from tests.web.staff.counter_steps import ask, take_cash
@@ -57,7 +58,8 @@ def step_17_an_appraisal_lists_the_failed_rules_and_approval_needs_a_reason(peop
 def step_18_the_arrears_list_agrees_prints_and_keeps_a_note(people):
     officer = people.laptop("loan_officer", "loans")
     risk = ask(officer, "loan_getRisk")
-    officer.see(f"{risk['loans']} active", f"{risk['atRisk'][1]['partBp'] / 100:g} %")
+    part = Ratio(int(risk["atRisk"][1]["principal"]), int(risk["principal"]))
+    officer.see(f"{risk['loans']} active", f"{part.bp / 100:g} %")
     assert officer.text("tfoot").endswith(f"{int(risk['atRisk'][0]['principal']) / 100:,.2f}")
     officer.click("31–60 days · 1 loan")
     officer.wait("document.querySelector('tfoot').innerText.startsWith('1 loan')")

@@ -1,6 +1,5 @@
 """The co-op of the walk, as its people use it: each has a device of their own."""
 
-import math
 import re
 
 from protocol.addresses import parse_address
@@ -8,16 +7,16 @@ from tests.cluster.manual.lakeside import get_address
 from tests.cluster.manual.stage import Stage, get_ports
 from tests.cluster.real_cluster import wait_until
 from tests.web.staff.acceptance import founding
+from tests.web.staff.acceptance.crowd import Crowd
 from tests.web.staff.acceptance.founding import FOUNDERS
-from tests.web.staff.acceptance.voters import Voters
 from tests.web.staff.counter_steps import activate, ask
 from tests.web.staff.inspection import inspect, inspect_words
 from tests.web.staff.office import Laptop
 
 DAY = 86_400
 AT_SOUTH = ("teller2", "manager")
-VOTING_PART = 0.11
-"""A vote on the surplus needs a tenth of the members."""
+CROWD = 399
+"""With one unknown person they fill a schedule of 400 rows. They are also the quorum of a vote."""
 SCREEN = """location.pathname === '/staff' && [
   location.hash.slice(1),
   document.querySelector('dialog[open] h2')?.innerText ?? '',
@@ -91,8 +90,8 @@ class People:
         self.names = founding.load_books(self.stage, members)
         self.letters = founding.read_letters(self.stage)
         self.recovery_key = founding.create_recovery_key(self.stage)
-        self.voters = Voters(self.stage, list(self.letters.values())[-math.ceil(VOTING_PART * members) :])
-        self.voters.activate()
+        self.crowd = Crowd(self.stage, dict(list(self.letters.items())[-CROWD:]))
+        self.crowd.activate()
         for handle in FOUNDERS:
             self._link(handle)
 

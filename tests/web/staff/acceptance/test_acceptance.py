@@ -4,8 +4,8 @@ The co-op has three nodes, two of them with the directory, three directors, two 
 workbook extended to 2,000 members. After the set-up, commands and tokens only move the clock, stop and start
 nodes, back up and restore. Each screen of the back office is inspected when the walk first comes to it.
 
-Step 20, the upload of a bank statement and a payroll schedule, is not included. Step 29 is `test_actions.py`,
-and step 30 is `inspection.py`. The members who make up the quorum in step 26 use no browser: see `voters.py`.
+Step 29 is `test_actions.py`, and step 30 is `inspection.py`. The members who sign the mandates of step 20 and
+make up the quorum of step 26 use no browser: see `crowd.py`.
 """
 
 import time
@@ -14,7 +14,7 @@ from contextlib import closing
 import pytest
 
 from tests.cluster.manual.stage import Stage
-from tests.web.staff.acceptance import board, books, counter, directory, loans
+from tests.web.staff.acceptance import bank, board, books, counter, directory, loans
 from tests.web.staff.acceptance.people import People
 
 pytestmark = [pytest.mark.cluster, pytest.mark.slow]
@@ -22,14 +22,14 @@ pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 MEMBERS = 2_000
 STEPS = {
     int(name.split("_")[1]): step
-    for module in (directory, counter, loans, board, books)
+    for module in (directory, counter, loans, bank, board, books)
     for name, step in vars(module).items()
     if name.startswith("step_")
 }
 
 
 def test_staff_and_board_run_a_coop_of_2000_members_in_the_browser(browser, tmp_path):
-    assert sorted(STEPS) == [number for number in range(1, 29) if number != 20]
+    assert sorted(STEPS) == list(range(1, 29))
     with closing(Stage(tmp_path)) as stage:
         people = People(stage, browser)
         people.set_up(MEMBERS)

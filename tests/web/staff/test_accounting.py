@@ -84,7 +84,7 @@ def test_step_21_rent_is_paid_an_entry_is_approved_and_each_trial_balance_line_o
     pay_from_budget(treasurer)
     inspect(treasurer, "accounting-expenses")
 
-    treasurer.click("Bank")
+    treasurer.click("Bank accounts")
     treasurer.see("No statement has been recorded.")
     inspect(treasurer, "accounting-bank")
     post_bank_interest(office, treasurer)

@@ -13,7 +13,7 @@ AUDITOR = 25
 def step_21_rent_a_journal_entry_and_the_trial_balance(people):
     treasurer = people.laptop("treasurer", "accounting")
     pay_rent(people, treasurer, people.folder)
-    treasurer.click("Bank")
+    treasurer.click("Bank accounts")
     post_bank_interest(people, treasurer)
     treasurer.click("General ledger")
     treasurer.see("4090 Other income")

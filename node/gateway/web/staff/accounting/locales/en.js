@@ -4,7 +4,7 @@ export const TEXTS = {
   'accounting.tab.journal': 'Journal entries',
   'accounting.tab.batch': 'Batch postings',
   'accounting.tab.ledger': 'General ledger',
-  'accounting.tab.bank': 'Bank',
+  'accounting.tab.bank': 'Bank accounts',
   'accounting.tab.closing': 'Closing',
   'accounting.tab.surplus': 'Surplus',
   'accounting.tab.findings': 'Findings',

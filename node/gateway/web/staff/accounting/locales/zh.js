@@ -4,7 +4,7 @@ export const TEXTS = {
   'accounting.tab.journal': '手工分录',
   'accounting.tab.batch': '批量付款',
   'accounting.tab.ledger': '总账',
-  'accounting.tab.bank': '银行',
+  'accounting.tab.bank': '银行账户',
   'accounting.tab.closing': '结账',
   'accounting.tab.surplus': '盈余分配',
   'accounting.tab.findings': '审计问题',

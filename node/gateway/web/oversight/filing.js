@@ -3,7 +3,7 @@ import { act, trial } from '../act.js';
 import { decodeBody, encodeBody, sentence } from '../calls.js';
 import { h } from '../dom.js';
 import { addTexts, t, who } from '../i18n.js';
-import { me } from '../me.js';
+import { me, visit } from '../me.js';
 import { encodeProgram } from '../methods/programs.js';
 import { ask } from '../rpc.js';
 import * as TABLES from './locales/*.js';
@@ -45,6 +45,7 @@ export async function offerFiling(calls, { names, say = sentence, more, done, me
   const { receipt } = await trial(request);
   if (lacksRole && NOT_FOR_FOUNDERS.includes(receipt.code)) return false;
   const pending = receipt.events.find(({ contract, event }) => contract === 'controls' && event === 'pending');
+  await visit.loadNames?.(pending?.fields.eligible ?? []);
   const read = decodeBody(encodeBody({ calls: filed, until: 0, gas: 0 })).calls;
   const what = read.map((one, at) => say(one, { names, calls: read }, at)).join(' ');
   await act(request, {

@@ -48,11 +48,17 @@ export async function loadPeople(people) {
   return keys.length > 0;
 }
 
-/** Fetch the names that views have used since the last call. If that fails, people are shown by number. */
+/** If names cannot be fetched, people are shown by number. */
+const tryToLoad = (people) =>
+  loadPeople(people).catch((problem) => (problem instanceof Refused ? false : Promise.reject(problem)));
+
+visit.loadNames = tryToLoad;
+
+/** Fetch the names that views have used since the last call. */
 export function loadWanted() {
   const people = [...wanted];
   wanted.clear();
-  return loadPeople(people).catch((problem) => (problem instanceof Refused ? false : Promise.reject(problem)));
+  return tryToLoad(people);
 }
 
 /** Have names fetched again when they are next used, since a record may have changed. */

@@ -57,7 +57,7 @@ def enter_schedule(maker, checker, schedule):
     maker.choose("Choose a file", schedule)
     maker.see(TOTAL, "Unknown T-99999")
     maker.click("Send for approval")
-    maker.sign(f"with a total of {TOTAL}", button="File for approval")
+    maker.sign(f"with a total of {TOTAL}", "Amani Cherupai", button="File for approval")
     checker.go("bank/payroll")
     checker.see("Use the copy that you have received from the employer")
     checker.choose("Choose a file", schedule)
@@ -94,7 +94,7 @@ def step_20_a_statement_and_a_schedule_of_400_rows_are_posted_once_and_an_unknow
     post_statement_once(maker, checker, statement)
     assert count_shares(maker, sample) == [count + 1 for count in before]
 
-    steps.assign(maker, "750.00", format_reference("M", SUBIRA))
+    steps.assign(maker, EMPLOYER, format_reference("M", SUBIRA))
     people.approve("treasurer2", "750.00", "Subira Mutwendo")
     maker.go("bank/items")
     maker.see("There are no open items.")

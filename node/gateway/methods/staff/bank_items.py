@@ -12,6 +12,7 @@ from node.backoffice.bank.payer_notes import PayerNotes
 from node.backoffice.bank.progress import map_pending_assignments
 from node.backoffice.bank.suggestions import Suggestion, suggest
 from node.backoffice.directory.reading import find_member_number
+from node.backoffice.payroll.open_items import explain_open_item
 from node.gateway.calls_to_sign import CallToSign, write_call
 from node.gateway.directory_access import load_index
 from node.gateway.dispatch import Method
@@ -139,6 +140,8 @@ async def get_open_items(call: Call, params: OpenItemsParams) -> OpenItems:
                 "; ".join(dict.fromkeys(filter(None, [getattr(note, field) for note in said])))
                 for field in ("party", "party_account", "text")
             )
+            if of_employer := explain_open_item(view, number, item):
+                party, text = of_employer[0], of_employer[1].render(call.language)
             listed.append(
                 OpenItem(
                     *(number, item.account, int(item.open_class), item.day, max(0, today - item.day)),

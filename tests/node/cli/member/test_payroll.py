@@ -100,6 +100,8 @@ def test_the_worked_example_ends_with_every_figure(listed):
     asked = {row[1].removeprefix("Member "): f"{row[-1]:.2f}" for row in rows}
     assert (asked, int(made["asked"])) == (NEXT_LIST["expect"]["rows"], cents(NEXT_LIST["expect"]["total"]))
     check_end(coop)
+    unknown = {(one["party"], "2027-03" in one["text"]) for one in town.json(CLERK, "bank open")["items"]}
+    assert unknown == {("Schools Board", True)}
     assert "2027-03  27,740.00 KES asked, 23,200.00 KES deducted and paid" in town.ok(CLERK, "payroll status")
     assert not any(b"T-010" in repr(row).encode() for row in coop.state.items()), (
         "no staff number is on the chain"
@@ -160,6 +162,13 @@ def test_taking_a_colleagues_staff_number_gets_nobody_their_pay(listed):
     file = write_schedule("T-0101,Member 21,13700", "T-0999,Wanjiru Otieno,4360")
     findings = town.json(CLERK, f"payroll remit 1 2027-03 {file} --dry-run")["findings"]
     assert [(one["kind"], one["member"]) for one in findings[:2]] == [("ambiguous", None), ("name", 24)]
+
+
+def test_a_payment_that_comes_before_its_schedule_is_listed_under_its_employer(listed):
+    go_to(listed.coop, "2027-03-31")
+    post_statement(listed, PAYROLL / "bank-03-30.csv")
+    (item,) = listed.json(CLERK, "bank open")["items"]
+    assert (item["party"], item["text"]) == ("Schools Board", "It waits for a payroll schedule.")
 
 
 def test_a_reversal_on_a_statement_finds_the_employers_payment(listed):

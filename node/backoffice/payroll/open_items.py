@@ -1,0 +1,21 @@
+"""What an employer's money that is still open is, since no line of a statement says so."""
+
+from node.backoffice.payroll.months import format_month
+from node.common.i18n.message import Message, _
+from protocol.contracts.bank.payroll_records import CREDITS, get_employer
+from protocol.contracts.bank.records import Item, TargetKind
+from protocol.vm.view import View
+
+
+def explain_open_item(view: View, number: int, item: Item) -> tuple[str, Message] | None:
+    """Return the employer's name and an explanation, or None if the item is not an employer's money."""
+    if (credit := CREDITS.get(view, CREDITS.key(number))) is not None:
+        text = _(
+            "A row of the payroll schedule for {month} that no member could receive. "
+            "The employer's file says whose it is.",
+            month=format_month(credit.month),
+        )
+        return get_employer(view, credit.employer).terms.name, text
+    if item.target.kind == TargetKind.EMPLOYER and item.amount > 0:
+        return get_employer(view, item.target.number).terms.name, _("It waits for a payroll schedule.")
+    return None

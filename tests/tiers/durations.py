@@ -15,6 +15,8 @@ FAST_TIER_SECONDS = 400
 SYSTEM_TIER_SECONDS = 1_150
 SHARD_SECONDS = 240
 """With start-up and collection, these budgets give about 4, 11 and 2 minutes on two cores."""
+UNIT_SECONDS_MAX = 2 * SHARD_SECONDS
+"""A longer unit is in no shard, since CI would take far too long whenever its turn came."""
 LISTED_FILE_SECONDS = 2
 """The fast tests of a file get a line if they take this long together, so that the file starts early."""
 
@@ -110,7 +112,7 @@ class Plan:
         long = {
             name: one.seconds
             for name, one in durations.items()
-            if one.earliest is not Tier.FAST and name not in self.system
+            if one.earliest is not Tier.FAST and name not in self.system and one.seconds <= UNIT_SECONDS_MAX
         }
         # A unit that exceeds the budget has a shard to itself.
         shards = math.ceil(sum(min(seconds, SHARD_SECONDS) for seconds in long.values()) / SHARD_SECONDS)
@@ -126,6 +128,8 @@ class Plan:
             return earliest
         return Tier.SYSTEM if unit in self.system else Tier.LONG
 
-    def get_shard(self, unit: str) -> int:
-        """Return the shard of a long unit. One that is not measured yet is placed by its name."""
+    def get_shard(self, unit: str) -> int | None:
+        """Return the shard of a long unit, if any. One that is not measured yet is placed by its name."""
+        if unit in self.durations and self.durations[unit].seconds > UNIT_SECONDS_MAX:
+            return None
         return self.shards.get(unit, zlib.crc32(unit.encode()) % len(self.shard_seconds))

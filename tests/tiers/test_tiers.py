@@ -14,6 +14,7 @@ from tests.tiers.durations import (
     FAST_TIER_SECONDS,
     SHARD_SECONDS,
     SYSTEM_TIER_SECONDS,
+    UNIT_SECONDS_MAX,
     Duration,
     Plan,
     Tier,
@@ -37,6 +38,8 @@ def shared(): pass
 def test_new(): pass
 def test_measured(): pass
 def test_too_long(): pass
+@pytest.mark.slow
+def test_long(): pass
 def test_process(program): pass
 def test_first_sharing(shared): pass
 def test_second_sharing(shared): pass
@@ -58,6 +61,7 @@ MEASURED = {
     "tests/test_sample.py::test_measured": Duration(2, 1, Tier.SYSTEM),
     "tests/test_sample.py::(shared, fast)": Duration(5, 2, Tier.SYSTEM),
     "tests/test_sample.py::test_too_long": Duration(SYSTEM_TIER_SECONDS + 1, 1, Tier.SYSTEM),
+    "tests/test_sample.py::test_long": Duration(UNIT_SECONDS_MAX, 1, Tier.LONG),
     "tests/test_sample.py::test_slow": Duration(SHARD_SECONDS, 1, Tier.LONG),
 }
 
@@ -92,11 +96,13 @@ def test_every_test_is_in_exactly_one_tier_and_the_longest_start_first(project: 
     fast, system, shards = names(), names("--system"), [names("--shard", turn) for turn in "01"]
     assert fast == ["new", "smoke"]
     assert system == ["process", "first_sharing", "second_sharing", "cluster", "measured"]
-    assert shards == [["too_long"], ["slow"]] and names("--shard", "2") == shards[0]
+    assert shards == [["long"], ["slow"]] and names("--shard", "2") == shards[0]
     sleeping = ["streams_last_an_hour[a]", "streams_last_an_hour[b]"]
     everything = names("--all")
-    assert Counter(everything) == Counter([*fast, *system, *shards[0], *shards[1], *sleeping, "tidy"])
-    assert everything[:4] == [*sleeping, "too_long", "slow"]
+    assert Counter(everything) == Counter(
+        [*fast, *system, *shards[0], *shards[1], *sleeping, "too_long", "tidy"]
+    )
+    assert everything[:5] == [*sleeping, "too_long", "long", "slow"]
     assert names("tests") == everything[2:]
     assert names(SLEEPING_TEST) == sleeping
 
@@ -108,7 +114,7 @@ def test_each_sleeping_test_has_an_extra_worker_to_itself(
     passed = run_sample(project, "--all", "-n1", "-k", selection)
     workers = Counter(worker for _, worker in passed)
     assert [workers[worker] for name, worker in passed if "an_hour" in name] == [1] * sleeping
-    assert sorted(workers.values()) == [1] * sleeping + [10]
+    assert sorted(workers.values()) == [1] * sleeping + [11]
 
 
 def test_recording_replaces_what_ran_and_forgets_deleted_tests(project: Path) -> None:
@@ -120,7 +126,8 @@ def test_recording_replaces_what_ran_and_forgets_deleted_tests(project: Path) ->
     recorded = read_durations(project / DURATIONS)
     assert recorded.keys() == {*MEASURED, "tests/test_sample.py::test_cluster"}
     assert [name for name in MEASURED if recorded[name] != MEASURED[name]] == [
-        "tests/test_sample.py::test_slow"
+        "tests/test_sample.py::test_long",
+        "tests/test_sample.py::test_slow",
     ]
 
 
@@ -154,6 +161,11 @@ def test_what_exceeds_the_system_tier_is_spread_evenly_over_shards() -> None:
     assert sorted([*plan.system, *plan.shards]) == sorted(durations)
     assert max(plan.shard_seconds) - min(plan.shard_seconds) < 60
     assert plan.get_shard("a.py::unmeasured") in range(len(plan.shard_seconds))
+
+
+def test_a_unit_that_is_far_longer_than_a_shard_is_in_none() -> None:
+    plan = Plan({name: Duration(UNIT_SECONDS_MAX + more, 1, Tier.LONG) for more, name in enumerate("ab")})
+    assert (plan.get_shard("a"), plan.get_shard("b"), plan.get_tier("b", Tier.LONG)) == (0, None, Tier.LONG)
 
 
 def test_the_sleeping_tests_exist() -> None:

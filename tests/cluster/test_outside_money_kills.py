@@ -4,7 +4,7 @@ import json
 import random
 import shlex
 from collections import Counter
-from contextlib import closing, contextmanager
+from contextlib import contextmanager
 from datetime import date, datetime
 
 import pytest
@@ -15,7 +15,7 @@ from protocol.contracts.bank.lists import PART_ROWS
 from protocol.contracts.bank.references import format_reference
 from tests.cluster.manual import lakeside
 from tests.cluster.manual.lakeside import MEMBERS, PAGES_BEGIN, get_address, type_coop, type_coopd
-from tests.cluster.manual.stage import DATA, DOMAIN, Stage, get_ports
+from tests.cluster.manual.stage import DATA, DOMAIN, get_ports, open_stage
 from tests.cluster.real_cluster import wait_until
 from tests.node.backoffice.connectors.daraja import B2C, PULL, serve_daraja
 from tests.node.backoffice.connectors.machine import write_mpesa_account
@@ -30,16 +30,18 @@ ENTRIES_A_DAY = 4 * PART_ROWS
 
 
 @contextmanager
-def open_coop(folder, nodes, account):
+def open_coop(nodes, account):
     """Found Lakeside, go to 11 December, and link an account. Kamau and Zawadi use the second node."""
-    with closing(Stage(folder)) as stage:
+    with open_stage() as stage:
         lakeside.set_up(stage, len(nodes), has_members=True, directory_nodes=nodes[:2])
         stage.set_clock(PAGES_BEGIN.timestamp() + 10 * DAY)
         stage.start_all(nodes)
         with shifted_clock(datetime.fromtimestamp(stage.now)):
             for who in ("kamau", "zawadi"):
                 type_coop(stage, who, f"connect https://{nodes[:2][-1]}.{DOMAIN}")
-            (path := folder / "account.toml").write_text(f'[[accounts]]\nstart_day = "2026-12-01"\n{account}')
+            (path := stage.root / "account.toml").write_text(
+                f'[[accounts]]\nstart_day = "2026-12-01"\n{account}'
+            )
             resolve(stage, f"approvals request --file {path}")
         yield stage
 
@@ -112,7 +114,7 @@ def test_overlapping_files_of_two_bookkeepers_at_two_nodes_that_are_killed_credi
     early = write_statement(tmp_path / "early.csv", entries, 2, 6)
     middle = write_statement(tmp_path / "middle.sta", entries, 2, 8)
     late = write_statement(tmp_path / "late.csv", entries, 5, 10)
-    with open_coop(tmp_path, NODES, 'name = "main"') as stage:
+    with open_coop(NODES, 'name = "main"') as stage:
         before = read_balances(stage)
         with shifted_clock(datetime.fromtimestamp(stage.now)):
             import_and_kill(stage, monkeypatch, "north", "achieng", "omari", [early])
@@ -167,8 +169,8 @@ def run_and_kill(stage, daraja, path):
     daraja.before = lambda asked: None
 
 
-def test_a_connector_that_is_killed_and_outlives_its_node_pays_and_credits_once(tmp_path):
-    with open_coop(tmp_path, NODES[:1], PAYBILL) as stage, serve_daraja() as daraja:
+def test_a_connector_that_is_killed_and_outlives_its_node_pays_and_credits_once():
+    with open_coop(NODES[:1], PAYBILL) as stage, serve_daraja() as daraja:
         with shifted_clock(datetime.fromtimestamp(stage.now)):
             type_coop(stage, "salma", "directory edit 1 --name 'Ada Wambiro'")
             type_coop(stage, "ada", "bank destination add 0711000001 --name Ada --kind mpesa")

@@ -7,8 +7,10 @@ import signal
 import socket
 import subprocess
 import sys
+import tempfile
 import time
-from contextlib import ExitStack, closing, suppress
+from collections.abc import Iterator
+from contextlib import ExitStack, closing, contextmanager, suppress
 from dataclasses import dataclass, field
 from pathlib import Path
 
@@ -252,6 +254,13 @@ class Stage:
         if len(self.nodes) > 1:
             newest = max(list_heights(), default=0)
             wait_until(lambda: min(list_heights(), default=newest) >= newest, "all nodes")
+
+
+@contextmanager
+def open_stage() -> Iterator[Stage]:
+    """Open a stage in a temporary folder. The path of pytest's own is too long for a node's socket."""
+    with tempfile.TemporaryDirectory() as root, closing(Stage(Path(root))) as stage:
+        yield stage
 
 
 def get_ports(who: str) -> tuple[int, int]:

@@ -7,10 +7,7 @@ checked against the manual before it is typed. Files pass between people only by
 import json
 import re
 import shutil
-import tempfile
 from collections.abc import Callable, Iterator
-from contextlib import closing
-from pathlib import Path
 from typing import Any
 
 import pytest
@@ -18,7 +15,7 @@ import pytest
 from node.common.failure import Exit
 from tests.cluster.manual.documented import find_objection
 from tests.cluster.manual.lakeside import FOUNDED, WALLET
-from tests.cluster.manual.stage import DATA, DOMAIN, Stage
+from tests.cluster.manual.stage import DATA, DOMAIN, Stage, open_stage
 from tests.cluster.real_cluster import wait_until
 
 OPERATORS = ("north", "south", "east")
@@ -117,8 +114,7 @@ def find(pattern: str, text: str) -> str:
 
 @pytest.fixture
 def people() -> Iterator[People]:
-    # The path of pytest's own directory is too long for a socket.
-    with tempfile.TemporaryDirectory() as root, closing(Stage(Path(root))) as stage:
+    with open_stage() as stage:
         stage.set_clock(FOUNDED.timestamp())
         yield People(stage)
 

@@ -9,11 +9,10 @@ make up the quorum of step 26 use no browser: see `crowd.py`.
 """
 
 import time
-from contextlib import closing
 
 import pytest
 
-from tests.cluster.manual.stage import Stage
+from tests.cluster.manual.stage import open_stage
 from tests.web.staff.acceptance import bank, board, books, counter, directory, loans
 from tests.web.staff.acceptance.people import People
 
@@ -28,9 +27,9 @@ STEPS = {
 }
 
 
-def test_staff_and_board_run_a_coop_of_2000_members_in_the_browser(browser, tmp_path):
+def test_staff_and_board_run_a_coop_of_2000_members_in_the_browser(browser):
     assert sorted(STEPS) == list(range(1, 29))
-    with closing(Stage(tmp_path)) as stage:
+    with open_stage() as stage:
         people = People(stage, browser)
         people.set_up(MEMBERS)
         *earlier, last = [step for _, step in sorted(STEPS.items())]

@@ -244,7 +244,7 @@ def stop(ctx: Context, book: BookId) -> bool:
     *Rule*: what is in stays, against class 3990. A book of which nothing is in gives its numbers back.
     """
     row = _get_book(ctx.view, book, BookState.OPEN)
-    if ctx.environment.job is None:
+    if not _is_expiry(ctx):
         _check_decider(ctx, row.is_first)
     if not row.done:
         _give_back(ctx.view, row.reserved)
@@ -268,6 +268,13 @@ def _get_book(view: View, number: int, state: int) -> Book:
     if row.state != state:
         fail(OpeningError.STATE, "opening.state", state, row.state)
     return row
+
+
+def _is_expiry(ctx: Context) -> bool:
+    """Return whether the book's own job calls. Version 1 takes any job for it, even that of a vote."""
+    if ctx.contract.version < LIMITS_VERSION:
+        return ctx.environment.job is not None
+    return ctx.environment.system == "sched:opening"
 
 
 def _check_decider(ctx: Context, is_first: bool) -> None:
@@ -333,7 +340,7 @@ def _open(ctx: Context, number: int, row: Book, until: int) -> None:
 
 def _close(ctx: Context, number: int, row: Book, state: int) -> None:
     view = ctx.view
-    if ctx.environment.job is None:
+    if not _is_expiry(ctx):
         sched.unschedule(ctx, row.job)
     if auth.FEE.get(view, auth.FEE.key()) == auth.Fee(row.asset, price=0):  # else a vote has set one since
         auth.put_fee(view, row.fee)

@@ -18,6 +18,7 @@ class KnownFault(NamedTuple):
 KNOWN_FAULTS: Final = (
     KnownFault(None, "registry.paused", "sched", 1),
     KnownFault("treasury.post_booking", "treasury.year_closed", "treasury", 2),
+    KnownFault("opening.stop", "opening.state", "opening", 1),
     KnownFault("voting.close", "ledger.frozen", "voting", 2),
 )
 

@@ -1,10 +1,14 @@
 """The board acts by a resolution of those who sit on it now, and members can always replace it."""
 
+from protocol.contracts import sched
 from protocol.contracts.controls.contract import CONTRACT
 from protocol.contracts.controls.errors import ControlsError
+from protocol.contracts.opening import BOOKS, BookState
+from protocol.contracts.opening import ID as OPENING_ID
 from protocol.contracts.policies import single_key_policy
 from protocol.errors import Code
 from protocol.modules import MODULES
+from protocol.vm.view import View
 from tests.protocol.calls import make_call
 from tests.protocol.founded import DAY, DOC, TERM, Founded, c, staffed
 from tests.protocol.ledger_world import Person, person
@@ -175,6 +179,18 @@ def test_after_the_hand_over_only_members_publish_the_books_or_load_balances(sac
     assert sacco.request(sacco.directors[0], publish).code == FOR_MEMBERS
     opening = c("opening.begin", DOC, 1, 1, 20_000, (), ((1, 0),) * 3, sacco.time + DAY)
     assert sacco.request(sacco.directors[0], opening).code == FOR_MEMBERS
+
+
+def test_a_vote_that_stops_an_import_cancels_its_expiry(sacco):
+    def count_jobs():
+        return sum(job.contract == OPENING_ID for _, job in sched.JOBS.scan(View(sacco.state)))
+
+    sacco.decide(
+        "books", c("opening.begin", DOC, 1, 1, sacco.today, (), ((1, 0),) * 3, sacco.time + 50 * DAY)
+    )
+    assert count_jobs() == 1
+    sacco.decide("books", c("opening.stop", 1))
+    assert (BOOKS.get(View(sacco.state), BOOKS.key(1)).state, count_jobs()) == (BookState.STOPPED, 0)
 
 
 def test_the_board_neither_retires_controls_nor_pauses_votes(sacco):

@@ -18,6 +18,7 @@ from node.gateway.office_reads import check_key, log_reading
 from node.gateway.offices import list_offices
 from node.gateway.schemas import Form
 from node.gateway.service import Call
+from protocol.contracts.bank.records import ACCOUNTS
 from protocol.contracts.controls.officers import Officers
 from protocol.contracts.members.records import BOARD, find_by_account, find_member
 from protocol.types import Address
@@ -108,6 +109,10 @@ async def get_people(call: Call, params: PeopleParams) -> StaffPeople:
         numbers = {found.account: number for number in params.members if (found := find_member(view, number))}
         accounts += numbers
         officers, names = Officers(view), find_names(call, accounts)
+        # Nobody keeps an account that was linked without a custodian, so it goes by its own name.
+        names |= {
+            one.holder: one.terms.name for __, one in ACCOUNTS.scan(view) if one.terms.custodian is None
+        }
 
         def describe(account: Address) -> StaffPerson:
             is_board = account in officers.founders or officers.is_founding(account)

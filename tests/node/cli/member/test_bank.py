@@ -20,6 +20,7 @@ from node.common.i18n.message import Translator
 from node.daemon.jobs.bank_posting import HELP_SECONDS, PartSchedule
 from node.gateway import statement_uploads
 from node.gateway.methods.staff import bank_items, bank_statements
+from protocol.addresses import format_address
 from protocol.contracts.bank.keys import digest_number
 from protocol.contracts.bank.lists import PART_ROWS
 from protocol.contracts.bank.records import Rule, get_linked
@@ -409,6 +410,8 @@ def test_the_board_links_an_account_from_a_file_and_changes_its_rules(town):
         None,
     )
     assert terms.rules == (Rule("FEE, MONTHLY", False, 1_000_00, 5020), Rule("INTEREST", True, 5_00, 4090))
+    holder = format_address(get_linked(View(town.coop.state), 2).holder, town.gateway.service.facts.hrp)
+    assert town.sign_in(TREASURER).call("staff_getPeople", accounts=[holder])["items"][0]["name"] == "Till"
     assert "ACCOUNT FEE" in refusal(
         town, "d0", "product new account --name B --start-day 2027-02-27 --rules fee"
     )

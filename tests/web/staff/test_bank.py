@@ -66,7 +66,7 @@ def test_a_statement_is_dropped_approved_with_a_second_copy_and_its_open_item_as
     clerk.see("Suggestions", "Member Thirteen")
     inspect(clerk, "bank-item")
     clerk.click("Use", near="Member Thirteen")
-    clerk.sign("Assign 75.00", "Member Thirteen", button="File for approval")
+    clerk.sign("Assign 75.00", "to Member Thirteen", button="File for approval")
     clerk.see("Awaits approval")
     assert free(office, 13) == 0
     steps.approve_next(treasurer, "Assign 75.00 EUR of item 8 to Member Thirteen")

@@ -44,6 +44,8 @@ def test_p3_the_committee_sees_every_failed_rule_and_overrides_it_only_with_a_re
     first.see("Fill this in first.")
     first.fill("Reason required to reject, or to approve an exception", REASON)
     first.click("Approve with 3 exceptions")
+    first.see("You override these rules")
+    assert "on file" not in first.text("dialog")
     first.sign(REASON, "You override these rules: Days in arrears")
     first.see("Approved by you (1 of 2).")
     second = office.laptop("committee2", f"approvals/loan-{loan}")

@@ -137,7 +137,9 @@ export function show(book, field, value, scope) {
     case 'record': {
       const inner = scopeOf(field.fields, value);
       if (inner.method?.field.kind === 'method') return show(book, inner.method.field, value.method, inner);
-      return listValues(book, Object.values(inner), { ...scope, ...inner });
+      const isEmpty = (one) => [null, ''].includes(one.value) || (one.value === false && one.field.isUsuallyOff);
+      const given = Object.values(inner).filter((one) => book.module || !isEmpty(one));
+      return listValues(book, given, { ...scope, ...inner });
     }
     case 'object':
       return nameObject(book, field.kind, value);

@@ -56,7 +56,8 @@ async function assign(item, to, sum) {
   const preview = await call('bank_previewAssignment', { item, targets: [{ to, amount: sum?.toString() }] });
   const [{ target }] = preview.parts;
   await loadPeople([target.member]);
-  const where = [target.text, target.member && `(${personText(target.member)})`].filter(Boolean).join(' ');
+  const parts = [target.kind !== 'member' && target.text, target.member && personText(target.member)];
+  const where = parts.filter(Boolean).join(' · ');
   const say = ({ name, values }, { isDone = false } = {}) => {
     if (name !== 'bank.assign') return null;
     const gaps = { sum: price(values.amount), day: dateOfDay(preview.day), where };

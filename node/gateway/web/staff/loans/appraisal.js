@@ -9,7 +9,7 @@ import { personName, personText } from '../people.js';
 import { mayOpen } from '../screens.js';
 import { user } from '../user.js';
 import { describeTerm, figures, instalment, securityTable, statusBadge } from './labels.js';
-import { noteField, noteList, readNote, recordReason } from './notes.js';
+import { noteField, noteList, readNote, recordReason, sayDecision } from './notes.js';
 
 const DAYS_A_YEAR = 365.25;
 const ratio = (basisPoints) => percent(Number(basisPoints) * 100);
@@ -108,6 +108,7 @@ async function decide(file, method, isReasonNeeded) {
   const { digest, calls, note } = await recordReason(file.loan, text);
   const given = digest && file.terms.takesReasons ? [['lending.give_reason', { loan, reason: digest }]] : [];
   await act([...calls, ...given, [`lending.${method}`, { loan }]], {
+    say: sayDecision,
     more: () => [
       h('p', t('loans.asks', { who: personText(member), sum: price(principal), term: describeTerm(file) })),
       method === 'approve' && overrideWarning(file),

@@ -9,7 +9,7 @@ import { call } from '../../rpc.js';
 import { banner } from '../parts.js';
 import { personText } from '../people.js';
 import { figures, instalment } from './labels.js';
-import { mayAddNotes, noteField, readNote, recordReason } from './notes.js';
+import { mayAddNotes, noteField, readNote, recordReason, sayDecision } from './notes.js';
 
 const describeLoan = ({ loan, productName, member }) =>
   h('p', t('loans.ofMember', { n: loan, product: productName, who: personText(member) }));
@@ -26,7 +26,7 @@ async function sign({ loan }, makeCall, { more = null, isReasonNeeded = mayAddNo
   const text = readNote('why', isReasonNeeded);
   if (text === null) return;
   const { digest, calls, note } = await recordReason(loan, text);
-  await act([...calls, makeCall(digest)], { more: () => [describeLoan(loan), more?.(), note?.()] });
+  await act([...calls, makeCall(digest)], { say: sayDecision, more: () => [describeLoan(loan), more?.(), note?.()] });
 }
 
 /**

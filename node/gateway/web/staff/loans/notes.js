@@ -1,5 +1,6 @@
 // Notes on a loan: follow-up calls, and the reasons for decisions. The member directory keeps their text.
 import { act } from '../../act.js';
+import { sentence } from '../../calls.js';
 import { hex, utf8 } from '../../codec.js';
 import { draft, form, openSheet, write } from '../../controls.js';
 import { h, redraw } from '../../dom.js';
@@ -61,6 +62,9 @@ async function upload(member, topic, text) {
   const { commitment, calls } = await call('directory_putNote', { account: findPerson(member).address, topic, text });
   return { digest: commitment, calls: calls.map((one) => [one.method, one.arguments]) };
 }
+
+/** The sentences of a decision. The call that puts its reason on file needs none, since the reason is shown. */
+export const sayDecision = (one, options) => (one.name === 'directory.attach' ? null : sentence(one, options));
 
 /**
  * Keep a reason. Returns its digest, the calls that put it on file, and its lines for the confirmation.

@@ -21,6 +21,7 @@ METHODS = describe_builtins()
 WORDS = read_tables(FOLDER)["en"]["words"]
 LISTED = (
     "charge",
+    "employer",
     "fund",
     "line",
     "loan product",
@@ -139,8 +140,8 @@ def change_period(parser, number):
 
 def test_step_29_every_form_writes_the_bytes_of_coop_or_is_an_exception(office):
     town, parser = office.town, open_parser(office)
-    charge = town.file("d0", 'approvals request --new charge --like account --name "Ledger fee"')
-    office.coop.approve(office.who("director2"), charge)
+    for new in ('charge --like account --name "Ledger fee"', "employer --name Schools --pay-day 28"):
+        office.coop.approve(office.who("director2"), town.file("d0", f"approvals request --new {new}"))
     town.ok("d0", '-y propose advisory "Open on Saturdays"')
     versions = parser.client.call("registry_versions")["value"]
     open_proposal = parser.client.call("gov_list", state="open")["items"][0]["proposal"]

@@ -56,7 +56,7 @@ def pay_out(clerk, treasurer, step):
     clerk.sign(f"{step['expect']['count']} pay-outs of {step['expect']['sum']}")
     treasurer.go("approvals")
     treasurer.click("Check the pay-outs")
-    treasurer.see(*(number[-4:] for number in DESTINATIONS.values()))
+    treasurer.see("DE89 3704 0044", "DE12 0000 0000")
     treasurer.click("Approve the batch")
     treasurer.sign(step["batch"])
     clerk.click("Download the file")

@@ -2,6 +2,7 @@
 
 import pytest
 
+from node.backoffice.risk.indicators import Ratio
 from protocol.contracts.lending.records import LoanStatus
 from tests.node.loan_book import apply, make_loan_book, repay
 from tests.protocol.founded import DOC, c
@@ -63,10 +64,15 @@ def test_p3_the_committee_sees_every_failed_rule_and_overrides_it_only_with_a_re
     follow_up_arrears(first)
 
 
+def format_at_risk(risk):
+    """Write the portfolio at risk of an answer of `loan_getRisk`, rounded as the dashboard rounds it."""
+    return f"{Ratio(int(risk['atRisk'][1]['principal']), int(risk['principal'])).bp / 100:g} %"
+
+
 def follow_up_arrears(first):
     """The arrears list agrees with the portfolio at risk, keeps a note, and prints with phone numbers."""
     risk = first.call("rpc", CALL, "loan_getRisk", {})
-    first.see(f"{risk['loans']} active", f"{risk['atRisk'][1]['partBp'] / 100:g} %", "3 loans")
+    first.see(f"{risk['loans']} active", format_at_risk(risk), "3 loans")
     assert first.text("tfoot").endswith(f"{int(risk['atRisk'][0]['principal']) / 100:,.2f}")
     first.click("61–90 days · 1 loan")
     first.wait("document.querySelector('tfoot').innerText.startsWith('1 loan')")

@@ -1,10 +1,9 @@
 """Steps 16 to 19: an application, its appraisal, the arrears, and corrections of running loans."""
 
-from node.backoffice.risk.indicators import Ratio
 from tests.web.staff.acceptance.counter import YUSRA
 from tests.web.staff.acceptance.directory import TUMAINI
 from tests.web.staff.counter_steps import ask, take_cash
-from tests.web.staff.test_loans import FILING, REASON
+from tests.web.staff.test_loans import FILING, REASON, format_at_risk
 from tests.web.test_by_name import ask_guarantor
 
 REHEMA = 8
@@ -58,8 +57,7 @@ def step_17_an_appraisal_lists_the_failed_rules_and_approval_needs_a_reason(peop
 def step_18_the_arrears_list_agrees_prints_and_keeps_a_note(people):
     officer = people.laptop("loan_officer", "loans")
     risk = ask(officer, "loan_getRisk")
-    part = Ratio(int(risk["atRisk"][1]["principal"]), int(risk["principal"]))
-    officer.see(f"{risk['loans']} active", f"{part.bp / 100:g} %")
+    officer.see(f"{risk['loans']} active", format_at_risk(risk))
     assert officer.text("tfoot").endswith(f"{int(risk['atRisk'][0]['principal']) / 100:,.2f}")
     officer.click("31–60 days · 1 loan")
     officer.wait("document.querySelector('tfoot').innerText.startsWith('1 loan')")

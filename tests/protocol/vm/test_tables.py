@@ -8,14 +8,17 @@ from protocol.errors import CallFailed, Code
 from protocol.params import QUERY_ITEMS_MAX, STATE_KEY_BYTES_MAX, STATE_VALUE_BYTES_MAX
 from protocol.vm import gas
 from protocol.vm.keys import (
+    KEYS_KEPT_MAX,
     KeyPart,
     Layout,
     check_layout,
     data_key,
+    pack_cached,
     pack_key,
     table_prefix,
     text_key,
     uint_key,
+    unpack_cached,
 )
 from protocol.vm.kinds import U32, Anything, Field
 from protocol.vm.records import Record
@@ -51,6 +54,22 @@ def test_key_order_is_number_order(pair: tuple[int, int]) -> None:
 def test_parts_that_do_not_fit_are_our_bug(parts: tuple[KeyPart, ...]) -> None:
     with pytest.raises(AssertionError):
         pack_key(b"", LAYOUT, parts)
+
+
+def test_a_cached_key_depends_on_its_table_and_on_the_types_of_its_parts() -> None:
+    first, second = (Layout(table_prefix(9, number), LAYOUT) for number in (1, 2))
+    for layout in (first, second, first):
+        key = pack_cached(layout, 1, b"abcd")
+        assert key == layout.pack((1, b"abcd")) and unpack_cached(layout, key + b"x") == (1, b"abcd", "x")
+    with pytest.raises(AssertionError):
+        pack_cached(first, 1.0, b"abcd")
+
+
+def test_only_the_latest_keys_stay_in_memory() -> None:
+    layout = Layout(table_prefix(9, 1), (uint_key("n", 32),))
+    for number in range(KEYS_KEPT_MAX + 1):
+        assert unpack_cached(layout, pack_cached(layout, number)) == (number,)
+    assert pack_cached.cache_info().currsize == unpack_cached.cache_info().currsize == KEYS_KEPT_MAX
 
 
 def test_layout_at_the_limit_and_one_beyond() -> None:

@@ -22,6 +22,8 @@ docs/internals/decisions.md#savings-balances for why its products have one band.
 """
 
 from collections.abc import Iterator
+from functools import lru_cache
+from operator import add, sub
 from typing import Annotated
 
 from protocol.contracts.ledger.accounts import account_key, open_account
@@ -55,7 +57,7 @@ from protocol.contracts.savings.records import (
 )
 from protocol.contracts.treasury.years import find_new_year, note_late
 from protocol.elections.decision import WHOLE_BP
-from protocol.finance.day_count import ACCRUAL_UNIT
+from protocol.finance.day_count import ACCRUAL_UNIT, POSITIONS_KEPT
 from protocol.money import Rounding, check_amount, date_from_days, days_from_date, mul_div
 from protocol.vm.context import Context
 from protocol.vm.events import EventRecord, event
@@ -85,6 +87,7 @@ def find_posting(product: Product, day: int, later: int = 0) -> int:
     return _find_period(product.posting_months, day, later)
 
 
+@lru_cache(POSITIONS_KEPT)
 def _find_period(months: int, day: int, later: int) -> int:
     year, month, _ = date_from_days(day)
     count = (year * 12 + month - 1) // months * months + later * months
@@ -280,8 +283,7 @@ def _begin_period(account: Account, product: Product) -> int:
 
 
 def _subtract(product: Product, before: int, after: int) -> list[int]:
-    old, new = list_bands(product.floors, before), list_bands(product.floors, after)
-    return [b - a for a, b in zip(old, new, strict=True)]
+    return list(map(sub, list_bands(product.floors, after), list_bands(product.floors, before)))
 
 
 def _settle_total(
@@ -331,7 +333,8 @@ def _grow_total(
 
 
 def _add(bands: list[int], change: list[int]) -> tuple[int, ...]:
-    return tuple([check_amount(amount + more) for amount, more in zip(bands, change, strict=True)])
+    assert len(bands) == len(change), "a change has an amount for each band"
+    return tuple(map(check_amount, map(add, bands, change)))
 
 
 def _book(ctx: Context, number: int, product: Product, more: int) -> None:

@@ -6,7 +6,9 @@ and deposits of version 1 need no migration. The product's sum earns the differe
 by day of maturity. A deposit joins these sums when it is first settled after the day of the change.
 """
 
+from functools import lru_cache
 from itertools import takewhile
+from operator import mul
 
 from protocol.contracts.savings.records import (
     COUNTER,
@@ -23,7 +25,7 @@ from protocol.contracts.savings.records import (
     RateChange,
     Sums,
 )
-from protocol.finance.day_count import DayCount, position
+from protocol.finance.day_count import POSITIONS_KEPT, DayCount, position
 from protocol.vm.records import replace
 from protocol.vm.view import View
 
@@ -40,13 +42,12 @@ def compute_earned(
     view: View, number: int, product: Product, bands: list[int], first_day: int, end_day: int
 ) -> int:
     """Compute exactly what bands earn between two days, under the rates of each day."""
-    convention = DayCount(product.day_count)
     total, end = 0, end_day
     for key, row in RATE_HISTORY.scan(view, number, start=RATE_HISTORY.key(number, DAY_LAST - end_day)):
         _, from_last = RATE_HISTORY.parts(key)
         begin = max(first_day, DAY_LAST - from_last)
         if begin < end:
-            total += _weigh(bands, row.rates) * (position(end, convention) - position(begin, convention))
+            total += _weigh(bands, row.rates) * _measure(begin, end, product.day_count)
             end = begin
         if end <= first_day:
             break
@@ -70,7 +71,15 @@ def extend_rates(view: View, number: int, day: int) -> tuple[int, ...]:
 
 
 def _weigh(bands: list[int], rates: tuple[int, ...]) -> int:
-    return sum([amount * rate for amount, rate in zip(bands, rates, strict=True)])
+    assert len(bands) == len(rates), "each band has a rate"
+    return sum(map(mul, bands, rates))
+
+
+@lru_cache(POSITIONS_KEPT)
+def _measure(first_day: int, end_day: int, day_count: int) -> int:
+    """Return the parts of a year between two days."""
+    convention = DayCount(day_count)
+    return position(end_day, convention) - position(first_day, convention)
 
 
 # --- rates that a term deposit keeps
@@ -134,8 +143,7 @@ def _compute_difference(
 ) -> int:
     if first_day >= end_day:
         return 0
-    convention = DayCount(product.day_count)
-    kept = weight * (position(end_day, convention) - position(first_day, convention))
+    kept = weight * _measure(first_day, end_day, product.day_count)
     return kept - compute_earned(view, number, product, bands, first_day, end_day)
 
 

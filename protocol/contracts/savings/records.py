@@ -1,5 +1,6 @@
 """Records of savings: products, rates, accounts, what all of them have earned, and the exit queue."""
 
+from functools import lru_cache
 from typing import Annotated, Final, TypeAlias
 
 from protocol.contracts.ledger.accounts import account_key, get_account
@@ -7,7 +8,7 @@ from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.members.records import MemberId
 from protocol.contracts.savings.errors import SavingsError
 from protocol.elections.decision import WHOLE_BP
-from protocol.finance.day_count import RATE_UNIT, DayCount
+from protocol.finance.day_count import POSITIONS_KEPT, RATE_UNIT, DayCount
 from protocol.money import date_from_days
 from protocol.types import Address, ContractId
 from protocol.vm.contract import compute_contract_address
@@ -285,6 +286,7 @@ def count_deposit_months(view: View, member: int, day: int) -> int:
     return old.compute_bits(month).bit_count()
 
 
+@lru_cache(POSITIONS_KEPT)
 def count_months(day: int) -> int:
     """Return the number of the month of a day, from year 0."""
     year, month, _ = date_from_days(day)

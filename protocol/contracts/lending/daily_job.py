@@ -31,6 +31,7 @@ from protocol.contracts.lending.records import (
     LoanStatus,
     ProductId,
     State,
+    get_instalment,
     get_loan,
     get_state,
     get_version,
@@ -47,6 +48,8 @@ from protocol.vm.records import replace
 RUN_LOANS_MAX: Final = 200
 RUN_GAS: Final = 500_000
 """A run looks at no more loans once it has looked at so many, or used so much; the rest is another run's."""
+BATCH_LOANS_MAX: Final = 250
+"""Replaces `RUN_LOANS_MAX` from version 3 on."""
 LOAN_GAS_MAX: Final = 480_000
 """Most that one loan may use in a run, so that a run that has begun with it ends within its gas: a quarter to
 look at it, the rest to use all that stands for it, with as many rows and guarantors as a loan can have."""
@@ -56,21 +59,22 @@ look at it, the rest to use all that stands for it, with as many rows and guaran
 def run_day(ctx: Context, product: ProductId) -> bool:
     """Process a product's loans and approvals that are due for review; run by the chain."""
     view, today = ctx.view, ctx.environment.day
-    terms = get_product(view, product)
+    terms, most = get_product(view, product), RUN_LOANS_MAX
     settle_total(ctx, product, terms)
     if get_version(ctx) >= DEFERRING_VERSION:
         note_run(ctx, product)
+        most = BATCH_LOANS_MAX
     found: list[Callable[[], None]] = []
-    found += [partial(lapse, ctx, loan) for loan in list_lapsed(view, product, today, RUN_LOANS_MAX + 1)]
+    found += [partial(lapse, ctx, loan) for loan in list_lapsed(view, product, today, most + 1)]
     for _, day, loan in STATES.scan_index(view, BY_DAY, product):
-        if day > today or len(found) > RUN_LOANS_MAX:
+        if day > today or len(found) > most:
             break
         found.append(partial(_look_at, ctx, loan, product))
     begun, done, are_claims_noted = view.gas_used, 0, True
     if get_version(ctx) >= LIEN_VERSION:
         are_claims_noted = note_old_claims(ctx)
-        found += [partial(collect_claims, ctx, key) for key in list_credited(view, today, RUN_LOANS_MAX + 1)]
-    while done < len(found) and done < RUN_LOANS_MAX and view.gas_used - begun < RUN_GAS:
+        found += [partial(collect_claims, ctx, key) for key in list_credited(view, today, most + 1)]
+    while done < min(len(found), most) and view.gas_used - begun < RUN_GAS:
         found[done]()
         done += 1
     settle_floor(ctx, product, terms)
@@ -140,6 +144,9 @@ def _follow(ctx: Context, number: int) -> None:
     loan, state = get_loan(ctx.view, number), get_state(ctx.view, number)
     if loan.status != LoanStatus.ACTIVE or state.unpaid_n == state.due_n:
         return
+    if get_version(ctx) >= DEFERRING_VERSION:
+        if get_instalment(ctx.view, number, state.unpaid_n).due_day >= ctx.environment.day:
+            return  # Nothing is late yet, which spares most loans a second reading of their book.
     check_arrived(ctx.view, loan.member)  # the savings that it would take may stand for a loan yet to come
     book, _ = load_book(ctx, number, loan)
     if book.is_collection_waiting():

@@ -82,7 +82,7 @@ MAY_DEPOSIT: Final = (MemberStatus.ACTIVE, MemberStatus.PROBATION, MemberStatus.
 CREDIT_ITEMS: Final = 40
 CREDIT_GAS: Final = 500_000
 """A run credits no more accounts once it has credited so many, or used so much; the rest waits a second."""
-BATCH_ITEMS_MAX: Final = 200
+BATCH_ITEMS_MAX: Final = 250
 """Replaces `CREDIT_ITEMS` from version 3 on, where the rest waits only for the next block."""
 ACCOUNT_GAS_MAX: Final = 400_000
 """Most that crediting one account may use, so that a run that has begun with it ends within its gas."""

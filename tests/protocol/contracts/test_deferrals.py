@@ -8,6 +8,7 @@ from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.lending import daily_job
 from protocol.contracts.lending import records as loans
 from protocol.contracts.lending.contract import VERSION_3 as LENDING_3
+from protocol.contracts.lending.events import FellDue
 from protocol.contracts.savings import exits, methods
 from protocol.contracts.savings.contract import VERSION_3 as SAVINGS_3
 from protocol.contracts.shares import queue
@@ -97,6 +98,22 @@ def test_one_loan_is_deferred_and_named_and_the_others_are_aged(monkeypatch, cou
     pass_night(bank)
     assert count_aged(bank, count) == count and not name_deferred(bank)
     check_lending(bank)
+
+
+def test_a_run_of_version_3_takes_more_due_loans_than_an_earlier_version_within_its_gas():
+    bank = lend_until_the_eve(2 * daily_job.BATCH_LOANS_MAX)
+    first, *others = pass_night(bank)
+    assert daily_job.RUN_LOANS_MAX < len(FellDue.find_all(first.events)) <= daily_job.BATCH_LOANS_MAX
+    assert others and count_aged(bank, 2 * daily_job.BATCH_LOANS_MAX) == 2 * daily_job.BATCH_LOANS_MAX
+
+
+@pytest.mark.parametrize(("days_late", "is_charged_off"), [(0, False), (1, True)])
+def test_collection_begins_on_the_first_day_on_which_a_loan_is_late(days_late, is_charged_off):
+    bank = Lender(suspend_days=1, charge_off_days=1, grace_days=0)
+    bank.take(LENDING_3)
+    loan = bank.borrow(ALICE)
+    bank.days(bank.rows_of(loan)[0].due_day - bank.day + days_late)
+    assert (bank.loan(loan).status != loans.LoanStatus.ACTIVE) == is_charged_off
 
 
 def overpay_a_row(ctx):

@@ -66,10 +66,17 @@ def main(rounds=3, seconds=6):
             f"gas; elections or round changes: {sum(one.changes for one in runs)}",
             flush=True,
         )
-    with local_cluster("--nodes", "1", members=ACCOUNTS) as net:
-        check_us, checks = peer_coopd.measure_checks(net, seconds)
-    for work, count in checks.items():
-        print(f"one daemon, {work}: {count:.2f} checks of {check_us:.0f} us")
+    show_checks(rounds, seconds)
+
+
+def show_checks(rounds, seconds):
+    runs = []
+    for _ in range(rounds):
+        with local_cluster("--nodes", "1", members=ACCOUNTS) as net:
+            runs.append(peer_coopd.measure_checks(net, seconds))
+    for work in runs[0]:
+        each = ", ".join(f"{run[work]:.2f}" for run in runs)
+        print(f"one daemon, {work}: {median(run[work] for run in runs):.2f} checks, the median of {each}")
 
 
 if __name__ == "__main__":

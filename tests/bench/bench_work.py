@@ -20,14 +20,12 @@ from pathlib import Path
 from node.common.process.garbage_collection import calm_collector
 from node.store.executor import Executor
 from node.store.store import Store
-from protocol import crypto
 from protocol.builtins import LATEST
 from protocol.chain.block import decode_block
 from protocol.chain.transaction import decode_signed
-from protocol.contracts.lending.queries import query_offer
-from protocol.money import compute_day
 from tests.bench.large_coop import LargeCoop
-from tests.node.backoffice.surplus.year_chain import ASSET, LIMIT, TILL, address_of
+from tests.bench.measure import time_signature
+from tests.node.backoffice.surplus.year_chain import ASSET, TILL, address_of
 from tests.protocol.calls import make_call
 
 MEMBERS, ROUNDS, SMALL_BLOCKS = 1_000, 5, 200
@@ -46,11 +44,6 @@ def recording(coop, folder, name, units=MEMBERS):
 def record(folder, coop):
     keep, members, till = partial(recording, coop, folder), coop.members, address_of(TILL)
 
-    def each(method, list_arguments):
-        return coop.run_all(
-            [coop.sign(n, make_call(method, address_of(n), *list_arguments(n))) for n in members]
-        )
-
     def pay(n):
         return coop.sign(
             n, make_call("assets.transfer", address_of(n), address_of(n % MEMBERS + 1), ASSET, 5, None)
@@ -67,13 +60,8 @@ def record(folder, coop):
         deposits = [make_call("assets.cash_in", till, address_of(n), ASSET, 1, b"r%d" % n) for n in members]
         coop.run_all([coop.sign(TILL, deposit) for deposit in deposits])
     with keep("savings deposit"):
-        each("savings.deposit", lambda n: (n, 5_000))
-    loans = dict(zip(members, each("lending.apply", lambda _: (1, 120_000, 12, LIMIT, "seed")), strict=True))
-    coop.run_all([coop.sign(n, make_call("lending.decide", loans[n])) for n in members])
-    with coop.executor.queries() as head:
-        today = compute_day(coop.now, coop.genesis.utc_offset_seconds)
-        offers = {n: head.query(query_offer.question(loans[n], today)) for n in members}
-    each("lending.accept", lambda n: (loans[n], offers[n].terms_hash, offers[n].annual_ppm))
+        coop.call_for_each("savings.deposit", lambda n: (n, 5_000))
+    loans = coop.lend_to_all()
     for day, name in (
         ("01-31", ""),
         ("02-01", "interest is credited"),
@@ -84,17 +72,7 @@ def record(folder, coop):
             coop.go_to(f"2040-{day}")
             coop.finish_jobs()
     with keep("loan repayment"):
-        each("lending.pay_due", lambda n: (loans[n], 10**7))
-
-
-def time_signature(count=40):
-    """Return the CPU seconds of one signature check."""
-    secret = crypto.SecretKey(b"k" * 32)
-    digests = [crypto.sha256(bytes(size)) for size in range(count)]
-    checks = [(secret.public_key, digest, crypto.sign(secret, digest)) for digest in digests]
-    began = time.process_time()
-    assert all(crypto.verify_many(checks))
-    return (time.process_time() - began) / count
+        coop.call_for_each("lending.pay_due", lambda n: (loans[n], 10**7))
 
 
 def replay_once(work, store):

@@ -10,10 +10,12 @@ from node.store.store import Store
 from protocol import codec
 from protocol.builtins import NEWEST
 from protocol.chain.receipt import decode_receipt
+from protocol.contracts.lending.queries import query_offer
 from protocol.merkle.salted_tree import SaltedTree
 from protocol.merkle.salts import AFTER_ALL_KEYS, SALTING_KEY, Salting
+from protocol.money import compute_day
 from protocol.transition import apply_genesis
-from tests.node.backoffice.surplus.year_chain import ASSET, TILL, YearChain, address_of
+from tests.node.backoffice.surplus.year_chain import ASSET, LIMIT, TILL, YearChain, address_of
 from tests.protocol.calls import make_call
 
 FOUNDED = "2040-01-01"
@@ -59,6 +61,22 @@ class LargeCoop(YearChain):
         receipts = [decode_receipt(self.store.receipt(one.id)[2]) for one in transactions]
         assert all(one.is_ok for one in receipts), next(one for one in receipts if not one.is_ok)
         return [one.results[-1] for one in receipts]
+
+    def call_for_each(self, method, list_arguments):
+        """Let every member call a method for their own account; returns the results."""
+        calls = {n: make_call(method, address_of(n), *list_arguments(n)) for n in self.members}
+        return self.run_all([self.sign(n, one) for n, one in calls.items()])
+
+    def lend_to_all(self):
+        """Pay out a loan of twelve monthly instalments to every member; returns the loan of each."""
+        applied = self.call_for_each("lending.apply", lambda _: (1, 120_000, 12, LIMIT, "seed"))
+        loans = dict(zip(self.members, applied, strict=True))
+        self.run_all([self.sign(n, make_call("lending.decide", loan)) for n, loan in loans.items()])
+        with self.executor.queries() as head:
+            today = compute_day(self.now, self.genesis.utc_offset_seconds)
+            offers = {n: head.query(query_offer.question(loan, today)) for n, loan in loans.items()}
+        self.call_for_each("lending.accept", lambda n: (loans[n], offers[n].terms_hash, offers[n].annual_ppm))
+        return loans
 
     def finish_jobs(self):
         """Commit blocks until no job is due."""

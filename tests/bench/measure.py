@@ -4,11 +4,14 @@ import os
 import socket
 import subprocess
 import tempfile
+import threading
+import time
 from contextlib import ExitStack, contextmanager, suppress
 from pathlib import Path
 from typing import NamedTuple
 
 from node.devtools.localnet.cluster import LocalNet
+from protocol import crypto
 from tests.cluster.real_cluster import coopd
 
 SECONDS = 8
@@ -18,6 +21,7 @@ LOW_RATE = 5
 LOAD_MEMBERS = 200
 ACCOUNTS = 2_000
 """Among which payments are made where systems are compared."""
+SAMPLE_CHECKS, SAMPLE_SECONDS = 100, 0.25
 
 
 class Result(NamedTuple):
@@ -26,6 +30,34 @@ class Result(NamedTuple):
     rate: float
     cpu_us: float
     latency_ms: float = 0.0
+
+
+def time_signature(count=40):
+    """Return the CPU seconds of one signature check. The signatures differ, as those in a block do."""
+    secret = crypto.SecretKey(b"k" * 32)
+    digests = [crypto.sha256(bytes(size)) for size in range(count)]
+    checks = [(secret.public_key, digest, crypto.sign(secret, digest)) for digest in digests]
+    began = time.thread_time()
+    assert all(crypto.verify_many(checks))
+    return (time.thread_time() - began) / count
+
+
+@contextmanager
+def sampling_signatures():
+    """Fill a list with the CPU seconds of a check while a load runs: a shared host's speed keeps changing."""
+    samples, done = [], threading.Event()
+
+    def sample():
+        while not samples or not done.wait(SAMPLE_SECONDS):
+            samples.append(time_signature(SAMPLE_CHECKS))
+
+    sampler = threading.Thread(target=sample)
+    sampler.start()
+    try:
+        yield samples
+    finally:
+        done.set()
+        sampler.join()
 
 
 def find_free_ports(count):

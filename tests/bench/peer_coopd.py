@@ -4,8 +4,8 @@ The clusters are villages with internal control and private proofs, as a new co-
 """
 
 import secrets
-import time
 from contextlib import closing
+from statistics import mean
 from typing import NamedTuple
 
 from node.client.rpc import RpcClient
@@ -14,12 +14,11 @@ from node.devtools.localnet.demo_genesis import CURRENCY_NUMBER, demo_key, load_
 from node.devtools.localnet.load.run import run_load, send_load
 from node.devtools.localnet.load.transfers import Transfers
 from node.devtools.localnet.time_travel import compute_now_ms
-from protocol import crypto
 from protocol.contracts.assets.pay_list import pay_list
 from protocol.contracts.assets.payments import Payment, transfer_many
 from protocol.contracts.savings import methods as savings
 from protocol.params import ARGUMENT_LIST_ITEMS_MAX
-from tests.bench.measure import LOW_RATE, Result
+from tests.bench.measure import LOW_RATE, Result, sampling_signatures
 
 OUTSTANDING = 4_000
 BATCH = 100
@@ -142,24 +141,17 @@ def load_deposits(net, seconds):
     return send(net, signed, seconds, OUTSTANDING, BATCH)
 
 
-def measure_check_us():
-    """Return the CPU time of one signature check, the least of several rounds."""
-    key, digest, times = load_key(0), crypto.sha256(b""), []
-    public, signature = key.public_key, crypto.sign(key, digest)
-    for _ in range(5):
-        began = time.process_time()
-        for _ in range(1_000):
-            crypto.verify(public, digest, signature)
-        times.append((time.process_time() - began) * 1e3)
-    return min(times)
-
-
 def measure_checks(net, seconds):
     """Return the CPU time of a single node's daemon for each kind of work, in signature checks."""
-    spent_us = {
-        "a payment in a list": load_lists(net, seconds).nodes[0].daemon_us / PAYEES,
-        "a signed transfer": load_transfers(net, seconds).nodes[0].daemon_us,
-        "a savings deposit": load_deposits(net, seconds).nodes[0].daemon_us,
+    loads = {
+        "a payment in a list": (load_lists, PAYEES),
+        "a signed transfer": (load_transfers, 1),
+        "a savings deposit": (load_deposits, 1),
     }
-    check_us = measure_check_us()
-    return check_us, {name: us / check_us for name, us in spent_us.items()}
+    run_load(net, WARM_UP_SECONDS, LOW_RATE, 1, 1, lambda _: None)
+    checks = {}
+    for name, (load, units) in loads.items():
+        with sampling_signatures() as samples:
+            report = load(net, seconds)
+        checks[name] = report.nodes[0].daemon_us / units / (mean(samples) * 1e6)
+    return checks

@@ -25,8 +25,8 @@ from protocol.addresses import format_address
 from protocol.contracts.assets import payments
 from protocol.contracts.ledger.accounts import account_key
 from protocol.contracts.ledger.chart import Chart
-from tests.bench.measure import time_signature
 from tests.bench.large_coop import LargeCoop
+from tests.bench.measure import time_signature
 from tests.node.backoffice.surplus.year_chain import ASSET, SHOP, address_of, key_of
 from tests.node.gateway.conftest import open_gateway
 

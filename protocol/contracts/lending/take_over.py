@@ -15,6 +15,7 @@ from protocol.contracts.lending.book import NOTICE_DAYS, PENALTY_UNIT
 from protocol.contracts.lending.book_2 import Book2
 from protocol.contracts.lending.daily_job import start_daily_job
 from protocol.contracts.lending.debts import note_claim
+from protocol.contracts.lending.early_payments import WAITING_VERSION
 from protocol.contracts.lending.old_schedule import OldRow, OldSchedule
 from protocol.contracts.lending.own_savings import giving_way
 from protocol.contracts.lending.posting import FALL_GAS, save_book, settle_floor, settle_total
@@ -199,7 +200,9 @@ def _go_on(ctx: Context, number: int, book: Book2, old: State, schedule: OldSche
     book.rest_days = open_rest_days(view, number, book.product, stored_until=0)
     state.late_n = len([row for row in due if book.find_deadline(row.due_day).last_day < state.as_of])
     state.interest_charged = sum([row.interest for row in due])
-    state.undue = max(schedule.compute_undue(), old.accrued - state.interest_charged * ACCRUAL_UNIT)
+    if get_version(ctx) >= WAITING_VERSION:
+        state.accrued = min(state.accrued, _count_interest_through_next_row(book) * ACCRUAL_UNIT)
+    state.undue = max(schedule.compute_undue(), state.accrued - state.interest_charged * ACCRUAL_UNIT)
     state.penalty_charged, state.penalty_exact = old.penalty_booked, old.penalty_booked * PENALTY_UNIT
     book.begin()
     state.notices = len([days for days in NOTICE_DAYS if days <= book.days_late()])
@@ -214,6 +217,19 @@ def _go_on(ctx: Context, number: int, book: Book2, old: State, schedule: OldSche
     if state.unpaid_n < state.due_n:
         state.next_day = today + 1  # the days on which its lateness asked for something may have passed
     save_book(ctx, number, book, replace(old, as_of=today, notices=state.notices))
+
+
+def _count_interest_through_next_row(book: Book2) -> int:
+    """Count the interest that a loan will have earned when its next row falls due.
+
+    Old books may hold more than that as receivable. If the loan kept it, paying off before the next due day
+    would cost more than paying off on it.
+    """
+    state = book.state
+    if state.due_n == book.loan.rows:
+        return state.interest_charged
+    coming = book.row(state.due_n)
+    return state.interest_charged + coming.interest + coming.deferred
 
 
 def take_over_provisions(ctx: Context, balance: int) -> None:

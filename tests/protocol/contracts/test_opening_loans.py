@@ -5,6 +5,7 @@ from typing import Any
 
 import pytest
 
+from protocol.contracts.lending.contract import VERSION_2
 from protocol.contracts.lending.errors import LendingError
 from protocol.contracts.lending.posting import load_book
 from protocol.contracts.lending.records import LoanStatus
@@ -38,9 +39,10 @@ ROWS = [(days_from_date(2026 + n // 12, n % 12 + 1, 13), 10_000, 1_500 - 100 * n
 
 
 def load_loan(
-    *more: Any, totals: dict[int, int] | None = None, product: Any = (), **changes: Any
+    *more: Any, totals: dict[int, int] | None = None, product: Any = (), rules: Any = (), **changes: Any
 ) -> Newcomer:
     world = Newcomer({"rates": (0,)}, CUT_OVER, **{"method": int(Method.EQUAL_PRINCIPAL), **dict(product)})
+    world.take(*rules)
     old = loan(1, 1, ROWS, **{"start": days_from_date(2026, 3, 13), "receivable": 1_100} | changes)
     world.load(balance_with_cash(*PEOPLE, *more, old, totals={1110: 60_000, 1120: 1_100} | (totals or {})))
     world.ok(world.cash_in(ALICE, 900_000))
@@ -69,6 +71,29 @@ def test_interest_that_the_old_books_held_ahead_is_owed_and_is_no_income_again()
     world = load_loan(receivable=1_500, totals={1120: 1_500})
     assert world.pay(ALICE, 1, 61_500) == 0 and world.trial_balance()[4010] == 0
     check_lending(world)
+
+
+@pytest.mark.parametrize("is_daily", [False, True])
+def test_interest_that_the_old_books_held_beyond_the_next_instalment_is_not_owed_yet(is_daily: bool) -> None:
+    """Many books count all the interest of a loan as receivable when they pay it out."""
+    every_row, next_row = (
+        load_loan(receivable=held, totals={1120: held}, product={"is_daily": is_daily})
+        for held in (2_100, 1_500)
+    )
+    assert show(every_row) == show(next_row) == (48, 21_100, 61_500)
+    assert every_row.trial_balance()[4010] == 600, "it is taken out of income until it has been earned"
+    for day, _, _ in ROWS[2:]:
+        for world in (every_row, next_row):
+            world.go_to(day)
+        assert show(every_row) == show(next_row)
+        check_lending(every_row)
+
+
+def test_version_2_charges_interest_beyond_the_next_instalment_until_that_is_due() -> None:
+    world = load_loan(receivable=2_100, totals={1120: 2_100}, rules=[VERSION_2])
+    assert show(world)[2] == 62_100
+    world.go_to(ROWS[2][0])
+    assert show(world)[2] == 61_500
 
 
 def test_interest_that_the_old_books_did_not_hold_is_income_when_it_is_paid() -> None:

@@ -6,7 +6,7 @@ import json
 import os
 import subprocess
 import time
-from contextlib import ExitStack
+from contextlib import ExitStack, suppress
 from pathlib import Path
 
 from websockets.sync.client import connect
@@ -166,8 +166,9 @@ class Device(Line):
         return self
 
     def reload(self):
-        self.run("delete document.documentElement.dataset.ready; globalThis.isOld = true")
-        self.send("Page.reload")
+        """Load the page again, unless it is already doing so by itself, as it does when a sign-in ends."""
+        with suppress(Navigated):
+            self.run("if (document.body) { globalThis.isOld = true; location.reload() }")
         self.wait("!globalThis.isOld")
 
     def go(self, route):

@@ -49,7 +49,8 @@ def activate(teller, member, check):
 def set_value(device, name, value):
     """Set a field into which nothing can be typed as text: a date, a list, or a part of a deposit."""
     field = f"document.getElementById('field-{name}')"
-    device.wait(f"{field} !== null")
+    is_offered = f"[...{field}.options].some((one) => one.value === String({value!r}))"
+    device.wait(f"{field} !== null && (!{field}.options || {is_offered})")
     notify = f"['input', 'change'].forEach((name) => {field}.dispatchEvent(new Event(name)))"
     device.run(f"{field}.value = {value!r}; {notify}")
 

@@ -144,9 +144,11 @@ def _follow(ctx: Context, number: int) -> None:
     loan, state = get_loan(ctx.view, number), get_state(ctx.view, number)
     if loan.status != LoanStatus.ACTIVE or state.unpaid_n == state.due_n:
         return
-    if get_version(ctx) >= DEFERRING_VERSION:
-        if get_instalment(ctx.view, number, state.unpaid_n).due_day >= ctx.environment.day:
-            return  # Nothing is late yet, which spares most loans a second reading of their book.
+    if (
+        get_version(ctx) >= DEFERRING_VERSION
+        and get_instalment(ctx.view, number, state.unpaid_n).due_day >= ctx.environment.day
+    ):
+        return  # Nothing is late yet, which spares most loans a second reading of their book.
     check_arrived(ctx.view, loan.member)  # the savings that it would take may stand for a loan yet to come
     book, _ = load_book(ctx, number, loan)
     if book.is_collection_waiting():

@@ -91,9 +91,10 @@ def _find_work(view: View, employer: int) -> Progress | None:
         return None
     lacks = [row.amount - row.paid for _, row in SCHEDULE_ROWS.scan(view, schedule.batch)]
     view.charge(_SPLIT_ROW_GAS * len(lacks))
-    remitted = REMITTANCES.key(item.account, item.key)
-    if item.key and REMITTANCES.get(view, remitted) is None:
-        REMITTANCES.put(view, remitted, Remittance(employer))
+    if item.key:  # An item that came from class 1030 has no entry which a bank could reverse.
+        remitted = REMITTANCES.key(item.account, item.key)
+        if REMITTANCES.get(view, remitted) is None:
+            REMITTANCES.put(view, remitted, Remittance(employer))
     return Progress(number, plan_split(month, schedule.batch, min(item.left, schedule.owed), lacks))
 
 

@@ -122,6 +122,10 @@ def import_rows(coop, rows, account=1, **changes):
     return batch
 
 
+def draw_cash(coop, amount):
+    coop.do(coop.till, c("assets.draw", coop.till, coop.bank, 1, amount, coop.ref()))
+
+
 def assign_call(item, target, amount):
     return c("bank.assign", item, to_value(target), amount)
 

@@ -18,6 +18,7 @@ from tests.protocol.contracts.bank.banked import (
     banked,
     books,
     by_two,
+    draw_cash,
     import_call,
     import_rows,
     link,
@@ -40,10 +41,6 @@ def coop():
 def bank_cash(coop, amount):
     coop.do(coop.till, c("assets.cash_in", coop.till, coop.members[20], 1, amount, coop.ref()))
     coop.do(coop.bank, c("assets.settle", coop.bank, coop.till, 1, amount, coop.ref()))
-
-
-def draw_cash(coop, amount):
-    coop.do(coop.till, c("assets.draw", coop.till, coop.bank, 1, amount, coop.ref()))
 
 
 def book(coop, debit, credit, amount):

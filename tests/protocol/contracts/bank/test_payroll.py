@@ -25,6 +25,7 @@ from tests.protocol.contracts.bank.banked import (
     as_job,
     assign,
     by_two,
+    draw_cash,
     import_rows,
     open_items,
     reversal_of,
@@ -155,6 +156,14 @@ def test_a_payment_without_its_reference_is_assigned_to_the_employer():
     assign(coop, *open_items(coop), EMPLOYER, 100)
     run_jobs(coop)
     assert (savings_of(coop, 1), open_items(coop)) == ([100], {})
+
+
+def test_an_item_in_transit_that_is_assigned_to_the_employer_is_paid_out_although_it_has_no_entry():
+    coop = with_savers(100)
+    draw_cash(coop, 100)
+    assign(coop, *open_items(coop), EMPLOYER, 100)
+    run_jobs(coop)
+    assert (savings_of(coop, 1), owed(coop), open_items(coop)) == ([100], 0, {})
 
 
 def test_money_ahead_of_the_pay_day_waits_for_the_instalment():

@@ -11,6 +11,7 @@ from protocol.builtins import LATEST
 from tests.histories.history import MOVES, History
 from tests.histories.moves import INVARIANTS
 from tests.histories.world import METHODS, Ask, Finding, Send, Setup, Wait, World
+from tests.planted_faults import UnplantedFault
 from tests.protocol.founded import DAY
 
 BUILT_IN: Final = tuple(name for name, (contract, _) in METHODS.items() if contract.name in LATEST.by_name)
@@ -41,20 +42,22 @@ class Report:
         return sum(self.done[name] > 0 for name in names)
 
 
-def name_finding(error: Exception) -> str:
+def name_finding(error: BaseException) -> str:
     """Describe an exception by what stays the same when a history is shrunk."""
     if isinstance(error, Finding):
         return error.args[0]
+    if isinstance(error, UnplantedFault) and error.__cause__:
+        error = error.__cause__
     frame = traceback.extract_tb(error.__traceback__)[-1]
     return f"{type(error).__name__} in {frame.name} ({Path(frame.filename).name}:{frame.lineno})"
 
 
-def run_seed(seed: int, moves=MOVES) -> tuple[History, Exception | None]:
+def run_seed(seed: int, moves=MOVES) -> tuple[History, BaseException | None]:
     """Run the history of a seed; returns it, and the exception that ended it or None."""
     history = History(seed)
     try:
         history.run(moves)
-    except Exception as error:
+    except (Exception, UnplantedFault) as error:
         return history, error
     return history, None
 
@@ -72,7 +75,7 @@ def replay(setup: Setup, steps: list) -> str | None:
     try:
         for step in steps:
             world.take(step)
-    except Exception as error:
+    except (Exception, UnplantedFault) as error:
         return name_finding(error)
     return None
 

@@ -3,6 +3,8 @@
 `scripts/histories` runs many more seeds.
 """
 
+from unittest import mock
+
 import pytest
 
 from protocol.contracts.ledger import legs
@@ -17,7 +19,7 @@ from tests.histories.moves import ALL_MOVES, INVARIANTS
 from tests.histories.moves.lending import default
 from tests.histories.moves.savings import find_savings_book
 from tests.histories.world import METHODS, Audit, Call, Finding, Send, Setup, Wait, World
-from tests.planted_faults import planting, replacing
+from tests.planted_faults import UnplantedFault, planting, replacing
 from tests.protocol.contracts.loan_coop import borrow, offer_product
 from tests.protocol.founded import DAY
 
@@ -131,6 +133,14 @@ def test_a_contained_fault_is_a_finding(saver, name):
     assert findings.replay(SACCO, [step, Wait(40 * DAY), Audit()]) is None
     with planting(get_running(world, name)):
         assert findings.replay(SACCO, [step, Wait(40 * DAY)]).startswith("Planted in ")
+
+
+def test_a_fault_that_nobody_planted_is_reported_with_its_seed_and_does_not_end_the_run(saver):
+    world, step = saver
+    with planting(get_running(world, "savings.run_day"), ZeroDivisionError):
+        assert findings.replay(SACCO, [step, Wait(40 * DAY)]).startswith("ZeroDivisionError in raising ")
+    with mock.patch.object(History, "run", side_effect=UnplantedFault):
+        assert list(findings.report_seed(7).findings) == [7]
 
 
 def test_a_quarantined_contract_job_is_a_finding(saver):

@@ -28,7 +28,7 @@ from tests.bench.measure import time_signature
 from tests.node.backoffice.surplus.year_chain import ASSET, TILL, address_of
 from tests.protocol.calls import make_call
 
-MEMBERS, ROUNDS, SMALL_BLOCKS = 1_000, 5, 200
+MEMBERS, ROUNDS, SMALL_BLOCKS, LISTS = 1_000, 5, 200, 10
 STAGES = ("decode", "execute", "tree", "write")
 
 
@@ -49,6 +49,11 @@ def record(folder, coop):
             n, make_call("assets.transfer", address_of(n), address_of(n % MEMBERS + 1), ASSET, 5, None)
         )
 
+    def pay_everybody(n):
+        payments = tuple((address_of(other), 5) for other in members if other != n)
+        call = make_call("assets.pay_list", address_of(n), ASSET, payments, b"wages", 0)
+        return coop.sign(n, call)
+
     coop.go_to("2040-01-04")
     coop.finish_jobs()
     with keep("transfer"):
@@ -56,6 +61,8 @@ def record(folder, coop):
     with keep("block of one transfer", SMALL_BLOCKS):
         for n in members[:SMALL_BLOCKS]:
             coop.run_all([pay(n)])
+    with keep("payment in a list", LISTS * (MEMBERS - 1)):
+        coop.run_all([pay_everybody(n) for n in members[:LISTS]])
     with keep("cash deposit"):
         deposits = [make_call("assets.cash_in", till, address_of(n), ASSET, 1, b"r%d" % n) for n in members]
         coop.run_all([coop.sign(TILL, deposit) for deposit in deposits])
@@ -112,9 +119,9 @@ def replay(work):
                 runs.append(replay_once(work, store))
         signatures.append(time_signature())
     least = {stage: min(run[stage] for run in runs) / units for stage in STAGES}
-    whole, stages = sum(least.values()), "".join(f"  {name} {least[name] * 1e6:5.0f}" for name in STAGES)
+    whole, stages = sum(least.values()), "".join(f"  {name} {least[name] * 1e6:5.1f}" for name in STAGES)
     print(
-        f"{work.name:<22}{whole / min(signatures):6.2f} checks = {whole * 1e6:5.0f} us:{stages}"
+        f"{work.name:<22}{whole / min(signatures):6.2f} checks = {whole * 1e6:5.1f} us:{stages}"
         f"  gas {runs[0]['gas'] / units:,.0f}",
         flush=True,
     )

@@ -23,7 +23,7 @@ from node.common.parsing import BadInput, read_text_file
 from protocol.params import BATCH_WINDOW_MS
 from protocol.types import Hash32, PublicKey
 
-VERSION: Final = "0.2.0"
+VERSION: Final = "0.3.0"
 CONFIG_FILE: Final = "coopd.toml"
 ENVIRONMENT_PREFIX: Final = "COOPD_"
 CONFIG_BYTES_MAX: Final = 1024 * 1024

@@ -86,6 +86,7 @@ def assert_crossed(net: LocalNet, seal_height: int, engine: str, operators: set[
         assert new["protocol"] == engine and set(new["operators"]) == operators and answer["pending"] is None
 
 
+@pytest.mark.essential
 def test_raft_becomes_bft_under_load_without_a_restart(
     spare_net: LocalNet, capsys: pytest.CaptureFixture[str]
 ) -> None:

@@ -31,6 +31,8 @@ class Tier(StrEnum):
 
     TIDY = "tidy"
     FAST = "fast"
+    ESSENTIAL = "essential"
+    """The part of the system tier that is chosen by a mark. The rest gets what it leaves of the budget."""
     SYSTEM = "system"
     LONG = "long"
     SLEEPING = "sleeping"
@@ -108,7 +110,8 @@ class Plan:
     def __init__(self, durations: Mapping[str, Duration]) -> None:
         self.durations = durations
         candidates = {name: one for name, one in durations.items() if one.earliest is Tier.SYSTEM}
-        self.system = fill(candidates, SYSTEM_TIER_SECONDS)
+        essential = {name: one.seconds for name, one in durations.items() if one.earliest is Tier.ESSENTIAL}
+        self.system = {*essential, *fill(candidates, SYSTEM_TIER_SECONDS - sum(essential.values()))}
         long = {
             name: one.seconds
             for name, one in durations.items()

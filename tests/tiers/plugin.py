@@ -12,7 +12,7 @@ from tests.tiers.units import SLEEPING_TESTS, find_earliest_tier, is_sleeping, n
 
 DURATIONS = Path("tests/tiers/durations.txt")
 PLAN = pytest.StashKey[Plan]()
-UNMEASURED_SECONDS = {Tier.SYSTEM: 10, Tier.LONG: 60, Tier.SLEEPING: math.inf}
+UNMEASURED_SECONDS = {Tier.ESSENTIAL: 60, Tier.SYSTEM: 10, Tier.LONG: 60, Tier.SLEEPING: math.inf}
 """What is assumed of a test that is not listed, for the order of starting alone."""
 
 

@@ -63,7 +63,7 @@ def build_pytest_command(options: argparse.Namespace, rest: list[str]) -> Comman
     if options.all:
         tiers = list(Tier)
     elif options.system or options.shard is not None:
-        tiers = [Tier.SYSTEM] if options.system else []
+        tiers = [Tier.ESSENTIAL, Tier.SYSTEM] if options.system else []
         if options.shard is not None:
             tiers.append(Tier.LONG)
             settings.append(f"--turn={options.shard}")

@@ -26,7 +26,7 @@ from tests.tiers.plugin import DURATIONS
 from tests.tiers.units import SLEEPING_TEST
 
 SAMPLE = {
-    "pytest.ini": "[pytest]\nmarkers =\n  cluster\n  slow\n  smoke\naddopts = --import-mode=importlib",
+    "pytest.ini": "[pytest]\nmarkers = cluster\n essential\n slow\n smoke\naddopts = --import-mode=importlib",
     "tests/tidy/test_rules.py": "def test_tidy(): pass",
     "tests/test_sample.py": """
 import subprocess, time, pytest
@@ -129,6 +129,23 @@ def test_recording_replaces_what_ran_and_forgets_deleted_tests(project: Path) ->
         "tests/test_sample.py::test_long",
         "tests/test_sample.py::test_slow",
     ]
+
+
+def test_an_essential_test_always_runs_and_uses_up_the_budget_whichever_files_are_collected(project):
+    marked = "import pytest\n@pytest.mark.slow\n@pytest.mark.essential\ndef test_marked(): pass"
+    (project / "tests/test_marked.py").write_text(marked)
+    unit = "tests/test_marked.py::test_marked"
+
+    def names(*arguments):
+        return {name for name, _ in run_sample(project, "--system", "-n0", *arguments)}
+
+    assert {"marked", "measured"} <= names()
+    run_sample(project, "--record-durations", "tests/test_marked.py")
+    assert read_durations(project / DURATIONS)[unit].earliest is Tier.ESSENTIAL
+    too_long = Duration(SYSTEM_TIER_SECONDS + 1, 1, Tier.ESSENTIAL)
+    write_durations(project / DURATIONS, MEASURED | {unit: too_long})
+    assert names() == {"marked", "process", "cluster"}
+    assert names("tests/test_sample.py") == {"process", "cluster"}
 
 
 def test_only_what_is_not_fast_is_listed() -> None:

@@ -61,6 +61,8 @@ def find_earliest_tier(item: pytest.Function) -> Tier:
         return Tier.SLEEPING
     if "smoke" in marks:
         return Tier.FAST
+    if "essential" in marks:
+        return Tier.ESSENTIAL
     if marks & {"slow", "nightly"}:
         return Tier.LONG
     functions = [item.function, *(fixture.func for fixture in list_fixtures(item))]

@@ -14,7 +14,7 @@ from tests.protocol.ledger_world import person
 from tests.web.staff.counter_steps import post, set_value
 from tests.web.staff.inspection import inspect
 
-pytestmark = [pytest.mark.cluster, pytest.mark.slow]
+pytestmark = [pytest.mark.cluster, pytest.mark.essential]
 
 INVOICE = b"%PDF-1.4 rent for the month"
 PHONE = (390, 844)

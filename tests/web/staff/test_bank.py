@@ -21,6 +21,8 @@ from tests.web.staff.books import select
 from tests.web.staff.inspection import inspect
 from tests.web.staff.office import open_office
 
+pytestmark = pytest.mark.essential
+
 # ruff: noqa: F811
 
 FIRST = MONTH / "march-01-15.xml"

@@ -15,7 +15,7 @@ from tests.web.looking import prefer
 from tests.web.staff.counter_steps import ACTIVE, approve_request, ask, post, set_value, take_cash
 from tests.web.staff.inspection import inspect, take_printout
 
-pytestmark = [pytest.mark.cluster, pytest.mark.slow]
+pytestmark = [pytest.mark.cluster, pytest.mark.essential]
 
 CASH = "Cash received (KES)"
 READ_AMOUNTS = "(m, texts) => texts.map((text) => String(m.parseAmount(text)))"

@@ -12,17 +12,24 @@ from node.store.integrity import check_store
 from node.store.store import Store
 
 RELEASES = Path(__file__).parent
-ARCHIVES = sorted(RELEASES.glob("*/*.tar.xz"))
+VERSIONS = {"798e143": "0.1.0", "84b5006b": "0.2.0", "5fc1b821": "0.2.0"}
+"""The version number of each release, oldest first."""
+ARCHIVES = [archive for release in VERSIONS for archive in sorted(RELEASES.glob(f"{release}/*.tar.xz"))]
 FIRST_RELEASE = [archive for archive in ARCHIVES if archive.parent.name == "798e143"]
 """The archives whose contracts are all in version 1."""
 MOVED_IN = RELEASES / "84b5006b" / "moved-in.tar.xz"
-DEMOS = [archive for archive in ARCHIVES if archive != MOVED_IN]
+DAILY_WORK = RELEASES / "5fc1b821" / "daily-work.tar.xz"
+UPGRADED = RELEASES / "5fc1b821" / "upgraded.tar.xz"
+"""One node of three, which has no quorum and cannot be started."""
+DEMOS = [archive for archive in ARCHIVES if archive not in (MOVED_IN, DAILY_WORK, UPGRADED)]
 CURRENCY = 1
 REPORT_NAMES = ("assets", "liabilities", "equity", "income", "cost", "result")
 
-_FILES_WITH_PATHS = ("localnet.json", "sign_state.lease", "coopd.toml", "last_backup.json")
+_FILES_WITH_PATHS = ("localnet.json", "sign_state.lease", "coopd.toml", "last_backup.json", "papers-*.json")
 _FILES_WITH_PORTS = {
     "coopd.toml": r"(?m)^((?:\w+_)?port = )(\d+)$",
+    "bank.toml": r"(127\.0\.0\.1:)(\d+)",
+    "notify.toml": r"(127\.0\.0\.1:)(\d+)",
     "connection.json": r"(127\.0\.0\.1:)(\d+)",
     "localnet.json": r'(_port": )(\d+)',
 }

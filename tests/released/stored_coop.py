@@ -52,7 +52,7 @@ class StoredCoop:
         self._modules = {"coop": "node.cli.coop", "coopd": coopd}
 
     @contextmanager
-    def running(self) -> Iterator["StoredCoop"]:
+    def running(self, with_reports: bool = True) -> Iterator["StoredCoop"]:
         """Start the nodes, wait until they commit blocks, and repeat the recorded reports."""
         with ExitStack() as stack:
             if self.archive in DEMOS:
@@ -61,10 +61,15 @@ class StoredCoop:
                 self._start_node(stack)
             stack.enter_context(closing(self.client))
             wait_until(self._is_live, "the gateway reaches its node", 0.25)
-            for file in self.archive.parent.glob(f"{name_of(self.archive)}.reports.json"):
-                for report in json.loads(file.read_text(encoding="utf-8")):
-                    self.reports.append((report["run"], report["answer"], self._answer(report["run"])))
+            if with_reports:
+                self.repeat_reports()
             yield self
+
+    def repeat_reports(self) -> None:
+        for file in self.archive.parent.glob(f"{name_of(self.archive)}.reports.json"):
+            for report in json.loads(file.read_text(encoding="utf-8")):
+                answer = self._answer(report["run"], report.get("exit", 0))
+                self.reports.append((report["run"], report["answer"], answer))
 
     def attempt(self, command: str, typed: str = "") -> subprocess.CompletedProcess[str]:
         """Run `coop` or `coopd` in the co-op's folder, away from the settings of whoever runs the tests."""
@@ -117,10 +122,10 @@ class StoredCoop:
             return bool(self.client.call("page_getSetup")["isLive"])
         return False
 
-    def _answer(self, command: str) -> Any:
+    def _answer(self, command: str, exit_code: int) -> Any:
         """Return the JSON that a command prints, the rows of its CSV file OUT, or its error."""
         done, out = self.attempt(command), self.home / "OUT"
-        if done.returncode:
+        if done.returncode != exit_code:
             return f"exit {done.returncode}: {done.stdout}{done.stderr}"
         if not out.exists():
             return json.loads(done.stdout)
@@ -145,6 +150,10 @@ def assert_reports_kept(coop: StoredCoop, count: int) -> None:
     """Check the treasury report at the last stored block, and the answers of `count` recorded commands."""
     kept = coop.client.call("treasury_report", asset=CURRENCY, at=coop.height)["value"]
     assert tuple(int(kept[name]) for name in REPORT_NAMES) == read_report(coop.archive)
+    assert_answers_kept(coop, count)
+
+
+def assert_answers_kept(coop: StoredCoop, count: int) -> None:
     assert len(coop.reports) == count
     differences = [line for run, old, new in coop.reports for line in find_differences(old, new, f"{run}: ")]
     assert not differences, "\n".join(differences)

@@ -16,13 +16,17 @@ import re
 import sys
 from collections.abc import Callable
 from enum import EnumType
+from functools import cache
 from pathlib import Path
 from typing import Any, NewType
 
 from cyclopts import App
 
 from node import client
+from node.backoffice.connectors import kinds as connectors
+from node.backoffice.connectors.erc20 import connector as erc20
 from node.backoffice.founding import sections
+from node.backoffice.notifier import settings as notifier
 from node.backoffice.terms.all_forms import SECTIONS
 from node.backoffice.terms.context import KINDS
 from node.backoffice.terms.templates import list_templates
@@ -33,6 +37,7 @@ from node.common.error_catalog import ENTRIES
 from node.common.failure import Exit
 from node.common.plugins.loading import GROUP
 from node.gateway.methods.table import build_methods
+from node.gateway.notice_link_page import ROUTE
 from node.gateway.openrpc import describe
 from node.gateway.pages import PATHS
 from node.plugins import kit
@@ -73,11 +78,22 @@ def contracts() -> dict[str, Any]:
     return found
 
 
+def list_keys(schema: dict[str, Any], forms: dict[str, Any]) -> set[str]:
+    """Return the keys of an answer, or of its rows if it is a list."""
+    if "$ref" in schema:
+        schema = forms[schema["$ref"].rpartition("/")[2]]
+    inner = [*schema.get("anyOf", ()), *schema.get("oneOf", ()), schema.get("items")]
+    nested = [list_keys(one, forms) for one in inner if isinstance(one, dict)]
+    return set(schema.get("properties", ())).union(*nested)
+
+
 def openrpc() -> dict[str, Any]:
     document = describe(build_methods(REGISTRY))
     found: dict[str, Any] = {}
     for method in document["methods"]:
         found[f"rpc {method['name']}"] = [[p["name"], p["required"]] for p in method["params"]]
+        if keys := list_keys(method["result"]["schema"], document["components"]["schemas"]):
+            found[f"answer {method['name']}"] = sorted(keys)
     for name, schema in document["components"]["schemas"].items():
         for key in schema.get("properties", {}):
             found[f"rpc form {name}.{key}"] = None
@@ -86,7 +102,7 @@ def openrpc() -> dict[str, Any]:
 
 def routes() -> dict[str, Any]:
     source = "".join(file.read_text(encoding="utf-8") for file in (ROOT / "node" / "gateway").rglob("*.py"))
-    found = [f"GET {path}" for path in PATHS]
+    found = [f"GET {path}" for path in PATHS] + [f"GET {ROUTE}", f"POST {ROUTE}"]
     for path, verb in re.findall(r'\bRoute\(\s*"([^"]+)",[^\[]*methods=\["(\w+)"', source):
         found.append(f"{verb} {path}")
     found += [f"WebSocket {path}" for path in re.findall(r'WebSocketRoute\(\s*"([^"]+)"', source)]
@@ -107,6 +123,11 @@ def find_commands(app: App, path: str) -> dict[str, Any]:
     found: dict[str, Any] = {}
     if app.default_command is not None:
         found[f"command {path}"] = list_arguments(app.default_command)
+        typed = {
+            name for one in app.assemble_argument_collection() if one.parse for name in one.parameter.name
+        }
+        if flags := sorted(name for name in typed if name.startswith("-")):
+            found[f"flags {path}"] = flags
     for name in list(app):
         if not name.startswith("-"):
             found |= find_commands(app[name], f"{path} {name}")
@@ -129,6 +150,18 @@ def errors() -> dict[str, Any]:
 
 def settings() -> dict[str, Any]:
     return {f"setting {name}": None for name in Config.__dataclass_fields__}
+
+
+def service_settings() -> dict[str, Any]:
+    """List the keys of notify.toml and bank.toml."""
+    tables = {
+        "notify.toml key ": notifier._KEYS,
+        "notify.toml key mail.": notifier._MAIL_KEYS,
+        "notify.toml key sms.": notifier.SMS_KEYS,
+        "notify.toml key webhook.": notifier._WEBHOOK_KEYS,
+        "bank.toml key erc20.endpoint.": erc20._ENDPOINT_KEYS,
+    } | {f"bank.toml key {name}.": kind.keys for name, kind in connectors.KINDS.items()}
+    return {table + key: None for table, keys in tables.items() for key in keys}
 
 
 def files() -> dict[str, Any]:
@@ -177,18 +210,21 @@ def plugins() -> dict[str, Any]:
 
 
 def python_client() -> dict[str, Any]:
-    """List the classes of `node.client` with their methods, properties and documented attributes."""
+    """List the classes of `node.client` with their bases, and the members that the reference documents."""
+    page = (ROOT / "docs" / "reference" / "python.md").read_text(encoding="utf-8")
+    documented = re.findall(r"(?m)^### (\w+)\.(\w+)$", page)
     found: dict[str, Any] = {}
     for name in client.__all__:
         value, path = getattr(client, name), f"python node.client.{name}"
-        found[path] = None
+        found[path] = list_arguments(value) if name == "Nominee" else None  # programs construct no other
+        bases = [base.__name__ for base in value.__mro__[1:]]
+        found |= {f"{path} is a {base}": None for base in bases if base in client.__all__}
         attributes = (value.__doc__ or "").partition("Attributes:")[2]
         for key in re.findall(r"(?m)^ +(\w+): ", attributes):
             found[f"{path}.{key}"] = None
         for key, member in inspect.getmembers(value):
-            is_method = inspect.isfunction(member) or inspect.ismethod(member)
-            if not key.startswith("_") and (is_method or isinstance(member, property)):
-                found[f"{path}.{key}"] = list_arguments(member) if is_method else None
+            if (name, key) in documented:
+                found[f"{path}.{key}"] = list_arguments(member) if inspect.isroutine(member) else None
     return found
 
 
@@ -246,6 +282,7 @@ def surface() -> dict[str, Any]:
         commands,
         errors,
         settings,
+        service_settings,
         files,
         monitoring,
         plugins,
@@ -272,6 +309,8 @@ def is_kept(name: str, old: Any, new: Any) -> bool:
     kind = name.split()[0]
     if new == BY_PYTHON:
         return True
+    if kind in ("answer", "flags"):
+        return set(old) <= set(new)
     if kind not in ("rpc", "command", "python") or not isinstance(old, list) or not isinstance(new, list):
         return bool(old == new)
     names_before, names_now = ({argument[0] for argument in form} for form in (old, new))
@@ -286,9 +325,14 @@ def is_kept(name: str, old: Any, new: Any) -> bool:
     )
 
 
+@cache
+def read_today() -> dict[str, Any]:
+    return json.loads(json.dumps(surface() | open_modules()))
+
+
 def find_lost(released: dict[str, Any]) -> list[str]:
     """List the names of a release that are gone or changed, one line each."""
-    today = json.loads(json.dumps(surface() | open_modules()))
+    today = read_today()
     return [
         f"{name}: {json.dumps(old)} -> {json.dumps(today.get(name, 'gone'))}"
         for name, old in released.items()

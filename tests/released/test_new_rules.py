@@ -35,7 +35,10 @@ VOTERS = NAMES[:10]
 @pytest.mark.cluster
 @pytest.mark.parametrize(
     "archive",
-    [pytest.param(one, marks=pytest.mark.slow if "bft" in one.name else ()) for one in FIRST_RELEASE],
+    [
+        pytest.param(one, marks=pytest.mark.slow if "bft" in one.name else pytest.mark.essential)
+        for one in FIRST_RELEASE
+    ],
     ids=name_of,
 )
 def test_members_take_the_new_rules(archive: Path, tmp_path: Path) -> None:

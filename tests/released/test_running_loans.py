@@ -24,9 +24,10 @@ from protocol.vm.view import View
 from tests.cluster.real_cluster import own_port
 from tests.protocol.founded import DAY, DOC, Founded, c
 from tests.protocol.ledger_world import MemoryState, Person
-from tests.released.stored_books import ARCHIVES, MOVED_IN, list_nodes, name_of, unpack
+from tests.released.stored_books import ARCHIVES, DAILY_WORK, MOVED_IN, UPGRADED, list_nodes, name_of, unpack
 
 VOTERS = [Person(demo_key(name).public_key, demo_address(name)) for name in NAMES[:10]]
+UP_TO_DATE = [DAILY_WORK, UPGRADED]
 
 
 class Continued(Founded):
@@ -121,7 +122,15 @@ def list_running(coop):
     return [LOANS.parts(key)[0] for key, loan in rows if loan.status == LoanStatus.ACTIVE]
 
 
-@pytest.mark.parametrize("archive", ARCHIVES, ids=name_of)
+@pytest.mark.parametrize("archive", UP_TO_DATE, ids=name_of)
+def test_a_co_op_of_the_last_release_has_a_running_loan_and_nothing_to_adopt(archive, tmp_path):
+    unpack(archive, tmp_path / "stored", own_port())
+    coop = Continued(tmp_path / "stored" / "node")
+    assert list_running(coop)
+    assert coop.list_newer() == [], "remove it from UP_TO_DATE, and let it adopt them in the next test"
+
+
+@pytest.mark.parametrize("archive", [one for one in ARCHIVES if one not in UP_TO_DATE], ids=name_of)
 def test_a_stored_co_op_takes_the_newest_versions_and_its_loans_keep_their_schedules(archive, tmp_path):
     unpack(archive, tmp_path / "stored", own_port())
     node = list_nodes(tmp_path / "stored")[0]

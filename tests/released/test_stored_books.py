@@ -28,7 +28,14 @@ from tests.released.stored_books import (
     unpack,
 )
 
-HEIGHTS = {"bft-votes": 263, "raft-books": 193, "moved-in": 13, "year-modules": 113}
+HEIGHTS = {
+    "bft-votes": 263,
+    "raft-books": 193,
+    "moved-in": 13,
+    "year-modules": 113,
+    "daily-work": 68,
+    "upgraded": 135,
+}
 
 pytestmark = pytest.mark.parametrize("archive", ARCHIVES, ids=name_of)
 

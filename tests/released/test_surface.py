@@ -5,16 +5,25 @@ from pathlib import Path
 
 import pytest
 from cyclopts import App
+from packaging.version import Version
 
+from node.common.config import VERSION
 from node.gateway.methods.table import build_methods
 from node.gateway.openrpc import describe
 from protocol.builtins import REGISTRY
-from tests.released.stored_books import RELEASES
+from tests.released.stored_books import RELEASES, VERSIONS
 from tests.released.surface import find_commands, find_lost, is_kept
 
-NAME_COUNTS = {"798e143": 2_468, "84b5006b": 4_932}
+NAME_COUNTS = {"798e143": 2_468, "84b5006b": 4_932, "5fc1b821": 9_331}
 
 
+def test_the_program_has_a_later_version_number_than_every_release() -> None:
+    assert {file.parent.name for file in RELEASES.glob("*/surface.json")} == VERSIONS.keys()
+    for release, version in VERSIONS.items():
+        assert Version(VERSION) > Version(version), f"{release} is {version}; raise VERSION in config.py"
+
+
+@pytest.mark.essential
 @pytest.mark.parametrize("file", sorted(RELEASES.glob("*/surface.json")), ids=lambda file: file.parent.name)
 def test_nothing_that_others_use_is_gone(file: Path) -> None:
     released = json.loads(file.read_text(encoding="utf-8"))
@@ -42,6 +51,10 @@ def test_nothing_that_others_use_is_gone(file: Path) -> None:
             True,
         ),
         ("python a", [], [["options", "VAR_KEYWORD", False]], True),
+        ("answer a", ["x"], ["w", "x"], True),
+        ("answer a", ["x", "y"], ["x"], False),
+        ("flags a", ["--out"], ["--out", "-o"], True),
+        ("flags a", ["--out"], ["--output"], False),
         ("error a", 7, 8, False),
     ],
 )
@@ -67,6 +80,8 @@ def test_hidden_and_lazily_registered_commands_are_found() -> None:
         "command a old-group older-name": [["amount", "POSITIONAL_ONLY", False]],
         "command a old-group lazy": [["s", "POSITIONAL_OR_KEYWORD", False]],
         "command a lazy": [["s", "POSITIONAL_OR_KEYWORD", False]],
+        "flags a old-group lazy": ["--s"],
+        "flags a lazy": ["--s"],
     }
 
 

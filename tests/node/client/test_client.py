@@ -277,7 +277,7 @@ def test_coop_describes_a_call_even_when_it_does_not_ask(typed: Village) -> None
 
 def test_the_public_names_are_released_and_the_manual_lists_the_public_modules() -> None:
     released = python_client()
-    assert {name.split(".")[2] for name in released} == set(node.client.__all__)
+    assert {name.split()[1].split(".")[2] for name in released} == set(node.client.__all__)
     assert released["python node.client.Client.resend"][1] == ["tx_id", "POSITIONAL_ONLY", False]
     assert "python node.client.Refused.limit" in released
     table = PAGE.read_text().partition("| purpose |")[2]

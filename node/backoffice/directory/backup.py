@@ -11,7 +11,7 @@ from typing import Final, NamedTuple
 
 from node.backoffice.directory.items import Item
 from node.backoffice.directory.reading import is_named
-from node.backoffice.directory.vault import DirectoryVault
+from node.backoffice.directory.vault import DirectoryVault, list_stored
 from node.common.errors import OperationError, disk_errors
 from node.common.i18n.message import _
 from node.store.backup.folder import BackupFolder
@@ -63,31 +63,37 @@ def _walk_named(store: Store) -> Iterator[Named]:
         revision = changed[-1][0]
 
 
+def count_missing(store: Store, home: Path) -> int:
+    """Count the items that officers have named on the ledger and that a data directory lacks."""
+    return len(
+        {one.commitment for one in _walk_named(store) if one.kind not in OWN_KINDS} - list_stored(home)
+    )
+
+
 def save_directory(store: Store, vault: DirectoryVault, backup: BackupFolder, header: Header) -> Saved:
-    """Write today's file. An incomplete directory does not replace an earlier file of the same day.
+    """Write today's file, and delete the expired files that it supersedes.
 
     Raises:
         OperationError: backup.disk.
     """
-    count = missing = 0
+    count, missing, height = 0, set[bytes](), store.head().height
+    # A node that is behind its backup cannot tell which items the later blocks name.
+    behind = {b"blocks after %d" % height for stretch in backup.stretches() if stretch.last > height}
 
     def walk_items() -> Iterator[DirectoryItem]:
-        nonlocal count, missing
+        nonlocal count
         for entry in _walk_named(store):
             item = vault.find(entry.account, entry.commitment)
             count += item is not None
-            missing += item is None and entry.kind not in OWN_KINDS  # A member can name what never existed.
+            if item is None and entry.kind not in OWN_KINDS:  # A member can name what never existed.
+                missing.add(entry.commitment)
             yield from () if item is None else (DirectoryItem(item.raw),)
 
     with disk_errors("backup.disk", _("write the backup")):
-        path = backup.sealed.locate_today("directory", header.owner)
-        draft = path.with_name(f".{path.name}.new")
+        draft = backup.sealed.locate_draft("directory", header.owner)
         write_sealed(draft, header, walk_items())
-        if missing and path.exists():
-            draft.unlink()
-        else:
-            draft.replace(path)
-    return Saved(count, missing)
+        backup.sealed.publish(draft, missing | behind)
+    return Saved(count, len(missing))
 
 
 def list_directory_files(backup: BackupFolder) -> list[Path]:

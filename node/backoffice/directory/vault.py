@@ -35,6 +35,14 @@ def derive_vault_key(node_key: SecretKey) -> SecretKey:
     return SecretKey(crypto.digest(Domain.DIRECTORY_VAULT, node_key.reveal()))
 
 
+def list_stored(home: Path) -> set[Hash32]:
+    """List the commitments of a node's items. This needs no key, and so does not notice damage."""
+    folder = home / MEMBER_DIRECTORY
+    # Uploads come first, because the daemon may move one into its file meanwhile.
+    paths = [*folder.glob("uploads/*.key"), *folder.glob("files/*/*.key")]
+    return {Hash32(bytes.fromhex(path.stem)) for path in paths}
+
+
 class DirectoryVault:
     """The folder `directory` of a node. What the disk refuses raises `OSError` or `OperationError`."""
 

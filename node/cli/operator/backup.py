@@ -10,7 +10,8 @@ from typing import Annotated
 
 from cyclopts import App, Parameter
 
-from node.backoffice.directory.backup import Restored, list_directory_files, restore_directory, save_directory
+from node.backoffice.directory.backup import list_directory_files, restore_directory, save_directory
+from node.backoffice.restore_check import list_still_missing
 from node.cli.operator.directory_vault import holds_directory, open_directory_vault
 from node.cli.operator.init import make_token
 from node.cli.operator.target_node import find_place, read_passphrase
@@ -40,7 +41,7 @@ from node.store.backup.data_directory import UNOPENED
 from node.store.backup.folder import GENESIS, KEYS, SETTINGS, BackupFolder, missing
 from node.store.backup.key_backup import read_passphrase_file, restore_keys, save_keys
 from node.store.backup.last_backup import LastBackup, load_last_backup, save_last_backup
-from node.store.backup.omissions import list_omissions
+from node.store.backup.omissions import Omission, list_omissions
 from node.store.backup.restore import make_store, open_backup, walk_blocks
 from node.store.bootstrap import load_genesis
 from node.store.environment import locked
@@ -81,23 +82,18 @@ def run(folder: Path, /, *, keys_passphrase: Path | None = None) -> None:
     passphrase = None if keys_passphrase is None else read_passphrase_file(keys_passphrase)
     with closing(Store.open(config.store_path, readonly=True)) as store:
         added = write_backup(store, backup, _progress(tr("written"))).added
-        recovery_key = private_files.save_private_files(config, backup, store.genesis().compute_hash())
+        _save_settings(config, backup)
+        if passphrase is not None:
+            save_keys(backup, config, read_passphrase(config), passphrase)
         missing_items = _save_directory(config, store, backup)
+        sealed = private_files.save_private_files(config, backup, store.genesis().compute_hash())
         # The private files must not refer to a block that the backup lacks.
         written = write_backup(store, backup)
         added += written.added
-    settings = config.home / CONFIG_FILE
-    if settings.exists():
-        with disk_errors("backup.disk", _("write the settings into the backup")):
-            write_whole(backup.path / SETTINGS, settings.read_bytes())
-    if passphrase is not None:
-        save_keys(backup, config, read_passphrase(config), passphrase)
-    sealed_to = compute_fingerprint(recovery_key) if recovery_key else ""
-    last = _record_backup(config, backup, time.time_ns() // 1_000_000, written.last, sealed_to, missing_items)
+    last = _record_backup(config, backup, time.time_ns() // 1_000_000, written.last, sealed, missing_items)
     omissions = list_omissions(config, last)
     for omission in () if session.terminal.json else omissions:
-        lines = omission.what, _("Why: {why}", why=omission.why), _("Do:  {do}", do=omission.do)
-        session.terminal.warn("\n  ".join(map(session.terminal.translate, lines)))
+        session.terminal.warn(_describe_omission(omission))
     if backup.path.stat().st_dev == config.home.stat().st_dev:
         session.terminal.note(tr("This folder is on the same disk as the node: copy it to another location."))
     session.terminal.show(
@@ -116,6 +112,28 @@ def run(folder: Path, /, *, keys_passphrase: Path | None = None) -> None:
             folder=backup.path,
         ),
     )
+
+
+def _describe_omission(omission: Omission) -> str:
+    lines = omission.what, _("Why: {why}", why=omission.why), _("Do:  {do}", do=omission.do)
+    return "\n  ".join(map(session.terminal.translate, lines))
+
+
+def _show_restored(config: Config, result: dict[str, object], lines: list[str]) -> None:
+    """Show the result of a restore or an `unseal`, and end with what is still missing."""
+    lacking = list_still_missing(config)
+    ending = [*map(_describe_omission, lacking)] or [tr("Compared with the ledger, this node lacks nothing.")]
+    session.terminal.show(result | {"missing": [one._asdict() for one in lacking]}, "\n".join(lines + ending))
+
+
+def _save_settings(config: Config, backup: BackupFolder) -> None:
+    """Copy the settings. The first backup of a new data directory keeps those that it finds there."""
+    own, saved = config.home / CONFIG_FILE, backup.path / SETTINGS
+    if own.exists():
+        with disk_errors("backup.disk", _("write the settings into the backup")):
+            if load_last_backup(config) is None and saved.exists() and saved.read_bytes() != own.read_bytes():
+                backup.set_aside(SETTINGS)
+            write_whole(saved, own.read_bytes())
 
 
 def _save_directory(config: Config, store: Store, backup: BackupFolder) -> int:
@@ -246,9 +264,10 @@ def restore(folder: Path, /, *, keys_passphrase: Path | None = None, accept_rest
             config.store_path, draft, PreviousDatabase(max(own.height, height), wants_all_blocks=True)
         )
     following = _complete_directory(config, backup)
-    session.terminal.show(
+    _show_restored(
+        config,
         {"height": height, "home": str(config.home), "isSealed": (config.home / UNOPENED).exists()},
-        tr("Restored up to block {height:,}\n{following}", height=height, following=following),
+        [tr("Restored up to block {height:,}\n{following}", height=height, following=following)],
     )
 
 
@@ -272,7 +291,11 @@ def unseal(file: Path | None = None, /) -> None:
             if of_directory
             else None
         )
-    lines = [] if items is None else _describe_items(items)
+    of_items = _(
+        "Items of the member directory restored: {restored:,}. Left out because they were erased or "
+        "replaced: {left_out:,}."
+    )
+    lines = [tr(of_items, restored=items.restored, left_out=items.left_out)] if items else []
     if done:
         for name in done.kept:
             session.terminal.note(
@@ -283,7 +306,7 @@ def unseal(file: Path | None = None, /) -> None:
         )
         lines.insert(0, tr(text, restored=done.restored, erased=done.erased))
     shown = (done or private_files.Unsealed(0, 0, []))._asdict()
-    session.terminal.show(shown | ({"directory": items._asdict()} if items else {}), "\n".join(lines))
+    _show_restored(config, shown | ({"directory": items._asdict()} if items else {}), lines)
 
 
 def _find_sealed(config: Config, file: Path | None) -> tuple[Path | None, list[Path]]:
@@ -314,18 +337,6 @@ def _find_sealed(config: Config, file: Path | None) -> tuple[Path | None, list[P
     raise Failure(_("There is nothing to unseal."), why, do, "cli.nothing", Exit.USAGE)
 
 
-def _describe_items(items: Restored) -> list[str]:
-    done = tr(
-        "Items of the member directory restored: {restored:,}. Left out because they were erased or "
-        "replaced: {left_out:,}.",
-        **items._asdict(),
-    )
-    lacking = tr(
-        "Still missing: {n:,}. The node fetches them if another directory node has them.", n=items.missing
-    )
-    return [done, lacking] if items.missing else [done]
-
-
 def _list_accepted(config: Config, backup: BackupFolder, typed: tuple[str, ...]) -> tuple[Hash32, ...]:
     """List the restarts that the operator accepts, in the node's settings or on the command line.
 
@@ -349,10 +360,16 @@ def _list_accepted(config: Config, backup: BackupFolder, typed: tuple[str, ...])
 
 
 def _record_backup(
-    config: Config, backup: BackupFolder, made_ms: int, height: int, sealed_to: str, missing_items: int = 0
+    config: Config,
+    backup: BackupFolder,
+    made_ms: int,
+    height: int,
+    sealed: private_files.Sealed,
+    missing_items: int = 0,
 ) -> LastBackup:
+    has_keys = (backup.path / KEYS).exists()
     last = LastBackup(
-        made_ms, height, str(backup.path), (backup.path / KEYS).exists(), sealed_to, missing_items
+        made_ms, height, str(backup.path), has_keys, sealed.fingerprint, missing_items, sealed.since
     )
     save_last_backup(config, last)
     return last
@@ -366,11 +383,11 @@ def _complete_directory(config: Config, backup: BackupFolder) -> str:
     if not config.token_path.exists():
         make_token(config)
     is_new = not config.last_backup_path.exists()  # The directory that was backed up still has its files.
-    if is_new:
-        sealed_to = private_files.fetch_sealed_files(config, backup)
-        _record_backup(config, backup, head.time_ms, head.height, sealed_to)
+    sealed, is_sealed = private_files.fetch_sealed_files(config, backup), (config.home / UNOPENED).exists()
+    if is_new or sealed.fingerprint:
+        _record_backup(config, backup, head.time_ms, head.height, sealed)
     steps = []
-    if (config.home / UNOPENED).exists():
+    if is_sealed:
         steps.append(
             tr("Next, a director enters the recovery key for the private files: coopd backup unseal")
         )

@@ -29,6 +29,7 @@ from node.gateway.office_reads import check_key
 from node.gateway.schemas import Form
 from node.gateway.service import Call
 from node.gateway.sign_in import check_now
+from node.store.backup.data_directory import FINDING_TEXTS
 from node.wallet.envelopes import OVERHEAD_BYTES, open_envelope
 from protocol.contracts import auth
 from protocol.contracts.audit.readers import is_on_board
@@ -48,9 +49,6 @@ from protocol.crypto import SecretKey, sha256
 from protocol.params import QUERY_ITEMS_MAX
 from protocol.types import Address
 from protocol.vm.view import View
-
-FOLDER: Final = "findings"
-"""In the node's folder."""
 
 
 class FindingsParams(Params):
@@ -216,7 +214,7 @@ async def put_envelope(call: Call, params: EnvelopeParams) -> bool:
 
 
 def _find_folder(call: Call, finding: int) -> Path:
-    return call.service.home / FOLDER / str(finding)
+    return call.service.home / FINDING_TEXTS / str(finding)
 
 
 def _find(call: Call, view: View, own: Address, number: int) -> Finding:

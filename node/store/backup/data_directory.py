@@ -15,8 +15,12 @@ REGISTERS: Final = "registers"
 """The sealed files that registrars have sent to this node."""
 MEMBER_DIRECTORY: Final = "directory"
 """The vault of a node that holds the member directory."""
+FINDING_TEXTS: Final = "findings"
+"""The envelopes with the texts of audit findings."""
 UNOPENED: Final = "unopened.sealed"
 """The node's sealed file, between a restore and `coopd backup unseal`."""
+SET_ASIDE: Final = "set-aside-*.sealed"
+"""The files that `coopd backup unseal` could not restore, because others had taken their names."""
 
 
 class Treatment(Enum):
@@ -38,7 +42,7 @@ TREATMENTS: Final = {
     "keys": Treatment.COPIED,
     REGISTERS: Treatment.COPIED,
     "founding": Treatment.SEALED,
-    "findings": Treatment.SEALED,
+    FINDING_TEXTS: Treatment.SEALED,
     "readers": Treatment.SEALED,
     "year-secrets": Treatment.SEALED,
     "lists": Treatment.SEALED,
@@ -49,6 +53,7 @@ TREATMENTS: Final = {
     "connector-keys": Treatment.SEALED,
     "ballots": Treatment.SEALED,
     "coop": Treatment.SEALED,
+    SET_ASIDE: Treatment.SEALED,
     MEMBER_DIRECTORY: Treatment.REBUILT,
     "store": Treatment.REBUILT,
     "store.*": Treatment.REBUILT,

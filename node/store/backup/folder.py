@@ -16,6 +16,7 @@ its record, each as length u32 and bytes.
 """
 
 import gzip
+import hashlib
 import re
 import struct
 import zlib
@@ -93,6 +94,11 @@ class BackupFolder:
             BlockRange(int(match[1]), int(match[2])) for name in names if (match := _NAME.fullmatch(name))
         ]
         return tuple(sorted(found))
+
+    def set_aside(self, name: str) -> None:
+        """Keep a copy of a file that another data directory wrote, before this one overwrites it."""
+        content, path = (self.path / name).read_bytes(), self.path / name
+        write_whole(path.with_stem(f"{path.stem}-{hashlib.sha256(content).hexdigest()[:8]}"), content)
 
     def save(self, first: Height, blocks: Iterable[StoredBlock]) -> None:
         """Write blocks that follow each other, in as many files as they need; each is there whole or not."""

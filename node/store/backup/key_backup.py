@@ -21,7 +21,7 @@ NAMES = (NODE_KEY, CONSENSUS_KEY)
 
 
 def save_keys(folder: BackupFolder, config: Config, opened_by: str | None, passphrase: str) -> None:
-    """Write the keys of a node into its backup.
+    """Write the keys of a node into its backup. Those of another node are set aside.
 
     Args:
         opened_by: passphrase of the node's own key files; None when they lie open.
@@ -39,7 +39,18 @@ def save_keys(folder: BackupFolder, config: Config, opened_by: str | None, passp
         if name in ring.names()
     }
     with disk_errors("backup.disk", _("write the keys into the backup")):
-        write_whole(folder.path / KEYS, msgspec.json.encode(sealed))
+        path, content = folder.path / KEYS, msgspec.json.encode(sealed)
+        if path.exists() and _read_owner(path.read_bytes()) != _read_owner(content):
+            folder.set_aside(KEYS)
+        write_whole(path, content)
+
+
+def _read_owner(keys: bytes) -> object:
+    """Return the address of the node key, which is not encrypted; None if the file is damaged."""
+    try:
+        return msgspec.json.decode(keys, type=dict[str, dict[str, object]])[NODE_KEY]["address"]
+    except (KeyError, msgspec.MsgspecError, UnicodeDecodeError):
+        return None
 
 
 def restore_keys(folder: BackupFolder, config: Config, passphrase: str, sealed_by: str | None) -> None:

@@ -1,5 +1,7 @@
 """The time of this node's last backup, for health checks."""
 
+from datetime import date
+
 import msgspec
 
 from node.common.config import Config
@@ -16,6 +18,8 @@ class LastBackup(msgspec.Struct, frozen=True):
         has_keys: whether it has the node's keys; true where an earlier release did not say.
         sealed_to: fingerprint of the recovery key that opens its private files; empty if it has none.
         directory_missing: how many items of the member directory the node lacked.
+        sealed_since: the node's sealed files from before this day were written from an earlier data
+            directory, and this one has not taken them over.
     """
 
     made_ms: int
@@ -24,6 +28,7 @@ class LastBackup(msgspec.Struct, frozen=True):
     has_keys: bool = True
     sealed_to: str = ""
     directory_missing: int = 0
+    sealed_since: date = date.min
 
 
 def load_last_backup(config: Config) -> LastBackup | None:

@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator
 from contextlib import closing, suppress
+from datetime import UTC, datetime
 from pathlib import Path
 from typing import Final, NamedTuple
 
@@ -12,17 +13,19 @@ from node.store.backup import private_files
 from node.store.backup.data_directory import (
     MEMBER_DIRECTORY,
     REGISTERS,
+    SET_ASIDE,
     UNOPENED,
     list_private_files,
     list_unknown,
 )
+from node.store.backup.folder import BackupFolder
 from node.store.backup.last_backup import LastBackup
 from node.store.backup.sealed_folder import SEALED_DAYS_MAX, DatedFile, SealedFolder
 from node.store.store import Store
 from node.wallet.home import FOUNDER_FOLDER, find_account, find_vault
 from node.wallet.keyring import Keyring
 from node.wallet.recovery_key import compute_fingerprint, find_public_half
-from node.wallet.sealed_file import read_header
+from node.wallet.sealed_file import check_intact, read_header
 from protocol.addresses import choose_hrp, format_address
 from protocol.contracts import auth
 from protocol.contracts.directory.entries import walk_changed
@@ -30,7 +33,7 @@ from protocol.types import Address, PublicKey
 from protocol.vm.view import View
 
 REGISTER_AGE_DAYS_MAX: Final = 7
-"""An older register is reported, well before it is deleted."""
+"""An older register is reported."""
 
 _PRIVATE_FILES: Final = _(
     "The backup lacks the private files, such as audit findings, the founding files and notification data."
@@ -57,7 +60,7 @@ def list_omissions(config: Config, last: LastBackup) -> list[Omission]:
     try:
         key = find_public_half(config.home)
         found += _find_unsealed(config, key, last)
-        found += _find_registers(config, key)
+        found += find_registers(config, key)
         found += _find_directory(config, key, last)
     except OperationError as failure:
         found.append(Omission("unreadable", failure.what, failure.why, failure.do))
@@ -70,7 +73,43 @@ def list_omissions(config: Config, last: LastBackup) -> list[Omission]:
                 _("run this once: coopd backup run FOLDER --keys-passphrase FILE"),
             )
         )
-    return [*found, *_find_files(config, Path(last.place))]
+    return [*found, *_find_files(config, Path(last.place)), *find_set_aside(config), *_find_overdue(last)]
+
+
+def find_set_aside(config: Config) -> Iterator[Omission]:
+    """Report the private files that an `unseal` could not restore."""
+    for path in sorted(config.home.glob(SET_ASIDE)):
+        yield Omission(
+            "set_aside",
+            _("Some private files were not restored, and are kept in {path}.", path=path),
+            _("the data directory already had other files with their names."),
+            _(
+                "to restore them, move the other files away and run coopd backup unseal with that file; "
+                "delete it when you no longer need it"
+            ),
+        )
+
+
+def _find_overdue(last: LastBackup) -> Iterator[Omission]:
+    """Report the files that the latest backup could not let expire, because they delay erasures."""
+    today, files = datetime.fromtimestamp(last.made_ms / 1_000, UTC).date(), list[DatedFile]()
+    with suppress(OSError):  # The backup's disk need not be available between backups.
+        files = BackupFolder(Path(last.place)).sealed.list_files()
+    if overdue := [file for file in files if file.age_days < 0 or (today - file.day).days >= SEALED_DAYS_MAX]:
+        yield Omission(
+            "successor",
+            _(
+                "Sealed files that are kept for more than {limit} days: {count:,}, beginning with {path}.",
+                limit=SEALED_DAYS_MAX,
+                count=len(overdue),
+                path=overdue[0].path,
+            ),
+            _("no complete file of a later date replaces them. They may contain erased records."),
+            _(
+                "complete the backup; only if their content is no longer needed, delete them here, off site "
+                "and in the node's directory `registers`"
+            ),
+        )
 
 
 def _find_unsealed(config: Config, key: PublicKey | None, last: LastBackup) -> Iterator[Omission]:
@@ -111,7 +150,8 @@ def _find_directory(config: Config, key: PublicKey | None, last: LastBackup) -> 
         yield Omission("directory", what, why, do)
 
 
-def _find_registers(config: Config, key: PublicKey | None) -> Iterator[Omission]:
+def find_registers(config: Config, key: PublicKey | None) -> Iterator[Omission]:
+    """Report each registrar on the ledger of whose register this node has no current copy."""
     if not config.store_path.exists():
         return
     with closing(Store.open(config.store_path, readonly=True)) as store, store.view() as state:
@@ -143,14 +183,14 @@ def _works_here(config: Config, registrar: Address) -> bool:
 def _find_fault(copy: DatedFile | None, key: PublicKey | None) -> Message | None:
     if copy is None:
         return _("this node has no copy of that register.")
+    try:
+        check_intact(copy.path)
+    except OperationError as failure:
+        return failure.why
     if key is not None and read_header(copy.path).recovery_key != key:
         return _("its copy is sealed to an earlier recovery key.")
     if copy.age_days > REGISTER_AGE_DAYS_MAX:
-        return _(
-            "its copy is {age} days old, and is deleted after {limit} days.",
-            age=copy.age_days,
-            limit=SEALED_DAYS_MAX,
-        )
+        return _("its copy is {age} days old.", age=copy.age_days)
     return None
 
 

@@ -1,9 +1,12 @@
 """Back up and restore what the chain cannot rebuild: a node's private files, and the registers."""
 
+import filecmp
+import os
 import re
 import sqlite3
 from collections.abc import Iterator
 from contextlib import closing, suppress
+from datetime import date
 from pathlib import Path, PurePosixPath
 from typing import Final, NamedTuple
 
@@ -15,6 +18,7 @@ from node.common.i18n.shared_messages import SENTENCE_ABOUT
 from node.common.i18n.translation import as_message
 from node.store.backup.data_directory import (
     REGISTERS,
+    SET_ASIDE,
     UNOPENED,
     Treatment,
     find_treatment,
@@ -22,15 +26,24 @@ from node.store.backup.data_directory import (
 )
 from node.store.backup.erasures import is_erased
 from node.store.backup.folder import BackupFolder
+from node.store.backup.last_backup import load_last_backup
 from node.store.backup.sealed_folder import SealedFolder, copy_whole
 from node.store.store import Store
 from node.wallet.home import find_vault
 from node.wallet.keyring import Keyring
 from node.wallet.recovery_key import PUBLIC_FILE, compute_fingerprint, find_public_half, format_public_half
-from node.wallet.sealed_file import Header, PrivateFile, read_header, read_sealed, unreadable, write_sealed
+from node.wallet.sealed_file import (
+    Header,
+    PrivateFile,
+    check_intact,
+    read_header,
+    read_sealed,
+    unreadable,
+    write_sealed,
+)
 from protocol.contracts.policies import address_of_key
 from protocol.crypto import SecretKey
-from protocol.types import Address, Hash32, PublicKey
+from protocol.types import Address, Hash32
 from protocol.vm.view import View
 
 PRIVATE_FILE_BYTES_MAX: Final = 256 << 20
@@ -54,50 +67,63 @@ class Unsealed(NamedTuple):
     kept: list[str]
 
 
-def save_private_files(config: Config, backup: BackupFolder, genesis_hash: Hash32) -> PublicKey | None:
-    """Seal the node's private files, copy the registers, and delete what has expired.
+class Sealed(NamedTuple):
+    """The values for `LastBackup.sealed_to` and `LastBackup.sealed_since`."""
 
-    Returns:
-        The recovery key, or None if the node's files were not sealed.
+    fingerprint: str
+    since: date
+
+
+def save_private_files(config: Config, backup: BackupFolder, genesis_hash: Hash32) -> Sealed:
+    """Seal the node's private files, copy the registers, and delete the expired files that they supersede.
 
     Raises:
         OperationError: backup.disk, backup.recovery_key.
     """
-    registers = SealedFolder(config.home / REGISTERS)
-    # The files of a restored node are not back yet, and a newer sealed file would hide them.
-    key = None if (config.home / UNOPENED).exists() else find_public_half(config.home)
+    since, registers = fetch_sealed_files(config, backup).since, SealedFolder(config.home / REGISTERS)
     with disk_errors("backup.disk", _("write the backup")):
-        if key is not None:
-            header = Header(genesis_hash, find_own_address(config), key)
-            write_sealed(backup.sealed.locate_today("node", header.owner), header, _read_files(config))
-        registers.delete_expired()
+        registers.delete_drafts()
+        backup.sealed.delete_drafts()
         for file in registers.find_newest("register").values():
-            backup.sealed.add_copy(file)
-        backup.sealed.delete_expired()
-    return key
+            if _is_intact(file.path):
+                backup.sealed.add_copy(file)
+                backup.sealed.delete_expired(file)
+        # The files of a restored node are not back yet, and a newer sealed file would hide them.
+        if (config.home / UNOPENED).exists() or (key := find_public_half(config.home)) is None:
+            return Sealed("", since)
+        header, too_large = Header(genesis_hash, find_own_address(config), key), list[bytes]()
+        draft = backup.sealed.locate_draft("node", header.owner)
+        write_sealed(draft, header, _read_files(config, too_large))
+        return Sealed(compute_fingerprint(key), min(since, backup.sealed.publish(draft, too_large).day))
 
 
-def fetch_sealed_files(config: Config, backup: BackupFolder) -> str:
-    """Put the registers back, and this node's newest sealed file where `unseal` looks for it.
+def fetch_sealed_files(config: Config, backup: BackupFolder) -> Sealed:
+    """Take over what a backup has from an earlier data directory of this node.
 
-    Returns:
-        The fingerprint of the recovery key that opens that file; empty if the backup has none.
+    The registers are put back, and the newest of the node's files goes where `unseal` looks for it. A backup
+    run does this too, because a node that was rebuilt from its peers has never been restored.
 
     Raises:
         OperationError: backup.disk.
     """
-    registers = SealedFolder(config.home / REGISTERS)
+    last, registers = load_last_backup(config), SealedFolder(config.home / REGISTERS)
+    since, fingerprint = date.max if last is None else last.sealed_since, ""
     with disk_errors("backup.disk", _RESTORE):
         present = registers.find_newest("register")
         for owner, file in backup.sealed.find_newest("register").items():
-            if owner not in present:
+            if owner not in present and file.day < since:
                 registers.add_copy(file)
-        if (own := backup.sealed.find_newest("node").get(find_own_address(config))) is None:
-            return ""
-        copy_whole(own.path, config.home / UNOPENED)
+        earlier = [
+            file.path
+            for file in backup.sealed.list_files()
+            if file.kind == "node" and file.day < since and file.owner == find_own_address(config)
+        ]
+        if not earlier:
+            return Sealed("", since)
+        copy_whole(earlier[-1], config.home / UNOPENED)
     with suppress(OperationError):  # `unseal` reports the damage, which must not hold up the ledger.
-        return compute_fingerprint(read_header(own.path).recovery_key)
-    return ""
+        fingerprint = compute_fingerprint(read_header(earlier[-1]).recovery_key)
+    return Sealed(fingerprint, date.min)
 
 
 def unseal(config: Config, store: Store, path: Path, secret: SecretKey) -> Unsealed:
@@ -119,7 +145,9 @@ def unseal(config: Config, store: Store, path: Path, secret: SecretKey) -> Unsea
                 kept.append(file.path)
         if not (config.home / PUBLIC_FILE).exists():
             write_whole(config.home / PUBLIC_FILE, format_public_half(secret.public_key))
-        (config.home / UNOPENED).unlink(missing_ok=True)
+        if _stands_for(path, config.home / UNOPENED):
+            _set_aside(config.home, path, secret, kept)
+            (config.home / UNOPENED).unlink()
     records = {PurePosixPath(name).stem for name in erased}
     return Unsealed(len(names) - len(erased) - len(kept), len(records), kept)
 
@@ -129,12 +157,35 @@ def find_own_address(config: Config) -> Address:
     return address_of_key(Keyring(config.keys_path).entry(NODE_KEY).public_key)
 
 
-def _read_files(config: Config) -> Iterator[PrivateFile]:
+def _is_intact(path: Path) -> bool:
+    with suppress(OperationError):
+        check_intact(path)
+        return True
+    return False
+
+
+def _stands_for(opened: Path, unopened: Path) -> bool:
+    """Return whether nothing more can be restored from the file that was waiting to be unsealed."""
+    return unopened.exists() and (filecmp.cmp(opened, unopened, shallow=False) or not _is_intact(unopened))
+
+
+def _set_aside(home: Path, path: Path, secret: SecretKey, kept: list[str]) -> None:
+    """Seal the backup's versions of some files again, so that they outlast the file that they came from."""
+    # An empty file stands for a secret that was erased.
+    if names := {name for name in kept if (home / name).stat().st_size}:
+        header = read_header(path)
+        files = (one for one in _read_checked(path, header.genesis_hash, secret) if one.path in names)
+        write_sealed(home / SET_ASIDE.replace("*", os.urandom(4).hex()), header, files)
+
+
+def _read_files(config: Config, too_large: list[bytes]) -> Iterator[PrivateFile]:
     for path in list_private_files(config):
         with suppress(FileNotFoundError):  # The running node has deleted it meanwhile.
             if path.stat().st_size <= PRIVATE_FILE_BYTES_MAX:
                 content = _read_database(path) if path.suffix == ".sqlite" else path.read_bytes()
                 yield PrivateFile(path.relative_to(config.home).as_posix(), content)
+            else:
+                too_large.append(bytes(path))
 
 
 def _read_database(path: Path) -> bytes:

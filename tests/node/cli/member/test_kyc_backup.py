@@ -13,7 +13,7 @@ from node.common.config import NODE_KEY, Config
 from node.gateway.methods import register_backup as methods
 from node.store.backup import private_files
 from node.store.backup.folder import BackupFolder
-from node.store.backup.last_backup import LastBackup
+from node.store.backup.last_backup import LastBackup, save_last_backup
 from node.store.backup.omissions import REGISTER_AGE_DAYS_MAX, list_omissions
 from node.store.backup.sealed_folder import SEALED_DAYS_MAX
 from node.store.store import Store
@@ -90,7 +90,8 @@ class Office:
     def back_up(self, config: Config) -> BackupFolder:
         backup = BackupFolder(self.town.folder / "backup")
         backup.path.mkdir(exist_ok=True)
-        private_files.save_private_files(config, backup, self.town.chain.genesis_hash)
+        sealed = private_files.save_private_files(config, backup, self.town.chain.genesis_hash)
+        save_last_backup(config, LastBackup(0, 0, str(backup.path), sealed_since=sealed.since))
         return backup
 
     def unseal(self, config: Config, backup: BackupFolder) -> private_files.Unsealed:
@@ -235,21 +236,33 @@ def test_a_successor_erases_many_records_after_the_retention_that_her_predecesso
     assert office.names("m4") == {b"Juma"}
 
 
-def test_a_register_is_reported_when_it_is_old_and_deleted_after_30_days(office: Office) -> None:
+def test_a_register_is_reported_when_it_is_old_and_its_last_copy_is_kept(office: Office) -> None:
     office.send()
     config, start = office.copy_node("node", "registers"), office.town.coop.time_ms // 1_000
     last = LastBackup(0, 0, "", True, office.fingerprint)
     for days, count, why in (
         (REGISTER_AGE_DAYS_MAX, 2, ""),
-        (REGISTER_AGE_DAYS_MAX + 1, 2, "its copy is 8 days old, and is deleted after 30 days."),
-        (SEALED_DAYS_MAX - 1, 2, "its copy is 29 days old, and is deleted after 30 days."),
-        (SEALED_DAYS_MAX, 0, "this node has no copy of that register."),
+        (REGISTER_AGE_DAYS_MAX + 1, 2, "its copy is 8 days old."),
+        (SEALED_DAYS_MAX - 1, 2, "its copy is 29 days old."),
+        (SEALED_DAYS_MAX, 2, "its copy is 30 days old."),
     ):
         with pytest.MonkeyPatch.context() as patch:
             patch.setattr("time.time", lambda days=days: start + days * DAY)
             backup = office.back_up(config)
             assert "".join([one.why for one in list_omissions(config, last)]) == why
         assert len([*backup.path.rglob("*-register-*"), *config.home.rglob("*-register-*")]) == count
+
+
+def test_only_an_intact_successor_lets_a_register_expire(office: Office) -> None:
+    office.send()
+    (first,) = office.back_up(office.copy_node("first", "registers")).path.rglob("*-register-*")
+    office.town.coop.run(seconds=SEALED_DAYS_MAX * DAY)
+    sent, config = office.send(), office.copy_node("later", "registers")
+    (config.home / "registers" / sent.name).write_bytes(sent.read_bytes()[:-200])
+    assert list(office.back_up(config).path.rglob("*-register-*")) == [first]
+    assert any("cut short" in one.why for one in list_omissions(config, LastBackup(0, 0, "")))
+    shutil.copy(sent, config.home / "registers")
+    assert list(office.back_up(config).path.rglob("*-register-*")) == [first.with_name(sent.name)]
 
 
 def test_the_limits_of_an_upload(office: Office, monkeypatch: pytest.MonkeyPatch) -> None:

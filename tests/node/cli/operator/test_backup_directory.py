@@ -2,6 +2,7 @@
 
 import io
 import shutil
+import time
 
 import pytest
 
@@ -26,6 +27,7 @@ PAPER = generate_paper_key()
 def town(bare_town, monkeypatch):  # noqa: F811
     """The town's folder is the data directory of its node, which also has a record of a visitor."""
     monkeypatch.setattr("os.nice", lambda by: 0)
+    monkeypatch.setattr("time.time_ns", lambda: int(time.time() * 1e9))
     ring, home = Keyring(bare_town.folder / "keys"), bare_town.folder
     for name, key in (("node", "node"), ("consensus", "validator")):
         ring.save(name, key_of(key), None)
@@ -90,6 +92,36 @@ def test_a_wiped_directory_comes_back_from_the_backup_which_expires(town, tmp_pa
     assert not first.exists() and len(list(backup.glob("sealed/*-directory-*"))) == 2
 
 
+def test_a_part_of_the_directory_never_replaces_the_whole(town, tmp_path_factory, monkeypatch):
+    backup = tmp_path_factory.mktemp("backup")
+    install_key(town)
+    back_up(town, backup)
+    (complete,) = backup.glob("sealed/*-directory-*")
+    vault, account = town.keeper.vault, person("m0").address
+    vault.wipe_filed(account, vault.list_filed(account))
+    for _ in range(2):
+        town.coop.run(seconds=SEALED_DAYS_MAX * DAY)
+        assert f"more than 30 days: 1, beginning with {complete}" in back_up(town, backup)
+        (partial,) = set(backup.glob("sealed/*-directory-*")) - {complete}
+    assert "Still missing: 2 of the items" in unseal(monkeypatch, town.folder, partial)
+    assert "this node lacks nothing" in unseal(monkeypatch, town.folder, backup)
+    assert "more than 30 days" not in back_up(town, backup) and not complete.exists()
+
+
+def test_a_node_that_is_behind_its_backup_does_not_replace_the_directory(town, tmp_path_factory, monkeypatch):
+    backup, new = tmp_path_factory.mktemp("backup"), tmp_path_factory.mktemp("new")
+    install_key(town)
+    back_up(town, backup)
+    shutil.copytree(town.folder / "keys", new / "keys")
+    type_coopd(new, "backup", "restore", str(backup))
+    assert "this node lacks nothing" in unseal(monkeypatch, new)
+    town.coop.run(seconds=DAY)
+    back_up(town, backup)
+    newest = max(backup.glob("sealed/*-directory-*"))
+    town.coop.run(seconds=SEALED_DAYS_MAX * DAY)
+    assert type_coopd(new, "backup", "run", str(backup)).code == 0 and newest.exists()
+
+
 def test_a_restore_leaves_out_who_was_erased_after_the_file_was_sealed(town, tmp_path_factory, monkeypatch):
     backup, new = tmp_path_factory.mktemp("backup"), tmp_path_factory.mktemp("new")
     install_key(town)
@@ -111,6 +143,16 @@ def test_a_restore_leaves_out_who_was_erased_after_the_file_was_sealed(town, tmp
         }
     store.close()
     assert (names["m0"].name, names["visitor"], len(vault.list_uploads())) == ("Tumaini Wambiro", None, 6)
+
+
+def test_a_restore_reports_a_finding_whose_text_is_nowhere(town, tmp_path_factory, monkeypatch):
+    backup = tmp_path_factory.mktemp("backup")
+    install_key(town)
+    town.ok("m0", "-y audit raise 'My slip is missing'")
+    back_up(town, backup)
+    assert "this node lacks nothing" in unseal(monkeypatch, town.folder, backup)
+    shutil.rmtree(town.folder / "findings")
+    assert "Still missing: 1 of the texts of audit findings." in unseal(monkeypatch, town.folder, backup)
 
 
 def test_an_export_takes_its_names_from_the_directory(town):

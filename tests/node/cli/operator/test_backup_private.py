@@ -89,7 +89,7 @@ def test_the_private_files_come_back_and_are_unreadable_in_the_backup(site: Site
         assert site.run() == []
     assert not any(b"private" in file.read_bytes() for file in site.folder.rglob("*") if file.is_file())
     site.restore()
-    assert site.unseal() == {"restored": len(PRIVATE) + 1, "erased": 0, "kept": []}
+    assert site.unseal() == {"restored": len(PRIVATE) + 1, "erased": 0, "kept": [], "missing": []}
     assert {name: (site.new / name).read_bytes() for name in PRIVATE} == PRIVATE
     assert not any(
         path.stat().st_mode & 0o077
@@ -190,7 +190,8 @@ def test_run_and_check_say_what_the_backup_lacks(
     assert site.run() == ["file", "file"]
     assert all(text in check() for text in (largest, "minutes.odt", "--keys-passphrase"))
     site.restore()
-    assert site.unseal()["restored"] == len(PRIVATE) - 1
+    assert site.unseal(*site.folder.glob("sealed/*.lacks-*"))["restored"] == len(PRIVATE) - 1
+    assert site.unseal()["restored"] == len(PRIVATE), "the complete file of that day was not overwritten"
     site.install(generate_paper_key())
     assert "no backup has been made with the current recovery key" in check()
     (site.home / "recovery-key.pub").unlink()

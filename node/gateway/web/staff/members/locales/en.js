@@ -300,7 +300,7 @@ export const TEXTS = {
   'members.erase.effect': 'Erase the details, notes and documents of {who}.',
   'members.erase.done': 'Erased the details, notes and documents of {who}.',
   'members.erase.final': 'This cannot be undone.',
-  'members.erase.note': 'The books keep the member number and the amounts. Backups forget the details within 30 days.',
+  'members.erase.note': 'The books keep the member number and the amounts. Backups normally expire after 30 days.',
   'no.members.noNominees':
     'This server does not have the list of nominees that the member signed.\nUse a directory node, or get the list’s file from the family and settle the estate in the terminal.',
   'no.members.noNumber': 'This link names no member.\nFind the member with the search above.',

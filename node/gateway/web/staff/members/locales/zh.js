@@ -289,7 +289,7 @@ export const TEXTS = {
   'members.erase.effect': '将销毁 {who} 的资料、备注和附件。',
   'members.erase.done': '已销毁 {who} 的资料、备注和附件。',
   'members.erase.final': '销毁后无法恢复。',
-  'members.erase.note': '账本仍保留社员号和金额。备份中的资料 30 天内删除。',
+  'members.erase.note': '账本仍保留社员号和金额。备份中的资料通常在 30 天后删除。',
   'no.members.noNominees':
     '这台服务器没有社员签署的那份受益人名单。\n请改用名录节点，或向家属取得名单文件后在终端办理。',
   'no.members.noNumber': '这个链接没有指向任何社员。\n请用上方的搜索框查找。',

@@ -7,7 +7,9 @@ from typing import Final
 
 from protocol.contracts import auth, documents, grants, job_recovery, opening, privacy, recovery, sched
 from protocol.contracts.assets import contract as assets
+from protocol.contracts.assets.rules import AssetsRules
 from protocol.contracts.audit import contract as audit
+from protocol.contracts.auth_rules import AuthRules
 from protocol.contracts.bank import contract as bank
 from protocol.contracts.charges import contract as charges
 from protocol.contracts.controls import contract as controls
@@ -15,19 +17,32 @@ from protocol.contracts.credit import contract as credit
 from protocol.contracts.directory import contract as directory
 from protocol.contracts.ledger import contract as ledger
 from protocol.contracts.lending import contract as lending
+from protocol.contracts.lending.rules import LendingRules
 from protocol.contracts.members import contract as members
+from protocol.contracts.members.rules import MembersRules
 from protocol.contracts.multisig import contract as multisig
+from protocol.contracts.multisig.rules import MultisigRules
+from protocol.contracts.opening_rules import OpeningRules
 from protocol.contracts.registry import contract as registry
 from protocol.contracts.registry.pauses import paused_until
+from protocol.contracts.registry.rules import RegistryRules
 from protocol.contracts.retirement import find_holding
+from protocol.contracts.rule_sets import RuleSet
 from protocol.contracts.savings import contract as savings
+from protocol.contracts.savings.rules import SavingsRules
+from protocol.contracts.sched_rules import SchedRules
 from protocol.contracts.security import contract as security
+from protocol.contracts.security.rules import SecurityRules
 from protocol.contracts.settlement import contract as settlement
 from protocol.contracts.shares import contract as shares
+from protocol.contracts.shares.rules import SharesRules
 from protocol.contracts.surplus import contract as surplus
+from protocol.contracts.surplus.rules import SurplusRules
 from protocol.contracts.teller import contract as teller
 from protocol.contracts.treasury import contract as treasury
+from protocol.contracts.treasury.rules import TreasuryRules
 from protocol.contracts.voting import contract as voting
+from protocol.contracts.voting.rules import VotingRules
 from protocol.modules import MODULES
 from protocol.vm.contract import Contract, Registry, Versions
 
@@ -88,6 +103,27 @@ LATER_VERSIONS: Final[tuple[Contract, ...]] = (
 )
 """Oldest first; also the first version of a contract that the first release lacked. A chain runs one when its
 founding document pins it, or once it has decided it."""
+
+RULE_SETS: Final[dict[int, type[RuleSet]]] = {
+    rules.CONTRACT: rules
+    for rules in (
+        AuthRules,
+        SchedRules,
+        RegistryRules,
+        AssetsRules,
+        MembersRules,
+        MultisigRules,
+        SharesRules,
+        TreasuryRules,
+        VotingRules,
+        SavingsRules,
+        SecurityRules,
+        LendingRules,
+        OpeningRules,
+        SurplusRules,
+    )
+}
+"""The named rules of each contract that has several versions, by its number."""
 
 FIRST_VERSIONS: Final = (*BUILTINS, *[later for later in LATER_VERSIONS if later.version == 1])
 """Of every builtin."""

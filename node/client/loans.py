@@ -5,8 +5,7 @@ from collections.abc import Sequence
 from node.client.known_contracts import KnownContracts
 from protocol.codec import Value
 from protocol.contracts.lending import applications, repayments
-from protocol.contracts.lending.early_payments import WAITING_VERSION
-from protocol.contracts.lending.records import ID
+from protocol.contracts.lending.rules import LendingRules
 from protocol.types import Address
 
 
@@ -30,5 +29,5 @@ def make_repayment(
     contracts: KnownContracts, payer: Address, loan: int, amount: int, *, prepay: bool
 ) -> Value:
     """Return the call that pays on a loan. Before version 3, `repay` is the prepayment as well."""
-    is_explicit = prepay and contracts.fetch_versions().get(ID, 1) >= WAITING_VERSION
+    is_explicit = prepay and LendingRules.among(contracts.fetch_versions()).early_money_waits
     return (repayments.prepay if is_explicit else repayments.repay).instruction(payer, loan, amount)

@@ -122,7 +122,7 @@ def _shorten(method: dict[str, Any]) -> dict[str, Any]:
         }
         for one in method["fields"]
     ]
-    return {"contract": method["contract"], "id": method["id"], "fields": fields}
+    return {"contract": method["contract"], "id": method["id"], "since": method["since"], "fields": fields}
 
 
 def _fill(module: str, methods: Description, words: Mapping[str, Mapping[str, str]]) -> str:

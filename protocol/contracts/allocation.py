@@ -43,8 +43,6 @@ MOVES_MAX: Final = PARTS_MAX + loans.LOANS_OPEN_MAX + 3
 """One for each part and each loan, and one each for the claim, charges and the current account."""
 STEP_GAS_MAX: Final = 400_000
 """A step that needs more gas counts as refused."""
-LENDING_VERSION: Final = 3
-"""The first version of `lending` in which money that is not due yet always waits for the next instalments."""
 
 
 class Target(Choice):

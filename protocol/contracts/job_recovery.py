@@ -20,6 +20,7 @@ from protocol.contracts.registry.pauses import resume
 from protocol.contracts.registry.records import DECIDERS, PAUSES
 from protocol.contracts.registry.upgrades import get_versions
 from protocol.contracts.sched import BY_OWNER, ID, JOBS, Job, JobId, JobState, Retried, SchedError
+from protocol.contracts.sched_rules import SchedRules
 from protocol.errors import Code
 from protocol.params import JOB_RETRY_SECONDS, JOBS_PER_BLOCK_MAX
 from protocol.types import Address
@@ -33,8 +34,6 @@ from protocol.vm.records import Record, replace
 from protocol.vm.tables import Table
 from protocol.vm.values import Time, Uint48
 from protocol.vm.view import View
-
-RECOVERY_VERSION: Final = 2
 
 
 class Wait(Record):
@@ -86,7 +85,7 @@ def list_quarantined(view: View, owner: Address) -> Iterator[tuple[int, Job]]:
 def postpone_if_paused(view: View, registry: Registry, number: int, outcome: Outcome) -> Postponed | None:
     """Let a job whose run met a paused method wait; returns the event for its receipt, or else None."""
     reason = outcome.reason
-    if outcome.code != Code.PAUSED or reason is None or registry.by_id[ID].version < RECOVERY_VERSION:
+    if outcome.code != Code.PAUSED or reason is None or not SchedRules.of(registry).waits_for_pauses:
         return None
     row = sched.get_job(view, number)
     assert row is not None, "a run that failed has cancelled nothing"
@@ -110,7 +109,7 @@ def release_jobs(view: View, registry: Registry, versions: Versions, time: int) 
         versions: those under which the block ran.
     """
     following = get_versions(view)
-    if dict(following).get(ID, 1) < RECOVERY_VERSION:
+    if not SchedRules.among(following).releases_jobs:
         return
     _end_waits(view, time)
     if following != versions:
@@ -135,10 +134,8 @@ def _end_waits(view: View, time: int) -> None:
 
 VERSION_2: Final = replace_contract(
     sched.CONTRACT,
-    version=RECOVERY_VERSION,
+    version=2,
     oldest_pin=1,
-    doc="A job that meets a paused method waits without using up a try. The board or a vote retries any "
-    "quarantined job, and a new contract version retries those of the contracts.",
     tables=(*sched.CONTRACT.tables, WAITS),
     methods=(*sched.CONTRACT.methods, retry_any),
     events=(*sched.CONTRACT.events, Postponed.TYPE),

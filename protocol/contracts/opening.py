@@ -14,12 +14,15 @@ from typing import Annotated, Final, TypeAlias
 from protocol import crypto
 from protocol.contracts import auth, sched
 from protocol.contracts.assets.records import get_asset
+from protocol.contracts.assets.rules import AssetsRules
 from protocol.contracts.ledger.accounts import ACCOUNT, AccountName
 from protocol.contracts.ledger.books import find_balance, list_balances
 from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.lending import records as loans
 from protocol.contracts.lending import take_over as lending
+from protocol.contracts.lending.rules import LendingRules
 from protocol.contracts.members import records as members
+from protocol.contracts.members.rules import MembersRules
 from protocol.contracts.open_book import (
     ADDRESS_OF,
     ID,
@@ -34,12 +37,17 @@ from protocol.contracts.open_book import (
     check_no_open_book,
     opening_key,
 )
-from protocol.contracts.opening_limits import LIMITS, LIMITS_VERSION, LimitError, Limits, Offices, check_part
+from protocol.contracts.opening_limits import LIMITS, LimitError, Limits, Offices, check_part
 from protocol.contracts.opening_limits import ClassTotal as ClassTotal
+from protocol.contracts.opening_rules import OpeningRules
 from protocol.contracts.registry.authority import is_by_members
 from protocol.contracts.registry.records import DECIDERS
 from protocol.contracts.savings import records as savings
+from protocol.contracts.savings.rules import SavingsRules
+from protocol.contracts.security.rules import SecurityRules
+from protocol.contracts.shares.rules import SharesRules
 from protocol.contracts.stored import ProgramBytes
+from protocol.contracts.treasury.rules import TreasuryRules
 from protocol.contracts.treasury.years import find_new_year, note_late
 from protocol.errors import CallFailed, Code, Reason
 from protocol.merkle.proof import ListProof, verify_item
@@ -69,8 +77,16 @@ NUMBERS_AHEAD_MAX: Final = 1_000_000
 """By how much a book may raise a counter: the roll of a vote looks at every number of a member."""
 STOP_GAS: Final = 20 * JOB_GAS_MIN
 
-_NEEDED: Final = ("assets", "members", "treasury", "shares", "savings", "security", "lending")
-"""Contracts whose second version a book needs; a vote can give them one by one."""
+_NEEDED: Final = (
+    AssetsRules,
+    MembersRules,
+    TreasuryRules,
+    SharesRules,
+    SavingsRules,
+    SecurityRules,
+    LendingRules,
+)
+"""The contracts that must support imports. A vote can upgrade them one by one."""
 
 PartNumber: TypeAlias = Annotated[int, Integer("part", 0, PARTS_MAX - 1)]
 Parts: TypeAlias = Annotated[int, Integer("parts", 1, PARTS_MAX)]
@@ -137,19 +153,20 @@ def begin(
     """Start an import and reserve its numbers; gas is free while it is open. Returns its number.
 
     Rules: 1. one book at a time. 2. the council only before there is a member. 3. its totals take class 3990
-        to zero: they balance, or complete a book that stopped halfway. 4. from version 2 on, no part may
+        to zero: they balance, or complete a book that stopped halfway. 4. no part may
         exceed a total or give an office, and a class has two lines if it has both debits and credits.
     """
     view, today = ctx.view, ctx.environment.day
     is_first = not any(members.ELIGIBLE.scan(view))
     check_no_open_book(view)
     _check_decider(ctx, is_first)
-    for name in _NEEDED:
-        if ctx.registry.by_name[name].version == 1:
-            fail(Code.NOT_YET, "opening.version", 2, name)
+    for rules in _NEEDED:
+        if not rules.of(ctx).imports:
+            name = ctx.registry.by_id[rules.CONTRACT].name
+            fail(Code.NOT_YET, "opening.version", rules.imports.version, name)
     if not 0 <= today - day <= CUT_OVER_DAYS_MAX:
         fail(OpeningError.DAY, "opening.days_back", CUT_OVER_DAYS_MAX, today - day)
-    has_limits = ctx.contract.version >= LIMITS_VERSION
+    has_limits = OpeningRules.of(ctx).enforces_limits
     _check_totals(view, asset, totals, has_sides=has_limits)
     _reserve(view, reserved)
     number = COUNTER.count_up(view, "books")
@@ -206,7 +223,7 @@ def put(
     view.touched = touched
     if outcome.code != Code.OK:
         raise CallFailed(outcome.code, outcome.reason or Reason("opening.program"))
-    if ctx.contract.version >= LIMITS_VERSION:
+    if OpeningRules.of(ctx).enforces_limits:
         check_part(view, program, row.totals)
     BOOKS.put(view, BOOKS.key(book), replace(row, done=part + 1))
     return part + 1
@@ -272,7 +289,7 @@ def _get_book(view: View, number: int, state: int) -> Book:
 
 def _is_expiry(ctx: Context) -> bool:
     """Return whether the book's own job calls. Version 1 takes any job for it, even that of a vote."""
-    if ctx.contract.version < LIMITS_VERSION:
+    if not OpeningRules.of(ctx).expires_by_own_job:
         return ctx.environment.job is not None
     return ctx.environment.system == "sched:opening"
 
@@ -445,10 +462,8 @@ CONTRACT: Final = Contract(
 
 VERSION_2: Final = dataclasses.replace(
     CONTRACT,
-    version=LIMITS_VERSION,
+    version=2,
     oldest_pin=1,
-    doc="The totals of a book limit the debits and the credits of each class after every part. A part "
-    "credits only the book's own members, and gives only the offices that were named at the beginning.",
     tables=(*CONTRACT.tables, LIMITS),
     methods=(*CONTRACT.methods, begin_with_offices),
     errors=(*CONTRACT.errors, *LimitError.types()),

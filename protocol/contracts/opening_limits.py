@@ -24,7 +24,6 @@ from protocol.vm.tables import Table
 from protocol.vm.values import Balance, Uint16
 from protocol.vm.view import View
 
-LIMITS_VERSION: Final = 2
 OFFICES_MAX: Final = 32
 """Offices that one book may give."""
 

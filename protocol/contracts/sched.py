@@ -246,7 +246,7 @@ def schedule(
 
 
 def schedule_continuation(
-    ctx: Context, program: Value, gas: int = JOB_GAS_MAX, *, from_version: int = 1
+    ctx: Context, program: Value, gas: int = JOB_GAS_MAX, *, at_once: bool = True
 ) -> int:
     """Schedule the rest of a long task for the next block, which need not wait a second; returns the job.
 
@@ -254,9 +254,9 @@ def schedule_continuation(
     are otherwise those of `schedule`.
 
     Args:
-        from_version: earlier versions of the calling contract were released with a wait of one second.
+        at_once: false for a version of the calling contract that was released with a wait of one second.
     """
-    due = ctx.environment.time + (0 if ctx.contract.version >= from_version else 1)
+    due = ctx.environment.time + (0 if at_once else 1)
     return _add_own(ctx, program, (), due, (Unit.ONCE, 1), True, gas, may_be_due=True)
 
 

@@ -83,7 +83,7 @@ class Terms:
         custom: of CUSTOM: principal of every row.
         is_smooth: of level instalments: what the last one would differ by is spread over all of them.
         free_until_day: no interest arises before it, also within a row.
-        version: of the rules, as of `lending`; 2 for a new loan of a chain that runs it.
+        version: of the arithmetic. New loans use 2, and 1 stays the default for released programs.
     """
 
     principal: int
@@ -105,6 +105,11 @@ class Terms:
     free_until_day: int = 0
     version: int = 1
     due_days: tuple[int, ...] = ()
+
+    @property
+    def is_exact(self) -> bool:
+        """Whether interest is rounded only when it falls due, and level instalments keep their unit."""
+        return self.version != 1
 
 
 @dataclass(frozen=True, slots=True)
@@ -299,7 +304,7 @@ def _list_flat_interests(terms: Terms, parts: list[int]) -> list[tuple[int, int]
     arisen += [(total - sum(arisen)) // max(bearing, 1)] * bearing
     arisen[-1] += total - sum(arisen)
     *deferred, first = accumulate(arisen[: held + 1])
-    if terms.version == 1:
+    if not terms.is_exact:
         deferred = [first * (n + 1) // (held + 1) for n in range(held)]
     return [(0, amount) for amount in deferred] + [(due, 0) for due in (first, *arisen[held + 1 :])]
 
@@ -313,7 +318,7 @@ def _list_interests(
     outstanding, carried, exact = terms.principal, 0, 0
     for n, weight in enumerate(parts):
         arisen = (outstanding + carried) * terms.rate_ppm * weight
-        exact += round_interest(arisen) * ACCRUAL_UNIT if terms.version == 1 else arisen
+        exact += arisen if terms.is_exact else round_interest(arisen) * ACCRUAL_UNIT
         owed = deferred = round_interest(exact)
         if n >= held:
             deferred = min(shortfalls[n], owed)
@@ -339,7 +344,7 @@ def _spread(terms: Terms, parts: list[int]) -> tuple[list[int], list[int]]:
 
 
 def _list_units(terms: Terms) -> tuple[int, ...]:
-    return (terms.instalment_unit, 1) if terms.version == 1 else (terms.instalment_unit,)
+    return (terms.instalment_unit,) if terms.is_exact else (terms.instalment_unit, 1)
 
 
 def _refuse_unit(terms: Terms, instalment: int) -> NoReturn:
@@ -406,7 +411,7 @@ def _repay_level(terms: Terms, parts: list[int], level: int, higher: int = 0) ->
 
     for n, weight in enumerate(parts[:-1]):
         rest = level + (terms.instalment_unit if n < higher else 0) - count_interest(weight)
-        carried = 0 if terms.version == 1 else max(-rest, 0)
+        carried = max(-rest, 0) if terms.is_exact else 0
         shortfalls.append(carried)
         principals.append(min(max(rest, 0), outstanding))
         outstanding -= principals[-1]

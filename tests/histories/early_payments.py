@@ -12,10 +12,11 @@ A loan in arrears is not compared if its product pays today's instalment before 
 day then repays principal, which saves interest, while earlier money can only pay the overdue interest.
 """
 
-from protocol.contracts.lending.early_payments import WAITING_VERSION, Excess
+from protocol.contracts.lending.early_payments import Excess
 from protocol.contracts.lending.posting import open_book
 from protocol.contracts.lending.product_records import get_product
-from protocol.contracts.lending.records import LOANS, LoanStatus, get_next_version, get_state
+from protocol.contracts.lending.records import LOANS, LoanStatus, get_state
+from protocol.contracts.lending.rules import LendingRules
 from protocol.finance.allocation import KINDS, Bucket
 from protocol.finance.schedule import round_interest
 
@@ -33,7 +34,7 @@ def _open(view, number, today):
         get_product(view, loan.product),
         get_state(view, number),
         today,
-        get_next_version(view),
+        LendingRules.after(view),
     )
 
 
@@ -50,7 +51,7 @@ def _pays_arrears_first(product):
 def project_later_payment(view, number, amount, today):
     """Return, by the day of looking, the cost and days overdue that paying on the next due day allows."""
     loan = LOANS.get(view, LOANS.key(number))
-    if get_next_version(view) < WAITING_VERSION or loan is None or loan.status != LoanStatus.ACTIVE:
+    if not LendingRules.after(view).early_money_waits or loan is None or loan.status != LoanStatus.ACTIVE:
         return {}
     book = _open(view, number, today)
     due_days = [book.row(n).due_day for n in range(book.state.due_n, loan.rows)][:2]

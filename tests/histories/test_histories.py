@@ -3,6 +3,7 @@
 `scripts/histories` runs many more seeds.
 """
 
+from types import SimpleNamespace
 from unittest import mock
 
 import pytest
@@ -10,6 +11,7 @@ import pytest
 from protocol.contracts.ledger import legs
 from protocol.contracts.lending import collection, repayments
 from protocol.contracts.lending.records import LOANS
+from protocol.contracts.lending.rules import LendingRules
 from protocol.errors import Code
 from protocol.vm.context import fail
 from protocol.vm.contract import System
@@ -76,7 +78,7 @@ def test_an_early_instalment_that_became_a_prepayment_would_be_found(monkeypatch
         ).is_ok
 
     pay_early()
-    monkeypatch.setattr(repayments, "WAITING_VERSION", 99)
+    monkeypatch.setattr(repayments, "LendingRules", SimpleNamespace(of=lambda _: LendingRules.at(2)))
     with pytest.raises(Finding, match="paying earlier costs a member more"):
         pay_early()
 

@@ -17,7 +17,8 @@ from protocol.contracts import auth, sched
 from protocol.contracts.controls.events import Executed
 from protocol.contracts.lending.events import PutOff
 from protocol.contracts.lending.product_records import get_product
-from protocol.contracts.lending.records import LIEN_VERSION, get_loan
+from protocol.contracts.lending.records import get_loan
+from protocol.contracts.lending.rules import LendingRules
 from protocol.contracts.open_book import OpeningError
 from protocol.contracts.voting.records import PROPOSALS, ProposalState
 from protocol.errors import CallFailed, Code, Rejected
@@ -219,7 +220,7 @@ class World:
         execution, taken, dropped = build_block(coop.state, coop.rules, context, transactions, (), *limits)
         for fault in (*execution.faults, *[why.fault for _, why in dropped if isinstance(why, Faulted)]):
             raise fault.error
-        charged = list_charged(execution) if coop.running.by_name["lending"].version >= LIEN_VERSION else ()
+        charged = list_charged(execution) if LendingRules.of(coop.running).liens else ()
         within_reach = {loan: list_within_reach(self.view, loan) for loan in charged}
         coop.keep(context, taken, execution)
         for loan, before in within_reach.items():

@@ -19,13 +19,12 @@ from node.common.journal.model import ALL_DAYS, IN_ENGLISH
 from node.common.journal.postings import format_day
 from node.store.store import Store
 from protocol.contracts.ledger.books import sum_leading
-from protocol.contracts.registry.upgrades import get_versions
 from protocol.contracts.surplus.notes import find_changed
 from protocol.contracts.surplus.records import DECLARATIONS, PLANS, PLANS_OF_YEAR, Plan, PlanState, get_plan
 from protocol.contracts.treasury.closing import YearsAnswer, query_year, query_years
-from protocol.contracts.treasury.records import ID as TREASURY
 from protocol.contracts.treasury.records import YEARS
-from protocol.contracts.treasury.years import YEARS_VERSION, get_calendar, list_results
+from protocol.contracts.treasury.rules import TreasuryRules
+from protocol.contracts.treasury.years import get_calendar, list_results
 from protocol.types import Seconds
 from protocol.vm.context import QueryContext
 from protocol.vm.view import View
@@ -150,7 +149,7 @@ def load_standing(config: Config, currency: str, to_close: int | None = None) ->
 def read_standing(source: Source, to_close: int | None = None) -> YearEndStatus:
     """Read a year from books that are open, as `load_standing` does."""
     view, place = source.books.view, source.place
-    if dict(get_versions(view)).get(TREASURY, 1) < YEARS_VERSION:
+    if not TreasuryRules.after(view).business_years:
         raise Failure(
             _("This co-op cannot yet close a year on the basis of its own twelve months."),
             _("it is running the first version of the treasury contract."),
@@ -185,7 +184,7 @@ def find_open_year(books: Books, asset: int) -> int | None:
     """Return last year while entries can be posted to it, unless the books have nothing of it."""
     view, calendar = books.view, get_calendar(books.view)
     year = calendar.compute_year(books.last_day) - 1
-    if dict(get_versions(view)).get(TREASURY, 1) < YEARS_VERSION or YEARS.get(view, YEARS.key(asset, year)):
+    if not TreasuryRules.after(view).business_years or YEARS.get(view, YEARS.key(asset, year)):
         return None
     was_running = books.find_day(0) <= calendar.compute_last_day(year)
     return year if was_running or any(n for __, n in list_results(view, asset, year, year)) else None

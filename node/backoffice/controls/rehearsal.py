@@ -10,7 +10,7 @@ from protocol.codec import Value
 from protocol.contracts.controls.gate import Attempt
 from protocol.contracts.controls.records import REQUESTS
 from protocol.contracts.lending import decisions
-from protocol.contracts.lending import records as loans
+from protocol.contracts.lending.rules import LendingRules
 from protocol.contracts.multisig.records import get_settings
 from protocol.contracts.multisig.signers import find_rule
 from protocol.contracts.treasury import bookings, spending
@@ -80,7 +80,7 @@ def _list_runs(at: StateAtTime, block: Environment, item: Item, reader: Address)
 
 def _list_approving(at: StateAtTime, item: Item) -> Iterator[bytes]:
     """List what one approver signs. A missing reason for a loan's exceptions is no failure."""
-    if item.source == LOAN and at.registry.by_id[loans.ID].version >= loans.LIEN_VERSION:
+    if item.source == LOAN and LendingRules.of(at.registry).override_reasons:
         yield encode_call(decisions.give_reason.instruction(item.number, bytes(32)))
     approve = _APPROVALS.get(item.source)
     yield item.program if approve is None else encode_call(approve(item.number))

@@ -23,14 +23,13 @@ from node.client.instructions import list_calls, name_call
 from protocol.codec import Value
 from protocol.contracts import policies, recovery
 from protocol.contracts.acts import DutyKind, Step, is_gated
-from protocol.contracts.allocation import LENDING_VERSION
 from protocol.contracts.assets import deposits, receipts
 from protocol.contracts.controls.errors import ControlsError
 from protocol.contracts.controls.officers import Officers
 from protocol.contracts.controls.records import REQUESTS
 from protocol.contracts.controls.requests import could_count, list_needs
 from protocol.contracts.controls.roles import SUPERVISORS
-from protocol.contracts.lending import records as loans
+from protocol.contracts.lending.rules import LendingRules
 from protocol.contracts.members.records import BOARD
 from protocol.contracts.multisig import records as multisig
 from protocol.contracts.multisig.signers import find_rule, get_policy, is_met
@@ -147,7 +146,7 @@ def is_resolution(view: View, item: Item) -> bool:
 
 def make_count(at: StateAtTime, hold: int) -> Value:
     """Return the call that confirms a pending deposit, and allocates it if the chain can."""
-    can_split = TELLER_ID in at.registry.by_id and at.registry.by_id[loans.ID].version >= LENDING_VERSION
+    can_split = TELLER_ID in at.registry.by_id and LendingRules.of(at.registry).early_money_waits
     return (teller.confirm if can_split else deposits.confirm_cash).instruction(hold)
 
 

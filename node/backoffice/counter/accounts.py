@@ -10,6 +10,7 @@ from protocol.contracts.ledger.liens import compute_spendable, count_held_of_pro
 from protocol.contracts.lending import records as lending
 from protocol.contracts.lending.posting import open_book
 from protocol.contracts.lending.product_records import get_product
+from protocol.contracts.lending.rules import LendingRules
 from protocol.contracts.savings import records as savings
 from protocol.contracts.savings.exits import count_waiting
 from protocol.contracts.savings.rates import find_fixed, get_rates
@@ -174,9 +175,7 @@ def read_loan(view: View, number: int, today: int) -> MemberLoan:
     if loan.status != lending.LoanStatus.ACTIVE:
         return MemberLoan(*terms)
     state = lending.get_state(view, number)
-    book = open_book(
-        view, number, loan, product, state, max(today, state.as_of), lending.get_next_version(view)
-    )
+    book = open_book(view, number, loan, product, state, max(today, state.as_of), LendingRules.after(view))
     return MemberLoan(
         *terms, book.state.principal_out, book.count_due(), book.count_payoff(), book.days_late()
     )

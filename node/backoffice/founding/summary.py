@@ -31,7 +31,7 @@ from node.common.toml_file import TomlFile
 from protocol.chain.validators import EngineKind
 from protocol.contracts.charging.records import Charge, Occasion
 from protocol.contracts.lending.product_records import Product
-from protocol.contracts.lending.records import ID as LENDING
+from protocol.contracts.lending.rules import LendingRules
 from protocol.contracts.lending.terms import compute_fee, make_rows
 from protocol.money import compute_day
 from protocol.transition import apply_genesis
@@ -234,7 +234,7 @@ def _describe_loan(plan: Plan, terms: Terms, others: tuple[Terms, ...]) -> Messa
     principal = min(max(EXAMPLE_SHARES * plan.coop.share_price, product.principal_min), product.principal_max)
     count = min(max(EXAMPLE_ROWS, product.rows_min), product.rows_max)
     day = compute_day(Seconds(int(plan.begins.timestamp())), plan.utc_offset_seconds)
-    rows = make_rows(product, principal, count, day, dict(VERSIONS_BY_FORM[plan.form])[LENDING])
+    rows = make_rows(product, principal, count, day, LendingRules.among(VERSIONS_BY_FORM[plan.form]))
     charges = [from_value(Charge, other.arguments) for other in others if other.form is CHARGE]
     charged = [one for one in charges if one.on == Occasion.DISBURSEMENT and one.is_for(product.name)]
     amounts = {

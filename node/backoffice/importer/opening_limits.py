@@ -10,8 +10,8 @@ from node.backoffice.importer.ports import Chain
 from node.common.i18n.message import _
 from protocol import codec
 from protocol.contracts.members.take_over import take_office
-from protocol.contracts.open_book import ID
-from protocol.contracts.opening_limits import LIMITS_VERSION, OFFICES_MAX, ClassTotal, NamedOffice
+from protocol.contracts.opening_limits import OFFICES_MAX, ClassTotal, NamedOffice
+from protocol.contracts.opening_rules import OpeningRules
 from protocol.contracts.treasury.take_over import take_over_account
 from protocol.vm.declare import DeclaredMethod
 
@@ -19,7 +19,7 @@ from protocol.vm.declare import DeclaredMethod
 def enforces_limits(chain: Chain) -> bool:
     """Return whether a decision on this chain must show both sides of a class, and the offices."""
     running = {int(one["contract"]): int(one["version"]) for one in chain.call("registry_versions")["value"]}
-    return running.get(ID, 0) >= LIMITS_VERSION
+    return OpeningRules.among(running).enforces_limits
 
 
 def list_both_sides(book: OpeningBook) -> tuple[ClassTotal, ...]:

@@ -12,7 +12,8 @@ from protocol.contracts.lending.criteria import Criterion
 from protocol.contracts.lending.decisions import appraise
 from protocol.contracts.lending.overrides import list_exceptions, list_unexplained
 from protocol.contracts.lending.product_records import get_product
-from protocol.contracts.lending.records import ID, LIEN_VERSION, Findings, get_loan
+from protocol.contracts.lending.records import ID, Findings, get_loan
+from protocol.contracts.lending.rules import LendingRules
 from protocol.params import AMOUNT_MAX
 from protocol.types import Height, Seconds
 from protocol.vm.context import Context, Environment
@@ -65,7 +66,7 @@ def make_appraisal(at: StateAtTime, number: int) -> Appraisal:
     return Appraisal(
         findings,
         [(one, describe(one)) for one in criteria if one.limit != AMOUNT_MAX],
-        needs_reason=bool(unexplained) and lending.version >= LIEN_VERSION,
+        needs_reason=bool(unexplained) and LendingRules.of(at.registry).override_reasons,
     )
 
 

@@ -19,9 +19,9 @@ from protocol.contracts.lending.records import (
     STATES,
     State,
     get_loan,
-    get_next_version,
     get_state,
 )
+from protocol.contracts.lending.rules import LendingRules
 from protocol.vm.view import View
 
 BAND_ENDS: Final = (30, 60, 90)
@@ -124,13 +124,13 @@ class ArrearsIndex:
 
 def list_late(view: View, suspects: list[int], asset: int, today: int) -> Iterator[LateLoan]:
     """List those of some loans that are late on a day, by the same book as the portfolio at risk."""
-    version = get_next_version(view)
+    rules = LendingRules.after(view)
     for number in suspects:
         loan, state = get_loan(view, number), get_state(view, number)
         product = get_product(view, loan.product)
         if product.asset != asset or not state.principal_out:
             continue
-        book = open_book(view, number, loan, product, state, today, version)
+        book = open_book(view, number, loan, product, state, today, rules)
         if days := book.days_late():
             plan = PLANS.get(view, PLANS.key(number))
             yield LateLoan(

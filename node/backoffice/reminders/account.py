@@ -20,6 +20,7 @@ from protocol.contracts.job_recovery import list_quarantined
 from protocol.contracts.lending import records as lending
 from protocol.contracts.lending.posting import open_book
 from protocol.contracts.lending.product_records import get_product
+from protocol.contracts.lending.rules import LendingRules
 from protocol.contracts.members.records import MEMBERS, MemberStatus, get_member
 from protocol.contracts.restrictions import STOPS
 from protocol.contracts.savings import records as savings
@@ -167,7 +168,7 @@ def _list_instalments(at: StateAtTime, owner: Owner) -> Iterator[Reminder]:
             continue
         product, state = get_product(view, loan.product), lending.get_state(view, number)
         notices, day = state.notices, max(at.today, state.as_of)
-        book = open_book(view, number, loan, product, state, day, lending.get_next_version(view))
+        book = open_book(view, number, loan, product, state, day, LendingRules.after(view))
         rows = map(book.row, range(book.state.unpaid_n, loan.rows))
         unpaid = [row for row in rows if row.owed]
         due = book.count_due()

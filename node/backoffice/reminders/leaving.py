@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from node.backoffice.reminders.reminder import Reminder, StateAtTime
 from node.common.i18n.dates import say_day
 from node.common.i18n.message import _
-from protocol.contracts.lending.records import get_next_version
+from protocol.contracts.lending.rules import LendingRules
 from protocol.contracts.members.records import TIES, MemberStatus, get_member
 from protocol.contracts.savings.exits import count_waiting
 from protocol.contracts.savings.records import get_savings
@@ -23,7 +23,7 @@ def list_exit(at: StateAtTime, member: int | None) -> Iterator[Reminder]:
     record = get_member(view, member)
     if record.status not in (MemberStatus.EXITING, MemberStatus.EXPELLED):
         return
-    positions = list_positions(view, member, record, at.today, get_next_version(view))
+    positions = list_positions(view, member, record, at.today, LendingRules.after(view))
     day = find_notice_end(view, member, record, positions, at.today)
     if at.today < day:
         text = _("Your exit can be settled from {day}", day=say_day(day))

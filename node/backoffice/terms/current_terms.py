@@ -15,10 +15,8 @@ from node.common.i18n.message import _
 from protocol.addresses import format_address
 from protocol.contracts.bank_links import BANK_ID
 from protocol.contracts.charging.records import ID as CHARGES
-from protocol.contracts.lending.product_options import OPTIONS_VERSION
-from protocol.contracts.lending.records import ID as LENDING
-from protocol.contracts.members.records import ID as MEMBERS
-from protocol.contracts.members.watching import DORMANCY_VERSION
+from protocol.contracts.lending.rules import LendingRules
+from protocol.contracts.members.rules import MembersRules
 from protocol.contracts.restrictions import CONTROLS_ID
 from protocol.contracts.voting.secret_records import BallotKind
 from protocol.types import Address
@@ -162,7 +160,7 @@ def _find_rest(form: str, row: Row, chain: Chain) -> Row:
     """Return what the list of a form does not say."""
     if form == "savings":
         return {"rates": chain.ask("savings_rates", product=row["product"])[0]["rates"]}
-    if form == "loan" and chain.versions.get(LENDING, 1) >= OPTIONS_VERSION:
+    if form == "loan" and LendingRules.among(chain.versions).product_options:
         options: Row = chain.ask("lending_options", product=row["product"])
         return options
     if form == "vote":
@@ -211,7 +209,7 @@ def _fetch_ballot(chain: Chain, name: str) -> Row | None:
 
 
 def _fetch_dormancy(chain: Chain, _: str) -> Row | None:
-    if chain.versions.get(MEMBERS, 1) < DORMANCY_VERSION:
+    if not MembersRules.among(chain.versions).dormancy:
         return None
     rule: Row = chain.ask("members_dormancyRule")
     return rule

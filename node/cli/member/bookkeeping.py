@@ -18,9 +18,10 @@ from node.common.i18n.shared_messages import NOTHING_SIGNED
 from node.common.parsing import normalise, parse_amount
 from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.treasury import bookings
-from protocol.contracts.treasury.cash_entries import CASH_ENTRIES_VERSION, HELD_CLASSES, MONEY_CLASSES
+from protocol.contracts.treasury.cash_entries import HELD_CLASSES, MONEY_CLASSES
 from protocol.contracts.treasury.general import GENERAL_CLASSES
-from protocol.contracts.treasury.records import ID, PaymentState
+from protocol.contracts.treasury.records import PaymentState
+from protocol.contracts.treasury.rules import TreasuryRules
 from protocol.params import UINT32_MAX
 from protocol.vm.records import from_value, shape_of
 
@@ -62,7 +63,7 @@ def book(
     words, fields = actor.words, {field.name: field for field in bookings.book.arguments}
     asset = words.find_asset(currency)
     versions = {one["contract"]: one["version"] for one in words.client.call("registry_versions")["value"]}
-    takes_cash = versions.get(ID, 1) >= CASH_ENTRIES_VERSION
+    takes_cash = TreasuryRules.among(versions).cash_entries
     entry = bookings.Entry(
         asset.number,
         _parse_side(debit, words, asset.number, takes_cash),

@@ -13,7 +13,7 @@ from node.common.failure import Exit, Failure
 from node.common.i18n.message import _
 from node.common.i18n.shared_messages import NOTHING_SIGNED
 from node.common.journal.memo_text import format_line
-from protocol.contracts.security.records import ID, PRIVATE_VERSION
+from protocol.contracts.security.rules import SecurityRules
 
 _TERMS: Final = {
     "days": _("{n} days", "guarantees"),
@@ -84,7 +84,7 @@ def show_request(loan: int) -> None:
 
 
 def _check_adopted() -> None:
-    if dict(session.fetch_versions()).get(ID, 1) < PRIVATE_VERSION:
+    if not SecurityRules.among(session.fetch_versions()).guarantee_requests:
         raise Failure(
             NOTHING_SIGNED,
             _("requests for guarantees require version 3 of security, which this co-op has not adopted."),

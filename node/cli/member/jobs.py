@@ -10,8 +10,7 @@ from node.client.rpc import RpcClient
 from node.common.failure import Exit, Failure
 from node.common.i18n.message import _
 from node.common.i18n.shared_messages import NOTHING_SIGNED
-from protocol.contracts import sched
-from protocol.contracts.job_recovery import RECOVERY_VERSION
+from protocol.contracts.sched_rules import SchedRules
 
 jobs_app = App(name="jobs", help="List the co-op's scheduled jobs that have stalled, and retry them.")
 
@@ -38,7 +37,7 @@ def retry(job: int, /, *, dry_run: bool = False) -> None:
 
 def _check_version(client: RpcClient) -> None:
     versions = {one["contract"]: one["version"] for one in client.call("registry_versions")["value"]}
-    if versions.get(sched.ID, 1) < RECOVERY_VERSION:
+    if not SchedRules.among(versions).board_retries:
         raise Failure(
             NOTHING_SIGNED,
             _("under the co-op's present rules, the board cannot retry jobs."),

@@ -33,9 +33,8 @@ from node.common.parsing import parse_amount, parse_date, read_number
 from protocol.codec import Value
 from protocol.contracts.grants import Cap
 from protocol.contracts.lending import repayments
-from protocol.contracts.lending.early_payments import WAITING_VERSION
-from protocol.contracts.lending.product_options import OPTIONS_VERSION
-from protocol.contracts.lending.records import DEFERRING_VERSION, ID, LOAN, PRODUCT, LoanStatus
+from protocol.contracts.lending.records import LOAN, PRODUCT, LoanStatus
+from protocol.contracts.lending.rules import LendingRules
 from protocol.contracts.periods import Unit
 from protocol.contracts.security.replaced_loans import REPLACED_MAX
 from protocol.money import compute_midnight
@@ -107,7 +106,7 @@ def quote(
 
 def _read_replaced(replaces: tuple[int, ...]) -> list[int]:
     """Return the loans that a top-up names, if the co-op's rules have top-ups."""
-    if dict(session.fetch_versions()).get(ID, 1) < OPTIONS_VERSION:
+    if not LendingRules.among(session.fetch_versions()).product_options:
         raise Failure(
             _("This co-op has no top-ups."),
             _("that requires version 3 of lending, which it has not adopted."),
@@ -386,7 +385,7 @@ def repay(loan: int, amount: str, /, *, prepay: bool = False, dry_run: bool = Fa
             instalments, as the product says; the next instalment still falls due on its day.
         dry_run: Show what would happen, without signing or sending anything.
     """
-    is_explicit = prepay and dict(session.fetch_versions()).get(ID, 1) >= WAITING_VERSION
+    is_explicit = prepay and LendingRules.among(session.fetch_versions()).early_money_waits
     method = "lending.prepay" if is_explicit else "lending.repay"  # which is a prepayment in earlier versions
     act_and_show([(method, [str(loan), amount])], dry_run=dry_run)
 
@@ -513,7 +512,7 @@ def backdate(loan: int, payment: int, date: str, /, *, dry_run: bool = False) ->
     actor = open_actor()
     today = datetime.date.fromordinal(_today(actor.words) + _DAY_ZERO)
     day = max(parse_date(date, today).toordinal() - _DAY_ZERO, 0)
-    if dict(session.fetch_versions()).get(ID, 1) == 1:
+    if not LendingRules.among(session.fetch_versions()).backdating:
         raise Failure(
             NOTHING_SIGNED,
             _("value dates require version 2 of lending, which this co-op has not adopted."),
@@ -577,7 +576,7 @@ def waive_outage(*, dry_run: bool = False) -> None:
 
 
 def _fetch_outages(client: RpcClient) -> list[dict[str, Any]]:
-    if dict(session.fetch_versions()).get(ID, 1) < DEFERRING_VERSION:
+    if not LendingRules.among(session.fetch_versions()).outages:
         raise Failure(
             _("This co-op keeps no record of outages."),
             _("that requires version 3 of lending, which it has not adopted."),

@@ -20,7 +20,7 @@ from node.common.i18n.rule_changes import UPGRADE
 from node.common.i18n.shared_messages import NOTHING_PROPOSED, SENTENCE
 from protocol.codec import Value
 from protocol.contracts.registry.adoption import adopt
-from protocol.contracts.registry.records import MODULES_VERSION
+from protocol.contracts.registry.rules import RegistryRules
 from protocol.contracts.voting import proposals as voting
 from protocol.contracts.voting.hearings import NO_DOCUMENT
 from protocol.plugin.v2 import Module
@@ -52,7 +52,7 @@ def fetch_module_statuses(client: RpcClient) -> dict[str, ModuleStatus]:
     # In this order, so that one which begins between two answers is not taken for undecided.
     decided = {row["contract"]: row["version"] for row in client.call("registry_upgrades")["value"]}
     running = {row["contract"]: row["version"] for row in client.call("registry_versions")["value"]}
-    has_adopt = running.get(adopt.contract, 1) >= MODULES_VERSION
+    has_adopt = RegistryRules.among(running).modules
     rows = {row["contract"]: row for row in (client.call("registry_modules")["value"] if has_adopt else ())}
     found = {}
     for name, module in sorted(list_newest().items()):
@@ -177,7 +177,7 @@ def _check_switch(
 
 
 def _find_deciding_type(actor: Actor) -> int:
-    if dict(session.fetch_versions()).get(adopt.contract, 1) < MODULES_VERSION:
+    if not RegistryRules.among(session.fetch_versions()).modules:
         why = _("the contracts of this co-op do not support modules yet")
         raise _refused(why, _("adopt the contract upgrades first: coop upgrades"))
     try:

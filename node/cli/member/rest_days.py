@@ -17,8 +17,7 @@ from node.common.i18n.message import Message, _
 from node.common.i18n.shared_messages import NOTHING_PROPOSED
 from node.common.parsing import parse_date
 from protocol.contracts.voting.deadlines import HOLIDAYS_MAX, WEEKDAYS_MAX, Calendar, set_calendar
-from protocol.contracts.voting.issued_tokens import ISSUED_VERSION
-from protocol.contracts.voting.records import ID as VOTING
+from protocol.contracts.voting.rules import VotingRules
 from protocol.money import compute_day
 
 calendar_app = App(name="calendar", help="View the co-op's days of rest, and put a change to a vote.")
@@ -70,7 +69,7 @@ def propose(*, add: str = "", remove: str = "", weekdays: str | None = None, dry
 
 def _fetch_calendar(client: RpcClient) -> Calendar:
     versions = {one["contract"]: one["version"] for one in client.call("registry_versions")["value"]}
-    if versions.get(VOTING, 1) < ISSUED_VERSION:
+    if not VotingRules.among(versions).readable_calendar:
         raise Failure(
             _("The calendar cannot be read."),
             _("the co-op's present rules do not show it."),

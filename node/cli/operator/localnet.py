@@ -34,7 +34,7 @@ from node.devtools.localnet.staff_links import make_staff_links
 from node.devtools.localnet.time_travel import advance as advance_clocks
 from node.devtools.localnet.time_travel import compute_now_ms, send_clock_offset
 from protocol.chain.validators import EngineKind
-from protocol.contracts.lending import records as lending
+from protocol.contracts.lending.rules import LendingRules
 from protocol.params import BFT_VALIDATORS_MIN, HEARTBEAT_BLOCK_SECONDS
 
 localnet_app = App(name="localnet", help="Run a demo co-operative with several nodes on this machine.")
@@ -239,7 +239,7 @@ def advance(what: str, /, *, steps: int = 0) -> None:
 def _has_loans_with_outages(client: RpcClient) -> bool:
     """Return whether loans are running under a version of lending that waits after an outage."""
     versions = {one["contract"]: one["version"] for one in client.call("registry_versions")["value"]}
-    if versions.get(lending.ID, 1) < lending.DEFERRING_VERSION:
+    if not LendingRules.among(versions).outages:
         return False
     products = [one["product"] for one in client.call("lending_products")["value"]]
     return any(client.call("lending_total", product=one)["value"]["loans"] for one in products)

@@ -11,7 +11,7 @@ from node.client.describe.description import describe_fields
 from node.client.describe.display_kinds import EXCEPTIONS, find_display
 from node.client.describe.schema import is_for_anybody, is_for_signers
 from node.client.json_values import camel
-from protocol.builtins import LATEST, REGISTRY
+from protocol.builtins import BUILTINS, LATER_VERSIONS, LATEST, REGISTRY
 from protocol.contracts.controls.guard import find_control, list_roles
 from protocol.contracts.controls.table import UNGATED
 from protocol.contracts.members.records import BOARD
@@ -49,6 +49,7 @@ def describe_builtins() -> dict[str, dict[str, Any]]:
         name: {
             "contract": contract.id,
             "id": method.id,
+            "since": _find_first_version(contract, method),
             "fields": _rename(describe_fields(_Keys(), method.arguments, partial(find_display, name))),
             "own": camel(method.arguments[method.owner_at].name) if method.owner_at >= 0 else "",
             "offices": _list_offices(name, contract, method),
@@ -58,6 +59,12 @@ def describe_builtins() -> dict[str, dict[str, Any]]:
         }
         for name, contract, method in list_callable()
     }
+
+
+def _find_first_version(contract: Contract, method: Method) -> int:
+    """Return the first version of a contract that has a method."""
+    versions = [one for one in (*BUILTINS, *LATER_VERSIONS) if one.id == contract.id]
+    return min(one.version for one in versions if any(known.id == method.id for known in one.methods))
 
 
 def _list_offices(name: str, contract: Contract, method: Method) -> list[str]:

@@ -112,11 +112,8 @@ def say_span(seconds: int) -> Message:
 
 
 def say_purpose(contract: Contract) -> Message:
-    """Say what a contract is for; the text of a builtin's later version says only what changes."""
-    from protocol.builtins import FIRST_VERSIONS
-
-    first = next((one for one in FIRST_VERSIONS if one.id == contract.id), contract)
-    return Message(first.doc, "purpose of a contract")
+    """Say what a contract is for."""
+    return Message(contract.doc, "purpose of a contract")
 
 
 def get_sentence(contract: str, what: Method | EventType) -> Message | None:

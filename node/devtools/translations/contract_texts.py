@@ -5,6 +5,7 @@ from collections.abc import Iterable, Iterator
 from node.client.describe.labels import get_sentence, label_field, say_choice, say_field, say_purpose
 from node.client.module_versions import list_versions
 from node.common.i18n.message import Message
+from node.common.i18n.rule_changes import list_changes
 from node.common.i18n.sentences import list_gaps
 from node.devtools.translations.extract import Text
 from protocol.builtins import BUILTINS, LATER_VERSIONS
@@ -20,6 +21,8 @@ def list_contract_texts() -> Iterator[Text]:
         yield from _list_declared(contract, _list_error_lines(contract))
         for message in (say_purpose(contract), *_list_field_names(contract), *_list_choices(contract)):
             yield Text(message.id, message.context, contract.name)
+        for change in list_changes(contract, contract.version):
+            yield Text(change.id, change.context, contract.name)
     for module in list_versions():
         if not module.code_hash:
             yield from _list_declared(module, [*_list_error_lines(module), *_list_module_words(module)])

@@ -19,15 +19,14 @@ from protocol.contracts.members.records import get_member
 from protocol.contracts.periods import Unit
 from protocol.contracts.security.records import (
     GUARANTEE,
-    PRIVATE_VERSION,
     GuaranteeState,
     get_case,
-    get_next_version,
     list_cases,
     list_given,
     list_guarantees,
 )
 from protocol.contracts.security.requests import REQUESTS, GuaranteeRequest, list_requests, list_unanswered
+from protocol.contracts.security.rules import SecurityRules
 from protocol.vm.view import View
 
 
@@ -85,7 +84,7 @@ async def list_all(call: Call, params: GuaranteesParams) -> Guarantees:
     """List a member's guarantees, guarantors and requests."""
     with call.view() as view:
         member = call.member_of(view, params.address)
-        has_requests, cases = get_next_version(view) >= PRIVATE_VERSION, list_cases(view, member)
+        has_requests, cases = SecurityRules.after(view).guarantee_requests, list_cases(view, member)
         return Guarantees(
             has_requests,
             [loan for loan, case in cases if has_requests and case.guarantors_max and not case.is_bound],

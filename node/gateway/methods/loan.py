@@ -36,7 +36,6 @@ from protocol.contracts.lending.records import (
     BY_MEMBER,
     CLAIMS,
     INSTALMENTS,
-    LIEN_VERSION,
     LOANS,
     RATE_MAX_PPM,
     STATES,
@@ -44,17 +43,17 @@ from protocol.contracts.lending.records import (
     Loan,
     LoanStatus,
     get_loan,
-    get_next_version,
     get_state,
 )
+from protocol.contracts.lending.rules import LendingRules
 from protocol.contracts.lending.terms import compute_fee, compute_rate, make_rows
 from protocol.contracts.lending.top_ups import list_top_up_products, quote_top_up
 from protocol.contracts.members.records import get_by_account, get_member
 from protocol.contracts.registry.upgrades import get_versions
 from protocol.contracts.security.collateral import compute_cover
 from protocol.contracts.security.records import CASES, get_case, list_guarantees
-from protocol.contracts.security.records import get_next_version as get_security_version
 from protocol.contracts.security.replaced_loans import REPLACED_MAX, list_replaced
+from protocol.contracts.security.rules import SecurityRules
 from protocol.elections.decision import WHOLE_BP
 from protocol.errors import CallFailed, Rejected
 from protocol.finance.schedule import ROWS_MAX
@@ -284,9 +283,9 @@ async def quote(call: Call, params: QuoteParams) -> QuoteForm:
         if params.address is not None:
             product = apply_member_pay_day(view, call.member_of(view, params.address), product)
         low, high = _find_rates(view, product) if decision is None else (decision.rate_ppm,) * 2
-        top_up = quote_top_up(view, product, params.replaces, today, get_next_version(view))
+        top_up = quote_top_up(view, product, params.replaces, today, LendingRules.after(view))
         product = include_charges(view, top_up.include_fee(replace(product, rate_ppm=low)), principal)
-        rows = make_rows(product, principal, params.rows, today, get_next_version(view))
+        rows = make_rows(product, principal, params.rows, today, LendingRules.after(view))
         rate, fee = compute_rate(product, principal, rows, today), compute_fee(product, principal)
     interest, listed = sum([row.interest for row in rows]), show_rows(list(rows), today)
     return QuoteForm(
@@ -376,7 +375,9 @@ def show_loan(call: Call, view: View, number: int, today: int) -> LoanForm:
     product = get_product(view, loan.product)
     book = None
     if STATES.get(view, STATES.key(number)) is not None:
-        book = open_book(view, number, loan, product, get_state(view, number), today, get_next_version(view))
+        book = open_book(
+            view, number, loan, product, get_state(view, number), today, LendingRules.after(view)
+        )
     claim = CLAIMS.get(view, CLAIMS.key(number))
     cover, guarantors = find_security(view, number, today)
     return LoanForm.of(
@@ -400,10 +401,10 @@ def show_loan(call: Call, view: View, number: int, today: int) -> LoanForm:
         owed=None if claim is None else claim.left,
         cover=cover,
         guarantors=guarantors,
-        can_prepay=loan.status == LoanStatus.ACTIVE and has_prepayments(product, get_next_version(view)),
+        can_prepay=loan.status == LoanStatus.ACTIVE and has_prepayments(product, LendingRules.after(view)),
         replaces=list(list_replaced(view, number)),
         top_up_products=list_top_up_products(view, book) if book else [],
-        has_lien=is_lien_granted(view, number) if loan.start else get_next_version(view) >= LIEN_VERSION,
+        has_lien=is_lien_granted(view, number) if loan.start else LendingRules.after(view).liens,
     )
 
 
@@ -411,7 +412,7 @@ def find_security(view: View, number: int, today: int) -> tuple[int, int]:
     """Return what stands for a loan today, and how many guarantors do."""
     if CASES.get(view, CASES.key(number)) is None:
         return 0, 0
-    cover = compute_cover(view, number, get_case(view, number), today, get_security_version(view))
+    cover = compute_cover(view, number, get_case(view, number), today, SecurityRules.after(view))
     return cover, len(list_guarantees(view, number))
 
 
@@ -492,7 +493,7 @@ def _walk(view: View, numbers: list[int], asset: int, today: int) -> Iterator[tu
         product = get_product(view, loan.product)
         if product.asset == asset and kept.principal_out:
             allowance = kept.allowance
-            book = open_book(view, number, loan, product, kept, today, get_next_version(view))
+            book = open_book(view, number, loan, product, kept, today, LendingRules.after(view))
             yield book.state.principal_out, allowance, book.days_late()
 
 

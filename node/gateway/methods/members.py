@@ -40,6 +40,7 @@ from protocol import crypto
 from protocol.chain.receipt import decode_receipt
 from protocol.contracts import auth
 from protocol.contracts.assets.queries import query_asset, query_assets, query_statement
+from protocol.contracts.auth_rules import AuthRules
 from protocol.contracts.ledger.accounts import Side, account_key
 from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.ledger.queries import StatementEntry
@@ -199,7 +200,7 @@ async def get_setup(call: Call, params: NoParams) -> Setup:
             {"asset": one.asset, "symbol": one.record.symbol, "decimals": one.record.decimals}
             for one in assets
         ],
-        browser_keys=running is not None and auth.takes_browser_keys(running),
+        browser_keys=running is not None and AuthRules.of(running).browser_keys,
         is_live=isinstance(status, Status) and status.target_height <= status.height + _LIVE_BLOCKS,
         clock=int(time.time()),
         time=call.now(),

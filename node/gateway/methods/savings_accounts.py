@@ -23,7 +23,6 @@ from node.gateway.schemas import Form
 from node.gateway.service import Call
 from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.members.records import get_member
-from protocol.contracts.registry.upgrades import get_versions
 from protocol.contracts.savings.deposits import compute_arrears
 from protocol.contracts.savings.errors import SavingsError
 from protocol.contracts.savings.methods import MAY_DEPOSIT
@@ -32,13 +31,12 @@ from protocol.contracts.savings.rates import find_fixed, get_rates
 from protocol.contracts.savings.records import (
     ACCOUNTS,
     ADDRESS_OF,
-    FIXED_RATES_VERSION,
-    ID,
     PRODUCTS,
     ProductKind,
     get_product,
     get_savings,
 )
+from protocol.contracts.savings.rules import SavingsRules
 from protocol.errors import Rejected
 from protocol.money import compute_day
 from protocol.types import Seconds
@@ -126,7 +124,7 @@ async def get_savings_of(call: Call, params: SavingsParams) -> SavingsRead:
 def _show(view: View, row: AccountAnswer, today: int) -> SavingsForm:
     savings = row.record
     product = get_product(view, savings.product)
-    is_fixed = today < savings.matures and dict(get_versions(view)).get(ID, 1) >= FIXED_RATES_VERSION
+    is_fixed = today < savings.matures and SavingsRules.after(view).fixed_rates
     kept = find_fixed(view, row.account, get_savings(view, row.account)) if is_fixed else None
     return SavingsForm.of(
         savings,

@@ -16,14 +16,15 @@ from node.gateway.methods.param_types import AddressParam, Number, Params
 from node.gateway.offices import MANAGER
 from node.gateway.schemas import Form
 from node.gateway.service import Call
-from protocol.contracts.allocation import LENDING_VERSION, Part, Target, is_target
+from protocol.contracts.allocation import Part, Target, is_target
 from protocol.contracts.assets import receipts
 from protocol.contracts.assets.receipts import ReceiptId, ReceiptState
-from protocol.contracts.assets.records import ID as ASSETS_ID
+from protocol.contracts.assets.rules import AssetsRules
 from protocol.contracts.controls.officers import Officers
 from protocol.contracts.lending import records as loans
 from protocol.contracts.lending.posting import open_book
 from protocol.contracts.lending.product_records import get_product
+from protocol.contracts.lending.rules import LendingRules
 from protocol.contracts.member_claims import count_claim
 from protocol.contracts.members.records import find_by_account, find_member
 from protocol.contracts.savings import records as savings
@@ -148,8 +149,8 @@ class MemberClaims(Form):
 def can_split(view: View) -> bool:
     """Return whether the chain runs all that a split deposit needs."""
     versions = dict(get_versions(view))
-    has_receipts = versions.get(ASSETS_ID, 1) >= receipts.RECEIPTS_VERSION
-    return ID in versions and has_receipts and versions.get(loans.ID, 1) >= LENDING_VERSION
+    has_receipts = AssetsRules.among(versions).receipts
+    return ID in versions and has_receipts and LendingRules.among(versions).early_money_waits
 
 
 async def get_customer(call: Call, params: CustomerParams) -> Customer:
@@ -182,8 +183,8 @@ def _list_targets(view: View, member: int, asset: int, today: int) -> Iterator[D
             loan = loans.get_loan(view, number)
             product, due = get_product(view, loan.product), None
             if loan.status == loans.LoanStatus.ACTIVE:
-                state, version = loans.get_state(view, number), loans.get_next_version(view)
-                book = open_book(view, number, loan, product, state, max(today, state.as_of), version)
+                state, rules = loans.get_state(view, number), LendingRules.after(view)
+                book = open_book(view, number, loan, product, state, max(today, state.as_of), rules)
                 due = str(book.count_due())
             yield DepositTarget("loan", number, product.name, due)
     for __, number in savings.ACCOUNTS.scan_index(view, savings.BY_MEMBER, member):

@@ -18,8 +18,9 @@ from node.gateway.methods.teller import checks_tills
 from node.gateway.schemas import Form
 from node.gateway.service import Call
 from node.store.journal import find_first_whole_day
-from protocol.contracts.assets.records import CASHIERS, ID
-from protocol.contracts.assets.till_work import TILLS_VERSION, find_count, find_last_count, shortage_key
+from protocol.contracts.assets.records import CASHIERS
+from protocol.contracts.assets.rules import AssetsRules
+from protocol.contracts.assets.till_work import find_count, find_last_count, shortage_key
 from protocol.contracts.ledger.accounts import account_key, get_account
 from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.treasury.records import TREASURER
@@ -115,7 +116,7 @@ def list_uncounted(call: Call, at: StateAtTime) -> Iterator[SharedReminder]:
     The teller sees it at once, and from the next day on the treasurers do too. Cost: a few rows for each
     till.
     """
-    if at.registry.by_id[ID].version < TILLS_VERSION:
+    if not AssetsRules.of(at.registry).till_counts:
         return
     for key, limits in CASHIERS.scan(at.view):
         teller, asset = CASHIERS.parts(key)

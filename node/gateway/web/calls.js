@@ -153,6 +153,6 @@ export function sentence({ name, values }, { names = {}, asset = values.asset, i
   return said.replace(/([^.])\.\.$/, '$1.'); // a short name such as "Tumaini W." brings its own full stop
 }
 
-/** Whether a method's contract has a version, by the answer of registry_versions. */
-export const hasVersion = (versions, name, least) =>
-  versions.some(({ contract, version }) => contract === METHODS[name].contract && version >= least);
+/** Whether the chain has a method that came with an upgrade, by the answer of registry_versions. */
+export const hasMethod = (versions, name) =>
+  versions.some(({ contract, version }) => contract === METHODS[name].contract && version >= METHODS[name].since);

@@ -10,6 +10,7 @@ or draws waits in class 1030 until such an entry clears it.
 from typing import Annotated, Final
 
 from protocol.contracts.assets.records import ASSETS, ID, get_asset
+from protocol.contracts.assets.rules import AssetsRules
 from protocol.contracts.bank_links import find_link, open_transit_item, waiting_key
 from protocol.contracts.ledger.accounts import AccountName, account_key, get_account
 from protocol.contracts.ledger.chart import Chart
@@ -22,7 +23,6 @@ from protocol.vm.tables import Table
 from protocol.vm.values import Amount, Balance
 from protocol.vm.view import View
 
-DAYS_VERSION: Final = 3
 _MONEY_CLASSES: Final = (Chart.BANK, Chart.CASH, Chart.IN_TRANSIT)
 
 
@@ -48,7 +48,7 @@ def note_day(view: View, asset: int, custodian: bytes, day: int, amount: int, bo
 
 def note_posting(ctx: Context, debit: bytes, credit: bytes, amount: int, *, is_journal_entry: bool) -> None:
     """Note a leg of today for each side that is the bank account of a custodian who is not linked."""
-    if ctx.registry.by_id[ID].version < DAYS_VERSION:
+    if not AssetsRules.of(ctx).books_by_day:
         return
     for account, signed in ((debit, amount), (credit, -amount)):
         name = AccountName.from_key(account)

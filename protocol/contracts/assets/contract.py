@@ -93,7 +93,6 @@ VERSION_2: Final = replace(
     CONTRACT,
     version=2,
     oldest_pin=1,
-    doc="An opening book brings in the cash and the free balances of an old system.",
     methods=(*CONTRACT.methods, take_over.take_over_cash, take_over.take_over_balance),
 )
 
@@ -102,12 +101,6 @@ _REPLACED: Final = {method.id: method for method in (deposits.cash_in, deposits.
 VERSION_3: Final = replace(
     VERSION_2,
     version=3,
-    doc="Payment lists, each of which is paid once under its reference, and counter work. "
-    "Each cash deposit gets the next receipt number of its till, and "
-    "first repays what the member owes for a reversed one. Slip numbers ignore case. A deposit that needs a "
-    "second count is posted to the till at once, and stays pending until it is confirmed or refunded. "
-    "Tills are counted and hand cash to each other, and a request for cash can be cancelled. "
-    "An attestation is compared with the books at the end of its statement's day.",
     tables=(
         *VERSION_2.tables,
         RECEIPTS,

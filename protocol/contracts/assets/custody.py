@@ -13,7 +13,6 @@ from typing import Annotated, Final
 
 from protocol.contracts import auth
 from protocol.contracts.assets.bank_accounts import (
-    DAYS_VERSION,
     compute_books_on,
     is_linked,
     list_days_after,
@@ -36,6 +35,7 @@ from protocol.contracts.assets.records import (
     get_moving,
     put_status,
 )
+from protocol.contracts.assets.rules import AssetsRules
 from protocol.contracts.bank_links import find_link
 from protocol.contracts.ledger.accounts import account_key, get_account, open_account
 from protocol.contracts.ledger.chart import Chart, PostingCode
@@ -220,7 +220,7 @@ def record_attestation(ctx: Context, custodian: Address, asset: int, attestation
     is_short = amount < books - row.tolerance
     new = Custodian(row.tolerance, amount, attestation.statement, attestation.as_of, is_short or row.is_short)
     CUSTODIANS.put(view, key, new)
-    if ctx.registry.by_id[ID].version >= DAYS_VERSION:
+    if AssetsRules.of(ctx).books_by_day:
         COMPARED.put(view, COMPARED.key(asset, custodian), Compared(books))
     if not is_short:
         ctx.emit(Attested(custodian, asset, attested=amount, books=books, is_confirmed=False))
@@ -270,7 +270,7 @@ def _compute_expected(ctx: Context, custodian: Address, asset: int, as_of: int) 
     is only booked after the statement that reports it. Earlier versions take today's books.
     """
     view = ctx.view
-    if ctx.contract.version < DAYS_VERSION:
+    if not AssetsRules.of(ctx).books_by_day:
         return compute_books(view, custodian, asset)
     day = max(0, compute_day(as_of, ctx.environment.utc_offset_seconds))
     booked_later = sum([row.booked_out for _, row in list_days_after(view, asset, custodian, day)])
@@ -280,7 +280,7 @@ def _compute_expected(ctx: Context, custodian: Address, asset: int, as_of: int) 
 def _compute_confirmed(ctx: Context, custodian: Address, asset: int, row: Custodian) -> int:
     """Compute the books for an auditor. Cash that was banked after the attestation does not count."""
     view = ctx.view
-    has_days = ctx.contract.version >= DAYS_VERSION
+    has_days = AssetsRules.of(ctx).books_by_day
     compared = COMPARED.get(view, COMPARED.key(asset, custodian)) if has_days else None
     if compared is not None and find_link(view, custodian, asset) is not None:
         return compared.books

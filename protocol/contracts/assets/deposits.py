@@ -21,7 +21,6 @@ from protocol.contracts.assets.receipts import (
     BY_SLIP,
     RECEIPT_COUNTERS,
     RECEIPTS,
-    RECEIPTS_VERSION,
     Receipt,
     ReceiptCounter,
     ReceiptId,
@@ -43,6 +42,7 @@ from protocol.contracts.assets.records import (
     get_issuing,
     get_moving,
 )
+from protocol.contracts.assets.rules import AssetsRules
 from protocol.contracts.ledger import holds
 from protocol.contracts.ledger.accounts import account_key, get_account, open_account
 from protocol.contracts.ledger.chart import Chart, PostingCode
@@ -199,7 +199,7 @@ def describe_cash_in(
 ) -> Act:
     """Return the act of `cash_in`, in any version. Only from this one on can a small deposit be pending."""
     deposit = Deposit(cashier, member, asset, amount, ref)
-    can_wait = ctx.contract.version >= RECEIPTS_VERSION
+    can_wait = AssetsRules.of(ctx).receipts
     return describe_deposit(
         ctx, deposit, partial(_take_plainly, ctx, deposit, must_wait=True) if can_wait else None
     )

@@ -17,7 +17,6 @@ from protocol.vm.tables import Index, Table
 from protocol.vm.values import AssetId, Positive, Uint8, Uint32, Uint48
 from protocol.vm.view import View
 
-RECEIPTS_VERSION: Final = 3
 SLIP_BYTES: Final = 16
 
 ReceiptNumber: TypeAlias = Annotated[int, Integer("receipt", 1, (1 << 32) - 1)]

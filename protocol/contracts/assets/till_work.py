@@ -32,7 +32,6 @@ from protocol.vm.tables import Table
 from protocol.vm.values import Amount, AssetId, Balance, HoldId, Positive, Uint48
 from protocol.vm.view import View
 
-TILLS_VERSION: Final = 3
 _TREASURER: Final = "treasurer"
 _CHECKERS: Final = (CASHIER, _TREASURER)
 _GENERAL_LEDGER: Final = compute_contract_address("ledger")

@@ -3,11 +3,9 @@
 from typing import Final
 
 from protocol.contracts.acts import Act, Control, DutyKind, is_gated
-from protocol.contracts.allocation import LENDING_VERSION
 from protocol.contracts.assets import custody
 from protocol.contracts.assets.bank_accounts import (
     BANK_DAYS,
-    DAYS_VERSION,
     change_issued,
     compute_books_on,
     count_money,
@@ -15,7 +13,7 @@ from protocol.contracts.assets.bank_accounts import (
 )
 from protocol.contracts.assets.errors import AssetsError
 from protocol.contracts.assets.records import CUSTODIANS
-from protocol.contracts.assets.records import ID as ASSETS_ID
+from protocol.contracts.assets.rules import AssetsRules
 from protocol.contracts.auth import REGISTRAR
 from protocol.contracts.bank.errors import BankError
 from protocol.contracts.bank.events import AccountSet
@@ -35,7 +33,7 @@ from protocol.contracts.bank_links import LINKS, Link, open_transit_item, waitin
 from protocol.contracts.ledger.accounts import ACCOUNT, NONNEG_DEBIT, get_account, open_account
 from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.ledger.legs import post
-from protocol.contracts.lending.records import get_version
+from protocol.contracts.lending.rules import LendingRules
 from protocol.contracts.members.records import BOARD, ROLES, RoleTerms
 from protocol.contracts.members.roles import define_role
 from protocol.contracts.registry.records import DECIDERS
@@ -60,7 +58,7 @@ _BY_RESOLUTION: Final = Control(DutyKind.RESOLUTION, lambda *_: Act(DutyKind.RES
 def check_rules(ctx: Context) -> None:
     """Check that the contracts on which this one builds are running: OLD_RULES."""
     registry = ctx.registry
-    has_versions = registry.by_id[ASSETS_ID].version >= DAYS_VERSION and get_version(ctx) >= LENDING_VERSION
+    has_versions = AssetsRules.of(registry).books_by_day and LendingRules.of(ctx).early_money_waits
     if not (has_versions and TELLER_ID in registry.by_id and is_gated(registry)):
         fail(BankError.OLD_RULES, "bank.versions")
 

@@ -4,6 +4,7 @@ from itertools import pairwise
 from typing import Final
 
 from protocol.contracts.assets.records import get_asset
+from protocol.contracts.assets.rules import AssetsRules
 from protocol.contracts.charges.daily_job import ROUNDS, begin_rounds, list_savings_products
 from protocol.contracts.charging.errors import ChargesError
 from protocol.contracts.charging.records import (
@@ -25,6 +26,7 @@ from protocol.contracts.charging.records import (
 )
 from protocol.contracts.lending import product_records as loans
 from protocol.contracts.lending.products import create_product
+from protocol.contracts.lending.rules import LendingRules
 from protocol.contracts.registry.records import DECIDERS
 from protocol.contracts.treasury.general import GeneralClass, general_key, open_general
 from protocol.contracts.treasury.records import get_fund, reserve_key
@@ -38,14 +40,6 @@ from protocol.vm.view import View
 
 NOTICE_DAYS: Final = 30
 """A periodic charge, or a new price of one, applies so many days after its decision."""
-
-_TAKEN_BY: Final[dict[int, tuple[str, int]]] = {
-    Occasion.CASH_OUT: ("assets", 3),
-    Occasion.PAY_OUT: ("bank", 1),
-    Occasion.DISBURSEMENT: ("lending", 3),
-    Occasion.EXIT: ("settlement", 1),
-}
-"""For each action, the contract and its first version that shows and takes the charges on it."""
 
 
 class Counter(Record):
@@ -147,9 +141,13 @@ def _check_service(ctx: Context, on: int) -> None:
     """Refuse a charge on an action that this chain does not have, or would carry out without the charge."""
     if on in MONTHS_OF:
         return
-    name, version = _TAKEN_BY.get(on, ("", 0))
-    running = ctx.registry.by_name.get(name)
-    if running is None or running.version < version:
+    takes_charges: dict[int, bool] = {
+        Occasion.CASH_OUT: AssetsRules.of(ctx).withdrawal_charges,
+        Occasion.PAY_OUT: "bank" in ctx.registry.by_name,
+        Occasion.DISBURSEMENT: LendingRules.of(ctx).disbursement_charges,
+        Occasion.EXIT: "settlement" in ctx.registry.by_name,
+    }
+    if not takes_charges.get(on):
         fail(ChargesError.NO_SERVICE, "charges.on", None, Occasion.words()[on])
 
 

@@ -35,7 +35,6 @@ from protocol.contracts.lending.errors import (
 )
 from protocol.contracts.lending.overpayments import OVERPAYMENTS
 from protocol.contracts.lending.pay_days import PAY_DAYS
-from protocol.contracts.lending.privacy import PRIVATE_VERSION
 from protocol.contracts.lending.product_options import OPTIONS
 from protocol.contracts.lending.product_records import PRODUCTS
 from protocol.contracts.lending.records import (
@@ -169,16 +168,6 @@ VERSION_2: Final = dataclasses.replace(
     CONTRACT,
     version=2,
     oldest_pin=1,
-    doc=(
-        "A payoff that comes days late leaves only what those days cost. Paying early never costs more. "
-        "Interest and penalties never pass the cap. An instalment that is paid in full and in time costs no "
-        "late fee. Equal instalments stay equal, and rounded as the product says. A new schedule does not "
-        "give the free months again. A loan officer can count a payment from the day on which the money was "
-        "taken, and does not handle his own loan. Savings can clear an overdue loan, pledged money pays "
-        "ahead of guarantors, and an auction ends with the arrears. "
-        "Loans that are running keep their schedules, and what has fallen due stays due. "
-        "An opening book brings in old loans. A product can ask for a course."
-    ),
     tables=(*CONTRACT.tables, courses.COURSES, SEQUELS),
     methods=(*CONTRACT.methods, repayments.backdate, take_over.take_over, courses.require_course),
     queries=(*CONTRACT.queries, courses.query_course),
@@ -188,17 +177,7 @@ VERSION_2: Final = dataclasses.replace(
 
 VERSION_3: Final = dataclasses.replace(
     VERSION_2,
-    version=PRIVATE_VERSION,
-    doc="Only the borrower, loan officers and the committee call the methods of a loan. Anybody can still "
-    "repay a fixed amount, and learns neither the borrower nor the balance. A loan that the daily run "
-    "cannot process is deferred, and the others go on. After an outage, penalties and collection wait, "
-    "and the board can waive the penalties of those days. Money that is not due yet waits for the next "
-    "instalments, unless the borrower asks for a prepayment. A new product can set a due day, respect days "
-    "of rest, and allow top-ups. The borrower's own savings can be locked for a loan, and count as cover. "
-    "The co-op has a lien on the money of a member who is in arrears or owes a charged-off loan, and sets it "
-    "off before any guarantee. A frozen estate pays no penalties. Arrears refer an application, and an "
-    "approval that overrides a rule needs a reason. The committee, with the board, can write a loan off "
-    "early. The approval of a new schedule can name its number of instalments.",
+    version=3,
     tables=(
         *VERSION_2.tables,
         deferrals.LOAN.table,

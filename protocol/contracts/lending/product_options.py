@@ -15,7 +15,6 @@ from protocol.vm.records import AtMost, Record
 from protocol.vm.tables import Table
 from protocol.vm.view import View
 
-OPTIONS_VERSION: Final = 3
 PAYOUT_DAY: Final = 0
 """As a due day: instalments fall due on the day of the month on which the loan was paid out."""
 DUE_DAY_MAX: Final = 28

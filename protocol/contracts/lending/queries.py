@@ -31,9 +31,9 @@ from protocol.contracts.lending.records import (
     State,
     Total,
     get_loan,
-    get_next_version,
     get_state,
 )
+from protocol.contracts.lending.rules import LendingRules
 from protocol.contracts.lending.terms import (
     compute_fee,
     compute_rate,
@@ -139,7 +139,7 @@ def query_quote(
     terms = get_product(ctx.view, product)
     check_range(terms, principal, rows)
     terms = include_charges(ctx.view, terms, principal)
-    made = make_rows(terms, principal, rows, day, get_next_version(ctx.view))
+    made = make_rows(terms, principal, rows, day, LendingRules.after(ctx.view))
     return Quote(
         interest=sum([row.interest for row in made]),
         fee=compute_fee(terms, principal),
@@ -154,9 +154,9 @@ def query_offer(ctx: QueryContext, loan: LoanId, day: PayoutDay) -> Offer:
     """Return the exact terms of an application, and the hash that accepts them on that day."""
     record = get_loan(ctx.view, loan)
     terms = apply_loan_pay_day(ctx.view, loan, get_terms(ctx.view, record))
-    top_up = quote_top_up(ctx.view, terms, list_replaced(ctx.view, loan), day, get_next_version(ctx.view))
+    top_up = quote_top_up(ctx.view, terms, list_replaced(ctx.view, loan), day, LendingRules.after(ctx.view))
     terms = include_charges(ctx.view, top_up.include_fee(terms), record.principal)
-    made = make_rows(terms, record.principal, record.rows, day, get_next_version(ctx.view))
+    made = make_rows(terms, record.principal, record.rows, day, LendingRules.after(ctx.view))
     return Offer(
         terms_hash=compute_terms_hash(loan, terms, record.principal, day, made, top_up.payoff),
         fee=compute_fee(terms, record.principal),
@@ -169,7 +169,7 @@ def query_offer(ctx: QueryContext, loan: LoanId, day: PayoutDay) -> Offer:
 def query_top_up(ctx: QueryContext, loan: LoanId, day: PayoutDay) -> TopUpTerms:
     """Return what an application would pay off on a day, and its top-up fee."""
     terms = get_terms(ctx.view, get_loan(ctx.view, loan))
-    return quote_top_up(ctx.view, terms, list_replaced(ctx.view, loan), day, get_next_version(ctx.view))
+    return quote_top_up(ctx.view, terms, list_replaced(ctx.view, loan), day, LendingRules.after(ctx.view))
 
 
 @query(ID)
@@ -218,7 +218,7 @@ def query_state(ctx: QueryContext, loan: LoanId) -> StateAnswer | None:
         return None
     record = get_loan(view, loan)
     product, state = get_product(view, record.product), get_state(view, loan)
-    book = open_book(view, loan, record, product, state, ctx.day, get_next_version(view))
+    book = open_book(view, loan, record, product, state, ctx.day, LendingRules.after(view))
     return StateAnswer(
         book.days_late(), check_amount(book.count_due()), check_amount(book.count_payoff()), book.state
     )

@@ -29,8 +29,8 @@ from protocol.contracts.lending.records import (
     LoanStatus,
     get_loan,
     get_state,
-    get_version,
 )
+from protocol.contracts.lending.rules import LendingRules
 from protocol.contracts.lending.terms import compute_fee
 from protocol.contracts.security import api as security
 from protocol.contracts.security.replaced_loans import REPLACED_MAX, TOP_UPS, TopUp, list_replaced
@@ -95,18 +95,20 @@ def put_top_up(view: View, number: int, replaces: tuple[int, ...]) -> None:
     TOP_UPS.put(view, TOP_UPS.key(number), TopUp(replaces))
 
 
-def quote_top_up(view: View, product: Product, replaces: Sequence[int], day: int, version: int) -> TopUpTerms:
+def quote_top_up(
+    view: View, product: Product, replaces: Sequence[int], day: int, rules: LendingRules
+) -> TopUpTerms:
     """Return what it takes to replace loans on a day. One that has been repaid meanwhile needs nothing."""
-    return _sum_up(product, _open_books(view, replaces, day, version))
+    return _sum_up(product, _open_books(view, replaces, day, rules))
 
 
-def _open_books(view: View, replaces: Sequence[int], day: int, version: int) -> list[tuple[int, Book]]:
+def _open_books(view: View, replaces: Sequence[int], day: int, rules: LendingRules) -> list[tuple[int, Book]]:
     books = []
     for number in replaces:
         loan = get_loan(view, number)
         if loan.status not in (LoanStatus.CLOSED, LoanStatus.RECOVERED):
             product, state = get_product(view, loan.product), get_state(view, number)
-            books.append((number, open_book(view, number, loan, product, state, day, version)))
+            books.append((number, open_book(view, number, loan, product, state, day, rules)))
     return books
 
 
@@ -143,7 +145,7 @@ def check_top_up(ctx: Context, number: int, product: Product, principal: int) ->
         CallFailed: OVERDUE, TOO_LITTLE_REPAID, TOO_SMALL.
     """
     view, least_bp = ctx.view, options_of(product).top_up_after_bp
-    books = _open_books(view, list_replaced(view, number), ctx.environment.day, get_version(ctx))
+    books = _open_books(view, list_replaced(view, number), ctx.environment.day, LendingRules.of(ctx))
     if not books:
         return TopUpTerms()
     view.charge(BOOK_GAS * len(books))

@@ -18,7 +18,6 @@ from protocol.contracts.members import (
 from protocol.contracts.members.departures import DEPARTURES
 from protocol.contracts.members.errors import MembersError
 from protocol.contracts.members.estates import FROZEN_PERIODS
-from protocol.contracts.members.privacy import PRIVATE_VERSION
 from protocol.contracts.members.records import (
     COUNTER,
     ELIGIBLE,
@@ -99,8 +98,6 @@ VERSION_2: Final = replace(
     CONTRACT,
     version=2,
     oldest_pin=1,
-    doc="An opening book brings in members of an old system, with their days of joining and their offices. "
-    "Registrars certify courses.",
     tables=(*CONTRACT.tables, certificates.CERTIFICATES, headcounts.HEADCOUNTS),
     methods=(*CONTRACT.methods, take_over.take_over, take_over.take_office, certificates.certify),
     queries=(*CONTRACT.queries, certificates.query_certificate),
@@ -109,12 +106,7 @@ VERSION_2: Final = replace(
 
 VERSION_3: Final = replace(
     VERSION_2,
-    version=PRIVATE_VERSION,
-    doc="A refusal does not show the status of another member. The day of a resignation or an expulsion is "
-    "recorded. The days on which an estate is frozen are recorded, so that its loans cost no penalties for "
-    "them. A bylaw can make members dormant after "
-    "months without activity; a teller cannot sign for them until a second officer agrees. A vote that "
-    "gives a role to its holder extends the term.",
+    version=3,
     tables=(
         *VERSION_2.tables,
         DEPARTURES,

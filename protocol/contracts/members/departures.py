@@ -6,6 +6,7 @@ from protocol.contracts.charging.records import Occasion, list_in_force
 from protocol.contracts.member_claims import has_claim
 from protocol.contracts.members.errors import MembersError
 from protocol.contracts.members.records import ID, MemberStatus
+from protocol.contracts.members.rules import MembersRules
 from protocol.types import Address, ContractId
 from protocol.vm.context import Context, fail
 from protocol.vm.keys import uint_key
@@ -14,7 +15,6 @@ from protocol.vm.tables import Table
 from protocol.vm.values import Uint32
 from protocol.vm.view import View
 
-DEPARTURES_VERSION: Final = 3
 TELLER_ID: Final = ContractId(34)
 SETTLEMENT_ID: Final = ContractId(35)
 
@@ -31,7 +31,7 @@ DEPARTURES: Final = Table(ID, 25, "departure", (uint_key("member", 32),), Depart
 def note_departure(ctx: Context, member: int, status: int) -> None:
     """Record the first day of a status that begins an exit. A mistaken report of death does not move it."""
     is_leaving = status in (MemberStatus.EXITING, MemberStatus.EXPELLED)
-    if is_leaving and ctx.registry.by_id[ID].version >= DEPARTURES_VERSION:
+    if is_leaving and MembersRules.of(ctx).records_departures:
         key = DEPARTURES.key(member)
         if DEPARTURES.get(ctx.view, key) is None:
             DEPARTURES.put(ctx.view, key, Departure(ctx.environment.day))
@@ -45,7 +45,7 @@ def find_departure_day(view: View, member: int) -> int | None:
 
 def check_no_exit_charge(ctx: Context) -> None:
     """Refuse to let members end their own membership without the settlement that takes a charge: OBLIGED."""
-    is_checked = ctx.registry.by_id[ID].version >= DEPARTURES_VERSION
+    is_checked = MembersRules.of(ctx).enforces_exit_charge
     if is_checked and any(listed.on == Occasion.EXIT for listed in list_in_force(ctx.view)):
         fail(MembersError.OBLIGED, "members.obligation", 0, SETTLEMENT_ID)
 

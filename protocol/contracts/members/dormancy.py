@@ -35,6 +35,7 @@ from protocol.contracts.members.records import (
     find_by_account,
     get_member,
 )
+from protocol.contracts.members.rules import DORMANT_OUT_OF_QUORUM
 from protocol.contracts.members.watching import (
     DORMANCY_RULE,
     DORMANT_MONTHS_MIN,
@@ -58,8 +59,6 @@ from protocol.vm.tables import Table
 from protocol.vm.values import Time, Uint16, Uint48
 from protocol.vm.view import View
 
-QUORUM_VOTING_VERSION: Final = 3
-"""The first version of `voting` that can leave dormant members out of a quorum."""
 RUN_REVIEWS_MAX: Final = 200
 """Members whom one run reviews; the rest follows in the next block."""
 REVIEW_GAS: Final = 1_000
@@ -125,8 +124,8 @@ def set_dormancy(ctx: Context, rule: Inline[DormancyRule]) -> bool:
     view = ctx.view
     if rule.months < DORMANT_MONTHS_MIN and (rule.months or rule.is_out_of_quorum):
         fail(DormancyError.DORMANCY_RULE, "members.dormant_months", DORMANT_MONTHS_MIN, rule.months)
-    if rule.is_out_of_quorum and ctx.registry.by_name["voting"].version < QUORUM_VOTING_VERSION:
-        fail(Code.NOT_YET, "members.version", QUORUM_VOTING_VERSION, "voting")
+    if rule.is_out_of_quorum and not DORMANT_OUT_OF_QUORUM.applies_to(ctx.registry.by_name["voting"].version):
+        fail(Code.NOT_YET, "members.version", DORMANT_OUT_OF_QUORUM.version, "voting")
     DORMANCY_RULE.put(view, DORMANCY_RULE.key(), rule)
     if job := _get_progress(view).job:
         sched.unschedule(ctx, job)

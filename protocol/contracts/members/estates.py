@@ -5,8 +5,8 @@
 
 from typing import Annotated, Final
 
-from protocol.contracts.members.privacy import PRIVATE_VERSION
 from protocol.contracts.members.records import ID
+from protocol.contracts.members.rules import MembersRules
 from protocol.vm.context import Context
 from protocol.vm.keys import uint_key
 from protocol.vm.records import AtMost, Record, replace
@@ -41,8 +41,8 @@ def list_frozen_periods(view: View, member: int) -> tuple[FrozenPeriod, ...]:
 
 
 def begin_frozen_period(ctx: Context, member: int) -> None:
-    """Record that a member's account is frozen from today on; versions before 3 do not."""
-    if ctx.registry.by_id[ID].version >= PRIVATE_VERSION:
+    """Record that a member's account is frozen from today on."""
+    if MembersRules.of(ctx).records_frozen_estates:
         periods = (*list_frozen_periods(ctx.view, member), FrozenPeriod(ctx.environment.day))
         _put(ctx.view, member, periods[-FROZEN_PERIODS_KEPT:])
 

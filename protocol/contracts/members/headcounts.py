@@ -7,6 +7,7 @@ by single keys, so an annual report can prove them.
 from typing import Final
 
 from protocol.contracts.members.records import ELIGIBLE, HEIGHT_LAST, ID
+from protocol.contracts.members.rules import MembersRules
 from protocol.contracts.members.status import count_eligible
 from protocol.money import date_from_days
 from protocol.vm.contract import Registry
@@ -15,8 +16,6 @@ from protocol.vm.records import Record
 from protocol.vm.tables import Table
 from protocol.vm.values import Uint32
 from protocol.vm.view import View
-
-HEADCOUNTS_VERSION: Final = 2
 
 
 class Headcount(Record):
@@ -34,7 +33,7 @@ def note_headcount(view: View, registry: Registry, height: int, day: int, is_ove
     Args:
         is_overdue: earlier blocks skipped this after a fault, so a change may have gone unnoted.
     """
-    if registry.by_id[ID].version >= HEADCOUNTS_VERSION:
+    if MembersRules.of(registry).headcounts:
         year, month, _ = date_from_days(day)
         key = HEADCOUNTS.key(year * 100 + month)
         has_changed = is_overdue or ELIGIBLE.peek(view, ELIGIBLE.key(HEIGHT_LAST - height))

@@ -12,7 +12,7 @@ from protocol.contracts.ledger.legs import leg
 from protocol.contracts.members.departures import check_no_claim, check_no_exit_charge
 from protocol.contracts.members.errors import MembersError
 from protocol.contracts.members.estates import begin_frozen_period, end_frozen_period
-from protocol.contracts.members.privacy import check_concerned, is_private
+from protocol.contracts.members.privacy import check_concerned
 from protocol.contracts.members.records import (
     BOARD,
     COUNTER,
@@ -38,6 +38,7 @@ from protocol.contracts.members.records import (
     get_member,
     put_member,
 )
+from protocol.contracts.members.rules import MembersRules
 from protocol.contracts.members.status import (
     admit_applicant,
     admit_if_met,
@@ -229,7 +230,7 @@ def decline(ctx: Context, member: MemberId) -> Status:
     """Decline or withdraw an application, as the board or the applicant; any entry fee is refunded."""
     view = ctx.view
     row = get_member(view, member)
-    if is_private(ctx):
+    if MembersRules.of(ctx).private_status:
         check_concerned(ctx, row, BOARD)
     after = check_step(row, "decline")
     if ctx.actor != row.account or ctx.grant:
@@ -312,10 +313,10 @@ def exit_(ctx: Context, account: Address) -> Status:
 def leave(ctx: Context, member: MemberId) -> Status:
     """End a membership that has no remaining obligations.
 
-    *Rule*: from version 3 on, only the member, a registrar, a director or a vote may do so.
+    *Rule*: only the member, a registrar, a director or a vote may do so.
     """
     row = get_member(ctx.view, member)
-    if is_private(ctx):
+    if MembersRules.of(ctx).private_status:
         check_concerned(ctx, row, REGISTRAR, BOARD)
     after = check_step(row, "leave")
     check_free(ctx.view, member)

@@ -4,19 +4,10 @@ A caller can read the failure reason of any call, and can simulate one for free.
 depends on such facts first refuses everybody whom the member's affairs do not concern.
 """
 
-from typing import Final
-
 from protocol.contracts import auth
-from protocol.contracts.members.records import ID, Member
+from protocol.contracts.members.records import Member
 from protocol.errors import Code
 from protocol.vm.context import Context, fail
-
-PRIVATE_VERSION: Final = 3
-
-
-def is_private(ctx: Context) -> bool:
-    """Return whether this block runs a version of members that keeps a member's status from others."""
-    return ctx.registry.by_id[ID].version >= PRIVATE_VERSION
 
 
 def check_concerned(ctx: Context, member: Member, *roles: str) -> None:

@@ -9,7 +9,7 @@ away when its term is. Some offices are lost with the active standing (`status.p
 """
 
 from collections.abc import Callable
-from typing import Annotated, Final
+from typing import Annotated
 
 from protocol.contracts import auth
 from protocol.contracts.advisers import check_may_act
@@ -29,6 +29,7 @@ from protocol.contracts.members.records import (
     find_by_account,
     get_member,
 )
+from protocol.contracts.members.rules import MembersRules
 from protocol.errors import Code
 from protocol.params import PENDING_DELAY_SECONDS_MAX
 from protocol.types import Address
@@ -40,8 +41,6 @@ from protocol.vm.kinds import Integer
 from protocol.vm.records import Inline, replace
 from protocol.vm.values import Time
 from protocol.vm.view import View
-
-EXTENDING_VERSION: Final = 3
 
 
 @event(ID, 4, zh="已设定职务{role}")
@@ -117,8 +116,7 @@ def grant_role(
 ) -> Time:
     """Grant a role, as its admin; returns the time at which it takes effect.
 
-    *Rule*: from version 3 on, a vote that grants a role to its holder extends the term, and never shortens
-    it.
+    *Rule*: a vote that grants a role to its holder extends the term, and never shortens it.
     """
     return give_office(ctx, holder, role, term_seconds, is_old=False)
 
@@ -136,7 +134,7 @@ def give_office(ctx: Context, holder: Address, role: str, term_seconds: int, *, 
     effective_at = now + terms.delay_seconds
     term_end = effective_at + term_seconds if term_seconds else 0
     if (held := OFFICES.get(view, OFFICES.key(holder, role))) is not None:
-        if ctx.environment.system == GOV.name and ctx.contract.version >= EXTENDING_VERSION:
+        if ctx.environment.system == GOV.name and MembersRules.of(ctx).extends_terms:
             return _extend(ctx, holder, role, held, term_end)
         fail(MembersError.ROLE_HELD, "members.role_held", role, holder)
     if row.holders >= terms.holders_max and not is_old:

@@ -12,7 +12,6 @@ from protocol.vm.records import Record, replace
 from protocol.vm.tables import Table
 from protocol.vm.view import View
 
-DORMANCY_VERSION: Final = 3
 NOTICE_DAYS: Final = 30
 DORMANT_MONTHS_MIN: Final = 3
 DORMANT_MONTHS_MAX: Final = 120

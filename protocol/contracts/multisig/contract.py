@@ -7,7 +7,6 @@ from protocol.contracts.multisig import methods, queries
 from protocol.contracts.multisig.errors import LimitError, MultisigError
 from protocol.contracts.multisig.records import (
     COUNTER,
-    CUMULATIVE_VERSION,
     ID,
     PENDINGS,
     PROGRAMS,
@@ -51,9 +50,8 @@ CONTRACT: Final = Contract(
 
 VERSION_2: Final = replace(
     CONTRACT,
-    version=CUMULATIVE_VERSION,
+    version=2,
     oldest_pin=1,
-    doc="An approver meets at most one leaf of a policy. The amount of a rule limits the sum of 30 days.",
     tables=(*CONTRACT.tables, USED),
     errors=(*CONTRACT.errors, *LimitError.types()),
 )

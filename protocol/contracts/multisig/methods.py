@@ -8,7 +8,6 @@ from protocol.contracts.members.roles import guards_delayed
 from protocol.contracts.multisig.errors import MultisigError
 from protocol.contracts.multisig.records import (
     COUNTER,
-    CUMULATIVE_VERSION,
     ID,
     PENDINGS,
     PROGRAMS,
@@ -27,6 +26,7 @@ from protocol.contracts.multisig.records import (
     get_settings,
 )
 from protocol.contracts.multisig.rule_limits import add_use, check_room, sum_amounts
+from protocol.contracts.multisig.rules import MultisigRules
 from protocol.contracts.multisig.signers import check_signer, find_rule, get_policy, is_met, match_rule
 from protocol.contracts.policies import Policy
 from protocol.contracts.stored import ProgramBytes, delete_program, load_program, read_template, save_program
@@ -352,7 +352,7 @@ def _run_within_limit(
 ) -> RunOutcome:
     """Run a program unless others have used up the limit of its rule since it was proposed."""
     view = ctx.view
-    is_cumulative = ctx.contract.version >= CUMULATIVE_VERSION
+    is_cumulative = MultisigRules.of(ctx).cumulative_limits
     under = UNDER_RULE.get(view, UNDER_RULE.key(number)) if is_cumulative else None
     if under is None:
         return run_stored(view, ctx.registry, inner, raw)

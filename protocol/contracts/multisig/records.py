@@ -17,8 +17,6 @@ from protocol.vm.view import View
 ID: Final = ContractId(21)
 TIERS_MAX: Final = 4
 """Rules of one account for one method."""
-CUMULATIVE_VERSION: Final = 2
-"""From this version on, a rule limits the sum of a period, and an approver meets at most one leaf."""
 RULE_PERIOD_SECONDS: Final = 30 * SECONDS_PER_DAY
 
 

@@ -3,8 +3,9 @@
 from protocol.contracts import auth, policies
 from protocol.contracts.advisers import check_may_act
 from protocol.contracts.multisig.errors import MultisigError
-from protocol.contracts.multisig.records import CUMULATIVE_VERSION, ID, RULES, UNDER_RULE, Rule, UnderRule
+from protocol.contracts.multisig.records import RULES, UNDER_RULE, Rule, UnderRule
 from protocol.contracts.multisig.rule_limits import compute_room, sum_amounts
+from protocol.contracts.multisig.rules import MultisigRules
 from protocol.contracts.policies import AccountLeaf, KeyLeaf, Policy, RoleLeaf
 from protocol.contracts.restrictions import find_account_of_key
 from protocol.contracts.separate_signers import SignerLeaf, is_met_separately
@@ -45,7 +46,7 @@ def match_rule(ctx: Context, account: Address, template: Template) -> tuple[Unde
     if amount is None:
         return None
     ((contract, method),) = methods
-    is_cumulative = ctx.contract.version >= CUMULATIVE_VERSION
+    is_cumulative = MultisigRules.of(ctx).cumulative_limits
     for (*_, tier), rule in RULES.page_rows(ctx.view, account, contract, method):
         under = UnderRule(contract, method, tier)
         if amount <= (compute_room(ctx, account, under, rule.most) if is_cumulative else rule.most):
@@ -84,7 +85,7 @@ def is_met(registry: Registry, view: View, policy: Policy, approvals: tuple[Addr
     def list_signers(leaf: SignerLeaf) -> tuple[Address, ...]:
         return tuple([one for one in approvals if _is_signer(registry, view, Policy(1, (leaf,)), one)])
 
-    if registry.by_id[ID].version >= CUMULATIVE_VERSION:
+    if MultisigRules.of(registry).signers_count_once:
         return is_met_separately(policy, list_signers)
     approved = dict.fromkeys(approvals)
     keys = dict.fromkeys([k for k in policies.list_keys(policy) if find_account_of_key(view, k) in approved])

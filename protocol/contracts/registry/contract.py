@@ -103,9 +103,8 @@ CONTRACT: Final = Contract(
 
 VERSION_2: Final = replace(
     CONTRACT,
-    version=records.MODULES_VERSION,
+    version=2,
     oldest_pin=1,
-    doc="One vote switches a module on or off. The council changes no module or plugin that members decided.",
     tables=(*CONTRACT.tables, records.ADOPTIONS),
     methods=(*CONTRACT.methods, adoption.adopt),
     queries=(*CONTRACT.queries, adoption.query_modules),

@@ -15,8 +15,6 @@ from protocol.vm.values import BlockHeight, Time, Uint8, Uint16, Uint63
 
 ID: Final = ContractId(4)
 COUNCIL: Final = "council"
-MODULES_VERSION: Final = 2
-"""From this version on there is `adopt`, and the council leaves alone what members have decided."""
 
 DECIDERS: Final = (GOV, Role(COUNCIL))
 """Members by a vote, or the board, inside what a method allows: parameters, and the terms of products."""

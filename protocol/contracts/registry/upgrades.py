@@ -7,8 +7,7 @@ version is never taken back; what was wrong is repaired by a newer one. 5. the c
 taken out, as version 0: when it is decided, and again when it happens, it may have neither money nor jobs.
 No node needs its software from then on. Its records stay, and a later version may take them up.
 
-So a node that lacks a version knows it from the state after that block, before it would run it. A record
-that an older version wrote is read by the newer one, by the schema version that it carries.
+So a node that lacks a version knows it from the state after that block, before it would run it.
 
 *Source*: docs/internals/ledger.md#versions.
 """
@@ -23,7 +22,6 @@ from protocol.contracts.registry.records import (
     ADOPTIONS,
     ID,
     INSTALLED,
-    MODULES_VERSION,
     RUNNING,
     UPGRADES,
     Adoption,
@@ -37,6 +35,7 @@ from protocol.contracts.registry.records import (
     UpgradeCancelled,
     UpgradeDecided,
 )
+from protocol.contracts.registry.rules import RegistryRules
 from protocol.contracts.registry.values import check_height
 from protocol.contracts.versions import VERSIONS, ContractVersion, ContractVersions, VersionsInForce
 from protocol.contracts.versions import get_versions as get_versions
@@ -70,7 +69,7 @@ def upgrade(
     first_height: Annotated[BlockHeight, "first block that runs it; 0: as soon as may be"],
 ) -> BlockHeight:
     """Schedule a contract's removal, or a version change for when enough validators have it."""
-    if ctx.contract.version >= MODULES_VERSION and contract >= PLUGIN_ID_MIN:
+    if RegistryRules.of(ctx).protects_adoptions and contract >= PLUGIN_ID_MIN:
         if is_by_members(ctx):
             note_members(ctx.view, contract)
         elif ADOPTIONS.get(ctx.view, ADOPTIONS.key(contract)) is not None:
@@ -171,7 +170,7 @@ def installed(
     INSTALLED.put(ctx.view, INSTALLED.key(contract, version, consensus_key), Installed(fingerprint))
     ctx.emit(InstalledEvent(consensus_key, contract, version))
     # What `adopt` has decided waits for no height; nothing else waits for a time before its first try.
-    is_module = ctx.contract.version >= MODULES_VERSION and contract in MODULE_IDS and not row.package
+    is_module = RegistryRules.of(ctx).prompt_modules and contract in MODULE_IDS and not row.package
     is_adopted = row.not_before > 0 and (is_module or not row.tries)
     if is_adopted and record is not None and _may_begin(ctx.view, contract, row, record, ctx.registry):
         begin(ctx.view, contract, row, ctx.environment.time)

@@ -10,11 +10,9 @@ from protocol.contracts.savings.records import (
     ACCOUNTS,
     CLOSED,
     COUNTER,
-    DEFERRING_VERSION,
     DEPOSIT_MONTHS,
     EXITS,
     FIXED_RATES,
-    FIXED_RATES_VERSION,
     FIXED_SUMS,
     FREE_USED,
     ID,
@@ -63,21 +61,15 @@ CONTRACT: Final = Contract(
 
 VERSION_2: Final = replace(
     CONTRACT,
-    version=FIXED_RATES_VERSION,
+    version=2,
     oldest_pin=1,
-    doc=(
-        "A term deposit keeps its rates until it matures; then it earns the product's rates of each day. "
-        "An opening book brings in old savings."
-    ),
     tables=(*CONTRACT.tables, FIXED_RATES, FIXED_SUMS, MATURING, OWN_RATES, CLOSED),
     methods=(*CONTRACT.methods, take_over.take_over),
 )
 
 VERSION_3: Final = replace(
     VERSION_2,
-    version=DEFERRING_VERSION,
-    doc="An estate and an expelled member can withdraw and close their savings. An account that a job "
-    "cannot process is deferred, and the others go on. Member deposits are paid out only on exit.",
+    version=3,
     # The first table, method and two queries are those of products, which have one more kind.
     tables=(PRODUCTS_3, *VERSION_2.tables[1:], deferrals.INTEREST.table, deferrals.WITHDRAWAL.table),
     methods=(deposits.create_product, *VERSION_2.methods[1:], methods.credit_deferred),

@@ -7,8 +7,8 @@ for every calendar month from the one in which the account was opened. Being beh
 
 from typing import Annotated
 
-from protocol.contracts.members import records as members
-from protocol.contracts.members.departures import DEPARTURES_VERSION, SETTLEMENT_ID
+from protocol.contracts.members.departures import SETTLEMENT_ID
+from protocol.contracts.members.rules import MembersRules
 from protocol.contracts.registry.records import DECIDERS
 from protocol.contracts.savings import methods
 from protocol.contracts.savings.errors import DepositsError
@@ -34,8 +34,7 @@ def create_product(
     ctx: Context, rates: Annotated[Rates, "one for each band"], product: Inline[Product3]
 ) -> ProductId:
     """Create a product; returns its number."""
-    running = ctx.registry.by_id
-    can_pay_out = SETTLEMENT_ID in running and running[members.ID].version >= DEPARTURES_VERSION
+    can_pay_out = SETTLEMENT_ID in ctx.registry.by_id and MembersRules.of(ctx).records_departures
     if product.kind == ProductKind.DEPOSITS and not can_pay_out:
         fail(DepositsError.NO_SETTLEMENT, "savings.settlement")
     return methods.create_product(ctx, rates, product)

@@ -21,7 +21,6 @@ from protocol.contracts.members.records import get_by_account, get_member
 from protocol.contracts.savings.errors import DepositsError, SavingsError
 from protocol.contracts.savings.interest import change_balance, settle
 from protocol.contracts.savings.records import (
-    DEFERRING_VERSION,
     EXITS,
     FREE_USED,
     ID,
@@ -37,6 +36,7 @@ from protocol.contracts.savings.records import (
     ledger_key,
     put_savings,
 )
+from protocol.contracts.savings.rules import SavingsRules
 from protocol.elections.decision import WHOLE_BP
 from protocol.errors import Code
 from protocol.types import Address
@@ -190,7 +190,7 @@ def pay_exits(ctx: Context, product: Product) -> None:
         if not part or view.gas_used - begun >= EXITS_GAS:
             continue
         step = partial(_pay, ctx, number, amount, part)
-        if ctx.contract.version >= DEFERRING_VERSION:
+        if SavingsRules.of(ctx).defers_withdrawals:
             deferrals.WITHDRAWAL.process(ctx, asset, number, (EXIT_GAS_MAX, step), expected=(Code.FROZEN,))
         else:
             ctx.attempt(EXIT_GAS_MAX, step)

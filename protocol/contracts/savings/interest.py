@@ -40,7 +40,6 @@ from protocol.contracts.savings.rates import (
 )
 from protocol.contracts.savings.records import (
     ADDRESS_OF,
-    FIXED_RATES_VERSION,
     ID,
     TOTALS,
     Account,
@@ -55,6 +54,7 @@ from protocol.contracts.savings.records import (
     ledger_key,
     put_savings,
 )
+from protocol.contracts.savings.rules import SavingsRules
 from protocol.contracts.treasury.years import find_new_year, note_late
 from protocol.elections.decision import WHOLE_BP
 from protocol.finance.day_count import ACCRUAL_UNIT, POSITIONS_KEPT
@@ -291,11 +291,11 @@ def _settle_total(
 ) -> None:
     """Let the sum grow up to today, take what is gone of it, and change the bands: what earns, what there is.
 
-    Rules: 1. class 2060 holds the whole units that are owed, never less than nothing. 2. from version 2 on,
-        what has grown up to the last midnight of a year is booked first, as that year's.
+    Rules: 1. class 2060 holds the whole units that are owed, never less than nothing. 2. what has
+        grown up to the last midnight of a year is booked first, as that year's.
     """
     row, new_year = get_total(ctx.view, number), None
-    if ctx.contract.version >= FIXED_RATES_VERSION:
+    if SavingsRules.of(ctx).year_end_accrual:
         new_year = find_new_year(ctx, product.asset, row.as_of)
     if new_year is not None:
         none, booked = [0] * len(product.floors), row.booked

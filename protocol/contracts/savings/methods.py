@@ -42,8 +42,6 @@ from protocol.contracts.savings.records import (
     CLOSED,
     COUNTER,
     DAY_LAST,
-    DEFERRING_VERSION,
-    FIXED_RATES_VERSION,
     ID,
     OWN_RATES,
     PRODUCTS,
@@ -67,6 +65,7 @@ from protocol.contracts.savings.records import (
     note_deposit,
     put_savings,
 )
+from protocol.contracts.savings.rules import SavingsRules
 from protocol.elections.decision import WHOLE_BP
 from protocol.money import Rounding, compute_midnight, mul_div
 from protocol.params import PAUSE_EXIT_SECONDS_MAX
@@ -167,10 +166,10 @@ def _check_terms(product: Product) -> None:
 def set_rates(ctx: Context, product: ProductId, rates: Rates) -> bool:
     """Set a product's interest rates, effective from today.
 
-    Rules: 1. from version 2 on, term deposits keep theirs until they mature.
+    Rules: 1. term deposits keep theirs until they mature.
     """
     terms = get_product(ctx.view, product)
-    if terms.kind == ProductKind.FOR_A_TERM and ctx.contract.version >= FIXED_RATES_VERSION:
+    if terms.kind == ProductKind.FOR_A_TERM and SavingsRules.of(ctx).fixed_rates:
         fix_rates(ctx.view, product, ctx.environment.day)
     _put_rates(ctx, product, terms, rates)
     return True
@@ -350,7 +349,7 @@ def end_account(ctx: Context, number: int) -> None:
     account = get_savings(ctx.view, number)
     _forget_earned(ctx, account.product, account.earned)
     ACCOUNTS.delete(ctx.view, ACCOUNTS.key(number))
-    if ctx.contract.version >= FIXED_RATES_VERSION:
+    if SavingsRules.of(ctx).keeps_closed_accounts:
         CLOSED.put(ctx.view, CLOSED.key(number), Closed(account.member, account.product))
     if OWN_RATES.peek(ctx.view, OWN_RATES.key(number)) is not None:
         OWN_RATES.delete(ctx.view, OWN_RATES.key(number))
@@ -372,7 +371,7 @@ def _may_withdraw(ctx: Context, member: Member) -> bool:
     """Return whether a member's status allows it. After a death it does once the estate has been opened."""
     is_estate = member.status == MemberStatus.DECEASED and not member.until
     if is_estate or member.status == MemberStatus.EXPELLED:
-        return ctx.registry.by_id[ID].version >= DEFERRING_VERSION
+        return SavingsRules.of(ctx).estates_withdraw
     return member.status in (
         MemberStatus.ACTIVE,
         MemberStatus.PROBATION,
@@ -470,7 +469,7 @@ def run_day(ctx: Context, product: ProductId) -> bool:
         _credit_later(ctx, product, 0)
     elif take_change(view, product, ctx.environment.day):
         _credit_later(ctx, product, 0)
-    elif ctx.contract.version >= DEFERRING_VERSION and any(deferrals.INTEREST.walk(view, product)):
+    elif SavingsRules.of(ctx).defers_interest and any(deferrals.INTEREST.walk(view, product)):
         sched.schedule_continuation(ctx, ((), (credit_deferred.instruction(product, 0),)))
     _sleep(ctx, product)
     return True
@@ -482,7 +481,7 @@ def credit_some(
 ) -> Uint16:
     """Credit interest to a batch of accounts, run by the chain; returns the number of accounts."""
     view, begun = ctx.view, ctx.view.gas_used
-    if ctx.contract.version >= DEFERRING_VERSION:
+    if SavingsRules.of(ctx).defers_interest:
         rows = ACCOUNTS.scan_index(view, BY_PRODUCT, product, after=(after,))
         return _credit_batch(ctx, product, (number for _, number in rows), credit_some.instruction)
     terms = get_product(view, product)
@@ -530,7 +529,7 @@ def _credit_account(ctx: Context, number: int, product: Product) -> None:
 
 def _credit_later(ctx: Context, number: int, after: int) -> None:
     program = ((), (credit_some.instruction(number, after),))
-    sched.schedule_continuation(ctx, program, from_version=DEFERRING_VERSION)
+    sched.schedule_continuation(ctx, program, at_once=SavingsRules.of(ctx).continues_at_once)
 
 
 # --- called by higher contracts

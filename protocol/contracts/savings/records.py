@@ -214,10 +214,6 @@ class DepositMonths(Record):
 
 DEPOSIT_MONTHS: Final = Table(ID, 10, "deposit_months", (uint_key("member", 32),), DepositMonths)
 
-DEFERRING_VERSION: Final = 3
-"""From it on, a job defers an account that fails, and estates and expelled members can withdraw."""
-FIXED_RATES_VERSION: Final = 2
-
 
 class Fixed(Record):
     """Rates that term deposits keep: those up to an account, and above that of the previous record."""

@@ -30,13 +30,13 @@ from protocol.contracts.security.records import (
     delete_collateral,
     escrow_key,
     get_case,
-    get_version,
     list_cases,
     list_collateral,
     list_guarantees,
     put_case,
 )
 from protocol.contracts.security.requests import delete_requests
+from protocol.contracts.security.rules import SecurityRules
 from protocol.money import Rounding, check_amount, mul_div
 from protocol.vm.context import Context, fail
 from protocol.vm.records import replace
@@ -62,7 +62,7 @@ def register(
 
 def cover(ctx: Context, loan: int) -> int:
     """Return what stands for a loan in its asset: what guarantors hold, and collateral less its haircut."""
-    return compute_cover(ctx.view, loan, get_case(ctx.view, loan), ctx.environment.day, get_version(ctx))
+    return compute_cover(ctx.view, loan, get_case(ctx.view, loan), ctx.environment.day, SecurityRules.of(ctx))
 
 
 def guarantors(ctx: Context, loan: int) -> tuple[tuple[int, Guarantee], ...]:

@@ -39,13 +39,13 @@ from protocol.contracts.security.records import (
     escrow_key,
     get_case,
     get_collateral,
-    get_version,
     list_collateral,
     list_guarantees,
     put_case,
     put_collateral,
 )
 from protocol.contracts.security.replaced_loans import list_replaced
+from protocol.contracts.security.rules import SecurityRules
 from protocol.elections.decision import WHOLE_BP
 from protocol.money import Rounding, check_amount, is_within_ratio, mul_div
 from protocol.params import AMOUNT_MAX
@@ -136,7 +136,7 @@ def take_back(ctx: Context, owner: Address, loan: LoanId, piece: PieceId, amount
         put_collateral(view, loan, piece, _resize(ctx, loan, piece, record, left))
     else:
         delete_collateral(ctx, loan, piece)
-    cover = compute_cover(view, loan, case, ctx.environment.day, get_version(ctx))
+    cover = compute_cover(view, loan, case, ctx.environment.day, SecurityRules.of(ctx))
     if case.is_bound and cover < case.required:
         fail(SecurityError.COVER, "security.cover", case.required, cover)
     if record.asset != PAPER:
@@ -189,7 +189,7 @@ def count_for(piece: Collateral, case: Case, today: int) -> int:
     return mul_div(find_value(piece, case, today), WHOLE_BP - piece.haircut_bp, WHOLE_BP, Rounding.FLOOR)
 
 
-def compute_cover(view: View, loan: int, case: Case, today: int, version: int) -> int:
+def compute_cover(view: View, loan: int, case: Case, today: int, rules: SecurityRules) -> int:
     """Compute what stands for a loan in its asset: what guarantors hold, and what collateral counts for.
 
     *Rule*: an offer for a top-up counts in full, because the replaced loans lock what it does not hold.
@@ -198,7 +198,7 @@ def compute_cover(view: View, loan: int, case: Case, today: int, version: int) -
     is_top_up_offer = not case.is_bound and bool(list_replaced(view, loan))
     held = sum([g.amount if is_top_up_offer else g.held for g in counting])
     pieces = [piece for _, piece in list_collateral(view, loan)]
-    if version == 1:
+    if not rules.rounds_once:
         return held + sum([count_for(piece, case, today) for piece in pieces])
     exact = sum([find_value(piece, case, today) * (WHOLE_BP - piece.haircut_bp) for piece in pieces])
     return min(held + exact // WHOLE_BP, AMOUNT_MAX)
@@ -213,7 +213,7 @@ def _settle_margin(ctx: Context, loan: int) -> None:
     case = get_case(view, loan)
     if not case.is_bound:
         return
-    cover = compute_cover(view, loan, case, today, get_version(ctx))
+    cover = compute_cover(view, loan, case, today, SecurityRules.of(ctx))
     kinds = [KINDS.get(view, KINDS.key(piece.asset)) for _, piece in list_collateral(view, loan)]
     margin = max([kind.margin_bp for kind in kinds if kind is not None], default=0)
     if cover < case.required and not is_within_ratio(margin, WHOLE_BP, cover, case.required):
@@ -262,7 +262,7 @@ def _resize(ctx: Context, loan: int, number: int, piece: Collateral, amount: int
     valuations = []
     for known in piece.valuations:
         basis = Basis(known.value, piece.amount)
-        if get_version(ctx) > 1:
+        if SecurityRules.of(ctx).rounds_once:
             key = BASES.key(loan, number, known.valuer)
             basis = BASES.get(ctx.view, key) or basis
             BASES.put(ctx.view, key, basis)

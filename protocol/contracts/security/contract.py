@@ -14,7 +14,6 @@ from protocol.contracts.security.records import (
     ID,
     KINDS,
     LIMITS,
-    PRIVATE_VERSION,
     Case,
     Guarantee,
 )
@@ -96,7 +95,6 @@ VERSION_2: Final = replace(
     CONTRACT,
     version=2,
     oldest_pin=1,
-    doc="A replaced guarantor keeps his claim to what he has paid. Values of collateral are rounded once.",
     tables=(*CONTRACT.tables, BASES),
 )
 
@@ -104,10 +102,7 @@ _OF_REQUESTS: Final = (requests.request_guarantee, requests.decline_request, req
 
 VERSION_3: Final = replace(
     VERSION_2,
-    version=PRIVATE_VERSION,
-    doc="A refusal shows neither the borrower of a loan nor whether a payment has paid it off. "
-    "A guarantor of a top-up can promise the savings that the replaced loan locks. "
-    "An applicant can ask a member for a guarantee, up to three times for one loan.",
+    version=3,
     tables=(*VERSION_2.tables, HIDDEN_PAYMENT, requests.REQUESTS, requests.ASKED),
     methods=tuple([refuse_after_hidden_payment(method) for method in (*VERSION_2.methods, *_OF_REQUESTS)]),
     events=(

@@ -37,13 +37,13 @@ from protocol.contracts.security.records import (
     get_case,
     get_guarantee,
     get_limits,
-    get_version,
     list_cases,
     list_given,
     list_guarantees,
     put_guarantee,
 )
-from protocol.contracts.security.replaced_loans import TOP_UP_VERSION, list_replaced
+from protocol.contracts.security.replaced_loans import list_replaced
+from protocol.contracts.security.rules import SecurityRules
 from protocol.elections.decision import WHOLE_BP
 from protocol.errors import CallFailed
 from protocol.money import Rounding, mul_div, split_by_weight
@@ -132,7 +132,7 @@ def substitute(
     """Transfer one's own guarantee to another member; returns the amount that they guarantee.
 
     Rules: 1. he has offered at least as much, which is his consent. 2. what he offered beyond it is free.
-        3. from version 2 on, the old guarantor keeps his claim to what he has paid.
+        3. the old guarantor keeps his claim to what he has paid.
     """
     view = ctx.view
     case = get_case(view, loan)
@@ -146,7 +146,7 @@ def substitute(
     unlock(ctx, new.account, new.held - old.held)
     put_guarantee(view, loan, by, replace(old, account=new.account, called=0))
     _note(ctx, case, loan, old.held)
-    if old.called and get_version(ctx) > 1:
+    if old.called and SecurityRules.of(ctx).replaced_keep_claims:
         unlock(ctx, old.account, old.held)
         _note(ctx, case, loan, -old.held)
         put_guarantee(view, loan, guarantor, replace(old, held=0, state=GuaranteeState.REPLACED))
@@ -162,7 +162,7 @@ def substitute(
 
 def _list_ending(ctx: Context, loan: int, case: Case, guarantor: int) -> list[Guarantee]:
     """List a member's guarantees that end when an application is disbursed, because it is a top-up."""
-    if get_version(ctx) < TOP_UP_VERSION or case.is_bound:
+    if not SecurityRules.of(ctx).top_up_guarantees or case.is_bound:
         return []
     found = [GUARANTEE.get(ctx.view, GUARANTEE.key(old, guarantor)) for old in list_replaced(ctx.view, loan)]
     return [guarantee for guarantee in found if guarantee is not None]
@@ -325,7 +325,9 @@ def pay_back_guarantors(ctx: Context, loan: int, case: Case, source: bytes, amou
 def end_guarantee(ctx: Context, loan: int, guarantor: int, guarantee: Guarantee) -> None:
     """Free what a guarantee holds, and forget it."""
     view = ctx.view
-    if guarantee.held or get_version(ctx) == 1:  # an account in which nothing is locked may be closed
+    if (
+        guarantee.held or not SecurityRules.of(ctx).skips_empty_locks
+    ):  # an account in which nothing is locked may be closed
         unlock(ctx, guarantee.account, guarantee.held)
     if guarantee.is_active:
         _note(ctx, get_case(view, loan), loan, -guarantee.held)

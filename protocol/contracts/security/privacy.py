@@ -9,7 +9,8 @@ from typing import Final
 
 from protocol.codec import Value
 from protocol.contracts.security.errors import PrivacyError
-from protocol.contracts.security.records import ID, PRIVATE_VERSION, get_version
+from protocol.contracts.security.records import ID
+from protocol.contracts.security.rules import SecurityRules
 from protocol.vm.context import Context, fail
 from protocol.vm.contract import Method
 from protocol.vm.records import Record
@@ -33,7 +34,7 @@ def _locate(ctx: Context) -> HiddenPayment:
 
 def note_hidden_payment(ctx: Context) -> None:
     """Record that the running transaction has paid on somebody else's loan."""
-    if get_version(ctx) >= PRIVATE_VERSION:
+    if SecurityRules.of(ctx).hides_payoffs:
         HIDDEN_PAYMENT.put(ctx.view, HIDDEN_PAYMENT.key(), _locate(ctx))
 
 

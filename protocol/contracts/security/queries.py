@@ -19,11 +19,11 @@ from protocol.contracts.security.records import (
     PieceId,
     get_case,
     get_limits,
-    get_next_version,
     list_collateral,
     list_given,
     list_guarantees,
 )
+from protocol.contracts.security.rules import SecurityRules
 from protocol.params import AMOUNT_MAX
 from protocol.vm.context import QueryContext
 from protocol.vm.declare import query
@@ -64,7 +64,7 @@ def query_cover(ctx: QueryContext, loan: LoanId) -> Amount:
     """Return the value of a loan's guarantees and collateral, in the loan's asset."""
     if CASES.get(ctx.view, CASES.key(loan)) is None:
         return 0
-    cover = compute_cover(ctx.view, loan, get_case(ctx.view, loan), ctx.day, get_next_version(ctx.view))
+    cover = compute_cover(ctx.view, loan, get_case(ctx.view, loan), ctx.day, SecurityRules.after(ctx.view))
     return min(cover, AMOUNT_MAX)
 
 

@@ -5,9 +5,9 @@ from typing import Annotated, Final, TypeAlias
 from protocol.contracts.ledger.accounts import account_key
 from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.members.records import MemberId, find_by_account
-from protocol.contracts.registry.upgrades import get_versions
 from protocol.contracts.savings.records import AccountId
 from protocol.contracts.security.errors import SecurityError
+from protocol.contracts.security.rules import SecurityRules
 from protocol.elections.decision import WHOLE_BP
 from protocol.types import Address, ContractId
 from protocol.vm.context import Context, fail
@@ -20,8 +20,6 @@ from protocol.vm.values import Amount, AssetId, Hash, Time, Uint8, Uint16, Uint3
 from protocol.vm.view import View
 
 ID: Final = ContractId(33)
-PRIVATE_VERSION: Final = 3
-"""From this version on, a refusal does not name the borrower of a loan."""
 ADDRESS_OF: Final[Address] = compute_contract_address("security")
 VALUER: Final = "valuer"
 
@@ -191,21 +189,11 @@ BASES: Final = Table(
 )
 
 
-def get_version(ctx: Context) -> int:
-    """Return the version of security that this block runs."""
-    return ctx.registry.by_id[ID].version
-
-
 def check_borrower(ctx: Context, case: Case, account: Address) -> None:
-    """Check that an account is the borrower's: STANDING. From version 3 on, it does not say who that is."""
+    """Check that an account is the borrower's: STANDING. It does not say who that is."""
     if find_by_account(ctx.view, account) != case.borrower:
-        borrower = None if get_version(ctx) >= PRIVATE_VERSION else case.borrower
+        borrower = None if SecurityRules.of(ctx).private_borrowers else case.borrower
         fail(SecurityError.STANDING, "security.borrower", borrower, account)
-
-
-def get_next_version(view: View) -> int:
-    """Return the version that the block after a state runs: for queries, never within a block."""
-    return dict(get_versions(view)).get(ID, 1)
 
 
 def get_case(view: View, loan: int) -> Case:
@@ -279,7 +267,7 @@ def delete_collateral(ctx: Context, loan: int, piece: int) -> None:
 
 def delete_bases(ctx: Context, loan: int, piece: int, kept: tuple[Valuation, ...] = ()) -> None:
     """Forget the bases of a piece, except those of the valuations that are kept."""
-    if get_version(ctx) == 1:
+    if not SecurityRules.of(ctx).rounds_once:
         return
     spared = [BASES.key(loan, piece, known.valuer) for known in kept]
     for key, _ in list(BASES.scan(ctx.view, loan, piece)):

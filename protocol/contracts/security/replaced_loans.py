@@ -13,8 +13,6 @@ from protocol.vm.records import AtMost, Record
 from protocol.vm.tables import Table
 from protocol.vm.view import View
 
-TOP_UP_VERSION: Final = 3
-"""From this version of `security` on, the same savings can stand for a loan and for its top-up."""
 REPLACED_MAX: Final = 4
 """Loans that one top-up replaces."""
 

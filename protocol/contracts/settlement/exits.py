@@ -14,6 +14,7 @@ from protocol.contracts.lending import applications, collection, repayments
 from protocol.contracts.lending import records as lending
 from protocol.contracts.lending.overpayments import OVERPAYMENTS
 from protocol.contracts.lending.own_savings import release_lock
+from protocol.contracts.lending.rules import LendingRules
 from protocol.contracts.member_claims import repay_claim
 from protocol.contracts.members import records as members
 from protocol.contracts.members.records import Member, MemberId, MemberStatus, get_by_account, get_member
@@ -96,7 +97,7 @@ def check_signed(ctx: Context, account: Address) -> None:
 
 def find_positions(ctx: Context, member: int, record: Member) -> list[Position]:
     """List a member's positions under the rules of this block."""
-    return list_positions(ctx.view, member, record, ctx.environment.day, lending.get_version(ctx))
+    return list_positions(ctx.view, member, record, ctx.environment.day, LendingRules.of(ctx))
 
 
 def run_settlement(ctx: Context, member: int, record: Member, positions: list[Position]) -> bool:

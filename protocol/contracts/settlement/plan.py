@@ -13,6 +13,7 @@ from protocol.contracts.lending.overpayments import OVERPAYMENTS
 from protocol.contracts.lending.posting import open_book
 from protocol.contracts.lending.product_records import get_product as get_loan_product
 from protocol.contracts.lending.records import LoanStatus
+from protocol.contracts.lending.rules import LendingRules
 from protocol.contracts.member_claims import count_claim
 from protocol.contracts.members.departures import find_departure_day
 from protocol.contracts.members.records import Member, MemberId, MemberStatus, Status, get_member
@@ -22,7 +23,6 @@ from protocol.contracts.savings.records import ProductKind
 from protocol.contracts.security.records import list_given, list_guarantees
 from protocol.contracts.settlement.records import ID, SETTLED
 from protocol.contracts.shares import records as shares
-from protocol.contracts.versions import get_versions
 from protocol.elections.decision import WHOLE_BP
 from protocol.money import Rounding, check_amount, compute_day, mul_div
 from protocol.types import Address
@@ -70,9 +70,9 @@ class Position:
         return check_amount(loans + self.claim + self.owed_charges + sum_items(self.exit_charges))
 
 
-def list_positions(view: View, member: int, record: Member, day: int, lending_version: int) -> list[Position]:
+def list_positions(view: View, member: int, record: Member, day: int, rules: LendingRules) -> list[Position]:
     """List a member's position in each currency that they have used."""
-    accounts, debts = _list_saved(view, member, day), _list_debts(view, member, day, lending_version)
+    accounts, debts = _list_saved(view, member, day), _list_debts(view, member, day, rules)
     assets = [ACCOUNT.parts(key)[2] for key, _ in ACCOUNT.scan(view, record.account, Chart.FREE_BALANCE)]
     assets += [one.product.asset for one in accounts] + [debt.asset for debt in debts]
     assets += [share_class.asset for share_class, _ in _list_holdings(view, member)]
@@ -103,12 +103,12 @@ def _list_saved(view: View, member: int, day: int) -> list[Saved]:
     return found
 
 
-def _list_debts(view: View, member: int, day: int, version: int) -> list[Debt]:
+def _list_debts(view: View, member: int, day: int, rules: LendingRules) -> list[Debt]:
     found = []
     for (number,), loan in lending.LOANS.page(view, lending.BY_MEMBER, member):
         product = get_loan_product(view, loan.product)
         if loan.status == LoanStatus.ACTIVE:
-            book = open_book(view, number, loan, product, lending.get_state(view, number), day, version)
+            book = open_book(view, number, loan, product, lending.get_state(view, number), day, rules)
             found.append(Debt(number, product.asset, book.count_payoff(), is_charged_off=False))
         elif loan.status == LoanStatus.CHARGED_OFF:
             claim = lending.CLAIMS.get(view, lending.CLAIMS.key(number))
@@ -172,7 +172,7 @@ class Plan(Record):
 def query_plan(ctx: QueryContext, member: MemberId) -> Plan:
     """Show what a settlement would pay a member today, and from which day it can run."""
     view, record = ctx.view, get_member(ctx.view, member)
-    positions = list_positions(view, member, record, ctx.day, dict(get_versions(view)).get(lending.ID, 1))
+    positions = list_positions(view, member, record, ctx.day, LendingRules.after(view))
     from_day = find_notice_end(view, member, record, positions, ctx.day)
     if record.status == MemberStatus.DECEASED and record.until:
         from_day = compute_day(record.estate_from, ctx.utc_offset_seconds)

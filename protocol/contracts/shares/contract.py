@@ -68,20 +68,14 @@ CONTRACT: Final = Contract(
 
 VERSION_2: Final = replace(
     CONTRACT,
-    version=queue.EXACT_VERSION,
+    version=2,
     oldest_pin=1,
-    doc=(
-        "A redemption is rounded once, not for each share; a yearly cap above 0 lets at least one share go. "
-        "An opening book brings in old shares."
-    ),
     methods=(*CONTRACT.methods, take_over.take_over),
 )
 
 VERSION_3: Final = replace(
     VERSION_2,
-    version=queue.DEFERRING_VERSION,
-    doc="A redemption request that the daily run cannot process is deferred, and those behind it go on. A "
-    "member can transfer shares to another with the approval of the board.",
+    version=3,
     tables=(*VERSION_2.tables, deferrals.REDEMPTION.table, transfers.TRANSFERS),
     methods=(
         *VERSION_2.methods,

@@ -51,6 +51,7 @@ from protocol.contracts.shares.records import (
     get_holding,
     put_holding,
 )
+from protocol.contracts.shares.rules import SharesRules
 from protocol.money import SECONDS_PER_DAY, date_from_days
 from protocol.types import Address
 from protocol.vm.context import Context, fail
@@ -65,11 +66,7 @@ from protocol.vm.view import View
 DAILY_ITEMS: Final = 50
 """Requests that one day's run looks at."""
 
-EXACT_VERSION: Final = 2
-"""From it on a payment is rounded once, and a yearly cap lets at least one share go."""
 
-DEFERRING_VERSION: Final = 3
-"""From it on the daily run defers a request that fails."""
 DAILY_GAS: Final = 800_000
 REQUEST_GAS_MAX: Final = 100_000
 """The daily run takes no further request once it has used the first, and one request may use the second."""
@@ -184,7 +181,7 @@ def redeem_daily(ctx: Context, class_: ClassId) -> Amount:
     """Pay queued requests once a day, as far as the limits allow; returns the shares redeemed."""
     view = ctx.view
     QUEUE_JOBS.delete(view, QUEUE_JOBS.key(class_))
-    if ctx.contract.version >= DEFERRING_VERSION:
+    if SharesRules.of(ctx).defers_failures:
         total = _redeem_each(ctx, class_)
     else:
         total, _ = _redeem_waiting(ctx, class_, DAILY_ITEMS)
@@ -252,7 +249,7 @@ def _redeem_some(ctx: Context, number: int, key: bytes, row: Request) -> tuple[i
     price = _find_price(ctx, share)
     year_key, year = _get_year(ctx, number, share)
     cap = year.capital * share.terms.yearly_cap_bp // BASIS_POINTS
-    if share.terms.yearly_cap_bp and ctx.contract.version >= EXACT_VERSION:
+    if share.terms.yearly_cap_bp and SharesRules.of(ctx).cap_allows_one_share:
         cap = max(cap, share.par)
     count = min(row.shares, max(0, cap - year.redeemed) // share.par)
     if not count:
@@ -284,7 +281,7 @@ def compute_price(view: View, share: ShareClass) -> Price:
 
 def _find_price(ctx: Context, share: ShareClass) -> Price:
     exact = compute_price(ctx.view, share)
-    return exact if ctx.contract.version >= EXACT_VERSION else Price(exact.compute_worth(1))
+    return exact if SharesRules.of(ctx).rounds_once else Price(exact.compute_worth(1))
 
 
 def _is_solvent(view: View, share: ShareClass, price: Price, count: int) -> bool:

@@ -80,7 +80,6 @@ CONTRACT: Final = Contract(
 
 VERSION_2: Final = replace(
     CONTRACT,
-    version=paying.PRIVATE_VERSION,
+    version=2,
     oldest_pin=1,
-    doc="A refusal does not show whether another member has uncollected surplus.",
 )

@@ -56,6 +56,7 @@ from protocol.contracts.surplus.records import (
     put_plan,
 )
 from protocol.contracts.surplus.rows import Part, verify_part
+from protocol.contracts.surplus.rules import SurplusRules
 from protocol.contracts.treasury.funds import open_fund
 from protocol.contracts.treasury.general import GeneralClass, general_key, open_general
 from protocol.contracts.treasury.records import TREASURER
@@ -70,7 +71,6 @@ from protocol.vm.records import AtMost, Inline, replace
 from protocol.vm.values import Amount, AssetId, Hash, Uint8
 from protocol.vm.view import View
 
-PRIVATE_VERSION: Final = 2
 FREE_GAS_SECONDS_MAX: Final = 7 * SECONDS_PER_DAY
 PART_GAS: Final = 500_000
 """What a part takes at most when savings were settled within their last period."""
@@ -205,10 +205,10 @@ def claim(ctx: Context, from_: Address, asset: AssetId) -> Amount:
 def lapse(ctx: Context, member: MemberId, asset: AssetId) -> Amount:
     """Forfeit surplus not collected in time, as the rules direct; returns the amount.
 
-    *Rule*: from version 2 on, only the member, a treasurer, a director or a vote may do so.
+    *Rule*: only the member, a treasurer, a director or a vote may do so.
     """
     view, today = ctx.view, ctx.environment.day
-    if ctx.registry.by_id[ID].version >= PRIVATE_VERSION:
+    if SurplusRules.of(ctx).private_claims:
         check_concerned(ctx, get_member(view, member), TREASURER, BOARD)
     rules, claims = get_rules(view, asset), _list_claims(view, get_member(view, member).account, asset)
     ends = [add_months(row.day, rules.wait_months) for _, row in claims]

@@ -53,13 +53,12 @@ from protocol.contracts.treasury.closing import post_closed
 from protocol.contracts.treasury.funds import Funded, fund_balance, open_fund
 from protocol.contracts.treasury.general import GeneralClass
 from protocol.contracts.treasury.records import BY_BOARD, YEARS, get_fund, surplus_key
+from protocol.contracts.treasury.rules import TreasuryRules
 from protocol.contracts.treasury.years import (
-    YEARS_VERSION,
     find_newest_closed,
     find_retained,
     find_year_end,
     get_calendar,
-    has_business_years,
     note_late,
 )
 from protocol.elections.decision import WHOLE_BP
@@ -118,8 +117,8 @@ def _check_asset(asset: int, other: int) -> None:
 def plan(ctx: Context, terms: Inline[Terms]) -> PlanId:
     """Submit a plan for the last closed year, for validators to compute; returns its number."""
     view = ctx.view
-    if not has_business_years(ctx):
-        fail(Code.NOT_YET, "surplus.version", YEARS_VERSION, "treasury")
+    if not TreasuryRules.of(ctx).business_years:
+        fail(Code.NOT_YET, "surplus.version", TreasuryRules.business_years.version, "treasury")
     check_terms(view, terms)
     calendar, number = get_calendar(view), COUNTER.count_up(view, "plans")
     first_day, last_day = calendar.compute_first_day(terms.year), calendar.compute_last_day(terms.year)

@@ -5,7 +5,6 @@ from typing import Annotated, Any
 
 from protocol.contracts.acts import Act, Control, DutyKind
 from protocol.contracts.allocation import (
-    LENDING_VERSION,
     AnyTarget,
     Part,
     Parts,
@@ -18,7 +17,6 @@ from protocol.contracts.assets import deposits as assets
 from protocol.contracts.assets.deposits import CASHIER, Deposit
 from protocol.contracts.assets.errors import DepositError
 from protocol.contracts.assets.receipts import (
-    RECEIPTS_VERSION,
     Receipt,
     ReceiptId,
     Slip,
@@ -26,7 +24,8 @@ from protocol.contracts.assets.receipts import (
 )
 from protocol.contracts.assets.records import ID as ASSETS_ID
 from protocol.contracts.assets.records import get_cashier
-from protocol.contracts.lending.records import get_version
+from protocol.contracts.assets.rules import AssetsRules
+from protocol.contracts.lending.rules import LendingRules
 from protocol.contracts.members.records import find_by_account, get_by_account
 from protocol.contracts.teller.errors import TellerError
 from protocol.contracts.teller.records import ID, SPLITS, Split
@@ -146,6 +145,6 @@ def _allocate(ctx: Context, receipt: ReceiptId, row: Receipt, parts: tuple[Part,
 def _check_running(ctx: Context, plain: DeclaredMethod[..., Any]) -> None:
     """Check that the rules below are new enough, and that the plain method for the same job is not paused."""
     registry = ctx.registry
-    if registry.by_id[ASSETS_ID].version < RECEIPTS_VERSION or get_version(ctx) < LENDING_VERSION:
+    if not AssetsRules.of(registry).receipts or not LendingRules.of(ctx).early_money_waits:
         fail(TellerError.OLD_RULES, "teller.versions")
     check_not_paused(ctx, ASSETS_ID, plain)

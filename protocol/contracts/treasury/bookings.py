@@ -31,6 +31,7 @@ from protocol.contracts.treasury.records import (
     Tiers,
     holds_any,
 )
+from protocol.contracts.treasury.rules import TreasuryRules
 from protocol.contracts.treasury.spending import PAY_DUE_GAS, count_approvals_needed
 from protocol.contracts.treasury.years import find_retained, find_year, note_late
 from protocol.errors import CallFailed, Code
@@ -51,8 +52,6 @@ EQUITY: Final = (GeneralClass.RESERVES, GeneralClass.SURPLUS)
 _CLAIMS: Final = (GeneralClass.INVESTMENTS, GeneralClass.OTHER_CLAIMS)
 _DEBTS: Final = (GeneralClass.TAX, GeneralClass.PAYABLES, GeneralClass.BORROWINGS)
 
-LAPSE_VERSION: Final = 3
-"""From it on, an approved booking that the books no longer allow is rejected when it falls due."""
 
 BookingId: TypeAlias = Annotated[int, Integer("booking", 0, (1 << 48) - 1)]
 
@@ -195,7 +194,7 @@ def post_booking(ctx: Context, booking: BookingId) -> State:
         return row.state
     if now < row.due:
         fail(TreasuryError.TOO_EARLY, "treasury.due", row.due, now)
-    if ctx.contract.version >= LAPSE_VERSION:
+    if TreasuryRules.of(ctx).entries_lapse:
         try:
             _check_now(ctx, row.entry)
         except CallFailed as refusal:
@@ -208,7 +207,7 @@ def post_booking(ctx: Context, booking: BookingId) -> State:
 
 def _check_may_name_shortage(ctx: Context, entry: Entry) -> None:
     """Keep other refusals from telling anybody but treasurers and directors what a teller owes."""
-    if ctx.contract.version < cash_entries.CASH_ENTRIES_VERSION:
+    if not TreasuryRules.of(ctx).cash_entries:
         return
     for side in (entry.debit, entry.credit):
         is_of_another = side.class_ == Chart.OTHER_CLAIMS and side.holder not in (None, ctx.actor)
@@ -219,7 +218,7 @@ def _check_may_name_shortage(ctx: Context, entry: Entry) -> None:
 def _find_key(ctx: Context, asset: int, side: Side) -> bytes:
     if side.holder is None:
         return general_key(side.class_, asset, side.sub)
-    view, takes_cash = ctx.view, ctx.contract.version >= cash_entries.CASH_ENTRIES_VERSION
+    view, takes_cash = ctx.view, TreasuryRules.of(ctx).cash_entries
     if takes_cash and side.class_ in cash_entries.HELD_CLASSES and not side.sub:
         return cash_entries.find_held_account(view, side.holder, side.class_, asset)
     if side.class_ != Chart.FREE_BALANCE or side.sub:

@@ -20,7 +20,6 @@ from protocol.types import Address
 from protocol.vm.context import Context, fail
 from protocol.vm.view import View
 
-CASH_ENTRIES_VERSION: Final = 3
 MONEY_CLASSES: Final = (Chart.BANK, Chart.CASH)
 HELD_CLASSES: Final = (*MONEY_CLASSES, Chart.OTHER_CLAIMS)
 

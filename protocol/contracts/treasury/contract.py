@@ -66,13 +66,8 @@ CONTRACT: Final = Contract(
 
 VERSION_2: Final = replace(
     CONTRACT,
-    version=years.YEARS_VERSION,
+    version=2,
     oldest_pin=1,
-    doc=(
-        "A business year closes by its months, and the board appropriates from closed years alone. "
-        "Treasurers book equipment, debts, other income and cost by hand, approved like payments. "
-        "An opening book brings in old funds, budget lines and general accounts."
-    ),
     tables=(
         *CONTRACT.tables,
         bookings.BOOKINGS,
@@ -107,10 +102,7 @@ VERSION_2: Final = replace(
 
 VERSION_3: Final = replace(
     VERSION_2,
-    version=bookings.LAPSE_VERSION,
-    doc="An approved journal entry that can no longer be posted when its delay ends, for example because its "
-    "year has been closed, is rejected. A journal entry can be against a bank account or a till, and can "
-    "settle a teller's shortage.",
+    version=3,
     events=(*VERSION_2.events, bookings.BookingLapsed.TYPE),
     errors=(*VERSION_2.errors, *CashEntryError.types()),
 )

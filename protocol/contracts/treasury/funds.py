@@ -40,7 +40,8 @@ from protocol.contracts.treasury.records import (
     reserve_key,
     surplus_key,
 )
-from protocol.contracts.treasury.years import find_retained, find_year, has_business_years, note_released
+from protocol.contracts.treasury.rules import TreasuryRules
+from protocol.contracts.treasury.years import find_retained, find_year, note_released
 from protocol.money import check_amount, date_from_days
 from protocol.types import Address
 from protocol.vm.context import Context, fail
@@ -103,10 +104,10 @@ def create_fund(ctx: Context, name: Name, purpose: Purpose, asset: AssetId, rest
 def appropriate(ctx: Context, fund: FundId, amount: Positive, deficit: Deficit) -> Amount:
     """Appropriate surplus to a fund; returns the amount.
 
-    Rules, from version 2 on: 1. the board takes from closed years alone. 2. fund 0 is the indivisible reserve
+    Rules: 1. the board takes from closed years alone. 2. fund 0 is the indivisible reserve
         in the co-op's first currency.
     """
-    view, is_by_years = ctx.view, has_business_years(ctx)
+    view, is_by_years = ctx.view, TreasuryRules.of(ctx).business_years
     asset = FIRST_ASSET if is_by_years and not fund else get_fund(view, fund).asset
     check_deficit(ctx, deficit)
     if is_by_years and ctx.environment.system != GOV.name:

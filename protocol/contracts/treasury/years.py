@@ -18,6 +18,7 @@ from protocol.contracts.treasury.records import (
     ID,
     YEARS,
 )
+from protocol.contracts.treasury.rules import TreasuryRules
 from protocol.money import check_amount, date_from_days, days_from_date
 from protocol.vm.context import Context
 from protocol.vm.keys import uint_key
@@ -26,8 +27,6 @@ from protocol.vm.records import Record
 from protocol.vm.tables import Table
 from protocol.vm.values import Balance
 from protocol.vm.view import View
-
-YEARS_VERSION: Final = 2
 
 MonthOfYear: TypeAlias = Annotated[int, Integer("month of year", 1, 12)]
 
@@ -100,11 +99,6 @@ def find_year(ctx: Context) -> int:
     return get_calendar(ctx.view).compute_year(ctx.environment.day)
 
 
-def has_business_years(ctx: Context) -> bool:
-    """Return whether the chain runs a treasury that closes by months."""
-    return ctx.registry.by_id[ID].version >= YEARS_VERSION
-
-
 def find_newest_closed(view: View, asset: int) -> int:
     """Return the newest year that is closed; 0: none."""
     return max([int(YEARS.parts(key)[1]) for key, _ in YEARS.scan(view, asset)], default=0)
@@ -115,7 +109,7 @@ def find_newest_closed(view: View, asset: int) -> int:
 
 def find_new_year(ctx: Context, asset: int, since: int) -> int | None:
     """Return the first day of the running year, if a day lies before it and last year is still open."""
-    if since == ctx.environment.day or not has_business_years(ctx):
+    if since == ctx.environment.day or not TreasuryRules.of(ctx).business_years:
         return None
     year = find_year(ctx)
     first_day = get_calendar(ctx.view).compute_first_day(year)
@@ -196,7 +190,7 @@ def _is_swept_after(view: View, asset: int, account_class: int, year: int) -> bo
 
 def note_released(ctx: Context, asset: int, amount: int) -> None:
     """Note that a fund has freed an amount for a cost of the running year; below 0: it has got it back."""
-    if has_business_years(ctx):
+    if TreasuryRules.of(ctx).business_years:
         key = RELEASED.key(asset, find_year(ctx))
         balance = (RELEASED.get(ctx.view, key) or Released()).balance + amount
         check_amount(abs(balance))

@@ -32,7 +32,6 @@ from protocol.contracts.voting.records import (
     DEPOSITS,
     DORMANT_LISTS,
     DORMANT_VOTERS,
-    EXACT_VERSION,
     FROZEN,
     ID,
     POLICIES,
@@ -168,11 +167,8 @@ CONTRACT: Final = Contract(
 
 VERSION_2: Final = replace(
     CONTRACT,
-    version=EXACT_VERSION,
+    version=2,
     oldest_pin=1,
-    doc="The electorate is the weight that can be cast; basis points next to a fraction such as 2/3 are that "
-    "fraction; yes is at least its majority of the quorum. A vote keeps the version under which it opened. "
-    "Ballots can be secret.",
     tables=(
         *CONTRACT.tables,
         ROLLS,
@@ -205,11 +201,7 @@ VERSION_2: Final = replace(
 
 VERSION_3: Final = replace(
     VERSION_2,
-    version=issued_tokens.ISSUED_VERSION,
-    doc="A secret vote needs at least two clerks, and fails unless every requested token was signed by all "
-    "of them at least 6 hours before its end. A deposit that cannot be returned waits as a claim. A long "
-    "count continues in the next block, and a passed proposal that meets a pause uses up no try. A bylaw can "
-    "leave dormant members out of the quorum until they vote.",
+    version=3,
     tables=(*VERSION_2.tables, issued_tokens.ISSUED, deposits.DEPOSIT_CLAIMS, DORMANT_LISTS, DORMANT_VOTERS),
     methods=(*VERSION_2.methods, deposits.claim_deposit),
     queries=(*VERSION_2.queries, dormant_voters.query_left_out, deadlines.query_calendar),

@@ -10,6 +10,7 @@ from protocol.contracts.ledger.accounts import CLOSED, FROZEN_IN, account_key, g
 from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.ledger.legs import leg
 from protocol.contracts.voting.records import ADDRESS_OF, DEPOSITS, ID, Deposit, Policy, ProposalId
+from protocol.contracts.voting.rules import VotingRules
 from protocol.types import Address
 from protocol.vm.context import Context
 from protocol.vm.contract import Owner
@@ -20,7 +21,6 @@ from protocol.vm.keys import data_key, uint_key
 from protocol.vm.tables import Table
 from protocol.vm.values import Amount
 
-CLAIMS_VERSION: Final = 3
 DEPOSIT_CLAIMS: Final = Table(
     ID,
     42,
@@ -68,7 +68,7 @@ def settle_deposit(ctx: Context, number: int, *, is_lost: bool) -> None:
     owner, class_ = (ADDRESS_OF, Chart.FEE_INCOME) if is_lost else (row.account, Chart.FREE_BALANCE)
     target = account_key(owner, class_, row.asset)
     open_account(view, target)
-    if not is_lost and ctx.contract.version >= CLAIMS_VERSION and _refuses_credit(ctx, target):
+    if not is_lost and VotingRules.of(ctx).deposit_claims and _refuses_credit(ctx, target):
         DEPOSIT_CLAIMS.put(view, DEPOSIT_CLAIMS.key(row.account, number), row)
         ctx.emit(DepositWaits(number))
     else:

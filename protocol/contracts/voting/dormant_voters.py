@@ -15,7 +15,6 @@ from itertools import islice
 from typing import Final
 
 from protocol.contracts.activity import ACTIVITY, NOTICED, is_dormant
-from protocol.contracts.members.dormancy import QUORUM_VOTING_VERSION
 from protocol.contracts.members.watching import get_rule
 from protocol.contracts.voting.records import (
     DORMANT_LISTS,
@@ -28,6 +27,7 @@ from protocol.contracts.voting.records import (
     ProposalId,
     find_dormant_list,
 )
+from protocol.contracts.voting.rules import VotingRules
 from protocol.contracts.voting.weights import find_weight, is_eligible
 from protocol.vm.context import Context, QueryContext
 from protocol.vm.declare import query
@@ -44,7 +44,7 @@ LOOK_GAS: Final = 300
 def begin_list(ctx: Context, number: int) -> None:
     """Begin the list of a vote that opens, if the bylaws leave dormant members out and there can be any."""
     view = ctx.view
-    if ctx.contract.version >= QUORUM_VOTING_VERSION and get_rule(view).is_out_of_quorum:
+    if VotingRules.of(ctx).dormant_out_of_quorum and get_rule(view).is_out_of_quorum:
         for _ in islice(ACTIVITY.scan_index(view, NOTICED), 1):
             DORMANT_LISTS.put(view, DORMANT_LISTS.key(number), DormantList(ctx.environment.time))
 

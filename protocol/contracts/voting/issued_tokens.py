@@ -16,7 +16,6 @@ from protocol.vm.tables import Table
 from protocol.vm.values import Uint32
 from protocol.vm.view import View
 
-ISSUED_VERSION: Final = 3
 CLERKS_MIN: Final = 2
 SIGNING_END_SECONDS: Final = TOKENS_END_SECONDS // 4
 """So long before a vote ends, its last token is signed: clerks who signed at the last moment could cast their

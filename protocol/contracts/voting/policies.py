@@ -14,7 +14,6 @@ from protocol.contracts.voting.deadlines import set_calendar
 from protocol.contracts.voting.dissent import RETENTIONS, set_retention
 from protocol.contracts.voting.errors import VotingError
 from protocol.contracts.voting.records import (
-    EXACT_VERSION,
     ID,
     POLICIES,
     AllowedMethod,
@@ -28,6 +27,7 @@ from protocol.contracts.voting.records import (
     get_policy,
     get_proposal,
 )
+from protocol.contracts.voting.rules import VotingRules
 from protocol.contracts.voting.secret_records import (
     SECRECIES,
     BallotKind,
@@ -148,7 +148,7 @@ def _check(ctx: Context, policy: PolicyTerms) -> None:
             fail(VotingError.POLICY, "voting.method", allowed.contract, allowed.method)
         if policy.weight == Weight.SHARES and all(field.kind is not CLASS for field in found.arguments):
             fail(VotingError.POLICY, "voting.share_class", allowed.contract, allowed.method)
-    _check_consensus(policy, EXACT_BYLAW if ctx.contract.version >= EXACT_VERSION else BYLAW)
+    _check_consensus(policy, EXACT_BYLAW if VotingRules.of(ctx).two_thirds_bylaws else BYLAW)
     if policy.notice > policy.discussion:
         fail(VotingError.POLICY, "voting.notice", policy.discussion, policy.notice)
     if policy.notice and policy.sponsors:

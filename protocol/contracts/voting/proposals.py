@@ -21,13 +21,12 @@ from protocol.contracts.voting.dissent import begin_leaving, carry_terms, freeze
 from protocol.contracts.voting.elections import CandidateId, ElectionTerms, open_election
 from protocol.contracts.voting.errors import VotingError
 from protocol.contracts.voting.hearings import check_hearing, keep_hearing
-from protocol.contracts.voting.issued_tokens import ISSUED, ISSUED_VERSION, Issued, have_clerks_failed
+from protocol.contracts.voting.issued_tokens import ISSUED, Issued, have_clerks_failed
 from protocol.contracts.voting.policies import may_call
 from protocol.contracts.voting.priorities import OPTIONS_MAX, Credits, OptionName, open_priorities
 from protocol.contracts.voting.records import (
     BY_PROPOSER,
     COUNTER,
-    EXACT_VERSION,
     FROZEN,
     ID,
     OPEN_PER_MEMBER_MAX,
@@ -63,6 +62,7 @@ from protocol.contracts.voting.repeat_proposals import (
     list_calls,
     move_calls,
 )
+from protocol.contracts.voting.rules import VotingRules
 from protocol.contracts.voting.secret_records import (
     POLLS,
     Poll,
@@ -94,8 +94,6 @@ RETRY_SECONDS: Final = 3_600
 AFTERWARDS_GAS: Final = 20_000
 """Kept back from a program that a job runs: how it ended is written, and the next try is scheduled."""
 NO_PROGRAM: Final = bytes(32)
-JOBS_VERSION: Final = 3
-"""From it on, a count continues in the next block, and a program that meets a pause uses up no try."""
 
 ProposedProgram: TypeAlias = Annotated[
     bytes, Data("program or nothing", 0, PROGRAM.high), "canonical bytes; empty: none"
@@ -307,7 +305,7 @@ def _propose(
     number = _add(ctx, proposal, policy, program)
     if secrecy is not None:
         POLLS.put(view, POLLS.key(number), Poll(secrecy.clerks))
-        if ctx.contract.version >= ISSUED_VERSION:
+        if VotingRules.of(ctx).counts_issued_tokens:
             ISSUED.put(view, ISSUED.key(number), Issued())
     freeze_terms(view, number, proposal_type)
     keep_calls(view, number, calls)
@@ -387,7 +385,7 @@ def _open(ctx: Context, number: int, proposal: Proposal, policy: Policy) -> None
     starts = int(ctx.environment.time) + policy.discussion
     ends = find_end(ctx, starts + policy.voting)
     opened = replace(proposal, state=ProposalState.OPEN, starts=starts, ends=ends, first_end=ends)
-    if ctx.contract.version >= EXACT_VERSION:
+    if VotingRules.of(ctx).exact_quorum:
         opened = rolls.begin_roll(ctx.view, policy, opened)
     put_proposal(ctx.view, number, opened)
     dormant_voters.begin_list(ctx, number)
@@ -561,7 +559,7 @@ def _run(ctx: Context, number: int, proposal: Proposal, policy: Policy) -> int:
         drop_calls(ctx, number, is_refused=False)
         ctx.emit(Changed(number, ProposalState.EXECUTED, time=0))
         return ProposalState.EXECUTED
-    is_paused = outcome.code == Code.PAUSED and ctx.contract.version >= JOBS_VERSION
+    is_paused = outcome.code == Code.PAUSED and VotingRules.of(ctx).waits_for_pauses
     tries = proposal.tries if is_paused else min(proposal.tries + 1, 255)
     put_proposal(view, number, replace(proposal, state=ProposalState.PASSED, tries=tries, code=outcome.code))
     ctx.emit(RunFailed(number, outcome.code, tries))
@@ -585,7 +583,7 @@ def _count_on(ctx: Context, number: int, proposal: Proposal) -> int:
 def _count_later(ctx: Context, instruction: Value, *, is_begun: bool) -> None:
     """Schedule the next run of a count, unless a member calls and it has its job already."""
     if ctx.environment.job is not None or not is_begun:
-        sched.schedule_continuation(ctx, ((), (instruction,)), from_version=JOBS_VERSION)
+        sched.schedule_continuation(ctx, ((), (instruction,)), at_once=VotingRules.of(ctx).continues_at_once)
 
 
 def _run_as_coop(ctx: Context, number: int, raw: bytes) -> Outcome:

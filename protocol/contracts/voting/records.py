@@ -17,8 +17,6 @@ from protocol.vm.values import Amount, AssetId, BlockHeight, Hash, Time, Uint8, 
 from protocol.vm.view import View
 
 ID: Final = ContractId(22)
-PRIVATE_VERSION: Final = 3
-"""From this version on, a refusal does not show the status of another member."""
 ADDRESS_OF: Final[Address] = compute_contract_address("voting")
 
 
@@ -305,8 +303,6 @@ SLOTS: Final = Table(
 COUNTER: Final = Table(ID, 14, "counter", (), Counter)
 DEPOSITS: Final = Table(ID, 15, "deposit", (uint_key("proposal", 32),), Deposit)
 
-EXACT_VERSION: Final = 2
-"""A vote that opens under it has a roll, and is decided by an exact threshold."""
 ROLLS: Final = Table(
     ID, 34, "roll", (uint_key("height", 40), uint_key("type", 8), uint_key("policy_version", 32)), Roll
 )

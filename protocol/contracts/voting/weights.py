@@ -13,7 +13,6 @@ from protocol.contracts.voting.records import (
     DELEGATORS_MAX,
     HEIGHT_LAST,
     ID,
-    PRIVATE_VERSION,
     SLOTS,
     Delegation,
     Policy,
@@ -24,6 +23,7 @@ from protocol.contracts.voting.records import (
     find_roll,
     get_policy,
 )
+from protocol.contracts.voting.rules import VotingRules
 from protocol.elections.decision import read_part
 from protocol.types import Address
 from protocol.vm.context import Context, fail
@@ -111,7 +111,7 @@ def delegate(ctx: Context, account: Address, type_: ProposalType, to: Address) -
     member, _ = get_by_account(view, account)
     other, record = get_by_account(view, to)
     if other == member or record.status != MemberStatus.ACTIVE:
-        shown = None if ctx.registry.by_id[ID].version >= PRIVATE_VERSION else record.status
+        shown = None if VotingRules.of(ctx).private_status else record.status
         fail(VotingError.NOT_ELIGIBLE, "voting.delegate", MemberStatus.ACTIVE, shown)
     if find_delegate(view, member, type_, HEIGHT_LAST) is not None:
         _leave(ctx, member, type_)

@@ -9,6 +9,7 @@ import pytest
 from protocol.contracts.lending.errors import LendingError
 from protocol.contracts.lending.product_records import Product
 from protocol.contracts.lending.records import RATE_MAX_PPM, Instalment
+from protocol.contracts.lending.rules import LendingRules
 from protocol.contracts.lending.terms import check_rate, compute_fee, compute_rate, make_rows
 from protocol.errors import CallFailed, Code
 from protocol.finance.annual_rate import RATE_MAX_PPM as ANNUAL_MAX_PPM
@@ -86,7 +87,7 @@ def check_loans(seed: int, count: int, version: int) -> Counter[str]:
     for _ in range(count):
         product, principal, wanted, start = draw(random)
         try:
-            rows = make_rows(product, principal, wanted, start, version)
+            rows = make_rows(product, principal, wanted, start, LendingRules.at(version))
         except CallFailed as failed:
             assert failed.code == Code.LIMIT and failed.reason is not None
             assert failed.reason.rule in ("schedule.last_instalment", "schedule.instalment_unit"), failed

@@ -29,6 +29,7 @@ from protocol.contracts.lending.pay_days import apply_loan_pay_day
 from protocol.contracts.lending.posting import open_book
 from protocol.contracts.lending.product_records import get_product, get_terms
 from protocol.contracts.lending.records import EntryKind, Loan, LoanStatus, get_loan
+from protocol.contracts.lending.rules import LendingRules
 from protocol.contracts.lending.terms import make_rows
 from protocol.contracts.members.records import MemberStatus, get_member
 from protocol.contracts.restrictions import CONTROLS_ID
@@ -206,8 +207,8 @@ def _open_book(at: StateAtTime, number: int, loan: Loan) -> Book | None:
     view = at.view
     if (stored := loans.STATES.get(view, loans.STATES.key(number))) is None:
         return None
-    product, version = get_product(view, loan.product), loans.get_next_version(view)
-    return open_book(view, number, loan, product, stored.state, at.today, version)
+    product, rules = get_product(view, loan.product), LendingRules.after(view)
+    return open_book(view, number, loan, product, stored.state, at.today, rules)
 
 
 def _appraise(call: Call, at: StateAtTime, number: int, loan: Loan) -> AppraisalForm | None:
@@ -230,7 +231,7 @@ def _show_terms(at: StateAtTime, loan: Loan) -> LoanTerms:
         product,
         period_unit=PeriodUnit(product.period_unit).name.lower(),
         is_for_members=is_for_members(at.view, product, get_member(at.view, loan.member)),
-        takes_reasons=at.registry.by_id[loans.ID].version >= loans.LIEN_VERSION,
+        takes_reasons=LendingRules.of(at.registry).override_reasons,
     )
 
 
@@ -238,9 +239,9 @@ def _show_schedule(at: StateAtTime, number: int, loan: Loan, book: Book | None) 
     if book is not None:
         return show_rows([book.row(n) for n in range(loan.rows)], at.today)
     with suppress(CallFailed):
-        version = loans.get_next_version(at.view)
+        rules = LendingRules.after(at.view)
         product = apply_loan_pay_day(at.view, number, get_terms(at.view, loan))
-        return show_rows(list(make_rows(product, loan.principal, loan.rows, at.today, version)), at.today)
+        return show_rows(list(make_rows(product, loan.principal, loan.rows, at.today, rules)), at.today)
     return []
 
 
@@ -310,9 +311,7 @@ def _list_actions(
     if book is not None and loan.status == LoanStatus.ACTIVE and is_on_committee:
         if loan.reschedules < loans.RESCHEDULES_MAX:
             yield "reschedule"
-        can_resolve = (
-            CONTROLS_ID in at.registry.by_id and at.registry.by_id[loans.ID].version >= loans.LIEN_VERSION
-        )
+        can_resolve = CONTROLS_ID in at.registry.by_id and LendingRules.of(at.registry).early_write_off
         if can_resolve and book.days_late() >= ENFORCE_DAYS_MIN:
             yield "write_off"
 

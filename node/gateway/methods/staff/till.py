@@ -34,13 +34,11 @@ from protocol.chain.transaction import decode_signed
 from protocol.contracts.assets import receipts
 from protocol.contracts.assets.receipts import ReceiptId, ReceiptState
 from protocol.contracts.assets.records import CASHIERS, CUSTODIANS
-from protocol.contracts.assets.records import ID as ASSETS_ID
-from protocol.contracts.assets.till_work import TILLS_VERSION
+from protocol.contracts.assets.rules import AssetsRules
 from protocol.contracts.ledger.accounts import account_key, get_account
 from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.members.records import find_by_account
 from protocol.contracts.teller.records import REVERSAL_DAYS_MAX, REVERSALS
-from protocol.contracts.versions import get_versions
 from protocol.types import Address
 from protocol.vm.view import View
 
@@ -212,7 +210,7 @@ async def get_counter(call: Call, params: CounterParams) -> Counter:
             custodians=list(map(call.name, custodians)),
             pending=list_cash(call, view, asset) if checks or serving.get(officer) else [],
             checks_tills=checks,
-            can_count=dict(get_versions(view)).get(ASSETS_ID, 1) >= TILLS_VERSION,
+            can_count=AssetsRules.after(view).till_counts,
             can_split=can_split(view),
         )
 

@@ -1,6 +1,6 @@
 // A member's shares.
 import { act } from '../act.js';
-import { hasVersion } from '../calls.js';
+import { hasMethod } from '../calls.js';
 import { askButton, numberField, signButton } from '../controls.js';
 import { h } from '../dom.js';
 import { dateOfDay, t } from '../i18n.js';
@@ -72,7 +72,7 @@ const waitingTransfer = (one) =>
   });
 
 export function view({ classes, holdings, requests, transfers, versions }) {
-  const canTransfer = hasVersion(versions, 'shares.request_transfer', 3);
+  const canTransfer = hasMethod(versions, 'shares.request_transfer');
   const countOf = (kind) => holdings?.find((one) => one.class === kind.class)?.count;
   const pending = [...(requests ?? []).map(waiting), ...(transfers ?? []).map(waitingTransfer)];
   return [

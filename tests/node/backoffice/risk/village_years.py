@@ -16,6 +16,7 @@ from protocol.builtins import NEWEST
 from protocol.chain.receipt import decode_receipt
 from protocol.contracts.lending.product_records import get_terms
 from protocol.contracts.lending.records import LoanStatus, get_loan
+from protocol.contracts.lending.rules import LendingRules
 from protocol.contracts.lending.terms import compute_rate, compute_terms_hash, make_rows
 from protocol.contracts.voting.records import Vote
 from protocol.money import compute_day, compute_midnight
@@ -109,7 +110,7 @@ class Village(SmallChain):
                 terms = get_terms(books.view, record)
             if record.status == LoanStatus.APPLIED:
                 self.do(approver, lending.approve(loan))
-        made = make_rows(terms, record.principal, rows, self.today, 2)
+        made = make_rows(terms, record.principal, rows, self.today, LendingRules.at(2))
         terms_hash = compute_terms_hash(loan, terms, record.principal, self.today, made)
         self.do(
             who, lending.accept(address, loan, terms_hash, compute_rate(terms, record.principal, made, 0))

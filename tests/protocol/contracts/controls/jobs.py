@@ -1,6 +1,6 @@
 """Everyday jobs in a staffed co-op, as its members and officers do them."""
 
-from protocol.contracts.lending.records import LIEN_VERSION
+from protocol.contracts.lending.rules import LendingRules
 from protocol.contracts.sched import JobState
 from tests.protocol.founded import DAY, DOC, c
 
@@ -25,7 +25,7 @@ def apply_for_loan(coop, borrower, shares=5):
 
 def give_reason(coop, approver, loan):
     """Record why the committee lends without the savings or security that the product asks for."""
-    if coop.running.by_name["lending"].version >= LIEN_VERSION:
+    if LendingRules.of(coop.running).override_reasons:
         coop.do(approver, c("lending.give_reason", loan, DOC))
 
 

@@ -1,0 +1,24 @@
+"""The rules in which the versions of `shares` differ."""
+
+from protocol.contracts.rule_sets import RuleSet, since
+
+
+class SharesRules(RuleSet, contract=23):
+    """The rules of one version of `shares`. In the newest version, all are true."""
+
+    cap_allows_one_share = since(
+        2, "The annual cap always allows at least one share to be redeemed, unless it is 0 %."
+    )
+    rounds_once = since(2, "After a loss, a redemption is rounded once on the total, not for each share.")
+    imports = since(2, "Shares can be imported from existing records.", method="take_over", for_members=False)
+
+    defers_failures = since(
+        3, "A redemption that cannot be processed is reported and tried again; those behind it go on."
+    )
+    transfers = since(
+        3,
+        "A member who is not in arrears can transfer shares to another member, if two directors approve.",
+        method="request_transfer",
+    )
+
+    TRANSITIONS = ((2, "Both changes also apply to pending requests."),)

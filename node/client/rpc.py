@@ -18,6 +18,7 @@ from node.common.failure import Exit, Failure, failure_of_rpc, slug_of
 from node.common.host_names import encode_host
 from node.common.i18n.message import Message, _
 from node.common.i18n.shared_messages import SENTENCE_ABOUT
+from node.common.proof_forms import KNOWN_FORMS, PROOF_FORMS_HEADER
 
 ANSWER_BYTES_MAX: Final = 64 * 1024 * 1024
 INTERNAL: Final = "rpc.internal"
@@ -90,7 +91,11 @@ class RpcClient:
         self._sign_in = sign_in
         self._is_signed_in = False
         self._ids = itertools.count(1)
-        self._headers = {"Content-Type": "application/json", "Accept-Language": language}
+        self._headers = {
+            "Content-Type": "application/json",
+            "Accept-Language": language,
+            PROOF_FORMS_HEADER: ", ".join(KNOWN_FORMS),
+        }
         if token:
             self._headers["Authorization"] = f"Bearer {token}"
 

@@ -86,6 +86,10 @@ class Config:
     gateway_proxies: tuple[str, ...] = _key(
         (), "addresses or networks, beside loopback, of proxies whose X-Forwarded-For is believed"
     )
+    gateway_require_proof_forms: bool = _key(
+        False,
+        "whether a program that names no proof forms is told to update instead of getting a private proof",
+    )
     gateway_tls_certificate: str = _key(
         "", "PEM file with a certificate and its chain: the gateway serves https too; none when empty"
     )

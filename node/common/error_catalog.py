@@ -310,6 +310,14 @@ _CHAIN: Final = (
         _("Ask for a later day, or ask another node."),
     ),
     Entry(
+        1009,
+        "chain.proof_form",
+        Retry.CHANGE,
+        _("Update your program to verify this answer."),
+        _("The proof has the form '{form}', which your program does not list among those that it knows."),
+        _("Install the current version of coop, or reload the page. If it is up to date, ask another node."),
+    ),
+    Entry(
         1010,
         "evidence.known",
         Retry.NEVER,

@@ -26,6 +26,7 @@ from typing import Final, TypeAlias
 from node.common.config import is_loopback
 from node.common.host_names import encode_host
 from node.common.i18n.message import Message, _
+from node.common.proof_forms import ASSUMED_FORMS
 from node.gateway.sign_in import SCHEME, Proof
 
 LOCAL_NAMES: Final = frozenset({"localhost", "127.0.0.1", "[::1]"})
@@ -59,6 +60,8 @@ class Caller:
     is_by_office: bool = False
     members_shown: set[int] | None = field(default=None, compare=False)
     """While an auditor reads by an engagement: whose rows the method has shown, for the access log."""
+    proof_forms: frozenset[str] = ASSUMED_FORMS
+    """The forms of state proofs that the caller can verify."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -122,6 +125,7 @@ class AccessPolicy:
         is_open: whether callers without a token may come from elsewhere.
         trusts_machine: whether programs of this machine need no token: on chains of development alone.
         proxies: where proxies are that may say where a caller is, besides this machine. They gain no trust.
+        requires_proof_forms: whether a caller that names no proof forms gets plain proofs only.
     """
 
     names: frozenset[str]
@@ -130,6 +134,7 @@ class AccessPolicy:
     is_open: bool = False
     trusts_machine: bool = False
     proxies: Networks = ()
+    requires_proof_forms: bool = False
 
 
 def judge(

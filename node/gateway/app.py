@@ -96,7 +96,14 @@ def load_access_policy(config: Config) -> AccessPolicy:
     names = {parse_origin(text).partition("://")[2] for text in config.gateway_names}
     names = {name_of(name) for name in names} | LOCAL_NAMES | {config.gateway_host.lower()}
     proxies = tuple(map(ip_network, config.gateway_proxies))
-    return AccessPolicy(frozenset(names), frozenset(origins), token, config.gateway_open, proxies=proxies)
+    return AccessPolicy(
+        frozenset(names),
+        frozenset(origins),
+        token,
+        config.gateway_open,
+        proxies=proxies,
+        requires_proof_forms=config.gateway_require_proof_forms,
+    )
 
 
 def wait_for_store(config: Config) -> Store:

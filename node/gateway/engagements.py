@@ -300,7 +300,9 @@ async def read_engaged(call: Call, reader: Address, method: Method[Call], params
     if engagement is None:
         raise _refuse(method.name, need, holding[-1])
     shown = set[int]()
-    trusted = replace(call, caller=Caller(Trust.TRUSTED, members_shown=shown))
+    trusted = replace(
+        call, caller=Caller(Trust.TRUSTED, members_shown=shown, proof_forms=call.caller.proof_forms)
+    )
     result = await method.run(trusted, params)
     if method.name.endswith("_getStatement"):
         if params.first > result.last_row + 1:  # its opening balance is that of a later day

@@ -30,6 +30,7 @@ from node.common.errors import OperationError
 from node.common.i18n.catalogue import choose_language, list_languages
 from node.common.ipc.messages import AskStatus, Status
 from node.common.log import get_logger
+from node.common.proof_forms import PROOF_FORMS_HEADER, parse_proof_forms
 from node.common.rpc_errors import RpcFailure, error_object, failure_of
 from node.gateway.access import (
     METRICS_CLOSED,
@@ -155,7 +156,7 @@ class Web:
                     CORSMiddleware,
                     allow_origins=sorted(self._policy.origins),
                     allow_methods=("GET", "POST"),
-                    allow_headers=("Authorization", "Last-Event-ID"),
+                    allow_headers=("Authorization", "Last-Event-ID", PROOF_FORMS_HEADER),
                     allow_private_network=True,
                 )
             ],
@@ -426,7 +427,7 @@ class Web:
         if isinstance(trust, Denied):
             return _denied(trust, _language_of(connection))
         if shown is None or trust is not Trust.MEMBER:
-            return Caller(trust)
+            return Caller(trust, proof_forms=self._read_proof_forms(connection))
         try:
             return self._sign_in(shown.partition(" ")[2], connection)
         except RpcFailure as failure:
@@ -454,7 +455,11 @@ class Web:
         check_place(proof, self._service.facts.genesis_hash, name_of(connection.headers["host"]))
         with self._service.store.view() as state:
             check_now(proof, View(state), int(time.time()))
-        return Caller(Trust.MEMBER, proof)
+        return Caller(Trust.MEMBER, proof, proof_forms=self._read_proof_forms(connection))
+
+    def _read_proof_forms(self, connection: HTTPConnection) -> frozenset[str]:
+        named = ",".join(connection.headers.getlist(PROOF_FORMS_HEADER))
+        return parse_proof_forms(named, is_required=self._policy.requires_proof_forms)
 
 
 async def _read_body(request: Request, limits: Limits, work: Work) -> bytes:

@@ -10,11 +10,13 @@ from typing import Final
 
 from node.common.i18n.message import _
 from node.common.ipc.messages import Prove, Proved
+from node.common.proof_forms import PLAIN, SALTED, WITHHELD
 from node.common.rpc_errors import RpcFailure
 from node.gateway.read_permissions import reads_everything
 from node.gateway.service import Call
 from protocol.contracts import privacy
-from protocol.merkle.salts import SECRET_PREFIX
+from protocol.merkle.proof import StateProof
+from protocol.merkle.salts import SALT_BYTES, SECRET_PREFIX
 from protocol.modules.bridge.first import PEERS, RECEIVED
 from protocol.vm.view import View
 
@@ -45,6 +47,21 @@ async def fetch_proof(call: Call, key: bytes) -> Proved:
     proved = await call.service.query(Prove(key))
     assert isinstance(proved, Proved)
     return proved
+
+
+def check_form(call: Call, proof: StateProof) -> str:
+    """Return the form of a proof that is about to be sent.
+
+    Raises:
+        RpcFailure: chain.proof_form, if the caller would take it for a forgery.
+    """
+    if not proof.siblings:
+        form = PLAIN if proof.page else WITHHELD
+    else:
+        form = PLAIN if any(proof.siblings[-1][:-SALT_BYTES]) else SALTED
+    if form not in call.caller.proof_forms:
+        raise RpcFailure("chain.proof_form", form=form)
+    return form
 
 
 def check_absence_provable(call: Call, key: bytes) -> None:

@@ -11,9 +11,11 @@ from typing import Any, Final
 import msgspec
 
 from node.client.verify.epochs import EpochChain, Seal, parse_hex, parse_proof
+from node.common.failure import Failure
 from node.common.i18n.message import _
 from node.common.i18n.translation import as_message
 from node.common.parsing import BadInput, decode_json, decode_text
+from node.common.proof_forms import KNOWN_FORMS
 from protocol import crypto
 from protocol.chain.block import Header
 from protocol.chain.certificate import Certificate
@@ -43,13 +45,14 @@ class Bundle(msgspec.Struct, frozen=True):
     job: "RunProof | None" = None
 
 
-class RunProof(msgspec.Struct, frozen=True):
+class RunProof(msgspec.Struct, frozen=True, omit_defaults=True):
     """What proves the run of a job: a state proof of the record that names the runs of its block."""
 
     runs: int
     value: str
     page: str
     siblings: list[str]
+    form: str | None = None
 
 
 class Proven(msgspec.Struct, frozen=True):
@@ -70,6 +73,20 @@ class Proven(msgspec.Struct, frozen=True):
     def signers(self) -> tuple[str, ...]:
         """List the operators who signed."""
         return tuple(self.record.validators[i].operator for i in self.certificate.signer_indexes())
+
+
+def check_form_known(form: object) -> None:
+    """Refuse a state proof that a later release made. One of an earlier release names no form.
+
+    Raises:
+        Failure: chain.proof_form.
+    """
+    if form is not None and form not in KNOWN_FORMS:
+        from node.common.error_catalog import by_slug
+
+        entry = by_slug("chain.proof_form")
+        why = entry.why(form=ascii(str(form)[:20])[1:-1])
+        raise Failure(entry.what, why, entry.fix, f"E{entry.number} {entry.slug}")
 
 
 def make_bundle(answer: dict[str, Any], transaction: str) -> Bundle:
@@ -163,6 +180,7 @@ def verify_bundle(bundle: Bundle, epochs: EpochChain) -> Proven:
 def _verify_run(header: Header, given: RunProof, receipt: bytes, path: ListProof) -> Receipt:
     from node.common.journal.job_proof import JobProof, verify_run
 
+    check_form_known(given.form)
     page = parse_hex(given.page, PAGE_BYTES_MAX)
     siblings = tuple(parse_hex(level, SIBLINGS_BYTES) for level in given.siblings)
     proof = JobProof(parse_hex(given.value, STATE_VALUE_BYTES_MAX), StateProof.from_value((page, siblings)))

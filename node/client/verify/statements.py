@@ -16,7 +16,7 @@ from node.client.exports.descriptions import SAVINGS_CLASSES
 from node.client.rows import decode_row
 from node.client.rpc import RpcClient
 from node.client.verify.epochs import EpochChain, Seal, parse_hex, parse_proof
-from node.client.verify.receipts import make_bundle, verify_bundle
+from node.client.verify.receipts import check_form_known, make_bundle, verify_bundle
 from node.common.failure import Exit, Failure
 from node.common.i18n.message import _
 from node.common.journal.model import Asset
@@ -177,7 +177,7 @@ def check_record_proof(
     """Check what a node shows of one record of the state; returns its bytes and who certified them.
 
     Raises:
-        Failure: the epochs do not follow from genesis.
+        Failure: the epochs do not follow from genesis, or the form of the proof is unknown.
         Rejected: BAD_PROOF, MALFORMED.
     """
     if proof is None:
@@ -185,6 +185,7 @@ def check_record_proof(
             Code.BAD_PROOF,
             _("the node sent no proof; its software may be too old"),
         )
+    check_form_known(proof.get("form"))
     epochs.follow(msgspec.convert(proof["seals"], list[Seal]))
     final = parse_proof(str(proof["header"]), str(proof["certificate"]))
     trust = epochs.check(final)

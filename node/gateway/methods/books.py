@@ -31,7 +31,7 @@ from node.gateway.read_permissions import find_viewer
 from node.gateway.redaction import find_own_part
 from node.gateway.schemas import Form, SealForm
 from node.gateway.service import Call
-from node.gateway.state_proofs import fetch_proof, would_expose_others
+from node.gateway.state_proofs import check_form, fetch_proof, would_expose_others
 from node.store.journal import find_first_whole_day, read_receipt
 from protocol.chain.receipt import decode_receipt
 from protocol.contracts.assets.records import ASSETS
@@ -117,6 +117,7 @@ class RecordProof(Form):
     header: str | None
     certificate: str | None
     seals: list[SealForm]
+    form: str
 
 
 class StatementForm(Form):
@@ -394,6 +395,7 @@ async def prove_record(call: Call, key: bytes, *, is_key_fixed: bool = False) ->
         to_hex(header.encode()),
         to_hex(certificate.encode()),
         seals,
+        check_form(call, proof),
     )
 
 

@@ -22,7 +22,7 @@ from node.gateway.schemas import (
     transaction_form,
 )
 from node.gateway.service import Call
-from node.gateway.state_proofs import check_absence_provable, fetch_proof
+from node.gateway.state_proofs import check_absence_provable, check_form, fetch_proof
 from node.store.verified_reads import VerifiedReader
 from protocol.chain.block import Header
 from protocol.chain.receipt import decode_receipt
@@ -80,6 +80,7 @@ class ProofForm(Form):
     siblings: list[str]
     header: HeaderForm | None
     certificate: CertificateForm | None
+    form: str
 
 
 class GenesisForm(Form):
@@ -166,6 +167,7 @@ async def get_proof(call: Call, params: ProofParams) -> ProofForm:
         [to_hex(level) for level in proved.proof.siblings],
         None if header is None else header_form(header),
         certificate,
+        check_form(call, proved.proof),
     )
 
 

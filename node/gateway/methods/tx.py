@@ -22,6 +22,7 @@ from node.gateway.read_permissions import find_viewer
 from node.gateway.redaction import find_own_part
 from node.gateway.schemas import Form, ReceiptForm, SealForm, TxForm, find_job, receipt_form, transaction_form
 from node.gateway.service import Call, check_verdict
+from node.gateway.state_proofs import check_form
 from node.store.verified_reads import Found, VerifiedReader
 from protocol import codec
 from protocol.addresses import format_tx_id, parse_tx_id
@@ -132,6 +133,7 @@ class RunProofForm(Form):
     value: str
     page: str
     siblings: list[str]
+    form: str
 
 
 class ReceiptBundle(Form):
@@ -256,14 +258,16 @@ async def get_receipt(call: Call, params: ReceiptParams) -> ReceiptBundle:
             to_hex(chain.certificate(header)[0].encode()),
             [to_hex(step) for step in prove_item(raws, at - JOB_INDEX_FIRST if found.is_job else at).path],
             [seal_form(chain.seal(number)) for number in range(1, header.epoch + 1)],
-            _run_proof(chain.run_proof(header), len(raws)) if found.is_job else None,
+            _run_proof(call, chain.run_proof(header), len(raws)) if found.is_job else None,
         )
 
 
-def _run_proof(data: bytes, runs: int) -> RunProofForm:
+def _run_proof(call: Call, data: bytes, runs: int) -> RunProofForm:
     proven = decode_job_proof(data)
     page, siblings = to_hex(proven.proof.page), [to_hex(level) for level in proven.proof.siblings]
-    return RunProofForm(runs, to_hex(HISTORY_KEY), to_hex(proven.value), page, siblings)
+    return RunProofForm(
+        runs, to_hex(HISTORY_KEY), to_hex(proven.value), page, siblings, check_form(call, proven.proof)
+    )
 
 
 async def list_for(call: Call, params: ListParams) -> TxPage:

@@ -59,16 +59,27 @@ def list_cautions(form: str) -> list[Message]:
     ]
 
 
-def save_export(path: Path, content: str | bytes) -> None:
-    """Write an export with the line ends that it has, for its owner alone to read.
+def choose_mark(form: str, *, bom: bool) -> str:
+    """Return what an export begins with: the byte order mark if --bom asks for it, and otherwise nothing.
 
-    A file named *.csv begins with a byte order mark unless it is plain ASCII, because Excel would otherwise
-    read it in the system's code page.
+    Raises:
+        BadInput: the format is not CSV.
+    """
+    if bom and form != "csv":
+        raise BadInput(
+            "cli.usage",
+            _("Nothing was exported."),
+            _("only CSV can begin with a byte order mark."),
+            _("choose the format csv, or omit --bom"),
+        )
+    return "\ufeff" if bom else ""
+
+
+def save_export(path: Path, content: str | bytes, mark: str = "") -> None:
+    """Write an export with the line ends that it has, for its owner alone to read.
 
     Raises:
         OperationError: export.disk.
     """
-    if isinstance(content, str) and path.suffix.lower() == ".csv" and not content.isascii():
-        content = "\ufeff" + content
     with disk_errors("export.disk", _("write the export")):
-        write_private(path, content.encode() if isinstance(content, str) else content)
+        write_private(path, (mark + content).encode() if isinstance(content, str) else content)

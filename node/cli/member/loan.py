@@ -10,7 +10,7 @@ from typing import Annotated, Any, Literal, TypeAlias
 
 from cyclopts import App, Parameter
 
-from node.cli.export_options import save_export
+from node.cli.export_options import choose_mark, save_export
 from node.cli.member import guarantees
 from node.cli.member import loan_output as told
 from node.cli.member.actions import act, act_and_show, show_receipt
@@ -342,6 +342,7 @@ def schedule(
     *,
     form: Annotated[Literal["text", "csv", "ics"], Parameter(name="--format")] = "text",
     file: Path | None = None,
+    bom: bool = False,
 ) -> None:
     """Show a loan's repayment schedule, or export it for a spreadsheet or calendar.
 
@@ -349,7 +350,9 @@ def schedule(
         loan: Loan number; see coop loan show.
         form: text, csv or ics (an RFC 5545 calendar of the unpaid instalments).
         file: File for the csv or ics output. Default: standard output.
+        bom: Begin the CSV with a byte order mark, which Excel needs to read it as UTF-8.
     """
+    mark = choose_mark(form, bom=bom)
     client, words = _open()
     kept, product = _fetch_loan(words, loan)
     answer, asset = client.call("lending_rows", loan=loan), words.asset()
@@ -365,7 +368,7 @@ def schedule(
         product["rowsMax"] if kept["reschedules"] else 0,
     )
     made = Schedule(chain, loan, asset.symbol, asset.decimals, rows, answer["height"], former)
-    text = format_csv(made) if form == "csv" else format_icalendar(made, words.now, words.tr)
+    text = mark + format_csv(made) if form == "csv" else format_icalendar(made, words.now, words.tr)
     if file is None:
         session.terminal.show({"form": form, "text": text}, text)
         return

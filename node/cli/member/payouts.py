@@ -5,6 +5,7 @@ from typing import Annotated, Any, Literal
 
 from cyclopts import App, Parameter
 
+from node.cli.export_options import choose_mark
 from node.cli.member.actions import act, describe_receipt, show_receipt
 from node.cli.member.actor import Actor, open_actor
 from node.cli.member.member_session import session, tr
@@ -150,6 +151,7 @@ def write(
     own_number: Annotated[str, Parameter(name="--from")] = "",
     bank: str = "",
     dry_run: bool = False,
+    bom: bool = False,
 ) -> None:
     """Record an approved batch as sent, and then write its file for the bank.
 
@@ -160,6 +162,7 @@ def write(
         version: Version of pain.001.
         own_number: The co-op's own account number, which pain.001 needs.
         bank: BIC or national code of the co-op's bank.
+        bom: Begin the CSV with a byte order mark, which Excel needs to read it as UTF-8.
         dry_run: Show what would happen, without signing or sending anything.
     """
     actor, number = open_actor(), read_number(batch, "B")
@@ -168,6 +171,7 @@ def write(
         raise Failure(NOTHING_SIGNED, why, _("name a new file"), "payout.file", Exit.USAGE)
     asked = {"batch": number, "format": format_, "version": version, "ownNumber": own_number, "ownBank": bank}
     file = actor.signer.call("payout_writeFile", **asked)
+    mark = choose_mark(file["name"].rpartition(".")[2], bom=bom)
     if is_repeat := file["content"] is not None:
         session.terminal.warn(
             tr("Warning: this batch was sent before. Upload the file only if the bank has not received it.")
@@ -180,7 +184,7 @@ def write(
     shown = {"file": str(out), "count": file["count"], "total": file["total"], "isRepeat": is_repeat}
     if dry_run:
         return session.terminal.show(shown, tr("Nothing was written."))
-    write_new(out, file["content"].encode())
+    write_new(out, (mark + file["content"]).encode())
     said = tr("Wrote {path}; pay-outs: {count}. Upload it to the bank once.", path=out, count=file["count"])
     session.terminal.show(shown, said)
 

@@ -2,6 +2,7 @@
 
 import time
 from base64 import b64decode
+from codecs import BOM_UTF8
 from functools import partial
 from pathlib import Path
 from typing import Any, Final
@@ -9,6 +10,7 @@ from typing import Any, Final
 from node.backoffice.payroll.months import format_month, parse_month
 from node.backoffice.payroll.progress import read_filed
 from node.backoffice.payroll.schedule_file import read_schedule
+from node.cli.export_options import choose_mark
 from node.cli.member.actions import act, show_receipt
 from node.cli.member.actor import Actor, open_actor
 from node.cli.member.member_session import session, tr
@@ -106,7 +108,7 @@ def status(employer: str = "", /) -> None:
 
 
 def write_list(
-    employer: str, month: str, /, *, out: Path, renew: bool = False, dry_run: bool = False
+    employer: str, month: str, /, *, out: Path, renew: bool = False, dry_run: bool = False, bom: bool = False
 ) -> None:
     """Make the deduction list of a month, unless it is on record already, and write it for the employer.
 
@@ -115,8 +117,11 @@ def write_list(
         month: As in 2027-03.
         out: The file to write: a workbook if its name ends in .xlsx, otherwise CSV.
         renew: Make the list again, from today's mandates and loans.
+        bom: Begin the CSV with a byte order mark, which Excel needs to read it as UTF-8.
         dry_run: Show what would happen, without signing or sending anything.
     """
+    kind = "xlsx" if out.suffix.lower() == ".xlsx" else "csv"
+    mark = choose_mark(kind, bom=bom).encode()
     actor, number = open_actor(), parse_month(month)
     found, made = _fetch(actor, employer, number)
     if made is None or renew:
@@ -135,9 +140,8 @@ def write_list(
         ]:
             break
         time.sleep(_POLL_SECONDS)
-    kind = "xlsx" if out.suffix.lower() == ".xlsx" else "csv"
     file = actor.client.call("payroll_exportList", employer=found["employer"], month=number, format=kind)
-    write_private(out, b64decode(file["content"]))
+    write_private(out, mark + b64decode(file["content"]).removeprefix(BOM_UTF8))
     found, made = _fetch(actor, employer, number)
     assert made is not None, "it has just been written"
     money = partial(actor.words.format_amount, asset_number=found["asset"])

@@ -11,7 +11,7 @@ from typing import Annotated, Any
 
 from cyclopts import Parameter
 
-from node.cli.export_options import list_cautions, parse_days, parse_format, save_export
+from node.cli.export_options import choose_mark, list_cautions, parse_days, parse_format, save_export
 from node.cli.member.actor import open_words
 from node.cli.member.formatting import name_of
 from node.cli.member.member_session import session, tr
@@ -89,6 +89,7 @@ def export_statement(
     to_day: str = "",
     out: Path | None = None,
     savings: int | None = None,
+    bom: bool = False,
 ) -> None:
     """Export your statement for other software, from entries verified on this machine.
 
@@ -99,25 +100,12 @@ def export_statement(
         to_day: Last day.
         out: File to write. Default: standard output.
         savings: Number of a savings account to use instead of your current account.
+        bom: Begin the CSV with a byte order mark, which Excel needs to read it as UTF-8.
     """
     from node.client.exports.formats import FORMS
 
     form = parse_format(form, [*FORMS, "xlsx"])
-    write: Callable[[AccountExport, ExportContext], str | bytes]
-    if form in FORMS:
-        write = FORMS[form]
-    elif out is None:
-        raise Failure(
-            _("Nothing was exported."),
-            _("a workbook cannot be shown on the screen."),
-            _("specify a file: --out statement.xlsx"),
-            "cli.usage",
-            Exit.USAGE,
-        )
-    else:
-        from node.client.exports.xlsx import write_account
-
-        write = write_account
+    mark, write = choose_mark(form, bom=bom), FORMS.get(form) or _load_workbook_writer(out)
     __, export, place = _prove(*_open_account(currency, savings, from_day, to_day))
     try:
         text = write(export, place)
@@ -133,13 +121,27 @@ def export_statement(
         session.terminal.note(tr(caution))
     if out is None:
         assert isinstance(text, str), "a workbook has its file"
-        session.terminal.show({"rows": rows, "text": text}, text)
+        session.terminal.show({"rows": rows, "text": mark + text}, mark + text)
         return
-    save_export(out, text)
+    save_export(out, text, mark)
     session.terminal.show(
         {"rows": rows, "file": str(out)},
         tr("{rows:,} entries written to {file}", rows=rows, file=out),
     )
+
+
+def _load_workbook_writer(out: Path | None) -> Callable[[AccountExport, ExportContext], str | bytes]:
+    if out is None:
+        raise Failure(
+            _("Nothing was exported."),
+            _("a workbook cannot be shown on the screen."),
+            _("specify a file: --out statement.xlsx"),
+            "cli.usage",
+            Exit.USAGE,
+        )
+    from node.client.exports.xlsx import write_account
+
+    return write_account
 
 
 def _open_account(

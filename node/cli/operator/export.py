@@ -10,7 +10,7 @@ from cyclopts import Parameter
 
 from node.backoffice.accounting.formats import REPORTS, Writer, Written
 from node.backoffice.accounting.source import Options, open_source, refuse
-from node.cli.export_options import list_cautions, parse_days, parse_format, save_export
+from node.cli.export_options import choose_mark, list_cautions, parse_days, parse_format, save_export
 from node.cli.operator.directory_vault import read_directory_names
 from node.cli.operator.import_options import RegistrarOptions, open_registrar
 from node.cli.operator.target_node import TargetNode, find_place
@@ -53,6 +53,7 @@ def export(
     names: bool = False,
     wallet: Path | None = None,
     key: Annotated[str | None, Parameter(name="--as")] = None,
+    bom: bool = False,
 ) -> None:
     """Export the journal or another accounting report to a file, from a stopped or running node.
 
@@ -74,13 +75,14 @@ def export(
         names: Show members by name, from this node's member directory, or else the register on this machine.
         wallet: Directory of your keys, as used by `coop`. Default: the founder's, or else COOP_HOME.
         key: Name of the registrar's key, if there are several keys.
+        bom: Begin the CSV with a byte order mark, which Excel needs to read it as UTF-8.
     """
     place = find_place()
     config = place.configs[0]
     choose_vocabulary(config.chinese_words)
     find_name = _choose_names(place, RegistrarOptions(wallet, key)) if names else None
     options = Options(config.home, currency, find_name, account, plan, budget, settings, year, post_closing)
-    export_books(config.store_path, form, out, from_day, to_day, report, options)
+    export_books(config.store_path, form, out, from_day, to_day, report, options, bom=bom)
 
 
 def export_books(
@@ -91,23 +93,26 @@ def export_books(
     to_day: str,
     report: str = "",
     options: Options = _NO_OPTIONS,
+    *,
+    bom: bool = False,
 ) -> None:
     """Write a report to a file.
 
     Raises:
         OperationError: what was asked cannot be read or told; those of the store and of the file.
     """
+    form = parse_format(form, REPORTS[_parse_report(report)])
+    mark = choose_mark(form, bom=bom)
     with closing(Store.open(store_path, readonly=True)) as store:
         first_day = find_first_whole_day(store)
         content, rows = write_books(store, form, from_day, to_day, report, options)
-    save_export(out, content)
+    save_export(out, content, mark)
     if report:
         lines = [tr("{rows:,} entries written to {file}", "export", rows=rows, file=out)]
     else:
         lines = [tr("{rows:,} entries written to {file}", "export: export books", rows=rows, file=out)]
     if first_day:
         lines.append(tr("This node has the books from {day} onwards.", day=first_day))
-    form = parse_format(form, REPORTS[_parse_report(report)])
     lines += map(tr, list_cautions(form))
     if form == "saft" and options.settings is None:
         lines.append(

@@ -5,7 +5,9 @@ import stat
 
 import pytest
 
-from node.cli.export_options import save_export
+from node.cli.export_options import choose_mark, save_export
+from tests.node.backoffice.notifier.conftest import type_coopd
+from tests.node.cli.operator.test_backup_directory import bare_town, directory_coop, town  # noqa: F401
 
 
 @pytest.mark.parametrize("exists", [False, True])
@@ -27,14 +29,21 @@ def test_an_export_can_be_written_into_a_pipe(tmp_path):
         assert pipe.read() == b"a,b"
 
 
-@pytest.mark.parametrize(
-    ("name", "text", "encoding"),
-    [
-        ("a.csv", "种子,1\r\n", "utf-8-sig"),
-        ("a.csv", "seeds,1\r\n", "ascii"),
-        ("a.txt", "种子,1\r\n", "utf-8"),
-    ],
-)
-def test_a_csv_file_that_excel_would_garble_has_a_byte_order_mark(tmp_path, name, text, encoding):
-    save_export(tmp_path / name, text)
-    assert (tmp_path / name).read_bytes() == text.encode(encoding)
+@pytest.mark.parametrize("text", ["café,种子\r\n", "seeds,1\r\n"])
+@pytest.mark.parametrize(("bom", "encoding"), [(False, "utf-8"), (True, "utf-8-sig")])
+def test_the_byte_order_mark_depends_on_the_option_alone(tmp_path, text, bom, encoding):
+    save_export(tmp_path / "a.csv", text, choose_mark("csv", bom=bom))
+    assert (tmp_path / "a.csv").read_bytes() == text.encode(encoding)
+
+
+def test_both_programs_export_a_memo_with_an_accent_without_the_mark(town):  # noqa: F811
+    town.ok("m0", f"--yes pay {town.address('m1')} 25 --memo café")
+    out = town.folder / "a.csv"
+    for run in (lambda line: town.run("m0", line), lambda line: type_coopd(town.folder, *line.split())):
+        assert not run(f"export csv --out {out}").code
+        plain = out.read_bytes()
+        assert plain.startswith((b"sequence,", b"date,")) and "café".encode() in plain
+        assert not run(f"export csv --out {out} --bom").code
+        assert "omit --bom" in run(f"export xlsx --out {out} --bom").text
+        assert out.read_bytes() == b"\xef\xbb\xbf" + plain
+    assert town.ok("m0", "export csv --bom").startswith("\ufeffsequence,")

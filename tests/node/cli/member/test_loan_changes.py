@@ -28,6 +28,7 @@ def test_an_early_instalment_waits_and_a_prepayment_is_asked_for(lender: Town) -
     (loan,) = lender.json("m4", "loan show")
     assert (loan["advance"], loan["principalOut"], loan["canPrepay"]) == ("106000", "900000", True)
     assert "2026-07-25" in lender.ok("m4", "loan schedule 1 --format csv")
+    assert lender.ok("m4", "loan schedule 1 --format csv --bom").startswith("\ufeff")
     assert ":20260725" in lender.ok("m4", "loan schedule 1 --format ics")
 
 

@@ -51,6 +51,7 @@ def approve_two(town):
 
 def test_from_the_request_to_the_statement(town, tmp_path):
     approve_two(town)
+    assert "omit --bom" in refused(town, "m6", f"{WRITE} a.xml --bom")
     assert "own account number" in refused(town, "m6", "--yes bank payout write 1 --out a.xml")
     assert "not one that the board has linked" in refused(
         town, "m6", f"--yes bank payout write 1 --from {IBAN} --out a"
@@ -69,6 +70,8 @@ def test_from_the_request_to_the_statement(town, tmp_path):
     assert (tmp_path / "b.xml").read_bytes() == written
     town.ok("m6", f"{WRITE} c.csv --format csv")
     assert "RF60P0000002,'=王小明,00112233,68,300.00" in (tmp_path / "c.csv").read_text(encoding="utf-8")
+    town.ok("m6", f"{WRITE} marked.csv --format csv --bom")
+    assert (tmp_path / "marked.csv").read_bytes() == b"\xef\xbb\xbf" + (tmp_path / "c.csv").read_bytes()
 
     import_rows(town.coop, [row(town.coop, -700_00, to_batch(1))])
     assert [one["state"] for one in town.json("m4", "withdraw")] == ["paid"]

@@ -216,3 +216,10 @@ def test_the_manual_shows_what_the_commands_print(listed):
     go_to(town.coop, FIRST["day"])
     post_statement(town, PAYROLL / FIRST["file"])
     assert town.ok(CLERK, status[0]).strip() == status[1].strip()
+
+
+def test_a_name_with_an_accent_adds_no_byte_order_mark(listed, monkeypatch):
+    monkeypatch.setattr("node.gateway.methods.staff.payroll.format_table", lambda table: "name\r\nZoé\r\n")
+    for option, encoding in (("", "utf-8"), ("--bom", "utf-8-sig")):
+        listed.ok(CLERK, f"payroll list 1 2027-03 --out list.csv {option}")
+        assert Path("list.csv").read_bytes() == "name\r\nZoé\r\n".encode(encoding)

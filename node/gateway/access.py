@@ -7,7 +7,7 @@ Rules:
        adds no header, strangers look like programs of this machine. Only a chain of development, whose keys
        are public, trusts its machine.
     4. Who shows no token is anonymous, with smaller limits, or a member with a proof (`sign_in.py`; whether
-       it holds is not judged here). What either may read is in `read_permissions.py`. Who is seen to come
+       it holds is not judged here). What either may read is in `permissions/`. Who is seen to come
        from elsewhere needs the token, unless the operator has opened the gateway. 5. What changes anything is
        a POST of JSON; nothing has an effect by GET.
 

@@ -11,7 +11,7 @@ height. They begin in their order, in turns with other bodies; what they wait fo
 from collections.abc import Awaitable, Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from enum import Enum
-from typing import Any, Final, Generic, TypeVar
+from typing import TYPE_CHECKING, Any, Final, Generic, TypeVar
 
 import msgspec
 
@@ -21,6 +21,9 @@ from node.common.rpc_errors import RpcFailure, error_object, failure_of
 from node.gateway.json_text import BadJson, count_values, parse_json, write_json
 from node.gateway.request_resources import Work
 from protocol.errors import Rejected, VersionsMissing
+
+if TYPE_CHECKING:
+    from node.gateway.method_access import Access
 
 ID_CHARS_MAX: Final = 128
 METHOD_CHARS_MAX: Final = 64
@@ -100,6 +103,7 @@ class Method(Generic[C]):
         result: a type that msgspec can describe, for the OpenRPC document.
         errors: slugs it may refuse with, beside those that every method shares.
         param_texts: what params mean, where `param_texts.py` does not say it.
+        access: who may call it; `permissions/guard.py` enforces that.
     """
 
     name: str
@@ -110,6 +114,7 @@ class Method(Generic[C]):
     errors: tuple[str, ...] = ()
     scope: Scope = Scope.READ
     param_texts: Mapping[str, str] = field(default_factory=dict)
+    access: "Access" = field(kw_only=True)
 
 
 class Dispatcher(Generic[C]):

@@ -52,8 +52,8 @@ from node.gateway.notice_link_page import ROUTE, answer_link
 from node.gateway.openrpc import describe_for_generators
 from node.gateway.page_files import load_page
 from node.gateway.pages import PATHS, Pages, takes
+from node.gateway.permissions.callers import check_topic
 from node.gateway.quotas import Places
-from node.gateway.read_permissions import check_topic
 from node.gateway.request_resources import ActiveRequest, Work
 from node.gateway.service import Call, Service
 from node.gateway.sign_in import SCHEME, check_now, check_place, parse_proof

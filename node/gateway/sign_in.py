@@ -5,7 +5,7 @@ proof = [[genesis hash, host name, address, public key, expiry in seconds], sign
 It is bound to one chain, one gateway and a time, so that a gateway that was shown it cannot use it
 at another; no gateway keeps a session.
 Its digest has a domain of its own: it is never a transaction or a vote. It travels as
-`Authorization: Member <base64url>`. What a member may read with it is in `read_permissions.py`.
+`Authorization: Member <base64url>`. What a member may read with it is in `permissions/`.
 
 *Source*: docs/internals/ledger.md#privacy.
 """

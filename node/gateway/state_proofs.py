@@ -12,7 +12,7 @@ from node.common.i18n.message import _
 from node.common.ipc.messages import Prove, Proved
 from node.common.proof_forms import PLAIN, SALTED, WITHHELD
 from node.common.rpc_errors import RpcFailure
-from node.gateway.read_permissions import reads_everything
+from node.gateway.permissions.callers import reads_everything
 from node.gateway.service import Call
 from protocol.contracts import privacy
 from protocol.merkle.proof import StateProof

@@ -22,7 +22,8 @@ from node.gateway.access import Caller
 from node.gateway.dispatch import Dispatcher, Limits, Method
 from node.gateway.events import SUBSCRIPTIONS_MAX, Cursor, Reading, Topic, parse_cursor, parse_topic
 from node.gateway.methods.subscribe import SOCKET_METHODS, SignInParams, SubscribeParams, UnsubscribeParams
-from node.gateway.read_permissions import check_topic, guard
+from node.gateway.permissions.callers import check_topic
+from node.gateway.permissions.guard import guard
 from node.gateway.request_resources import ActiveRequest, Work
 from node.gateway.service import Call, Service
 

@@ -10,6 +10,7 @@ from node.client.json_values import parse_network_address, to_hex
 from node.gateway.dispatch import Method, NoParams
 from node.gateway.methods.due import open_moment
 from node.gateway.methods.param_types import AddressParam, Params
+from node.gateway.permissions.common import MEMBERS_AND_OFFICERS, OWN_ADDRESS
 from node.gateway.schemas import Form
 from node.gateway.service import Call
 from protocol.chain.receipt import decode_receipt
@@ -164,12 +165,18 @@ METHODS: tuple[Method[Any], ...] = (
         ApprovalPage,
         "What waits for approval, as far as an account may see it.",
         list_approvals,
+        access=OWN_ADDRESS,
         param_texts={
             "item": "name of one item, such as 12 or payment-3",
             "skip": "how many items to leave out",
         },
     ),
     Method(
-        "approvals_listOfficers", NoParams, NamedOfficers, "The officers, with member numbers.", list_officers
+        "approvals_listOfficers",
+        NoParams,
+        NamedOfficers,
+        "The officers, with member numbers.",
+        list_officers,
+        access=MEMBERS_AND_OFFICERS,
     ),
 )

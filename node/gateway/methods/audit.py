@@ -16,10 +16,13 @@ from node.client.module_versions import list_newest
 from node.common.journal.model import ExportContext
 from node.common.rpc_errors import error_object, failure_of_receipt
 from node.gateway.dispatch import Method
+from node.gateway.method_access import Access
 from node.gateway.methods.modules import GatewayBooks
 from node.gateway.methods.param_types import Params, TxIdParam
 from node.gateway.methods.tx import find_done, parse_id
-from node.gateway.read_permissions import find_viewer
+from node.gateway.permissions import engagements, owners
+from node.gateway.permissions.callers import find_viewer
+from node.gateway.permissions.offices import ACCOUNTING
 from node.gateway.redaction import LegForm, find_own_part, list_legs
 from node.gateway.schemas import (
     CallForm,
@@ -268,5 +271,11 @@ METHODS: tuple[Method[Any], ...] = (
         "What happened, by whose authority, by which rules, and which money moved.",
         explain,
         ("tx.unknown", "chain.damaged"),
+        access=Access(
+            owner=owners.TRANSACTION,
+            offices=ACCOUNTING,
+            auditor=engagements.TRANSACTION,
+            if_books_public=True,
+        ),
     ),
 )

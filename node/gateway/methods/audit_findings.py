@@ -23,9 +23,12 @@ from node.common.rpc_errors import RpcFailure
 from node.gateway.access import Trust
 from node.gateway.directory_access import find_description, find_item
 from node.gateway.dispatch import Method, Scope
-from node.gateway.engagements import list_engagements
+from node.gateway.method_access import Access
 from node.gateway.methods.param_types import AddressParam, Hex, Number, Params
-from node.gateway.office_reads import check_key
+from node.gateway.permissions import owners
+from node.gateway.permissions.common import OWN_ADDRESS
+from node.gateway.permissions.engagements import list_engagements
+from node.gateway.permissions.office_reads import check_key
 from node.gateway.schemas import Form
 from node.gateway.service import Call
 from node.gateway.sign_in import check_now
@@ -272,7 +275,12 @@ def write_finding(call: Call, number: int, row: Finding) -> FindingForm:
 _ERRORS: Final = ("audit.no_finding", "reader.no_log")
 METHODS: tuple[Method[Any], ...] = (
     Method(
-        "audit_listFindings", FindingsParams, Findings, "Findings that concern an account.", list_findings
+        "audit_listFindings",
+        FindingsParams,
+        Findings,
+        "Findings that concern an account.",
+        list_findings,
+        access=OWN_ADDRESS,
     ),
     Method(
         "audit_getFinding",
@@ -281,6 +289,7 @@ METHODS: tuple[Method[Any], ...] = (
         "A finding with its sealed words.",
         get_finding,
         (*_ERRORS, "staff.needs_passkey"),
+        access=OWN_ADDRESS,
     ),
     Method(
         "audit_putEnvelope",
@@ -295,5 +304,6 @@ METHODS: tuple[Method[Any], ...] = (
             "digest": "of the words, as the finding has it",
             "envelope": "sealed",
         },
+        access=Access(owner=owners.ADDRESS),
     ),
 )

@@ -6,8 +6,12 @@ from typing import Any
 from node.backoffice.bank.status import AccountStatus, list_statuses
 from node.client.json_values import choice_json, record_json
 from node.gateway.dispatch import Method
+from node.gateway.method_access import Access
 from node.gateway.methods.books import RecordProof, prove_record
 from node.gateway.methods.param_types import AddressParam, Params
+from node.gateway.permissions import owners
+from node.gateway.permissions.common import MEMBERS_AND_OFFICERS
+from node.gateway.permissions.offices import BOOKKEEPER, STAFF
 from node.gateway.schemas import Form
 from node.gateway.service import Call
 from protocol.contracts.bank.records import ACCOUNTS, RECONCILIATIONS, AccountKind
@@ -126,6 +130,7 @@ METHODS: tuple[Method[Any], ...] = (
         list[ReconciledAccount],
         "For a member: the newest reconciliation of each linked bank account.",
         get_status,
+        access=MEMBERS_AND_OFFICERS,
         param_texts={"prove": "also prove each reconciliation and account"},
     ),
     Method(
@@ -135,5 +140,6 @@ METHODS: tuple[Method[Any], ...] = (
         "The payment references of a member, and the accounts that take payments.",
         get_references,
         ("members.unknown_member",),
+        access=Access(owner=owners.ADDRESS, offices=(BOOKKEEPER, *STAFF), if_books_public=True),
     ),
 )

@@ -24,10 +24,13 @@ from node.common.journal.postings import AccountRecord, Posting, decode_posting,
 from node.common.rpc_errors import RpcFailure
 from node.gateway.dispatch import Method
 from node.gateway.labels import label_posting
+from node.gateway.method_access import Access
 from node.gateway.methods.chain import find_header
 from node.gateway.methods.epochs import seal_form
 from node.gateway.methods.param_types import AddressParam, At, Limit, Params
-from node.gateway.read_permissions import find_viewer
+from node.gateway.permissions import engagements, owners
+from node.gateway.permissions.callers import find_viewer
+from node.gateway.permissions.offices import STAFF
 from node.gateway.redaction import find_own_part
 from node.gateway.schemas import Form, SealForm
 from node.gateway.service import Call
@@ -407,6 +410,9 @@ METHODS: tuple[Method[Any], ...] = (
         "Postings of an account with their running balance; one proof proves all of them.",
         get_statement,
         ("chain.height_unavailable", "chain.pruned"),
+        access=Access(
+            owner=owners.ADDRESS, offices=STAFF, auditor=engagements.STATEMENT, if_books_public=True
+        ),
     ),
     Method(
         "audit_export",
@@ -415,5 +421,6 @@ METHODS: tuple[Method[Any], ...] = (
         "Postings of an account as CSV, camt.053, beancount or OFX.",
         export,
         ("rpc.too_large", "chain.pruned"),
+        access=Access(owner=owners.ADDRESS, offices=STAFF, auditor=engagements.EXPORT, if_books_public=True),
     ),
 )

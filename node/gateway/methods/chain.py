@@ -1,12 +1,15 @@
 """The chain itself: blocks, headers, certificates, validators, genesis, and proofs of single state keys."""
 
-from typing import Any
+from typing import Any, Final
 
 from node.client.json_values import from_hex, to_hex
 from node.common.i18n.message import _
 from node.common.rpc_errors import RpcFailure
 from node.gateway.dispatch import Method, NoParams
+from node.gateway.method_access import Access, PublicCase
 from node.gateway.methods.param_types import At, BlockRef, HeightParam, Hex, Params
+from node.gateway.permissions import owners
+from node.gateway.permissions.common import PUBLIC, WHOLE_LEDGER
 from node.gateway.schemas import (
     BlockForm,
     CertificateForm,
@@ -27,6 +30,7 @@ from node.store.verified_reads import VerifiedReader
 from protocol.chain.block import Header
 from protocol.chain.receipt import decode_receipt
 from protocol.chain.transaction import decode_signed
+from protocol.modules.bridge.first import RECEIVED
 from protocol.params import STATE_KEY_BYTES_MAX
 
 HEADERS_MAX = 200
@@ -207,10 +211,32 @@ def check_kept(call: Call, height: int) -> None:
 
 
 _NO_HEIGHT = ("chain.height_unavailable", "chain.pruned", "chain.damaged")
+_OF_RECEIVED_PAYMENT: Final = PublicCase(
+    "anyone, for the receipt of another co-op's payment",
+    lambda params: params.key.lower().startswith(to_hex(RECEIVED.table.prefix)),
+)
+"""That record has the time of the payment and nothing else. The other co-op needs it for refunds."""
+
 METHODS: tuple[Method[Any], ...] = (
-    Method("chain_getBlock", BlockParams, BlockForm, "A block and its certificate.", get_block, _NO_HEIGHT),
-    Method("chain_getHeader", HeaderParams, HeaderForm, "A header.", get_header, _NO_HEIGHT),
-    Method("chain_getBlocks", RangeParams, list[HeaderForm], "Headers of a range.", get_blocks, _NO_HEIGHT),
+    Method(
+        "chain_getBlock",
+        BlockParams,
+        BlockForm,
+        "A block and its certificate.",
+        get_block,
+        _NO_HEIGHT,
+        access=WHOLE_LEDGER,
+    ),
+    Method("chain_getHeader", HeaderParams, HeaderForm, "A header.", get_header, _NO_HEIGHT, access=PUBLIC),
+    Method(
+        "chain_getBlocks",
+        RangeParams,
+        list[HeaderForm],
+        "Headers of a range.",
+        get_blocks,
+        _NO_HEIGHT,
+        access=PUBLIC,
+    ),
     Method(
         "chain_getCertificate",
         HeightOnly,
@@ -218,6 +244,7 @@ METHODS: tuple[Method[Any], ...] = (
         "Who signed a height.",
         get_certificate,
         _NO_HEIGHT,
+        access=PUBLIC,
     ),
     Method(
         "chain_getValidators",
@@ -226,8 +253,9 @@ METHODS: tuple[Method[Any], ...] = (
         "Who certifies, by which rule.",
         get_validators,
         _NO_HEIGHT,
+        access=PUBLIC,
     ),
-    Method("chain_getGenesis", NoParams, GenesisForm, "The founding document.", get_genesis),
+    Method("chain_getGenesis", NoParams, GenesisForm, "The founding document.", get_genesis, access=PUBLIC),
     Method(
         "proof_get",
         ProofParams,
@@ -235,5 +263,6 @@ METHODS: tuple[Method[Any], ...] = (
         "What a state key holds, with its proof.",
         get_proof,
         (*_NO_HEIGHT, "rpc.not_allowed"),
+        access=Access(public_case=_OF_RECEIVED_PAYMENT, owner=owners.STATE_KEY, if_books_public=True),
     ),
 )

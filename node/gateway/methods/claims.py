@@ -8,8 +8,11 @@ from node.client.json_values import from_hex, parse_network_address, to_hex
 from node.common.i18n.message import _
 from node.common.rpc_errors import RpcFailure
 from node.gateway.dispatch import Method, Scope
+from node.gateway.method_access import Access
 from node.gateway.methods.param_types import AddressParam, Hex, Number, Params
 from node.gateway.pending_items import Offer
+from node.gateway.permissions import owners
+from node.gateway.permissions.common import PUBLIC
 from node.gateway.schemas import Form
 from node.gateway.service import Call
 from node.wallet.activation import (
@@ -208,6 +211,7 @@ METHODS: tuple[Method[Any], ...] = (
         "The account of a letter, and who can complete its claim.",
         prepare,
         _REFUSALS,
+        access=PUBLIC,
     ),
     Method(
         "claim_offer",
@@ -217,6 +221,14 @@ METHODS: tuple[Method[Any], ...] = (
         offer,
         (*_REFUSALS, "claim.malformed", "claim.full", "claim.estate"),
         Scope.SUBMIT,
+        access=PUBLIC,
     ),
-    Method("claim_list", OfficerParams, ClaimList, "Activations that wait for a teller.", list_claims),
+    Method(
+        "claim_list",
+        OfficerParams,
+        ClaimList,
+        "Activations that wait for a teller.",
+        list_claims,
+        access=Access(owner=owners.account_in("officer"), if_books_public=True),
+    ),
 )

@@ -12,8 +12,11 @@ from node.common.parsing import BadInput
 from node.common.rpc_errors import RpcFailure
 from node.gateway.directory_access import UNAVAILABLE, open_files
 from node.gateway.dispatch import Method, NoParams
+from node.gateway.method_access import Access, Log
 from node.gateway.methods.param_types import AddressParam, Params
-from node.gateway.office_reads import log_reading
+from node.gateway.permissions import owners
+from node.gateway.permissions.office_reads import log_reading
+from node.gateway.permissions.offices import ACCOUNTING
 from node.gateway.schemas import Form
 from node.gateway.service import Call
 from protocol.contracts.assets.records import get_asset
@@ -199,6 +202,7 @@ METHODS: tuple[Method[Any], ...] = (
         "For a connector: its account, the pay-outs that it may send or has sent, and members' prompts.",
         get_work,
         ("connector.not_appointed", "reader.no_log"),
+        access=Access(owner=owners.ADDRESS),
         param_texts={
             "name": "of the linked account",
             "takesPrompts": "hand out the waiting prompts, each of them once",
@@ -210,6 +214,7 @@ METHODS: tuple[Method[Any], ...] = (
         list[ConnectorForm],
         "The connector of each linked account, and the entries that wait for a treasurer.",
         list_connectors,
+        access=Access(offices=ACCOUNTING, log=Log.NEVER, if_books_public=True),
     ),
     Method(
         "bank_requestPrompt",
@@ -218,6 +223,7 @@ METHODS: tuple[Method[Any], ...] = (
         "Have M-Pesa ask for a payment on the member's own phone.",
         request_prompt,
         ("prompt.no_connector", "prompt.too_soon", "prompt.no_phone", "prompt.reference", *UNAVAILABLE),
+        access=Access(owner=owners.ADDRESS),
         param_texts={
             "shillings": "the amount, in whole shillings",
             "reference": "one of the member's payment references; empty: the member's own",

@@ -1,6 +1,6 @@
 """Queries of the contracts, one method each, derived from their schemas: `assets_asset` ...
 
-A query that is added to a contract appears in JSON-RPC by itself.
+A new query appears in JSON-RPC once `permissions/queries.py` says who may ask it.
 """
 
 from collections.abc import Awaitable, Callable
@@ -11,6 +11,7 @@ import msgspec
 from node.client.json_values import camel, kind_json, kind_schema, kind_value
 from node.gateway.dispatch import Method
 from node.gateway.methods.param_types import At, Read
+from node.gateway.permissions.queries import get_query_access
 from node.gateway.service import Call
 from node.store.query_journals import StoredJournal
 from protocol.codec import Value
@@ -55,7 +56,8 @@ def _method(contract: Contract, query: Query) -> Method[Any]:
     texts = {camel(field.name): field.doc for field in query.arguments}
     if isinstance(contract, Module):
         texts = {camel(f.name): f.doc or _explain_param(f) for f in query.arguments}
-    return Method(name, params, Read, query.doc, _runner(contract, query), param_texts=texts)
+    access = get_query_access(contract, query)
+    return Method(name, params, Read, query.doc, _runner(contract, query), access=access, param_texts=texts)
 
 
 def _explain_param(field: Field) -> str:

@@ -12,7 +12,10 @@ from node.client.json_values import to_hex
 from node.common.amounts import format_amount
 from node.common.i18n.message import Translator
 from node.gateway.dispatch import Method
+from node.gateway.method_access import Access, Log
 from node.gateway.methods.param_types import Number, Params
+from node.gateway.permissions.common import MEMBERS_AND_OFFICERS
+from node.gateway.permissions.offices import SUPERVISORS
 from node.gateway.redaction import Parties, list_legs
 from node.gateway.schemas import EventForm, Form, event_form
 from node.gateway.service import Call
@@ -192,6 +195,7 @@ METHODS: tuple[Method[Any], ...] = (
         PowersForm,
         "What each office can do alone, and the waived controls.",
         get_powers,
+        access=MEMBERS_AND_OFFICERS,
     ),
     Method(
         "controls_listExceptions",
@@ -199,6 +203,7 @@ METHODS: tuple[Method[Any], ...] = (
         ExceptionPage,
         "The exceptions of a month, for supervisors.",
         list_exceptions,
+        access=Access(offices=(SUPERVISORS,), log=Log.NEVER, if_books_public=True),
         param_texts={"year": "calendar year", "month": "1 to 12", "skip": "how many items to leave out"},
     ),
 )

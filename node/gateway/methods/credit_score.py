@@ -7,7 +7,10 @@ What the numbers mean in words is the client's (`node/cli/member/credit.py`); ho
 from typing import Any
 
 from node.gateway.dispatch import Method
+from node.gateway.method_access import Access
 from node.gateway.methods.param_types import AddressParam, At, Params
+from node.gateway.permissions import owners
+from node.gateway.permissions.offices import LENDING
 from node.gateway.schemas import Form
 from node.gateway.service import Call
 from protocol.contracts.credit.api import collect_facts
@@ -73,5 +76,6 @@ METHODS: tuple[Method[Any], ...] = (
         "The score of a member, and what each part of it comes from.",
         get_credit,
         ("members.unknown_member", "chain.pruned"),
+        access=Access(owner=owners.ADDRESS, offices=LENDING, if_books_public=True),
     ),
 )

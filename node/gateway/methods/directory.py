@@ -16,8 +16,12 @@ from node.common.i18n.message import _
 from node.common.rpc_errors import RpcFailure
 from node.gateway.directory_access import UNAVAILABLE, find_names, load_index, open_files
 from node.gateway.dispatch import Method, NoParams
+from node.gateway.method_access import ANY_OFFICE, Access, Log
 from node.gateway.methods.param_types import AddressParam, Number, Params
-from node.gateway.office_reads import log_reading
+from node.gateway.permissions import engagements, owners
+from node.gateway.permissions.common import DOCUMENT_READERS
+from node.gateway.permissions.office_reads import log_reading
+from node.gateway.permissions.offices import BOOKKEEPER, STAFF
 from node.gateway.schemas import Form
 from node.gateway.service import Call
 from protocol.contracts.directory.entries import (
@@ -382,6 +386,7 @@ METHODS: tuple[Method[Any], ...] = (
         "For staff: find people by name, member number, phone number or ID.",
         search,
         ("directory.loading",),
+        access=Access(offices=(BOOKKEEPER, *STAFF), log=Log.ALWAYS, auditor=engagements.DIRECTORY),
         param_texts=_TEXTS,
     ),
     Method(
@@ -390,6 +395,7 @@ METHODS: tuple[Method[Any], ...] = (
         list[DirectoryName],
         "For staff: the names and member numbers of accounts.",
         get_names,
+        access=Access(offices=(ANY_OFFICE,), log=Log.NAMES),
         param_texts=_TEXTS,
     ),
     Method(
@@ -399,6 +405,7 @@ METHODS: tuple[Method[Any], ...] = (
         "A person's record in the member directory, with its last changes.",
         get_record,
         ("members.unknown_member",),
+        access=Access(owner=owners.account_in("account"), offices=STAFF, auditor=engagements.DIRECTORY),
     ),
     Method(
         "directory_listDocuments",
@@ -407,6 +414,7 @@ METHODS: tuple[Method[Any], ...] = (
         "For staff: the notes and attachments about a person.",
         list_documents,
         UNAVAILABLE,
+        access=Access(offices=STAFF, auditor=engagements.DIRECTORY),
         param_texts=_TEXTS,
     ),
     Method(
@@ -416,6 +424,7 @@ METHODS: tuple[Method[Any], ...] = (
         "For staff: a note or an attachment, by its digest.",
         get_document,
         (*UNAVAILABLE, "directory.no_document", "reader.no_log"),
+        access=DOCUMENT_READERS,
         param_texts=_TEXTS,
     ),
     Method(
@@ -425,5 +434,6 @@ METHODS: tuple[Method[Any], ...] = (
         "Which nodes hold the member directory, and how many complete copies there are.",
         get_status,
         ("directory.loading",),
+        access=Access(offices=(ANY_OFFICE,), log=Log.NEVER),
     ),
 )

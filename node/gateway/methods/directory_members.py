@@ -13,11 +13,16 @@ from node.common.i18n.message import _
 from node.common.rpc_errors import RpcFailure
 from node.gateway.directory_access import UNAVAILABLE, find_names, load_index, open_files
 from node.gateway.dispatch import Method, Scope
+from node.gateway.method_access import Access
 from node.gateway.methods.directory import DirectoryName, SearchText, list_named, read_account
 from node.gateway.methods.directory_uploads import DirectoryUpload, find_holders, store_draft
 from node.gateway.methods.guarantees import may_name_borrower
 from node.gateway.methods.param_types import AddressParam, Number, Params
-from node.gateway.read_permissions import find_signed_in, is_admitted
+from node.gateway.permissions import owners
+from node.gateway.permissions.audiences import is_admitted
+from node.gateway.permissions.callers import find_signed_in
+from node.gateway.permissions.common import ACCOUNT_HOLDERS
+from node.gateway.permissions.offices import BOARD, REGISTRAR, TREASURER
 from node.gateway.schemas import Form
 from node.gateway.service import Call
 from protocol.contracts.directory.entries import find_entry
@@ -195,6 +200,7 @@ METHODS: tuple[Method[Any], ...] = (
         "For a member: the payee whom a member number or a phone number means, with a short name.",
         find_payee,
         (*UNAVAILABLE, "directory.no_payee", "directory.ambiguous_payee", "directory.too_many_lookups"),
+        access=ACCOUNT_HOLDERS,
         param_texts=_TEXTS,
     ),
     Method(
@@ -203,6 +209,7 @@ METHODS: tuple[Method[Any], ...] = (
         list[DirectoryName],
         "For a member: the names of an election's candidates, or of the other parties of their loan.",
         get_parties,
+        access=ACCOUNT_HOLDERS,
         param_texts=_TEXTS,
     ),
     Method(
@@ -221,6 +228,7 @@ METHODS: tuple[Method[Any], ...] = (
         ),
         Scope.SUBMIT,
         _TEXTS,
+        access=ACCOUNT_HOLDERS,
     ),
     Method(
         "directory_getOwnEntry",
@@ -229,6 +237,7 @@ METHODS: tuple[Method[Any], ...] = (
         "The nominees, pay-out destinations or staff numbers that a member has signed.",
         get_own_entry,
         UNAVAILABLE,
+        access=Access(owner=owners.account_in("account"), offices=(REGISTRAR, TREASURER, BOARD)),
         param_texts=_TEXTS,
     ),
 )

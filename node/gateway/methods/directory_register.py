@@ -16,6 +16,7 @@ from node.backoffice.directory.reading import Files, find_member_number
 from node.client.json_values import from_hex, to_hex
 from node.gateway.directory_access import UNAVAILABLE, open_files
 from node.gateway.dispatch import Method, Scope
+from node.gateway.method_access import Access
 from node.gateway.methods.directory import Digest
 from node.gateway.methods.directory_uploads import (
     RECORDS_AT_ONCE_MAX,
@@ -26,6 +27,7 @@ from node.gateway.methods.directory_uploads import (
     store_draft,
 )
 from node.gateway.methods.param_types import Number, Params
+from node.gateway.permissions.offices import REGISTRAR
 from node.gateway.schemas import Form
 from node.gateway.service import Call
 from node.wallet.kyc_vault import compute_commitment
@@ -173,6 +175,7 @@ METHODS: tuple[Method[Any], ...] = (
         UPLOAD_ERRORS,
         Scope.SUBMIT,
         {"people": "each with member, and optionally details, contacts and the entry of the register"},
+        access=Access(offices=(REGISTRAR,)),
     ),
     Method(
         "directory_listScans",
@@ -181,6 +184,7 @@ METHODS: tuple[Method[Any], ...] = (
         "For a registrar: the ID documents that were stored with a commitment, without their content.",
         list_scans,
         UNAVAILABLE,
+        access=Access(offices=(REGISTRAR,)),
         param_texts={"after": "`next` of the last answer"},
     ),
 )

@@ -31,8 +31,10 @@ from node.common.rpc_errors import RpcFailure
 from node.gateway.calls_to_sign import CallToSign, write_call
 from node.gateway.directory_access import UNAVAILABLE, load_index, open_files
 from node.gateway.dispatch import Method, Scope
+from node.gateway.method_access import ANY_OFFICE, Access, Log
 from node.gateway.methods.directory import Digest, DirectoryPerson, SearchText, list_persons, read_account
 from node.gateway.methods.param_types import AddressParam, Params
+from node.gateway.permissions.offices import REGISTRAR
 from node.gateway.schemas import Form
 from node.gateway.service import Call
 from node.wallet.kyc_vault import PEPPER_BYTES, plain_number
@@ -325,6 +327,7 @@ METHODS: tuple[Method[Any], ...] = (
         (*UPLOAD_ERRORS, "directory.stale", "directory.duplicate_id"),
         Scope.SUBMIT,
         _TEXTS,
+        access=Access(offices=(REGISTRAR,)),
     ),
     Method(
         "directory_putRecords",
@@ -335,6 +338,7 @@ METHODS: tuple[Method[Any], ...] = (
         UPLOAD_ERRORS,
         Scope.SUBMIT,
         _TEXTS,
+        access=Access(offices=(REGISTRAR,)),
     ),
     Method(
         "directory_putPepper",
@@ -345,6 +349,7 @@ METHODS: tuple[Method[Any], ...] = (
         (*UNAVAILABLE, "directory.no_space", "directory.upload_quota"),
         Scope.SUBMIT,
         _TEXTS,
+        access=Access(offices=(REGISTRAR,)),
     ),
     Method(
         "directory_computeTags",
@@ -353,6 +358,7 @@ METHODS: tuple[Method[Any], ...] = (
         "For a registrar: the tags of ID numbers, for the verification of identity.",
         compute_tags,
         (*UNAVAILABLE, "directory.no_pepper"),
+        access=Access(offices=(REGISTRAR,)),
         param_texts=_TEXTS,
     ),
     Method(
@@ -364,6 +370,7 @@ METHODS: tuple[Method[Any], ...] = (
         UPLOAD_ERRORS,
         Scope.SUBMIT,
         _TEXTS,
+        access=Access(offices=(ANY_OFFICE,), log=Log.NEVER),
     ),
     Method(
         "directory_putAttachment",
@@ -374,5 +381,6 @@ METHODS: tuple[Method[Any], ...] = (
         (*UPLOAD_ERRORS, "rpc.too_large"),
         Scope.SUBMIT,
         _TEXTS,
+        access=Access(offices=(ANY_OFFICE,), log=Log.NEVER),
     ),
 )

@@ -20,6 +20,7 @@ from node.common.rpc_errors import RpcFailure
 from node.gateway.dispatch import Method
 from node.gateway.methods.param_types import AddressParam, HeightParam, Params
 from node.gateway.methods.tills import list_uncounted
+from node.gateway.permissions.common import OWN_ADDRESS, WHOLE_LEDGER
 from node.gateway.schemas import Form
 from node.gateway.seizure_notices import list_seizures
 from node.gateway.service import Call
@@ -230,6 +231,7 @@ METHODS: tuple[Method[Any], ...] = (
         DueList,
         "What is due for an account, in words.",
         get_due,
+        access=OWN_ADDRESS,
         param_texts={"keyVersion": "as an earlier answer gave it; a later one is listed as a change of keys"},
     ),
     Method(
@@ -238,6 +240,7 @@ METHODS: tuple[Method[Any], ...] = (
         list[DueList],
         "What is due for each of some accounts.",
         list_due,
+        access=WHOLE_LEDGER,
         param_texts={"readers": "accounts, each with the version of its keys and its language"},
     ),
     Method(
@@ -246,6 +249,7 @@ METHODS: tuple[Method[Any], ...] = (
         DueChanges,
         "Whose lists of what is due may have something new.",
         get_changes,
+        access=WHOLE_LEDGER,
         param_texts={"after": "height of the last answer"},
     ),
 )

@@ -11,6 +11,7 @@ from node.client.json_values import to_hex
 from node.gateway.dispatch import Method, NoParams
 from node.gateway.methods.contracts import read_query_at
 from node.gateway.methods.param_types import HeightParam, Limit, Params
+from node.gateway.permissions.common import PUBLIC
 from node.gateway.schemas import EpochForm, Form, SealForm, ValidatorForm, epoch_form
 from node.gateway.service import Call
 from protocol import codec
@@ -213,6 +214,7 @@ METHODS: tuple[Method[Any], ...] = (
         "The epoch in force, the decided change, who is ready, and all epochs.",
         get_migration,
         ("chain.pruned",),
+        access=PUBLIC,
     ),
     Method(
         "chain_getEpochs",
@@ -220,5 +222,6 @@ METHODS: tuple[Method[Any], ...] = (
         EpochsPage,
         "The proofs that lead from genesis to the epoch in force.",
         get_epochs,
+        access=PUBLIC,
     ),
 )

@@ -12,6 +12,7 @@ from node.common.rpc_errors import RpcFailure
 from node.gateway.dispatch import Method, NoParams, Scope
 from node.gateway.methods.contracts import read_query_at
 from node.gateway.methods.param_types import Hex, Params
+from node.gateway.permissions.common import PUBLIC
 from node.gateway.schemas import Form
 from node.gateway.service import Call
 from protocol.chain.evidence import EvidenceKind, decode_evidence
@@ -108,6 +109,7 @@ METHODS: tuple[Method[Any], ...] = (
         "Which validators are convicted of what, by evidence in blocks.",
         get_evidence,
         ("chain.pruned",),
+        access=PUBLIC,
     ),
     Method(
         "chain_submitEvidence",
@@ -117,5 +119,6 @@ METHODS: tuple[Method[Any], ...] = (
         submit_evidence,
         ("evidence.known", "evidence.too_old", "evidence.full", "evidence.wrong", "node.not_ready"),
         Scope.SUBMIT,
+        access=PUBLIC,
     ),
 )

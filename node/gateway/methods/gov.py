@@ -17,11 +17,14 @@ from node.common.i18n.rule_changes import explain_upgrade
 from node.common.ipc.messages import KeepBallot
 from node.common.rpc_errors import RpcFailure
 from node.gateway.dispatch import Method, NoParams, Scope
+from node.gateway.method_access import Access
 from node.gateway.methods.books import RecordProof, prove_record
 from node.gateway.methods.epochs import get_migration
 from node.gateway.methods.modules import explain_module_call
 from node.gateway.methods.param_types import AddressParam, At, Hex, Params
-from node.gateway.read_permissions import find_signed_in
+from node.gateway.permissions import engagements, owners
+from node.gateway.permissions.callers import find_signed_in
+from node.gateway.permissions.common import OWN_ADDRESS, PUBLIC
 from node.gateway.schemas import CallForm, Form, program_form, read_words
 from node.gateway.service import Call
 from node.gateway.state_proofs import would_expose_others
@@ -432,7 +435,13 @@ def _tally(
 _UNKNOWN: Final = ("voting.no_proposal", "chain.pruned")
 METHODS: tuple[Method[Any], ...] = (
     Method(
-        "gov_list", GovListParams, ProposalPage, "Proposals in a state.", list_proposals, ("chain.pruned",)
+        "gov_list",
+        GovListParams,
+        ProposalPage,
+        "Proposals in a state.",
+        list_proposals,
+        ("chain.pruned",),
+        access=PUBLIC,
     ),
     Method(
         "gov_get",
@@ -441,6 +450,7 @@ METHODS: tuple[Method[Any], ...] = (
         "A proposal: its rules, times, program and signatures, how it stands, and how many yes are missing.",
         get_proposal,
         _UNKNOWN,
+        access=PUBLIC,
     ),
     Method(
         "gov_getTally",
@@ -449,6 +459,7 @@ METHODS: tuple[Method[Any], ...] = (
         "What was cast on a proposal, with a proof if one is asked for.",
         get_tally,
         (*_UNKNOWN, "chain.height_unavailable"),
+        access=PUBLIC,
     ),
     Method(
         "gov_castSecret",
@@ -459,6 +470,7 @@ METHODS: tuple[Method[Any], ...] = (
         ("voting.token", "voting.not_secret", "voting.state"),
         Scope.SUBMIT,
         {"ballot": "canonical bytes of [proposal, [token, marks, signatures]]"},
+        access=PUBLIC,
     ),
     Method(
         "gov_proveToken",
@@ -467,8 +479,17 @@ METHODS: tuple[Method[Any], ...] = (
         "The blinded token that waits for a clerk, with its proof.",
         prove_token,
         ("chain.height_unavailable",),
+        access=PUBLIC,
     ),
-    Method("gov_getVote", VoterParams, VoteForm, "How a member voted.", get_vote, _UNKNOWN),
+    Method(
+        "gov_getVote",
+        VoterParams,
+        VoteForm,
+        "How a member voted.",
+        get_vote,
+        _UNKNOWN,
+        access=Access(owner=owners.ADDRESS, auditor=engagements.VOTES_OF_ADDRESS, if_books_public=True),
+    ),
     Method(
         "gov_getEligibility",
         VoterParams,
@@ -476,6 +497,15 @@ METHODS: tuple[Method[Any], ...] = (
         "Whether a member may vote on a proposal, and why not.",
         get_eligibility,
         _UNKNOWN,
+        access=OWN_ADDRESS,
     ),
-    Method("gov_getPower", PowerParams, Power, "Who votes for whom on a type.", get_power, ("chain.pruned",)),
+    Method(
+        "gov_getPower",
+        PowerParams,
+        Power,
+        "Who votes for whom on a type.",
+        get_power,
+        ("chain.pruned",),
+        access=OWN_ADDRESS,
+    ),
 )

@@ -7,6 +7,7 @@ from node.common.error_catalog import by_code
 from node.common.i18n.translation import translate
 from node.gateway.dispatch import Method, NoParams
 from node.gateway.methods.due import open_moment
+from node.gateway.permissions.common import OVERSIGHT
 from node.gateway.schemas import Form
 from node.gateway.service import Call
 from protocol.chain.receipt import decode_receipt
@@ -60,5 +61,6 @@ METHODS: tuple[Method[Any], ...] = (
         list[StalledForm],
         "The contracts' quarantined jobs, and the items that blocks have parked or daily runs have deferred.",
         get_stalled,
+        access=OVERSIGHT,
     ),
 )

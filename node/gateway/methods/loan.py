@@ -15,7 +15,11 @@ import msgspec
 
 from node.client.json_values import choice_json, parse_network_address, to_hex
 from node.gateway.dispatch import Method
+from node.gateway.method_access import Access, PublicCase
 from node.gateway.methods.param_types import AddressParam, At, Params
+from node.gateway.permissions import engagements, owners, small_groups
+from node.gateway.permissions.common import ADDRESS_READERS, LOAN_READERS
+from node.gateway.permissions.offices import LENDING, STAFF
 from node.gateway.schemas import Form
 from node.gateway.service import Call
 from protocol.addresses import format_address
@@ -497,6 +501,8 @@ def _walk(view: View, numbers: list[int], asset: int, today: int) -> Iterator[tu
             yield book.state.principal_out, allowance, book.days_late()
 
 
+_WITHOUT_MEMBER: Final = PublicCase("anyone, without `address`", lambda params: params.address is None)
+
 METHODS: tuple[Method[Any], ...] = (
     Method(
         "loan_get",
@@ -505,6 +511,7 @@ METHODS: tuple[Method[Any], ...] = (
         "A loan, and how it stands.",
         get_one,
         ("lending.no_loan", "chain.pruned"),
+        access=LOAN_READERS,
     ),
     Method(
         "loan_list",
@@ -513,6 +520,9 @@ METHODS: tuple[Method[Any], ...] = (
         "Loans by number, or those of a member that are open.",
         list_loans,
         ("members.unknown_member", "chain.pruned"),
+        access=Access(
+            owner=owners.ADDRESS, offices=STAFF, auditor=engagements.LOANS_OF_ADDRESS, if_books_public=True
+        ),
     ),
     Method(
         "loan_listClosed",
@@ -521,6 +531,7 @@ METHODS: tuple[Method[Any], ...] = (
         "The loans that a member has repaid, newest first.",
         list_closed,
         ("members.unknown_member",),
+        access=ADDRESS_READERS,
     ),
     Method(
         "loan_getSchedule",
@@ -529,6 +540,7 @@ METHODS: tuple[Method[Any], ...] = (
         "The rows of a loan, with what of them is paid.",
         get_schedule,
         ("lending.no_loan", "chain.pruned"),
+        access=LOAN_READERS,
     ),
     Method(
         "loan_quote",
@@ -549,6 +561,9 @@ METHODS: tuple[Method[Any], ...] = (
             "members.unknown_member",
             "chain.pruned",
         ),
+        access=Access(
+            public_case=_WITHOUT_MEMBER, owner=owners.ADDRESS, offices=LENDING, if_books_public=True
+        ),
     ),
     Method(
         "loan_getRisk",
@@ -557,5 +572,6 @@ METHODS: tuple[Method[Any], ...] = (
         "What is out on loans, and how much of it is late by more than 0, 30, 60 and 90 days.",
         get_risk,
         ("chain.pruned",),
+        access=Access(is_public=True, small_groups=small_groups.hide_in_risk),
     ),
 )

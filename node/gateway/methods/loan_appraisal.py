@@ -11,6 +11,7 @@ from node.gateway.dispatch import Method
 from node.gateway.methods.due import open_moment
 from node.gateway.methods.loan import LoanForm, show_loan
 from node.gateway.methods.param_types import Params
+from node.gateway.permissions.common import APPLICATION_READERS
 from node.gateway.schemas import Form
 from node.gateway.service import Call
 from protocol.contracts.lending.overrides import REASONS
@@ -101,5 +102,6 @@ METHODS: tuple[Method[Any], ...] = (
         "Every rule of an application with its result, and the applicant's loans, savings and score.",
         get_appraisal,
         ("lending.no_loan", "lending.status"),
+        access=APPLICATION_READERS,
     ),
 )

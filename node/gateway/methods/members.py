@@ -34,6 +34,7 @@ from node.gateway.methods.contracts import read_query
 from node.gateway.methods.modules import GatewayBooks, list_running
 from node.gateway.methods.param_types import AddressParam, HeightParam, Hex, Limit, Number, Params
 from node.gateway.page_files import load_page, load_staff_page
+from node.gateway.permissions.common import ACCOUNT_HOLDERS, ADDRESS_READERS, MEMBERS_AND_OFFICERS, PUBLIC
 from node.gateway.schemas import Form, read_words
 from node.gateway.service import Call
 from protocol import crypto
@@ -338,21 +339,32 @@ def _format_value(call: Call, value: int | str | bytes | None) -> str:
 
 
 METHODS: tuple[Method[Any], ...] = (
-    Method("page_getSetup", NoParams, Setup, "Chain, currencies and time, for a page.", get_setup),
+    Method(
+        "page_getSetup", NoParams, Setup, "Chain, currencies and time, for a page.", get_setup, access=PUBLIC
+    ),
     Method(
         "member_getActivity",
         ActivityParams,
         Activity,
         "Movements of a free balance, with their words.",
         get_activity,
+        access=ADDRESS_READERS,
     ),
-    Method("member_getPayee", PayeeParams, Payee, "Whether an address can be paid.", get_payee),
+    Method(
+        "member_getPayee",
+        PayeeParams,
+        Payee,
+        "Whether an address can be paid.",
+        get_payee,
+        access=ACCOUNT_HOLDERS,
+    ),
     Method(
         "member_getAccounts",
         AccountsParams,
         list[str | None],
         "The addresses of member numbers, for a list of payments.",
         get_accounts,
+        access=MEMBERS_AND_OFFICERS,
         param_texts={"members": "member numbers"},
     ),
     Method(
@@ -362,6 +374,7 @@ METHODS: tuple[Method[Any], ...] = (
         "The key of an account that made a signature.",
         find_key,
         ("signin.wrong_key",),
+        access=PUBLIC,
     ),
     Method(
         "tx_explainFailure",
@@ -369,5 +382,6 @@ METHODS: tuple[Method[Any], ...] = (
         dict[str, Any] | None,
         "Why a receipt failed, in three lines.",
         explain_failure,
+        access=PUBLIC,
     ),
 )

@@ -1,6 +1,7 @@
 """Modules at the gateway: the schema of one for the members' page, and what is said of it in words."""
 
 from dataclasses import replace
+from types import SimpleNamespace
 from typing import Any
 
 from node.client.describe.description import describe_module
@@ -15,7 +16,9 @@ from node.common.i18n.translation import translate
 from node.gateway.dispatch import Method
 from node.gateway.methods.contracts import read_query
 from node.gateway.methods.param_types import Params
-from node.gateway.read_permissions import may_read_module
+from node.gateway.permissions.common import PUBLIC
+from node.gateway.permissions.guard import find_ground
+from node.gateway.permissions.queries import get_module_access
 from node.gateway.schemas import untag
 from node.gateway.service import Call
 from protocol.codec import Value
@@ -49,7 +52,7 @@ class GatewayBooks:
         call = self._call
         named = zip(query.arguments, arguments, strict=True)
         params = {field.name: kind_json(field.kind, value, call.facts.hrp) for field, value in named}
-        if not may_read_module(call, query, params):
+        if find_ground(call, get_module_access(query), SimpleNamespace(**params)) is None:
             return None
         with call.state(call.height) as state:
             try:
@@ -135,5 +138,6 @@ METHODS: tuple[Method[Any], ...] = (
         dict[str, Any] | None,
         "Objects, calls and words of a module that is on, in the caller's language.",
         describe,
+        access=PUBLIC,
     ),
 )

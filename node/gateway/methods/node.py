@@ -15,6 +15,7 @@ from node.gateway.dispatch import (
     NoParams,
 )
 from node.gateway.events import EVENTS_MAX, RETENTION_BLOCKS, SUBSCRIPTIONS_MAX
+from node.gateway.permissions.common import MANAGEMENT, PUBLIC
 from node.gateway.schemas import Form, ValidatorForm, epoch_form
 from node.gateway.service import Call
 from protocol.params import BLOCK_BYTES_MAX, BLOCK_TXS_MAX, TX_SIGNED_BYTES_MAX
@@ -215,16 +216,21 @@ async def fetch_status(call: Call) -> Status:
 
 
 METHODS: tuple[Method[Any], ...] = (
-    Method("node_getInfo", NoParams, NodeInfo, "What this node and its chain are.", get_info),
-    Method("node_getStatus", NoParams, NodeStatus, "How this node is now.", get_status),
-    Method("node_getLimits", NoParams, NodeLimits, "What one caller may ask.", get_limits),
-    Method("net_getPeers", NoParams, list[PeerForm], "The nodes of the roster.", get_peers),
+    Method("node_getInfo", NoParams, NodeInfo, "What this node and its chain are.", get_info, access=PUBLIC),
+    Method("node_getStatus", NoParams, NodeStatus, "How this node is now.", get_status, access=PUBLIC),
+    Method("node_getLimits", NoParams, NodeLimits, "What one caller may ask.", get_limits, access=PUBLIC),
+    Method(
+        "net_getPeers", NoParams, list[PeerForm], "The nodes of the roster.", get_peers, access=MANAGEMENT
+    ),
     Method(
         "net_getEndpoints",
         NoParams,
         list[EndpointForm],
         "Where a new node reaches the validators.",
         get_endpoints,
+        access=PUBLIC,
     ),
-    Method("mempool_getStatus", NoParams, MempoolForm, "How many transactions wait.", get_mempool),
+    Method(
+        "mempool_getStatus", NoParams, MempoolForm, "How many transactions wait.", get_mempool, access=PUBLIC
+    ),
 )

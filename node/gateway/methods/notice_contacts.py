@@ -14,7 +14,8 @@ from node.client.json_values import to_hex
 from node.gateway.directory_access import UNAVAILABLE, open_files
 from node.gateway.dispatch import Method
 from node.gateway.methods.param_types import Params
-from node.gateway.office_reads import log_reading
+from node.gateway.permissions.common import TOKEN_ONLY
+from node.gateway.permissions.office_reads import log_reading
 from node.gateway.schemas import Form
 from node.gateway.service import Call
 from protocol.contracts import auth
@@ -109,6 +110,7 @@ METHODS: tuple[Method[Any], ...] = (
         "For a notifier: the contact details in the files of the member directory that have changed.",
         list_contacts,
         (*UNAVAILABLE, "reader.no_log"),
+        access=TOKEN_ONLY,
         param_texts={"after": "revision of the last answer"},
     ),
 )

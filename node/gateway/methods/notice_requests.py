@@ -11,6 +11,7 @@ from node.common.rpc_errors import RpcFailure
 from node.gateway.dispatch import Method, NoParams
 from node.gateway.methods.param_types import AddressParam, Hex, Params
 from node.gateway.notice_relay import CLICKS_MAX, REQUEST_SECONDS, REQUESTS_MAX
+from node.gateway.permissions.common import PUBLIC, TOKEN_ONLY
 from node.gateway.schemas import Form
 from node.gateway.service import Call
 from node.gateway.sign_in import Proof, check_now
@@ -143,6 +144,7 @@ METHODS: tuple[Method[Any], ...] = (
         "The notifier that serves this gateway.",
         get_notifier,
         ("notify.no_notifier",),
+        access=PUBLIC,
     ),
     Method(
         "notify_handOver",
@@ -151,6 +153,7 @@ METHODS: tuple[Method[Any], ...] = (
         "Hand a sealed request to the notifier.",
         hand_over,
         ("notify.no_notifier", "notify.busy", "notify.clock", "signin.wrong_key", "auth.role"),
+        access=PUBLIC,
         param_texts={"request": "signed by a key of the account, or by a registrar"},
     ),
     Method(
@@ -159,6 +162,7 @@ METHODS: tuple[Method[Any], ...] = (
         str | None,
         "The notifier's sealed answer to a request.",
         get_answer,
+        access=PUBLIC,
         param_texts={"digest": "what notify_handOver returned"},
     ),
     Method(
@@ -167,6 +171,7 @@ METHODS: tuple[Method[Any], ...] = (
         list[HandedRequest],
         "For a notifier: give answers, take requests.",
         exchange,
+        access=TOKEN_ONLY,
         param_texts={
             "key": "public key of the notifier",
             "channels": "how it sends: mail, sms, webhook",
@@ -179,6 +184,7 @@ METHODS: tuple[Method[Any], ...] = (
         list[str],
         "For a notifier: take the clicks on the links in its mails.",
         exchange_clicks,
+        access=TOKEN_ONLY,
         param_texts={
             "linkKey": "the key with which the gateway recognises the links",
             "answers": "by token, whether the link was still valid",

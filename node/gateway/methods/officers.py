@@ -13,6 +13,7 @@ from node.backoffice.reminders.officers import count_needed, may_approve, may_de
 from node.client.json_values import parse_network_address, record_json, to_hex
 from node.common.rpc_errors import RpcFailure
 from node.gateway.dispatch import Method
+from node.gateway.method_access import ANY_OFFICE, Access
 from node.gateway.methods.contracts import read_query
 from node.gateway.methods.directory import DirectoryName, list_named
 from node.gateway.methods.due import make_moment
@@ -20,6 +21,8 @@ from node.gateway.methods.loan import find_security
 from node.gateway.methods.loan_appraisal import AppraisalForm, show_appraisal
 from node.gateway.methods.param_types import AddressParam, HeightParam, Number, Params
 from node.gateway.methods.teller import can_split
+from node.gateway.permissions import owners
+from node.gateway.permissions.common import ACCOUNT_HOLDERS, OWN_ADDRESS
 from node.gateway.schemas import Form
 from node.gateway.service import Call
 from node.wallet.activation import DESK
@@ -421,7 +424,14 @@ def _list_recoveries(call: Call, view: View) -> Iterator[Recovery]:
 
 
 METHODS: tuple[Method[Any], ...] = (
-    Method("desk_getWork", WorkParams, Work, "What waits for the offices of an account.", get_work),
+    Method(
+        "desk_getWork",
+        WorkParams,
+        Work,
+        "What waits for the offices of an account.",
+        get_work,
+        access=Access(owner=owners.account_in("officer"), if_books_public=True),
+    ),
     Method(
         "desk_findMember",
         MemberNumberParams,
@@ -429,10 +439,25 @@ METHODS: tuple[Method[Any], ...] = (
         "The account of a member, for officers.",
         get_person,
         ("members.unknown_member",),
+        access=Access(offices=(ANY_OFFICE,), names_officer=True, if_books_public=True),
     ),
     Method(
-        "desk_listServed", AuditParams, ServedPage, "Who acts at one desk alone, for auditors.", list_served
+        "desk_listServed",
+        AuditParams,
+        ServedPage,
+        "Who acts at one desk alone, for auditors.",
+        list_served,
+        access=Access(owner=owners.account_in("officer"), if_books_public=True),
     ),
-    Method("assets_waiting", CashParams, CashPage, "Cash that waits, of a teller or a member.", get_waiting),
-    Method("assets_getCashiers", AssetParams, Cashiers, "Who gives cash.", get_cashiers),
+    Method(
+        "assets_waiting",
+        CashParams,
+        CashPage,
+        "Cash that waits, of a teller or a member.",
+        get_waiting,
+        access=OWN_ADDRESS,
+    ),
+    Method(
+        "assets_getCashiers", AssetParams, Cashiers, "Who gives cash.", get_cashiers, access=ACCOUNT_HOLDERS
+    ),
 )

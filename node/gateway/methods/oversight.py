@@ -14,7 +14,8 @@ from node.common.rpc_errors import RpcFailure
 from node.gateway.dispatch import Method
 from node.gateway.methods.books import Day, parse_day
 from node.gateway.methods.param_types import Number, Params
-from node.gateway.read_permissions import sees_governance
+from node.gateway.permissions.audiences import sees_governance
+from node.gateway.permissions.common import MANAGEMENT, PUBLIC
 from node.gateway.schemas import Form
 from node.gateway.service import Call
 from protocol.contracts.assets.records import ASSETS
@@ -93,6 +94,7 @@ METHODS: tuple[Method[Any], ...] = (
         "The indicators with their limits, and since when a limit is crossed.",
         get_watch,
         ("chain.no_journal",),
+        access=MANAGEMENT,
         param_texts={"day": "at whose end; that of the newest block when left out"},
     ),
     Method(
@@ -101,6 +103,7 @@ METHODS: tuple[Method[Any], ...] = (
         ReportForm,
         "The annual report in plain words, with last year beside each number.",
         get_report,
+        access=PUBLIC,
         param_texts={"year": "a business year; the newest that has ended when left out"},
     ),
 )

@@ -15,9 +15,12 @@ from node.common.parsing import BadInput
 from node.common.rpc_errors import RpcFailure
 from node.gateway.directory_access import UNAVAILABLE, open_files
 from node.gateway.dispatch import Method, Scope
+from node.gateway.method_access import Access
 from node.gateway.methods.directory import read_account
 from node.gateway.methods.directory_uploads import DirectoryUpload, store_draft
 from node.gateway.methods.param_types import AddressParam, Hex, Params
+from node.gateway.permissions import owners
+from node.gateway.permissions.offices import BANKING, DESK
 from node.gateway.schemas import Form
 from node.gateway.service import Call
 from protocol.contracts.bank.payout_records import (
@@ -204,6 +207,7 @@ METHODS: tuple[Method[Any], ...] = (
         MemberPayouts,
         "A member's destinations and recent pay-outs, and the kinds of destination to which the co-op pays.",
         list_payouts,
+        access=Access(owner=owners.ADDRESS, offices=(DESK, *BANKING)),
     ),
     Method(
         "payout_putDestination",
@@ -220,5 +224,6 @@ METHODS: tuple[Method[Any], ...] = (
         ),
         Scope.SUBMIT,
         {"add": "kind, number, holder and bank of a new destination", "remove": "digest of a destination"},
+        access=Access(owner=owners.ADDRESS, offices=(DESK,)),
     ),
 )

@@ -13,9 +13,13 @@ from node.backoffice.audit.sampling import Draw, Population
 from node.client.json_values import to_hex
 from node.common.rpc_errors import RpcFailure
 from node.gateway.dispatch import Method
+from node.gateway.method_access import Access
 from node.gateway.methods.books import Day, parse_day
 from node.gateway.methods.directory import list_named
 from node.gateway.methods.param_types import AddressParam, Number, Params
+from node.gateway.permissions import engagements
+from node.gateway.permissions.common import ACCOUNT_HOLDERS, OWN_ADDRESS
+from node.gateway.permissions.offices import READ_ALL
 from node.gateway.schemas import Form
 from node.gateway.service import Call
 from protocol.addresses import parse_address
@@ -213,6 +217,7 @@ METHODS: tuple[Method[Any], ...] = (
         "All loans, savings accounts, share capital or free balances of any day.",
         list_holdings,
         ("reader.unknown_day",),
+        access=Access(offices=READ_ALL, auditor=engagements.HOLDINGS, if_books_public=True),
         param_texts={"of": "loans, savings, shares or balances"},
     ),
     Method(
@@ -222,6 +227,7 @@ METHODS: tuple[Method[Any], ...] = (
         "The secrets of an engagement's samples that are on record.",
         list_seeds,
         ("audit.no_engagement",),
+        access=ACCOUNT_HOLDERS,
     ),
     Method(
         "audit_listReadings",
@@ -230,5 +236,6 @@ METHODS: tuple[Method[Any], ...] = (
         "Which readers have read rows of a member at this node.",
         list_readings,
         ("members.unknown_member", "reader.no_log"),
+        access=OWN_ADDRESS,
     ),
 )

@@ -20,7 +20,9 @@ from node.common.errors import OperationError
 from node.common.files import name_draft, sync
 from node.common.rpc_errors import RpcFailure
 from node.gateway.dispatch import Method, Scope
+from node.gateway.method_access import Access
 from node.gateway.methods.param_types import AddressParam, Hex, Number, Params
+from node.gateway.permissions import owners
 from node.gateway.schemas import Form
 from node.gateway.service import Call
 from node.gateway.sign_in import Proof, check_now
@@ -246,6 +248,7 @@ METHODS: tuple[Method[Any], ...] = (
         "For a registrar: the recovery key, and the sealed registers that this node has.",
         list_registers,
         _ERRORS,
+        access=Access(owner=owners.account_in("officer")),
     ),
     Method(
         "backup_putRegister",
@@ -256,6 +259,7 @@ METHODS: tuple[Method[Any], ...] = (
         (*_ERRORS, "backup.no_recovery_key", "backup.bad_upload", "rpc.too_large", "signin.wrong_key"),
         Scope.SUBMIT,
         _TEXTS,
+        access=Access(owner=owners.account_in("officer")),
     ),
     Method(
         "backup_readRegister",
@@ -264,6 +268,7 @@ METHODS: tuple[Method[Any], ...] = (
         "For a registrar: a part of a sealed register, in base64.",
         read_register,
         (*_ERRORS, "backup.no_register"),
+        access=Access(owner=owners.account_in("officer")),
         param_texts=_TEXTS,
     ),
     Method(
@@ -273,6 +278,7 @@ METHODS: tuple[Method[Any], ...] = (
         "For a registrar: the accounts of member numbers.",
         find_accounts,
         ("auth.role",),
+        access=Access(owner=owners.account_in("officer")),
         param_texts=_TEXTS,
     ),
     Method(
@@ -282,6 +288,7 @@ METHODS: tuple[Method[Any], ...] = (
         "For a registrar: the commitments whose records have been erased.",
         find_erased,
         ("auth.role",),
+        access=Access(owner=owners.account_in("officer")),
         param_texts=_TEXTS,
     ),
 )

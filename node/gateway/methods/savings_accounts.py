@@ -8,6 +8,7 @@ from typing import Annotated, Any, Final
 import msgspec
 
 from node.gateway.dispatch import Method
+from node.gateway.method_access import Access
 from node.gateway.methods.books import (
     Day,
     ExportForm,
@@ -19,6 +20,9 @@ from node.gateway.methods.books import (
 )
 from node.gateway.methods.contracts import read_query_at
 from node.gateway.methods.param_types import AddressParam, At, Limit, Number, Params
+from node.gateway.permissions import engagements, owners
+from node.gateway.permissions.common import BALANCE_READERS
+from node.gateway.permissions.offices import ACCOUNTING, COMMITTEE, LOAN_OFFICER, STAFF
 from node.gateway.schemas import Form
 from node.gateway.service import Call
 from protocol.contracts.ledger.chart import Chart
@@ -227,6 +231,7 @@ METHODS: tuple[Method[Any], ...] = (
         "What a member saves, and what of it is free, locked or waits.",
         get_savings_of,
         ("members.unknown_member", "chain.pruned"),
+        access=BALANCE_READERS,
     ),
     Method(
         "savings_listArrears",
@@ -235,6 +240,7 @@ METHODS: tuple[Method[Any], ...] = (
         "Who is behind with the monthly contribution to member deposits.",
         list_arrears,
         ("chain.pruned",),
+        access=Access(offices=(LOAN_OFFICER, COMMITTEE, *ACCOUNTING), if_books_public=True),
     ),
     Method(
         "savings_getStatement",
@@ -243,6 +249,9 @@ METHODS: tuple[Method[Any], ...] = (
         "Postings of a savings account with their running balance.",
         get_savings_statement,
         ("savings.no_account", "chain.height_unavailable", "chain.pruned"),
+        access=Access(
+            owner=owners.SAVINGS, offices=STAFF, auditor=engagements.SAVINGS_STATEMENT, if_books_public=True
+        ),
     ),
     Method(
         "savings_export",
@@ -251,5 +260,8 @@ METHODS: tuple[Method[Any], ...] = (
         "Postings of a savings account as CSV, camt.053 or beancount.",
         export_savings,
         ("savings.no_account", "rpc.too_large", "chain.pruned"),
+        access=Access(
+            owner=owners.SAVINGS, offices=STAFF, auditor=engagements.SAVINGS_EXPORT, if_books_public=True
+        ),
     ),
 )

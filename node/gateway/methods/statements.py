@@ -14,8 +14,11 @@ from node.common.rpc_errors import RpcFailure
 from node.gateway.directory_access import find_names
 from node.gateway.dispatch import Method
 from node.gateway.labels import label_posting
+from node.gateway.method_access import Access
 from node.gateway.methods.books import Day, StatementParams, load_period, parse_day
 from node.gateway.methods.param_types import Number, Params
+from node.gateway.permissions import engagements, owners
+from node.gateway.permissions.offices import STAFF
 from node.gateway.schemas import Form
 from node.gateway.service import Call
 from protocol.contracts.ledger.accounts import AccountName
@@ -226,5 +229,6 @@ METHODS: tuple[Method[Any], ...] = (
         "The statement of all accounts and loans of a member for a period, as it is printed.",
         get_period,
         ("members.unknown_member", "rpc.too_large", "chain.pruned"),
+        access=Access(owner=owners.MEMBER, offices=STAFF, auditor=engagements.MEMBER_PERIOD),
     ),
 )

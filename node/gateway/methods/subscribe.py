@@ -7,7 +7,9 @@ import msgspec
 from node.common.rpc_errors import RpcFailure
 from node.gateway.dispatch import Method
 from node.gateway.events import EventFilter
+from node.gateway.method_access import Access
 from node.gateway.methods.param_types import CursorParam, Params
+from node.gateway.permissions.common import BY_TOPIC, PUBLIC
 from node.gateway.service import Call
 
 
@@ -31,11 +33,15 @@ class SignInParams(Params):
     proof: str
 
 
-def _declare(name: str, params: type[Params], result: type, summary: str, *errors: str) -> Method[Call]:
+def _declare(
+    name: str, params: type[Params], result: type, summary: str, *errors: str, access: Access
+) -> Method[Call]:
     async def refuse(call: Call, params: Params) -> None:
         raise RpcFailure("rpc.no_method", method=name)
 
-    return Method(name, params, result, f"On a WebSocket (/ws) only. {summary}", refuse, errors)
+    return Method(
+        name, params, result, f"On a WebSocket (/ws) only. {summary}", refuse, errors, access=access
+    )
 
 
 SOCKET_METHODS: Final = (
@@ -48,8 +54,9 @@ SOCKET_METHODS: Final = (
         "chain.no_topic",
         "chain.too_many_subscriptions",
         "chain.cursor_too_old",
+        access=BY_TOPIC,
     ),
-    _declare("coop_unsubscribe", UnsubscribeParams, bool, "End a subscription."),
-    _declare("coop_signIn", SignInParams, bool, "Be seen as a member from now on."),
+    _declare("coop_unsubscribe", UnsubscribeParams, bool, "End a subscription.", access=PUBLIC),
+    _declare("coop_signIn", SignInParams, bool, "Be seen as a member from now on.", access=PUBLIC),
 )
 """As they stand in the table of all methods; a `Session` puts its own in their place."""

@@ -18,6 +18,7 @@ from node.gateway.methods.books import (
     prove_record,
 )
 from node.gateway.methods.param_types import AddressParam, Params
+from node.gateway.permissions.common import SURPLUS_READERS
 from node.gateway.schemas import Form
 from node.gateway.service import Call
 from protocol.contracts.ledger.chart import Chart
@@ -274,6 +275,7 @@ METHODS: tuple[Method[Any], ...] = (
         "What a plan of the surplus gives an account, each row with its path to the root.",
         get_part,
         ("node.not_ready",),
+        access=SURPLUS_READERS,
     ),
     Method(
         "surplus_getStatement",
@@ -282,6 +284,7 @@ METHODS: tuple[Method[Any], ...] = (
         "Postings of a member's share capital or savings, from which points are counted.",
         get_own_statement,
         ("chain.height_unavailable", "chain.pruned"),
+        access=SURPLUS_READERS,
     ),
     Method(
         "surplus_getRecord",
@@ -290,5 +293,6 @@ METHODS: tuple[Method[Any], ...] = (
         "A plan, or a record that a member's points follow from, with its proof.",
         get_record,
         ("chain.height_unavailable",),
+        access=SURPLUS_READERS,
     ),
 )

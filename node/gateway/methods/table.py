@@ -53,7 +53,9 @@ from node.gateway.methods.param_types import CursorParam, Limit, Params
 from node.gateway.methods.staff.screens import STAFF_METHODS
 from node.gateway.methods.subscribe import SOCKET_METHODS
 from node.gateway.openrpc import describe
-from node.gateway.read_permissions import check_topic, guard
+from node.gateway.permissions.callers import check_topic
+from node.gateway.permissions.common import BY_TOPIC, PUBLIC
+from node.gateway.permissions.guard import guard
 from node.gateway.schemas import Form
 from node.gateway.service import Call
 from protocol.vm.contract import Registry
@@ -149,6 +151,7 @@ def build_methods(registry: Registry) -> tuple[Method[Any], ...]:
             "Events of a topic behind a cursor.",
             get_events,
             ("chain.no_topic", "chain.cursor_too_old"),
+            access=BY_TOPIC,
         ),
         *SOCKET_METHODS,
         *query_methods(registry),
@@ -157,6 +160,8 @@ def build_methods(registry: Registry) -> tuple[Method[Any], ...]:
     async def discover(call: Call, params: NoParams) -> Any:
         return document
 
-    methods.append(Method("rpc.discover", NoParams, dict[str, Any], "This document.", discover))
+    methods.append(
+        Method("rpc.discover", NoParams, dict[str, Any], "This document.", discover, access=PUBLIC)
+    )
     document = msgspec.Raw(msgspec.json.encode(describe(methods)))
     return tuple(map(guard, methods))

@@ -11,9 +11,11 @@ from node.client.json_values import parse_network_address
 from node.common.i18n.message import _
 from node.common.rpc_errors import RpcFailure
 from node.gateway.dispatch import Method
+from node.gateway.method_access import ANY_OFFICE, Access
 from node.gateway.methods.books import Day, parse_day
 from node.gateway.methods.param_types import AddressParam, Number, Params
-from node.gateway.offices import MANAGER
+from node.gateway.permissions import owners
+from node.gateway.permissions.offices import MANAGER
 from node.gateway.schemas import Form
 from node.gateway.service import Call
 from protocol.contracts.allocation import Part, Target, is_target
@@ -274,6 +276,7 @@ METHODS: tuple[Method[Any], ...] = (
         "Whom a member number names, and where their cash can go, for tellers.",
         get_customer,
         ("members.unknown_member",),
+        access=Access(offices=(ANY_OFFICE,), names_officer=True, if_books_public=True),
     ),
     Method(
         "teller_listReceipts",
@@ -281,6 +284,7 @@ METHODS: tuple[Method[Any], ...] = (
         TillReceipts,
         "The cash deposits of a till, for its teller, treasurers, directors, supervisors and auditors.",
         list_receipts,
+        access=Access(owner=owners.account_in("officer"), if_books_public=True),
         param_texts={
             "teller": "whose till it is",
             "day": "only the receipts of this day, in the co-op's calendar",
@@ -294,5 +298,6 @@ METHODS: tuple[Method[Any], ...] = (
         MemberClaims,
         "What members owe for reversed deposits, for treasurers, directors, supervisors and auditors.",
         list_claims,
+        access=Access(owner=owners.account_in("officer"), if_books_public=True),
     ),
 )

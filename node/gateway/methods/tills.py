@@ -12,9 +12,11 @@ from node.common.i18n.message import _
 from node.common.journal.postings import decode_posting, format_day
 from node.common.rpc_errors import RpcFailure
 from node.gateway.dispatch import Method
+from node.gateway.method_access import Access
 from node.gateway.methods.books import Day, StatementParams, load_period
 from node.gateway.methods.param_types import AddressParam, Number, Params
 from node.gateway.methods.teller import checks_tills
+from node.gateway.permissions import owners
 from node.gateway.schemas import Form
 from node.gateway.service import Call
 from node.store.journal import find_first_whole_day
@@ -163,6 +165,7 @@ METHODS: tuple[Method[Any], ...] = (
         "A day of a till with its count, for its teller, treasurers, directors, supervisors and auditors.",
         get_day,
         ("assets.no_till",),
+        access=Access(owner=owners.account_in("officer"), if_books_public=True),
         param_texts={"teller": "whose till it is", "day": "in the co-op's calendar; today when left out"},
     ),
 )

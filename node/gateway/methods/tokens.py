@@ -9,6 +9,7 @@ from node.client.json_values import parse_network_address, to_hex
 from node.common.rpc_errors import RpcFailure
 from node.gateway.dispatch import Method
 from node.gateway.methods.param_types import AddressParam, Params
+from node.gateway.permissions.common import OWN_ADDRESS
 from node.gateway.schemas import Form
 from node.gateway.service import Call
 from protocol.contracts.assets.records import get_asset
@@ -110,6 +111,7 @@ METHODS: tuple[Method[Any], ...] = (
         TokenDepositsForm,
         "The co-op's token accounts, and the sending addresses that a member has registered.",
         get_deposits,
+        access=OWN_ADDRESS,
     ),
     Method(
         "bank_getTokenWork",
@@ -118,6 +120,7 @@ METHODS: tuple[Method[Any], ...] = (
         "For the connector of a token account: what it watches, and the members' claims to addresses.",
         get_work,
         ("connector.not_appointed",),
+        access=OWN_ADDRESS,
         param_texts={"name": "of the linked account", "senders": "digests of addresses that have paid"},
     ),
 )

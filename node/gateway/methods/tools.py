@@ -12,6 +12,7 @@ from node.common.i18n.translation import as_message
 from node.common.rpc_errors import RpcFailure
 from node.gateway.dispatch import Method
 from node.gateway.methods.param_types import AddressParam, Params
+from node.gateway.permissions.common import PUBLIC
 from node.gateway.schemas import Form
 from node.gateway.service import Call
 from protocol.addresses import parse_address
@@ -82,7 +83,21 @@ async def format_params(call: Call, params: FormatParams) -> str:
 
 
 METHODS: tuple[Method[Any], ...] = (
-    Method("util_decodeAddress", DecodeParams, DecodedAddress, "What an address is.", decode_address),
-    Method("util_parseUri", UriParams, PaymentForm, "What a payment request says.", parse_uri),
-    Method("util_formatAmount", FormatParams, str, "Minor units as people read them.", format_params),
+    Method(
+        "util_decodeAddress",
+        DecodeParams,
+        DecodedAddress,
+        "What an address is.",
+        decode_address,
+        access=PUBLIC,
+    ),
+    Method("util_parseUri", UriParams, PaymentForm, "What a payment request says.", parse_uri, access=PUBLIC),
+    Method(
+        "util_formatAmount",
+        FormatParams,
+        str,
+        "Minor units as people read them.",
+        format_params,
+        access=PUBLIC,
+    ),
 )

@@ -16,9 +16,12 @@ from node.common.journal.job_proof import HISTORY_KEY, decode_job_proof
 from node.common.rpc_errors import RpcFailure
 from node.gateway.dispatch import Later, Method, Scope
 from node.gateway.events import decode_cursor
+from node.gateway.method_access import Access
 from node.gateway.methods.epochs import seal_form
 from node.gateway.methods.param_types import AddressParam, At, CursorParam, Hex, Limit, Params, TxIdParam
-from node.gateway.read_permissions import find_viewer
+from node.gateway.permissions import owners
+from node.gateway.permissions.callers import find_viewer
+from node.gateway.permissions.common import OWN_ADDRESS, PUBLIC
 from node.gateway.redaction import find_own_part
 from node.gateway.schemas import Form, ReceiptForm, SealForm, TxForm, find_job, receipt_form, transaction_form
 from node.gateway.service import Call, check_verdict
@@ -386,7 +389,9 @@ def _decode_any(raw: bytes, call: Call) -> SignedTransaction:
 
 
 METHODS: tuple[Method[Any], ...] = (
-    Method("tx_submit", TxParams, Submitted, "Take a transaction.", submit, _ERRORS, Scope.SUBMIT),
+    Method(
+        "tx_submit", TxParams, Submitted, "Take a transaction.", submit, _ERRORS, Scope.SUBMIT, access=PUBLIC
+    ),
     Method(
         "tx_submitAndWait",
         WaitParams,
@@ -395,10 +400,41 @@ METHODS: tuple[Method[Any], ...] = (
         submit_and_wait,
         (*_ERRORS, "node.timeout"),
         Scope.SUBMIT,
+        access=PUBLIC,
     ),
-    Method("tx_get", IdParams, TxState, "Where a transaction stands.", get, (*_UNKNOWN, "tx.fault")),
-    Method("tx_getReceipt", ReceiptParams, ReceiptBundle, "A receipt, with proof.", get_receipt, _UNKNOWN),
-    Method("tx_list", ListParams, TxPage, "Transactions and jobs of an account, newest first.", list_for),
-    Method("tx_simulate", TrialParams, ReceiptForm, "The receipt a transaction would have.", simulate_tx),
-    Method("tx_getSignBytes", BodyParams, SignBytes, "What keys sign.", get_sign_bytes),
+    Method(
+        "tx_get",
+        IdParams,
+        TxState,
+        "Where a transaction stands.",
+        get,
+        (*_UNKNOWN, "tx.fault"),
+        access=Access(owner=owners.TRANSACTION, if_books_public=True),
+    ),
+    Method(
+        "tx_getReceipt",
+        ReceiptParams,
+        ReceiptBundle,
+        "A receipt, with proof.",
+        get_receipt,
+        _UNKNOWN,
+        access=Access(owner=owners.TRANSACTION, if_books_public=True),
+    ),
+    Method(
+        "tx_list",
+        ListParams,
+        TxPage,
+        "Transactions and jobs of an account, newest first.",
+        list_for,
+        access=OWN_ADDRESS,
+    ),
+    Method(
+        "tx_simulate",
+        TrialParams,
+        ReceiptForm,
+        "The receipt a transaction would have.",
+        simulate_tx,
+        access=Access(owner=owners.SOLE_ACTOR, if_books_public=True),
+    ),
+    Method("tx_getSignBytes", BodyParams, SignBytes, "What keys sign.", get_sign_bytes, access=PUBLIC),
 )

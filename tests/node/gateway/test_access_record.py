@@ -15,10 +15,10 @@ import pytest
 from node.client.json_values import to_hex
 from node.common.journal.postings import format_day
 from node.common.rpc_errors import RpcFailure
-from node.gateway import read_permissions
 from node.gateway.access import Caller, Trust
 from node.gateway.methods import table
 from node.gateway.officer_views import OfficerViews
+from node.gateway.permissions import callers, guard
 from node.gateway.sign_in import Proof
 from protocol import codec
 from protocol.builtins import REGISTRY
@@ -34,8 +34,8 @@ from tests.protocol.ledger_world import person
 
 RECORD = Path(__file__).with_name("access_record.txt")
 LEGEND = """\
-# Who passes the guard of each method, with private and with public books. A method may still refuse a caller,
-# or log more, by what it finds. Every call asks for the records of `owner`, and names the caller as `officer`.
+# Who passes the guard of each method, with private and public books. A method may still refuse a caller,
+# or log more, by what it finds. Each call asks for the records of `owner`, and names the caller as `officer`.
 #
 # stranger   has not signed in           key        has signed in, without an account
 # account    is not a member             member     is another member than the owner
@@ -72,10 +72,13 @@ def appoint_callers(coop):
         )
     return {
         **{name: person(name) for name in ("key", "account")},
-        **{"member": who("rehema"), "owner": OWNER},
+        "member": who("rehema"),
+        "owner": OWNER,
         **{name: who(name) for name in HOLDERS.split()},
         **{role: person(f"the {role}") for role in GRANTED},
-        **{"stopped": who("director3"), "dismissed": who("committee2"), "impostor": who("director2")},
+        "stopped": who("director3"),
+        "dismissed": who("committee2"),
+        "impostor": who("director2"),
         **{name: person(name) for name in engaged},
     }
 
@@ -102,7 +105,11 @@ def make_records(town):
         **dict.fromkeys(("day", "from_day", "to_day"), today),
         **dict.fromkeys(("commitment", "secret"), to_hex(DOC)),
         **dict.fromkeys(("asset", "engagement", "request", "pending", "first"), 1),
-        **{"member": 6, "members": [6], "accounts": [], "account_class": Chart.FREE_BALANCE, "sub": 0},
+        "member": 6,
+        "members": [6],
+        "accounts": [],
+        "account_class": Chart.FREE_BALANCE,
+        "sub": 0,
         "loan": coop.do(OWNER, c("lending.apply", OWNER, 1, coop.share, 3, 100 * coop.share, "seeds")),
         "payment": coop.do(who("treasurer"), c("treasury.request", 1, OWNER, coop.share, DOC)),
         "grant": grant,
@@ -141,7 +148,7 @@ class Recorder:
             proof = Proof(town.chain.genesis_hash, "localhost", one.address, one.key, town.coop.time + 600)
             self.callers[name] = Caller(Trust.MEMBER, proof)
         self.service.read_log = SimpleNamespace(append=lambda day, reading: self.log.append(reading))
-        monkeypatch.setattr(read_permissions, "hide_small_groups", lambda *_: "partly")
+        monkeypatch.setattr(guard, "hide_small_groups", lambda *_: "partly")
 
     def fill(self, method):
         values = self.values | ({"account": 1} if method.name.startswith("savings_") else {})
@@ -166,7 +173,7 @@ class Recorder:
         return ("allowed", "logged", "logged twice")[len(self.log)]
 
     async def describe(self, method, books):
-        guarded, outcomes = read_permissions.guard(replace(method, run=answer)), {}
+        guarded, outcomes = guard.guard(replace(method, run=answer)), {}
         for kind in self.callers:
             outcomes.setdefault(await self.try_as(kind, guarded), []).append(kind)
         return "".join(
@@ -176,14 +183,17 @@ class Recorder:
         )
 
     async def describe_all(self, methods, books):
-        return [await self.describe(method, books) for method in methods]
+        """Methods with the same declaration are tried once."""
+        samples = {method.access: method for method in methods}
+        outcomes = {access: await self.describe(method, books) for access, method in samples.items()}
+        return [outcomes[method.access] for method in methods]
 
 
 def test_every_method_admits_and_logs_the_callers_of_the_record(town, monkeypatch):
     recorder, groups = Recorder(town, monkeypatch), {}
     methods = sorted(table.build_methods(REGISTRY), key=lambda method: method.name)
     private = asyncio.run(recorder.describe_all(methods, "private"))
-    monkeypatch.setattr(read_permissions, "_are_books_public", lambda call: True)
+    monkeypatch.setattr(callers, "_are_books_public", lambda call: True)
     public = asyncio.run(recorder.describe_all(methods, "public"))
     for method, first, second in zip(methods, private, public, strict=True):
         is_same = first.replace("private", "public") == second

@@ -242,7 +242,7 @@ def test_a_revoked_teller_is_refused_at_the_next_request(office):
 
 
 def test_public_books_do_not_open_the_directory(office, monkeypatch):
-    monkeypatch.setattr("node.gateway.read_permissions._are_books_public", lambda call: True)
+    monkeypatch.setattr("node.gateway.permissions.callers._are_books_public", lambda call: True)
     assert (
         office.read(TWIN, TUMAINI) == office.ask(TUMAINI, "directory_search", text="tum") == "rpc.not_yours"
     )

@@ -24,6 +24,7 @@ from node.gateway.dispatch import (
     Method,
     NoParams,
 )
+from node.gateway.permissions.common import PUBLIC
 from protocol.errors import Code, Rejected
 
 VECTORS = json.loads(
@@ -72,14 +73,14 @@ async def fail(context: str, params: Numbers) -> None:
 
 
 METHODS: list[Method[str]] = [
-    Method("subtract", Subtract, int, "", subtract),
-    Method("sum", Numbers, int, "", total),
-    Method("get_data", NoParams, list[Any], "", get_data),
-    Method("notify_hello", Numbers, int, "", total),
-    Method("notify_sum", Numbers, int, "", total),
-    Method("update", Numbers, int, "", total),
-    Method("context", NoParams, str, "", say_context),
-    Method("fail", Numbers, None, "", fail),
+    Method("subtract", Subtract, int, "", subtract, access=PUBLIC),
+    Method("sum", Numbers, int, "", total, access=PUBLIC),
+    Method("get_data", NoParams, list[Any], "", get_data, access=PUBLIC),
+    Method("notify_hello", Numbers, int, "", total, access=PUBLIC),
+    Method("notify_sum", Numbers, int, "", total, access=PUBLIC),
+    Method("update", Numbers, int, "", total, access=PUBLIC),
+    Method("context", NoParams, str, "", say_context, access=PUBLIC),
+    Method("fail", Numbers, None, "", fail, access=PUBLIC),
 ]
 
 

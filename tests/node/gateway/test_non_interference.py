@@ -18,7 +18,6 @@ from node.client.transactions import build_transaction
 from node.devtools.localnet.demo_coop import CREDIT, YUAN
 from node.devtools.localnet.demo_genesis import demo_address, demo_key
 from node.gateway.methods.table import build_methods
-from node.gateway.read_permissions import OWN
 from protocol import codec, crypto
 from protocol.addresses import HRP_TEST
 from protocol.builtins import REGISTRY
@@ -73,6 +72,7 @@ NOT_ABOUT_A_MEMBER = {
     "util_parseUri",
 }
 """Methods that only take or decode what the caller sends, for which no valid parameters are made."""
+OWN = {one.name for one in build_methods(REGISTRY) if one.access.owner or one.access.names_officer}
 OPERATORS = make_operators(3)
 
 

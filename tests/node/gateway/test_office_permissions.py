@@ -9,14 +9,12 @@ from openpyxl import load_workbook
 from node.backoffice.list_export import EXPORT_ROWS_MAX
 from node.client.signers import sign_proof
 from node.common.rpc_errors import RpcFailure
-from node.gateway import office_reads, officer_views, read_permissions
+from node.gateway import officer_views
 from node.gateway.access import Caller, Trust
 from node.gateway.methods.staff.frame import EXPORT_COLUMNS_MAX, PEOPLE_MAX
-from node.gateway.methods.table import build_methods
-from node.gateway.office_permissions import BY_METHOD
 from node.gateway.officer_views import MEMBER_VIEWS_MAX, REPEAT_SECONDS, VIEW_WINDOW_SECONDS
+from node.gateway.permissions import callers, office_reads
 from node.gateway.sign_in import Proof
-from protocol.builtins import REGISTRY
 from protocol.contracts.controls.officers import Officers
 from protocol.vm.view import View
 from tests.node.cli.member.founded_shell import key_of, open_town
@@ -61,10 +59,6 @@ def list_readers(town, method, **params):
 def list_logged(town):
     log = town.gateway.service.read_log
     return [(one.reader, one.method, one.members) for day in log.list_days() for one in log.walk(day)]
-
-
-def test_the_table_names_only_methods_that_exist():
-    assert BY_METHOD.keys() <= {method.name for method in build_methods(REGISTRY)}
 
 
 def test_p10_each_office_reads_what_its_work_needs_and_no_more(town):
@@ -150,7 +144,7 @@ def test_a_browser_key_needs_the_setting(town):
 
 
 def test_public_books_do_not_open_the_methods_of_the_back_office(town, monkeypatch):
-    monkeypatch.setattr(read_permissions, "_are_books_public", lambda call: True)
+    monkeypatch.setattr(callers, "_are_books_public", lambda call: True)
     assert read(town, "rehema", "members_member", member=6) != NOT_YOURS
     assert read(town, "rehema", "staff_getPeople", members=[6]) == NOT_YOURS
 

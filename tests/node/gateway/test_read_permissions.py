@@ -8,23 +8,17 @@ from typing import Any
 
 import pytest
 
-from node.client.json_values import camel
 from node.client.signers import sign_proof
 from node.common.rpc_errors import RpcFailure
 from node.devtools.localnet.demo_genesis import demo_address, demo_key
-from node.gateway import read_permissions, server, sign_in
+from node.gateway import server, sign_in
 from node.gateway.access import Caller, Trust
+from node.gateway.dispatch import Method, NoParams
 from node.gateway.events import Cursor, EventFilter, parse_topic
+from node.gateway.methods.contracts import query_methods
 from node.gateway.methods.table import build_methods
-from node.gateway.office_permissions import BY_METHOD
-from node.gateway.read_permissions import (
-    BY_TOPIC,
-    FOR_ACCOUNTS,
-    FOR_ACTIVE_MEMBERS,
-    FOR_MEMBERS_AND_OFFICERS,
-    OWN,
-    PUBLIC,
-)
+from node.gateway.permissions import callers
+from node.gateway.permissions.queries import QUERIES
 from node.gateway.sign_in import HOST_BYTES_MAX, PROOF_BYTES_MAX, SIGN_IN_SECONDS_MAX
 from node.gateway.subscriptions import follow
 from protocol import codec, crypto
@@ -33,16 +27,11 @@ from protocol.builtins import REGISTRY
 from protocol.contracts import auth, grants
 from protocol.contracts.parameters import BOOKS_PUBLIC
 from protocol.errors import Rejected
-from protocol.modules import MODULES
 from protocol.vm.program import TAG_LIST, literal
 from tests.protocol import calls
 
 ADA, BO, CY = (format_address(demo_address(name), HRP_TEST) for name in ("ada", "bo", "cy"))
 ELSEWHERE = "192.0.2.7"
-TRUSTED_ALONE = """
-    audit_finding audit_findings audit_unsettled chain_getBlock voting_leaving voting_objections
-    notify_exchange notify_exchangeClicks notify_getChanges notify_listContacts notify_listDue
-"""
 
 
 def proof_of(gateway: Any, name: str = "ada", seconds: int = 600, **other: Any) -> str:
@@ -64,26 +53,16 @@ def ask(gateway: Any, method: str, proof: str | None = None, **params: Any) -> A
     return answer["result"] if "result" in answer else answer["error"]["data"]["slug"]
 
 
-def test_every_method_is_decided() -> None:
-    names = {method.name for method in build_methods(REGISTRY)}
-    sets = [
-        FOR_MEMBERS_AND_OFFICERS - OWN.keys(),
-        BY_METHOD.keys() - OWN.keys(),
-        PUBLIC,
-        set(OWN),
-        FOR_ACCOUNTS | FOR_ACTIVE_MEMBERS,
-        BY_TOPIC,
-        {f"{module.name}_{camel(query.name)}" for module in MODULES for query in module.queries},
-        set(TRUSTED_ALONE.split()),
-    ]
-    assert set().union(*sets) == names
-    assert sum(map(len, sets)) == len(names), "a method is decided twice"
+def test_a_method_or_query_without_access_cannot_be_registered(monkeypatch) -> None:
+    with pytest.raises(TypeError, match="access"):
+        Method("x_list", NoParams, int, "Lines.", None)
+    monkeypatch.delitem(QUERIES, "lending_loan")
+    with pytest.raises(KeyError, match="lending_loan"):
+        build_methods(REGISTRY)
 
 
-def test_every_own_method_has_the_param_that_says_whose() -> None:
-    for method in build_methods(REGISTRY):
-        if method.name in OWN:
-            assert OWN[method.name][0] in method.params.__struct_fields__, method.name
+def test_every_row_is_of_a_query() -> None:
+    assert QUERIES.keys() <= {method.name for method in query_methods(REGISTRY)}
 
 
 def test_nobody_sees_what_is_public_and_no_rows(gateway: Any) -> None:
@@ -171,14 +150,14 @@ def test_a_proof_of_a_ledger_record_is_for_its_owner(gateway: Any) -> None:
 
 
 def test_public_books_show_everybody_everything(gateway: Any, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(read_permissions, "BOOKS_PUBLIC", replace(BOOKS_PUBLIC, default=1))
+    monkeypatch.setattr(callers, "BOOKS_PUBLIC", replace(BOOKS_PUBLIC, default=1))
     assert ask(gateway, "assets_balance", address=ADA, asset=1)["height"] == 3
     assert ask(gateway, "chain_getBlock", block=2, full=True)["transactions"]
     assert ask(gateway, "assets_balance", proof_of(gateway), address=BO, asset=1)["height"] == 3
 
 
 def test_public_books_let_nobody_pose_as_the_notifier(gateway: Any, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(read_permissions, "BOOKS_PUBLIC", replace(BOOKS_PUBLIC, default=1))
+    monkeypatch.setattr(callers, "BOOKS_PUBLIC", replace(BOOKS_PUBLIC, default=1))
     for proof in (None, proof_of(gateway)):
         assert ask(gateway, "notify_exchange", proof, key="0x02", channels=[], answers={}) == "rpc.not_yours"
 
@@ -214,7 +193,7 @@ def test_a_proof_holds_until_its_second_and_for_twelve_hours_at_most(
     ada = proof_of(gateway, expires=expires)
 
     def at(seconds: int) -> Any:
-        for module in (read_permissions, server):
+        for module in (callers, server):
             monkeypatch.setattr(module.time, "time", lambda: seconds)
         return ask(gateway, "auth_account", ada, address=ADA)
 
@@ -257,14 +236,14 @@ def test_another_key_of_the_policy_in_force_signs_in_and_the_old_one_no_longer(g
 def test_over_a_socket_events_end_with_the_right_to_see_them(
     gateway: Any, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(read_permissions, "BOOKS_PUBLIC", replace(BOOKS_PUBLIC, default=1))
+    monkeypatch.setattr(callers, "BOOKS_PUBLIC", replace(BOOKS_PUBLIC, default=1))
     topic = parse_topic("txs", EventFilter(), gateway.service.facts)
 
     async def go() -> list[int]:
         seen: list[int] = []
         async for cursor, _ in follow(gateway.service, topic, Cursor(1, 0), lambda: Caller(Trust.ANONYMOUS)):
             seen.append(cursor.height)
-            monkeypatch.setattr(read_permissions, "BOOKS_PUBLIC", BOOKS_PUBLIC)
+            monkeypatch.setattr(callers, "BOOKS_PUBLIC", BOOKS_PUBLIC)
             if len(seen) == 3:
                 asyncio.get_running_loop().call_later(0.01, gateway.service.block_notifier.announce, 3)
         return seen

@@ -16,9 +16,9 @@ from node.backoffice.accounting.month_end import CLOSING_DAYS
 from node.backoffice.audit import sampling
 from node.common.journal.postings import format_day
 from node.common.rpc_errors import RpcFailure
-from node.gateway import read_permissions
 from node.gateway.methods.staff import accounting, reports
 from node.gateway.methods.staff.audit import LOG_PAGE_ROWS_MAX
+from node.gateway.permissions import callers
 from node.gateway.report_worker import REPORTS_KEPT_MAX
 from node.store.state import StateView
 from protocol.contracts.directory.records import EntryKind
@@ -386,7 +386,7 @@ def test_public_books_do_not_open_the_text_of_a_finding(town, monkeypatch):
         "No voucher.",
         lambda text: c("audit.raise", auditor, engagement, 2, "treasurer", 0, text),
     )
-    monkeypatch.setattr(read_permissions, "_are_books_public", lambda call: True)
+    monkeypatch.setattr(callers, "_are_books_public", lambda call: True)
     params = {"address": at(town, AUDITOR), "finding": 1}
     assert len(read(town, AUDITOR, "audit_getFinding", **params)["notes"]) == 1
     assert read(town, "subira", "audit_getFinding", **params)["notes"] == []

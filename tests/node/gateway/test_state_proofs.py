@@ -12,7 +12,8 @@ import pytest
 from node.client.json_values import from_hex, to_hex
 from node.common.journal.job_proof import JobProof, check_job_proof
 from node.devtools.localnet.demo_genesis import demo_address
-from node.gateway import read_permissions, state_proofs
+from node.gateway import state_proofs
+from node.gateway.permissions import callers
 from node.gateway.state_proofs import PACKETS_AHEAD_MAX
 from node.store.tables import STATE
 from protocol import codec
@@ -165,7 +166,7 @@ def test_an_unchanged_bridge_peer_verifies_that_a_packet_was_not_received(gatewa
 
 @pytest.mark.parametrize("is_public", [False, True])
 def test_no_answer_holds_the_secret_or_a_contribution(gateway, monkeypatch, is_public):
-    monkeypatch.setattr(read_permissions, "BOOKS_PUBLIC", replace(BOOKS_PUBLIC, default=int(is_public)))
+    monkeypatch.setattr(callers, "BOOKS_PUBLIC", replace(BOOKS_PUBLIC, default=int(is_public)))
     height = gateway.chain.executor.head.height + 1
     contributions = switch_to_salts(gateway.chain)
     requests = [

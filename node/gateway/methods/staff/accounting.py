@@ -25,6 +25,7 @@ from node.common.rpc_errors import RpcFailure
 from node.common.spreadsheets.sheets import Unreadable
 from node.gateway.directory_access import find_description
 from node.gateway.dispatch import Method
+from node.gateway.method_access import Access, Log
 from node.gateway.methods.directory import Digest
 from node.gateway.methods.due import make_moment
 from node.gateway.methods.officers import AssetParams
@@ -39,6 +40,8 @@ from node.gateway.methods.staff.long_reports import (
     open_books,
     refusing,
 )
+from node.gateway.permissions import engagements
+from node.gateway.permissions.offices import ACCOUNTING, CUSTODIAN, TREASURER
 from node.gateway.redaction import list_legs
 from node.gateway.schemas import Form
 from node.gateway.service import Call
@@ -395,6 +398,7 @@ METHODS: tuple[Method[Any], ...] = (
         "The newest journal entries and payments from the budget.",
         list_entries,
         BOOKS_ERRORS,
+        access=Access(offices=ACCOUNTING, log=Log.NEVER, auditor=engagements.BOOKS_TODAY),
     ),
     Method(
         "staff_getVouchers",
@@ -402,6 +406,7 @@ METHODS: tuple[Method[Any], ...] = (
         list[Voucher],
         "The descriptions and file names of the vouchers of entries.",
         get_vouchers,
+        access=Access(offices=ACCOUNTING, log=Log.NEVER, auditor=engagements.BOOKS_TODAY),
         param_texts={"digests": "the documents that entries or payments name"},
     ),
     Method(
@@ -411,6 +416,7 @@ METHODS: tuple[Method[Any], ...] = (
         "The bank accounts beside their newest statements.",
         list_bank_accounts,
         BOOKS_ERRORS,
+        access=Access(offices=(CUSTODIAN, *ACCOUNTING), log=Log.NEVER, auditor=engagements.BOOKS_TODAY),
     ),
     Method(
         "staff_getChecklists",
@@ -419,6 +425,7 @@ METHODS: tuple[Method[Any], ...] = (
         "What is left to do at the end of the month and of the year.",
         get_checklists,
         BOOKS_ERRORS,
+        access=Access(offices=ACCOUNTING, log=Log.NEVER, auditor=engagements.BOOKS_TODAY),
     ),
     Method(
         "staff_checkBatch",
@@ -427,6 +434,7 @@ METHODS: tuple[Method[Any], ...] = (
         "The bad rows of a payment list by member number, and what is left to pay of it.",
         get_batch,
         (*REPORT_ERRORS, "list.unreadable"),
+        access=Access(offices=(TREASURER,), names_officer=True),
         param_texts={
             **TICKET_TEXT,
             "name": "of the file",

@@ -27,13 +27,15 @@ from node.client.json_values import from_hex, parse_network_address, to_hex
 from node.common.i18n.message import Translator
 from node.gateway.directory_access import find_description
 from node.gateway.dispatch import Method
+from node.gateway.method_access import ANY_OFFICE, Access, Log
 from node.gateway.methods.approvals import ApprovalStake, list_admitted, write_stake
 from node.gateway.methods.due import open_moment
 from node.gateway.methods.members import FailureParams, explain_failure
 from node.gateway.methods.param_types import AddressParam, Params
 from node.gateway.next_block import make_block
-from node.gateway.office_reads import is_open_to, log_reading
-from node.gateway.offices import MANAGER
+from node.gateway.permissions.common import DOCUMENT_READERS
+from node.gateway.permissions.office_reads import is_open_to, log_reading
+from node.gateway.permissions.offices import MANAGER
 from node.gateway.schemas import Form, read_words
 from node.gateway.service import Call
 from protocol.chain.receipt import Receipt
@@ -224,7 +226,7 @@ def _list_filed(call: Call, view: View, trail: Trail, item: WorkItem) -> list[Na
 def _may_read(call: Call, entry: Named, maker: Address | None) -> bool:
     """A maker shows their own notes to the approvers. Naming another one opens it to no further office."""
     proof = call.caller.proof
-    return proof is None or entry.author == maker or is_open_to(call, proof.address, "directory_getDocument")
+    return proof is None or entry.author == maker or is_open_to(call, proof.address, DOCUMENT_READERS)
 
 
 def _walk_digests(value: Value) -> Iterator[bytes]:
@@ -379,6 +381,7 @@ METHODS: tuple[Method[Any], ...] = (
         WorkCount,
         "How many items wait for an officer.",
         count_approvals,
+        access=Access(offices=(ANY_OFFICE,), names_officer=True, log=Log.NEVER),
     ),
     Method(
         "staff_listApprovals",
@@ -386,6 +389,7 @@ METHODS: tuple[Method[Any], ...] = (
         WorkPage,
         "What waits for an officer or for others, or what was decided.",
         list_page,
+        access=Access(offices=(ANY_OFFICE,), names_officer=True, log=Log.NEVER),
         param_texts={"tab": "mine, others or history", "skip": "how many items to leave out"},
     ),
     Method(
@@ -394,6 +398,7 @@ METHODS: tuple[Method[Any], ...] = (
         WorkDetail,
         "An item of an officer's worklist with its test run, or who has decided it.",
         get_item,
+        access=Access(offices=(ANY_OFFICE,), names_officer=True, log=Log.NEVER),
         param_texts={"item": "name of the item, such as 12 or payment-3"},
     ),
 )

@@ -16,12 +16,15 @@ from node.common.journal.model import Days
 from node.common.rpc_errors import RpcFailure
 from node.gateway.directory_access import find_text
 from node.gateway.dispatch import Method, NoParams
+from node.gateway.method_access import ANY_OFFICE, Access, Log
 from node.gateway.methods import audit_findings, readers
 from node.gateway.methods.books import Day, parse_day
 from node.gateway.methods.directory import Digest
 from node.gateway.methods.param_types import Number, Params
 from node.gateway.methods.staff.long_reports import REPORT_ERRORS, TICKET_TEXT, TicketParams, await_report
-from node.gateway.office_reads import log_reading
+from node.gateway.permissions import engagements
+from node.gateway.permissions.office_reads import log_reading
+from node.gateway.permissions.offices import SUPERVISORS
 from node.gateway.schemas import Form
 from node.gateway.service import Call
 from protocol.contracts.audit.records import FINDINGS
@@ -239,6 +242,7 @@ METHODS: tuple[Method[Any], ...] = (
         "The findings that concern an officer or an auditor, with their texts.",
         list_findings,
         ("reader.no_log",),
+        access=Access(offices=(ANY_OFFICE,), log=Log.NEVER),
     ),
     Method(
         "staff_listOverrides",
@@ -247,6 +251,7 @@ METHODS: tuple[Method[Any], ...] = (
         "The loans that were approved against a rule, with the reasons.",
         list_overrides,
         ("reader.no_log",),
+        access=Access(offices=(SUPERVISORS,), auditor=engagements.OVERRIDES),
     ),
     Method(
         "staff_drawSample",
@@ -255,6 +260,7 @@ METHODS: tuple[Method[Any], ...] = (
         "The audit sample that a recorded secret determines.",
         draw_sample,
         (*REPORT_ERRORS, "audit.no_engagement", "reader.unknown_day", "reader.no_log"),
+        access=Access(offices=(SUPERVISORS,), auditor=engagements.SAMPLE),
         param_texts={**TICKET_TEXT, "secret": "32 bytes as 0x-hex, whose hash the auditor has recorded"},
     ),
     Method(
@@ -264,6 +270,7 @@ METHODS: tuple[Method[Any], ...] = (
         "A day of this node's access log.",
         list_access,
         ("reader.no_log",),
+        access=Access(offices=(SUPERVISORS,), auditor=engagements.ACCESS_LOG),
         param_texts={
             "member": "only the entries that name this member",
             "skip": "how many entries to leave out",

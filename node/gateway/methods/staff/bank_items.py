@@ -16,10 +16,12 @@ from node.backoffice.payroll.open_items import explain_open_item
 from node.gateway.calls_to_sign import CallToSign, write_call
 from node.gateway.directory_access import load_index
 from node.gateway.dispatch import Method
+from node.gateway.method_access import Access, Log
 from node.gateway.methods.officers import AssetParams
 from node.gateway.methods.param_types import Params
 from node.gateway.methods.staff.bank_forms import BankTarget, MinorUnits, Offset, open_payers, write_target
-from node.gateway.office_reads import log_reading
+from node.gateway.permissions.office_reads import log_reading
+from node.gateway.permissions.offices import BANKING
 from node.gateway.schemas import Form
 from node.gateway.service import Call
 from protocol.contracts.bank.records import Item
@@ -202,6 +204,7 @@ METHODS: tuple[Method[Any], ...] = (
         "What waits in classes 1030, 1620, 1630 and 2180, with payers and suggestions.",
         get_open_items,
         ("directory.loading",),
+        access=Access(offices=BANKING, log=Log.NEVER),
         param_texts={"offset": "of the first item"},
     ),
     Method(
@@ -211,6 +214,7 @@ METHODS: tuple[Method[Any], ...] = (
         "The calls that assign or split an open item, or correct where an item went.",
         preview_assignment,
         ("assignment.refused",),
+        access=Access(offices=BANKING),
         param_texts={
             "item": "number of the item",
             "targets": "each with `to`, as for coop bank assign, and an `amount` in minor units",

@@ -26,6 +26,7 @@ from node.common.rpc_errors import RpcFailure
 from node.gateway.calls_to_sign import CallToSign, write_call
 from node.gateway.directory_access import UNAVAILABLE, has_directory, load_index, open_files
 from node.gateway.dispatch import Method, NoParams, Scope
+from node.gateway.method_access import Access, Log
 from node.gateway.methods.directory import Digest
 from node.gateway.methods.directory_uploads import PART_BYTES_MAX, store_draft
 from node.gateway.methods.param_types import HeightParam, Params
@@ -38,6 +39,7 @@ from node.gateway.methods.staff.bank_forms import (
     write_target,
 )
 from node.gateway.methods.staff.long_reports import REPORT_WAIT_SECONDS, TICKET_TEXT
+from node.gateway.permissions.offices import BANKING
 from node.gateway.schemas import Form
 from node.gateway.service import Call
 from protocol import codec
@@ -450,6 +452,7 @@ METHODS: tuple[Method[Any], ...] = (
             "offset": "of the part, in bytes",
             "data": "the part, in base64",
         },
+        access=Access(offices=BANKING, log=Log.NEVER),
     ),
     Method(
         "bank_previewStatement",
@@ -460,6 +463,7 @@ METHODS: tuple[Method[Any], ...] = (
         (*_ERRORS, "statement.pending", "directory.no_space", "directory.upload_quota"),
         Scope.SUBMIT,
         _TEXTS,
+        access=Access(offices=BANKING),
     ),
     Method(
         "bank_checkStatement",
@@ -470,6 +474,7 @@ METHODS: tuple[Method[Any], ...] = (
         (*_ERRORS, "statement.no_request", "statement.differs"),
         Scope.SUBMIT,
         _TEXTS,
+        access=Access(offices=BANKING),
     ),
     Method(
         "bank_listAccounts",
@@ -477,6 +482,7 @@ METHODS: tuple[Method[Any], ...] = (
         list[LinkedAccountState],
         "The linked accounts, each with the statement that waits for approval or is being posted.",
         list_accounts,
+        access=Access(offices=BANKING, log=Log.NEVER),
     ),
     Method(
         "bank_getPart",
@@ -485,6 +491,7 @@ METHODS: tuple[Method[Any], ...] = (
         "The call that posts the next part of an approved statement; null when it is finished.",
         get_part,
         ("bank.no_account", "statement.no_list"),
+        access=Access(offices=BANKING, log=Log.NEVER),
         param_texts=_TEXTS,
     ),
 )

@@ -12,6 +12,7 @@ from node.backoffice.risk.tables import tabulate_indicators
 from node.common.errors import OperationError
 from node.common.i18n.message import Translator
 from node.gateway.dispatch import Method
+from node.gateway.method_access import Access, Log
 from node.gateway.methods.due import make_moment
 from node.gateway.methods.officers import AssetParams
 from node.gateway.methods.staff.long_reports import (
@@ -22,7 +23,8 @@ from node.gateway.methods.staff.long_reports import (
     await_report,
     open_books,
 )
-from node.gateway.office_reads import log_reading
+from node.gateway.permissions.office_reads import log_reading
+from node.gateway.permissions.offices import ACCOUNTING
 from node.gateway.schemas import Form
 from node.gateway.service import Call
 from protocol.contracts.assets.records import get_asset
@@ -177,6 +179,7 @@ METHODS: tuple[Method[Any], ...] = (
         "Key figures, indicators, tills and the month's checks.",
         get_dashboard,
         BOOKS_ERRORS,
+        access=Access(offices=ACCOUNTING, log=Log.NEVER),
     ),
     Method(
         "staff_getExposures",
@@ -185,6 +188,7 @@ METHODS: tuple[Method[Any], ...] = (
         "Large borrowers, loans to officers, amounts falling due, and loans by days overdue.",
         get_exposures,
         REPORT_ERRORS,
+        access=Access(offices=ACCOUNTING),
         param_texts=TICKET_TEXT,
     ),
 )

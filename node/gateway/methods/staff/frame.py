@@ -13,9 +13,11 @@ from node.common.i18n.message import Translator, _
 from node.common.journal.model import ExportContext
 from node.gateway.directory_access import find_names, has_directory
 from node.gateway.dispatch import Method
+from node.gateway.method_access import ANY_OFFICE, Access, Log
 from node.gateway.methods.param_types import AddressParam, Number, Params
-from node.gateway.office_reads import check_key, log_reading
-from node.gateway.offices import list_offices
+from node.gateway.permissions.common import OWN_ADDRESS
+from node.gateway.permissions.office_reads import check_key, log_reading
+from node.gateway.permissions.offices import list_offices
 from node.gateway.schemas import Form
 from node.gateway.service import Call
 from protocol.contracts.bank.records import ACCOUNTS
@@ -149,6 +151,7 @@ METHODS: tuple[Method[Any], ...] = (
         "The offices of the account that has signed in to the back office.",
         get_session,
         ("staff.needs_passkey",),
+        access=OWN_ADDRESS,
     ),
     Method(
         "staff_getPeople",
@@ -156,6 +159,7 @@ METHODS: tuple[Method[Any], ...] = (
         StaffPeople,
         "Member numbers, accounts and names of the people in a list, for officers.",
         get_people,
+        access=Access(offices=(ANY_OFFICE,), log=Log.NAMES),
         param_texts={"accounts": "addresses of accounts", "members": "member numbers"},
     ),
     Method(
@@ -165,6 +169,7 @@ METHODS: tuple[Method[Any], ...] = (
         "A list of the back office as an xlsx workbook.",
         export_list,
         ("reader.no_log",),
+        access=Access(offices=(ANY_OFFICE,), log=Log.NEVER),
         param_texts={
             "title": "title of the list",
             "columns": "heading and kind of each column: text, number, decimal, day or member",

@@ -5,11 +5,11 @@ from typing import Any
 from node.backoffice.vote_rehearsal import list_types, rehearse_vote
 from node.client.json_values import from_hex
 from node.gateway.dispatch import Method, NoParams
+from node.gateway.method_access import ANY_OFFICE, Access, Log
 from node.gateway.methods.due import open_moment
 from node.gateway.methods.param_types import Hex, Params
 from node.gateway.next_block import make_block
-from node.gateway.office_permissions import READ_ALL
-from node.gateway.offices import caller_holds
+from node.gateway.permissions.offices import READ_ALL, caller_holds
 from node.gateway.schemas import Form, ReceiptForm, receipt_form
 from node.gateway.service import Call
 from protocol.chain.receipt import Receipt
@@ -86,7 +86,15 @@ METHODS: tuple[Method[Any], ...] = (
         VoteRehearsal,
         "The proposal types that may decide a program, and whether it would succeed if it passed now.",
         rehearse,
+        access=Access(offices=(ANY_OFFICE,), log=Log.NEVER),
         param_texts={"program": "a stored program without actors; empty for an advisory vote"},
     ),
-    Method("staff_listRoles", NoParams, RoleNames, "The roles that the co-op has defined.", list_roles),
+    Method(
+        "staff_listRoles",
+        NoParams,
+        RoleNames,
+        "The roles that the co-op has defined.",
+        list_roles,
+        access=Access(offices=(ANY_OFFICE,), log=Log.NEVER),
+    ),
 )

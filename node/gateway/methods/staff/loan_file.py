@@ -13,11 +13,14 @@ from node.backoffice.reminders.reminder import StateAtTime
 from node.client.instructions import list_calls, name_call
 from node.client.json_values import choice_json
 from node.gateway.dispatch import Method
+from node.gateway.method_access import Access
 from node.gateway.methods.due import open_moment
 from node.gateway.methods.loan import LoanForm, RowForm, show_loan, show_rows
 from node.gateway.methods.loan_appraisal import AppraisalForm, show_appraisal
 from node.gateway.methods.param_types import Number, Params
 from node.gateway.methods.staff.loan_notes import LoanNote, find_contact, list_loan_notes
+from node.gateway.permissions import engagements
+from node.gateway.permissions.offices import LENDING
 from node.gateway.schemas import Form
 from node.gateway.service import Call
 from protocol.contracts import auth
@@ -324,6 +327,7 @@ METHODS: tuple[Method[Any], ...] = (
         "The file of a loan or an application, and what the caller may do with it.",
         get_file,
         ("lending.no_loan",),
+        access=Access(offices=LENDING, auditor=engagements.LOAN_FILE),
     ),
     Method(
         "staff_previewSchedule",
@@ -332,5 +336,6 @@ METHODS: tuple[Method[Any], ...] = (
         "The instalments that a running loan would have if it were rescheduled today.",
         get_preview,
         ("lending.no_loan", "lending.status", "lending.terms", "lending.too_much"),
+        access=Access(offices=LENDING),
     ),
 )

@@ -11,11 +11,14 @@ from node.backoffice.loans.applications import Application
 from node.backoffice.loans.arrears import BAND_ENDS, LateLoan, list_late
 from node.backoffice.reminders.reminder import StateAtTime
 from node.gateway.dispatch import Method
+from node.gateway.method_access import Access
 from node.gateway.methods.due import open_moment
 from node.gateway.methods.loan import LOANS_A_TURN, name_status
 from node.gateway.methods.param_types import Number, Params
 from node.gateway.methods.staff.loan_notes import LoanNote, find_contact, find_follow_up
-from node.gateway.office_reads import log_reading
+from node.gateway.permissions import engagements
+from node.gateway.permissions.office_reads import log_reading
+from node.gateway.permissions.offices import LENDING
 from node.gateway.schemas import Form
 from node.gateway.service import Call
 from protocol.contracts.lending.product_records import get_product
@@ -231,6 +234,7 @@ METHODS: tuple[Method[Any], ...] = (
         ApplicationList,
         "Loan applications by stage, with how they stand against the product's rules.",
         list_applications,
+        access=Access(offices=LENDING, auditor=engagements.LOAN_LISTS),
         param_texts={"stage": "guarantors, committee, approved, rescheduling or decided"},
     ),
     Method(
@@ -239,6 +243,7 @@ METHODS: tuple[Method[Any], ...] = (
         ArrearsPage,
         "The loans in arrears by age, with phone numbers and the last follow-up.",
         list_arrears,
+        access=Access(offices=LENDING, auditor=engagements.LOAN_LISTS),
         param_texts={
             "band": "0 to 3, for up to 30, 60, 90 and more days; all when left out",
             "sort": "the column by which the loans are ordered",

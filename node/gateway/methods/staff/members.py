@@ -11,11 +11,14 @@ from node.backoffice.counter.accounts import (
 )
 from node.backoffice.counter.transactions import list_recent
 from node.gateway.dispatch import Method
+from node.gateway.method_access import Access, Log
 from node.gateway.methods.directory import DirectoryRecord, DirectoryRecordParams, get_record
 from node.gateway.methods.officers import Cash, list_cash
 from node.gateway.methods.param_types import Number, Params
 from node.gateway.methods.staff.till import TransactionLine, show_line
 from node.gateway.methods.statements import LoanStanding, find_holder, find_today, open_books
+from node.gateway.permissions import engagements
+from node.gateway.permissions.offices import REGISTRAR, STAFF
 from node.gateway.schemas import Form
 from node.gateway.service import Call
 from protocol.contracts.activity import is_dormant
@@ -166,6 +169,7 @@ METHODS: tuple[Method[Any], ...] = (
         "A member's record, status, accounts, loans, guarantees and recent transactions, for staff.",
         get_file,
         ("members.unknown_member",),
+        access=Access(offices=STAFF, auditor=engagements.MEMBER_FILE),
     ),
     Method(
         "staff_exportMember",
@@ -174,5 +178,6 @@ METHODS: tuple[Method[Any], ...] = (
         "The same for a registrar's data export, which the access log always records.",
         get_file,
         ("members.unknown_member",),
+        access=Access(offices=(REGISTRAR,), log=Log.ALWAYS),
     ),
 )

@@ -9,8 +9,10 @@ from node.backoffice.payouts.work import AccountWork, Line, OpenBatch, list_work
 from node.backoffice.payouts.writing import FileChoice, Format, write_batch
 from node.gateway.directory_access import UNAVAILABLE, open_files
 from node.gateway.dispatch import Method, NoParams
+from node.gateway.method_access import Access, Log
 from node.gateway.methods.param_types import Number, Params
 from node.gateway.methods.payouts import PayoutSummary, Typed, refusing, write_payout
+from node.gateway.permissions.offices import BANKING, BOOKKEEPER, TREASURER
 from node.gateway.schemas import Form
 from node.gateway.service import Call
 from protocol.contracts.bank.payout_records import BATCH_PAYOUTS_MAX, PAYOUT_COUNTER, PayoutBatchState
@@ -162,6 +164,7 @@ METHODS: tuple[Method[Any], ...] = (
         PayoutWork,
         "For each linked account: the requests for pay-outs, the open batches, and what awaits the bank.",
         get_work,
+        access=Access(offices=BANKING),
     ),
     Method(
         "payout_writeFile",
@@ -171,6 +174,7 @@ METHODS: tuple[Method[Any], ...] = (
         "file can be written.",
         write_file,
         (*UNAVAILABLE, "payout.refused"),
+        access=Access(offices=(BOOKKEEPER, TREASURER), log=Log.ALWAYS),
         param_texts={
             "batch": "number of the pay-out batch",
             "format": "pain.001 or csv; by default pain.001 for a bank account that lists no CSV columns",

@@ -25,9 +25,11 @@ from node.common.spreadsheets.sheets import Unreadable
 from node.gateway.calls_to_sign import CallToSign, write_call
 from node.gateway.directory_access import UNAVAILABLE, load_index, open_files
 from node.gateway.dispatch import Method, NoParams
+from node.gateway.method_access import Access, Log
 from node.gateway.methods.directory import Digest
 from node.gateway.methods.param_types import Params
-from node.gateway.office_reads import log_reading
+from node.gateway.permissions.office_reads import log_reading
+from node.gateway.permissions.offices import BANKING
 from node.gateway.schemas import Form
 from node.gateway.service import Call
 from protocol.codec import Value
@@ -339,6 +341,7 @@ METHODS: tuple[Method[Any], ...] = (
         list[PayrollEmployer],
         "The employers, and what each was asked for, has deducted and has paid by month.",
         get_status,
+        access=Access(offices=BANKING, log=Log.NEVER),
     ),
     Method(
         "payroll_exportList",
@@ -347,6 +350,7 @@ METHODS: tuple[Method[Any], ...] = (
         "A deduction list as the file for the employer, with staff numbers and names.",
         export_list,
         _ERRORS,
+        access=Access(offices=BANKING, log=Log.NEVER),
         param_texts=_TEXTS,
     ),
     Method(
@@ -356,6 +360,7 @@ METHODS: tuple[Method[Any], ...] = (
         "Compare an employer's remittance schedule with the list; returns the calls that file or approve it.",
         preview_schedule,
         (*_ERRORS, "payroll.differs", "payroll.unreadable", "statement.no_space", "statement.no_upload"),
+        access=Access(offices=BANKING, log=Log.NEVER),
         param_texts=_TEXTS,
     ),
     Method(
@@ -365,6 +370,7 @@ METHODS: tuple[Method[Any], ...] = (
         "The call that puts the next part of an approved schedule on record, or nil if none is left.",
         get_part,
         ("payroll.no_rows",),
+        access=Access(offices=BANKING, log=Log.NEVER),
         param_texts=_TEXTS,
     ),
 )

@@ -19,7 +19,9 @@ from node.common.i18n.message import _
 from node.common.i18n.translation import translate
 from node.common.rpc_errors import RpcFailure
 from node.gateway.dispatch import Method, NoParams
+from node.gateway.method_access import Access, Log
 from node.gateway.methods.param_types import Params
+from node.gateway.permissions.offices import READ_ALL
 from node.gateway.schemas import Form
 from node.gateway.service import Call
 from protocol import codec
@@ -219,6 +221,7 @@ METHODS: tuple[Method[Any], ...] = (
         TermsSheet | None,
         "The terms of a product, charge, role or rule, in the notation of founding.toml.",
         get_form,
+        access=Access(offices=READ_ALL, log=Log.NEVER),
         param_texts=_TEXTS,
     ),
     Method(
@@ -227,7 +230,15 @@ METHODS: tuple[Method[Any], ...] = (
         PreparedTerms,
         "The calls that make or change a product, charge, role or rule.",
         prepare,
+        access=Access(offices=READ_ALL, log=Log.NEVER),
         param_texts={**_TEXTS, "values": "what was typed, by key; the other keys keep their values"},
     ),
-    Method("staff_listOffices", NoParams, StaffList, "The officers, tellers and custodians.", list_staff),
+    Method(
+        "staff_listOffices",
+        NoParams,
+        StaffList,
+        "The officers, tellers and custodians.",
+        list_staff,
+        access=Access(offices=READ_ALL, log=Log.NEVER),
+    ),
 )

@@ -22,6 +22,7 @@ from node.common.journal.model import Days
 from node.common.rpc_errors import RpcFailure
 from node.gateway.directory_access import load_index
 from node.gateway.dispatch import Method
+from node.gateway.method_access import Access
 from node.gateway.methods.books import Day, parse_day
 from node.gateway.methods.param_types import Number
 from node.gateway.methods.staff.long_reports import (
@@ -31,7 +32,9 @@ from node.gateway.methods.staff.long_reports import (
     await_report,
     open_books,
 )
-from node.gateway.office_reads import log_reading
+from node.gateway.permissions import engagements
+from node.gateway.permissions.office_reads import log_reading
+from node.gateway.permissions.offices import ACCOUNTING
 from node.gateway.schemas import Form
 from node.gateway.service import Call
 from protocol.contracts.assets.records import get_asset
@@ -256,6 +259,7 @@ METHODS: tuple[Method[Any], ...] = (
         "A page of an accounting report. It is logged.",
         get_report,
         (*REPORT_ERRORS, "reader.no_log"),
+        access=Access(offices=ACCOUNTING, auditor=engagements.REPORT),
         param_texts={
             **_TEXTS,
             "sort": "key of a column; the report's own order when left out",
@@ -271,6 +275,7 @@ METHODS: tuple[Method[Any], ...] = (
         "An accounting report as an xlsx workbook. It is logged.",
         export_report,
         (*REPORT_ERRORS, "directory.loading", "reader.no_log"),
+        access=Access(offices=ACCOUNTING, auditor=engagements.REPORT_EXPORT),
         param_texts={**_TEXTS, "names": "whether to add members' names from the directory"},
     ),
 )

@@ -13,6 +13,7 @@ from node.client.json_values import kind_value
 from node.common.amounts import format_amount
 from node.common.i18n.message import Translator
 from node.gateway.dispatch import Method
+from node.gateway.method_access import Access
 from node.gateway.methods.staff.long_reports import (
     REPORT_ERRORS,
     TICKET_TEXT,
@@ -20,7 +21,8 @@ from node.gateway.methods.staff.long_reports import (
     await_report,
     open_books,
 )
-from node.gateway.office_reads import log_reading
+from node.gateway.permissions.office_reads import log_reading
+from node.gateway.permissions.offices import ACCOUNTING
 from node.gateway.schemas import Form
 from node.gateway.service import Call
 from protocol.contracts.assets.records import get_asset
@@ -149,6 +151,7 @@ METHODS: tuple[Method[Any], ...] = (
         "What a distribution plan would give, or why the rules refuse it.",
         preview_plan,
         (*REPORT_ERRORS, "reader.no_log"),
+        access=Access(offices=ACCOUNTING),
         param_texts={
             **TICKET_TEXT,
             "year": "the newest closed business year",

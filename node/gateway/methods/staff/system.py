@@ -6,8 +6,10 @@ from node.backoffice.jobs.stalled import list_stalled
 from node.common.i18n.translation import translate
 from node.common.ipc.messages import MICRO, AskNetwork, Network, NodeState, Status
 from node.gateway.dispatch import Method, NoParams
+from node.gateway.method_access import Access, Log
 from node.gateway.methods.due import open_moment
 from node.gateway.methods.node import fetch_status
+from node.gateway.permissions.offices import READ_ALL
 from node.gateway.schemas import Form
 from node.gateway.service import Call
 
@@ -79,5 +81,6 @@ METHODS: tuple[Method[Any], ...] = (
         SystemStatus,
         "This node's warnings and last backup, the other nodes, and stalled work.",
         get_system,
+        access=Access(offices=READ_ALL, log=Log.NEVER),
     ),
 )

@@ -16,6 +16,7 @@ from node.common.journal.postings import Posting, class_of, owner_of
 from node.common.rpc_errors import RpcFailure
 from node.gateway.dispatch import Method
 from node.gateway.labels import label_posting
+from node.gateway.method_access import Access, Log
 from node.gateway.methods.books import Day, parse_day
 from node.gateway.methods.officers import Cash, Headroom, compute_headroom, list_cash
 from node.gateway.methods.param_types import AddressParam, HeightParam, Number, Params
@@ -28,6 +29,7 @@ from node.gateway.methods.statements import (
     show_reference,
 )
 from node.gateway.methods.teller import can_split, checks_tills
+from node.gateway.permissions.offices import COUNTER, TILLS, TREASURER
 from node.gateway.schemas import Form
 from node.gateway.service import Call
 from protocol.chain.transaction import decode_signed
@@ -378,6 +380,7 @@ METHODS: tuple[Method[Any], ...] = (
         Counter,
         "An officer's own till, the other tills, and the cash that waits.",
         get_counter,
+        access=Access(offices=TILLS, names_officer=True, log=Log.NEVER),
     ),
     Method(
         "staff_listTillEntries",
@@ -385,6 +388,7 @@ METHODS: tuple[Method[Any], ...] = (
         TillEntries,
         "The cash that came into a till and left it on a day, for its teller and those who check tills.",
         list_entries,
+        access=Access(offices=TILLS, names_officer=True, log=Log.NEVER),
         param_texts={"teller": "whose till it is", "day": "in the co-op's calendar; today when left out"},
     ),
     Method(
@@ -394,6 +398,7 @@ METHODS: tuple[Method[Any], ...] = (
         "The receipt of a member's cash deposit, with its split and the balances after it.",
         get_deposit_receipt,
         ("members.unknown_member", "chain.pruned"),
+        access=Access(offices=(TREASURER, *COUNTER)),
         param_texts={"teller": "whose till issued it", "receipt": "its number"},
     ),
     Method(
@@ -403,6 +408,7 @@ METHODS: tuple[Method[Any], ...] = (
         "The receipt of a member's withdrawal, transfer or reversal, with the balances after it.",
         get_receipt_at,
         ("members.unknown_member",),
+        access=Access(offices=(TREASURER, *COUNTER)),
         param_texts={"index": "of the transaction in its block"},
     ),
 )

@@ -2,7 +2,7 @@
 import { hasText, t } from '../i18n.js';
 
 /**
- * `offices` are those of node/gateway/offices.py: the roles on the chain, with `cashier`, `custodian`, `board` also
+ * `offices` are those of permissions/offices.py: the roles on the chain, with `cashier`, `custodian`, `board` also
  * for a founder, `credit` for any loan committee, and `engaged` for an auditor with a running engagement.
  * @type {{address: string | null, member: number | null, offices: string[], hasDirectory: boolean}}
  */

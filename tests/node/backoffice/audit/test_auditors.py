@@ -4,7 +4,6 @@ import hashlib
 
 from node.daemon.jobs.access_log import PAUSE_SECONDS, make_record
 from node.devtools.localnet.demo_genesis import demo_address
-from node.gateway.engagements import SCOPED
 from node.gateway.methods import readers
 from node.gateway.methods.table import build_methods
 from protocol.builtins import REGISTRY
@@ -21,8 +20,12 @@ def statement(village, who="audit", days=JANUARY, **more):
 
 
 def test_every_method_of_a_scope_exists_and_tells_its_day():
-    methods = {method.name: method.params.__struct_fields__ for method in build_methods(REGISTRY)}
-    undated = [name for name in SCOPED if not {"at", "id", "day"} & set(methods[name])]
+    methods = {
+        method.name: method.params.__struct_fields__
+        for method in build_methods(REGISTRY)
+        if method.access.auditor
+    }
+    undated = [name for name in methods if not {"at", "id", "day"} & set(methods[name])]
     of_screens = ("staff_", "directory_", "member_getPeriod")  # these show today, or name a period
     assert [name for name in undated if not name.startswith(of_screens)] == []
 

@@ -7,7 +7,6 @@ from pathlib import Path
 from node.devtools.localnet.demo_coop import NAMES
 from node.devtools.localnet.demo_genesis import demo_address, demo_key
 from node.gateway.methods.table import build_methods
-from node.gateway.read_permissions import PUBLIC
 from node.wallet.home import find_vault
 from node.wallet.kyc_vault import KycRecord, Vault
 from protocol.builtins import REGISTRY
@@ -33,7 +32,7 @@ def ask_all_public(village, who):
     """Call every public method that the known params can fill; returns all answers as text."""
     answers = []
     for method in build_methods(REGISTRY):
-        if method.name in PUBLIC and method.name != "rpc.discover":
+        if method.access.is_public and method.name != "rpc.discover":
             params = {name: KNOWN[name] for name in method.params.__struct_encode_fields__ if name in KNOWN}
             answers.append(village.ask(who, method.name, **params))
     return json.dumps(answers)

@@ -10,8 +10,9 @@ from node.backoffice.accounting.invariants import find_money_faults
 from node.backoffice.importer.opening_balances import Note
 from node.backoffice.importer.parsing.product_names import match_name
 from node.backoffice.importer.parsing.reader import read_books
-from node.gateway.read_permissions import PUBLIC
+from node.gateway.methods.table import build_methods
 from node.store.integrity import check_store
+from protocol.builtins import REGISTRY
 from protocol.contracts.assets.cash import cash_in
 from protocol.contracts.lending.repayments import repay
 from tests.node.backoffice.importer.imported_coop import (
@@ -130,12 +131,12 @@ def test_outsiders_see_no_name_and_no_balance_of_a_member(tmp_path):
         read_and_load(chain, tmp_path, SACCO)
         head, stranger = chain.executor.head.height, {"client": "192.0.2.1"}
         values = {"asset": 1, "product": 1, "after": 0, "class": 1, "book": 1, "fund": 1, "height": head}
-        answers = []
+        answers, public = [], {one.name for one in build_methods(REGISTRY) if one.access.is_public}
         for method in chain.call("rpc.discover")["methods"]:
             params = {one["name"]: values[one["name"]] for one in method["params"] if one["name"] in values}
             asked = {"jsonrpc": "2.0", "method": method["name"], "params": params, "id": 1}
             if "result" in (answer := chain.gateway.post(asked, **stranger)):
-                assert method["name"] in PUBLIC
+                assert method["name"] in public
                 answers.append(json.dumps(answer))
         seen, stored = "\n".join(answers), (tmp_path / "store" / "data.mdb").read_bytes()
     assert len(answers) > 30 and "79730600" in seen, "totals are public"

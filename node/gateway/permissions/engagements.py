@@ -1,15 +1,15 @@
 """What an engagement opens: the methods of its scope, for rows of its days; each call is logged.
 
-A method that is not named here is open to no reader. One that shows a state is of the day of that state, so a
-reader whose days are over gets statements and `audit_listHoldings`, but not what stands today.
+A method is open to auditors if its `Access` names one of the rules here. One that shows a state is of the day
+of that state, so a reader whose days are over gets statements and holdings, but not what stands today.
 
 *Source*: docs/board/audit.md.
 """
 
 import asyncio
-from collections.abc import Callable, Iterable
+from collections.abc import Iterable
 from dataclasses import replace
-from typing import Any, Final, NamedTuple, TypeAlias
+from typing import Any, Final
 
 from msgspec.structs import replace as replace_form
 
@@ -22,6 +22,7 @@ from node.common.journal.postings import decode_posting, format_day
 from node.common.rpc_errors import RpcFailure
 from node.gateway.access import Caller, Trust
 from node.gateway.dispatch import Method
+from node.gateway.method_access import AuditRule, Need
 from node.gateway.redaction import Parties, list_legs
 from node.gateway.schemas import event_form, program_form
 from node.gateway.service import Call
@@ -46,6 +47,7 @@ from protocol.vm.view import View
 _LAST_DAY: Final = 2_932_896
 _ALWAYS: Final = ("0000-01-01", "9999-12-31")
 """Days that no engagement has."""
+_WHOLE_FILE: Final = Scope.ACCOUNTS | Scope.LOANS | Scope.NAMES
 _SCOPE_OF_CONTRACT: Final = {
     **dict.fromkeys(("kernel", "treasury", "ledger", "sched", "docs", "multisig", "registry"), Scope.BOOKS),
     **dict.fromkeys(("lending", "security", "credit"), Scope.LOANS),
@@ -63,26 +65,16 @@ _LOAN_CLASSES: Final = (
 )
 
 
-class Need(NamedTuple):
-    """What a call asks of an engagement, and whose rows it gets.
-
-    Args:
-        days: first and last, as ISO dates; None for what is of no day.
-    """
-
-    scope: int
-    days: tuple[str, str] | None
-    whose: Iterable[Address] = ()
-
-    def is_met_by(self, terms: Terms) -> bool:
-        """Return whether an engagement covers it."""
-        if self.scope & ~terms.scope:
-            return False
-        first, last = _format_days(terms)
-        return self.days is None or (first <= self.days[0] and self.days[1] <= last)
+def _covers(terms: Terms, need: Need) -> bool:
+    if need.scope & ~terms.scope:
+        return False
+    first, last = _format_days(terms)
+    return need.days is None or (first <= need.days[0] and need.days[1] <= last)
 
 
-_Rule: TypeAlias = Callable[[Call, Parties, Any], Need]
+def _name_scope(scope: int) -> str:
+    """Write a scope as it is typed."""
+    return ",".join(name.lower() for name, bit in vars(Scope).items() if name.isupper() and scope & bit)
 
 
 def _format_days(terms: Terms) -> tuple[str, str]:
@@ -98,7 +90,7 @@ def _find_day(call: Call, time: int) -> str:
     return format_day(compute_day(Seconds(time), call.facts.genesis.utc_offset_seconds))
 
 
-def _of_state(scope: int, param: str = "", kind: Kind | None = None) -> _Rule:
+def _of_state(scope: int, param: str = "", kind: Kind | None = None) -> AuditRule:
     """Return the rule of a method that shows the state at a height; a param without a kind is an address."""
 
     def rule(call: Call, parties: Parties, params: Any) -> Need:
@@ -109,7 +101,7 @@ def _of_state(scope: int, param: str = "", kind: Kind | None = None) -> _Rule:
             return Need(scope, _ALWAYS)
         return Need(scope, days, [parse_network_address(str(value), call.facts.hrp)] if param else ())
 
-    return rule
+    return AuditRule(f"`{_name_scope(scope)}`", rule)
 
 
 def _of_postings(scope: int, params: Any, whose: Iterable[Address]) -> Need:
@@ -190,14 +182,14 @@ def _of_transaction(call: Call, parties: Parties, params: Any) -> Need:
     return Need(scope or Scope.BOOKS, _find_days(call, receipt.height), whose)
 
 
-def _of_today(scope: int, param: str = "", kind: Kind = MEMBER) -> _Rule:
+def _of_today(scope: int, param: str = "", kind: Kind = MEMBER) -> AuditRule:
     """Return the rule of a screen of the back office that shows the books as they are now."""
 
     def rule(call: Call, parties: Parties, params: Any) -> Need:
         whose = parties.of_value(kind, getattr(params, param)) if param else ()
         return Need(scope, _find_days(call, call.height), whose)
 
-    return rule
+    return AuditRule(f"`{_name_scope(scope)}`", rule, is_repeated=True)
 
 
 def _of_report(call: Call, parties: Parties, params: Any) -> Need:
@@ -227,57 +219,52 @@ def _of_sample(call: Call, parties: Parties, params: Any) -> Need:
     return Need(Scope.LOANS if draw.of == "loans" else Scope.ACCOUNTS, (draw.day, draw.day))
 
 
-def _all_of(methods: str, rule: _Rule) -> dict[str, _Rule]:
-    return dict.fromkeys(methods.split(), rule)
+def _of_period(call: Call, parties: Parties, params: Any) -> Need:
+    return _of_postings(_WHOLE_FILE, params, parties.of_value(MEMBER, params.member))
 
 
-SCOPED: Final[dict[str, _Rule]] = {
-    **_all_of(
-        """assets_cashier assets_custodians treasury_booking treasury_bookings treasury_payment
-        treasury_stream treasury_waiting""",
-        _of_state(Scope.BOOKS),
-    ),
-    **_all_of("assets_balance assets_balances savings_get", _of_state(Scope.ACCOUNTS, "address")),
-    **_all_of(
-        "savings_accounts shares_holdings shares_requests", _of_state(Scope.ACCOUNTS, "member", MEMBER)
-    ),
-    **_all_of("savings_account", _of_state(Scope.ACCOUNTS, "account", savings.ACCOUNT)),
-    **_all_of("savings_export savings_getStatement", _of_savings),
-    **_all_of("loan_list", _of_state(Scope.LOANS, "address")),
-    **_all_of("lending_loans security_given", _of_state(Scope.LOANS, "member", MEMBER)),
-    **_all_of(
-        """lending_claim lending_decision lending_loan lending_rows lending_state loan_get loan_getSchedule
-        lending_reasons security_case security_collateral security_cover security_guarantees""",
-        _of_state(Scope.LOANS, "loan", lending.LOAN),
-    ),
-    **_all_of("voting_ballot voting_delegate voting_mayVote", _of_state(Scope.VOTES, "member", MEMBER)),
-    **_all_of("auth_roles gov_getVote", _of_state(Scope.VOTES, "address")),
-    **_all_of("members_offices", _of_state(Scope.VOTES, "holder")),
-    "member_getStatement": _of_statement,
-    "audit_export": _of_export,
-    "audit_explain": _of_transaction,
-    "audit_listHoldings": _of_holdings,
-    "members_member": _of_names,
-    **_all_of("directory_getRecord directory_listDocuments directory_search", _of_directory),
-    "directory_getDocument": _of_document,
-    **_all_of(
-        "staff_getChecklists staff_getVouchers staff_listBankAccounts staff_listEntries",
-        _of_today(Scope.BOOKS),
-    ),
-    **_all_of("staff_exportReport staff_getReport", _of_report),
-    # These screens show names, phone numbers and notes beside the figures.
-    **_all_of("staff_listApplications staff_listArrears", _of_today(Scope.LOANS | Scope.NAMES)),
-    "staff_getMember": _of_today(Scope.ACCOUNTS | Scope.LOANS | Scope.NAMES, "member"),
-    "member_getPeriod": lambda call, parties, params: _of_postings(
-        Scope.ACCOUNTS | Scope.LOANS | Scope.NAMES, params, parties.of_value(MEMBER, params.member)
-    ),
-    "staff_getLoan": _of_today(Scope.LOANS | Scope.NAMES, "loan", lending.LOAN),
-    "staff_drawSample": _of_sample,
-    "staff_listAccess": lambda call, parties, params: Need(Scope.BOOKS | Scope.ACCOUNTS, (params.day,) * 2),
-    "staff_listOverrides": lambda call, parties, params: _of_postings(Scope.LOANS, params, ()),
-}
-_OF_OPEN_SCREENS: Final = {name for name in SCOPED if name.startswith("staff_")} - {"staff_exportReport"}
-"""An open screen repeats these after each block, so the same call is logged only once in a while."""
+def _of_access_log(call: Call, parties: Parties, params: Any) -> Need:
+    return Need(Scope.BOOKS | Scope.ACCOUNTS, (params.day,) * 2)
+
+
+def _of_overrides(call: Call, parties: Parties, params: Any) -> Need:
+    return _of_postings(Scope.LOANS, params, ())
+
+
+BOOKS: Final = _of_state(Scope.BOOKS)
+ACCOUNTS_OF_ADDRESS: Final = _of_state(Scope.ACCOUNTS, "address")
+ACCOUNTS_OF_MEMBER: Final = _of_state(Scope.ACCOUNTS, "member", MEMBER)
+SAVINGS_ACCOUNT: Final = _of_state(Scope.ACCOUNTS, "account", savings.ACCOUNT)
+LOANS_OF_ADDRESS: Final = _of_state(Scope.LOANS, "address")
+LOANS_OF_MEMBER: Final = _of_state(Scope.LOANS, "member", MEMBER)
+LOAN: Final = _of_state(Scope.LOANS, "loan", lending.LOAN)
+VOTES_OF_ADDRESS: Final = _of_state(Scope.VOTES, "address")
+VOTES_OF_HOLDER: Final = _of_state(Scope.VOTES, "holder")
+VOTES_OF_MEMBER: Final = _of_state(Scope.VOTES, "member", MEMBER)
+
+STATEMENT: Final = AuditRule("the account", _of_statement, is_statement=True)
+SAVINGS_STATEMENT: Final = AuditRule("`accounts`", _of_savings, is_statement=True)
+EXPORT: Final = AuditRule("`accounts`", _of_export)
+SAVINGS_EXPORT: Final = AuditRule("`accounts`", _of_savings)
+TRANSACTION: Final = AuditRule("all that the transaction touched", _of_transaction)
+HOLDINGS: Final = AuditRule(
+    "the population", _of_holdings, list_members=lambda result: [one.member for one in result.items]
+)
+MEMBERSHIP: Final = AuditRule("`names`", _of_names)
+DIRECTORY: Final = AuditRule("`names`", _of_directory)
+DOCUMENT: Final = AuditRule("`names`, or `books` for the co-op's own documents", _of_document)
+
+BOOKS_TODAY: Final = _of_today(Scope.BOOKS)
+REPORT: Final = AuditRule("the report", _of_report, is_repeated=True)
+REPORT_EXPORT: Final = AuditRule("the report", _of_report)
+SAMPLE: Final = AuditRule("the population", _of_sample, is_repeated=True)
+ACCESS_LOG: Final = AuditRule("`books,accounts`", _of_access_log, is_repeated=True)
+OVERRIDES: Final = AuditRule("`loans`", _of_overrides, is_repeated=True)
+# These screens show names, phone numbers and notes beside the figures.
+LOAN_LISTS: Final = _of_today(Scope.LOANS | Scope.NAMES)
+LOAN_FILE: Final = _of_today(Scope.LOANS | Scope.NAMES, "loan", lending.LOAN)
+MEMBER_FILE: Final = _of_today(_WHOLE_FILE, "member")
+MEMBER_PERIOD: Final = AuditRule(MEMBER_FILE.text, _of_period)
 
 
 def list_engagements(call: Call, view: View, reader: Address) -> list[tuple[int, Terms]]:
@@ -292,11 +279,11 @@ async def read_engaged(call: Call, reader: Address, method: Method[Call], params
         RpcFailure: rpc.not_yours: he has none; reader.outside; reader.no_log; those of the method.
     """
     with call.view() as view:
-        holding = list_engagements(call, view, reader) if method.name in SCOPED else []
-        if not holding:
+        rule, holding = method.access.auditor, list_engagements(call, view, reader)
+        if rule is None or not holding:
             raise RpcFailure("rpc.not_yours", method=method.name)
-        need = SCOPED[method.name](call, Parties(call, view), params)
-    engagement = next((number for number, terms in holding if need.is_met_by(terms)), None)
+        need = rule.find_need(call, Parties(call, view), params)
+    engagement = next((number for number, terms in holding if _covers(terms, need)), None)
     if engagement is None:
         raise _refuse(method.name, need, holding[-1])
     shown = set[int]()
@@ -304,13 +291,13 @@ async def read_engaged(call: Call, reader: Address, method: Method[Call], params
         call, caller=Caller(Trust.TRUSTED, members_shown=shown, proof_forms=call.caller.proof_forms)
     )
     result = await method.run(trusted, params)
-    if method.name.endswith("_getStatement"):
+    if rule.is_statement:
         if params.first > result.last_row + 1:  # its opening balance is that of a later day
             result = await method.run(trusted, replace_form(params, first=result.last_row + 1))
         result = replace_form(result, rows_total=result.last_row)
-    members = tuple(sorted({*shown, *_list_members(call, method, need, result)}))
+    members = tuple(sorted({*shown, *_list_members(call, rule, need, result)}))
     views, reading = call.service.officer_views, (reader, method.name, members)
-    if not (method.name in _OF_OPEN_SCREENS and views.is_repeat(reading, call.now())):
+    if not (rule.is_repeated and views.is_repeat(reading, call.now())):
         await append_reading(call, reader, engagement, method.name, members)
         views.note_logged(reading, call.now())
     return result
@@ -332,21 +319,16 @@ async def append_reading(
         raise RpcFailure("reader.no_log") from failure
 
 
-def _list_members(call: Call, method: Method[Call], need: Need, result: Any) -> tuple[int, ...]:
+def _list_members(call: Call, rule: AuditRule, need: Need, result: Any) -> tuple[int, ...]:
     """List whose rows an answer has."""
-    if method.name == "audit_listHoldings":
-        return tuple(sorted({one.member for one in result.items}))
+    if rule.list_members:
+        return tuple(rule.list_members(result))
     whose = set(need.whose)
     with call.view() as view:
         parties = Parties(call, view)
-        for row in result.rows if method.name.endswith("_getStatement") else ():
+        for row in result.rows if rule.is_statement else ():
             whose |= parties.of_posting(decode_posting(bytes(ACCOUNT_BYTES), 0, from_hex(row.raw)))
         return tuple(sorted(filter(None, [find_by_account(view, one) for one in whose])))
-
-
-def _name_scope(scope: int) -> str:
-    """Write a scope as it is typed."""
-    return ",".join(name.lower() for name, bit in vars(Scope).items() if name.isupper() and scope & bit)
 
 
 def _refuse(method: str, need: Need, holding: tuple[int, Terms]) -> RpcFailure:

@@ -8,12 +8,17 @@ savings. The sum of all loans cannot be hidden: it is all that the co-op owns, l
 """
 
 from collections.abc import Callable, Iterable, Iterator
+from contextlib import suppress
 from typing import Any, Final, TypeAlias
 
 import msgspec
 
 from node.backoffice.disclosure import FEWER, GROUP_MEMBERS_MIN, is_few, list_hidden
+from node.common.rpc_errors import RpcFailure
+from node.gateway.permissions.callers import find_signed_in, reads_everything
+from node.gateway.permissions.engagements import list_engagements
 from node.gateway.service import Call
+from protocol.contracts.audit.readers import find_other_office
 from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.lending import records as lending
 from protocol.contracts.lending.product_records import PRODUCTS
@@ -34,11 +39,23 @@ _Rule: TypeAlias = Callable[[View, Any, dict[str, Any]], dict[str, Any] | None]
 """From the params and the whole answer to the fields that change; None: nothing is hidden."""
 
 
-def hide_small_groups(call: Call, method: str, params: Any, result: Any) -> Any:
+def sees_small_groups(call: Call) -> bool:
+    """Return whether a caller gets public totals whole."""
+    if reads_everything(call):
+        return True
+    with suppress(RpcFailure):  # a public method answers whose sign-in is over, too
+        if own := find_signed_in(call):
+            with call.view() as view:
+                office = find_other_office(call.facts.registry, view, own)
+                return bool(office or list_engagements(call, view, own))
+    return False
+
+
+def hide_small_groups(call: Call, rule: _Rule, params: Any, result: Any) -> Any:
     """Return an answer as the public sees it."""
     whole = msgspec.to_builtins(result)
     with call.state(whole["height"]) as state:
-        changed = TOTALS[method](View(state), params, whole)
+        changed = rule(View(state), params, whole)
     return result if changed is None else {**whole, **changed, "hidden": str(FEWER)}
 
 
@@ -93,7 +110,8 @@ def _hide_product(groups: _Groups, product: int) -> dict[str, Any] | None:
     return {"value": None} if is_hidden else None
 
 
-def _of_savings(view: View, params: Any, whole: dict[str, Any]) -> dict[str, Any] | None:
+def hide_in_savings(view: View, params: Any, whole: dict[str, Any]) -> dict[str, Any] | None:
+    """Withhold the total of a savings product that has few savers."""
     product = savings.PRODUCTS.get(view, savings.PRODUCTS.key(int(params.product)))
     if product is None:
         return None
@@ -101,7 +119,7 @@ def _of_savings(view: View, params: Any, whole: dict[str, Any]) -> dict[str, Any
     return _hide_product(alike, int(params.product))
 
 
-def _of_liquidity(view: View, params: Any, whole: dict[str, Any]) -> dict[str, Any] | None:
+def hide_in_liquidity(view: View, params: Any, whole: dict[str, Any]) -> dict[str, Any] | None:
     """What may leave follows from the sum of all savings; what waits is of those who wait."""
     asset = savings.get_product(view, int(params.product)).asset
     waiting = (savings.EXITS.parts(key)[1] for key, _ in savings.EXITS.scan(view, asset))
@@ -110,14 +128,15 @@ def _of_liquidity(view: View, params: Any, whole: dict[str, Any]) -> dict[str, A
     return {"value": None} if _are_few([who]) or _are_few(savers) else None
 
 
-def _of_lending(view: View, params: Any, whole: dict[str, Any]) -> dict[str, Any] | None:
+def hide_in_lending(view: View, params: Any, whole: dict[str, Any]) -> dict[str, Any] | None:
+    """Withhold the total of a loan product that has few borrowers."""
     product = PRODUCTS.get(view, PRODUCTS.key(int(params.product)))
     if product is None:
         return None
     return _hide_product(_list_borrowers(view, product.terms.asset), int(params.product))
 
 
-def _of_risk(view: View, params: Any, whole: dict[str, Any]) -> dict[str, Any] | None:
+def hide_in_risk(view: View, params: Any, whole: dict[str, Any]) -> dict[str, Any] | None:
     """Each line holds the later ones, so one stays only if it differs by enough loans from the one before."""
     if _are_few(_list_borrowers(view, params.asset).values()):
         return {"atRisk": []}
@@ -129,12 +148,14 @@ def _of_risk(view: View, params: Any, whole: dict[str, Any]) -> dict[str, Any] |
     return None if lines == whole["atRisk"] else {"atRisk": lines}
 
 
-def _of_classes(view: View, params: Any, whole: dict[str, Any]) -> dict[str, Any] | None:
+def hide_in_classes(view: View, params: Any, whole: dict[str, Any]) -> dict[str, Any] | None:
+    """Withhold the ledger classes that would tell of few savers."""
     hidden = _list_hidden_classes(view, int(params.asset))
     return {"value": [row for row in whole["value"] if row["class"] not in hidden]} if hidden else None
 
 
-def _of_period(view: View, params: Any, whole: dict[str, Any]) -> dict[str, Any] | None:
+def hide_in_period(view: View, params: Any, whole: dict[str, Any]) -> dict[str, Any] | None:
+    """Withhold a period's totals of a class that would tell of few savers."""
     return (
         {"value": None}
         if int(getattr(params, "class")) in _list_hidden_classes(view, int(params.asset))
@@ -142,19 +163,8 @@ def _of_period(view: View, params: Any, whole: dict[str, Any]) -> dict[str, Any]
     )
 
 
-def _of_report(view: View, params: Any, whole: dict[str, Any]) -> dict[str, Any] | None:
+def hide_in_report(view: View, params: Any, whole: dict[str, Any]) -> dict[str, Any] | None:
+    """Withhold the classes of the treasury's report that would tell of few savers."""
     hidden, report = _list_hidden_classes(view, int(params.asset)), whole["value"]
     classes = [row for row in report["classes"] if row["class"] not in hidden]
     return {"value": report | {"classes": classes}} if hidden else None
-
-
-TOTALS: Final[dict[str, _Rule]] = {
-    "savings_total": _of_savings,
-    "savings_liquidity": _of_liquidity,
-    "lending_total": _of_lending,
-    "loan_getRisk": _of_risk,
-    "ledger_totals": _of_classes,
-    "ledger_period": _of_period,
-    "treasury_report": _of_report,
-    "treasury_year": _of_report,
-}

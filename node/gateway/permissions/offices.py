@@ -2,7 +2,7 @@
 
 from typing import Final
 
-from node.gateway.engagements import list_engagements
+from node.gateway.permissions.engagements import list_engagements
 from node.gateway.service import Call
 from protocol.contracts.assets.records import AUDITOR as AUDITOR
 from protocol.contracts.auth import REGISTRAR as REGISTRAR
@@ -26,8 +26,15 @@ COMMITTEE: Final = "credit"
 """Also stands for any other role that a loan product names as its committee."""
 ENGAGED: Final = "engaged"
 """No role: an auditor whose engagement is running."""
-ANY_OFFICE: Final = "*"
-"""In a list of offices: whoever holds one, also one that the co-op has defined itself."""
+
+READ_ALL: Final = (BOARD, MANAGER, SUPERVISORS)
+COUNTER: Final = (CASHIER, DESK, REGISTRAR, *READ_ALL)
+TILLS: Final = (CASHIER, CUSTODIAN, TREASURER, *READ_ALL)
+LENDING: Final = (LOAN_OFFICER, COMMITTEE, *READ_ALL)
+ACCOUNTING: Final = (TREASURER, *READ_ALL)
+BANKING: Final = (BOOKKEEPER, *ACCOUNTING)
+STAFF: Final = (CASHIER, DESK, REGISTRAR, LOAN_OFFICER, COMMITTEE, TREASURER, COMPLIANCE, *READ_ALL)
+"""Who opens the file of one member at a time."""
 
 
 def list_offices(call: Call, view: View, account: Address) -> list[str]:
@@ -44,7 +51,7 @@ def list_offices(call: Call, view: View, account: Address) -> list[str]:
 
 
 def caller_holds(call: Call, *offices: str) -> bool:
-    """Return whether the caller of a method in the table of offices holds one of some offices.
+    """Return whether the caller of a method for officers holds one of some offices.
 
     A caller with the token holds all.
     """

@@ -1,4 +1,4 @@
-"""Answer a call by the caller's office: check the table and the key, count member views, and log."""
+"""Answer a call by the caller's office: check the office and the key, count member views, and log."""
 
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
@@ -11,9 +11,9 @@ from node.client.json_values import from_hex, parse_network_address
 from node.common.rpc_errors import RpcFailure
 from node.gateway.access import Trust
 from node.gateway.dispatch import Method
-from node.gateway.engagements import append_reading
-from node.gateway.office_permissions import BY_METHOD, Log
-from node.gateway.offices import ANY_OFFICE, list_offices
+from node.gateway.method_access import ANY_OFFICE, Access, Log
+from node.gateway.permissions.engagements import append_reading
+from node.gateway.permissions.offices import list_offices
 from node.gateway.redaction import Parties
 from node.gateway.service import Call
 from protocol import p256
@@ -27,20 +27,19 @@ from protocol.types import Address
 
 ERRORS: Final = ("reader.no_log", "staff.needs_passkey", "staff.too_many_views")
 _ADDRESS_PARAMS: Final = ("address", "account", "owner", "holder", "payee")
-_NAMING_METHODS: Final = ("directory_getNames", "staff_getPeople")
-"""Every screen calls them, so only calls with the token are logged."""
 _NUMBER_PARAMS: Final = {"member": MEMBER, "loan": LOAN, "account": ACCOUNT}
 
 
-def is_open_to(call: Call, account: Address, method: str) -> bool:
+def is_open_to(call: Call, account: Address, access: Access) -> bool:
     """Return whether an account's offices open a method. A stopped officer opens no sensitive one."""
-    if (row := BY_METHOD.get(method)) is None:
+    if not access.offices:
         return False
     with call.view() as view:
-        if row.is_sensitive and is_stopped(view, account):
+        if access.is_sensitive and is_stopped(view, account):
             return False
         return any(
-            office in row.offices or ANY_OFFICE in row.offices for office in list_offices(call, view, account)
+            office in access.offices or ANY_OFFICE in access.offices
+            for office in list_offices(call, view, account)
         )
 
 
@@ -50,14 +49,14 @@ async def read_by_office(call: Call, officer: Address, method: Method[Call], par
     Raises:
         RpcFailure: `ERRORS`, and those of the method.
     """
-    row, call = BY_METHOD[method.name], replace(call, caller=replace(call.caller, is_by_office=True))
-    if row.is_sensitive:
+    access, call = method.access, replace(call, caller=replace(call.caller, is_by_office=True))
+    if access.is_sensitive:
         check_key(call)
-    if row.log is Log.NEVER:
+    if access.log in (Log.NEVER, Log.NAMES):
         return await method.run(call, params)
     members = _list_members(call, params)
     call.service.officer_views.count(officer, members, call.now())
-    await log_reading(call, method.name, members, is_repeated=row.log is Log.VIEW)
+    await log_reading(call, method.name, members, is_repeated=access.log is Log.VIEW)
     return await method.run(call, params)
 
 
@@ -93,22 +92,22 @@ async def log_reading(call: Call, method: str, members: Iterable[int], *, is_rep
         views.note_logged((officer, method, numbers), now)
 
 
-async def log_token_call(call: Call, method: str, params: Any) -> None:
+async def log_token_call(call: Call, method: Method[Call], params: Any) -> None:
     """Log a call with the token as that of an officer, unless it shows nothing but the ledger.
 
     Raises:
         RpcFailure: reader.no_log.
     """
-    row = BY_METHOD.get(method)
-    if row is None or row.shows_books or not _is_token_logged(call):
+    access = method.access
+    if not access.offices or access.if_books_public or not _is_token_logged(call):
         return
-    if method in _NAMING_METHODS:
+    if access.log is Log.NAMES:
         accounts = [parse_network_address(one, call.facts.hrp) for one in params.accounts]
         with call.view() as view:
             members = [find_member_number(view, one) for one in accounts]
-        await log_reading(call, method, filter(None, [*params.members, *members]), is_repeated=True)
-    elif row.log is not Log.NEVER:
-        await log_reading(call, method, _list_members(call, params), is_repeated=row.log is Log.VIEW)
+        await log_reading(call, method.name, filter(None, [*params.members, *members]), is_repeated=True)
+    elif access.log is not Log.NEVER:
+        await log_reading(call, method.name, _list_members(call, params), is_repeated=access.log is Log.VIEW)
 
 
 def _is_token_logged(call: Call) -> bool:

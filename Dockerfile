@@ -2,9 +2,12 @@
 # Two stages: the first makes the environment as scripts/package makes releases, every download checked against the
 # lock; the second holds that environment and nothing else. No compiler is in either.
 ARG PYTHON=3.12
+# The build does not see the repository. Without this argument, the image reports its commit as unknown.
+ARG SOURCE_COMMIT=
 
 FROM python:${PYTHON}-slim AS build
 ARG PYTHON
+ARG SOURCE_COMMIT
 WORKDIR /src
 COPY LICENSE README.md pyproject.toml requirements.lock ./
 COPY scripts scripts

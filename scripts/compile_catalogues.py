@@ -1,12 +1,11 @@
-"""Compile the gettext catalogues. Hatch runs this as a build hook, and scripts/setup as a script."""
+"""Compile the gettext catalogues. The build hook and scripts/setup run this."""
 
 import os
 from pathlib import Path
-from typing import Any, Final
+from typing import Final
 
 from babel.messages.mofile import write_mo
 from babel.messages.pofile import read_po
-from hatchling.builders.hooks.plugin.interface import BuildHookInterface
 
 LOCALE: Final = Path(__file__).resolve().parents[1] / "node/common/i18n/locale"
 
@@ -18,14 +17,6 @@ def compile_catalogues(directory: Path = LOCALE) -> None:
         with source.open("rb") as text, unfinished.open("wb") as compiled:
             write_mo(compiled, read_po(text, abort_invalid=True))
         unfinished.replace(source.with_suffix(".mo"))
-
-
-class CatalogueHook(BuildHookInterface):  # type: ignore[type-arg]
-    """Puts compiled catalogues into the wheel."""
-
-    def initialize(self, version: str, build_data: dict[str, Any]) -> None:
-        """Compile them before the files of the wheel are collected."""
-        compile_catalogues()
 
 
 if __name__ == "__main__":

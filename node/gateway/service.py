@@ -20,6 +20,7 @@ from node.backoffice.audit.sampling import Population
 from node.backoffice.controls.trail import Trail
 from node.backoffice.loans.arrears import ArrearsIndex
 from node.client.json_values import parse_network_address, to_hex
+from node.common.commit import find_commit
 from node.common.fault_reports import FaultReports
 from node.common.i18n.message import _
 from node.common.i18n.translation import as_message
@@ -123,6 +124,7 @@ class Service:
         self.daemon = daemon
         self.block_notifier = block_notifier
         self.site = site
+        self.commit = find_commit()
         self.home = home
         self.listen_port = listen_port
         """Port on which other nodes reach this one."""

@@ -26,6 +26,7 @@ FOUNDED = ("--founded", "2046-11-23T08:00")
 HOME = "~/.local/share/coopd/localnet"
 _BLOCK = re.compile(r"^```console\n.*?^```\n", re.DOTALL | re.MULTILINE)
 _VARIABLE = (
+    (r"(?<=commit )(?:[0-9a-f]{8}(?:-dirty)?|unknown)\b", "COMMIT"),
     (r"tx1[0-9a-z]{20,}", "tx1..."),
     (r"0x[0-9a-f]{8}\.\.\.", "0x..."),
     (r"(?<=account ending in )[0-9a-z]{4}", "LETTERS"),

@@ -48,7 +48,7 @@ def built(release: Path, tmp_path_factory: pytest.TempPathFactory) -> Iterator[t
     caches = {"/src/dist/downloads": ROOT / "dist/downloads"}
     python = ".".join(map(str, sys.version_info[:2]))
     with private_mounts() as mounts:
-        builder = Builder(mounts, context, caches, {"PYTHON": python})
+        builder = Builder(mounts, context, caches, {"PYTHON": python, "SOURCE_COMMIT": "0123abcdef"})
         yield builder, builder.build((ROOT / "Dockerfile").read_text())
 
 
@@ -72,6 +72,14 @@ def test_the_steps_of_the_guide_found_back_up_and_restore(
         subprocess.run(["find", volume, "-mindepth", "1", "-delete"], check=True)
         assert "Restored up to block" in compose.type(restore)
         assert (volume / "genesis.bin").read_bytes() == genesis
+
+
+def test_the_image_reports_the_commit_that_its_build_was_given(built: tuple[Builder, Stage]) -> None:
+    builder, image = built
+    done = subprocess.run(
+        builder.inside(image, "coopd --version"), capture_output=True, text=True, check=True
+    )
+    assert done.stderr == "commit 0123abcd\n"
 
 
 def test_the_image_runs_a_node_that_others_reach(built: tuple[Builder, Stage], tmp_path: Path) -> None:

@@ -10,6 +10,7 @@ from pathlib import Path
 
 import pytest
 
+from node.common.commit import find_commit
 from node.common.config import VERSION
 from node.gateway.page_files import load_page
 from tests.cluster.quick_start import find_block
@@ -84,6 +85,7 @@ def test_the_commands_of_the_guide_install_it_and_make_blocks(machine: Machine) 
     )
     version = machine.in_use().partition("-")[0]
     assert done.stdout.splitlines()[-3:-1] == [version, version]
+    assert done.stderr.count(f"commit {find_commit() or 'unknown'}\n") == 2
 
 
 def test_it_founds_a_chain_and_runs_its_node(machine: Machine) -> None:

@@ -11,6 +11,7 @@ from pathlib import Path
 
 import pytest
 
+from node.common.commit import read_commit
 from tests.cluster.quick_start import pay_and_verify, read_quick_start, run_in_shell
 from tests.cluster.real_cluster import own_port
 from tests.packaging.conftest import ROOT
@@ -45,10 +46,11 @@ def test_the_quick_start_runs_from_an_installation_by_pip(
 ) -> None:
     # The home is short, because the path of a socket has at most 107 bytes.
     wheels, home = release.with_name("wheels"), tmp_path_factory.mktemp("home")
+    checkout = ROOT if source == "wheel" else make_repository(tmp_path_factory.mktemp("repository"))
     if source == "wheel":
         wanted, origin = [next(wheels.glob("coopd-*.whl"))], "archive_info"
     else:
-        url = f"git+{make_repository(tmp_path_factory.mktemp('repository')).as_uri()}"
+        url = f"git+{checkout.as_uri()}"
         wanted, origin = ["--find-links", fetch_build_wheels(), url], "vcs_info"
     subprocess.run([sys.executable, "-m", "venv", "--without-pip", home / ".venv"], check=True)
     pip = [sys.executable, "-m", "pip", "--python", home / ".venv/bin/python", "install", "--no-compile"]
@@ -62,4 +64,6 @@ def test_the_quick_start_runs_from_an_installation_by_pip(
     environment = {"HOME": str(home), "PATH": str(home / ".venv/bin"), "LANG": "C.UTF-8"}
     imported = run_in_shell("python -c 'import node.cli; print(node.cli.__file__)'", home, environment)
     assert Path(imported.strip()).is_relative_to(home)
+    version = run_in_shell("coopd --version 2>&1", home, environment)
+    assert version.endswith(f"commit {read_commit(checkout) or 'unknown'}\n")
     pay_and_verify(f"coopd localnet up --port {own_port()}", read_quick_start()[1], home, environment)

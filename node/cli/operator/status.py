@@ -12,7 +12,7 @@ from node.common.failure import Exit, Failure
 from node.common.i18n.columns import width_of
 from node.common.i18n.message import _
 from node.common.i18n.translation import translate
-from node.common.ipc.messages import AskNetwork, AskStatus, Network, NodeState, Status
+from node.common.ipc.messages import AskCommits, AskNetwork, AskStatus, Commits, Network, NodeState, Status
 from node.common.ipc.request import send_request
 from protocol.errors import Rejected
 
@@ -26,15 +26,18 @@ def status() -> None:
         nodes = fetch_network().nodes
     except Failure:
         nodes = ()
-    watch = _fetch_watch()
+    watch, commits = _fetch_watch(), _fetch_commits()
+    commit = next((commits.get(node.node_key) for node in nodes if node.is_self), None)
     alarms = None if watch is None else watch["alarms"]
     lines = [
         status_text(answer),
-        *([_format_programs(nodes)] if len(nodes) > 1 else []),
+        tr("software: {release}", release=_format_release(answer.version, commit)),
+        *([_format_programs(nodes, commits)] if len(nodes) > 1 else []),
         *_format_alarms(watch),
     ]
+    shown = [node_json(node) | {"commit": commits.get(node.node_key)} for node in nodes]
     session.terminal.show(
-        {**status_json(answer), "nodes": [node_json(node) for node in nodes], "limits_crossed": alarms},
+        {**status_json(answer), "commit": commit, "nodes": shown, "limits_crossed": alarms},
         "\n".join(lines),
     )
 
@@ -86,6 +89,16 @@ def fetch_network() -> Network:
     return answer
 
 
+def _fetch_commits() -> dict[bytes, str]:
+    """Return the commits that are known, by node key. A node of an older release knows none."""
+    try:
+        answer = send_request(load(session.home).socket_path, AskCommits())
+    except (OperationError, Rejected):
+        return {}
+    assert isinstance(answer, Commits)
+    return {key: commit for key, commit in answer.nodes if commit}
+
+
 def _fetch_watch() -> dict[str, Any] | None:
     """Ask the gateway which limits of the books are crossed; None when it does not say so soon."""
     client = client_of(load(session.home))
@@ -123,11 +136,23 @@ def node_json(node: NodeState) -> dict[str, Any]:
     }
 
 
-def _format_programs(nodes: Sequence[NodeState]) -> str:
+def _format_release(version: str, commit: str | None) -> str:
+    if not version:
+        return tr("older release")
+    if commit is None:
+        return tr("{version} (commit unknown)", version=version)
+    return tr("{version} (commit {commit})", version=version, commit=commit)
+
+
+def _format_programs(nodes: Sequence[NodeState], commits: dict[bytes, str]) -> str:
     """Write which program each other node runs; one of the first release does not tell."""
     return tr("nodes: ") + ", ".join(
         f"{node.operator or node.node_key.hex()[:12]} "
-        + (node.program or tr("older release") if node.is_connected else tr("disconnected"))
+        + (
+            _format_release(node.program, commits.get(node.node_key))
+            if node.is_connected
+            else tr("disconnected")
+        )
         for node in nodes
         if not node.is_self
     )

@@ -128,6 +128,15 @@ class Admin:
 
 
 @dataclass(frozen=True, slots=True)
+class AskCommits:
+    """Ask which commits the node and its peers run."""
+
+    def to_value(self) -> Value:
+        """Return the fields."""
+        return ()
+
+
+@dataclass(frozen=True, slots=True)
 class AskNetwork:
     """Ask what the node knows of the others, and who signed the last blocks."""
 
@@ -361,6 +370,17 @@ class Network:
 
 
 @dataclass(frozen=True, slots=True)
+class Commits:
+    """The key of each node of `Network`, with the commit that it runs; that is empty if it is unknown."""
+
+    nodes: tuple[tuple[bytes, str], ...]
+
+    def to_value(self) -> Value:
+        """Return the fields."""
+        return (self.nodes,)
+
+
+@dataclass(frozen=True, slots=True)
 class Proved:
     """Give what a state key holds at a height, with its proof; None is absence."""
 
@@ -446,9 +466,19 @@ class Texts:
 
 
 Request: TypeAlias = (
-    Submit | AskStatus | AskPeers | Prove | Accuse | Admin | AskNetwork | KeepBallot | AskDirectory | Unknown
+    Submit
+    | AskStatus
+    | AskPeers
+    | Prove
+    | Accuse
+    | Admin
+    | AskNetwork
+    | KeepBallot
+    | AskDirectory
+    | AskCommits
+    | Unknown
 )
-Answer: TypeAlias = Submitted | Status | Peers | Proved | Done | Refused | Network | DirectoryState
+Answer: TypeAlias = Submitted | Status | Peers | Proved | Done | Refused | Network | DirectoryState | Commits
 Notice: TypeAlias = Committed | Dropped
 Message: TypeAlias = Request | Answer | Notice | Texts
 
@@ -605,6 +635,16 @@ def _read_network(value: Value) -> Network:
     )
 
 
+def _read_ask_commits(value: Value) -> AskCommits:
+    _read_nothing(value)
+    return AskCommits()
+
+
+def _read_commits(value: Value) -> Commits:
+    nodes = [Reader(one, "commit", 2) for one in Reader(value, "commits", 1).items(PEERS_LISTED_MAX)]
+    return Commits(tuple([(fields.data(33), fields.text(64)) for fields in nodes]))
+
+
 def _read_node(value: Value) -> NodeState:
     fields = Reader(value, "node", 9)
     return NodeState(
@@ -709,6 +749,8 @@ _READERS: Final = cast(
         (Dropped, _read_dropped),
         (AskDirectory, read_ask_directory),
         (DirectoryState, read_directory_state),
+        (AskCommits, _read_ask_commits),
+        (Commits, _read_commits),
     ),
 )
 _KINDS: Final[dict[type[Message], int]] = {kind: number for number, (kind, _) in enumerate(_READERS)}

@@ -12,7 +12,17 @@ from node.common.errors import OperationError
 from node.common.i18n.message import _
 from node.common.i18n.translation import detail_of
 from node.common.ipc.directory_messages import AskDirectory, DirectoryState
-from node.common.ipc.messages import BlockState, Network, NodeState, Peers, PeerState, Proved, Status, Verdict
+from node.common.ipc.messages import (
+    BlockState,
+    Commits,
+    Network,
+    NodeState,
+    Peers,
+    PeerState,
+    Proved,
+    Status,
+    Verdict,
+)
 from node.common.log import LEVELS, set_level
 from node.daemon.ipc.metric_samples import take_samples
 from node.daemon.monitoring.health import find_warnings, is_ready
@@ -173,6 +183,12 @@ class NodeHandlers:
                 )
             found.append(state)
         return Peers(tuple(found))
+
+    def commits(self) -> Commits:
+        """Return the commit of this node, and those that its peers have reported."""
+        links = self._parts.links
+        others = [(one.node_key, links.hello_of(PeerId(one.node_key)).commit) for one in self.peers().peers]
+        return Commits(((links.me, links.hello.commit), *others))
 
     def network(self) -> Network:
         """Return what this node knows of all nodes of the roster, and who signed the last blocks."""

@@ -26,9 +26,11 @@ from node.common.ipc.messages import (
     Accuse,
     Admin,
     Answer,
+    AskCommits,
     AskNetwork,
     AskPeers,
     AskStatus,
+    Commits,
     Committed,
     Done,
     Dropped,
@@ -76,6 +78,8 @@ class Handlers(Protocol):
     def peers(self) -> Peers: ...
 
     def network(self) -> Network: ...
+
+    def commits(self) -> Commits: ...
 
 
 class IpcServer:
@@ -182,6 +186,8 @@ class IpcServer:
                 raise Rejected(Code.MALFORMED, f"the node is of an older release: it knows no request {kind}")
             case AskNetwork():
                 return self._handlers.network()
+            case AskCommits():
+                return self._handlers.commits()
             case Submit(transactions):
                 return Submitted(await self._handlers.submit(transactions))
             case AskStatus():

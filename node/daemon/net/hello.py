@@ -14,9 +14,10 @@ Rules:
 A node of a release before the hello does not serve its protocol, and speaks version 1.
 """
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Final
 
+from node.common.commit import find_commit, parse_commit
 from node.common.config import VERSION
 from node.common.i18n.daemon_texts import PEER_NEWER, PEER_OLDER
 from protocol import codec
@@ -34,15 +35,17 @@ class Hello:
 
     Args:
         program: its version, empty when it does not tell.
+        commit: of its source, empty when it does not tell or does not know.
     """
 
     oldest: int
     newest: int
     program: str
+    commit: str = ""
 
     def encode(self) -> bytes:
         """Encode it for the wire."""
-        return codec.encode((self.oldest, self.newest, self.program))
+        return codec.encode((self.oldest, self.newest, self.program, self.commit))
 
     def agree(self, other: "Hello") -> int | None:
         """Return the newest version that both speak; None when there is none."""
@@ -55,7 +58,7 @@ class Hello:
         return f"coopd {self.program or 'of an older release'} (messages {versions})"
 
 
-OURS: Final = Hello(1, 4, VERSION)
+OURS: Final = Hello(1, 4, VERSION, find_commit())
 """What this program speaks. Version 2 adds the frames `JOURNAL`, 3 `FAULTED`, and 4 `DIRECTORY`."""
 
 UNSPOKEN: Final = Hello(1, 1, "")
@@ -68,10 +71,14 @@ def decode_hello(data: bytes) -> Hello:
     Raises:
         Rejected: `TOO_LARGE`, `MALFORMED`, `NOT_CANONICAL`.
     """
-    fields = Reader(codec.decode(data, HELLO_BYTES_MAX), "hello")
+    value = codec.decode(data, HELLO_BYTES_MAX)
+    fields = Reader(value, "hello")
     hello = Hello(fields.uint(32), fields.uint(32), fields.text(PROGRAM_BYTES_MAX))
     if not 1 <= hello.oldest <= hello.newest:
         raise Rejected(Code.MALFORMED, "hello: its versions are no range")
+    match value:
+        case (_, _, _, str(commit), *_):
+            return replace(hello, commit=parse_commit(commit))
     return hello
 
 

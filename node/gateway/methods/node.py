@@ -22,7 +22,7 @@ from protocol.params import BLOCK_BYTES_MAX, BLOCK_TXS_MAX, TX_SIGNED_BYTES_MAX
 
 
 class NodeInfo(Form):
-    """What this node and its chain are."""
+    """What this node and its chain are. `commit` is that of the gateway's source, or null if unknown."""
 
     version: str
     chain_id: str
@@ -34,6 +34,7 @@ class NodeInfo(Form):
     address_prefix: str
     is_dev: bool
     features: list[str]
+    commit: str | None
 
 
 class NodeStatus(Form):
@@ -122,6 +123,7 @@ async def get_info(call: Call, params: NoParams) -> NodeInfo:
         facts.hrp,
         facts.genesis.is_dev,
         [contract.name for contract in facts.registry.contracts],
+        call.service.commit or None,
     )
 
 

@@ -9,6 +9,7 @@ import pytest
 from node.cli.member.verify import explain
 from node.client.verify.epochs import EpochChain
 from node.client.verify.receipts import make_bundle, verify_bundle
+from node.common.commit import find_commit
 from node.common.ipc.messages import Verdict
 from node.devtools.localnet.demo_genesis import demo_address
 from protocol.addresses import HRP_TEST, format_address, format_tx_id
@@ -25,6 +26,7 @@ def first_payment(gateway: Any) -> str:
 
 def test_node_methods(gateway: Any) -> None:
     info = gateway.call("node_getInfo")
+    assert info["commit"] == (find_commit() or None)
     assert info["protocol"] == "raft" and info["chainId"].startswith("coop:") and info["isDev"]
     assert [v["operator"] for v in info["operators"]] and info["addressPrefix"] == "tcoop"
     status = gateway.call("node_getStatus")

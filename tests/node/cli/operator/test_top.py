@@ -23,6 +23,7 @@ from node.cli.operator.top import (
     draw,
     mark_blocks,
 )
+from node.common.commit import find_commit
 from node.common.config import VERSION
 from node.common.i18n.daemon_texts import NO_LEADER
 from node.common.ipc.messages import BLOCKS_LISTED_MAX, BlockState, Network, NodeState, Status
@@ -108,7 +109,11 @@ async def test_a_terminal_shows_the_network_until_q(tmp_path: Path) -> None:
             ("n0", "n1", "n2"), VERSION
         )
         assert sorted(shown["blocks"][0]) == ["height", "proposer", "signers", "time_ms", "transactions"]
-        assert f"n1 {VERSION}, n2 {VERSION}" in await run(net, "status")
+        release = f"{VERSION} (commit {find_commit() or 'unknown'})"
+        assert f"software: {release}\nnodes: n1 {release}, n2 {release}" in await run(net, "status")
+        status = json.loads(await run(net, "--json", "status"))
+        reported = [(one["version"], one["commit"]) for one in (status, *status["nodes"])]
+        assert reported == [(VERSION, find_commit() or None)] * 4
         ours, theirs = pty.openpty()
         termios.tcsetwinsize(theirs, (24, 80))
         before = termios.tcgetattr(theirs)

@@ -21,10 +21,12 @@ from node.common.ipc.messages import (
     WARNINGS_MAX,
     Accuse,
     Admin,
+    AskCommits,
     AskNetwork,
     AskPeers,
     AskStatus,
     BlockState,
+    Commits,
     Committed,
     Done,
     Dropped,
@@ -95,6 +97,8 @@ EVERY: list[Message] = [
     Committed(Height(12)),
     Dropped((TxId(bytes(32)),)),
     Texts((Text("none", "", (), ()), Text("{n} of {what}", "count", (("n", 3),), (("what", 0),)))),
+    AskCommits(),
+    Commits(((bytes(33), "5fc1b821"),)),
     AskNetwork(),
     Network((NODE,), (BLOCK,)),
 ]
@@ -150,7 +154,16 @@ def test_only_requests_are_taken_as_requests(message: Message) -> None:
     data = unframed(encode_message(1, message))
     if isinstance(
         message,
-        Submit | AskStatus | AskPeers | Prove | Accuse | Admin | AskNetwork | KeepBallot | AskDirectory,
+        Submit
+        | AskStatus
+        | AskPeers
+        | Prove
+        | Accuse
+        | Admin
+        | AskNetwork
+        | KeepBallot
+        | AskDirectory
+        | AskCommits,
     ):
         assert decode_request(data) == (1, message)
     else:

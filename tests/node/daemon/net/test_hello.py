@@ -54,6 +54,8 @@ def test_the_newest_version_that_both_speak_is_used(
 def test_a_hello_may_grow_at_its_end_and_in_no_other_way() -> None:
     assert decode_hello(OURS.encode()) == OURS
     assert decode_hello(codec.encode((1, 4, "9.1", (b"more",), 7))) == Hello(1, 4, "9.1")
+    for told, commit in (((), ""), (("5fc1b821-dirty", 7), "5fc1b821-dirty"), (("\x1b[2J",), "")):
+        assert decode_hello(codec.encode((1, 4, "9.1", *told))) == Hello(1, 4, "9.1", commit)
     assert decode_hello(Hello(1, 1, "p" * PROGRAM_BYTES_MAX).encode()).program == "p" * PROGRAM_BYTES_MAX
     room = HELLO_BYTES_MAX - len(codec.encode((1, 1, "", bytes(300)))) + 300
     assert decode_hello(codec.encode((1, 1, "", bytes(room)))) == UNSPOKEN

@@ -496,6 +496,25 @@ _TX: Final = (
         _("Do not send it again. Tell the operator, whose node keeps a report in its faults folder."),
     ),
     Entry(
+        1118,
+        "tx.voids_proposal",
+        Retry.CHANGE,
+        _("This would void proposal {proposal}, which is before the members."),
+        _("It upgrades {contract} too, and none of its upgrades takes effect if one is adopted separately."),
+        _(
+            "Wait for its outcome. Until voting opens, its proposer can instead withdraw it: "
+            "coop call voting withdraw {proposal}"
+        ),
+    ),
+    Entry(
+        1119,
+        "tx.upgrade_approved",
+        Retry.CHANGE,
+        _("This proposal could not take effect."),
+        _("The board has already approved request {request}, which upgrades {contract} too."),
+        _("Wait until that request has run, and then propose what is left: coop upgrades propose"),
+    ),
+    Entry(
         1120,
         "program.gas",
         Retry.CHANGE,

@@ -4,6 +4,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import islice
 from typing import Final
 
+from node.backoffice.jobs.failed_proposals import list_failed_proposals
 from node.backoffice.jobs.stalled import NAMED_MAX, list_stalled, say_rest
 from node.backoffice.reminders.account import Owner
 from node.backoffice.reminders.cash import list_pending_cash
@@ -17,6 +18,7 @@ from node.common.journal.memo_text import format_line
 from protocol.contracts import auth, policies, sched
 from protocol.contracts.audit import records as audit
 from protocol.contracts.controls.officers import Officers
+from protocol.contracts.controls.roles import SUPERVISORS
 from protocol.contracts.lending.decisions import is_for_members
 from protocol.contracts.lending.outage_waiver import list_open_outages
 from protocol.contracts.lending.product_records import get_product
@@ -307,6 +309,15 @@ def _list_jobs(at: StateAtTime) -> Iterator[SharedReminder]:
         yield SharedReminder(Reminder("job", "rest", f"day {at.today}", rest, "coop jobs"), told)
 
 
+def _list_failed_proposals(at: StateAtTime) -> Iterator[SharedReminder]:
+    """List a passed proposal that has failed for its proposer, the board, the supervisors and operators."""
+    for one in list_failed_proposals(at.view, at.registry, at.now):
+        proposer, facts = get_member(at.view, one.proposer).account, {"proposal": one.number}
+        told = at.list_holders(BOARD, SUPERVISORS) | {*Officers(at.view).founders, proposer, OPERATORS}
+        matter = Reminder("proposal", str(one.number), "failed", one.text, one.command, facts=facts)
+        yield SharedReminder(matter, told)
+
+
 def _list_missing(at: StateAtTime, operators: Iterable[str]) -> Iterator[SharedReminder]:
     for name in operators:
         text = _("The node of {name} is unreachable", name=format_line(name))
@@ -328,4 +339,5 @@ _SOURCES: Final = (
     _list_outages,
     _list_paid,
     _list_jobs,
+    _list_failed_proposals,
 )

@@ -3,29 +3,36 @@
 A plugin is loaded by naming it in the settings (`plugins`); a vote names its fingerprint, which `ls` shows.
 """
 
+from contextlib import closing
 from pathlib import Path
 from typing import Annotated, Any
 
 from cyclopts import App, Parameter
 
+from node.backoffice.upgrade_conflicts import check_no_conflict
 from node.cli.operator.adoption_review import describe_review
 from node.cli.operator.board_signing import format_options, load_board_or_refer, send_as_council
-from node.cli.operator.target_node import client_of, find_place, read_passphrase
+from node.cli.operator.target_node import TargetNode, client_of, find_place, read_passphrase
 from node.cli.session import session, tr
 from node.client.board import send_call
+from node.client.errors import label_of_refusal
 from node.common.config import NODE_KEY
 from node.common.failure import Exit, Failure
 from node.common.i18n.message import _
 from node.common.i18n.rule_changes import list_newer, report_newer
 from node.common.plugins.loading import find_installed, load
+from node.common.rpc_errors import RpcFailure
+from node.store.store import Store
 from node.wallet.keyring import Keyring
 from protocol.builtins import LATER_VERSIONS
+from protocol.codec import Value
 from protocol.contracts.policies import address_of_key
 from protocol.contracts.registry import upgrades
 from protocol.contracts.restrictions import CONTROLS_ID
 from protocol.modules import MODULES
 from protocol.types import Hash32
 from protocol.vm.contract import Contract
+from protocol.vm.view import View
 
 contract_app = App(name="contract", help="Manage contract upgrades and the contracts provided by plugins.")
 
@@ -115,6 +122,8 @@ def contract_decide(number: int, version: int, /, *, from_height: int = 0, board
     fingerprint, package = bytes(32), ""
     if version:
         fingerprint, package = _find(place.configs[0].plugins, number, version)
+    call = upgrades.upgrade.instruction(number, version, Hash32(fingerprint), package, from_height)
+    _check_proposals(place, call)
     if number == CONTROLS_ID and (review := describe_review(place, is_adopted=False)[1]):
         session.terminal.note("\n".join(review))
     plugin = format_options(package=package, fingerprint=fingerprint.hex()) if package else ""
@@ -127,7 +136,6 @@ def contract_decide(number: int, version: int, /, *, from_height: int = 0, board
             version=version,
         )
     )
-    call = upgrades.upgrade.instruction(number, version, Hash32(fingerprint), package, from_height)
     receipt = send_as_council(place.client(), place.genesis, council, call)
     first = int(receipt["results"][0])
     session.terminal.show(
@@ -204,6 +212,19 @@ def contract_installed(number: int, version: int, /) -> None:
         said,
         "\n".join(tr("{operator} has installed it", operator=one["operator"]) for one in said),
     )
+
+
+def _check_proposals(place: TargetNode, call: Value) -> None:
+    """Refuse an upgrade that would void a proposal. An operator's calls are sent without a simulation."""
+    try:
+        with closing(Store.open(place.configs[0].store_path, readonly=True)) as store:
+            now = store.head().time_ms // 1_000
+            with store.view() as state:
+                check_no_conflict(View(state), ((), (call,)), now)
+    except RpcFailure as refusal:
+        entry = refusal.entry
+        what, why, fix = (text(**refusal.params) for text in (entry.what, entry.why, entry.fix))
+        raise Failure(what, why, fix, label_of_refusal(entry.slug)) from None
 
 
 def _name(number: int) -> str:

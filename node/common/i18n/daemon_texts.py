@@ -105,3 +105,4 @@ TOO_MANY_FAULTS: Final = _(
     "too many transactions of this account have met an internal error: try again in {seconds} s"
 )
 WORK_STALLED: Final = _("{what}: coopd jobs")
+PROPOSAL_FAILED: Final = _("{what}: {command}")

@@ -172,6 +172,14 @@ groups:
           summary: "Scheduled work of the co-op has stalled: {{ $value }} {{ $labels.state }}"
           do: "coopd jobs names it; tell the board, which can retry a job"
 
+      - alert: CoopdProposalFailed
+        expr: coopd_warnings{kind="proposal_failed"} > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A proposal that the members passed has not taken effect, because its program failed"
+          do: "coopd status names it and the remedy; tell the board"
+
       - alert: CoopdSurplusList
         expr: coopd_warnings{kind="surplus_list"} > 0
         for: 1h

@@ -61,6 +61,7 @@ KINDS: Final = {
     "restart_unknown": True,
     "jobs_late": True,
     "jobs_stalled": True,
+    "proposal_failed": True,
     "surplus_list": True,
     "data_damaged": True,
     "backup_old": True,
@@ -88,6 +89,7 @@ def find_warnings(parts: Parts) -> list[Warned]:
     found += [Warned("readiness_missing", text) for text in parts.readiness.warnings]
     found += [Warned("jobs_late", text) for text in parts.backlog.warnings]
     found += [Warned("jobs_stalled", text) for text in parts.stalled.warnings]
+    found += [Warned("proposal_failed", text) for text in parts.stalled.proposal_warnings]
     found += [Warned("surplus_list", text) for text in parts.lists.warnings]
     if damaged := len(parts.store.damaged):
         found.append(Warned("data_damaged", BLOCKS_DAMAGED(damaged=damaged)))

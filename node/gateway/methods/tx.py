@@ -9,6 +9,7 @@ from typing import Annotated, Any
 
 import msgspec
 
+from node.backoffice.upgrade_conflicts import check_no_conflict
 from node.client.json_values import from_hex, parse_network_address, to_hex
 from node.common.i18n.message import _
 from node.common.ipc.messages import Verdict
@@ -43,6 +44,7 @@ from protocol.params import JOB_INDEX_FIRST, TX_SIGNED_BYTES_MAX
 from protocol.transition import BlockContext, rules_of, simulate
 from protocol.types import BlockId, Height, TimeMs, TxId
 from protocol.vm.faults import Faulted
+from protocol.vm.view import View
 
 WAIT_MS_MAX = 30_000
 _ERRORS = (
@@ -306,6 +308,8 @@ async def simulate_tx(call: Call, params: TrialParams) -> ReceiptForm:
             # Clients simulate first and then send nothing, so the daemon may never meet this fault.
             call.service.faults.write(context.height, faulted.fault)
             raise
+        if receipt.is_ok:
+            check_no_conflict(View(state), signed.tx.program, context.time_ms // 1_000)
     return receipt_form(receipt, call.facts)
 
 
@@ -434,6 +438,7 @@ METHODS: tuple[Method[Any], ...] = (
         ReceiptForm,
         "The receipt a transaction would have.",
         simulate_tx,
+        ("tx.voids_proposal", "tx.upgrade_approved"),
         access=Access(owner=owners.SOLE_ACTOR, if_books_public=True),
     ),
     Method("tx_getSignBytes", BodyParams, SignBytes, "What keys sign.", get_sign_bytes, access=PUBLIC),

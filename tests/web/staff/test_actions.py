@@ -11,6 +11,7 @@ from node.client.describe.builtin_description import describe_builtins
 from node.client.rpc import RpcClient
 from node.gateway.page_files import FOLDER
 from node.gateway.page_methods import read_tables
+from protocol.modules import MODULES
 from protocol.vm.program import NO_ACTOR
 from tests.protocol.founded import c
 from tests.web.staff.inspection import inspect
@@ -210,3 +211,19 @@ def test_an_officer_signs_alone_and_mistakes_and_failures_are_shown_first(office
     officer.click("Review")
     officer.see("That did not work")
     assert "Review and confirm" not in officer.text()
+
+
+def test_a_director_is_told_which_proposal_an_upgrade_would_void(office):
+    proposal = office.town.json("d0", "-y network upgrade circles --vote")["results"][0]
+    (circles,) = [one for one in MODULES if one.name == "circles"]
+    values = {
+        "contract": circles.id,
+        "version": circles.version,
+        "fingerprint": f"0x{circles.compute_fingerprint().hex()}",
+        "firstHeight": 0,
+    }
+    director = office.laptop("director", "actions")
+    director.call("staff/actions/form", "(m, values) => m.openForm('registry.upgrade', values)", values)
+    director.click("Review")
+    director.see(f"This would void proposal {proposal}", "its proposer can instead withdraw it")
+    assert "Review and confirm" not in director.text()

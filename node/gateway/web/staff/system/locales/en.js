@@ -71,6 +71,8 @@ export const TEXTS = {
     'Scheduled jobs are running late.\nInterest and standing orders may be posted later than usual.',
   'system.kind.jobs_stalled':
     'Some scheduled work has stalled.\nIt is listed below. The board can have it tried again.',
+  'system.kind.proposal_failed':
+    'A proposal that the members passed has not taken effect.\nThe board should find the cause, and carry it out again.',
   'system.kind.surplus_list':
     'The allocation of the surplus has a problem on this server.\nIts operator must check it.',
   'system.kind.data_damaged': 'Some data on this server is damaged.\nIts operator must check the disk.',

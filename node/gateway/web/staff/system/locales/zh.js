@@ -65,6 +65,7 @@ export const TEXTS = {
   'system.kind.restart_unknown': '本服务器不知道账本已重启。\n请运营方检查。',
   'system.kind.jobs_late': '定时任务有延误。\n利息和自动转账可能晚于平时入账。',
   'system.kind.jobs_stalled': '有定时任务停滞。\n详见下方列表，理事会可以安排重试。',
+  'system.kind.proposal_failed': '有一项已通过的提案没有生效。\n请理事会查明原因，再次执行。',
   'system.kind.surplus_list': '本服务器计算盈余分配时出现问题。\n请运营方检查。',
   'system.kind.data_damaged': '本服务器有数据损坏。\n请运营方检查磁盘。',
   'system.kind.backup_old': '本服务器最近没有备份。\n请运营方立即备份，并安排每日备份。',

@@ -7,10 +7,12 @@ other block marked ```python must at least compile. Blocks with another mark are
 import doctest
 import re
 import textwrap
+import tomllib
 from pathlib import Path
 
 import pytest
 
+from node.backoffice.founding.summary import NEEDED_OFFICES
 from tests.tidy.manual import DOCS, list_translated
 
 FENCE = re.compile(r"^```(\w*)\n(.*?)^```$", re.MULTILINE | re.DOTALL)
@@ -80,3 +82,20 @@ def test_a_wrong_example_is_found() -> None:
     assert run_example("a", "def\n")
     assert not run_example("a", ">>> 1 + 1\n2\n")
     assert not run_example("a", "x = 1\n")
+
+
+@pytest.mark.parametrize("readme", ["README.md", "README.zh.md"])
+def test_a_readme_gives_the_figures_of_the_performance_page(readme: str, texts: dict[Path, str]) -> None:
+    page = texts[DOCS / "reference/performance.md"]
+    for engine in ("Raft", "BFT"):
+        transfers, in_lists = re.findall(rf"^\| coopd on {engine}[^|]*\| ([\d,]+) \|", page, re.MULTILINE)
+        quoted = re.findall(rf"^\| {engine}[^|]*\| (\S+) \| (\S+) \|$", texts[Path(readme)], re.MULTILINE)
+        assert quoted == [(transfers, in_lists)]
+
+
+def test_the_threat_model_has_a_row_for_every_role_of_a_founding(root: Path, texts: dict[Path, str]) -> None:
+    templates = tomllib.loads((root / "node/backoffice/terms/templates.toml").read_text(encoding="utf-8"))
+    roles = {*[office["name"] for office in templates["office"].values()], *NEEDED_OFFICES}
+    rows = "\n".join(re.findall(r"^\|([^|]+)\|", texts[DOCS / "SECURITY.md"], re.MULTILINE))
+    assert roles - set(re.findall(r"`(\w+)`", rows)) == set()
+    assert "connector's key" in rows and "serves the web pages" in rows

@@ -500,11 +500,11 @@ _TX: Final = (
         "tx.voids_proposal",
         Retry.CHANGE,
         _("This would void proposal {proposal}, which is before the members."),
-        _("It upgrades {contract} too, and none of its upgrades takes effect if one is adopted separately."),
         _(
-            "Wait for its outcome. Until voting opens, its proposer can instead withdraw it: "
-            "coop call voting withdraw {proposal}"
+            "It upgrades {contract} too, and none of its upgrades takes effect if one is adopted separately. "
+            "It must first end, or be withdrawn before voting opens."
         ),
+        _("Wait for its outcome, or ask its proposer to run: coop call voting withdraw {proposal}"),
     ),
     Entry(
         1119,
@@ -512,7 +512,7 @@ _TX: Final = (
         Retry.CHANGE,
         _("This proposal could not take effect."),
         _("The board has already approved request {request}, which upgrades {contract} too."),
-        _("Wait until that request has run, and then propose what is left: coop upgrades propose"),
+        _("Wait until that request has run, and then propose what is left."),
     ),
     Entry(
         1120,

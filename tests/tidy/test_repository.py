@@ -9,6 +9,8 @@ from pathlib import Path
 
 import pytest
 
+from node.common.config import VERSION
+
 # The patterns are written so that they do not match themselves.
 FOREIGN = {
     "a folder of one machine; use a path relative to the project": r"(?<![\w.])/(?:work|root|home|Users)/\w",
@@ -51,8 +53,8 @@ def test_debt_with_an_issue_passes() -> None:
     assert not find(DEBT.pattern, {Path("a"): "# TO" + "DO(#12) later"})
 
 
-def test_changelog_exists(texts: dict[Path, str]) -> None:
-    assert "## Unreleased" in texts[Path("CHANGELOG.md")], "CHANGELOG.md needs a section Unreleased"
+def test_the_changelog_begins_with_the_current_version(texts: dict[Path, str]) -> None:
+    assert texts[Path("CHANGELOG.md")].split("\n## ")[1].startswith(f"{VERSION}\n")
 
 
 def test_lock_is_hashed_and_bare(texts: dict[Path, str]) -> None:

@@ -123,12 +123,12 @@ def contract_decide(number: int, version: int, /, *, from_height: int = 0, board
     if version:
         fingerprint, package = _find(place.configs[0].plugins, number, version)
     call = upgrades.upgrade.instruction(number, version, Hash32(fingerprint), package, from_height)
-    _check_proposals(place, call)
     if number == CONTROLS_ID and (review := describe_review(place, is_adopted=False)[1]):
         session.terminal.note("\n".join(review))
     plugin = format_options(package=package, fingerprint=fingerprint.hex()) if package else ""
     line = f"coop network upgrade {_name(number)} {version}{plugin}" + format_options(from_height=from_height)
     council = load_board_or_refer(place, board, line)
+    _check_proposals(place, call)
     session.terminal.confirm(
         _(
             "Approve version {version} of contract {number}: sign on behalf of the board and send?",

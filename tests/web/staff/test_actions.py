@@ -225,5 +225,5 @@ def test_a_director_is_told_which_proposal_an_upgrade_would_void(office):
     director = office.laptop("director", "actions")
     director.call("staff/actions/form", "(m, values) => m.openForm('registry.upgrade', values)", values)
     director.click("Review")
-    director.see(f"This would void proposal {proposal}", "its proposer can instead withdraw it")
+    director.see(f"This would void proposal {proposal}", "withdrawn before voting opens")
     assert "Review and confirm" not in director.text()

@@ -62,11 +62,11 @@ REASONS: dict[str, dict[str, str]] = {
     "CoopdNotPrepared": {"coopd_warnings{kind='not_prepared'}": "1"},
     "CoopdRestartUnknown": {"coopd_warnings{kind='restart_unknown'}": "1"},
     "CoopdJobsLate": {"coopd_warnings{kind='jobs_late'}": "1"},
-    "CoopdProposalFailed": {"coopd_warnings{kind='proposal_failed'}": "1"},
     "CoopdJobsStalled": {
         "coopd_jobs_stalled{state='parked'}": "1",
         "coopd_warnings{kind='jobs_stalled'}": "1",
     },
+    "CoopdProposalFailed": {"coopd_warnings{kind='proposal_failed'}": "1"},
     "CoopdSurplusList": {"coopd_warnings{kind='surplus_list'}": "1"},
     "CoopdBackupOld": {"coopd_warnings{kind='backup_old'}": "1"},
     "CoopdNotificationsFailing": {"coopd_warnings{kind='notifications_failing'}": "1"},

@@ -10,7 +10,12 @@ from typing import Annotated
 
 from cyclopts import App, Parameter
 
-from node.backoffice.directory.backup import list_directory_files, restore_directory, save_directory
+from node.backoffice.directory.backup import (
+    count_missing,
+    list_directory_files,
+    restore_directory,
+    save_directory,
+)
 from node.backoffice.restore_check import list_still_missing
 from node.cli.operator.directory_vault import holds_directory, open_directory_vault
 from node.cli.operator.init import make_token
@@ -121,6 +126,12 @@ def _describe_omission(omission: Omission) -> str:
 
 def _show_restored(config: Config, result: dict[str, object], lines: list[str]) -> None:
     """Show the result of a restore or an `unseal`, and end with what is still missing."""
+    with closing(Store.open(config.store_path, readonly=True)) as store:
+        if not holds_directory(config, store) and count_missing(store, config.home):
+            lines = [
+                *lines,
+                tr("The member directory was not restored, because this is not a directory node."),
+            ]
     lacking = list_still_missing(config)
     ending = [*map(_describe_omission, lacking)] or [tr("Compared with the ledger, this node lacks nothing.")]
     session.terminal.show(result | {"missing": [one._asdict() for one in lacking]}, "\n".join(lines + ending))

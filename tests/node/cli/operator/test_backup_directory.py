@@ -159,3 +159,11 @@ def test_an_export_takes_its_names_from_the_directory(town):
     out = town.folder / "balances.csv"
     ran = type_coopd(town.folder, "export", "csv", "--report", "balances", "--names", "--out", str(out))
     assert ran.code == 0 and "Tumaini Wambiro" in out.read_text(encoding="utf-8"), ran.text
+
+
+def test_a_restore_with_new_keys_says_that_it_has_no_directory(town, tmp_path_factory):
+    backup, new = tmp_path_factory.mktemp("backup"), tmp_path_factory.mktemp("new")
+    back_up(town, backup)
+    for name in ("node", "consensus"):
+        Keyring(new / "keys").create(name, None)
+    assert "member directory was not restored" in type_coopd(new, "backup", "restore", str(backup)).text

@@ -22,7 +22,7 @@ from tests.protocol.contracts.test_elections import Assembly, election, held, ra
 from tests.protocol.contracts.test_shares import create
 from tests.protocol.contracts.voting_world import PEOPLE, SECRET, propose, set_policy, vote
 from tests.protocol.contracts.voting_world import make_auditor as program
-from tests.protocol.ledger_world import ALICE, BOB, CAROL, COOP, NONE, STRANGER, person
+from tests.protocol.ledger_world import ALICE, BOB, CAROL, COOP, FIRST_RELEASE, NONE, STRANGER, person
 
 DAN, EVE = PEOPLE[3:]
 FAY, GIL, HAL, IDA, JIM = (person(name) for name in ("fay", "gil", "hal", "ida", "jim"))
@@ -35,7 +35,7 @@ ELECTION, PASSED, OPEN, DRAFT, BALLOT, OFFICE = 1, 2, 3, 4, 5, 6
 
 def make_coop_world(hall: Assembly | None = None) -> Assembly:
     """Found the hall in which every case succeeds, in a new world unless one is given."""
-    hall = Assembly() if hall is None else hall
+    hall = Assembly(versions=FIRST_RELEASE) if hall is None else hall
     _found_members(hall)
     _found_shares(hall)
     _found_treasury(hall)

@@ -47,6 +47,7 @@ from tests.protocol.ledger_world import (
     BOB,
     CAROL,
     COOP,
+    FIRST_RELEASE,
     NONE,
     STRANGER,
     TILL,
@@ -117,7 +118,7 @@ def make_world() -> World:
     bank = assets.set_custodian(BANK, COOP, tolerance=5)
     auditor = auth.grant_role(CAROL, AUDITOR)
     board = [auth.grant_role(who, "board") for who in (BOB, CAROL)]
-    world = World((*founding(), program(*roles, *opened, custody, bank, auditor, *board)))
+    world = World((*founding(), program(*roles, *opened, custody, bank, auditor, *board)), FIRST_RELEASE)
     world.ok(*[world.cash_in(who, 10_000) for who in (ALICE, BOB, CLUB)])
     world.ok(world.tx(multisig.reveal(CLUB, tagged(TWO))))
     slow = world.tx(multisig.configure(CLUB, veto=True, needs_another=False, delay=2), actors=(CLUB,))

@@ -4,8 +4,8 @@ from dataclasses import dataclass, replace
 from typing import Any, TypeVar
 
 from protocol import crypto, transition
-from protocol.builtins import LATER_VERSIONS, REGISTRY
-from protocol.chain.genesis import Genesis
+from protocol.builtins import BUILTINS, LATER_VERSIONS, LATEST, REGISTRY, WITHOUT_CONTROLS
+from protocol.chain.genesis import Genesis, pin_versions
 from protocol.chain.receipt import Receipt, decode_receipt
 from protocol.chain.transaction import UNORDERED, SignedTransaction, Transaction, TxSignature, assemble
 from protocol.chain.validators import EngineKind, EpochRecord, Validator
@@ -50,8 +50,12 @@ START_MS = 1_767_225_600_000  # 2026-01-01T00:00:00Z
 NONE = 255
 COOP = 1
 """Number of the asset that the world founds."""
-LATER_RULES = tuple(later for later in LATER_VERSIONS if later.name != "controls")
-"""The later versions for a world that tests a contract's own rules, where one officer acts alone."""
+ABSENT = 0
+"""Stands for the version of a contract that a world does not run."""
+CURRENT = {contract.name: contract.version for contract in REGISTRY.at(WITHOUT_CONTROLS).contracts}
+"""The newest version of every contract but `controls`, so that one officer can act alone."""
+FIRST_RELEASE = {name: 1 if name in REGISTRY.by_name else ABSENT for name in CURRENT}
+"""The versions of a chain that pins none and has never upgraded."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -97,10 +101,16 @@ def founding() -> tuple[Value, ...]:
     )
 
 
-def genesis(programs: tuple[Value, ...] | None = None) -> Genesis:
+def list_pins(versions: dict[str, int]) -> Value:
+    """Return the pins of a founding document, which names only what differs from the first release."""
+    later = [name for name in versions if versions[name] != FIRST_RELEASE.get(name, ABSENT)]
+    return tuple(sorted((LATEST.by_name[name].id, versions[name]) for name in later))
+
+
+def genesis(programs: tuple[Value, ...] | None = None, versions: dict[str, int] = CURRENT) -> Genesis:
     validator = Validator("north", person("validator").key, person("node").key)
     record = EpochRecord(EpochNumber(0), EngineKind.RAFT, Height(1), (validator,))
-    chosen = founding() if programs is None else programs
+    chosen = pin_versions(founding() if programs is None else programs, list_pins(CURRENT | versions))
     return Genesis("test-1", TimeMs(START_MS), record, 8, 0, True, chosen)
 
 
@@ -129,11 +139,35 @@ def parent_for(transactions: tuple[SignedTransaction, ...]) -> BlockId:
     raise AssertionError(f"{len(senders)} senders are too many to stand in the order of a test")
 
 
-class World:
-    """A state in memory, its rules, and the next block."""
+def install_contracts(monkeypatch: Any, *added: Contract, newer: tuple[Contract, ...] = ()) -> Registry:
+    """Give the software contracts that run from genesis, and `newer` ones that a chain may put in force."""
+    installed = Registry(
+        (*BUILTINS, *added),
+        REGISTRY.has_role,
+        REGISTRY.grants,
+        REGISTRY.paused_until,
+        (*LATER_VERSIONS, *newer),
+        REGISTRY.find_holding,
+    )
+    monkeypatch.setattr(transition, "REGISTRY", installed)
+    return installed
 
-    def __init__(self, programs: tuple[Value, ...] | None = None) -> None:
-        self.genesis = genesis(programs)
+
+def make_incompatible(name: str) -> Contract:
+    """Return a next version of a builtin, which accepts no program that pins an earlier one."""
+    return replace(LATEST.by_name[name], version=CURRENT[name] + 1, oldest_pin=0)
+
+
+class World:
+    """A state in memory, its rules, and the next block.
+
+    Args:
+        versions: the contracts that do not begin in their newest version, such as `{"lending": 1}`. Name one
+            only where its old rule or its upgrade is the subject of the test.
+    """
+
+    def __init__(self, programs: tuple[Value, ...] | None = None, versions: dict[str, int] = CURRENT) -> None:
+        self.genesis = genesis(programs, versions)
         self.rules = rules_of(self.genesis)
         self.state = MemoryState()
         self.state.apply(apply_genesis(self.genesis).writes)
@@ -213,16 +247,35 @@ class World:
         self.state.apply(writes)
 
     def take(self, *versions: Contract) -> None:
-        """Put versions of contracts in force, between two blocks."""
+        """Put newer versions of contracts in force, between two blocks."""
         view = View(self.state)
         for later in versions:
+            running = transition.REGISTRY.at(get_versions(view)).by_id.get(later.id)
+            if running is not None and running.version >= later.version:
+                raise ValueError(
+                    f"{later.name} already runs version {running.version}; begin with an older one."
+                )
             put_in_force(view, later.id, later.version, later.compute_fingerprint())
         self.write(view.collect_writes())
+
+    def upgrade(self, *names: str) -> None:
+        """Put the newest version of these contracts in force, or of all that are behind `CURRENT`."""
+        behind = names or [name for name in CURRENT if self.versions.get(name) != CURRENT[name]]
+        if not behind:
+            raise ValueError("Every contract already runs its newest version; begin with an older one.")
+        self.take(*[LATEST.by_name[name] for name in behind])
+
+    @property
+    def versions(self) -> dict[str, int]:
+        """The version of each contract that the next block runs."""
+        return {contract.name: contract.version for contract in self.running.contracts}
 
     @property
     def running(self) -> Registry:
         """The contracts in the versions that the next block runs."""
-        return REGISTRY.at(get_versions(View(self.state))) or REGISTRY
+        running = transition.REGISTRY.at(get_versions(View(self.state)))  # a test may have replaced it
+        assert running is not None
+        return running
 
     def keep(
         self, context: BlockContext, transactions: tuple[SignedTransaction, ...], execution: Execution
@@ -254,9 +307,7 @@ class World:
     def ask(self, contract: str, query: str, *arguments: Value) -> Any:
         """Ask a query by name, as a client does; the fields of the answer have names."""
         answer = self._answer(contract, query, arguments)
-        running = transition.REGISTRY.at(get_versions(View(self.state)))  # a test may have replaced it
-        assert running is not None
-        return name_fields(running.find_query(contract, query).result, answer)
+        return name_fields(self.running.find_query(contract, query).result, answer)
 
     def read(self, question: Question[R]) -> R:
         """Ask a declared query, and return its record."""

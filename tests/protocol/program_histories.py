@@ -11,7 +11,7 @@ from random import Random
 from typing import Final
 
 from protocol import crypto
-from protocol.builtins import LATER_VERSIONS, LATEST, REGISTRY
+from protocol.builtins import LATEST, REGISTRY
 from protocol.chain.transaction import SignedTransaction
 from protocol.chain.validators import EngineKind
 from protocol.codec import decode
@@ -28,7 +28,6 @@ from protocol.vm.view import View
 from tests.protocol.calls import registry, treasury
 from tests.protocol.contracts.coop_world import DAY
 from tests.protocol.drawn_programs import ALL_METHODS, Draft, Drawer, list_instructions, sign
-from tests.protocol.ledger_world import LATER_RULES
 from tests.protocol.town import GovStep, Town, found_town
 from tests.protocol.town_books import Books, check_no_trace
 
@@ -134,9 +133,9 @@ class History:
     def _run(self, drafts: list[Draft], seconds: int) -> None:
         town, report = self.town, self.report
         if self._upgrade_at in range(report.programs, report.programs + len(drafts)):
-            town.take(
-                *(LATER_VERSIONS if self._upgrade_at % 2 else LATER_RULES)
-            )  # half of them with controls
+            town.upgrade()
+            if self._upgrade_at % 2:
+                town.upgrade("controls")
         report.programs += len(drafts)
         for draft in drafts:
             for contract, number, _, _ in draft.calls:

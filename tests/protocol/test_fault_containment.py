@@ -3,7 +3,7 @@
 import pytest
 
 from protocol import transition
-from protocol.builtins import LATER_VERSIONS, NEWEST, REGISTRY
+from protocol.builtins import NEWEST, REGISTRY
 from protocol.chain.receipt import Event, decode_receipt
 from protocol.contracts import auth, sched
 from protocol.contracts.assets.payments import transfer
@@ -29,12 +29,12 @@ from tests.protocol.contracts.lending_world import Lender
 from tests.protocol.contracts.test_sched import GAS, START, at, balance, create, only, saver_world
 from tests.protocol.contracts.test_sched import transfer as standing_transfer
 from tests.protocol.founded import DAY, c, staffed
-from tests.protocol.ledger_world import ALICE, BOB, CAROL, COOP, World
+from tests.protocol.ledger_world import ALICE, BOB, CAROL, COOP, CURRENT, FIRST_RELEASE, World
 from tests.protocol.sample_values import example
 
 LIMITS = (BLOCK_TXS_MAX, BLOCK_BYTES_MAX, BLOCK_GAS_MAX)
 PLANTED_KEY = TRACES.key(1)
-VERSIONS = pytest.mark.parametrize("versions", [(), LATER_VERSIONS], ids=["first", "newest"])
+VERSIONS = pytest.mark.parametrize("versions", [FIRST_RELEASE, CURRENT], ids=["first", "newest"])
 
 
 def build(world, *transactions):
@@ -66,8 +66,13 @@ def running(world, name, method):
 
 
 @pytest.fixture
-def world():
-    world = World()
+def versions():
+    return CURRENT
+
+
+@pytest.fixture
+def world(versions):
+    world = World(versions=versions)
     world.ok(*[world.cash_in(who, 10_000) for who in (ALICE, BOB, CAROL)])
     return world
 
@@ -78,8 +83,9 @@ def world():
 @VERSIONS
 def test_a_fault_in_any_method_refuses_its_transaction_alone(world, versions, monkeypatch):
     monkeypatch.setattr(context, "_check_capability", lambda *_: None)
-    world.take(*versions)
-    assert world.running is REGISTRY.at(NEWEST if versions else ())
+    if versions is CURRENT:
+        world.upgrade("controls")
+    assert world.running is REGISTRY.at(NEWEST if versions is CURRENT else ())
     honest = (world.pay(ALICE, CAROL, 5), world.pay(BOB, CAROL, 7))
     without, taken_without, _ = build(world, *honest)
     assert [receipt.code for receipt in without.receipts] == [0, 0]
@@ -194,7 +200,8 @@ def assert_quarantined(world, execution, job):
 @VERSIONS
 def test_a_fault_in_any_job_of_a_contract_quarantines_it(world, versions, monkeypatch):
     monkeypatch.setattr(context, "_check_capability", lambda *_: None)
-    world.take(*versions)
+    if versions is CURRENT:
+        world.upgrade("controls")
     scheduled = [
         (contract, method)
         for contract, method in world.running.methods.values()

@@ -18,7 +18,7 @@ from tests.planted_faults import TRACES, Planted, Trace
 from tests.protocol.calls import ledger, members
 from tests.protocol.contracts.coop_world import BOARD1, DAY, HASH, Coop, check_books
 from tests.protocol.contracts.test_member_roles import define, grant, holds, revoke
-from tests.protocol.ledger_world import ALICE, BOB, CAROL, COOP, LATER_RULES
+from tests.protocol.ledger_world import ALICE, BOB, CAROL, COOP
 
 
 @contextmanager
@@ -122,7 +122,6 @@ def test_a_headcount_that_was_skipped_is_made_up(coop):
     def count():
         return [row.count for _, row in HEADCOUNTS.scan(View(coop.state))]
 
-    coop.take(*LATER_RULES)
     coop.run()
     with planted("note_headcount"):
         coop.do(BOARD1, members.suspend(1, HASH))

@@ -204,20 +204,20 @@ def test_ill_typed_program(world: World) -> None:
 
 def test_typed_programs_are_kept_up_to_a_limit(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(admission, "PROGRAMS_TYPED_MAX", 2)
-    monkeypatch.setattr(transition.REGISTRY, "typed", {})
+    monkeypatch.setattr(world.running, "typed", {})
     first, *rest = [world.pay(ALICE, BOB, 1) for _ in range(3)]
     for tx, kept in ((first, [first]), (first, [first]), (rest[0], [first, rest[0]]), (rest[1], rest)):
         check_admission(world.state, world.rules, world.time, tx)
-        assert list(transition.REGISTRY.typed) == [one.id for one in kept]
+        assert list(world.running.typed) == [one.id for one in kept]
 
 
 @pytest.mark.parametrize("above", [0, 1])
 def test_a_large_program_is_not_kept(world: World, monkeypatch: pytest.MonkeyPatch, above: int) -> None:
     tx = world.pay(ALICE, BOB, 1)
     monkeypatch.setattr(admission, "TYPED_TX_BYTES_MAX", len(tx.raw) - above)
-    monkeypatch.setattr(transition.REGISTRY, "typed", {})
+    monkeypatch.setattr(world.running, "typed", {})
     check_admission(world.state, world.rules, world.time, tx)
-    assert len(transition.REGISTRY.typed) == 1 - above
+    assert len(world.running.typed) == 1 - above
 
 
 def test_gas_limit_below_the_envelope(world: World) -> None:

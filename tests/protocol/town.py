@@ -47,7 +47,7 @@ from tests.bench.gas_cases import (
 from tests.protocol import calls
 from tests.protocol.calls import as_vote, assets, ledger, multisig, recovery, registry
 from tests.protocol.contracts.test_elections import Assembly
-from tests.protocol.ledger_world import ALICE, BOB, CAROL, COOP, TILL, person
+from tests.protocol.ledger_world import ALICE, BOB, CAROL, COOP, FIRST_RELEASE, TILL, person
 
 QUOTA_GAS_PER_DAY = 20_000_000
 """The most that the parameter allows: here nobody stands still for want of gas."""
@@ -79,12 +79,12 @@ Step = BlockStep | GovStep
 
 
 class Town(Assembly):
-    """A world that remembers its steps."""
+    """A world that remembers its steps. It begins on the first release, so that a history can upgrade it."""
 
     def __init__(self) -> None:
         self.steps: list[Step] = []
         self.record: EpochRecord | None = None
-        super().__init__()
+        super().__init__(versions=FIRST_RELEASE)
 
     def next_context(self, seconds: int = 1) -> BlockContext:
         record = self.genesis.epoch if self.record is None else self.record

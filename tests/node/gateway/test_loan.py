@@ -10,7 +10,6 @@ from node.common.rpc_errors import RpcFailure
 from node.gateway.methods import loan
 from protocol.addresses import HRP_TEST, format_address
 from protocol.contracts.lending import records as l
-from protocol.contracts.lending.contract import VERSION_2
 from protocol.contracts.lending.errors import LendingError
 from protocol.contracts.lending.records import LoanStatus
 from protocol.contracts.members.errors import MembersError
@@ -52,7 +51,7 @@ def test_a_portfolio_is_at_risk_from_the_day_after_the_thirtieth(monkeypatch: py
         assert [line.loans for line in risk.at_risk] == counts
     assert risk.loans == 1 and int(risk.allowance) > 0
     assert (risk.at_risk[0].part_bp, risk.at_risk[0].principal) == (10_000, risk.principal)
-    lender.borrow(BOB, 12_000, 12)
+    lender.borrow(ALICE, 12_000, 12)
     whole = ask_risk(lender)
     monkeypatch.setattr(loan, "LOANS_A_TURN", 1)
     monkeypatch.setattr(loan, "LOANS_WALKED_MAX", 3)
@@ -79,6 +78,7 @@ def test_a_loan_is_shown_from_its_application_until_it_is_lost() -> None:
     shown = get_one(lender, asked)
     assert (shown.status, shown.start_day, shown.payoff, shown.owed) == ("applied", None, "0", None)
     number = lender.borrow(BOB, 12_000, 12)
+    lender.spend_all(BOB)
     lender.days(31)
     days_late, due, payoff = pick(lender.now(number), "days_late", "due", "payoff")
     shown = get_one(lender, number)
@@ -211,7 +211,8 @@ def test_quotes_and_payoffs_follow_the_version_that_runs() -> None:
     lender.go(8, -2)
     call: Any = StateOnly(lender)
     asked = loan.QuoteParams(2, "1000000", 60, address=format_address(BOB.address, HRP_TEST))
-    for versions, instalment, payoff in (((), 25_393, "129520"), ((VERSION_2,), 26_000, "128400")):
-        lender.take(*versions)
+    for is_upgraded, instalment, payoff in ((False, 25_393, "129520"), (True, 26_000, "128400")):
+        if is_upgraded:
+            lender.upgrade("lending")
         first = asyncio.run(loan.quote(call, asked)).rows[0]
         assert (int(first.principal) + int(first.interest), get_one(lender, 1).payoff) == (instalment, payoff)

@@ -7,7 +7,6 @@ from typing import Any
 from hypothesis import strategies as st
 
 from protocol import codec, crypto
-from protocol.builtins import REGISTRY
 from protocol.chain.transaction import SignedTransaction
 from protocol.codec import Value
 from protocol.contracts.ledger import accounts as ledger
@@ -26,6 +25,7 @@ from tests.protocol.ledger_world import (
     BOB,
     CAROL,
     COOP,
+    CURRENT,
     NONE,
     Person,
     World,
@@ -53,11 +53,11 @@ class Coop(World):
     has_outages = False
     """Tests skip days to save time, so a long step is no outage to `lending` unless they ask for it."""
 
-    def __init__(self, *programs: Value) -> None:
+    def __init__(self, *programs: Value, versions: dict[str, int] = CURRENT) -> None:
         opened = program(*[auth.open(p, actor=NONE) for p in (BOARD1, BOARD2, REGISTRAR)])
         roles = [(BOARD1, "board"), (BOARD2, "board"), (REGISTRAR, "registrar")]
         granted = program(*[auth.grant_role(p, role) for p, role in roles])
-        super().__init__((*founding(), opened, granted, program(RULES), *programs))
+        super().__init__((*founding(), opened, granted, program(RULES), *programs), versions)
 
     def run(self, *transactions: SignedTransaction, seconds: int = 1) -> Execution:
         if seconds > DAY and not self.has_outages:
@@ -115,7 +115,7 @@ class Coop(World):
         """Give a context for calling the API of contracts as a higher one does, between two blocks."""
         day = compute_day(self.time, self.genesis.utc_offset_seconds)
         environment = Environment(self.time, day, Height(self.height + 1), 0, bytes(32), ())
-        ctx = Context(View(self.state), self.running, environment, REGISTRY.by_name["docs"], None)
+        ctx = Context(View(self.state), self.running, environment, self.running.by_name["docs"], None)
         yield ctx
         self.write(ctx.view.collect_writes())
 

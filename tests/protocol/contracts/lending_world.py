@@ -6,19 +6,21 @@ from protocol.codec import Value
 from protocol.contracts.ledger.accounts import account_key, get_account
 from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.lending import records as l
+from protocol.contracts.lending.early_payments import has_prepayments
 from protocol.contracts.lending.posting import OWN_CLASSES
 from protocol.contracts.lending.product_records import DecidedBy, get_product
 from protocol.contracts.lending.queries import Offer, query_offer, query_rows
 from protocol.contracts.lending.records import LoanStatus
+from protocol.contracts.lending.rules import LendingRules
 from protocol.finance.allocation import DEFAULT_ORDER, FutureRule
 from protocol.finance.day_count import ACCRUAL_UNIT, DayCount, position
 from protocol.finance.provisioning import DEFAULT_TABLE
 from protocol.finance.schedule import Method, PeriodUnit
 from protocol.vm.program import literal
 from protocol.vm.view import View
-from tests.protocol.calls import auth, ledger, lending
+from tests.protocol.calls import assets, auth, ledger, lending
 from tests.protocol.contracts.coop_world import DAY, Coop, check_books
-from tests.protocol.ledger_world import ALICE, BOB, CAROL, COOP, NONE, TILL, Person, World, person
+from tests.protocol.ledger_world import ALICE, BOB, CAROL, COOP, CURRENT, NONE, TILL, Person, World, person
 
 OFFICER = person("loan officer")
 COMMITTEE1, COMMITTEE2 = person("committee 1"), person("committee 2")
@@ -88,8 +90,8 @@ def product(**changes: Any) -> Value:
 class Lender(Coop):
     """A co-op with three members, a credit committee, money to lend, and one product."""
 
-    def __init__(self, money: int = 900_000, **changes: Any) -> None:
-        super().__init__()
+    def __init__(self, money: int = 900_000, versions: dict[str, int] = CURRENT, **changes: Any) -> None:
+        super().__init__(versions=versions)
         self.numbers = {who: self.join(who, money) for who in (ALICE, BOB, CAROL)}
         for who in (OFFICER, COMMITTEE1, COMMITTEE2):
             self.gov(auth.open(who))
@@ -141,6 +143,20 @@ class Lender(Coop):
 
     def pay(self, who: Person, loan: int, amount: int) -> Value:
         return self.do(who, lending.repay(who, loan, amount))[0]
+
+    def pay_early(self, who: Person, loan: int, amount: int) -> Value:
+        """Make a prepayment if the payer can ask for one, and otherwise an ordinary payment."""
+        record, rules = self.loan(loan), LendingRules.at(self.versions["lending"])
+        if self.numbers[who] == record.member and has_prepayments(
+            get_product(View(self.state), record.product), rules
+        ):
+            return self.do(who, lending.prepay(who, loan, amount))[0]
+        return self.pay(who, loan, amount)
+
+    def spend_all(self, who: Person) -> None:
+        """Spend what is available in a current account, so that it cannot be set off against arrears."""
+        amount = self.ask("assets", "balance", who.address, COOP).available
+        self.do(who, assets.transfer(who, OFFICER, COOP, amount, memo=None))
 
     def loan(self, number: int) -> l.Loan:
         return l.get_loan(View(self.state), number)

@@ -26,7 +26,7 @@ from tests.protocol.calls import auth, shares
 from tests.protocol.contracts import lending_world, savings_world
 from tests.protocol.contracts.coop_world import BOARD1, BOARD2, DAY, HASH, Coop
 from tests.protocol.contracts.lending_world import COMMITTEE1, OFFICER, Lender
-from tests.protocol.ledger_world import COOP, LATER_RULES, TILL, Person
+from tests.protocol.ledger_world import COOP, CURRENT, TILL, Person
 
 COUNCIL, SENDER = BOARD1, BOARD2
 PAR = 500
@@ -107,9 +107,14 @@ def loan(number: int, owner: int, rows: Sequence[tuple[int, int, int]], **change
 class Newcomer(Lender):
     """A co-op on the newest contracts with a council, a class of shares and two products, and no member."""
 
-    def __init__(self, saving: dict[str, Any] | None = None, day: int = 0, **changes: Any) -> None:
-        Coop.__init__(self)
-        self.take(*LATER_RULES)
+    def __init__(
+        self,
+        saving: dict[str, Any] | None = None,
+        day: int = 0,
+        versions: dict[str, int] = CURRENT,
+        **changes: Any,
+    ) -> None:
+        Coop.__init__(self, versions=versions)
         if day:
             self.go_to(day)
         self.gov(

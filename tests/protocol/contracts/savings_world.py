@@ -13,7 +13,7 @@ from protocol.vm.program import literal
 from protocol.vm.view import View
 from tests.protocol.calls import savings
 from tests.protocol.contracts.coop_world import DAY, Coop
-from tests.protocol.ledger_world import ALICE, BOB, CAROL, COOP, NONE, Person
+from tests.protocol.ledger_world import ALICE, BOB, CAROL, COOP, CURRENT, NONE, Person
 
 YEAR = 365
 PRODUCT: dict[str, Any] = {
@@ -43,8 +43,14 @@ def product(rates: tuple[int, ...] = (100_000,), **changes: Any) -> Value:
 class Bank(Coop):
     """A co-op with three savers and one product."""
 
-    def __init__(self, rates: tuple[int, ...] = (100_000,), money: int = 900_000, **changes: Any) -> None:
-        super().__init__()
+    def __init__(
+        self,
+        rates: tuple[int, ...] = (100_000,),
+        money: int = 900_000,
+        versions: dict[str, int] = CURRENT,
+        **changes: Any,
+    ) -> None:
+        super().__init__(versions=versions)
         self.numbers = {who: self.join(who, money) for who in (ALICE, BOB, CAROL)}
         self.gov(product(rates, **changes))
         self.run()
@@ -83,8 +89,7 @@ class Bank(Coop):
         return Fraction(total.earned, ACCRUAL_UNIT)
 
     def context(self) -> Context:
-        from protocol.builtins import REGISTRY
         from protocol.types import Height
 
         environment = Environment(self.time, int(self.time) // DAY, Height(self.height + 1), 0, bytes(32), ())
-        return Context(View(self.state), REGISTRY, environment, REGISTRY.by_name["savings"], None)
+        return Context(View(self.state), self.running, environment, self.running.by_name["savings"], None)

@@ -6,7 +6,6 @@ from typing import Any
 from node.wallet.ballot_tokens import BlindedBallot, ClerkKey
 from protocol.codec import Value
 from protocol.contracts.voting import secret_ballots
-from protocol.contracts.voting.contract import VERSION_2
 from protocol.contracts.voting.secret_records import KEY_BYTES, BallotKind, SecretBallot
 from tests.protocol.calls import auth, voting
 from tests.protocol.contracts.coop_world import DAY
@@ -34,7 +33,6 @@ class SecretHall(Hall):
 
     def __init__(self, **changes: Any) -> None:
         super().__init__(voting=3 * DAY, **changes)
-        self.take(VERSION_2)
         self.gov(*[auth.grant_role(who, CLERK) for who in PEOPLE])
         self.gov(voting.set_ballot(TYPE, BallotKind.SECRET, CLERK))
         self.moduli: list[int] = []

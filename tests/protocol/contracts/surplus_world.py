@@ -32,7 +32,7 @@ from protocol.vm.view import View
 from tests.protocol.calls import auth, ledger, registry, shares, treasury
 from tests.protocol.contracts.coop_world import BOARD1, BOARD2, DAY, HASH, Coop, check_books
 from tests.protocol.contracts.opening_world import Newcomer, go_to
-from tests.protocol.ledger_world import COOP, LATER_RULES, Person, person
+from tests.protocol.ledger_world import COOP, CURRENT, Person, person
 
 NODES = NORTH, SOUTH, EAST = tuple(person(name) for name in ("node", "south node", "east node"))
 CLERK = person("recorder")
@@ -44,9 +44,8 @@ class Sharing(Coop):
 
     trial_balance = Newcomer.trial_balance
 
-    def __init__(self, members: int = 3, versions: tuple[Any, ...] = LATER_RULES) -> None:
-        super().__init__()
-        self.take(*versions)
+    def __init__(self, members: int = 3, versions: dict[str, int] = CURRENT) -> None:
+        super().__init__(versions=versions)
         self.gov(registry.set_parameter("quota_gas_per_day", 20_000_000, from_height=0))
         self.gov(*map(auth.open, (*NODES, CLERK)), auth.grant_role(CLERK, RECORDER))
         self.gov(treasury.set_tiers(COOP, 1 << 60, 1 << 60, delay_seconds=0))

@@ -3,7 +3,6 @@
 import pytest
 
 from protocol.codec import encode
-from protocol.contracts import auth as contract
 from protocol.contracts.advisers import AuthError
 from protocol.contracts.policies import LeafTag
 from protocol.errors import Rejected
@@ -19,7 +18,6 @@ BY_ACCOUNT = (1, ((LeafTag.KEY, ALICE.key, 1), (LeafTag.TREE, 1, ((LeafTag.ACCOU
 
 
 def mark_bob(world: World) -> None:
-    world.take(contract.VERSION_2)
     world.ok(world.tx(auth.become_adviser(BOB), actors=(BOB,)))
 
 
@@ -67,5 +65,4 @@ def test_an_earlier_policy_counts_the_others_alone(policy: tuple) -> None:
 
 def test_who_holds_an_office_lays_it_down_first() -> None:
     world = World((*founding(), program(auth.grant_role(BOB, "board", actor=NONE))))
-    world.take(contract.VERSION_2)
     assert world.failed(world.tx(auth.become_adviser(BOB), actors=(BOB,))).code == AuthError.ADVISER

@@ -194,12 +194,22 @@ def test_large_cash_in_waits_for_a_second_cashier(world: World) -> None:
 
 
 def test_confirmation_checks_the_cap_again() -> None:
-    world = World((create_asset(cap=2 * EYES), *founding()[1:]))
+    world = World((create_asset(cap=2 * EYES), *founding()[1:]), versions={"assets": 2})
     world.ok(world.cash_in(BOB, EYES + 1), world.cash_in(ALICE, EYES))
     assert world.failed(confirm(world, 1, TILL2)).code == AssetsError.SUPPLY_CAP
 
 
-def test_unconfirmed_cash_in_goes_back_in_its_last_second(world: World) -> None:
+def test_a_pending_deposit_counts_against_the_cap_at_once() -> None:
+    world = World((create_asset(cap=2 * EYES), *founding()[1:]))
+    world.ok(world.cash_in(BOB, EYES + 1))
+    assert world.failed(world.cash_in(ALICE, EYES)).code == AssetsError.SUPPLY_CAP
+    world.ok(world.cash_in(ALICE, EYES - 1))
+    world.ok(confirm(world, 1, TILL2))
+
+
+def test_unconfirmed_cash_in_goes_back_in_its_last_second() -> None:
+    """In later versions it stays pending; see teller/test_deposits.py."""
+    world = World(versions={"assets": 2})
     world.ok(world.cash_in(BOB, EYES + 1))
     world.run(seconds=CASH_CONFIRM_SECONDS - 1)
     assert balance(world, BOB) == (0, 0, 0, EYES + 1)

@@ -27,7 +27,6 @@ from tests.protocol.ledger_world import (
     BOB,
     CAROL,
     COOP,
-    LATER_RULES,
     NONE,
     STRANGER,
     World,
@@ -40,7 +39,6 @@ from tests.protocol.ledger_world import (
 @pytest.fixture
 def world():
     made = World((*founding(), create_asset("PTS")))
-    made.take(*LATER_RULES)
     made.ok(made.cash_in(ALICE, 10_000), made.cash_in(BOB, 100))
     return made
 
@@ -148,7 +146,6 @@ def test_unknown_payees_the_payer_a_sum_beyond_all_bounds_and_a_paused_currency_
     assert world.failed(world.tx(listed((BOB, AMOUNT_MAX), (CAROL, 1)))).code == Code.OVERFLOW
     assert world.failed(world.tx(listed((CAROL, 1)), actors=(BOB,))).code == Code.POLICY_UNMET
     paused = World((*founding(), program(calls.assets.set_status(COOP, AssetStatus.PAUSED, actor=NONE))))
-    paused.take(*LATER_RULES)
     assert paused.failed(paused.tx(listed((BOB, 1)))).code == AssetsError.ASSET_PAUSED
 
 

@@ -22,7 +22,7 @@ from protocol.vm.view import View
 from tests.bench.gas_cases import TWO, tagged
 from tests.protocol.calls import audit, auth, members, multisig
 from tests.protocol.contracts.coop_world import BOARD1, DAY, HASH, REGISTRAR, Coop
-from tests.protocol.ledger_world import ALICE, BOB, CAROL, LATER_RULES, NONE, STRANGER, person
+from tests.protocol.ledger_world import ALICE, BOB, CAROL, NONE, STRANGER, person
 
 SUPERVISOR, READER, LATER, TREASURER = (person(name) for name in ("sol", "reader", "later", "treasurer"))
 OPEN, ANSWERED, CLOSED, ACCEPTED = FindingState.words()
@@ -32,7 +32,6 @@ raise_ = getattr(audit, "raise")
 class Audited(Coop):
     def __init__(self) -> None:
         super().__init__()
-        self.take(*LATER_RULES)
         self.gov(*[auth.open(who, actor=NONE) for who in (SUPERVISOR, READER, LATER, TREASURER)])
         self.gov(auth.grant_role(SUPERVISOR, SUPERVISORS), auth.grant_role(TREASURER, "treasurer"))
         self.join(ALICE)

@@ -99,6 +99,10 @@ class Year(Strict):
         return found
 
 
+def sum_result(classes: Counter[int]) -> int:
+    return -sum(minor for number, minor in classes.items() if number // 1_000 in (INCOME, COST))
+
+
 def run_year() -> Year:
     """Alice pays on every day, Dan stops after two rows, Carol borrows in summer and is late once."""
     bank = Year()
@@ -113,13 +117,18 @@ def run_year() -> Year:
         bank.pay_due(ALICE, good)
         if month < 4:
             bank.pay_due(DAN, bad)
+        if month == 3:
+            bank.spend_all(DAN)
         if month == 6:
             late = bank.lend(CAROL, 48_000, guarantors)
         if month > 7:
             bank.pay_due(CAROL, late)
         check_lending(bank)
     assert bank.loan(bad).status == LoanStatus.CHARGED_OFF
+    bank.ok(bank.cash_in(DAN, 5_000))
     bank.do(DAN, lending.recover(DAN, bad, amount=5_000))
+    bank.until(1, 1)
+    bank.at_year_end = bank.classes()  # with the interest of 31 December
     bank.until(1, 5)
     bank.pay_due(ALICE, good)
     check_lending(bank)
@@ -144,12 +153,12 @@ def test_who_has_paid_on_the_day_has_the_best_score(bank: Year) -> None:
 def test_the_books_of_the_year_balance_for_a_real_reader_before_and_after_they_are_closed(bank: Year) -> None:
     year = date_from_days(bank.day)[0] - 1
     before = bank.classes()
-    result = -sum(minor for number, minor in before.items() if number // 1_000 in (INCOME, COST))
+    result = sum_result(bank.at_year_end)
     assert before[Chart.INTEREST_INCOME] < 0 < before[Chart.PROVISIONS] and before[Chart.RECOVERIES] == -5_000
     _read(bank)
     assert bank.do(BOARD1, treasury.close_year(COOP, year)) == (result,)
     after = bank.classes()
-    assert not any(minor for number, minor in after.items() if number // 1_000 in (INCOME, COST))
+    assert sum_result(after) == sum_result(before) - result != 0, "January stays in the new year"
     assert after[Chart.SURPLUS] == before[Chart.SURPLUS] - result
     assert sum(after.values()) == 0
     check_books(bank)

@@ -4,7 +4,6 @@ import pytest
 
 from protocol.codec import Value
 from protocol.contracts.treasury.bookings import BookingLapsed, Entry, Side, book
-from protocol.contracts.treasury.contract import VERSION_2, VERSION_3
 from protocol.contracts.treasury.errors import TreasuryError
 from protocol.contracts.treasury.records import PaymentState
 from protocol.contracts.treasury.take_over import take_over_account
@@ -13,7 +12,7 @@ from protocol.money import days_from_date
 from tests.protocol.calls import auth, treasury
 from tests.protocol.contracts.coop_world import BOARD1, DAY, HASH, check_books
 from tests.protocol.contracts.opening_world import Newcomer, balance_with_cash
-from tests.protocol.ledger_world import ALICE, BOB, COOP, STRANGER, Person, person
+from tests.protocol.ledger_world import ALICE, BOB, COOP, CURRENT, STRANGER, Person, person
 
 T1, T2, T3, T4 = TREASURERS = tuple(person(f"treasurer {n}") for n in range(4))
 FIRST, SECOND = 100, 1_000
@@ -22,7 +21,11 @@ PAYABLE, CLAIM, COST, EQUIPMENT = Side(2110, 7), Side(1610), Side(5020), Side(15
 
 @pytest.fixture
 def world() -> Newcomer:
-    world = Newcomer(None, days_from_date(2027, 1, 10))
+    return make_world()
+
+
+def make_world(versions=CURRENT) -> Newcomer:
+    world = Newcomer(None, days_from_date(2027, 1, 10), versions)
     world.gov(*[call for who in TREASURERS for call in (auth.open(who), auth.grant_role(who, "treasurer"))])
     world.gov(treasury.set_tiers(COOP, FIRST, SECOND, delay_seconds=DAY))
     old = (take_over_account.instruction(2110, 7, -5_000), take_over_account.instruction(1610, 0, 30))
@@ -125,16 +128,16 @@ def test_last_year_is_booked_to_until_it_is_closed(world: Newcomer) -> None:
     assert world.code(T2, treasury.approve_booking(2)) == TreasuryError.YEAR_CLOSED
 
 
-@pytest.mark.parametrize("version", [VERSION_2, VERSION_3], ids=lambda one: one.version)
-def test_a_booking_whose_year_is_closed_while_it_waits_is_rejected(world: Newcomer, version) -> None:
-    world.take(version)
+@pytest.mark.parametrize("version", [2, CURRENT["treasury"]])
+def test_a_booking_whose_year_is_closed_while_it_waits_is_rejected(version) -> None:
+    world = make_world({"treasury": version})
     world.do(T1, ask(COST, EQUIPMENT, SECOND + 1, 2026), ask(COST, EQUIPMENT, SECOND + 1))
     world.gov(treasury.approve_booking(1), treasury.approve_booking(2))
     world.do(BOARD1, treasury.close_year(COOP, 2026))
     late, honest = world.run(seconds=DAY).job_receipts
     states = [world.ask("treasury", "booking", number).state for number in (1, 2)]
     assert honest.is_ok and states[1] == PaymentState.PAID
-    if version is VERSION_2:
+    if version == 2:
         assert (late.code, states[0]) == (TreasuryError.YEAR_CLOSED, PaymentState.APPROVED)
     else:
         assert list(BookingLapsed.find_all(late.events)) == [BookingLapsed(1, TreasuryError.YEAR_CLOSED)]

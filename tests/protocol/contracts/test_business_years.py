@@ -16,7 +16,7 @@ from tests.protocol.contracts.coop_world import BOARD1, DAY, HASH, Coop
 from tests.protocol.contracts.lending_world import Lender, check_lending
 from tests.protocol.contracts.opening_world import Newcomer, balance_with_cash, go_to
 from tests.protocol.contracts.surplus_world import CLERK, Sharing
-from tests.protocol.ledger_world import ALICE, BOB, COOP, LATER_RULES
+from tests.protocol.ledger_world import ALICE, BOB, COOP, FIRST_RELEASE
 
 NEW_YEAR = days_from_date(2027, 1, 1)
 
@@ -49,7 +49,6 @@ def test_a_year_closed_in_february_has_nothing_of_january() -> None:
 @pytest.mark.parametrize("first_day", [NEW_YEAR, NEW_YEAR + 40])
 def test_the_interest_of_31_december_is_in_its_year(first_day: int) -> None:
     world = Lender(day_count=int(DayCount.ACT_365F), rate_ppm=365_000, floor_bp=0, class_bp=(0,) * 6)
-    world.take(*LATER_RULES)
     world.gov(savings_world.product(rates=(365_000,)))
     go_to(world, NEW_YEAR - 10)
     world.do(ALICE, savings.open(ALICE, 1, 100_000))
@@ -85,13 +84,13 @@ def test_years_close_in_their_order_and_once() -> None:
 
 @pytest.mark.parametrize("closed_first", [2026, 2025])
 def test_what_version_1_has_closed_is_not_closed_again(closed_first: int) -> None:
-    world = Sharing(0, versions=())
+    world = Sharing(0, FIRST_RELEASE)
     cash, income = (0, CLERK.address, 1020, COOP, 0), (0, CLERK.address, 4020, COOP, 0)
     world.gov(ledger.open(cash, None), ledger.open(income, None), ledger.leg(cash, income, 20, 0, 1, b""))
     world.go_to(2027, 1, 15)
     world.gov(ledger.leg(cash, income, 10, 0, 1, b""))
     assert world.do(BOARD1, close(closed_first)) == (30,)
-    world.take(*LATER_RULES)
+    world.upgrade()
     if closed_first < 2026:
         assert world.do(BOARD1, close(2026)) == (0,)
     assert (world.close(2027, result=4), world.close(2028, result=3)) == (4, 3)

@@ -10,7 +10,6 @@ from hypothesis import strategies as st
 
 from protocol.contracts.voting import counting as c
 from protocol.contracts.voting import elections as e
-from protocol.contracts.voting.contract import VERSION_2, VERSION_3
 from protocol.contracts.voting.counting import Phase
 from protocol.contracts.voting.elections import CountMethod
 from protocol.contracts.voting.errors import VotingError
@@ -25,7 +24,7 @@ from protocol.vm.view import MemoryState, View
 from tests.protocol.calls import members, voting
 from tests.protocol.contracts.test_elections import TERM, Assembly, held
 from tests.protocol.contracts.voting_world import PEOPLE
-from tests.protocol.ledger_world import ALICE, BOB, CAROL
+from tests.protocol.ledger_world import ALICE, BOB, CAROL, CURRENT
 
 DAN, EVE = PEOPLE[3:]
 WARDS = json.loads((Path(__file__).parents[2] / "vectors" / "stv" / "glasgow_2007_wards.json").read_text())
@@ -183,11 +182,10 @@ def test_anybody_helps_a_count_and_the_chain_goes_on_with_one_job(monkeypatch: p
     assert hall.ask("sched", "due", None) == ()
 
 
-@pytest.mark.parametrize(("version", "pause"), [(VERSION_2, 1), (VERSION_3, 0)], ids=("second", "next block"))
+@pytest.mark.parametrize(("version", "pause"), [(2, 1), (CURRENT["voting"], 0)], ids=("second", "next block"))
 def test_a_count_continues_in_the_next_block(version, pause: int, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(c, "RUN_GAS", 1)
-    hall = Assembly()
-    hall.take(version)
+    hall = Assembly(versions={"voting": version})
     number = held(hall, 1, FEW)
     assert hall.state_of(number) == ProposalState.COUNTING
     while hall.state_of(number) == ProposalState.COUNTING:

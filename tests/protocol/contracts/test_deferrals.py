@@ -7,12 +7,9 @@ from protocol.contracts.ledger.accounts import FROZEN_IN
 from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.lending import daily_job
 from protocol.contracts.lending import records as loans
-from protocol.contracts.lending.contract import VERSION_3 as LENDING_3
 from protocol.contracts.lending.events import FellDue
 from protocol.contracts.savings import exits, methods
-from protocol.contracts.savings.contract import VERSION_3 as SAVINGS_3
 from protocol.contracts.shares import queue
-from protocol.contracts.shares.contract import VERSION_3 as SHARES_3
 from protocol.errors import Code
 from protocol.params import JOB_GAS_MAX
 from protocol.vm.context import fail
@@ -73,7 +70,6 @@ def pass_night(world):
 
 def lend_until_the_eve(count):
     bank = Lender()
-    bank.take(LENDING_3)
     multiply(bank, bank.borrow(ALICE), count - 1)
     bank.days(bank.rows_of(1)[0].due_day - bank.day - 1)
     return bank
@@ -110,7 +106,6 @@ def test_a_run_of_version_3_takes_more_due_loans_than_an_earlier_version_within_
 @pytest.mark.parametrize(("days_late", "is_charged_off"), [(0, False), (1, True)])
 def test_collection_begins_on_the_first_day_on_which_a_loan_is_late(days_late, is_charged_off):
     bank = Lender(suspend_days=1, charge_off_days=1, grace_days=0)
-    bank.take(LENDING_3)
     loan = bank.borrow(ALICE)
     bank.days(bank.rows_of(loan)[0].due_day - bank.day + days_late)
     assert (bank.loan(loan).status != loans.LoanStatus.ACTIVE) == is_charged_off
@@ -141,7 +136,6 @@ def test_a_deferred_loan_stays_due_after_a_repayment_and_is_forgotten_once_paid_
 
 def open_three_accounts():
     bank = Bank(posting_months=1)
-    bank.take(SAVINGS_3)
     accounts = [bank.open(who, 500_000) for who in (ALICE, BOB, CAROL)]
     bank.days(1)
     return bank, accounts
@@ -223,7 +217,6 @@ def test_a_withdrawal_that_waits_for_a_frozen_account_is_not_reported():
 def test_a_redemption_is_deferred_and_those_behind_it_are_paid(monkeypatch, is_cancelled, defect, code):
     assert queue.DAILY_GAS + queue.REQUEST_GAS_MAX < JOB_GAS_MAX
     coop = make_holders(3, 6)
-    coop.take(SHARES_3)
     coop.do(BOB, shares.request(BOB, class_=1, shares=2))
     plant(monkeypatch, queue, "_pay", 1, defect)
     pass_night(coop)
@@ -241,7 +234,6 @@ def test_a_redemption_is_deferred_and_those_behind_it_are_paid(monkeypatch, is_c
 
 def test_the_yearly_cap_still_stops_the_queue_in_order():
     coop = make_holders(3, 6, cap=1_000)
-    coop.take(SHARES_3)
     coop.do(BOB, shares.request(BOB, class_=1, shares=2))
     pass_night(coop)
     assert (coop.free(ALICE), coop.free(BOB)) == (PAR, 0) and not name_deferred(coop)

@@ -398,7 +398,6 @@ def test_an_import_keeps_dormant_members_and_starts_the_period_of_the_others():
 
 def test_an_import_refuses_a_last_activity_after_the_cut_over():
     world = Newcomer()
-    world.take(members_contract.VERSION_3)
     book = OldBook((member(1, ALICE),), (members.take_over_dormant(1, world.day + 1),), totals={})
     world.begin(book)
     world.put(book, 0)

@@ -1,7 +1,6 @@
 """voting, elections: standing, papers, the count of real wards on the chain, the office, and countback."""
 
 import json
-from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
@@ -9,7 +8,6 @@ import pytest
 
 from protocol.codec import Value
 from protocol.contracts import auth
-from protocol.contracts.members import contract as members
 from protocol.contracts.voting import counting as c
 from protocol.contracts.voting import elections as e
 from protocol.contracts.voting.elections import CountMethod
@@ -25,7 +23,14 @@ from tests.protocol.calls import voting
 from tests.protocol.contracts.coop_world import HASH
 from tests.protocol.contracts.test_voting_runs import put_in_force
 from tests.protocol.contracts.voting_world import PEOPLE, TYPE, Hall, vote
-from tests.protocol.ledger_world import ALICE, BOB, CAROL, Person, person
+from tests.protocol.ledger_world import (
+    ALICE,
+    BOB,
+    CAROL,
+    Person,
+    make_incompatible,
+    person,
+)
 
 DAN, EVE = PEOPLE[3:]
 WARDS = Path(__file__).parents[2] / "vectors" / "stv" / "glasgow_2007_wards.json"
@@ -199,7 +204,7 @@ def test_the_elected_get_the_office_whatever_version_of_members_is_in_force(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     hall = Assembly()
-    put_in_force(hall, monkeypatch, replace(members.CONTRACT, version=2))
+    put_in_force(hall, monkeypatch, make_incompatible("members"))
     number = held(hall, 1, {ALICE: (1,), BOB: (1,), CAROL: (1,)})
     assert hall.state_of(number) == ProposalState.EXECUTED and hall.holds(BOB)
 

@@ -3,7 +3,6 @@
 import pytest
 
 from protocol.contracts.members.records import MemberStatus
-from protocol.contracts.savings.contract import VERSION_3
 from protocol.contracts.savings.errors import SavingsError
 from protocol.contracts.savings.records import ProductKind
 from protocol.errors import Code, Rejected
@@ -58,14 +57,14 @@ def test_an_executor_closes_all_savings_and_the_membership_ends():
 
 
 def test_an_expelled_member_closes_all_savings_from_version_3_on_and_no_obligation_is_left():
-    bank = Bank()
+    bank = Bank(versions={"savings": 2})
     bank.gov(product(kind=ProductKind.FOR_A_TERM, term_days=365))
     book, term, member = bank.open(ALICE, 1_000), bank.open(ALICE, 1_000, 2), bank.numbers[ALICE]
     bank.gov(members.announce_expulsion(member, DOC))
     bank.days(15)
     bank.gov(members.expel(member))
     assert bank.code(ALICE, savings.withdraw(ALICE, book, 1)) == SavingsError.STANDING
-    bank.take(VERSION_3)
+    bank.upgrade("savings")
     before = bank.free(ALICE)
     assert bank.code(ALICE, savings.deposit(ALICE, book, 1)) == SavingsError.STANDING
     bank.do(

@@ -4,8 +4,6 @@ from typing import Any
 
 import pytest
 
-from protocol import transition
-from protocol.builtins import BUILTINS, REGISTRY
 from protocol.codec import Value
 from protocol.contracts.ledger.accounts import (
     ACCOUNT,
@@ -28,11 +26,11 @@ from protocol.errors import Code
 from protocol.params import AMOUNT_MAX
 from protocol.types import Address, ContractId
 from protocol.vm.context import Context
-from protocol.vm.contract import Contract, Method, Registry, Signed
+from protocol.vm.contract import Contract, Method, Signed
 from protocol.vm.kinds import ADDRESS, AMOUNT, BOOL, Field
 from protocol.vm.records import replace
 from tests.protocol.calls import Calls, assets
-from tests.protocol.ledger_world import ALICE, BOB, COOP, World
+from tests.protocol.ledger_world import ALICE, BOB, COOP, World, install_contracts
 
 THIEF = ContractId(901)
 
@@ -67,7 +65,7 @@ THIEVES = Contract(
 def test_a_contract_with_a_mistake_loses_its_program(
     monkeypatch: pytest.MonkeyPatch, method: str, rule: str
 ) -> None:
-    monkeypatch.setattr(transition, "REGISTRY", Registry((*BUILTINS, THIEVES), REGISTRY.has_role))
+    install_contracts(monkeypatch, THIEVES)
     world = World()
     world.ok(world.cash_in(ALICE, 1_000))
     pay = assets.transfer(ALICE, BOB, COOP, amount=5, memo=None)

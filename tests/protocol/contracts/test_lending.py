@@ -9,7 +9,7 @@ from hypothesis import strategies as st
 from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.lending import records as l
 from protocol.contracts.lending.decisions import find_referral, find_refusal
-from protocol.contracts.lending.errors import LendingError
+from protocol.contracts.lending.errors import LendingError, PrivacyError
 from protocol.contracts.lending.product_records import get_product
 from protocol.contracts.lending.queries import query_decision
 from protocol.contracts.lending.records import LoanStatus
@@ -21,7 +21,7 @@ from protocol.finance.schedule import Method
 from protocol.vm.records import replace
 from protocol.vm.view import View
 from tests.protocol.calls import auth, lending, members, savings
-from tests.protocol.contracts.coop_world import BOARD1, HASH
+from tests.protocol.contracts.coop_world import BOARD1, HASH, REGISTRAR
 from tests.protocol.contracts.lending_world import COMMITTEE1, COMMITTEE2, OFFICER, Lender, check_lending
 from tests.protocol.ledger_world import ALICE, BOB, CAROL, Person
 
@@ -118,16 +118,17 @@ def test_who_owes_cannot_leave() -> None:
     bank = Lender()
     loan = bank.borrow(ALICE)
     bank.do(ALICE, members.exit(ALICE))
-    assert bank.code(BOB, members.leave(bank.numbers[ALICE])) == MembersError.OBLIGED
+    assert bank.code(REGISTRAR, members.leave(bank.numbers[ALICE])) == MembersError.OBLIGED
     bank.pay(BOB, loan, 130_000)
-    bank.do(BOB, members.leave(bank.numbers[ALICE]))
+    bank.do(REGISTRAR, members.leave(bank.numbers[ALICE]))
 
 
 def test_beyond_the_policy_a_committee_decides_without_the_borrower() -> None:
     bank = Lender(auto_max=119_999)
     loan = bank.ask_for(ALICE)
     assert bank.code(ALICE, lending.decide(loan)) == LendingError.COMMITTEE
-    assert bank.code(BOB, lending.approve(loan)) == LendingError.COMMITTEE
+    assert bank.code(BOB, lending.approve(loan)) == PrivacyError.NOT_CONCERNED
+    assert bank.code(OFFICER, lending.approve(loan)) == LendingError.COMMITTEE
     assert bank.do(COMMITTEE1, lending.approve(loan)) == (LoanStatus.APPLIED,)
     assert bank.code(COMMITTEE1, lending.approve(loan)) == LendingError.COMMITTEE
     assert bank.do(COMMITTEE2, lending.approve(loan)) == (LoanStatus.APPROVED,)
@@ -160,11 +161,13 @@ def test_own_savings_carry_what_the_policy_decides() -> None:
 def test_rejected_and_taken_back() -> None:
     bank = Lender()
     loan = bank.ask_for(ALICE)
-    assert bank.code(BOB, lending.reject(loan)) == LendingError.COMMITTEE
+    assert bank.code(BOB, lending.reject(loan)) == PrivacyError.NOT_CONCERNED
+    assert bank.code(OFFICER, lending.reject(loan)) == LendingError.COMMITTEE
     assert bank.do(COMMITTEE1, lending.reject(loan)) == (LoanStatus.REJECTED,)
     assert bank.code(ALICE, lending.withdraw(ALICE, loan)) == LendingError.STATUS
     other = bank.ask_for(ALICE)
-    assert bank.code(BOB, lending.withdraw(BOB, other)) == LendingError.NO_LOAN
+    assert bank.code(BOB, lending.withdraw(BOB, other)) == PrivacyError.NOT_CONCERNED
+    assert bank.code(OFFICER, lending.withdraw(OFFICER, other)) == LendingError.NO_LOAN
     assert bank.do(ALICE, lending.withdraw(ALICE, other)) == (LoanStatus.WITHDRAWN,)
 
 
@@ -267,7 +270,7 @@ def test_early_money_makes_instalments_smaller_or_fewer() -> None:
         bank = Lender(early_rule=int(rule))
         loan = bank.borrow(ALICE)
         bank.days(bank.rows_of(loan)[0].due_day - bank.day)
-        bank.pay(ALICE, loan, bank.rows_of(loan)[0].principal + bank.rows_of(loan)[0].interest + 50_000)
+        bank.pay_early(ALICE, loan, bank.rows_of(loan)[0].principal + bank.rows_of(loan)[0].interest + 50_000)
         check_lending(bank)
         found[rule] = [row.principal + row.interest for row in bank.rows_of(loan)[1:]]
         for n, row in enumerate(bank.rows_of(loan)):
@@ -444,9 +447,9 @@ kinds = st.sampled_from(list(FutureRule))
 
 
 @settings(max_examples=12, deadline=None)
-@given(amounts, kinds, st.sampled_from(list(DayCount)))
+@given(amounts, kinds, st.sampled_from(list(DayCount)), st.sampled_from((ALICE, BOB)))
 def test_two_payments_on_a_day_are_one(
-    steps: list[tuple[int, int]], rule: FutureRule, convention: DayCount
+    steps: list[tuple[int, int]], rule: FutureRule, convention: DayCount, payer: Person
 ) -> None:
     changes: dict[str, Any] = {
         "early_rule": int(rule),
@@ -463,11 +466,11 @@ def test_two_payments_on_a_day_are_one(
             world.days(days, 9)
         if whole.loan(loan).status == LoanStatus.CLOSED:
             break
-        whole.pay(BOB, loan, amount)
+        whole.pay_early(payer, loan, amount)
         whole.run()
-        split.pay(BOB, loan, amount - amount // 3)
+        split.pay_early(payer, loan, amount - amount // 3)
         if amount // 3 and split.loan(loan).status == LoanStatus.ACTIVE:
-            split.pay(BOB, loan, amount // 3)
+            split.pay_early(payer, loan, amount // 3)
         else:
             split.run()
             if amount // 3:
@@ -508,7 +511,8 @@ def test_sums_are_those_of_all_loans_whatever_happens(
     for who, days, amount, is_reversed in steps:
         bank.days(days, 7)
         if amount:
-            bank.code(who, lending.repay(who, loans[who], amount))
+            pay = lending.repay if who is CAROL or rule == FutureRule.NEXT else lending.prepay
+            bank.code(who, pay(who, loans[who], amount))
         if is_reversed:
             bank.code(OFFICER, lending.reverse(loans[who], event=1))
         check_lending(bank)

@@ -21,19 +21,20 @@ from tests.protocol.calls import auth, ledger, lending, security
 from tests.protocol.contracts.coop_world import BOARD2, DAY, HASH
 from tests.protocol.contracts.lending_world import COMMITTEE1, OFFICER, check_lending
 from tests.protocol.contracts.surplus_world import free_balance
-from tests.protocol.contracts.test_lending_2 import by_version
+from tests.protocol.contracts.test_lending_2 import NEWEST, by_version
 from tests.protocol.contracts.test_lending_enforcement import Strict
 from tests.protocol.contracts.test_security import GOLD, LOAN, VALUER1, Vault, offer, worth
-from tests.protocol.ledger_world import ALICE, BOB, CAROL, COOP, LATER_RULES
+from tests.protocol.ledger_world import ALICE, BOB, CAROL, COOP, CURRENT, FIRST_RELEASE
 
 PENALTIES_LAST = (3, 2, 1, 0, 7, 6, 5, 4, 8, 9, 10, 11)
 
 
+def choose_versions(version: int) -> dict[str, int]:
+    return FIRST_RELEASE if version == 1 else CURRENT
+
+
 def open_bank(version: int, **changes: Any) -> Strict:
-    bank = Strict(**changes)
-    if version == 2:
-        bank.take(*LATER_RULES)
-    return bank
+    return Strict(versions=choose_versions(version), **changes)
 
 
 def go_late(bank: Strict, days: int) -> None:
@@ -47,7 +48,7 @@ def go_late(bank: Strict, days: int) -> None:
     bank.gov(ledger.leg(free_balance(CAROL), free_balance(ALICE), money, 0, 1, b""))
 
 
-@pytest.mark.parametrize("version", [1, 2])
+@pytest.mark.parametrize("version", [1, NEWEST])
 def test_a_penalty_alone_is_charged_off_and_recovered(version: int) -> None:
     bank = open_bank(version, enforce_days=120, penalty_flat=500, order=PENALTIES_LAST)
     bank.borrow(ALICE, 4_900, 1)
@@ -154,9 +155,7 @@ def test_an_officer_does_not_handle_his_own_loan(version: int, expected: int) ->
 
 def pledge_gold(version: int, *values: int) -> Vault:
     """Return a vault with a piece of 100 units of gold for each value; 80 % of it count."""
-    vault = Vault()
-    if version == 2:
-        vault.take(*LATER_RULES)
+    vault = Vault(choose_versions(version))
     for piece, value in enumerate(values, 1):
         vault.do(ALICE, security.pledge(ALICE, LOAN, GOLD, 100))
         vault.do(VALUER1, worth(LOAN, piece, value))
@@ -182,7 +181,7 @@ def test_the_cover_is_rounded_once(version: int, expected: int) -> None:
 
 
 def test_a_valuation_ends_by_the_calendar_of_the_co_op() -> None:
-    vault = pledge_gold(1, 100)
+    vault = pledge_gold(NEWEST, 100)
     evening = Seconds((vault.time // DAY + r.VALUATION_DAYS + 1) * DAY - 1)
     asked = [QueryContext(View(vault.state), evening, utc_offset_seconds=zone) for zone in (0, 8 * 3_600)]
     assert [query_cover(ctx, LOAN) for ctx in asked] == [80, 0]
@@ -207,14 +206,14 @@ def test_valuations_beyond_any_amount_stop_no_node(version: int, expected: int) 
     assert bank.code(ALICE, lending.accept(ALICE, 1, *bank.terms(1))) == expected
 
 
-@pytest.mark.parametrize("version", [1, 2])
+@pytest.mark.parametrize("version", [1, NEWEST])
 def test_a_debt_beyond_any_amount_stops_no_node(version: int) -> None:
     bank = borrow_on_paper(version, penalty_flat=AMOUNT_MAX)
     bank.do(BOARD2, worth(1, 1, 1))
     bank.pay(ALICE, 1, 5)
     go_late(bank, 1)
     calls = [lending.reverse(loan=1, event=1), lending.call_in(loan=1)]
-    if version == 2:
+    if version > 1:
         calls.append(lending.backdate(loan=1, event=2, day=bank.day))
         bank.do(ALICE, lending.pay_due(ALICE, loan=1, at_most=5))
     assert bank.code(ALICE, lending.repay(ALICE, loan=1, amount=5)) == Code.OVERFLOW
@@ -225,4 +224,4 @@ def test_a_debt_beyond_any_amount_stops_no_node(version: int) -> None:
 
 def test_a_quote_beyond_the_last_day_is_refused() -> None:
     with pytest.raises(CallFailed):
-        open_bank(1).ask("lending", "quote", 1, 5_000, 12, UINT32_MAX)
+        open_bank(NEWEST).ask("lending", "quote", 1, 5_000, 12, UINT32_MAX)

@@ -1,9 +1,7 @@
 """A product that asks for a course lends to those alone whose certificate counts, up to the payout."""
 
-from protocol.contracts.lending import contract as lending_contract
 from protocol.contracts.lending.errors import LendingError
 from protocol.contracts.lending.product_records import get_product
-from protocol.contracts.members import contract as members_contract
 from protocol.vm.view import View
 from tests.bench.gas_cases import gov, keep_gas_case
 from tests.protocol.calls import lending, members
@@ -15,7 +13,6 @@ COURSE, OTHER = bytes([1]) * 32, bytes([2]) * 32
 
 def test_a_certificate_counts_for_its_member_course_and_time() -> None:
     bank = Lender()
-    bank.take(members_contract.VERSION_2, lending_contract.VERSION_2)
     name = get_product(View(bank.state), 1).name
 
     def ask(who, number=1) -> int:

@@ -57,6 +57,7 @@ def test_a_row_that_an_advance_pays_counts_though_nobody_looked_that_day() -> No
 def test_a_loss_counts_until_it_is_paid_and_as_late_as_it_was() -> None:
     bank = Strict(enforce_days=0)
     loan = bank.borrow_with()
+    bank.lose_everything(ALICE)
     before = bank.score(ALICE)
     bank.wait_late(loan, 121)
     assert bank.loan(loan).status == LoanStatus.CHARGED_OFF
@@ -64,7 +65,8 @@ def test_a_loss_counts_until_it_is_paid_and_as_late_as_it_was() -> None:
     assert lost.in_use == 1_000 and len(lost.marks) == 1
     low = bank.score(ALICE)
     assert low < before
-    bank.do(BOB, lending.recover(BOB, loan, amount=500_000))
+    bank.ok(bank.cash_in(ALICE, 900_000))
+    bank.do(ALICE, lending.recover(ALICE, loan, amount=500_000))
     paid = facts(bank)
     assert paid.in_use == 0 and paid.marks == lost.marks
     check_lending(bank)

@@ -4,7 +4,6 @@ from collections.abc import Iterator
 
 import pytest
 
-from protocol.builtins import REGISTRY
 from protocol.chain.receipt import Event
 from protocol.contracts.credit import records as c
 from protocol.contracts.credit.errors import CreditError
@@ -63,7 +62,7 @@ def multiply(bank: Lender, loan: int, count: int) -> None:
         for at, row in enumerate(rows):
             l.put_instalment(view, n, at, row)
     environment = Environment(bank.time, bank.day, Height(bank.height + 1), 0, bytes(32), ())
-    ctx = Context(view, REGISTRY, environment, REGISTRY.by_id[l.ID], None)
+    ctx = Context(view, bank.running, environment, bank.running.by_id[l.ID], None)
     names = ("principal_out", "accrued", "undue", "slope", "allowance")
     all_of_them = replace(state, **{name: getattr(state, name) * count for name in names})
     free = account_key(ALICE.address, Chart.FREE_BALANCE, COOP)
@@ -110,7 +109,8 @@ def test_10000_loans_that_are_due_in_one_day_are_spread_over_blocks() -> None:
         (receipt,) = bank.run(seconds=2 if sizes else DAY).job_receipts
         assert receipt.code == 0 and receipt.gas <= JOB_GAS_MAX
         sizes.append(len(FellDue.find_all(receipt.events)))
-    assert sizes == [daily_job.RUN_LOANS_MAX] * (MANY // daily_job.RUN_LOANS_MAX)
+    assert sum(sizes) == MANY
+    assert all(daily_job.RUN_LOANS_MAX < size <= daily_job.BATCH_LOANS_MAX for size in sizes[:-1])
     check_lending(bank)
     assert bank.stored(MANY).due_n == 1
 
@@ -164,7 +164,8 @@ def test_a_run_ends_with_its_gas_and_a_loan_with_its_own(monkeypatch: pytest.Mon
 
 
 def test_what_breaks_an_invariant_stops_the_job_of_its_product() -> None:
-    bank = Lender()
+    """Later versions defer the loan instead; see test_deferrals.py."""
+    bank = Lender(versions={"lending": 2})
     loan = bank.borrow(ALICE)
     view = View(bank.state)
     total = l.TOTALS.get(view, l.TOTALS.key(1))

@@ -5,7 +5,7 @@ import pytest
 from protocol.contracts.lending import daily_job, expired_offers
 from protocol.contracts.lending import records as l
 from protocol.contracts.lending.decisions import find_missing, is_secured
-from protocol.contracts.lending.errors import LendingError
+from protocol.contracts.lending.errors import DecisionError, LendingError, PrivacyError
 from protocol.contracts.lending.events import Decided
 from protocol.contracts.lending.product_records import DecidedBy, get_product
 from protocol.contracts.lending.records import LoanStatus
@@ -104,6 +104,8 @@ def test_a_guarantor_who_leaves_before_the_loan_takes_the_approval_with_him() ->
     bank.do(ALICE, lending.decide(loan))
     bank.do(BOB, security.withdraw_guarantee(BOB, loan))
     assert accept(bank, ALICE, loan) == (LendingError.COMMITTEE, "lending.coverage_bp")
+    assert bank.code(COMMITTEE1, lending.approve(loan)) == DecisionError.NO_REASON
+    bank.do(COMMITTEE1, lending.give_reason(loan, HASH))
     assert bank.do(COMMITTEE1, lending.approve(loan)) == (LoanStatus.APPROVED,), (
         "people can want it all the same"
     )
@@ -187,7 +189,8 @@ def test_a_product_without_a_committee_is_decided_by_a_vote() -> None:
     )
     bank.gov(product(committee="", decided_by=DecidedBy.VOTE, auto_max=1))
     loan = bank.ask_for(ALICE, number=2)
-    assert bank.code(COMMITTEE1, lending.approve(loan)) == LendingError.COMMITTEE
+    assert bank.code(COMMITTEE1, lending.approve(loan)) == PrivacyError.NOT_CONCERNED
+    assert bank.code(OFFICER, lending.approve(loan)) == LendingError.COMMITTEE
     bank.gov(lending.approve(loan))
     assert accept(bank, ALICE, loan) == (0, "")
 
@@ -232,8 +235,8 @@ def test_approvals_lapse_a_few_in_a_run(monkeypatch: pytest.MonkeyPatch) -> None
     bank = Lender()
     loans = [bank.ask_for(who) for who in (ALICE, BOB, CAROL)]
     for loan in loans:
-        bank.do(ALICE, lending.decide(loan))
-    monkeypatch.setattr(daily_job, "RUN_LOANS_MAX", 2)
+        bank.do(OFFICER, lending.decide(loan))
+    monkeypatch.setattr(daily_job, "BATCH_LOANS_MAX", 2)
     bank.days(l.OFFER_DAYS, 10)
     bank.run(seconds=DAY)
     assert [bank.loan(loan).status for loan in loans] == [

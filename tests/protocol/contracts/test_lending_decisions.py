@@ -19,7 +19,7 @@ from tests.protocol.contracts.lien_world import (
     wait_until_late,
 )
 from tests.protocol.founded import DOC, c
-from tests.protocol.ledger_world import ALICE, BOB, COOP, LATER_RULES, NONE
+from tests.protocol.ledger_world import ALICE, BOB, COOP, NONE
 
 
 def refusal(receipt):
@@ -138,7 +138,6 @@ def test_an_early_write_off_uses_the_security_first():
 
 def test_without_controls_only_a_vote_writes_a_loan_off():
     bank = Lender()
-    bank.take(*LATER_RULES)
     loan = bank.borrow(ALICE)
     bank.do(
         ALICE,

@@ -9,7 +9,6 @@ import pytest
 
 from protocol.contracts.credit.api import collect_facts, compute_for
 from protocol.contracts.lending import records as l
-from protocol.contracts.lending.contract import VERSION_2
 from protocol.contracts.lending.product_records import get_product
 from protocol.contracts.lending.records import LoanStatus
 from protocol.finance.allocation import FutureRule
@@ -29,9 +28,22 @@ from tests.protocol.contracts.lending_world import (
 from tests.protocol.contracts.test_lending_enforcement import Strict
 from tests.protocol.contracts.test_security import offer
 from tests.protocol.drawn_products import draw_product
-from tests.protocol.ledger_world import ALICE, BOB, CAROL, COOP, Person
+from tests.protocol.ledger_world import ALICE, BOB, CAROL, COOP, CURRENT, FIRST_RELEASE, Person
 
-ACTIONS = ("pay", "pay", "pay", "due", "due", "refund", "reverse", "waive", "plan", "ask", "recover")
+ACTIONS = (
+    "pay",
+    "pay",
+    "pay",
+    "prepay",
+    "due",
+    "due",
+    "refund",
+    "reverse",
+    "waive",
+    "plan",
+    "ask",
+    "recover",
+)
 PRODUCTS = (2, 3, 4)
 STEPS = 50
 SEEDS = 10
@@ -41,9 +53,9 @@ PAIRS = 60
 class Drawn(Strict):
     """A co-op that lends by three drawn products, whose sums are checked after every block."""
 
-    def __init__(self, random: Random) -> None:
+    def __init__(self, random: Random, versions=CURRENT) -> None:
         self.is_ready = False
-        super().__init__()
+        super().__init__(versions=versions)
         self.random = random
         self.done: dict[str, int] = {}
         self.do(BOARD1, treasury.create_fund("Losses", purpose="", asset=COOP, restricted=True))
@@ -76,9 +88,14 @@ class Drawn(Strict):
         who, officer = random.choice((ALICE, BOB, CAROL)), random.choice((OFFICER, COMMITTEE1))
         action = random.choice(ACTIONS)
         if action == "ask" or not self.count_loans():
-            return self._lend(who, random.choice(PRODUCTS))
+            return self._lend(random.choice((ALICE, who)), random.choice(PRODUCTS))
         loan, amount = random.randint(1, self.count_loans()), random.choice((1, 700, 9_000, 40_000, 300_000))
+        if self.versions["lending"] == 1 and action == "prepay":
+            action = "pay"
+        if action != "pay":
+            who = next(one for one, number in self.numbers.items() if number == self.loan(loan).member)
         made = {
+            "prepay": (who, lending.prepay(who, loan, amount)),
             "pay": (who, lending.repay(who, loan, amount)),
             "due": (who, lending.pay_due(who, loan, at_most=1 << 40)),
             "refund": (who, lending.refund(who, loan)),
@@ -90,9 +107,11 @@ class Drawn(Strict):
             "recover": (who, lending.recover(who, loan, amount)),
             "plan": (who, lending.ask_plan(who, loan, random.randint(1, 12))),
         }
+        if action == "recover":
+            self.ok(self.cash_in(who, amount))
         person, chosen = made[action]
         self._count(action, self.code(person, chosen))
-        if action == "pay" and self.running.by_id[l.ID] is VERSION_2 and random.random() < 0.4:
+        if action == "pay" and self.versions["lending"] > 1 and random.random() < 0.4:
             self._count(
                 "backdate",
                 self.code(OFFICER, lending.backdate(loan, event=0, day=self.day - random.randint(0, 20))),
@@ -109,15 +128,19 @@ class Drawn(Strict):
         if self.code(who, asked):
             return
         loan = self.count_loans()
-        if self.random.random() < 0.5 and who is not CAROL:
+        if who is ALICE or (who is BOB and self.random.random() < 0.5):
             self.code(CAROL, offer(CAROL, self.savings[CAROL], self.random.randint(1, 9_000), loan))
         if self.random.random() < 0.3:
             self.code(who, security.pledge_document(who, loan, HASH))
         if self.code(who, lending.decide(loan)):
+            if self.versions["lending"] > 1:
+                self.code(COMMITTEE1, lending.give_reason(loan, HASH))
             self.code(COMMITTEE1, lending.approve(loan))
             self.code(COMMITTEE2, lending.approve(loan))
         terms_hash, annual_ppm = self.terms(loan)  # some cost more a year than a rate says
         self._count("lend", self.code(who, lending.accept(who, loan, terms_hash, annual_ppm=annual_ppm or 0)))
+        if who is ALICE and self.ask("assets", "balance", who.address, COOP).available:
+            self.spend_all(who)  # so that her loans get past the set-off, to guarantors and losses
 
     def count_loans(self) -> int:
         counted = l.COUNTER.get(View(self.state), l.COUNTER.key())
@@ -129,10 +152,11 @@ class Drawn(Strict):
 
 def run_history(seed: int, steps: int) -> dict[str, int]:
     """Let three members borrow, pay and forget for so many steps; returns what was done how often."""
-    bank = Drawn(Random(seed))
+    is_upgraded = seed % 3 == 1
+    bank = Drawn(Random(seed), FIRST_RELEASE if is_upgraded else CURRENT)
     for step in range(steps):
-        if step == seed % 3 * steps // 2:  # from the start, halfway, or never
-            bank.take(VERSION_2)
+        if is_upgraded and step == steps // 2:
+            bank.upgrade()
         bank.act()
         for _ in range(bank.random.choice((0, 0, 1, 3))):
             bank.run(seconds=bank.random.choice((1, 5, 16)) * DAY)
@@ -145,7 +169,9 @@ def test_sums_are_those_of_the_loans_after_every_block_whatever_a_product_says()
     for seed in range(SEEDS):
         for action, count in run_history(seed, STEPS).items():
             done[action] = done.get(action, 0) + count
-    assert all(done.get(action) for action in ("lend", "pay", "due", "refund", "reverse", "backdate")), done
+    assert all(
+        done.get(action) for action in ("lend", "pay", "prepay", "due", "refund", "reverse", "backdate")
+    ), done
 
 
 @pytest.mark.nightly
@@ -164,9 +190,7 @@ def lend_twice(random: Random, **fixed: Any) -> tuple[Lender, Lender]:
     if terms["period_unit"] == PeriodUnit.DAYS:
         terms |= {"fee_flat": 0, "fee_bp": 0}  # else some cost more a year than a rate says
     banks = Lender(**terms), Lender(**terms)
-    versions = random.choice(((), (VERSION_2,), (VERSION_2,)))
     for bank in banks:
-        bank.take(*versions)
         assert bank.borrow(ALICE, 120_000, terms["rows_max"]) == 1
     return banks
 
@@ -205,15 +229,16 @@ def compare(bank: Lender, other: Lender) -> None:
 def pay_in_two(random: Random) -> bool:
     """Pay at once, and the same in two; False: the loan was over with the first of them."""
     whole, split = lend_twice(random)
+    payer = random.choice((ALICE, BOB))
     for days, amount in draw_steps(random):
         for world in (whole, split):
             world.run(seconds=days * DAY + 1)
-        whole.pay(BOB, 1, amount)
+        whole.pay_early(payer, 1, amount)
         whole.run()
-        split.pay(BOB, 1, amount - amount // 3)
+        split.pay_early(payer, 1, amount - amount // 3)
         if not is_open(split):
             return False
-        split.pay(BOB, 1, amount // 3)
+        split.pay_early(payer, 1, amount // 3)
         compare(whole, split)
         if not is_open(whole):
             break
@@ -230,22 +255,23 @@ def reverse_one(random: Random) -> bool:
     bank, other = lend_twice(random)
     steps = draw_steps(random)
     at, amount = random.randrange(len(steps)), random.randint(1, 40_000)
+    payer = random.choice((ALICE, BOB))
     for n, (days, paid) in enumerate(steps):
         for world in (bank, other):
             world.run(seconds=days * DAY + 1)
         if n == at and is_open(bank, other):
-            bank.pay(BOB, 1, amount)
+            bank.pay_early(payer, 1, amount)
+            event = bank.stored(1).events
             other.run()
         if not is_open(bank, other):
             return False
         if n != at or random.random() < 0.5:
             for world in (bank, other):
-                world.pay(ALICE, 1, paid)
-    before = bank.free(BOB)
-    events = [row.event for row in bank.ask("lending", "events", 1, 0) if row.payer == BOB.address]
-    bank.do(OFFICER, lending.reverse(loan=1, event=events[0]))
+                world.pay_early(ALICE, 1, paid)
+    before = bank.free(payer)
+    bank.do(OFFICER, lending.reverse(loan=1, event=event))
     other.run()
-    assert bank.free(BOB) == before + amount
+    assert bank.free(payer) == before + amount
     if not is_open(bank, other):
         return False
     assert show_today(bank) == show_today(other) and bank.rows_of(1) == other.rows_of(1)

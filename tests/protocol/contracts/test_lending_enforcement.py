@@ -2,7 +2,6 @@
 
 from typing import Any
 
-from protocol.builtins import REGISTRY
 from protocol.contracts.credit import api as credit
 from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.lending import records as l
@@ -21,7 +20,7 @@ from protocol.vm.context import Context, Environment
 from protocol.vm.view import View
 from tests.protocol.answers import pick
 from tests.protocol.calls import lending, members, savings, security
-from tests.protocol.contracts.coop_world import BOARD2, DAY, HASH, check_books
+from tests.protocol.contracts.coop_world import BOARD2, DAY, HASH, REGISTRAR, check_books
 from tests.protocol.contracts.lending_world import OFFICER, Lender, check_lending
 from tests.protocol.contracts.savings_world import product as savings_product
 from tests.protocol.contracts.test_security import offer, worth
@@ -63,6 +62,11 @@ class Strict(Lender):
         assert self.do(ALICE, lending.decide(loan)) == (LoanStatus.APPROVED,)
         self.accept(ALICE, loan)
         return loan
+
+    def lose_everything(self, who: Person) -> None:
+        """Spend a member's savings too, so that nothing is set off when a loan is charged off."""
+        self.do(who, savings.withdraw(who, self.savings[who], self.saved(who)))
+        self.spend_all(who)
 
     def wait_late(self, loan: int, days: int) -> None:
         first = self.rows_of(loan)[0].due_day
@@ -139,6 +143,7 @@ def test_a_score_decides_and_grows_with_what_is_paid() -> None:
 def test_own_savings_then_guarantors_pay_what_is_due() -> None:
     bank = Strict()
     loan = bank.borrow_with((BOB, 6_000), (CAROL, 3_000))
+    bank.spend_all(ALICE)
     bank.wait_late(loan, 29)
     assert bank.saved(ALICE) == 5_000
     bank.wait_late(loan, 30)
@@ -160,13 +165,14 @@ def test_collateral_is_sold_before_guarantors_are_asked() -> None:
     bank.do(BOB, offer(BOB, bank.savings[BOB], 6_000, loan))
     bank.do(ALICE, lending.decide(loan))
     bank.accept(ALICE, loan)
+    bank.spend_all(ALICE)
     bank.wait_late(loan, 31)
     assert bank.saved(BOB) == 200_000
-    assert bank.code(BOB, lending.collect(loan)) == LendingError.NOTHING
+    assert bank.code(OFFICER, lending.collect(loan)) == LendingError.NOTHING
     owed = bank.now(loan).due
     (price,) = bank.do(CAROL, security.bid(CAROL, loan, piece=1, price_most=100_000))
     assert type(price) is int and price > owed
-    assert bank.do(BOB, lending.collect(loan)) == (owed,)
+    assert bank.do(OFFICER, lending.collect(loan)) == (owed,)
     assert bank.now(loan).due == 0 and bank.saved(BOB) == 200_000
     check_lending(bank)
 
@@ -174,6 +180,7 @@ def test_collateral_is_sold_before_guarantors_are_asked() -> None:
 def test_a_loss_is_charged_off_against_what_was_set_aside_and_comes_back() -> None:
     bank = Strict(enforce_days=0, penalty_flat=10)
     loan = bank.borrow_with()
+    bank.lose_everything(ALICE)
     bank.wait_late(loan, 119)
     assert bank.loan(loan).status == LoanStatus.ACTIVE
     owed = bank.now(loan).payoff
@@ -191,15 +198,16 @@ def test_a_loss_is_charged_off_against_what_was_set_aside_and_comes_back() -> No
     assert bank.balance(Chart.PROVISIONS) == 120_000
     assert bank.balance(Chart.INTEREST_INCOME) == bank.balance(Chart.PENALTY_INCOME) == 0
     check_lending(bank)
+    bank.ok(bank.cash_in(ALICE, 900_000))
     assert bank.code(ALICE, lending.repay(ALICE, loan, amount=1)) == LendingError.STATUS
-    assert bank.do(BOB, lending.recover(BOB, loan, amount=50_000)) == (50_000,)
+    assert bank.do(ALICE, lending.recover(ALICE, loan, amount=50_000)) == (50_000,)
     assert bank.balance(Chart.RECOVERIES) == -50_000
     bank.do(ALICE, members.exit(ALICE))
     bank.do(ALICE, savings.close(ALICE, bank.savings[ALICE]))
-    assert bank.code(BOB, members.leave(bank.numbers[ALICE])) == MembersError.OBLIGED
-    assert bank.do(BOB, lending.recover(BOB, loan, amount=500_000)) == (claim.owed - 50_000,)
+    assert bank.code(REGISTRAR, members.leave(bank.numbers[ALICE])) == MembersError.OBLIGED
+    assert bank.do(ALICE, lending.recover(ALICE, loan, amount=500_000)) == (claim.owed - 50_000,)
     assert bank.loan(loan).status == LoanStatus.RECOVERED
-    bank.do(BOB, members.leave(bank.numbers[ALICE]))
+    bank.do(REGISTRAR, members.leave(bank.numbers[ALICE]))
     check_books(bank)
 
 
@@ -207,6 +215,7 @@ def test_the_journal_of_a_default_is_that_of_the_table() -> None:
     """Every entry of class 1190 is set aside, taken back, or a loss; nothing else touches it."""
     bank = Strict(enforce_days=0)
     loan = bank.borrow_with()
+    bank.lose_everything(ALICE)
     bank.wait_late(loan, 31)
     assert bank.balance(Chart.LOSS_ALLOWANCE) == -42_000  # the floor: 35 %
     bank.wait_late(loan, 91)
@@ -218,10 +227,12 @@ def test_the_journal_of_a_default_is_that_of_the_table() -> None:
 def test_what_comes_back_is_the_co_ops_first_and_then_of_those_who_paid_for_the_borrower() -> None:
     bank = Strict()
     loan = bank.borrow_with((BOB, 6_000), (CAROL, 3_001))
+    bank.spend_all(ALICE)
     bank.days(260, 5)
     assert bank.loan(loan).status == LoanStatus.CHARGED_OFF
     paid = {who: 200_000 - bank.saved(who) for who in (BOB, CAROL)}
     assert all(paid.values())
+    bank.ok(bank.cash_in(ALICE, 900_000))
     owed = bank.lost(loan)
     before = {who: bank.free(who) for who in (BOB, CAROL)}
     assert bank.do(ALICE, lending.recover(ALICE, loan, owed)) == (owed,)
@@ -246,16 +257,18 @@ def test_what_a_sale_brings_beyond_a_loss_is_the_borrowers() -> None:
     bank.do(BOARD2, worth(loan, 1, 500_000))
     bank.do(ALICE, lending.decide(loan))
     bank.accept(ALICE, loan)
+    bank.lose_everything(ALICE)
     bank.wait_late(loan, 120)
     owed = bank.lost(loan)
-    bank.do(BOB, lending.recover(BOB, loan, amount=owed - 40))
+    bank.ok(bank.cash_in(ALICE, 900_000))
+    bank.do(ALICE, lending.recover(ALICE, loan, amount=owed - 40))
     view = View(bank.state)
     environment = Environment(bank.time, bank.day, Height(bank.height + 1), 0, bytes(32), ())
-    api.auction(Context(view, REGISTRY, environment, REGISTRY.by_id[l.ID], None), loan, 100)
+    api.auction(Context(view, bank.running, environment, bank.running.by_id[l.ID], None), loan, 100)
     bank.write(view.collect_writes())
     bank.do(CAROL, security.bid(CAROL, loan, piece=1, price_most=700_000))
     before = bank.free(ALICE)
-    assert bank.do(BOB, lending.collect(loan)) == (40,)
+    assert bank.do(OFFICER, lending.collect(loan)) == (40,)
     assert bank.free(ALICE) == before + 60 and bank.loan(loan).status == LoanStatus.RECOVERED
     check_books(bank)
 
@@ -270,6 +283,7 @@ def test_a_loan_is_called_in_before_it_is_charged_off_and_all_who_promised_pay()
         bank.do(who, offer(who, bank.savings[who], amount, loan))
     bank.do(ALICE, lending.decide(loan))
     bank.accept(ALICE, loan)
+    bank.spend_all(ALICE)
     bank.wait_late(loan, 119)
     assert (bank.saved(BOB), bank.saved(CAROL)) == (200_000, 200_000)
     due, payoff = pick(bank.now(loan), "due", "payoff")
@@ -289,8 +303,10 @@ def test_a_loan_is_called_in_before_it_is_charged_off_and_all_who_promised_pay()
 def test_who_promised_all_of_a_loan_closes_it_as_it_is_called_in() -> None:
     bank = Strict(enforce_days=120)
     loan = bank.borrow_with((BOB, 130_000), (CAROL, 30_000))
+    bank.spend_all(ALICE)
     bank.wait_late(loan, 120)
     assert bank.loan(loan).status == LoanStatus.CLOSED and bank.ask("lending", "claim", loan) is None
+    assert bank.saved(BOB) < bank.saved(CAROL) < 200_000
     assert all(s.get_savings(View(bank.state), bank.savings[who]).locked == 0 for who in (BOB, CAROL))
     assert bank.code(ALICE, lending.reverse(loan, event=1)) != 0
     check_lending(bank)
@@ -299,6 +315,7 @@ def test_who_promised_all_of_a_loan_closes_it_as_it_is_called_in() -> None:
 def test_without_security_in_the_product_nothing_is_used_as_it_is_charged_off() -> None:
     bank = Strict(enforce_days=0)
     loan = bank.borrow_with((BOB, 60_000))
+    bank.lose_everything(ALICE)
     bank.wait_late(loan, 120)
     assert bank.loan(loan).status == LoanStatus.CHARGED_OFF and bank.saved(BOB) == 200_000
     check_lending(bank)
@@ -347,6 +364,7 @@ def test_the_largest_loan_is_charged_off_within_its_gas() -> None:
         bank.do(who, offer(who, account, 50_000, loan))
     bank.do(ALICE, lending.decide(loan))
     bank.accept(ALICE, loan)
+    bank.spend_all(ALICE)
     bank.days(bank.rows_of(loan)[0].due_day + 119 - bank.day, 10)
     most = 0
     while bank.loan(loan).status == LoanStatus.ACTIVE:

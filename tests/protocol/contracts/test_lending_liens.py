@@ -6,7 +6,6 @@ import pytest
 
 from protocol import codec
 from protocol.contracts.ledger.liens import CREDITED, Lien, LienError
-from protocol.contracts.lending import contract
 from protocol.contracts.lending.debts import OLD_CLAIMS_PER_RUN
 from protocol.contracts.lending.events import SetOff
 from protocol.contracts.lending.records import LoanStatus
@@ -37,7 +36,7 @@ from tests.protocol.contracts.lien_world import (
 )
 from tests.protocol.contracts.surplus_world import Sharing
 from tests.protocol.founded import DAY, DOC, c
-from tests.protocol.ledger_world import ALICE, BOB, CAROL, COOP, LATER_RULES
+from tests.protocol.ledger_world import ALICE, BOB, CAROL, COOP
 
 INSTALMENT, SPARE = 26_655, 1_000
 
@@ -284,7 +283,6 @@ def test_penalties_resume_a_week_after_a_report_of_death_is_refuted():
 
 def test_only_the_latest_frozen_periods_are_kept():
     bank = Lender()
-    bank.take(*LATER_RULES)
     for _ in range(FROZEN_PERIODS_KEPT + 1):
         bank.gov(calls.members.report_death(bank.numbers[ALICE], DOC))
         bank.do(ALICE, calls.members.refute_death(ALICE))
@@ -294,17 +292,12 @@ def test_only_the_latest_frozen_periods_are_kept():
 # --- loans from before the lien
 
 
-def spend_all(bank, who):
-    amount = bank.ask("assets", "balance", who.address, COOP).available
-    bank.do(who, calls.assets.transfer(who, CAROL, COOP, amount, None))
-
-
 def test_an_older_loan_leaves_the_current_account_alone_but_not_the_savings():
-    bank = Lender(enforce_days=30)
+    bank = Lender(versions={"lending": 1}, enforce_days=30)
     bank.gov(savings_world.product(rates=(0,)))
     (book,) = bank.do(ALICE, calls.savings.open(ALICE, 1, 8_000))
     loan = bank.borrow(ALICE)
-    bank.take(contract.VERSION_3)
+    bank.upgrade("lending")
     bank.days(40, step=2)
     before = bank.ask("assets", "balance", ALICE.address, COOP).posted
     bank.do(ALICE, calls.savings.withdraw(ALICE, book, 8_000))
@@ -312,22 +305,22 @@ def test_an_older_loan_leaves_the_current_account_alone_but_not_the_savings():
     bank.days(22, step=2)
     assert [entry.amount for entry in bank.ask("lending", "events", loan, 0)] == [8_000]
     assert bank.ask("assets", "balance", ALICE.address, COOP).available == before
-    spend_all(bank, ALICE)
+    bank.spend_all(ALICE)
     check_lending(bank)
 
 
 def test_the_daily_run_brings_older_claims_under_the_lien():
-    bank = Lender(loans_max=16, suspend_days=1, charge_off_days=1)
+    bank = Lender(versions={"lending": 1}, loans_max=16, suspend_days=1, charge_off_days=1)
     each = OLD_CLAIMS_PER_RUN // 2 + 1
     loans = {who: [bank.borrow(who, 2_000, 1) for _ in range(each)] for who in (ALICE, BOB)}
     bank.days(34, step=2)
-    bank.take(contract.VERSION_3)
+    bank.upgrade("lending")
     bank.borrow(CAROL)
     bank.days(2)
     for who, numbers in loans.items():
         owed = sum(bank.ask("lending", "claim", number).owed for number in numbers)
         assert lien_of(bank, who) == Lien(owed, granted=0, proceeds=0, has_claims=True)
-        spend_all(bank, who)
+        bank.spend_all(who)
 
 
 @pytest.mark.parametrize("way", ["transfer", "payment list"])

@@ -2,7 +2,6 @@
 
 import pytest
 
-from protocol.contracts.lending import contract
 from protocol.contracts.lending.errors import OutageError
 from protocol.contracts.lending.events import ChargedOff, Enforced, Noticed, OutageEnded
 from protocol.contracts.lending.outages import HELD_PENALTIES, MISSED_DAYS_MIN, WAITING_DAYS
@@ -22,10 +21,9 @@ from tests.protocol.ledger_world import ALICE, BOB, COOP
 FLAT, PPM = 500, 1_000
 
 
-def lend(version=contract.VERSION_3, **terms):
+def lend(**terms):
     """Return a co-op five days before the first instalment of Alice's loan, which is loan 1."""
     bank = Lender(**{"penalty_flat": FLAT, "penalty_ppm": PPM, **terms})
-    bank.take(version)
     bank.borrow(ALICE)
     bank.days(bank.rows_of(1)[0].due_day - bank.day - 5)
     return bank
@@ -59,7 +57,7 @@ def for_days(bank, days):
 
 
 def test_version_2_charges_and_notifies_in_the_first_block():
-    bank = lend(contract.VERSION_2)
+    bank = lend(versions={"lending": 2})
     assert Noticed.find_all(stop_for(bank, 25)) and penalty(bank) == FLAT + for_days(bank, 19)
 
 
@@ -216,7 +214,6 @@ def test_the_decision_writes_as_much_for_210_loans_as_for_one():
     sizes = []
     for count in (1, 210):
         bank = Lender(penalty_flat=FLAT)
-        bank.take(contract.VERSION_3)
         multiply(bank, bank.borrow(ALICE), count - 1)
         stop_for(bank, 40)
         pass_night(bank)

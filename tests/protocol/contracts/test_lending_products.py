@@ -100,7 +100,7 @@ def test_the_rate_of_a_decision_stays_whatever_the_table_says_later() -> None:
     early = Strict(by_score=True, early_rule=1)
     early.gov(set_table((0, 100_000, 30_000)))
     loan = early.borrow(ALICE, 12_000)
-    early.pay(ALICE, loan, 6_000)
+    early.pay_early(ALICE, loan, 6_000)
     assert [row.interest for row in early.rows_of(loan)][:2] == [75, 69]
     check_lending(early)
 
@@ -149,9 +149,9 @@ def test_a_daily_loan_is_the_same_whoever_looks_and_after_a_reversal() -> None:
         loan = bank.borrow(ALICE)
         bank.days(45)
         if reverses:
-            bank.pay(ALICE, loan, 30_000)
+            bank.pay_early(ALICE, loan, 30_000)
         bank.days(20)
-        bank.pay(ALICE, loan, 9_000)
+        bank.pay_early(ALICE, loan, 9_000)
         bank.days(30)
         if reverses:
             bank.do(OFFICER, lending.reverse(loan, event=1))
@@ -200,6 +200,7 @@ def test_what_is_left_of_a_fee_is_income_as_the_loan_ends(ends: str) -> None:
             "as if not paid"
         )
     elif ends == "charged off":
+        bank.lose_everything(ALICE)
         bank.wait_late(loan, 120)
         assert bank.loan(loan).status == LoanStatus.CHARGED_OFF
         assert (bank.balance(Chart.FEE_INCOME), bank.balance(Chart.UNEARNED_FEES)) == (-1_000, 0)
@@ -221,6 +222,7 @@ def test_a_fund_bears_what_is_lost_as_far_as_it_reaches(given: int, borne: int) 
     bank.do(BOB, treasury.contribute(BOB, fund=1, amount=given))
     loan = bank.borrow(ALICE, number=2)
     surplus = find_books(list_balances(View(bank.state), COOP), 3050)
+    bank.lose_everything(ALICE)
     bank.wait_late(loan, 120)
     assert bank.loan(loan).status == LoanStatus.CHARGED_OFF and bank.balance(Chart.PROVISIONS, 2) == 120_000
     balances = list_balances(View(bank.state), COOP)
@@ -244,6 +246,7 @@ def test_a_fund_is_of_the_asset_of_its_product_and_keeps_what_its_lines_need() -
         treasury.allot(fund=2, name="Courses", amount=400, year=2026, carry=False, owner="", deficit=False),
     )
     loan = bank.borrow(ALICE, number=2)
+    bank.lose_everything(ALICE)
     bank.wait_late(loan, 120)
     assert find_books(list_balances(View(bank.state), COOP), 3030) == 400
     check_lending(bank, 2)

@@ -2,13 +2,13 @@
 
 from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.lending import records as l
-from protocol.contracts.lending.errors import DecisionError, LendingError
+from protocol.contracts.lending.errors import DecisionError, LendingError, PrivacyError
 from protocol.vm.view import View
 from tests.bench.gas_cases import by, keep_gas_case
 from tests.protocol.answers import pick
 from tests.protocol.calls import lending
 from tests.protocol.contracts.lending_world import COMMITTEE1, OFFICER, Lender, check_lending
-from tests.protocol.ledger_world import ALICE, BOB, LATER_RULES
+from tests.protocol.ledger_world import ALICE, BOB
 
 
 def test_what_is_owed_gets_another_schedule_and_keeps_its_class() -> None:
@@ -16,7 +16,8 @@ def test_what_is_owed_gets_another_schedule_and_keeps_its_class() -> None:
     loan = bank.borrow(ALICE)
     bank.days(bank.rows_of(loan)[0].due_day - bank.day + 65, 5)
     assert bank.code(COMMITTEE1, lending.reschedule(loan)) == LendingError.NOTHING
-    assert bank.code(BOB, lending.ask_plan(BOB, loan, rows=24)) == LendingError.NO_LOAN
+    assert bank.code(BOB, lending.ask_plan(BOB, loan, rows=24)) == PrivacyError.NOT_CONCERNED
+    assert bank.code(OFFICER, lending.ask_plan(OFFICER, loan, rows=24)) == LendingError.NO_LOAN
     assert bank.code(ALICE, lending.ask_plan(ALICE, loan, rows=61)) == LendingError.TERMS
     bank.do(ALICE, lending.ask_plan(ALICE, loan, rows=24))
     assert bank.code(ALICE, lending.reschedule(loan)) == LendingError.COMMITTEE
@@ -73,7 +74,6 @@ def test_the_class_is_held_for_so_many_days_and_not_one_more() -> None:
 
 def test_the_committee_grants_a_named_number_of_instalments() -> None:
     bank = Lender()
-    bank.take(*LATER_RULES)
     loan = bank.borrow(ALICE)
     bank.do(ALICE, lending.ask_plan(ALICE, loan, rows=24))
     assert bank.code(ALICE, lending.grant_plan(loan, 24)) == LendingError.COMMITTEE

@@ -57,7 +57,7 @@ def test_a_reversal_is_the_history_without_the_payment(
             other.run()
         assume(bank.loan(loan).status == other.loan(loan).status == LoanStatus.ACTIVE)
         for world in (bank, other):
-            world.pay(ALICE, loan, paid)
+            world.pay_early(ALICE, loan, paid)
     before = bank.free(BOB)
     bank.do(OFFICER, lending.reverse(loan, event=at + 1))
     other.run()

@@ -18,6 +18,7 @@ from protocol.finance.schedule import LEVEL_METHODS, Method
 from protocol.vm.view import MemoryState, View
 from tests.protocol.contracts.lending_world import PRODUCT
 from tests.protocol.drawn_products import ADDONS_PPM, draw_loan, draw_product, draw_start
+from tests.protocol.ledger_world import CURRENT
 
 LOANS = 100_000
 PARTS = 8
@@ -102,7 +103,7 @@ def check_loans(seed: int, count: int, version: int) -> Counter[str]:
     return done
 
 
-@pytest.mark.parametrize("version", [1, 2])
+@pytest.mark.parametrize("version", [1, CURRENT["lending"]])
 def test_loans_of_every_product_repay_what_was_lent_and_cost_what_is_said(version: int) -> None:
     check_loans(LOANS, LOANS_CI, version)
 
@@ -110,4 +111,4 @@ def test_loans_of_every_product_repay_what_was_lent_and_cost_what_is_said(versio
 @pytest.mark.nightly
 @pytest.mark.parametrize("seed", range(PARTS))
 def test_a_hundred_thousand_loans_of_every_product(seed: int) -> None:
-    check_loans(seed, LOANS // PARTS, 1 + seed % 2)
+    check_loans(seed, LOANS // PARTS, CURRENT["lending"] if seed % 2 else 1)

@@ -88,15 +88,17 @@ def test_a_fund_that_bore_a_loss_gets_back_what_comes_first() -> None:
     bank.gov(product(enforce_days=0, charge_off_days=120, fund=1))
     bank.do(BOB, treasury.contribute(BOB, fund=1, amount=50_000))
     loan = bank.borrow(ALICE, number=2)
+    bank.lose_everything(ALICE)
     bank.wait_late(loan, 120)
     owed = bank.lost(loan)
     assert (
         bank.read(query_claim.question(loan)) == l.Claim(owed, recovered=0, borne=50_000) and owed > 120_000
     )
+    bank.ok(bank.cash_in(ALICE, 900_000))
     held = []
     for amount in (30_000, 19_999, 2, 40_000):
         surplus = find_books(list_balances(View(bank.state), COOP), 3050)
-        bank.do(BOB, lending.recover(BOB, loan, amount))
+        bank.do(ALICE, lending.recover(ALICE, loan, amount))
         balances = list_balances(View(bank.state), COOP)
         held.append(find_books(balances, 3030))
         before = held[-2] if len(held) > 1 else 0
@@ -104,6 +106,6 @@ def test_a_fund_that_bore_a_loss_gets_back_what_comes_first() -> None:
         check_books(bank)
     assert held == [30_000, 49_999, 50_000, 50_000]
     assert bank.balance(Chart.RECOVERIES, 2) == -(30_000 + 19_999 + 2 + 40_000), "all of it is income"
-    bank.do(BOB, lending.recover(BOB, loan, amount=500_000))
+    bank.do(ALICE, lending.recover(ALICE, loan, amount=500_000))
     assert bank.loan(loan).status == LoanStatus.RECOVERED
     check_lending(bank, 2)

@@ -5,7 +5,6 @@ import pytest
 from protocol.codec import Value, encode
 from protocol.contracts import auth
 from protocol.contracts.members import records as m
-from protocol.contracts.members.contract import VERSION_3
 from protocol.contracts.members.errors import MembersError
 from protocol.contracts.members.queries import query_role
 from protocol.contracts.members.records import DefinedRole, RoleTerms
@@ -271,11 +270,11 @@ def test_delay_of_an_office_at_the_limit_and_one_beyond(coop: Coop) -> None:
 
 @pytest.mark.parametrize(("term", "later"), [(2 * TERM, 2 * TERM), (DAY, TERM), (0, 0)])
 def test_from_version_3_a_vote_extends_a_term_without_a_free_seat_and_the_admin_does_not(term, later):
-    coop = Coop()
+    coop = Coop(versions={"members": 2})
     coop.gov(define("clerk", holders=1), grant(ALICE, "clerk", TERM))
     (before,) = coop.ask("members", "offices", ALICE.address, None)
     assert coop.gov_outcome(grant(ALICE, "clerk", term)).code == MembersError.ROLE_HELD
-    coop.take(VERSION_3)
+    coop.upgrade("members")
     assert coop.code(BOARD1, grant(ALICE, "clerk", term)) == MembersError.ROLE_HELD
     end = {0: 0, TERM: before.term_end}.get(later, coop.time + later)
     coop.gov(grant(ALICE, "clerk", term))

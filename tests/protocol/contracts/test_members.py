@@ -132,7 +132,7 @@ def test_one_application_for_each_account(coop: Coop) -> None:
     assert coop.code(ALICE, apply_call(ALICE)) == MembersError.HAS_APPLIED
     coop.do(ALICE, members.exit(ALICE))
     assert coop.code(ALICE, apply_call(ALICE)) == MembersError.HAS_APPLIED
-    coop.do(BOB, members.leave(number))
+    coop.do(REGISTRAR, members.leave(number))
     assert coop.do(ALICE, apply_call(ALICE)) == (number + 1,)
 
 
@@ -301,7 +301,7 @@ def test_obligations_keep_a_member(coop: Coop) -> None:
     standing.unbind(view, 1, 31)
     standing.unbind(view, 1, 31)
     coop.state.apply(view.collect_writes())
-    coop.do(BOB, members.leave(member=1))
+    coop.do(REGISTRAR, members.leave(member=1))
     assert coop.member(1).status == MemberStatus.EXITED
 
 
@@ -309,7 +309,7 @@ def test_a_death_and_the_estate(coop: Coop) -> None:
     coop.join(ALICE)
     coop.do(REGISTRAR, members.report_death(member=1, document=HASH))
     assert coop.code(ALICE, assets.transfer(ALICE, BOB, COOP, amount=1, memo=None)) == Code.FROZEN
-    assert coop.code(BOB, members.leave(member=1)) == MembersError.TOO_EARLY
+    assert coop.code(REGISTRAR, members.leave(member=1)) == MembersError.TOO_EARLY
     coop.run(seconds=m.ESTATE_SECONDS - 4)
     estate = members.open_estate(member=1, executor=CAROL, document=HASH)
     assert coop.code(BOARD1, estate) == MembersError.TOO_EARLY
@@ -326,7 +326,7 @@ def test_a_death_and_the_estate(coop: Coop) -> None:
         coop.gov_outcome(members.open_estate(member=1, executor=CAROL, document=HASH)).code
         == MembersError.STANDING
     )
-    coop.do(BOB, members.leave(member=1))
+    coop.do(REGISTRAR, members.leave(member=1))
     assert coop.member(1).status == MemberStatus.EXITED
     check_books(coop)
 

@@ -49,7 +49,6 @@ from tests.protocol.ledger_world import (
     BOB,
     CAROL,
     COOP,
-    LATER_RULES,
     STRANGER,
     TILL,
     TILL2,
@@ -313,22 +312,21 @@ def test_a_book_has_one_currency(world: Newcomer) -> None:
 
 def test_a_chain_needs_all_second_versions_first() -> None:
     for left_out in ("members", "assets", "treasury", "shares", "savings", "lending", "security"):
-        world = Coop()
-        world.take(*[later for later in LATER_RULES if later.name != left_out])
+        world = Coop(versions={left_out: 1})
         assert world.gov_outcome(BOOK.begin(world.time // DAY, world.time + DAY)).code == Code.NOT_YET
 
 
 @pytest.mark.parametrize(
     "wrong", [{2020: -299_999, 3050: -26_416}, {1410: 1, 3050: -26_416}, {1610: 0, 1410: 25}]
 )
-def test_one_unit_in_another_class_is_found(world: Newcomer, wrong: dict[int, int]) -> None:
+def test_one_unit_in_another_class_is_found(wrong: dict[int, int]) -> None:
+    world = make_world(versions={"opening": 1})  # Version 1 compares the totals only at the end.
     unbalanced = OldBook(*PARTS, totals=TOTALS | {2020: -299_999})
-    assert world.code(COUNCIL, unbalanced.begin(CUT_OVER, world.time + DAY)) == OpeningError.TOTALS
-    world.take(opening.CONTRACT)  # Version 1 compares the totals only at the end.
+    assert make_world().code(COUNCIL, unbalanced.begin(CUT_OVER, world.time + DAY)) == OpeningError.TOTALS
     book = OldBook(*PARTS, totals=TOTALS | wrong)
     book.offices = ()
     world.begin(book)
-    world.take(opening.VERSION_2)  # A book keeps the rules under which it was begun.
+    world.upgrade("opening")  # A book keeps the rules under which it was begun.
     world.put(BOOK, 0, 1, 2, 3)
     receipt = world.failed(world.tx(opening.finish.instruction(1), actors=(SENDER,)))
     assert (receipt.code, receipt.reason.actual) == (OpeningError.TOTALS, min(wrong))

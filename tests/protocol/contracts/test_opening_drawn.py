@@ -72,7 +72,8 @@ def draw(random: Random, name: str, kind: Kind) -> Value:
 
 def run_drawn(random: Random) -> tuple[tuple[int, int], int]:
     """Run one drawn row, and the jobs of the year after it; returns its method and its code."""
-    world = Newcomer(None, TODAY, **draw_product(random), enforce_days=30)
+    # Later versions would refuse every drawn amount, since no total shows it.
+    world = Newcomer(None, TODAY, {"opening": 1}, **draw_product(random), enforce_days=30)
     world.gov(
         savings_world.product(kind=ProductKind.FOR_A_TERM, term_days=90),
         treasury.create_fund("Fund", "", COOP, restricted=False),
@@ -80,7 +81,6 @@ def run_drawn(random: Random) -> tuple[tuple[int, int], int]:
     key, method = random.choice([*METHODS, *[one for one in METHODS if one[0] == lending.take_over.key] * 8])
     call = (*key, 0, tuple(literal(draw(random, field.name, field.kind)) for field in method.arguments))
     book = OldBook((member(1, ALICE), member(2, BOB), deposit(2, 2, 10**6), call), totals={})
-    world.take(opening.CONTRACT)  # Version 2 would refuse every drawn amount, since no total shows it.
     book.offices = ()
     world.begin(book, days_back=random.choice((0, 31)))
     (receipt,) = world.run(world.tx(book.put(0), actors=(SENDER,), gas=2_000_000)).receipts

@@ -5,7 +5,6 @@ from typing import Any
 
 import pytest
 
-from protocol.contracts.lending.contract import VERSION_2
 from protocol.contracts.lending.errors import LendingError
 from protocol.contracts.lending.posting import load_book
 from protocol.contracts.lending.records import LoanStatus
@@ -30,7 +29,7 @@ from tests.protocol.contracts.opening_world import (
     member,
 )
 from tests.protocol.drawn_products import draw_product
-from tests.protocol.ledger_world import ALICE, BOB, CAROL, LATER_RULES
+from tests.protocol.ledger_world import ALICE, BOB, CAROL, CURRENT
 
 CUT_OVER = days_from_date(2026, 11, 30)
 PEOPLE = (member(1, ALICE), member(2, BOB), member(3, CAROL))
@@ -39,10 +38,11 @@ ROWS = [(days_from_date(2026 + n // 12, n % 12 + 1, 13), 10_000, 1_500 - 100 * n
 
 
 def load_loan(
-    *more: Any, totals: dict[int, int] | None = None, product: Any = (), rules: Any = (), **changes: Any
+    *more: Any, totals: dict[int, int] | None = None, product: Any = (), versions=CURRENT, **changes: Any
 ) -> Newcomer:
-    world = Newcomer({"rates": (0,)}, CUT_OVER, **{"method": int(Method.EQUAL_PRINCIPAL), **dict(product)})
-    world.take(*rules)
+    world = Newcomer(
+        {"rates": (0,)}, CUT_OVER, versions, **{"method": int(Method.EQUAL_PRINCIPAL), **dict(product)}
+    )
     old = loan(1, 1, ROWS, **{"start": days_from_date(2026, 3, 13), "receivable": 1_100} | changes)
     world.load(balance_with_cash(*PEOPLE, *more, old, totals={1110: 60_000, 1120: 1_100} | (totals or {})))
     world.ok(world.cash_in(ALICE, 900_000))
@@ -90,7 +90,7 @@ def test_interest_that_the_old_books_held_beyond_the_next_instalment_is_not_owed
 
 
 def test_version_2_charges_interest_beyond_the_next_instalment_until_that_is_due() -> None:
-    world = load_loan(receivable=2_100, totals={1120: 2_100}, rules=[VERSION_2])
+    world = load_loan(receivable=2_100, totals={1120: 2_100}, versions={"lending": 2})
     assert show(world)[2] == 62_100
     world.go_to(ROWS[2][0])
     assert show(world)[2] == 61_500
@@ -238,7 +238,6 @@ def live_twice(random: Random) -> bool:
     terms = draw_product(random, rows_max=12, by_score=False, instalment_unit=1, spreads_fee=False)
     terms["early_rule"] = terms["early_rule"] if terms["method"] == Method.FLAT else int(rule)
     born = Lender(**terms)
-    born.take(*LATER_RULES)
     go_to(born, born.day + random.randrange(60))
     due_days = [row.due_day for row in born.rows_of(born.borrow(ALICE))]
     paid = random.randrange(10)

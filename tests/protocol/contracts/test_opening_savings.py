@@ -12,7 +12,7 @@ from tests.protocol.calls import savings
 from tests.protocol.contracts.coop_world import check_books
 from tests.protocol.contracts.opening_world import Newcomer, balance_with_cash, deposit, go_to, member
 from tests.protocol.contracts.savings_world import Bank
-from tests.protocol.ledger_world import ALICE, BOB, LATER_RULES
+from tests.protocol.ledger_world import ALICE, BOB
 
 CUT_OVER = days_from_date(2026, 6, 20)
 TERM = {"kind": ProductKind.FOR_A_TERM, "term_days": 90}
@@ -31,7 +31,6 @@ def test_an_account_earns_like_one_opened_on_the_cut_over_day(terms: dict[str, A
     """The chain is founded on the day of loading, which may be after a day on which interest is credited."""
     terms = {"posting_months": 1, **terms}
     born = Bank(**terms)
-    born.take(*LATER_RULES)
     go_to(born, CUT_OVER)
     born.open(ALICE, 800_000)
     taken = Newcomer(terms, CUT_OVER + days_back)

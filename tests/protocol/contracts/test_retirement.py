@@ -4,8 +4,7 @@ from collections.abc import Callable
 
 import pytest
 
-from protocol import transition
-from protocol.builtins import BUILTINS, REGISTRY
+from protocol.builtins import WITHOUT_CONTROLS
 from protocol.chain.receipt import Receipt
 from protocol.codec import Value
 from protocol.contracts import retirement
@@ -19,7 +18,7 @@ from protocol.params import PLUGIN_ID_MIN, UPGRADE_DELAY_BLOCKS, UPGRADE_RETRY_S
 from protocol.transition import find_package, list_missing_versions
 from protocol.types import ContractId, Height
 from protocol.vm.context import Context, Environment, QueryContext
-from protocol.vm.contract import RETIRED, Contract, Method, Query, Registry, Signed
+from protocol.vm.contract import RETIRED, Contract, Method, Query, Signed
 from protocol.vm.kinds import U63
 from protocol.vm.records import Record
 from protocol.vm.tables import Table
@@ -27,7 +26,17 @@ from protocol.vm.values import Uint63
 from protocol.vm.view import View
 from tests.protocol import calls
 from tests.protocol.calls import Calls, auth
-from tests.protocol.ledger_world import ALICE, COOP, NONE, Person, World, founding, person, program
+from tests.protocol.ledger_world import (
+    ALICE,
+    COOP,
+    NONE,
+    Person,
+    World,
+    founding,
+    install_contracts,
+    person,
+    program,
+)
 
 JAR = ContractId(PLUGIN_ID_MIN)
 NORTH = person("node")
@@ -64,9 +73,7 @@ jar = Calls(_jar(1))
 @pytest.fixture
 def install(monkeypatch: pytest.MonkeyPatch) -> Callable[..., None]:
     def set_installed(*plugins: Contract) -> None:
-        known = Registry(BUILTINS, REGISTRY.has_role, REGISTRY.grants, find_holding=retirement.find_holding)
-        known.install(plugins)
-        monkeypatch.setattr(transition, "REGISTRY", known)
+        install_contracts(monkeypatch).install(plugins)
 
     return set_installed
 
@@ -129,7 +136,7 @@ def test_added_used_taken_out_and_read(world: World, install: Callable[..., None
     assert _decide(world, RETIRED).is_ok
     assert _one(world, jar.count()).results == (2,), "it works until it is out"
     _wait(world)
-    assert world.ask("registry", "versions") == ((JAR, RETIRED),)
+    assert world.ask("registry", "versions") == (*WITHOUT_CONTROLS, (JAR, RETIRED))
     with pytest.raises(Rejected) as refused:
         _one(world, jar.count())
     assert refused.value.code == Code.UNKNOWN_METHOD
@@ -168,10 +175,10 @@ def test_money_that_came_after_the_decision_puts_it_off(world: World) -> None:
     assert _decide(world, RETIRED).is_ok
     _move(world, 7)
     _wait(world)
-    assert world.ask("registry", "versions") == ((JAR, 1),)
+    assert world.ask("registry", "versions") == (*WITHOUT_CONTROLS, (JAR, 1))
     _move(world, -7)
     world.run(seconds=UPGRADE_RETRY_SECONDS)
-    assert world.ask("registry", "versions") == ((JAR, RETIRED),)
+    assert world.ask("registry", "versions") == (*WITHOUT_CONTROLS, (JAR, RETIRED))
 
 
 def test_more_accounts_than_are_looked_at(world: World, monkeypatch: pytest.MonkeyPatch) -> None:

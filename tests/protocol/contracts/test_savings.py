@@ -29,7 +29,7 @@ from protocol.types import Seconds
 from protocol.vm.records import from_value, replace
 from protocol.vm.view import View
 from tests.protocol.calls import members, savings
-from tests.protocol.contracts.coop_world import BOARD1, DAY, HASH, check_books
+from tests.protocol.contracts.coop_world import BOARD1, DAY, HASH, REGISTRAR, check_books
 from tests.protocol.contracts.savings_world import YEAR, Bank, product
 from tests.protocol.ledger_world import ALICE, BOB, CAROL, COOP, Person, person
 
@@ -54,9 +54,9 @@ def test_who_saves_cannot_leave_before_the_account_is_closed() -> None:
     bank = Bank()
     account = bank.open(ALICE, 300)
     bank.do(ALICE, members.exit(ALICE))
-    assert bank.code(BOB, members.leave(bank.numbers[ALICE])) == MembersError.OBLIGED
+    assert bank.code(REGISTRAR, members.leave(bank.numbers[ALICE])) == MembersError.OBLIGED
     bank.do(ALICE, savings.close(ALICE, account))
-    bank.do(BOB, members.leave(bank.numbers[ALICE]))
+    bank.do(REGISTRAR, members.leave(bank.numbers[ALICE]))
 
 
 def test_the_minimum_stays_unless_all_is_taken() -> None:

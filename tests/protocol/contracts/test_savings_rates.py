@@ -1,4 +1,4 @@
-"""savings, version 2: a term binds both sides, and the books know it every day."""
+"""savings, since version 2: a term binds both sides, and the books know it every day."""
 
 from fractions import Fraction
 from random import Random
@@ -8,7 +8,6 @@ import pytest
 from protocol.contracts.ledger.accounts import account_key
 from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.savings import records as s
-from protocol.contracts.savings.contract import VERSION_2
 from protocol.contracts.savings.methods import lock, seize
 from protocol.contracts.savings.records import ProductKind
 from protocol.vm.program import literal
@@ -16,7 +15,7 @@ from protocol.vm.view import View
 from tests.protocol.calls import savings
 from tests.protocol.contracts.coop_world import check_books
 from tests.protocol.contracts.savings_world import YEAR, Bank
-from tests.protocol.ledger_world import ALICE, BOB, COOP
+from tests.protocol.ledger_world import ALICE, BOB, COOP, CURRENT
 
 
 def set_rates(bank: Bank, *rates: int) -> None:
@@ -35,13 +34,12 @@ def set_rates(bank: Bank, *rates: int) -> None:
     ],
 )
 def test_a_deposit_keeps_its_rate_for_its_term(taken: str, rate: int, days: int, back: int) -> None:
-    bank = Bank(kind=ProductKind.FOR_A_TERM, term_days=YEAR, break_bp=5_000)
-    if taken == "before":
-        bank.take(VERSION_2)
+    versions = CURRENT if taken == "before" else {"savings": 1}
+    bank = Bank(versions=versions, kind=ProductKind.FOR_A_TERM, term_days=YEAR, break_bp=5_000)
     account = bank.open(ALICE, 100_000)
     bank.days(1)
     if taken == "while it runs":
-        bank.take(VERSION_2)
+        bank.upgrade("savings")
     set_rates(bank, rate)
     bank.days(days - 1, days - 1)
     assert bank.do(ALICE, savings.end_term(ALICE, account)) == (back,)
@@ -51,7 +49,6 @@ def test_a_deposit_keeps_its_rate_for_its_term(taken: str, rate: int, days: int,
 
 def test_money_on_demand_follows_the_rate() -> None:
     bank = Bank()
-    bank.take(VERSION_2)
     account = bank.open(ALICE, 100_000)
     set_rates(bank, 20_000)
     bank.days(73, 73)
@@ -63,7 +60,6 @@ def test_accounts_and_books_agree_with_a_plain_model(seed: int) -> None:
     """Deposits are opened, seized and ended while rates change, also within one day."""
     chance, rates, term, floor, today = Random(seed), (100_000, 150_000), 12, 5_000, 0
     bank = Bank(rates, kind=ProductKind.FOR_A_TERM, term_days=term, floors=(0, floor))
-    bank.take(VERSION_2)
     promised: dict[int, tuple[tuple[int, int], int]] = {}
     earned: dict[int, Fraction] = {}
     for _ in range(70):

@@ -8,7 +8,6 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from protocol import crypto, transition
-from protocol.builtins import BUILTINS, REGISTRY
 from protocol.chain.receipt import Receipt, decode_receipt
 from protocol.codec import Value, encode
 from protocol.contracts import auth, sched
@@ -32,7 +31,7 @@ from protocol.transition import Execution, build_block, execute_block, next_due_
 from protocol.types import ContractId
 from protocol.vm import gas
 from protocol.vm.context import Context
-from protocol.vm.contract import Contract, Method, Registry, Signed, System
+from protocol.vm.contract import Contract, Method, Signed, System
 from protocol.vm.kinds import U8, U32, Field
 from protocol.vm.program import literal
 from tests.protocol import calls
@@ -47,6 +46,8 @@ from tests.protocol.ledger_world import (
     Person,
     World,
     founding,
+    install_contracts,
+    make_incompatible,
     program,
 )
 
@@ -348,8 +349,9 @@ def test_gas_of_a_run_is_bounded_by_its_own_limit() -> None:
 def test_a_pin_that_holds_no_more(monkeypatch: pytest.MonkeyPatch) -> None:
     world = saver_world()
     world.ok(world.tx(create(ALICE, transfer(ALICE), due=START + 50)))
-    newer = tuple(replace(c, version=2) if c.id == assets.id else c for c in BUILTINS)
-    monkeypatch.setattr(transition, "REGISTRY", Registry(newer, REGISTRY.has_role, REGISTRY.grants))
+    newer = make_incompatible("assets")
+    install_contracts(monkeypatch, newer=(newer,))
+    world.take(newer)
     assert only(at(world, START + 50)).code == Code.VERSION_PIN
 
 
@@ -510,8 +512,7 @@ robot = Calls(ROBOT_CONTRACT)
 
 @pytest.fixture
 def robots(monkeypatch: pytest.MonkeyPatch) -> World:
-    registry = Registry((*BUILTINS, ROBOT_CONTRACT), REGISTRY.has_role, REGISTRY.grants)
-    monkeypatch.setattr(transition, "REGISTRY", registry)
+    install_contracts(monkeypatch, ROBOT_CONTRACT)
     return saver_world()
 
 
@@ -533,10 +534,10 @@ def test_a_contracts_recurring_job_follows_its_upgrade_and_a_members_stays_pinne
     world.ok(world.tx(robot.daily()))
     world.ok(world.tx(create(ALICE, transfer(ALICE), due=START + DAY, unit=Unit.DAYS)))
     assert [run.code for run in at(world, START + DAY).job_receipts] == [Code.OK, Code.OK]
-    newer = [replace(one, version=2) if one.id == assets.id else one for one in BUILTINS]
+    newer = make_incompatible("assets")
     second = replace(ROBOT_CONTRACT, version=2)
-    registry = Registry((*newer, second), REGISTRY.has_role, REGISTRY.grants)
-    monkeypatch.setattr(transition, "REGISTRY", registry)
+    install_contracts(monkeypatch, ROBOT_CONTRACT, newer=(newer, second))
+    world.take(newer, second)
     of_robot, of_alice = at(world, START + 2 * DAY).job_receipts
     assert of_robot.code == Code.OK and told(of_robot) == Ran(1, second.address, next_due=START + 3 * DAY)
     assert of_alice.code == Code.VERSION_PIN

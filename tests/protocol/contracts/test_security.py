@@ -34,6 +34,7 @@ from tests.protocol.ledger_world import (
     BOB,
     CAROL,
     COOP,
+    CURRENT,
     NONE,
     TILL,
     Person,
@@ -63,7 +64,7 @@ def set_limits(**changes: int) -> Value:
 class Vault(Coop):
     """Alice asks for a loan; Bob, Carol, Dan and Eve save 1,000 each; two valuers value; gold can be had."""
 
-    def __init__(self) -> None:
+    def __init__(self, versions: dict[str, int] = CURRENT) -> None:
         opened = program(*[auth.open(p, actor=NONE) for p in (DAN, EVE, VALUER1, VALUER2)])
         roles = program(*[auth.grant_role(p, r.VALUER) for p in (VALUER1, VALUER2)])
         till = program(
@@ -71,7 +72,7 @@ class Vault(Coop):
                 TILL, GOLD, float_limit=1 << 50, daily_limit=1 << 50, four_eyes_limit=1_000_000
             )
         )
-        super().__init__(opened, roles, create_asset("GOLD"), till)
+        super().__init__(opened, roles, create_asset("GOLD"), till, versions=versions)
         people = (ALICE, BOB, CAROL, DAN, EVE)
         self.numbers = {who: self.join(who, 10_000) for who in people}
         self.gov(product((0,)), security.set_kind(GOLD, haircut_bp=2_000, margin_bp=9_000))
@@ -139,7 +140,7 @@ def test_an_offer_is_locked_bound_shrunk_and_released() -> None:
         vault.ask("security", "guarantees", LOAN) == vault.ask("security", "given", vault.numbers[BOB]) == ()
     )
     vault.do(BOB, members.exit(BOB), savings.close(BOB, vault.savings[BOB]))
-    vault.do(CAROL, members.leave(vault.numbers[BOB]))
+    vault.do(BOB, members.leave(vault.numbers[BOB]))
     check_books(vault)
 
 

@@ -236,7 +236,7 @@ def test_instalments_become_shares_when_they_are_whole(coop: Coop) -> None:
 
 def test_what_was_paid_in_keeps_a_member(coop: Coop) -> None:
     coop.do(ALICE, shares.pay_instalment(ALICE, class_=1, amount=1), members.exit(ALICE))
-    assert coop.code(BOB, members.leave(member=1)) == MembersError.OBLIGED
+    assert coop.code(REGISTRAR, members.leave(member=1)) == MembersError.OBLIGED
     coop.do(ALICE, shares.return_instalment(ALICE, class_=1), members.leave(member=1))
     assert coop.member(1).status == MemberStatus.EXITED
 
@@ -308,7 +308,7 @@ def test_minimum_as_long_as_one_is_a_member(coop: Coop) -> None:
     coop.do(ALICE, shares.request(ALICE, class_=1, shares=3))
     assert coop.code(ALICE, shares.request(ALICE, class_=1, shares=1)) == SharesError.BELOW_MINIMUM
     coop.do(ALICE, members.exit(ALICE), shares.request(ALICE, class_=1, shares=2))
-    coop.do(BOB, redeem(), members.leave(member=1))
+    coop.do(REGISTRAR, redeem(), members.leave(member=1))
     assert coop.member(1).status == MemberStatus.EXITED and coop.free(ALICE) == 1_000
 
 
@@ -370,8 +370,8 @@ def test_par_less_losses_reserves_first(coop: Coop) -> None:
     lose(coop, 332)  # 667 for 20 shares: 33.35 a share
     assert coop.ask("shares", "price", 1) == 33
     coop.do(CAROL, redeem())
-    assert coop.free(BOB) == 500 + 99
-    assert total(coop, Chart.SURPLUS) == 3 * (PAR - 33)
+    assert coop.free(BOB) == 500 + 100  # 3 * 33.35, rounded once
+    assert total(coop, Chart.SURPLUS) == 3 * PAR - 100
     assert total(coop, Chart.SHARE_CAPITAL) == 17 * PAR
     assert coop.ask("shares", "price", 1) == 33  # who stays is not worse off
     check_books(coop)
@@ -508,7 +508,7 @@ def test_the_exit_plan_names_what_keeps_a_member_in_the_order_of_settling(
         assert coop.ask("shares", "exit_plan", 1, None) == plan[:limit]
     assert coop.ask("shares", "exit_plan", 1, (4, 1)) == plan[4:]
     coop.do(ALICE, members.exit(ALICE))
-    assert coop.code(BOB, members.leave(member=1)) == MembersError.OBLIGED
+    assert coop.code(REGISTRAR, members.leave(member=1)) == MembersError.OBLIGED
     view = View(coop.state)
     unbind(view, 1, 31)
     coop.state.apply(view.collect_writes())
@@ -521,4 +521,4 @@ def test_the_exit_plan_names_what_keeps_a_member_in_the_order_of_settling(
     coop.gov(calls.ledger.unfreeze(free, ledger.FROZEN_IN))
     coop.do(ALICE, shares.claim(ALICE, COOP))
     assert coop.ask("shares", "exit_plan", 1, None) == ()
-    assert coop.do(BOB, members.leave(member=1)) == (MemberStatus.EXITED,)
+    assert coop.do(REGISTRAR, members.leave(member=1)) == (MemberStatus.EXITED,)

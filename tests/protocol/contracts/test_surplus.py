@@ -4,7 +4,6 @@ from typing import Any
 
 import pytest
 
-from protocol.builtins import LATER_VERSIONS
 from protocol.codec import Value, encode
 from protocol.contracts.auth import Fee, query_fee
 from protocol.contracts.ledger.accounts import FROZEN_IN
@@ -196,7 +195,7 @@ def test_a_plan_is_the_boards_for_the_newest_closed_year_and_its_currency(world:
 
 
 def test_a_chain_needs_the_treasury_that_closes_by_months() -> None:
-    world = Sharing(0, tuple(one for one in LATER_VERSIONS if one.name == "surplus"))
+    world = Sharing(0, {"treasury": 1})
     world.go_to(2027)
     world.do(BOARD1, treasury.close_year(COOP, 2026))
     assert world.code(BOARD1, make_plan()) == Code.NOT_YET

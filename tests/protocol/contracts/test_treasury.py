@@ -80,6 +80,11 @@ def test_a_gift_fills_a_fund(coop: Coop) -> None:
 
 
 def test_surplus_at_the_limit_and_one_beyond(coop: Coop) -> None:
+    assert (
+        coop.code(BOARD1, treasury.appropriate(fund=1, amount=1, deficit=False)) == TreasuryError.NO_SURPLUS
+    )
+    coop.run(seconds=366 * DAY)
+    coop.do(BOARD1, treasury.close_year(COOP, YEAR))
     receipt = coop.failed(
         coop.tx(treasury.appropriate(fund=1, amount=21, deficit=False), actors=(BOARD1,))
     )  # two entry fees of 10
@@ -433,7 +438,8 @@ def test_a_class_on_the_other_side_is_closed_too(coop: Coop) -> None:
     )
     coop.run(seconds=366 * DAY)
     assert coop.do(BOARD1, treasury.close_year(COOP, YEAR)) == (20 - 7 + 3,)
-    assert [total(coop, account_class) for account_class in (4020, 4030, 5040)] == [0, 0, 0]
+    assert pick(coop.ask("treasury", "report", COOP), "income", "cost", "is_balanced") == (0, 0, True)
+    assert total(coop, Chart.SURPLUS) == 20 - 7 + 3
     check_books(coop)
 
 

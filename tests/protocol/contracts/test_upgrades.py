@@ -4,8 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from protocol import transition
-from protocol.builtins import BUILTINS, REGISTRY
+from protocol.builtins import WITHOUT_CONTROLS
 from protocol.chain.receipt import Receipt
 from protocol.chain.transaction import SignedTransaction
 from protocol.codec import Value
@@ -22,14 +21,24 @@ from protocol.params import (
 from protocol.transition import list_missing_versions
 from protocol.types import ContractId
 from protocol.vm.context import Context, QueryContext
-from protocol.vm.contract import Contract, Method, Query, Registry, Signed
+from protocol.vm.contract import Contract, Method, Query, Signed
 from protocol.vm.kinds import U63
 from protocol.vm.records import Record
 from protocol.vm.tables import Table
 from protocol.vm.values import Uint63
 from tests.protocol import calls
 from tests.protocol.calls import Calls, auth
-from tests.protocol.ledger_world import ALICE, BOB, NONE, Person, World, founding, person, program
+from tests.protocol.ledger_world import (
+    ALICE,
+    BOB,
+    NONE,
+    Person,
+    World,
+    founding,
+    install_contracts,
+    person,
+    program,
+)
 
 COUNTER = ContractId(1_000)
 NORTH = person("node")
@@ -75,9 +84,7 @@ def world(monkeypatch: pytest.MonkeyPatch) -> World:
 
 
 def _install(monkeypatch: pytest.MonkeyPatch, newer: tuple[Contract, ...]) -> None:
-    contracts = (*BUILTINS, FIRST)
-    installed = Registry(contracts, REGISTRY.has_role, REGISTRY.grants, REGISTRY.paused_until, newer)
-    monkeypatch.setattr(transition, "REGISTRY", installed)
+    install_contracts(monkeypatch, FIRST, newer=newer)
 
 
 def _one(world: World, call: Value, who: Person = ALICE) -> Receipt:
@@ -107,9 +114,12 @@ def test_a_block_runs_the_version_of_its_height(world: World) -> None:
     decided = _upgrade(world, first=world.height + 6)
     assert decided.results == (decided.height + 5,) and _installed(world).is_ok
     while world.height + 1 < decided.height + 5:
-        assert world.ask("registry", "versions") == ()
+        assert world.ask("registry", "versions") == WITHOUT_CONTROLS
         assert _one(world, COUNT).is_ok
-    assert world.ask("registry", "versions") == ((COUNTER, 2),) and world.ask("registry", "upgrades") == ()
+    assert (
+        world.ask("registry", "versions") == (*WITHOUT_CONTROLS, (COUNTER, 2))
+        and world.ask("registry", "upgrades") == ()
+    )
     before = world.ask("counter", "show")
     assert isinstance(before, int) and _one(world, RECOUNT).results == (before + 10,)
 
@@ -141,7 +151,8 @@ def test_replay_from_genesis_gives_the_same(world: World) -> None:
     for _ in range(4):
         run(world.tx(COUNT))
     again = World(world.genesis.programs)
-    transition.REGISTRY.typed.clear()  # type: ignore[attr-defined]
+    for one in (world, again):
+        one.running.typed.clear()
     for transactions, first in zip(blocks, found, strict=True):
         second = again.run(*transactions)
         assert (second.writes, second.receipts_root) == (first.writes, first.receipts_root)
@@ -175,7 +186,7 @@ def test_too_few_validators_put_it_off_five_days_and_then_it_lapses(world: World
         world.run(seconds=UPGRADE_RETRY_SECONDS - 1)
         assert world.ask("registry", "upgrades") == (row,)
         world.run(seconds=1)
-    assert world.ask("registry", "upgrades") == () == world.ask("registry", "versions")
+    assert world.ask("registry", "upgrades") == () and world.ask("registry", "versions") == WITHOUT_CONTROLS
     assert _upgrade(world).is_ok and _installed(world).is_ok
 
 
@@ -185,7 +196,7 @@ def test_who_is_ready_on_the_second_day_is_enough(world: World) -> None:
         world.run()
     assert _installed(world).is_ok
     world.run(seconds=UPGRADE_RETRY_SECONDS)
-    assert world.ask("registry", "versions") == ((COUNTER, 2),)
+    assert world.ask("registry", "versions") == (*WITHOUT_CONTROLS, (COUNTER, 2))
 
 
 @pytest.mark.parametrize(
@@ -218,7 +229,7 @@ def test_what_is_refused(world: World) -> None:
 
 
 def test_so_many_contracts_at_the_limit_and_one_above(world: World) -> None:
-    for number in range(UPGRADES_MAX):
+    for number in range(UPGRADES_MAX - len(WITHOUT_CONTROLS)):  # the pins of the genesis count too
         assert _upgrade(world, first=world.height + 100, contract=2_000 + number).is_ok
     assert _upgrade(world, first=world.height + 100, contract=1_999).code == Code.LIMIT
 

@@ -4,7 +4,6 @@ import pytest
 
 from protocol.contracts.ledger.accounts import FROZEN_IN
 from protocol.contracts.ledger.chart import Chart
-from protocol.contracts.voting.contract import VERSION_2, VERSION_3
 from protocol.contracts.voting.deposits import DepositError
 from protocol.contracts.voting.proposals import RETRY_SECONDS
 from protocol.contracts.voting.records import TRIES_MAX, ProposalState
@@ -14,14 +13,13 @@ from tests.bench.gas_cases import by, keep_gas_case
 from tests.protocol.calls import as_vote, assets, ledger, registry, voting
 from tests.protocol.contracts.coop_world import DAY, check_books
 from tests.protocol.contracts.voting_world import YES, Hall, stored
-from tests.protocol.ledger_world import ALICE, BOB, CAROL, COOP
+from tests.protocol.ledger_world import ALICE, BOB, CAROL, COOP, CURRENT
 
 ALICES_BALANCE = literal((ALICE.address, Chart.FREE_BALANCE, COOP, 0))
 
 
-def end_vote_of_frozen_proposer(version) -> tuple[Hall, int]:
-    hall = Hall(deposit=100)
-    hall.take(version)
+def end_vote_of_frozen_proposer(versions=CURRENT) -> tuple[Hall, int]:
+    hall = Hall(versions, deposit=100)
     number = hall.propose()
     hall.vote(number, (BOB, YES), (CAROL, YES))
     hall.gov(ledger.freeze(ALICES_BALANCE, FROZEN_IN))
@@ -30,13 +28,13 @@ def end_vote_of_frozen_proposer(version) -> tuple[Hall, int]:
 
 
 def test_under_version_2_a_frozen_proposer_keeps_the_vote_undecided() -> None:
-    hall, number = end_vote_of_frozen_proposer(VERSION_2)
+    hall, number = end_vote_of_frozen_proposer({"voting": 2})
     assert hall.code(BOB, voting.close(number)) == Code.FROZEN and hall.state_of(number) == ProposalState.OPEN
 
 
 @pytest.mark.parametrize(("seconds", "state"), [(100, ProposalState.EXECUTED), (DAY, ProposalState.LAPSED)])
 def test_a_deposit_that_cannot_be_returned_waits_as_a_claim(seconds: int, state: int) -> None:
-    hall, number = end_vote_of_frozen_proposer(VERSION_3)
+    hall, number = end_vote_of_frozen_proposer()
     assert (hall.state_of(number), hall.free(ALICE)) == (ProposalState.PASSED, 900)
     hall.run(seconds=seconds)
     assert hall.state_of(number) == state
@@ -50,11 +48,12 @@ def test_a_deposit_that_cannot_be_returned_waits_as_a_claim(seconds: int, state:
 
 
 @pytest.mark.parametrize(
-    ("version", "state"), [(VERSION_2, ProposalState.PASSED), (VERSION_3, ProposalState.EXECUTED)], ids=(2, 3)
+    ("version", "state"),
+    [(2, ProposalState.PASSED), (CURRENT["voting"], ProposalState.EXECUTED)],
+    ids=("2", "newest"),
 )
 def test_a_passed_proposal_waits_for_a_paused_method(version, state: int) -> None:
-    hall = Hall(methods=(assets.create.key,), window=DAY)
-    hall.take(version)
+    hall = Hall(versions={"voting": version}, methods=(assets.create.key,), window=DAY)
     number = hall.propose(
         program=stored(*as_vote(assets.create("SEED", "Seed credit", 2, kind=2, cap=1_000)))
     )

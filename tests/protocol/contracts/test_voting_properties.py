@@ -160,8 +160,10 @@ def test_all_weights_together_are_within_the_electorate(
             hall.do(who, delegate(who, to))
     hall.run()
     number = hall.propose(program=b"")
+    most = max(1, sum(held) * cap // 10_000)
+    capped = [min(count, most) for count in held if count]
     electorate = hall.proposal(number).electorate
-    assert electorate == (len(CROWD) if weight == Weight.A_MEMBER_ONE_VOTE else sum(held))
+    assert electorate == (len(CROWD) if weight == Weight.A_MEMBER_ONE_VOTE else sum(capped))
     for who, count in bought:
         hall.code(who, shares.buy(who, class_=1, shares=count))
     weights = []
@@ -176,5 +178,4 @@ def test_all_weights_together_are_within_the_electorate(
             weights.append(find_weight(view, policy, row, hall.numbers[who]))
     assert sum(weights) <= electorate  # type: ignore[operator]
     if weight == Weight.SHARES:
-        most = max(1, sum(held) * cap // 10_000)
-        assert weights == [min(count, most) for count in held if count]
+        assert weights == capped

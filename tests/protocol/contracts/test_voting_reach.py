@@ -21,7 +21,7 @@ from tests.protocol.calls import assets, auth, members, registry, treasury, voti
 from tests.protocol.contracts.coop_world import HASH
 from tests.protocol.contracts.test_registry import NODES, VALIDATORS, _prove, go_back, run_bft
 from tests.protocol.contracts.voting_world import PEOPLE, Hall, set_policy, stored
-from tests.protocol.ledger_world import ALICE, BOB, CAROL, COOP, NONE
+from tests.protocol.ledger_world import ALICE, BOB, CAROL, COOP, CURRENT, NONE
 
 BFT = int(EngineKind.BFT)
 KEYS: Value = (0, *[who.key for who in VALIDATORS[:4]])
@@ -99,7 +99,9 @@ def test_no_council_cancels_what_members_decided() -> None:
     decide(
         hall,
         far,
-        registry.upgrade(assets.id, version=2, fingerprint=HASH, package="", first_height=0, actor=NONE),
+        registry.upgrade(
+            assets.id, version=CURRENT["assets"] + 1, fingerprint=HASH, package="", first_height=0, actor=NONE
+        ),
     )
     for cancel in (registry.cancel(), registry.cancel_upgrade(assets.id)):
         assert hall.code(BOB, cancel) == RegistryError.FOR_MEMBERS
@@ -138,7 +140,7 @@ def test_members_close_a_door_of_the_council_for_good() -> None:
 # --- the way back
 
 
-BACK_TERMS: dict[str, Any] = {"quorum_bp": 3_000, "approval_bp": 6_670, "least_yes_bp": 2_500}
+BACK_TERMS: dict[str, Any] = {"quorum_bp": 3_000, "approval_bp": 6_666, "least_yes_bp": 2_500}
 BACK = (registry.return_to_raft.key, registry.cancel_return.key)
 
 
@@ -189,7 +191,7 @@ def test_the_way_back_is_no_matter_of_the_council_once_members_may_vote_on_it() 
 
 
 def test_members_go_back_to_raft_seven_days_after_their_vote_and_may_think_better_of_it() -> None:
-    hall = make_hall(*BACK, **BACK_TERMS)
+    hall = make_hall(*BACK, **BACK_TERMS | {"approval_bp": 6_670})
     hall.gov(auth.grant_role(BOB, COUNCIL))
     get_ready(hall, 4)
     run_bft(hall)

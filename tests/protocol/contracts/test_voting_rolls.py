@@ -1,4 +1,4 @@
-"""voting, version 2: the electorate is what can be cast, fractions are exact, open votes keep their rules."""
+"""voting: the electorate is what can be cast, fractions are exact, open votes keep their rules."""
 
 import pytest
 
@@ -8,7 +8,6 @@ from protocol.contracts.members.records import MemberStatus
 from protocol.contracts.members.status import change
 from protocol.contracts.registry.contract import RETURN_METHODS
 from protocol.contracts.registry.records import ID as REGISTRY
-from protocol.contracts.voting.contract import VERSION_2
 from protocol.contracts.voting.errors import VotingError
 from protocol.contracts.voting.records import ProposalState
 from protocol.contracts.voting.rolls import FIRST_RUN_MEMBERS, RUN_MEMBERS
@@ -18,11 +17,10 @@ from tests.protocol.contracts.coop_world import DAY
 from tests.protocol.contracts.test_voting_reach import BACK_TERMS
 from tests.protocol.contracts.test_voting_shares import HOLDINGS, MATTER, Holders, new_terms, veto
 from tests.protocol.contracts.voting_world import ABSTAIN, NO, PEOPLE, YES, Hall, propose, set_policy
-from tests.protocol.ledger_world import ALICE, BOB, CAROL, LATER_RULES, Person, person
+from tests.protocol.ledger_world import ALICE, BOB, CAROL, FIRST_RELEASE, Person, person
 
 
 def open_matter(hall: Holders) -> int:
-    hall.take(VERSION_2)
     return hall.propose(BOB, new_terms(1), MATTER)
 
 
@@ -36,8 +34,10 @@ def add_applicants(hall: Hall, newest: int) -> None:
 def test_shares_above_the_cap_do_not_count_but_an_open_vote_keeps_its_rules(
     holdings: tuple[tuple[Person, int], ...], cap_bp: int
 ) -> None:
-    hall = Holders(holdings, cap_bp=cap_bp)
-    old, new = hall.propose(BOB, new_terms(1), MATTER), open_matter(hall)
+    hall = Holders(holdings, versions={"voting": 1}, cap_bp=cap_bp)
+    old = open_matter(hall)
+    hall.upgrade("voting")
+    new = open_matter(hall)
     for number in (old, new):
         hall.vote(number, *[(who, YES) for who, _ in holdings])
         assert hall.tally(number) == (15, 0, 0)
@@ -57,7 +57,6 @@ def test_shares_of_who_is_not_active_do_not_count(status: int) -> None:
 
 def test_who_is_too_new_counts_neither_for_the_quorum_nor_for_a_veto() -> None:
     hall = Hall(member_days=30, quorum_bp=10_000, veto_bp=4_000)
-    hall.take(VERSION_2)
     hall.run(seconds=DAY)
     hall.join(person("a day too new"))
     hall.run(seconds=29 * DAY)
@@ -70,7 +69,6 @@ def test_who_is_too_new_counts_neither_for_the_quorum_nor_for_a_veto() -> None:
 
 def test_a_vote_without_any_voter_has_no_quorum() -> None:
     hall = Hall(member_days=30)
-    hall.take(VERSION_2)
     number = hall.propose()
     hall.run(seconds=1_000)
     assert (hall.proposal(number).electorate, hall.state_of(number)) == (0, ProposalState.NO_QUORUM)
@@ -119,16 +117,15 @@ def test_each_reading_waits_for_its_roll() -> None:
 def test_proposals_of_one_block_share_their_roll() -> None:
     hall = Holders(cap_bp=500)
     add_applicants(hall, FIRST_RUN_MEMBERS + 2)
-    hall.take(VERSION_2)
     hall.do(ALICE, hall.ask_for(), hall.ask_for())
     hall.run()
     assert hall.proposal(1).electorate == hall.proposal(2).electorate == 15
 
 
 def test_a_petition_gets_its_roll_when_it_opens() -> None:
-    hall = Holders(cap_bp=500, sponsors=1)
+    hall = Holders(versions={"voting": 1}, cap_bp=500, sponsors=1)
     number = hall.propose(BOB, new_terms(1), MATTER)
-    hall.take(VERSION_2)
+    hall.upgrade("voting")
     hall.do(BOB, voting.sponsor(BOB, number))
     assert hall.proposal(number).electorate == 15
 
@@ -139,7 +136,6 @@ def test_a_petition_gets_its_roll_when_it_opens() -> None:
 )
 def test_abstentions_do_not_carry_a_lone_yes(second: int, state: int) -> None:
     hall = Hall(quorum_bp=6_000)
-    hall.take(VERSION_2)
     number = hall.propose()
     hall.vote(number, (ALICE, YES), (BOB, second), *[(who, ABSTAIN) for who in PEOPLE[2:]])
     hall.run(seconds=1_000)
@@ -147,18 +143,18 @@ def test_abstentions_do_not_carry_a_lone_yes(second: int, state: int) -> None:
 
 
 def test_a_bylaw_may_ask_for_two_thirds_and_no_less() -> None:
-    hall = Hall()
+    hall = Hall(versions={"voting": 1})
     terms = {**BACK_TERMS, "methods": ((REGISTRY, RETURN_METHODS[0]),)}
     enough, less = (set_policy(2, **{**terms, "approval_bp": bp}) for bp in (6_666, 6_665))
     assert hall.gov_outcome(enough).code == VotingError.POLICY
-    hall.take(VERSION_2)
+    hall.upgrade("voting")
     assert [hall.gov_outcome(one).code for one in (enough, less)] == [Code.OK, VotingError.POLICY]
 
 
 def test_what_was_decided_before_an_upgrade_runs_after_it() -> None:
-    hall = Holders()
+    hall = Holders(versions=FIRST_RELEASE)
     number = hall.pass_matter()
-    hall.take(*LATER_RULES)
+    hall.upgrade()
     hall.run(seconds=100)
     assert hall.state_of(number) == ProposalState.EXECUTED
     newest = hall.running.by_id[auth.id].version

@@ -1,35 +1,25 @@
 """voting, the run of what has passed: its gas, its reason when it fails, the contracts it was made for."""
 
-from dataclasses import replace
-
 import pytest
 
-from protocol import transition
-from protocol.builtins import BUILTINS, REGISTRY
-from protocol.contracts import auth
-from protocol.contracts.versions import VERSIONS, VersionsInForce
 from protocol.contracts.voting import proposals
 from protocol.contracts.voting.records import ProposalState
 from protocol.errors import Code
 from protocol.params import JOB_GAS_MAX
-from protocol.vm.contract import Contract, Registry
-from protocol.vm.view import View
+from protocol.vm.contract import Contract
 from tests.protocol import calls
 from tests.protocol.calls import assets, voting
 from tests.protocol.contracts.coop_world import Coop
 from tests.protocol.contracts.voting_world import PEOPLE, YES, Hall, stored
-from tests.protocol.ledger_world import ALICE, BOB
+from tests.protocol.ledger_world import ALICE, BOB, install_contracts, make_incompatible
 
 EVE = PEOPLE[4]
 
 
 def put_in_force(hall: Coop, monkeypatch: pytest.MonkeyPatch, newer: Contract) -> None:
     """Let the next blocks run another version of a contract."""
-    installed = Registry(BUILTINS, REGISTRY.has_role, REGISTRY.grants, REGISTRY.paused_until, (newer,))
-    monkeypatch.setattr(transition, "REGISTRY", installed)
-    view = View(hall.state)
-    VERSIONS.put(view, VERSIONS.prefix, VersionsInForce(((newer.id, newer.version),)))
-    hall.write(view.collect_writes())
+    install_contracts(monkeypatch, newer=(newer,))
+    hall.take(newer)
 
 
 def test_a_program_that_uses_up_the_gas_leaves_its_reason_and_is_tried_again(
@@ -65,7 +55,7 @@ def test_a_program_whose_contract_was_swapped_after_the_vote_does_not_run(
     hall = Hall()
     number = hall.propose()
     hall.vote(number, (ALICE, YES), (BOB, YES))
-    put_in_force(hall, monkeypatch, replace(auth.CONTRACT, version=2))
+    put_in_force(hall, monkeypatch, make_incompatible("auth"))
     hall.run(seconds=1_000)
     hall.run(seconds=101)
     assert hall.proposal(number).code == Code.VERSION_PIN

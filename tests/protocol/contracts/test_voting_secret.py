@@ -50,7 +50,7 @@ def test_a_ballot_counts_once_as_it_was_signed_and_in_no_other_way() -> None:
 
 def test_a_member_asks_once_until_a_day_before_the_end_and_a_clerk_signs_what_was_asked() -> None:
     hall = SecretHall()
-    number = hall.seat(hall.propose(), 1)
+    number = hall.seat(hall.propose(), 2)
     newcomer = person("newcomer")
     hall.join(newcomer, 1_000)
     _, blinded = hall.draw(number, YES)
@@ -62,11 +62,14 @@ def test_a_member_asks_once_until_a_day_before_the_end_and_a_clerk_signs_what_wa
         told = (TokenNumber(hall.numbers[BOB], signature),)
         return hall.code(who, sign_tokens.instruction(who.address, number, told))
 
-    assert (ask(BOB, blinded * 2), ask(BOB, (b"\xff" * KEY_BYTES,))) == (SecretError.CLERK, SecretError.TOKEN)
+    assert (ask(BOB, blinded * 2), ask(BOB, (b"\xff" * KEY_BYTES,) * 2)) == (
+        SecretError.CLERK,
+        SecretError.TOKEN,
+    )
     assert [ask(BOB), ask(BOB), ask(newcomer)] == [Code.OK, VotingError.VOTED, VotingError.NOT_ELIGIBLE]
-    assert hall.code(BOB, be_clerk(BOB, number, 1)) == VotingError.STATE
-    right = key_of(0).sign(*blinded)
-    assert (sign(BOB, right), sign(ALICE, *blinded)) == (SecretError.CLERK, SecretError.TOKEN)
+    assert hall.code(CAROL, be_clerk(CAROL, number, 2)) == VotingError.STATE
+    right = key_of(0).sign(blinded[0])
+    assert (sign(CAROL, right), sign(ALICE, blinded[0])) == (SecretError.CLERK, SecretError.TOKEN)
     assert (sign(ALICE, right), sign(ALICE, right)) == (Code.OK, SecretError.TOKEN)
     hall.run(seconds=hall.proposal(number).ends - DAY - int(hall.time) - 1)
     assert (ask(CAROL), ask(DAN)) == (Code.OK, SecretError.TOKENS_ENDED)
@@ -103,7 +106,7 @@ def test_five_clerks_of_the_office_and_sixty_signatures_a_call() -> None:
 
 def test_ballots_that_clerks_add_beyond_the_askers_fail_the_vote() -> None:
     hall = SecretHall()
-    number = hall.seat(hall.propose(), 1)
+    number = hall.seat(hall.propose(), 2)
     honest = [hall.make_ballot(number, who, YES) for who in PEOPLE[:4]]
     hall.do(DAN, cast(number, *honest, hall.make_ballot(number, None, YES)))
     assert hall.code(DAN, cast(number, hall.make_ballot(number, None, YES))) == SecretError.TOKEN

@@ -14,7 +14,7 @@ from protocol.errors import Code
 from tests.protocol import calls
 from tests.protocol.calls import auth, voting
 from tests.protocol.contracts.voting_world import NO, PEOPLE, YES, Hall, propose, set_policy, stored, vote
-from tests.protocol.ledger_world import ALICE, BOB, CAROL, COOP, Person, person
+from tests.protocol.ledger_world import ALICE, BOB, CAROL, COOP, CURRENT, Person, person
 
 DAN, EVE = PEOPLE[3:]
 MATTER = 2
@@ -24,8 +24,13 @@ HOLDINGS = ((ALICE, 60), (BOB, 30), (CAROL, 10))
 class Holders(Hall):
     """Five members, three of whom hold shares of class 1; nobody holds any of class 2."""
 
-    def __init__(self, holdings: tuple[tuple[Person, int], ...] = HOLDINGS, **changes: Any) -> None:
-        super().__init__()
+    def __init__(
+        self,
+        holdings: tuple[tuple[Person, int], ...] = HOLDINGS,
+        versions: dict[str, int] = CURRENT,
+        **changes: Any,
+    ) -> None:
+        super().__init__(versions=versions)
         terms = (COOP, 10, False, 0, 1_000, 0, 10_000, 0, 60_000)
         self.gov(
             calls.shares.create_class("Member share", *terms),
@@ -70,7 +75,7 @@ def veto(who: Person, number: int) -> Value:
 def test_shares_vote_as_they_were_at_the_snapshot_and_up_to_the_cap() -> None:
     hall = Holders()
     (number,) = hall.do(ALICE, hall.ask_for())
-    assert type(number) is int and hall.proposal(number).electorate == 100
+    assert type(number) is int and hall.proposal(number).electorate == 40 + 30 + 10
     hall.do(CAROL, calls.shares.buy(CAROL, class_=1, shares=90))
     hall.vote(number, (ALICE, YES), (BOB, NO), (CAROL, NO))
     assert hall.tally(number) == (40, 40, 0)
@@ -191,12 +196,13 @@ def test_weights_cast_are_each_within_the_cap_and_together_within_the_electorate
     (number,) = hall.do(ALICE, hall.ask_for())
     assert type(number) is int
     electorate = hall.proposal(number).electorate
-    assert electorate == 100 + sum(shares)
+    held = [dict(HOLDINGS).get(who, 0) + count for who, count in zip(PEOPLE, shares, strict=True)]
+    cap = max(1, sum(held) * cap_bp // 10_000)
+    assert electorate == sum(min(count, cap) for count in held)
     for who, choice in votes:
         hall.code(who, vote(who, number, choice))
     tally = hall.tally(number)
     assert isinstance(tally, tuple) and sum(tally) <= electorate  # type: ignore[arg-type, operator]
-    cap = max(1, electorate * cap_bp // 10_000)  # type: ignore[operator]
     ballots = [hall.ask("voting", "ballot", number, hall.numbers[who]) for who in PEOPLE]
     cast_by = [row for row in ballots if isinstance(row, tuple)]
     assert all(ballot.own <= cap and ballot.carried <= 4 * cap for ballot in cast_by)

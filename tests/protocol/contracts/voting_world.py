@@ -11,7 +11,7 @@ from protocol.vm.view import View
 from tests.protocol import calls
 from tests.protocol.calls import voting
 from tests.protocol.contracts.coop_world import HASH, Coop
-from tests.protocol.ledger_world import ALICE, BOB, CAROL, COOP, Person, person
+from tests.protocol.ledger_world import ALICE, BOB, CAROL, COOP, CURRENT, Person, person
 
 TYPE = 1
 PEOPLE = (ALICE, BOB, CAROL, person("dan"), person("eve"))
@@ -66,8 +66,8 @@ def make_auditor(who: Person = BOB, role: str = "auditor") -> bytes:
 class Hall(Coop):
     """A co-op of five members with one type of proposals."""
 
-    def __init__(self, **changes: Any) -> None:
-        super().__init__()
+    def __init__(self, versions: dict[str, int] = CURRENT, **changes: Any) -> None:
+        super().__init__(versions=versions)
         self.numbers = {who: self.join(who, 1_000) for who in PEOPLE}
         self.gov(set_policy(**changes))
         self.run()

@@ -5,17 +5,21 @@ from typing import Any
 
 import pytest
 
-from protocol import transition
-from protocol.builtins import BUILTINS, REGISTRY
 from protocol.codec import Value
 from protocol.errors import Code
 from protocol.params import PLUGIN_ID_MIN, PLUGIN_LAYER_MIN, PLUGIN_SCAN_MAX
 from protocol.plugin import v1
 from protocol.plugin.schema import LAYER_MAX, NAME_CHARS_MAX, NUMBER_MAX, TABLE_NUMBER_MAX
 from protocol.types import ContractId
-from protocol.vm.contract import Registry
 from tests.protocol.calls import Calls
-from tests.protocol.ledger_world import ALICE, BOB, COOP, World, founding
+from tests.protocol.ledger_world import (
+    ALICE,
+    BOB,
+    COOP,
+    World,
+    founding,
+    install_contracts,
+)
 
 USED: dict[str, Any] = {"number": 2_000, "name": "probe", "version": 1, "layer": PLUGIN_LAYER_MIN}
 
@@ -107,8 +111,7 @@ def keeper() -> v1.Contract:
 
 @pytest.fixture
 def world(monkeypatch: pytest.MonkeyPatch) -> World:
-    registry = Registry((*BUILTINS, keeper(), probe()), REGISTRY.has_role, REGISTRY.grants)
-    monkeypatch.setattr(transition, "REGISTRY", registry)
+    install_contracts(monkeypatch, keeper(), probe())
     world = World(founding())
     world.ok(world.cash_in(ALICE, 1_000), world.cash_in(BOB, 1_000))
     return world

@@ -10,8 +10,7 @@ from node.backoffice.terms.context import KINDS, Coop, Currency
 from node.backoffice.terms.form import read_terms
 from node.backoffice.terms.governance import APPROPRIATION, FUND
 from node.backoffice.terms.templates import list_templates, list_usual
-from protocol.builtins import REGISTRY, WITHOUT_CONTROLS
-from protocol.chain.genesis import pin_versions
+from protocol.builtins import REGISTRY
 from protocol.codec import Value, encode
 from protocol.contracts.lending.records import LoanStatus
 from protocol.contracts.members.records import MemberStatus
@@ -52,7 +51,7 @@ class Founded(Lender):
     """A co-op of a kind, with cash at the till and five people who want to join."""
 
     def __init__(self, kind: str) -> None:
-        World.__init__(self, pin_versions((*founding(), *found_programs(kind)), WITHOUT_CONTROLS))
+        World.__init__(self, (*founding(), *found_programs(kind)))
 
     def admit(self, who: Person) -> int:
         """Let a person join with the share capital that the co-op asks for."""

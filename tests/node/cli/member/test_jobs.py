@@ -20,7 +20,6 @@ from protocol.contracts import deferrals, parked
 from protocol.contracts.lending import daily_job
 from protocol.contracts.members.records import SUSPENSION_SECONDS
 from protocol.contracts.parked import Hook, Item, Parking
-from protocol.contracts.voting.contract import VERSION_3
 from protocol.params import PARKED_RETRY_SECONDS
 from protocol.vm.view import View
 from tests.node.cli.member.founded_shell import Town, found, open_town
@@ -136,7 +135,7 @@ def test_every_hook_and_every_kind_of_deferred_item_has_a_name(new_coop, monkeyp
 
 
 def test_a_proposer_is_reminded_of_a_deposit_that_waits() -> None:
-    hall, number = end_vote_of_frozen_proposer(VERSION_3)
+    hall, number = end_vote_of_frozen_proposer()
     at = StateAtTime(View(hall.state), hall.running, hall.time, 0, lambda minor, _: str(minor), bytes.hex)
     (reminder,) = list_own(at, Owner(ALICE.address, None))
     assert (reminder.kind, reminder.command) == ("deposit", f"coop call voting claim_deposit {number}")

@@ -9,22 +9,31 @@ import pytest
 
 from node.common.plugins.loading import find_project, load
 from protocol import transition
-from protocol.builtins import BUILTINS, REGISTRY
 from protocol.chain.receipt import Receipt
 from protocol.chain.transaction import SignedTransaction
 from protocol.codec import Value
 from protocol.contracts.registry import records as registry
 from protocol.contracts.registry.errors import RegistryError
-from protocol.contracts.retirement import find_holding
 from protocol.errors import Code, Rejected
 from protocol.params import UPGRADE_DELAY_BLOCKS
 from protocol.plugin import v1
 from protocol.transition import Execution
-from protocol.vm.contract import RETIRED, Contract, Registry
+from protocol.vm.contract import RETIRED, Contract
 from tests.protocol import calls
 from tests.protocol.calls import Calls, auth
 from tests.protocol.contracts.coop_world import check_books
-from tests.protocol.ledger_world import ALICE, BOB, COOP, NONE, Person, World, founding, person, program
+from tests.protocol.ledger_world import (
+    ALICE,
+    BOB,
+    COOP,
+    NONE,
+    Person,
+    World,
+    founding,
+    install_contracts,
+    person,
+    program,
+)
 
 SAMPLE = Path(__file__).parents[3] / "plugin_sample"
 ROSCA, DAY = 1_048, 86_400
@@ -48,8 +57,7 @@ with load_sample() as (_, _newest):
 
 @pytest.fixture
 def versions(monkeypatch: pytest.MonkeyPatch) -> Iterator[tuple[Contract, Contract]]:
-    known = Registry(BUILTINS, REGISTRY.has_role, REGISTRY.grants, REGISTRY.paused_until, (), find_holding)
-    monkeypatch.setattr(transition, "REGISTRY", known)
+    known = install_contracts(monkeypatch)
     with load_sample() as (first, second):
         known.install((first, second))
         yield first, second
@@ -197,8 +205,7 @@ def wrong_contract() -> tuple[Contract, int]:
 
 def test_a_mistake_of_a_plugin_aborts_the_program_alone(monkeypatch: pytest.MonkeyPatch) -> None:
     wrong, count = wrong_contract()
-    known = Registry((*BUILTINS, wrong), REGISTRY.has_role, REGISTRY.grants)
-    monkeypatch.setattr(transition, "REGISTRY", known)
+    install_contracts(monkeypatch, wrong)
     chain = Chain()
     chain.ok(chain.cash_in(ALICE, 10), chain.cash_in(BOB, 10))
     found = [chain.one(ALICE, (2_000, number, 0, ())) for number in range(1, count + 1)]

@@ -25,9 +25,28 @@ def pytest_collection_finish():
     calm_collector()
 
 
+def check_no_faults(folders):
+    reports = [report for folder in folders for report in list_unplanted_reports(folder)]
+    assert not reports, reports[0].read_text()
+
+
 @pytest.fixture(autouse=True, scope="session")
 def no_unplanted_faults(tmp_path_factory):
     """Fail the session if a node or a gateway, in whichever process, has reported a fault."""
     yield
-    reports = list_unplanted_reports(tmp_path_factory.getbasetemp())
-    assert not reports, reports[0].read_text()
+    check_no_faults([tmp_path_factory.getbasetemp()])
+
+
+@pytest.fixture(autouse=True, scope="module")
+def no_unplanted_faults_in_module(tmp_path_factory):
+    """Also fail the file and the test that caused it, or a continued run would keep them as passed."""
+    before = set(tmp_path_factory.getbasetemp().iterdir())
+    yield
+    check_no_faults(set(tmp_path_factory.getbasetemp().iterdir()) - before)
+
+
+@pytest.fixture(autouse=True)
+def no_unplanted_faults_in_test(request):
+    folders = [request.getfixturevalue("tmp_path")] if "tmp_path" in request.fixturenames else []
+    yield
+    check_no_faults(folders)

@@ -37,3 +37,14 @@ def derive_turn(root: Path = ROOT) -> int:
 def list_changed(root: Path = ROOT) -> set[str]:
     """List the files that differ from the parent commit; none if there is no history."""
     return set(ask_git(root, "diff", "--name-only", "HEAD~1", "--").splitlines())
+
+
+def hash_files(root: Path = ROOT) -> str:
+    """Hash the project's files, committed or not, apart from the durations that a run may write."""
+    listed = ask_git(root, "ls-files", "-z", "--cached", "--others", "--exclude-standard")
+    paths = {root / name for name in listed.split("\0")} if listed else root.glob("[!.]*/**/*")
+    digest = hashlib.sha256()
+    for path in sorted(paths):
+        if path.is_file() and path.suffix != ".pyc" and path.name != "durations.txt":
+            digest.update(bytes(path.relative_to(root)) + hashlib.sha256(path.read_bytes()).digest())
+    return digest.hexdigest()

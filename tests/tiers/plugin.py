@@ -7,7 +7,9 @@ from pathlib import Path
 import pytest
 
 from tests.tiers.durations import Plan, Tier, get_file, read_durations
+from tests.tiers.keeping import Keeper
 from tests.tiers.recording import Recorder
+from tests.tiers.results import Results
 from tests.tiers.units import SLEEPING_TESTS, find_earliest_tier, is_sleeping, name_unit
 
 DURATIONS = Path("tests/tiers/durations.txt")
@@ -22,6 +24,7 @@ def pytest_addoption(parser: pytest.Parser) -> None:
     group.addoption("--tier", action="append", choices=tiers, default=[], help="run this tier; repeatable")
     group.addoption("--turn", type=int, help="of the long tier, run only the shard whose turn this is")
     group.addoption("--record-durations", action="store_true", help=f"update {DURATIONS}")
+    group.addoption("--kept-run", type=int, help="keep the results as those of the run with this number")
 
 
 def count_extra_workers(config: pytest.Config) -> int:
@@ -33,6 +36,8 @@ def pytest_configure(config: pytest.Config) -> None:
     config.stash[PLAN] = Plan(read_durations(path))
     if config.option.record_durations:
         config.pluginmanager.register(Recorder(path, workers=len(config.option.tx) or 1))
+    if config.option.kept_run is not None:
+        config.pluginmanager.register(Keeper(Results(config.rootpath, config.option.kept_run)), "keeper")
     if config.option.tx:
         config.option.tx += ["popen"] * count_extra_workers(config)
 
@@ -73,6 +78,10 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Func
     plan, selected, others = config.stash[PLAN], [], []
     for item in items:
         (selected if is_selected(config, item) else others).append(item)
+    if keeper := config.pluginmanager.get_plugin("keeper"):
+        passed = keeper.find_passed(selected)
+        others += [item for item in selected if item.nodeid in passed]
+        selected = [item for item in selected if item.nodeid not in passed]
     config.hook.pytest_deselected(items=others)
     seconds = Counter[str]()
     for item in selected:

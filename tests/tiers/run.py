@@ -14,6 +14,7 @@ from itertools import pairwise
 
 from tests.tiers.commit import ROOT, derive_seed, derive_turn
 from tests.tiers.durations import Tier, get_file
+from tests.tiers.results import Results, begin_run
 
 WORKERS_MAX = 20
 """With the two extra workers, as many as `own_port` has ranges of ports for."""
@@ -35,6 +36,12 @@ def parse(arguments: list[str]) -> tuple[argparse.Namespace, list[str]]:
         help="a share of the long tests and mutants, with fuzzing and simulation; by default this commit's",
     )
     parser.add_argument("--all", action="store_true", help="everything, which takes over an hour")
+    parser.add_argument(
+        "--continue",
+        action="store_true",
+        dest="is_continued",
+        help="with --all: only what has not passed yet",
+    )
     parser.add_argument("--pytest-only", action="store_true", help="no fuzzing, simulation or mutants")
     parser.add_argument("--record-durations", action="store_true", help="update tests/tiers/durations.txt")
     options, rest = parser.parse_known_args(arguments)
@@ -43,6 +50,10 @@ def parse(arguments: list[str]) -> tuple[argparse.Namespace, list[str]]:
         parser.error("--all includes --system and every shard")
     if options.record_durations and (has_tier or not (options.all or list_paths(rest))):
         parser.error("--record-durations measures whole files, so it needs --all or paths")
+    if options.is_continued and not options.all:
+        parser.error("--continue needs --all, since only that keeps its results")
+    if options.is_continued and options.record_durations:
+        parser.error("--record-durations measures whole files, so it cannot be combined with --continue")
     return options, rest
 
 
@@ -80,14 +91,13 @@ def build_pytest_command(options: argparse.Namespace, rest: list[str]) -> Comman
     return [sys.executable, "-m", "pytest", *plugin, *settings, *rest]
 
 
-def list_other_commands(options: argparse.Namespace) -> tuple[list[Command], list[Command]]:
+def list_other_commands(options: argparse.Namespace, seed: int) -> tuple[list[Command], list[Command]]:
     """Return what runs beside pytest at a low priority, and what has time limits and so runs after it."""
     if options.pytest_only or not (options.all or options.shard is not None):
         return [], []
     histories, programs, calls, inputs = (
         (300, 45_000, 9_000, 1_500_000) if options.all else (100, 15_000, 3_000, 500_000)
     )
-    seed = derive_seed()
     beside = [
         f"scripts/sim --seeds {histories} --heights 200 --seed {seed}",
         f"scripts/programs --count {programs} --seed {seed}",
@@ -114,21 +124,41 @@ def run_step(command: Command, in_background: bool = False) -> tuple[bool, str]:
     return passed, line if passed else f"{done.stdout or ''}{line}"
 
 
+def run_unless_passed(
+    command: Command, kept: Results | None, in_background: bool = False
+) -> tuple[bool, str]:
+    name = shlex.join(command)
+    if kept and kept.keep_passed([[name]]):
+        return True, f"ok   earlier  {name}"
+    passed, report = run_step(command, in_background)
+    if kept:
+        kept.record({name: "passed" if passed else "failed"})
+    return passed, report
+
+
 def main() -> int:
     options, rest = parse(sys.argv[1:])
     os.environ.pop("PYTHONDONTWRITEBYTECODE", None)  # otherwise every worker compiles all tests again
-    pytest_command = build_pytest_command(options, rest)
-    beside, after = list_other_commands(options)
+    run = begin_run(ROOT, options.is_continued) if options.all else None
+    pytest_command = build_pytest_command(options, [f"--kept-run={run.number}", *rest] if run else rest)
+    beside, after = list_other_commands(options, run.seed if run else derive_seed())
     if not beside:
         os.execv(sys.executable, pytest_command)
     print("These run as well:", *map(shlex.join, beside + after), sep="\n  ", flush=True)
+    kept = Results(ROOT, run.number) if run else None
     with ThreadPoolExecutor(1) as pool:
-        background = pool.map(lambda command: run_step(command, in_background=True), beside)
+        background = pool.map(lambda command: run_unless_passed(command, kept, in_background=True), beside)
         try:
-            results = [*map(run_step, [pytest_command, *after]), *background]
+            results = [
+                run_step(pytest_command),
+                *(run_unless_passed(one, kept) for one in after),
+                *background,
+            ]
         finally:
             pool.shutdown(cancel_futures=True)  # after Ctrl-C, start nothing more
     print(*(report for _, report in results), sep="\n")
+    if kept:
+        print(kept.summarise())
     return 0 if all(passed for passed, _ in results) else 1
 
 

@@ -200,9 +200,9 @@ def test_every_mutant_is_in_one_shard_and_runs_when_its_file_changes() -> None:
 
 def test_random_tests_get_the_seed_of_the_commit_unless_only_pytest_is_wanted() -> None:
     for option, commands in (("--all", 5), ("--shard", 4)):
-        beside, (fuzz, _) = run.list_other_commands(run.parse([option])[0])
+        beside, (fuzz, _) = run.list_other_commands(run.parse([option])[0], derive_seed())
         assert [command[-2:] for command in (*beside, fuzz)] == [["--seed", str(derive_seed())]] * commands
-        assert run.list_other_commands(run.parse([option, "--pytest-only"])[0]) == ([], [])
+        assert run.list_other_commands(run.parse([option, "--pytest-only"])[0], 7) == ([], [])
 
 
 def test_an_ignored_path_does_not_name_tests_to_run() -> None:

@@ -69,11 +69,15 @@ def find_earliest_tier(item: pytest.Function) -> Tier:
     return Tier.SYSTEM if "cluster" in marks or any(map(starts_processes, functions)) else Tier.FAST
 
 
+def shares_fixture(item: pytest.Function) -> bool:
+    return any(fixture.scope != "function" and not fixture._autouse for fixture in list_fixtures(item))
+
+
 def name_unit(item: pytest.Function) -> str:
     """Return the name under which a test is measured and placed.
 
     The tests of a file that share a fixture form one unit: they share its cost, and may build on each other.
     """
-    if any(fixture.scope != "function" and not fixture._autouse for fixture in list_fixtures(item)):
+    if shares_fixture(item):
         return f"{get_file(item.nodeid)}::(shared, {find_earliest_tier(item)})"
     return item.nodeid

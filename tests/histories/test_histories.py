@@ -12,6 +12,7 @@ from protocol.contracts.ledger import legs
 from protocol.contracts.lending import collection, repayments
 from protocol.contracts.lending.records import LOANS
 from protocol.contracts.lending.rules import LendingRules
+from protocol.contracts.registry.records import UPGRADES
 from protocol.errors import Code
 from protocol.vm.context import fail
 from protocol.vm.contract import System
@@ -20,7 +21,8 @@ from tests.histories.history import KINDS, History, choose_setup
 from tests.histories.moves import ALL_MOVES, INVARIANTS
 from tests.histories.moves.lending import default
 from tests.histories.moves.savings import find_savings_book
-from tests.histories.world import METHODS, Audit, Call, Finding, Send, Setup, Wait, World
+from tests.histories.upgrades import adopt
+from tests.histories.world import CONTRACTS, METHODS, Audit, Call, Finding, Send, Setup, Wait, World
 from tests.planted_faults import UnplantedFault, planting, replacing
 from tests.protocol.contracts.loan_coop import borrow, offer_product
 from tests.protocol.founded import DAY
@@ -36,6 +38,24 @@ def test_years_of_business_break_no_rule(seed):
     report = findings.report_seed(seed, MOVES)
     assert report.findings == {}, f"scripts/histories --only {seed}"
     assert report.days > 180 and report.count_reached(findings.BUILT_IN) > 60
+
+
+@pytest.mark.slow
+def test_a_history_whose_members_adopt_a_version_that_does_not_exist_breaks_no_rule():
+    assert findings.report_seed(940_020).findings == {}
+
+
+def test_the_validator_never_confirms_a_scheduled_version_that_it_lacks():
+    history = History(0)
+    history._edge_share = history._outage_share = 0
+    draw = history.draw_call
+    history.draw_call = lambda name, given: draw(name, given | {"version": 65_535})
+    module = next(one for one in CONTRACTS.values() if one.id == 1_047)
+    for seconds in adopt(history, module.name):
+        history.take(Wait(seconds))
+    assert history.rows(UPGRADES)[module.id,].upgrade.version == 65_535
+    history.take(Wait(30 * DAY))
+    assert module.name not in history.coop.running.by_name
 
 
 def test_the_seeds_have_every_kind_and_both_forms():

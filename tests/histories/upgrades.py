@@ -2,7 +2,7 @@
 
 from protocol.contracts.registry.records import UPGRADES
 from protocol.params import PLUGIN_ID_MIN
-from tests.histories.authority import decide
+from tests.histories.authority import choose_sender, decide, submit
 from tests.histories.world import CONTRACTS
 from tests.protocol.ledger_world import person
 
@@ -24,5 +24,15 @@ def adopt(history, name):
         call = history.draw_call("registry.upgrade", version | {"package": "", "first_height": 0})
     yield from decide(history, call)
     if (contract.id,) in history.rows(UPGRADES):
-        history.call("registry.installed", node=node.address, node_key=node.key, **version)
+        call = history.draw_call("registry.installed", version | {"node": node.address, "node_key": node.key})
+        declared = call.arguments[2:]
+        # The vote and the declaration may draw the same edge value. A validator that confirmed a version
+        # which it lacks would have to stop, so a false declaration is sent only where it must be refused.
+        if declared == tuple(version.values()) or declared not in _list_scheduled(history):
+            submit(history, choose_sender(history, call), call)
     history.adopting.remove(name)
+
+
+def _list_scheduled(history):
+    rows = history.rows(UPGRADES).items()
+    return [(contract, row.upgrade.version, row.upgrade.fingerprint) for (contract,), row in rows]

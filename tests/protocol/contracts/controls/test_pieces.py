@@ -3,10 +3,10 @@
 from functools import cache
 
 import pytest
-from hypothesis import given
+from hypothesis import example, given
 from hypothesis import strategies as st
 
-from protocol.contracts.acts import ANY, Act, Limits, Step
+from protocol.contracts.acts import ANY, Act, DutyKind, Limits, Step
 from protocol.contracts.controls.contract import CONTRACT
 from protocol.contracts.controls.duties import DUTIES
 from protocol.contracts.controls.gate import Attempt, judge
@@ -21,8 +21,11 @@ LIMIT = st.integers(0, 30) | st.just(ANY)
 get_coop = cache(staffed)
 
 
-def find_highest_step(duty, limits, amounts):
-    """Return the highest step that calls for one member need, when every officer is willing to sign."""
+def list_steps(duty, limits, amounts):
+    """List the steps at which calls for one member pass, when every officer is willing to sign.
+
+    Daily work, which passes without a look at the officers, is not listed.
+    """
     coop = get_coop()
     view, member, maker = View(coop.state), coop.members[20].address, coop.directors[0].address
     environment = Environment(coop.time, coop.today, coop.height + 1, 0, bytes(32), (maker,))
@@ -30,16 +33,33 @@ def find_highest_step(duty, limits, amounts):
     ctx = Context(view, coop.running, environment, CONTRACT, maker)
     for amount in amounts:
         if judge(ctx, maker, Act(duty, (member,), amount, 1, member, defaults=limits)) is not None:
-            return MEMBERS_DECIDE
-    return max([Step.ONE, *[need.step for need in attempt.needs]])
+            return [MEMBERS_DECIDE]
+    return [need.step for need in attempt.needs]
+
+
+def find_highest_step(duty, limits, amounts):
+    return max([Step.ONE, *list_steps(duty, limits, amounts)])
 
 
 @pytest.mark.parametrize("duty", DUTIES, ids=[duty.name for duty in DUTIES.values()])
 @given(steps=st.tuples(LIMIT, LIMIT, LIMIT, LIMIT), count=st.integers(2, 6), amount=st.integers(1, 10))
+@example(steps=(1, 0, 0, 1), count=2, amount=1)
 def test_pieces_need_at_least_what_their_sum_needs(duty, steps, count, amount):
     limits = Limits(*steps, 0)
-    whole = find_highest_step(duty, limits, [count * amount])
-    assert find_highest_step(duty, limits, [amount] * count) >= whole
+    passed = list_steps(duty, limits, [amount] * count)
+    highest = max([Step.ONE, *passed])
+    if DUTIES[duty].waits_alone and highest > Step.ONE:
+        # The step of one officer comes last here, and the higher steps have not used up its own limit.
+        alone = passed.count(Step.ONE)
+        assert alone * amount <= limits.one
+        count -= alone
+    assert highest >= find_highest_step(duty, limits, [count * amount])
+
+
+def test_one_officer_keeps_their_own_limit_after_the_board_has_used_up_its_limit():
+    duty, limits = DutyKind.CONTACT_CHANGE, Limits(1, 0, 0, 1, 0)
+    assert list_steps(duty, limits, [1, 1]) == [Step.BOARD, Step.ONE]
+    assert list_steps(duty, limits, [1, 1, 1]) == [MEMBERS_DECIDE]
 
 
 @pytest.mark.parametrize("duty", DUTIES, ids=[duty.name for duty in DUTIES.values()])

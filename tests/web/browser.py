@@ -29,7 +29,9 @@ FLAGS = (
     "EXCLUDE 127.0.0.1",
 )
 FRONT = "(document.querySelector('dialog[open]') ?? document.body)"
-IDLE = "document.querySelector('[data-ready]:not([data-busy])') && location.hash === seenHash"
+IDLE = "!document.querySelector('[data-busy], [data-pending]') && location.hash === seenHash"
+"""No task, call or load is running or scheduled; see node/gateway/web/pending.js."""
+SETTLED = f"document.querySelector('[data-ready]') && {IDLE}"
 WATCH_HASH = "var seenHash = location.hash; addEventListener('hashchange', () => seenHash = location.hash)"
 FIND = """(front, selector, text, near) => {
   const says = (one) => [...one.innerText.split('\\n'), one.ariaLabel].includes(text);
@@ -148,17 +150,18 @@ class Device(Line):
             f"{loaded}.then((all) => ({function})(Object.assign({{}}, ...all), ...{json.dumps(arguments)}))"
         )
 
-    def wait(self, script):
-        """Return the value of an expression, once the page is at rest and it has one."""
+    def wait(self, script, when=SETTLED):
+        """Return the value of an expression, once the page has settled and it has one."""
         deadline = time.monotonic() + PATIENCE_SECONDS
         while time.monotonic() < deadline and not self.heard("Runtime.exceptionThrown"):
             try:
-                if value := self.run(f"document.body && {IDLE} && ({script})"):
+                if value := self.run(f"document.body && {when} && ({script})"):
                     return value
             except Navigated:
                 pass
             time.sleep(0.02)
-        raise AssertionError(f"never: {script[-120:]}\n{self.complaints()}\n{self.text()}")
+        state, text = self.run(f"[{{ ...document.documentElement.dataset }}, {FRONT}.innerText]")
+        raise AssertionError(f"never: {script[-120:]}\n{state} {self.complaints()}\n{' '.join(text.split())}")
 
     def open(self, url):
         self.send("Page.navigate", url=url)
@@ -177,7 +180,8 @@ class Device(Line):
 
     def text(self, selector=None):
         element = f"document.querySelector({selector!r})" if selector else FRONT
-        return " ".join(self.run(f"{element}.innerText").split())
+        (text,) = self.wait(f"[{element}.innerText]", when=IDLE)  # a static page is never marked as ready
+        return " ".join(text.split())
 
     def see(self, *texts):
         for text in texts:
@@ -206,6 +210,7 @@ class Device(Line):
 
     def drop(self, *paths):
         """Drag files or folders from the desktop onto the page."""
+        self.wait("true")
         data = {"items": [], "files": list(map(str, paths)), "dragOperationsMask": 1}
         for kind in ("dragEnter", "dragOver", "drop"):
             self.send("Input.dispatchDragEvent", type=kind, x=200, y=200, data=data)

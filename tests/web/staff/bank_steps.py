@@ -9,7 +9,6 @@ def choose_statement(laptop, *paths, account=1):
     laptop.go(f"bank/statements/{account}")
     laptop.choose("Choose files", *paths)
     laptop.see("Options for reading the files")
-    laptop.wait("document.querySelector('main .figures, main .refusal') !== null")
 
 
 def read_counts(laptop):
@@ -37,14 +36,10 @@ def approve_statement(treasurer, *paths, account=1):
 
 def post_parts(officer):
     """Post an approved statement by hand, since a gateway in the test's process has no daemon that does."""
-    while True:
-        officer.see("Import a statement of")
-        if "is being posted" not in officer.text():
-            return
-        progress = officer.text(".card:has(progress) .corner")
+    officer.see("Import a statement of")
+    while "is being posted" in officer.text():
         officer.click("Post the next part")
         officer.sign("Post the next part of the approved statement.")
-        officer.wait(f"!document.querySelector('main').innerText.includes({progress!r})")
 
 
 def open_item(laptop, text):

@@ -13,7 +13,6 @@ CODE = "Activation code on the member’s letter"
 def enter_back_office(device):
     """Follow the link from the members' page, with the browser key that the device has there."""
     device.click("Back office", "Sign in")
-    device.wait("document.querySelector('nav.menu') !== null")
     device.run(CATCH_PRINTS)
     return device
 

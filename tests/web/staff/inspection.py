@@ -26,7 +26,6 @@ PLAIN_TEXT = """{
   for (const one of hidden) one.hidden = false;
   text;
 }"""
-LOAD_AGAIN = "(m) => (delete document.documentElement.dataset.ready, m.reload())"
 
 
 def inspect(device, name, languages=("zh", "en")):
@@ -37,7 +36,7 @@ def inspect(device, name, languages=("zh", "en")):
     faults = []
     for language in languages:
         prefer(device, lang=language)
-        device.call("dom", LOAD_AGAIN)  # for the texts that the gateway has translated
+        device.call("dom", "(m) => m.reload()")  # for the texts that the gateway has translated
         device.wait("true")
         take_picture(device, f"{name}-{language}")
         found = [*device.run(FINDINGS), *_find_wrong_words(device)]

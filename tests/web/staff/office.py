@@ -34,7 +34,7 @@ class Laptop(Device):
 
     def sign_in(self):
         self.click("Sign in")
-        self.wait("document.querySelector('nav.menu') !== null")
+        assert self.run("!!document.querySelector('nav.menu')"), self.text()
 
     def reload(self):
         """Load the page again, which signs out, and sign in. A sign-in lasts 12 hours of the clock."""

@@ -212,7 +212,7 @@ def test_every_report_is_shown_and_a_list_of_members_is_sorted_printed_exported_
         "Tax withheld",
     ):
         manager.click(name)
-        manager.wait(f"document.querySelector('.report h2')?.innerText === {name!r}")
+        assert manager.text(".report h2") == name
         if name in ("Income statement", "Journal"):
             inspect(manager, f"reports-{name.lower().split()[0]}", ["en"])
     manager.click("Surplus allocation")
@@ -225,7 +225,7 @@ def test_every_report_is_shown_and_a_list_of_members_is_sorted_printed_exported_
     manager.see("Tumaini Wambiro (no. 6) ·", "To savings account 1")
 
     manager.click("Member balances", "Savings", "Savings")
-    manager.wait("document.querySelector('tbody tr').innerText.startsWith('Subira Mutwendo')")
+    assert manager.text("tbody tr").startswith("Subira Mutwendo")
     inspect(manager, "reports-balances")
     manager.click("Print")
     printed = manager.printed()

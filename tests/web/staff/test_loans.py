@@ -75,7 +75,7 @@ def follow_up_arrears(first):
     first.see(f"{risk['loans']} active", format_at_risk(risk), "3 loans")
     assert first.text("tfoot").endswith(f"{int(risk['atRisk'][0]['principal']) / 100:,.2f}")
     first.click("61–90 days · 1 loan")
-    first.wait("document.querySelector('tfoot').innerText.startsWith('1 loan')")
+    assert first.text("tfoot").startswith("1 loan")
     first.click("Add note")
     first.fill("Note who was reached, and what was agreed", "Promised to pay by Friday")
     first.click("Continue")
@@ -150,9 +150,7 @@ def test_a_loan_is_rescheduled_with_a_preview_a_repayment_is_reversed_and_a_loan
         director.see(*seen, "The test run succeeded.")
         director.click("Approve and sign")
         director.sign()
-        director.wait(
-            "!document.querySelector('.approval .main') && !document.querySelector('.items [aria-current]')"
-        )
+        assert director.run("!document.querySelector('.approval .main, .items [aria-current]')")
     request = int(director.run("location.hash").rpartition("/")[2])
     assert coop.approve(office.who("director2"), request).code == 0
     committee.see("Written off", "Still owed")

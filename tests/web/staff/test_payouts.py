@@ -42,7 +42,7 @@ def test_a_member_adds_a_destination_asks_for_a_payout_and_cancels_it(office, ph
         member.fill("Amount", amount)
         member.click("Continue")
         member.sign(f"is to be sent to {IBAN}", "Transfer fee", "34.50")
-    member.click("Cancel", near="RF60P0000002")
+    member.click("Cancel")
     member.sign("RF60P0000002")
     assert states(coop, 1, 2) == ["requested", "cancelled"]
     member.see("Cancelled")

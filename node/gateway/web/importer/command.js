@@ -4,6 +4,7 @@ import { refusal } from '../controls.js';
 import { h, reload } from '../dom.js';
 import { language, t } from '../i18n.js';
 import { keep } from '../me.js';
+import { fetchJson } from '../pending.js';
 import { Refused } from '../rpc.js';
 
 /** The last answer; the first item to show of each long list; the task whose end is waited for. */
@@ -15,7 +16,7 @@ async function request(method, path, query, body) {
   const headers = { authorization: `Bearer ${location.hash.slice(1)}`, 'accept-language': language() };
   let answer;
   try {
-    answer = await (await fetch(`/api/${path}?${new URLSearchParams(query)}`, { method, headers, body })).json();
+    answer = await fetchJson(`/api/${path}?${new URLSearchParams(query)}`, { method, headers, body });
   } catch {
     throw new Refused('away');
   }

@@ -4,6 +4,7 @@ import { h } from '../dom.js';
 import { drawPage } from '../frame.js';
 import { applyPreferences, t } from '../i18n.js';
 import { me, visit } from '../me.js';
+import { beginLoading, endLoading, renewAfterBlock } from '../pending.js';
 import { Refused, call, follow } from '../rpc.js';
 import { meet } from '../session.js';
 import { takeDemoKey } from './demo.js';
@@ -18,7 +19,6 @@ import { addStaffTexts } from './texts.js';
 import { user } from './user.js';
 import * as MODULES from './*/screen.js';
 
-const BLOCK_PACE_MS = 1_000;
 const RENEW_MS = 10_000;
 const RENEW_AWAY_MS = 3_000;
 const root = document.documentElement;
@@ -31,7 +31,7 @@ let shown = {};
 let extras = {}; // badges and cards, by the name of their screen
 let isLoading = false;
 let isOutdated = false;
-let timer, pause;
+let timer;
 
 const listMenu = () => Object.keys(SCREENS).filter((name) => name in MODULES && mayOpen(name));
 const isSignedIn = () => Boolean(visit.proof && user.address);
@@ -134,6 +134,7 @@ async function renew() {
   if (isLoading) return;
   isLoading = true;
   clearTimeout(timer);
+  beginLoading();
   await load().catch(stumble);
   isLoading = false;
   if (document.body.hidden) return; // it is being locked
@@ -147,18 +148,7 @@ async function renew() {
     MODULES[shown.name]?.shown?.(shown.data);
   }
   root.dataset.ready = shown.route;
-}
-
-// A busy chain makes many blocks a second.
-function paced() {
-  if (pause) return void (pause.isDue = true);
-  pause = { isDue: false };
-  renew();
-  setTimeout(() => {
-    const { isDue } = pause;
-    pause = null;
-    if (isDue) paced();
-  }, BLOCK_PACE_MS);
+  endLoading(isLoading || isOutdated); // `shown` of a screen may have begun another load
 }
 
 function start() {
@@ -170,7 +160,7 @@ function start() {
   addEventListener('redraw', draw);
   addEventListener('keydown', onSlash);
   for (const event of ['hashchange', 'reload', 'online', 'offline', 'focus']) addEventListener(event, renew);
-  follow('blocks', paced);
+  follow('blocks', () => renewAfterBlock(renew));
   renew();
 }
 

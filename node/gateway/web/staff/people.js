@@ -4,6 +4,7 @@ import { draft, write } from '../controls.js';
 import { h, redraw } from '../dom.js';
 import { t } from '../i18n.js';
 import { visit } from '../me.js';
+import { cancelLater, runLater } from '../pending.js';
 import { Refused, call } from '../rpc.js';
 import { mayOpen } from './screens.js';
 import { holds, officeTitle, user } from './user.js';
@@ -131,7 +132,7 @@ async function search(text, includesStaff) {
 /**
  * The state of each search field: what was typed, and the matches for the text `searched`.
  * @type {Map<string, {text: string, searched?: string, matches?: Match[], hasMore?: boolean, at?: number,
- *   problem?: string, timer?: any, includesStaff: boolean}>}
+ *   problem?: string, includesStaff: boolean}>}
  */
 const searches = new Map();
 
@@ -139,7 +140,7 @@ const searches = new Map();
 export const forgetSearches = () => searches.clear();
 
 async function runSearch(state) {
-  clearTimeout(state.timer);
+  cancelLater(state);
   const text = state.text.trim();
   if (state.searched === text && !state.problem) return;
   const outcome = { searched: text, matches: [], hasMore: false, at: -1, problem: null };
@@ -214,8 +215,8 @@ export function searchField({ id, label, choose, isWrong, includesStaff = false 
     redraw();
   };
   const oninput = ({ target }) => {
-    clearTimeout(state.timer);
-    Object.assign(state, { text: target.value, at: -1, timer: setTimeout(() => runSearch(state), PAUSE_MS) });
+    Object.assign(state, { text: target.value, at: -1 });
+    runLater(state, () => runSearch(state), PAUSE_MS);
   };
   const isOpen = Boolean(state.text.trim() && state.searched);
   const hasMatches = isOpen && state.matches.length > 0;

@@ -60,7 +60,7 @@ def step_18_the_arrears_list_agrees_prints_and_keeps_a_note(people):
     officer.see(f"{risk['loans']} active", format_at_risk(risk))
     assert officer.text("tfoot").endswith(f"{int(risk['atRisk'][0]['principal']) / 100:,.2f}")
     officer.click("31–60 days · 1 loan")
-    officer.wait("document.querySelector('tfoot').innerText.startsWith('1 loan')")
+    assert officer.text("tfoot").startswith("1 loan")
     officer.click("Add note")
     officer.fill("Note who was reached, and what was agreed", "Promised to pay by Friday")
     officer.click("Continue")

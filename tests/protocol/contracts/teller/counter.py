@@ -9,6 +9,7 @@ from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.lending.posting import open_book
 from protocol.contracts.lending.product_records import get_product
 from protocol.contracts.lending.records import get_loan, get_state
+from protocol.contracts.lending.rules import LendingRules
 from protocol.contracts.member_claims import count_claim
 from protocol.contracts.savings.records import PRODUCTS, ProductKind
 from protocol.contracts.teller.deposits import Allocated
@@ -80,7 +81,10 @@ def spend(coop, member, amount=None):
 def book_of(coop, loan):
     view = View(coop.state)
     row = get_loan(view, loan)
-    return open_book(view, loan, row, get_product(view, row.product), get_state(view, loan), coop.today, 3)
+    rules = LendingRules.at(coop.versions["lending"])
+    return open_book(
+        view, loan, row, get_product(view, row.product), get_state(view, loan), coop.today, rules
+    )
 
 
 def open_savings(coop, member, amount):
